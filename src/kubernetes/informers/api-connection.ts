@@ -94,8 +94,6 @@ export class ApiConnection {
   #replaceServers(servers: readonly ApiServerRef[]): void {
     this.client.replaceServers(servers);
     this.#servers = servers;
-    // The servers are watched anew, and in a partition that request is lost. Then nothing would ever correct the set.
-    this.#unresponsive.clear();
     for (const reflector of this.#reflectors) reflector.replaceServers(servers);
   }
 

@@ -1,7 +1,8 @@
 /**
  * Watches between actors. A watch refers to a path and continues when either side is restarted. The watcher gets
  * `terminated` when the actor or its thread dies, and `running` when an actor starts at the path again. A thread that
- * does not answer pings is `unresponsive` until it sends something.
+ * does not answer pings is `unresponsive` until it sends something. A partition loses questions and answers, so the
+ * host asks until it has an answer, and again after a long silence.
  */
 
 import { assert } from '../../base/assert.ts';
@@ -18,6 +19,8 @@ interface Interest {
   /** False until the host of the path has answered. */
   isKnown: boolean;
   peer: string | null;
+  /** When the status was last asked for. Null if the answer has come. */
+  askedAtMs: MonotonicMs | null;
   incarnation: number;
   status: ActorStatus;
   /** The last status that the watched host reported. It applies again when the thread is no longer unresponsive. */
@@ -49,6 +52,7 @@ export class WatchTable {
       watchers: new Set([cell]),
       isKnown: false,
       peer: null,
+      askedAtMs: null,
       incarnation: 0,
       status: 'terminated',
       statusWhenHeard: 'terminated',
@@ -74,7 +78,7 @@ export class WatchTable {
     this.#watchedBy.set(path, watchers.add(peer));
     const cell = this.#kernel.cellAt(path);
     const status = cell === undefined ? 'terminated' : 'running';
-    this.#kernel.send(peer, path, this.#kernel.thread, [operation.watched, path, cell?.self.incarnation ?? 0, status]);
+    this.#kernel.send(peer, path, peer, [operation.watched, path, cell?.self.incarnation ?? 0, status]);
   }
 
   receiveUnwatch(peer: string, path: string): void {
@@ -84,6 +88,7 @@ export class WatchTable {
   receiveWatched(peer: string, path: string, incarnation: number, status: ActorStatus): void {
     const interest = this.#interests.get(path);
     if (interest === undefined || interest.peer !== peer) return;
+    interest.askedAtMs = null;
     interest.statusWhenHeard = status;
     this.#change(path, interest, incarnation, status);
   }
@@ -121,16 +126,22 @@ export class WatchTable {
 
   /** Notes that something arrived from `peer`. */
   heard(peer: string): void {
-    if (!this.#heardAtMs.has(peer)) return;
-    this.#heardAtMs.set(peer, this.#kernel.stamp.monotonicMs);
+    const heardAtMs = this.#heardAtMs.get(peer);
+    if (heardAtMs === undefined) return;
+    const nowMs = this.#kernel.stamp.monotonicMs;
+    this.#heardAtMs.set(peer, nowMs);
+    if (nowMs - heardAtMs < livenessTimeoutMs) return;
     for (const [path, interest] of this.#interests) {
-      if (interest.peer !== peer || interest.status !== 'unresponsive') continue;
-      this.#change(path, interest, interest.incarnation, interest.statusWhenHeard);
+      if (interest.peer !== peer) continue;
+      this.#askAfter(path, interest, peer);
+      if (interest.status === 'unresponsive')
+        this.#change(path, interest, interest.incarnation, interest.statusWhenHeard);
     }
   }
 
   #askAfter(path: string, interest: Interest, peer: string): void {
     interest.peer = peer;
+    interest.askedAtMs = this.#kernel.stamp.monotonicMs;
     this.#kernel.send(peer, this.#kernel.thread, path, [operation.watch, path]);
     if (this.#isPinging || peer === this.#kernel.thread) return;
     this.#isPinging = true;
@@ -154,7 +165,16 @@ export class WatchTable {
       if (silentMs < livenessPingMs) continue;
       this.#kernel.send(peer, this.#kernel.thread, peer, [operation.ping]);
     }
+    this.#repeatUnanswered(nowMs);
     this.#pingLater();
+  }
+
+  #repeatUnanswered(nowMs: MonotonicMs): void {
+    for (const [path, interest] of this.#interests) {
+      const { peer, askedAtMs } = interest;
+      if (peer !== null && askedAtMs !== null && nowMs - askedAtMs >= livenessPingMs)
+        this.#askAfter(path, interest, peer);
+    }
   }
 
   #markUnresponsive(peer: string): void {

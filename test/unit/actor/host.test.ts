@@ -223,6 +223,34 @@ test('a thread that answers no ping is unresponsive until it is heard of again',
   expect(scripted.of('a/one', 'watched').map(({ status }) => status)).toEqual(['running', 'unresponsive', 'running']);
 });
 
+test.each([
+  { from: 'a', to: 'b' },
+  { from: 'b', to: 'a' },
+])('a watch that begins while messages from $from to $to are lost gets its status afterwards', (link) => {
+  const watchLater = (input) => {
+    if (input.type === 'started') return [{ type: 'timer', key: 'watch', afterMs: 50 }];
+    return input.type === 'timer' ? [{ type: 'watch', path: 'b/two' }] : [];
+  };
+  const { universe, scripted } = startPair(watchLater, nothing);
+  universe.setFaults([{ ...link, drop: 1 }]);
+  universe.runFor(100);
+  expect(scripted.of('a/one', 'watched')).toEqual([]);
+  universe.setFaults([]);
+  universe.runFor(livenessPingMs * 3);
+  expect(scripted.of('a/one', 'watched').map(({ status }) => status)).toEqual(['running']);
+});
+
+test('a watcher learns after a partition that the actor has ended in it', () => {
+  const { universe, scripted } = startPair(onStart({ type: 'watch', path: 'b/two' }), nothing);
+  universe.runFor(20);
+  universe.setFaults([{ from: 'b', to: 'a', drop: 1 }]);
+  universe.thread('b')?.host.stop('b/two');
+  universe.runFor(livenessTimeoutMs + livenessPingMs * 2);
+  universe.setFaults([]);
+  universe.runFor(livenessPingMs * 2);
+  expect(scripted.of('a/one', 'watched').at(-1)?.status).toBe('terminated');
+});
+
 test('a timer says how late it fired, without the time in which its thread was paused', () => {
   const { universe, scripted } = startPair(onStart({ type: 'timer', key: 'paused', afterMs: 20 }), nothing);
   universe.runFor(10);
