@@ -31,6 +31,8 @@ export class KeyQueue {
   /** The time before which a key with much to read is not due again. */
   readonly #pacedUntil = new Map<string, number>();
   #isLooking = false;
+  /** While a cache has no list, the alarm for the delayed keys is not set. */
+  #awaitsCaches = false;
 
   constructor(caches: ControllerCaches, { random, scheduler, now }: StreamContext, workers: number = usualWorkers) {
     this.#workers = workers;
@@ -71,7 +73,7 @@ export class KeyQueue {
   /** Checks for due keys. Must be called when the caches have changed. */
   look(): void {
     // Most events of a watch are bookmarks, which arrive when no key waits.
-    if (this.#queue.length > 0 || this.#barrier.isHolding) this.#handOut();
+    if (this.#queue.length > 0 || this.#barrier.isHolding || this.#awaitsCaches) this.#handOut();
   }
 
   #handOut(): void {
@@ -110,7 +112,8 @@ export class KeyQueue {
   }
 
   *#take(): Generator<string> {
-    if (!this.#caches.haveSynced) return;
+    this.#awaitsCaches = !this.#caches.haveSynced;
+    if (this.#awaitsCaches) return;
     const nowMs = this.#now().monotonicMs;
     this.#queue.advance(nowMs);
     for (const key of this.#barrier.released(nowMs)) this.#queue.add(key);
