@@ -95,6 +95,13 @@ test.each([
   expect(bench.transcript.at(-1)).toBe('25s web Running ready main=running#0');
 });
 
+test('a container that must not be root does not start as user 0', () => {
+  const bench = new NodeBench();
+  bench.add('web', { ...main({ securityContext: { runAsUser: 0 } }), securityContext: { runAsNonRoot: true } });
+  const message = expect.stringMatching(/^container's runAsUser breaks non-root policy \(pod: "web_default/);
+  expect(bench.container('web').state).toEqual({ waiting: { reason: 'CreateContainerConfigError', message } });
+});
+
 test.each(faults)(
   'without its %s a container is not created, and starts when it comes',
   (_what, container, message) => {

@@ -37,6 +37,8 @@ export class NodeBench {
   tokenLifetimeMs = 3_600_000;
   /** While it is true, the runtime answers no calls. */
   isRuntimeSilent = false;
+  /** While it is true, new watches of objects deliver nothing, until `deliverObjects` is called. */
+  areObjectsLate = false;
   readonly #limits: KubeletLimits;
   readonly #node: Partial<KubeletOptions>;
   /** Objects by resource, namespace and name. */
@@ -251,7 +253,16 @@ export class NodeBench {
 
   #watch({ opened, closed }: KubeletWork): void {
     this.#open = this.#open.filter((need) => !closed.includes(need)).concat(opened);
-    for (const need of opened) {
+    if (!this.areObjectsLate) this.#deliver(opened);
+  }
+
+  deliverObjects(): void {
+    this.#deliver(this.#open);
+    this.#exchange();
+  }
+
+  #deliver(needs: readonly ObjectNeed[]): void {
+    for (const need of needs) {
       for (const [key, object] of this.#objects) {
         if (concerns(need, key)) this.kubelet.objectSet(need, object.metadata.name ?? '', object, this.#moment);
       }

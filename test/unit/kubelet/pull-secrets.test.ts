@@ -98,6 +98,18 @@ describe('pull secrets', () => {
     ]);
   });
 
+  test('a pull waits until they are known, without asking the runtime again and again', () => {
+    const bench = new NodeBench();
+    bench.add('first');
+    bench.areObjectsLate = true;
+    const containers = [{ name: 'main', image: 'reg.io/app:v1', imagePullPolicy: 'IfNotPresent' as const }];
+    bench.add('web', { containers, imagePullSecrets: [{ name: 'late' }] });
+    bench.runFor(1_000);
+    expect(bench.container('web').state?.running).toBeUndefined();
+    bench.deliverObjects();
+    expect(bench.container('web').state?.running).toBeDefined();
+  });
+
   test('a missing one is reported by an event, and the image is pulled without it', () => {
     const bench = new NodeBench();
     bench.setObject('secrets', 'there', secret({ 'reg.io': entry('u') }));

@@ -2,7 +2,7 @@
  * Makes the configuration by which the runtime creates a container: command, environment, limits, mounts.
  * Models kubernetes pkg/kubelet/kubelet_pods.go GenerateRunContainerOptions and third_party/forked/golang/expansion.
  */
-import { annotationsOf, controllerOf } from '../../../kubernetes/api/object-meta.ts';
+import { annotationsOf, controllerOf, nameOf, namespaceOf, uidOf } from '../../../kubernetes/api/object-meta.ts';
 import { milliValueOf, parseQuantity, type Quantity, valueOf } from '../../../kubernetes/api/quantity.ts';
 import type { Container, Pod, ResourceRequirements, VolumeMount } from '../../../kubernetes/kinds/pod/types.ts';
 import type { Volume } from '../../../kubernetes/kinds/pod/volume-types.ts';
@@ -39,6 +39,11 @@ type Settings =
 export function settingsOf(spec: Container, scope: PodScope, files?: EnvFiles): Settings {
   const environment = environmentOf(spec, scope, files);
   if (environment.type !== 'made') return environment;
+  const { mustNotBeRoot, uid } = rightsOf(spec, scope.pod);
+  if (mustNotBeRoot === true && uid === 0) {
+    const place = `pod: "${nameOf(scope.pod)}_${namespaceOf(scope.pod)}(${uidOf(scope.pod)})", container: ${spec.name}`;
+    return { type: 'missing', message: `container's runAsUser breaks non-root policy (${place})` };
+  }
   const { values } = environment;
   const mounts = mountsOf(spec, values);
   return typeof mounts === 'string' ? { type: 'missing', message: mounts } : { type: 'made', values, mounts };

@@ -49,6 +49,11 @@ export function findImage(record: ContainerRecord, wanted: WantedImage, scope: P
   });
 }
 
+/** The pod is synced again when the Secrets are known. Until then, the runtime need not be asked for the image. */
+export function awaitsPullSecrets({ needsPullSecrets, spec }: ContainerRecord, { pod, facts }: PodScope): boolean {
+  return needsPullSecrets && pullSecretsOf(pod, spec.image ?? '', facts.objects).type === 'waiting';
+}
+
 function invalidImageName(
   record: ContainerRecord,
   image: string,
@@ -74,7 +79,7 @@ function imageNeverPulled(record: ContainerRecord, image: string, turn: Turn, { 
 
 function pull(record: ContainerRecord, { image, onFound }: WantedImage, scope: PodScope, turn: Turn): void {
   const secrets = pullSecretsOf(scope.pod, image, scope.facts.objects);
-  // The pod is synced again when the Secrets are known.
+  record.needsPullSecrets = secrets.type === 'waiting';
   if (secrets.type === 'waiting') return;
   const { credentials, missing } = secrets;
   const operation = begin(record, 'pull');

@@ -94,6 +94,8 @@ export interface ContainerRecord {
   readonly pullBackoff: Backoff;
   /** The image that could not be pulled last. */
   refusedImage: string;
+  /** A pull was due before the pull secrets were known. */
+  needsPullSecrets: boolean;
   /** The id of the instance for whose back-off there was an event. */
   reportedBackoffOf: string;
   /** Ids of instances before the last two, which are to be removed. */
@@ -134,6 +136,7 @@ export function newContainerRecord(spec: Container, role: ContainerRole, limits:
       resetAfterMs: 2 * pullBackoffMaxMs,
     }),
     refusedImage: '',
+    needsPullSecrets: false,
     reportedBackoffOf: '',
     outdated: [],
     probes: [],

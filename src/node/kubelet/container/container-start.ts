@@ -13,7 +13,7 @@ import type { PodScope } from '../context/pod-context.ts';
 import type { Turn } from '../context/turn.ts';
 import { containerConfigOf, type FoundParts, imageVolumesOf, settingsOf } from './container-config.ts';
 import { runHook } from './container-hook.ts';
-import { findImage, showPullBackoff } from './container-image.ts';
+import { awaitsPullSecrets, findImage, showPullBackoff } from './container-image.ts';
 import { begin, finish, retryLater } from './container-operation.ts';
 import { type ContainerRecord, fieldPathOf } from './container-record.ts';
 import { stopContainer } from './container-stop.ts';
@@ -30,7 +30,7 @@ export function advanceStart(record: ContainerRecord, scope: PodScope, turn: Tur
   if (isBackingOff(record, scope, turn)) return;
   const settings = settingsOf(record.spec, scope);
   // The pod is synced again when the objects that the container names are known, and when its volumes are set up.
-  if (settings.type === 'waiting' || !scope.hasVolumes) return;
+  if (settings.type === 'waiting' || !scope.hasVolumes || awaitsPullSecrets(record, scope)) return;
   const isWanting = record.waiting?.reason === configErrorReason;
   if (isWanting && settings.type === 'made' && fileKeysOf(record.spec).length === 0) {
     // The object or the value that was missing is there now.
