@@ -86,6 +86,9 @@ export class CoverageRecorder extends Recorder {
 
   /** `actors` are those that the test has spawned. */
   coverage(actors: readonly string[]): Coverage {
+    // Some threads of the cluster have names like those of actors. A fault of them would never begin.
+    const isTarget = (member: string): boolean => targetType(member) !== 'actor' || actors.includes(member);
+    const kept = [...this.#injectionPoints.values()].flatMap((points) => points.kept);
     return {
       actors,
       messages: this.#messages,
@@ -93,7 +96,7 @@ export class CoverageRecorder extends Recorder {
       rare: [...this.#rare],
       marks: [...this.#marks],
       faults: [...this.#faults],
-      injectionPoints: [...this.#injectionPoints.values()].flatMap(({ kept }) => kept),
+      injectionPoints: kept.map((point) => ({ ...point, members: point.members.filter(isTarget) })),
       clients: [...this.#clients],
     };
   }
