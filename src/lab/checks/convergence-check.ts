@@ -4,6 +4,7 @@ import type { ApiClient } from '../../cluster/api/api-client.ts';
 import { buildRequest } from '../../cluster/api/build-request.ts';
 import { StoreRequestError } from '../../cluster/api/store-client.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
+import { hasDefaultScheduler } from '../../cluster/options/default-parts.ts';
 import { neededParts } from '../../cluster/options/master-options.ts';
 import { storePath } from '../../cluster/topology/names.ts';
 import { type KubeObject, nameOf, uidOf } from '../../kubernetes/api/object-meta.ts';
@@ -171,11 +172,10 @@ export class ConvergenceCheck {
 
   #stateOf(stored: readonly KeyValue[], { nodes }: Core): ClusterState {
     const { options, clock } = this.#cluster.inspection;
-    const { scheduler, stages, runtime, machines } = options;
-    const isDefault = scheduler?.modules.length === 0 && Object.keys(scheduler.configuration).length === 0;
+    const { stages, runtime, machines } = options;
     const components = [
       ...options.controllers,
-      isDefault ? 'scheduler' : '',
+      hasDefaultScheduler(options) ? 'scheduler' : '',
       stages.manifests.length > 0 ? '' : 'kubelet',
     ];
     const hasSimulatedContainers = [{ runtime }, ...machines].every(

@@ -65,6 +65,8 @@ const builtIn: readonly (TestOptions & Pick<Setup, 'share'>)[] = [
     seconds: 12,
     workloads: [{ run: 'registers', clients: 4, rate: 20 }, ...paced(['handovers'])],
   },
+  // The longest runs begin each spec once.
+  { ...oneMaster, seconds: 1.5, workloads: paced(['conformance']) },
 ];
 
 const huntModule: ModuleForm = {

@@ -3,6 +3,7 @@
 import type { WorkloadContext } from './workload.ts';
 import { Workload } from './workload.ts';
 import { Apps } from './workloads/apps.ts';
+import { Conformance } from './workloads/conformance.ts';
 import { Counters } from './workloads/counters.ts';
 import { Evictions } from './workloads/evictions.ts';
 import { Finalizers } from './workloads/finalizers.ts';
@@ -61,6 +62,7 @@ export const catalog = {
   placements: row(Placements, 2, null, { rate: 2, clients: 1 }),
   evictions: row(Evictions, 1, 1, { rate: 1 }),
   apps: row(Apps, 2, 4, { rate: 3 }),
+  conformance: row(Conformance, 4, 10, { rate: 60 }),
   service: row(Service, 1, 25, { rate: 20 }),
   reads: row(Reads, 2, 10, { rate: 6 }),
   ranges: row(Ranges, 2, 10, { rate: 6 }),
@@ -71,7 +73,7 @@ export const catalog = {
 export type WorkloadName = keyof typeof catalog;
 
 /** These change the nodes or the masters under the other workloads, need a node without faults, or only read. */
-const apart: ReadonlySet<string> = new Set(['apps', 'service', 'ranges', 'masters', 'handovers']);
+const apart: ReadonlySet<string> = new Set(['apps', 'conformance', 'service', 'ranges', 'masters', 'handovers']);
 const together = Object.keys(catalog).filter((name) => !apart.has(name)) as readonly WorkloadName[];
 
 /** With the defaults, a short run would never make a snapshot or send one. */

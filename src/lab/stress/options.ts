@@ -35,8 +35,8 @@ export interface WorkloadOptions {
   readonly clients?: number;
   /**
    * Operations a second of all clients together. Default: no limit, but 50 for `watchers`, 25 for `service`, 10 for
-   * `quotas`, `races`, `reads` and `ranges`, 4 for `apps`, 2 for `masters`, and 1 for `replicas`, `evictions` and
-   * `handovers`.
+   * `quotas`, `races`, `reads`, `ranges` and `conformance`, 4 for `apps`, 2 for `masters`, and 1 for `replicas`,
+   * `evictions` and `handovers`.
    */
   readonly rate?: number;
 }

@@ -7,13 +7,19 @@ import type { Node } from '../../../kubernetes/kinds/node/strategy.ts';
 
 const apiVersions = {
   ConfigMap: 'v1',
+  Endpoints: 'v1',
   Namespace: 'v1',
   Node: 'v1',
+  PersistentVolume: 'v1',
+  PersistentVolumeClaim: 'v1',
   Pod: 'v1',
+  ReplicationController: 'v1',
   ResourceQuota: 'v1',
   Secret: 'v1',
   Service: 'v1',
   ServiceAccount: 'v1',
+  CustomResourceDefinition: 'apiextensions.k8s.io/v1',
+  ControllerRevision: 'apps/v1',
   DaemonSet: 'apps/v1',
   Deployment: 'apps/v1',
   ReplicaSet: 'apps/v1',
@@ -21,8 +27,18 @@ const apiVersions = {
   CronJob: 'batch/v1',
   Job: 'batch/v1',
   HorizontalPodAutoscaler: 'autoscaling/v2',
+  EndpointSlice: 'discovery.k8s.io/v1',
   PodDisruptionBudget: 'policy/v1',
+  ClusterRole: 'rbac.authorization.k8s.io/v1',
+  DeviceClass: 'resource.k8s.io/v1',
+  ResourceClaim: 'resource.k8s.io/v1',
+  ResourceClaimTemplate: 'resource.k8s.io/v1',
+  ResourceSlice: 'resource.k8s.io/v1',
   PriorityClass: 'scheduling.k8s.io/v1',
+  CSINode: 'storage.k8s.io/v1',
+  StorageClass: 'storage.k8s.io/v1',
+  VolumeAttachment: 'storage.k8s.io/v1',
+  Widget: 'stress.threemaster.dev/v1',
 } as const;
 
 export type Kind = keyof typeof apiVersions;

@@ -1,0 +1,17 @@
+/** Tells whether a cluster behaves as Kubernetes does by default. Some checks of the laboratory count on that. */
+import { controllerNames } from '../../control-plane/controllers/names.ts';
+import { emulatedVersions } from '../../kubernetes/kinds/features/features.ts';
+import type { CheckedOptions } from './options.ts';
+
+export function hasDefaultScheduler({ scheduler }: CheckedOptions): boolean {
+  return scheduler?.modules.length === 0 && Object.keys(scheduler.configuration).length === 0;
+}
+
+/** The cluster has all controllers, the default scheduler, simulated containers and the newest release. */
+export function hasDefaultParts(options: CheckedOptions): boolean {
+  const { controllers, runtime, stages, apiServer } = options;
+  const newest = emulatedVersions.at(-1);
+  const isComplete = controllers.length === controllerNames.length && hasDefaultScheduler(options);
+  const isSimulated = runtime === 'simulated' && stages.manifests.length === 0;
+  return isComplete && isSimulated && (apiServer.flags.emulatedVersion ?? newest) === newest;
+}

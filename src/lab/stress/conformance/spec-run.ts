@@ -1,0 +1,180 @@
+/** One run of a spec of the workload `conformance`: sends its requests, and waits for what it expects. */
+
+import type { Random } from '../../../base/random.ts';
+import { StatusError } from '../../../cluster/api/api-client.ts';
+import type { KubeObject, ObjectMeta } from '../../../kubernetes/api/object-meta.ts';
+import { builtInRegistry } from '../../../kubernetes/kinds/registry.ts';
+import { type Attempt, poll, unlessAbsent } from '../../attempt.ts';
+import { Expectations } from '../../core/conformance/expectations.ts';
+import type { Pattern } from '../../core/conformance/pattern.ts';
+import { type Kind, manifest } from '../../core/stress/manifests.ts';
+import type { Workload } from '../workload.ts';
+import type { Scene } from './spec.ts';
+
+/** What the runs of a workload share. */
+export interface SpecSurroundings {
+  readonly workload: Workload;
+  /** The objects without a namespace, by their keys. */
+  readonly objects: ReadonlyMap<string, KubeObject>;
+  /** The nodes that all runs share, in a random order. */
+  readonly nodes: readonly string[];
+  /** Returns null if there is none, or if another run has it. */
+  readonly takeSpareNode: () => string | null;
+}
+
+/** Ends a spec that can neither hold nor fail any more. */
+class Abandoned extends Error {}
+
+export class SpecRun implements Scene {
+  readonly promise: string;
+  readonly namespace: string;
+  readonly random: Random;
+  readonly expectations: Expectations;
+  state: 'running' | 'ended' | 'abandoned' = 'running';
+  /** The number of finished steps. */
+  steps = 0;
+  /** The nodes with a kubelet that its pods use. */
+  readonly usedNodes = new Set<string>();
+  readonly #around: SpecSurroundings;
+  /** The objects without a namespace that it has created. */
+  readonly #created = new Set<string>();
+  #refusal: string | null = null;
+
+  constructor(promise: string, random: Random, around: SpecSurroundings) {
+    this.promise = promise;
+    this.namespace = around.workload.nextName();
+    this.random = random;
+    this.expectations = new Expectations(around.objects);
+    this.#around = around;
+  }
+
+  /** What has gone wrong, or what the spec still waits for. */
+  get fault(): string | null {
+    const awaited = this.state === 'running' ? (this.expectations.missing() ?? this.#refusal) : null;
+    const fault = this.expectations.violation ?? awaited;
+    return fault && `in ${this.namespace}, ${fault}`;
+  }
+
+  /** Resolves when the spec has ended. Rejects only for a mistake in it. */
+  async play(spec: (it: Scene) => Promise<unknown>): Promise<void> {
+    try {
+      await this.create('Namespace', this.namespace);
+      await this.expect('ServiceAccount', 'default', {});
+      await spec(this);
+      this.state = 'ended';
+    } catch (error) {
+      if (!(error instanceof Abandoned || this.#isOver)) throw error;
+      this.state = 'abandoned';
+    }
+  }
+
+  /** Deletes its namespace, and its objects without one. */
+  async clear(): Promise<void> {
+    for (const reference of this.#created) await this.#around.workload.remove(reference);
+  }
+
+  node(): string {
+    return this.#use(this.#around.nodes[0] ?? null);
+  }
+
+  nodes(): readonly string[] {
+    return this.#around.nodes.slice(0, 2).map((node) => this.#use(node));
+  }
+
+  spareNode(): string {
+    return this.#use(this.#around.takeSpareNode());
+  }
+
+  id(name: string): string {
+    return `${this.namespace}-${name}`;
+  }
+
+  async create(kind: Kind, name: string, fields: object = {}, metadata: Partial<ObjectMeta> = {}): Promise<void> {
+    const object = manifest(kind, { name, ...metadata }, fields);
+    if (!isNamespaced(object)) this.#created.add(`${kind.toLowerCase()}/${name}`);
+    const exists = (outcome: Attempt<unknown>): boolean =>
+      outcome.type === 'done' || reasonOf(outcome) === 'AlreadyExists';
+    await this.#send(`${kind} ${name} is not created`, () => this.#api.create(object, this.#place), exists);
+  }
+
+  async refuse(code: number, kind: Kind, name: string, fields: object): Promise<void> {
+    const create = (): Promise<unknown> => this.#api.create(manifest(kind, { name }, fields), this.#place);
+    const isAnswered = (outcome: Attempt<unknown>): boolean => {
+      if (outcome.type === 'done') this.expectations.violation ??= `${kind} ${name} was not refused`;
+      return outcome.type === 'done' || (outcome.error instanceof StatusError && outcome.error.status.code === code);
+    };
+    await this.#send(`${kind} ${name} is not refused with ${code}`, create, isAnswered);
+  }
+
+  patch(kind: Kind, name: string, patch: object, subresource = ''): Promise<void> {
+    const options = { ...this.#place, type: 'strategic', subresource } as const;
+    // A patch that removes the last finalizer finds no object if the client has to repeat it.
+    const send = (): Promise<unknown> => unlessAbsent(this.#api.patch(`${kind}/${name}`, patch, options));
+    return this.#send(`${kind} ${name} is not patched`, send);
+  }
+
+  delete(kind: Kind, name: string, options: object = {}): Promise<void> {
+    const body = { propagationPolicy: 'Background', ...options };
+    const remove = (): Promise<unknown> => unlessAbsent(this.#api.delete(`${kind}/${name}`, { ...this.#place, body }));
+    return this.#send(`${kind} ${name} is not deleted`, remove);
+  }
+
+  async expect<T = KubeObject>(kind: Kind, name: string, ...patterns: readonly Pattern[]): Promise<readonly T[]> {
+    if (!(await this.#around.workload.catchUp())) throw new Abandoned();
+    const expectation = this.expectations.expect({ kind, name }, patterns);
+    await this.#until(() => expectation.met !== null);
+    return expectation.met as readonly T[];
+  }
+
+  forbid(kind: Kind, name: string, pattern: Pattern): () => void {
+    return this.expectations.forbid({ kind, name }, pattern);
+  }
+
+  get #api(): Workload['cluster']['api'] {
+    return this.#around.workload.cluster.api;
+  }
+
+  get #place(): { readonly namespace: string } {
+    return { namespace: this.namespace };
+  }
+
+  get #isOver(): boolean {
+    return this.#around.workload.subscriptions.closed;
+  }
+
+  #use(node: string | null): string {
+    if (node === null) throw new Abandoned();
+    this.usedNodes.add(node);
+    return node;
+  }
+
+  /** A request with an unknown result could take effect at any later step, so it ends the spec. */
+  async #send(
+    complaint: string,
+    request: () => Promise<unknown>,
+    isFinal = ({ type }: Attempt<unknown>): boolean => type === 'done',
+  ): Promise<void> {
+    await this.#until(async () => {
+      const outcome = await this.#around.workload.measure(request);
+      if (outcome.type === 'unclear') throw new Abandoned();
+      if (outcome.type !== 'done') this.#refusal = `${complaint}: ${outcome.error.message}`;
+      return isFinal(outcome);
+    });
+    this.#refusal = null;
+  }
+
+  async #until(isDone: () => boolean | Promise<boolean>): Promise<void> {
+    const { cluster } = this.#around.workload;
+    if (!(await poll(cluster, isDone, (done) => done || this.#isOver, Infinity))) throw new Abandoned();
+    this.steps += 1;
+  }
+}
+
+function isNamespaced({ apiVersion = '', kind = '' }: Pick<KubeObject, 'apiVersion' | 'kind'>): boolean {
+  const [version = '', group = ''] = apiVersion.split('/').toReversed();
+  return builtInRegistry().kind({ group, version, kind })?.isNamespaced ?? true;
+}
+
+function reasonOf(outcome: Attempt<unknown>): string | undefined {
+  return 'error' in outcome && outcome.error instanceof StatusError ? outcome.error.status.reason : undefined;
+}
