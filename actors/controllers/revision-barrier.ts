@@ -116,7 +116,11 @@ export function requirementsOf(write: ApiCall, object: unknown): readonly Requir
   const resource = resourceKey(write.resource);
   const answer = object as (KubeObject & { readonly items?: readonly KubeObject[] }) | null;
   if (write.verb === 'deletecollection') {
-    return (answer?.items ?? []).map((item) => goneOrMarked(resource, item));
+    const items = answer?.items ?? [];
+    // A cache that has not even seen the creation of an object would count it as gone.
+    const revision = items.reduce((newest, item) => Math.max(newest, revisionOf(item)), 0);
+    const seen = revision > 0 ? [{ type: 'revision', resource, revision } as const] : [];
+    return [...seen, ...items.map((item) => goneOrMarked(resource, item))];
   }
   if (write.verb === 'delete') {
     const key = write.namespace === '' ? write.name : `${write.namespace}/${write.name}`;

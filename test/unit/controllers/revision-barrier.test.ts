@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { RevisionBarrier, requirementsOf } from '../../../actors/controllers/revision-barrier.ts';
 import type { MonotonicMs } from '../../../src/base/brand.ts';
 import { utf8 } from '../../../src/base/bytes.ts';
-import { create, remove } from '../../../src/control-plane/controllers/plan.ts';
+import { create, remove, removeAll } from '../../../src/control-plane/controllers/plan.ts';
 import { podResource, serviceResource } from '../../../src/control-plane/controllers/resources.ts';
 import { Informer } from '../../../src/kubernetes/informers/informer.ts';
 import { Memo } from '../../../src/runtime/actor/memo.ts';
@@ -37,6 +37,15 @@ test('a key waits until the cache shows the revision of its write, and is given 
   show('ADDED', versioned('x', '12'));
   expect(barrier.released(at(3))).toEqual(['a']);
   expect(barrier.mustWait('a', at(4))).toBe(false);
+});
+
+test('after the deletion of a collection, an object that the cache has never had does not count as gone', () => {
+  const { informer, show } = pods();
+  const barrier = new RevisionBarrier(() => informer);
+  barrier.hold('a', requirementsOf(removeAll(podResource, 'default'), { items: [versioned('x', '12')] }), at(0));
+  expect(barrier.mustWait('a', at(1))).toBe(true);
+  show('ADDED', versioned('x', '12'));
+  expect(barrier.released(at(2))).toEqual(['a']);
 });
 
 test('a key that nobody wanted meanwhile is not given back', () => {
