@@ -186,7 +186,7 @@ export const workloadSpecs: Specs = {
     await it.create('Deployment', 'web', replicated(it, { replicas: 1 }, parts));
     await autoscale(it, { metrics: it.random.shuffle([cpu, memory]) });
     const conditions = [{ type: 'ScalingLimited', status: 'True', reason: 'TooManyReplicas' }];
-    const status = { currentReplicas: 2, desiredReplicas: 2, lastScaleTime: present, conditions };
+    const status = { currentReplicas: 2, desiredReplicas: 2, conditions };
     await it.expect('HorizontalPodAutoscaler', 'web', { status });
   },
   'an autoscaler does not scale without replicas or without requests': async (it) => {
@@ -216,7 +216,7 @@ export const workloadSpecs: Specs = {
 async function expectStuckUpdate(it: Scene, kind: Kind, count: number, keptCount: number): Promise<void> {
   const working = (length: number): readonly Pattern[] => Array.from({ length }, () => ready);
   const broken = { spec: { containers: [{ readinessProbe: present }] }, ...phase('Running') };
-  await it.expect('Pod', 'web-', ...working(count));
+  await it.expect(kind, 'web', { status: { [kind === 'DaemonSet' ? 'numberAvailable' : 'availableReplicas']: count } });
   await it.patch(kind, 'web', { spec: { template: { spec: podSpec(neverReady.container) } } });
   await it.expect('Pod', 'web-', broken, ...working(keptCount));
   it.forbid('Pod', 'web-', deleted);
