@@ -74,7 +74,9 @@ export class Conformance extends Workload {
     const withinMs = patienceMs + this.cluster.inspection.options.timing.nodeGraceMs;
     for (let steps = -1; steps < stepsDone(); await this.settle(awaited, withinMs)) steps = stepsDone();
     if (this.#mistakes.length > 0) throw this.#mistakes[0];
-    const decided = this.#runs.filter((run) => (run.fault === null ? run.state === 'ended' : this.#isFair(run)));
+    // The general checks name the cause if the whole cluster is stuck.
+    const blamed = awaited() === null || (await this.hasConverged()) ? fair : [];
+    const decided = this.#runs.filter((run) => (run.fault === null ? run.state === 'ended' : blamed.includes(run)));
     for (const [promise, runs] of groupBy(decided, (run) => run.promise)) {
       const invariant = this.invariant(promise);
       for (const { fault } of runs) invariant.note(fault);
