@@ -36,6 +36,18 @@ test('a lost, a misplaced and an antedated write are found', () => {
   expect(storeReplyFault(log, write('a', 'x'), reply, 2)).toContain('committed before the request');
 });
 
+test('a wrong former state and a wrong count of deleted keys are found', () => {
+  const faultOf = (operation: object, result: object): string | null => {
+    const reply = { type: 'transaction', revision: 4, succeeded: true, results: [result] } as never;
+    return storeReplyFault(log, transaction(operation), reply, 3);
+  };
+  const replace = putOperation('a', utf8('z'), { previous: true });
+  expect(faultOf(replace, { type: 'put', previous: changes[0].keyValue })).toBeNull();
+  expect(faultOf(replace, { type: 'put', previous: null })).toContain('as the former state of a write');
+  const remove = { type: 'deleteRange', range: singleKey('a') };
+  expect(faultOf(remove, { type: 'deleteRange', deleted: 2 })).toContain('miscounts the 1 keys');
+});
+
 test('a stale and a wrong read are found', () => {
   const request = { type: 'range', query: rangeQuery(singleKey('a')), serializable: false } as const;
   const read = (revision: number, { keyValue }: Event, known: number): string | null =>

@@ -155,9 +155,15 @@ function transactionFault(
       const isStored = keyValue !== undefined && keyValue.lease === (ignoreLease ? previous?.lease : lease);
       if (!isStored || !equalBytes(keyValue.value, ignoreValue ? (previous?.value ?? value) : value))
         return `acknowledges a write of ${key} at revision ${revision}, which the log does not have`;
+      const told = result?.type === 'put' && result.previous ? [result.previous] : [];
+      const fault = operation.previous ? difference(told, previous ? [previous] : []) : null;
+      if (fault !== null) return `${fault}, as the former state of a write at revision ${revision}`;
       written.add(key);
     } else if (operation.type === 'deleteRange') {
-      for (const { key } of log.range(operation.range, before)) written.add(key);
+      const deleted = log.range(operation.range, before).filter(({ key }) => !written.has(key));
+      if (result?.type === 'deleteRange' && result.deleted !== deleted.length)
+        return `miscounts the ${deleted.length} keys that it deletes at revision ${revision}`;
+      for (const { key } of deleted) written.add(key);
     } else if (operation.type === 'range' && result?.type === 'range' && !hasWritten) {
       const fault = rangeFault(log, operation.query, result.range, revision);
       if (fault !== null) return fault;

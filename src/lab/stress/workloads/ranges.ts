@@ -1,6 +1,7 @@
 /**
  * Reads and watches ranges of the store at single replicas, with all options, from old and new revisions and those
- * around a compaction. It sees the writes of the other workloads. A simulation compares each answer with the log.
+ * around a compaction. It sees the writes of the other workloads, and sends transactions of its own. A simulation
+ * compares each answer with the log.
  */
 
 import { takeUntil, timer } from 'rxjs';
@@ -10,11 +11,13 @@ import { registryPrefix } from '../../../control-plane/apiserver/objects/storage
 import { everyKey, prefixRange, singleKey } from '../../../store/mvcc/key-range.ts';
 import type { Revision } from '../../../store/mvcc/key-value.ts';
 import { rangeQuery } from '../../../store/mvcc/transaction.ts';
-import { type Attempt } from '../../attempt.ts';
+import { type Attempt, attempt } from '../../attempt.ts';
+import { drawTransaction } from '../../core/stress/draw-transaction.ts';
 import { schedulerOf } from '../../invariants/clock.ts';
 import { Workload } from '../workload.ts';
 
 const revisionsBack = 60;
+const transactionsEach = 2;
 
 export class Ranges extends Workload {
   #revision = 1;
@@ -45,6 +48,17 @@ export class Ranges extends Workload {
       });
       const end$ = timer(random.pick([50, 300, 1_500]), schedulerOf(cluster));
       this.subscriptions.add(items$.pipe(takeUntil(end$)).subscribe({ error: () => {} }));
+      await this.#transact(random);
     });
+  }
+
+  /** A write that keeps the value or the lease of an absent key is refused. */
+  async #transact(random: Random): Promise<void> {
+    const { store } = this.cluster;
+    const prefix = `${this.prefix}/`;
+    const request = { type: 'range', query: rangeQuery(prefixRange(prefix)), serializable: true } as const;
+    const { keyValues } = await store.request(request, 'range');
+    for (let count = 0; count < transactionsEach; count += 1)
+      await attempt(() => store.transaction(drawTransaction(prefix, keyValues, this.nextName(), random)));
   }
 }
