@@ -17,6 +17,9 @@ const relativeImport = /(?<before>\bfrom |\bimport\()['"](?<path>\.{1,2}\/[^'"]+
 /** Matches imports for side effects. They have no declarations. */
 const effectImport = /^import '[^']+';\n/gm;
 
+/** The compiler indents by four spaces. Tabs make the package smaller. */
+const indentation = /^(?: {4})+/gm;
+
 /**
  * Compiles into a temporary folder and resolves when dist/types is complete. Throws with the output of the compiler.
  */
@@ -37,7 +40,10 @@ export async function writeTypes(folder: string): Promise<void> {
       await writeFile(
         join(folder, file),
         (entries.includes(file) ? nodeTypes : '') +
-          text.replace(effectImport, '').replace(relativeImport, "$<before>'$<path>.js'"),
+          text
+            .replace(effectImport, '')
+            .replace(relativeImport, "$<before>'$<path>.js'")
+            .replace(indentation, (spaces) => '\t'.repeat(spaces.length / 4)),
       );
     }
   } finally {
