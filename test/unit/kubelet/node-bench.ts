@@ -210,8 +210,12 @@ export class NodeBench {
     this.nowMs = endMs;
   }
 
-  /** Restarts the kubelet: another one starts with only what the API and the runtime have. */
-  restartKubelet(): void {
+  /**
+   * Restarts the kubelet: another one starts with only what the API and the runtime have. The
+   * API has `earlier` in place of its pod if the last writes of the former kubelet were lost.
+   */
+  restartKubelet(earlier?: Pod): void {
+    if (earlier !== undefined) this.#pods.set(earlier.metadata.uid ?? '', earlier);
     this.kubelet = this.#newKubelet();
     this.#begin();
   }

@@ -376,6 +376,24 @@ test('a restarted kubelet changes nothing about what runs', () => {
   expect(bench.container('crash').restartCount).toBe(2);
 });
 
+test('a pod whose end the former kubelet could not report is not Pending again, and runs nothing again', () => {
+  const bench = new NodeBench();
+  const initContainers = [{ name: 'first', ...image, command: ['true'] }];
+  bench.add('done', { restartPolicy: 'Never', initContainers, ...main({ command: ['sleep', '1'] }) });
+  bench.runFor(500);
+  const running = { ...bench.pod('done'), status: bench.status('done') };
+  expect(running.status?.phase).toBe('Running');
+  bench.runFor(5_000);
+  const written = bench.transcript.length;
+  const told = bench.events.length;
+  bench.restartKubelet(running);
+  bench.runFor(5_000);
+  const initContainerStatuses = [{ restartCount: 0, state: { terminated: { exitCode: 0 } } }];
+  expect(bench.status('done')).toMatchObject({ phase: 'Succeeded', initContainerStatuses });
+  expect(bench.transcript.slice(written).filter((line) => line.includes('Pending'))).toEqual([]);
+  expect(bench.events.slice(told).filter((event) => event.startsWith('Started'))).toEqual([]);
+});
+
 test('a pod with the network of its host has its address', () => {
   const bench = new NodeBench();
   bench.add('host', { hostNetwork: true });

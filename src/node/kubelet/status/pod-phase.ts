@@ -9,7 +9,9 @@ export function podPhaseOf(
   policy: RestartPolicy,
   isInitialized: boolean,
 ): PodPhase {
-  if (!isInitialized) return hasInitFailed(init, policy) ? 'Failed' : 'Pending';
+  // A pod that has finished is not initialized again if its sandbox is gone.
+  const hasFinished = main.every((record) => record.instance?.state === 'exited' && !isRestarted(record, policy));
+  if (!isInitialized && !hasFinished) return hasInitFailed(init, policy) ? 'Failed' : 'Pending';
   let running = 0;
   let stopped = 0;
   let succeeded = 0;
@@ -22,8 +24,7 @@ export function podPhaseOf(
     // A container that has never run keeps the pod pending.
     else return 'Pending';
   }
-  if (running > 0) return 'Running';
-  if (main.some((record) => record.instance?.state !== 'exited' || isRestarted(record, policy))) return 'Running';
+  if (running > 0 || !hasFinished) return 'Running';
   return succeeded === stopped ? 'Succeeded' : 'Failed';
 }
 
