@@ -8,6 +8,7 @@ import { timestampSeconds } from '../../base/time.ts';
 import type { GroupVersionResource } from '../../kubernetes/api/group-version.ts';
 import { nameOf, namespaceOf, uidOf } from '../../kubernetes/api/object-meta.ts';
 import type { Status } from '../../kubernetes/api/status.ts';
+import { isOutcomeUnknown } from '../../kubernetes/api/store-failures.ts';
 import type { ApiAnswer, ApiServerClient, RequestSubject } from '../../kubernetes/client/api-client.ts';
 import type { Binding } from '../../kubernetes/kinds/binding/types.ts';
 import { findCondition } from '../../kubernetes/kinds/condition.ts';
@@ -29,7 +30,10 @@ export const writeTimeoutMs = 5_000;
 const retryMs = 50;
 const attemptsMax = 5;
 
-/** Binds `pod` to `nodeName`. If the answer is lost, the pod is read instead of bound again. */
+/**
+ * Binds `pod` to `nodeName`. A binding with an unknown result can still take effect. So it is repeated unless the pod
+ * shows it, and the room on the node stays reserved until then.
+ */
 export function* bindPod(writer: Writer, pod: Pod, nodeName: string): Flow<BindOutcome> {
   const { api } = writer;
   const body: Binding = {
@@ -42,8 +46,10 @@ export function* bindPod(writer: Writer, pod: Pod, nodeName: string): Flow<BindO
   for (let attempt = 1; attempt <= attemptsMax; attempt += 1) {
     const answer = yield* api.call({ ...binding, verb: 'create' }, writeTimeoutMs);
     if (answer.type === 'done') return { type: 'bound' };
-    if (answer.type === 'refused') return yield* interpretRefusal(api, answer.status, pod, nodeName);
-    if (!answer.definite) return yield* lookUp(api, pod, nodeName);
+    if (answer.type === 'refused' && !isOutcomeUnknown(answer.status))
+      return yield* interpretRefusal(api, answer.status, pod, nodeName);
+    const isInDoubt = answer.type === 'refused' || !answer.definite;
+    if (isInDoubt && (yield* lookUp(api, pod, nodeName)).type === 'bound') return { type: 'bound' };
     yield* sleep(retryMs * attempt);
   }
   return { type: 'failed', message: 'no API server took the binding' };
