@@ -18,22 +18,26 @@ import { Workload } from '../workload.ts';
 
 const revisionsBack = 60;
 const transactionsEach = 2;
+/** A client that waited for a paused replica until it is back would not test the others. */
+const timeoutMs = 1_500;
 
 export class Ranges extends Workload {
   #revision = 1;
   #compacted = 0;
 
-  operate(_client: number, random: Random): Promise<Attempt<void>> {
+  async operate(_client: number, random: Random): Promise<Attempt<void>> {
     const { cluster } = this;
     const replica = storePath(random.pick(cluster.inspection.roster.withPart('store')));
     const old = [this.#revision - random.integer(0, revisionsBack), this.#compacted + random.integer(-1, 1)];
     const revision = random.pick([0, this.#revision, ...old.map((each) => Math.max(1, each))]) as Revision;
     const range = random.pick([prefixRange('stress-'), prefixRange(registryPrefix)]);
     const query = rangeQuery(range, { revision, limit: random.integer(1, 8), keysOnly: random.chance(0.2) });
-    return this.measure(async () => {
-      this.#compacted = (await cluster.store.request({ type: 'status' }, 'status', { replica })).status.compactRevision;
+    const outcome = await this.measure(async () => {
+      this.#compacted = (
+        await cluster.store.request({ type: 'status' }, 'status', { replica, timeoutMs })
+      ).status.compactRevision;
       const request = { type: 'range', query, serializable: random.chance(0.5) } as const;
-      const { keyValues, revision: newest } = await cluster.store.request(request, 'range', { replica });
+      const { keyValues, revision: newest } = await cluster.store.request(request, 'range', { replica, timeoutMs });
       this.#revision = newest;
       const options = {
         range: random.pick([everyKey, range, ...keyValues.slice(-1).map(({ key }) => singleKey(key))]),
@@ -48,17 +52,20 @@ export class Ranges extends Workload {
       });
       const end$ = timer(random.pick([50, 300, 1_500]), schedulerOf(cluster));
       this.subscriptions.add(items$.pipe(takeUntil(end$)).subscribe({ error: () => {} }));
-      await this.#transact(random);
     });
+    if (outcome.type === 'done') await attempt(() => this.#transact(replica, random));
+    return outcome;
   }
 
   /** A write that keeps the value or the lease of an absent key is refused. */
-  async #transact(random: Random): Promise<void> {
+  async #transact(replica: ReturnType<typeof storePath>, random: Random): Promise<void> {
     const { store } = this.cluster;
     const prefix = `${this.prefix}/`;
     const request = { type: 'range', query: rangeQuery(prefixRange(prefix)), serializable: true } as const;
-    const { keyValues } = await store.request(request, 'range');
+    const { keyValues } = await store.request(request, 'range', { replica, timeoutMs });
     for (let count = 0; count < transactionsEach; count += 1)
-      await attempt(() => store.transaction(drawTransaction(prefix, keyValues, this.nextName(), random)));
+      await attempt(() =>
+        store.transaction(drawTransaction(prefix, keyValues, this.nextName(), random), { replica, timeoutMs }),
+      );
   }
 }
