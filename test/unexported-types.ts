@@ -40,7 +40,7 @@ function neededBy({ file, name }: Declared): Declared[] {
   const used = declarations
     .filter((match) => match.groups?.['name'] === name)
     // Comments name what they like, and nobody but the package itself calls a constructor.
-    .flatMap(([whole]) => whole.replaceAll(/\/\*[\s\S]*?\*\/|^ {4}constructor\(.*$/gm, '').match(/\b[A-Z]\w+/g) ?? []);
+    .flatMap(([whole]) => whole.replaceAll(/\/\*[\s\S]*?\*\/|^\tconstructor\(.*$/gm, '').match(/\b[A-Z]\w+/g) ?? []);
   return [...new Set(used)].flatMap((each) => places.get(each) ?? []);
 }
 
