@@ -71,7 +71,8 @@ export const catchUpBytes = 8 * 1024 * 1024;
 /** Unacknowledged chunks of a snapshot in transit. */
 export const snapshotWindowChunks = 16;
 
-/** The time without an acknowledgement after which a snapshot transfer is given up. */
+/** The times without an acknowledgement after which chunks are first repeated, and their transfer is given up. */
+export const snapshotRepeatMs = 100;
 export const snapshotStallMs = 2_000;
 
 /**

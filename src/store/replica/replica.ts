@@ -138,7 +138,7 @@ export class Replica {
     this.#reads.expire(nowMs);
     this.#reads.retry(nowMs);
     this.#proposer.retry(nowMs);
-    this.#log.dropStalledTransfers(nowMs);
+    this.#log.retryTransfers(nowMs);
     this.#lessor.tick(nowMs);
     this.#checkSpace();
   }

@@ -166,12 +166,13 @@ export class ReplicatedLog {
   }
 
   /**
-   * Gives up snapshot transfers without progress. Raft starts them again when the peer sends something. Call it
-   * regularly.
+   * Repeats lost chunks, and gives up snapshot transfers without progress. Raft starts them again when the peer sends
+   * something. Call it regularly.
    */
-  dropStalledTransfers(nowMs: MonotonicMs): void {
+  retryTransfers(nowMs: MonotonicMs): void {
     this.#nowMs = nowMs;
     for (const peer of this.#transfers.takeStalled(nowMs)) this.raft.snapshotDelivered(peer, false);
+    for (const chunk of this.#transfers.takeOverdue(nowMs)) this.#send(chunk);
   }
 
   receiveChunk(chunk: PeerMessage & { readonly type: 'snapshotChunk' }): void {

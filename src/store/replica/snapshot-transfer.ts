@@ -1,13 +1,14 @@
 /**
  * Sends a state to a follower that the log cannot bring up to date any more. The state is sent in chunks with a window.
- * Lost chunks are not repeated: the transfer stalls and is given up, and Raft asks for a new one.
+ * Chunks without an acknowledgement are repeated. If that does not help, the transfer is given up, and Raft asks for a
+ * new one.
  */
 import { assert } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import { mark } from '../../base/marks.ts';
 import type { Message, ReplicaId } from '../raft/message.ts';
 import { firstAskNumber } from './ask-numbers.ts';
-import { snapshotStallMs, snapshotWindowChunks } from './limits.ts';
+import { snapshotRepeatMs, snapshotStallMs, snapshotWindowChunks } from './limits.ts';
 import type { PeerMessage } from './peer-message.ts';
 import { type StateExport, StateImport } from './state-snapshot.ts';
 
@@ -21,10 +22,11 @@ export class OutgoingSnapshot {
   readonly #source: StateExport;
   readonly #message: SnapshotMessage;
   #next: Uint8Array | null;
-  #sent = 0;
+  readonly #unacknowledged: Chunk[] = [];
   #received = 0;
-  /** Null until the first call of `isStalled`. */
+  /** Null until the time is first looked at. */
   #progressAtMs: MonotonicMs | null = null;
+  #repeatAfterMs = snapshotRepeatMs;
 
   constructor(message: SnapshotMessage, transfer: number, source: StateExport) {
     this.to = message.to;
@@ -38,37 +40,54 @@ export class OutgoingSnapshot {
   /** Returns the next chunks that fit into the window. */
   takeChunks(): Chunk[] {
     const chunks: Chunk[] = [];
-    while (this.#next !== null && this.#sent - this.#received < snapshotWindowChunks) {
+    const window = this.#unacknowledged;
+    while (this.#next !== null && window.length < snapshotWindowChunks) {
       const bytes = this.#next;
       this.#next = this.#source.next();
       const last = this.#next === null ? this.#message : null;
       const { from, to } = this.#message;
-      chunks.push({ type: 'snapshotChunk', from, to, transfer: this.transfer, sequence: this.#sent, bytes, last });
-      this.#sent += 1;
+      const sequence = this.#received + window.length;
+      const chunk: Chunk = { type: 'snapshotChunk', from, to, transfer: this.transfer, sequence, bytes, last };
+      chunks.push(chunk);
+      window.push(chunk);
     }
-    const unacknowledged = this.#sent - this.#received;
-    assert(unacknowledged >= 0 && unacknowledged <= snapshotWindowChunks, 'chunks fit the window', { unacknowledged });
+    assert((window[0]?.sequence ?? this.#received) === this.#received, 'the window begins at the first missing chunk');
     return chunks;
+  }
+
+  /** Returns the chunks to send again. The pauses double, because the receiver may only be slow. */
+  takeOverdue(nowMs: MonotonicMs): readonly Chunk[] {
+    const waitedMs = this.#waitedMs(nowMs);
+    if (waitedMs < this.#repeatAfterMs) return [];
+    this.#repeatAfterMs = 2 * waitedMs;
+    return [...this.#unacknowledged];
   }
 
   /** Notes that all chunks below `received` have arrived. Returns true if these are all chunks. */
   progress(received: number, nowMs: MonotonicMs): boolean {
-    if (received > this.#received && received <= this.#sent) {
+    const count = received - this.#received;
+    if (count > 0 && count <= this.#unacknowledged.length) {
+      this.#unacknowledged.splice(0, count);
       this.#received = received;
       this.#progressAtMs = nowMs;
+      this.#repeatAfterMs = snapshotRepeatMs;
     }
-    return this.#next === null && this.#received === this.#sent;
+    return this.#next === null && this.#unacknowledged.length === 0;
   }
 
-  /** Returns whether there was no acknowledgement for too long, counted from the first call. */
+  /** Returns whether there was no acknowledgement for too long. */
   isStalled(nowMs: MonotonicMs): boolean {
-    this.#progressAtMs ??= nowMs;
-    return nowMs - this.#progressAtMs >= snapshotStallMs;
+    return this.#waitedMs(nowMs) >= snapshotStallMs;
   }
 
   /** Releases the state. */
   close(): void {
     this.#source.close();
+  }
+
+  #waitedMs(nowMs: MonotonicMs): number {
+    this.#progressAtMs ??= nowMs;
+    return nowMs - this.#progressAtMs;
   }
 }
 
@@ -178,6 +197,11 @@ export class SnapshotTransfers {
       received: incoming.received,
     };
     return { reply, received };
+  }
+
+  /** Returns the chunks that may have been lost. */
+  takeOverdue(nowMs: MonotonicMs): Chunk[] {
+    return [...this.#outgoing.values()].flatMap((outgoing) => outgoing.takeOverdue(nowMs));
   }
 
   /** Gives up the transfers without progress, and returns their peers. */

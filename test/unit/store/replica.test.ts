@@ -199,6 +199,19 @@ test('a replica that was away too long catches up by a snapshot, and its watcher
   expect(pulled?.type === 'events' ? pulled.events.length : 0).toBe(60);
 });
 
+test('a snapshot of many chunks arrives although a fifth of all messages is lost', () => {
+  const group = new StoreGroup({ seed: 11, settings: { snapshotEveryEntries: 20, catchUpEntries: 5 } });
+  const leader = group.untilLeader();
+  const slow = [1, 2, 3].find((id) => id !== leader.id) as number;
+  for (const other of [1, 2, 3]) group.cut.add(`${other}>${slow}`);
+  for (let index = 0; index < 60; index += 1) group.call(leader.id, put(`k${index}`, 'x'.repeat(60_000)));
+  const { applied } = leader.status();
+  group.cut.clear();
+  group.lossChance = 0.2;
+  group.runUntil(() => group.replica(slow).status().applied >= applied);
+  expect(group.replica(slow).status().snapshotIndex).toBeGreaterThan(20);
+});
+
 test('a new member is added as learner, catches up, is promoted and counts; an old one is removed', () => {
   const group = new StoreGroup({ seed: 12, settings: { snapshotEveryEntries: 20, catchUpEntries: 5 } });
   group.untilLeader();
