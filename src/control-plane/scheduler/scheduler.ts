@@ -146,7 +146,7 @@ export class Scheduler {
       // The API can show a pod without the node that it had, after the store was restored or from a server that lags
       // behind.
       this.snapshot.removePod(uid);
-      this.#followNomination(info, waiting);
+      this.#followNomination(info, waiting, nowMs);
       this.#queue.set(info, nowMs);
     }
   }
@@ -179,8 +179,8 @@ export class Scheduler {
       const { rejectors } = outcome.diagnosis;
       // Without nodes no plugin has rejected the pod. Then events for any of its filters matter.
       const concerned = rejectors.size > 0 ? rejectors : new Set(plugins.rejecting.keys());
-      this.#queue.giveBack(pod.uid, { type: 'rejected', rejectors: concerned }, nowMs);
       const nomination = this.#nominate(pod, outcome.nomination, nowMs);
+      this.#queue.giveBack(pod.uid, { type: 'rejected', rejectors: concerned }, nowMs);
       const message = diagnosisMessage(outcome.diagnosis);
       return { type: 'rejected', pod, reason: 'Unschedulable', message, nomination, because };
     }
@@ -238,7 +238,7 @@ export class Scheduler {
 
   #settle(decision: BindDecision, nowMs: MonotonicMs): Decision {
     const { pod, nodeName, because } = decision;
-    this.snapshot.nominations.delete(pod.uid);
+    this.#endNomination(pod.uid, nowMs, nodeName);
     this.snapshot.assume(pod, nodeName);
     const refusal = this.#reserve(decision);
     if (refusal === null) {
@@ -256,36 +256,47 @@ export class Scheduler {
     if (found === null || found.type === 'pending') return keep;
     const { nominations } = this.snapshot;
     if (found.type === 'helpless') {
-      nominations.delete(pod.uid);
+      this.#endNomination(pod.uid, nowMs);
       return clear;
     }
     const { nodeName, victims } = found;
     mark('preemptionBegun');
     const displaced = [...nominations.on(nodeName).values()].filter(({ priority }) => priority < pod.priority);
     for (const { uid } of displaced) {
-      nominations.delete(uid);
+      this.#endNomination(uid, nowMs);
       this.#queue.release(uid, nowMs);
     }
+    this.#endNomination(pod.uid, nowMs, nodeName);
     nominations.set(pod, nodeName);
     return { type: 'set', nodeName, victims, displaced };
+  }
+
+  /** Other pods can have the room that was kept for the pod, unless it goes on to that same node. */
+  #endNomination(uid: string, nowMs: MonotonicMs, nextNodeName = ''): void {
+    const { nominations } = this.snapshot;
+    const nodeName = nominations.nodeNameOf(uid);
+    if (nodeName === undefined) return;
+    const pod = must(nominations.on(nodeName).get(uid), 'a nominated pod is known at its node');
+    nominations.delete(uid);
+    if (nodeName !== nextNodeName) this.happened({ type: 'podGone', pod }, nowMs);
   }
 
   /**
    * Takes the nomination in a pod's status. An earlier scheduler may have written it, or this one, whose own state may
    * be newer.
    */
-  #followNomination(info: PodInfo, former: PodInfo | undefined): void {
+  #followNomination(info: PodInfo, former: PodInfo | undefined, nowMs: MonotonicMs): void {
     const { nominations } = this.snapshot;
     const told = info.pod.status?.nominatedNodeName ?? '';
     const toldBefore = former?.pod.status?.nominatedNodeName ?? '';
     const nodeName = told === toldBefore ? (nominations.nodeNameOf(info.uid) ?? '') : told;
-    if (nodeName === '') nominations.delete(info.uid);
-    else nominations.set(info, nodeName);
+    this.#endNomination(info.uid, nowMs, nodeName);
+    if (nodeName !== '') nominations.set(info, nodeName);
   }
 
   #placed(info: PodInfo, nodeName: string, nowMs: MonotonicMs): void {
     const former = this.snapshot.placementOf(info.uid);
-    this.snapshot.nominations.delete(info.uid);
+    this.#endNomination(info.uid, nowMs, nodeName);
     this.snapshot.setPod(info, nodeName);
     this.#queue.delete(info.uid);
     const isNew = former === undefined || former.isAssumed || former.nodeName !== nodeName;
@@ -298,7 +309,7 @@ export class Scheduler {
   #remove(pod: Pod, nowMs: MonotonicMs): void {
     const uid = uidOf(pod);
     const placement = this.snapshot.placementOf(uid);
-    this.snapshot.nominations.delete(uid);
+    this.#endNomination(uid, nowMs);
     this.snapshot.removePod(uid);
     this.#queue.delete(uid);
     if (placement !== undefined) {

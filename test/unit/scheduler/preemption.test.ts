@@ -210,6 +210,7 @@ const displaced = (victim: Pod): Pod => {
 };
 
 describe('nominations', () => {
+  const gated = { schedulingGates: [{ name: 'later' }] };
   const full = (): Scheduler => {
     const it = world();
     it.nodeSet(node('a', { cpu: '2' }), at(0));
@@ -270,13 +271,27 @@ describe('nominations', () => {
   test('what an earlier scheduler nominated is known from the status', () => {
     const it = world();
     it.nodeSet(node('a', { cpu: '2' }), at(0));
-    const waiting = pod('preemptor', { ...high, schedulingGates: [{ name: 'later' }] });
+    const waiting = pod('preemptor', { ...high, ...gated });
     it.podSet({ ...waiting, status: { nominatedNodeName: 'a' } }, at(0));
     it.podSet(pod('rival', { cpu: '2', priority: 50 }), at(0));
     expect(rejected(it, 0).message).toContain('1 Insufficient cpu');
     it.podSet(waiting, at(2_000));
     it.podSet(pod('rival', { cpu: '2', priority: 50, labels: { changed: 'yes' } }), at(2_000));
     expect(it.next(at(2_000))).toMatchObject({ type: 'bind', pod: { key: 'default/rival' } });
+  });
+
+  test.each([
+    ['is deleted', (it) => it.podDeleted(pod('preemptor', high), at(2_000))],
+    ['runs elsewhere', (it) => it.podSet(placed(pod('preemptor', high), 'b'), at(2_000))],
+    ['loses its nomination', (it) => it.podSet(pod('preemptor', { ...high, ...gated }), at(2_000))],
+  ])('a pod gets the room that was kept for another one, which %s', (_name, change) => {
+    const it = world();
+    it.nodeSet(node('a', { cpu: '2' }), at(0));
+    it.podSet({ ...pod('preemptor', { ...high, ...gated }), status: { nominatedNodeName: 'a' } }, at(0));
+    it.podSet(pod('rival', { cpu: '2', priority: 50 }), at(0));
+    expect(rejected(it, 0).message).toContain('1 Insufficient cpu');
+    change(it);
+    expect(it.next(at(2_000))).toMatchObject({ type: 'bind', nodeName: 'a', pod: { key: 'default/rival' } });
   });
 
   test('a nomination that helps no more is cleared', () => {
