@@ -38,6 +38,17 @@ test('a pod must be bound as soon as its affinity and its spread allow a node', 
   expect(debtsOf('scheduler', node('n1'), node('n2'), first, spread)).toContain('although n2 can run it');
 });
 
+test('a pod must preempt others, but not while it waits for its victims on another node', () => {
+  const small = (name: string): object => object('v1', 'Node', name, {}, { allocatable: { pods: '1' } });
+  const victim = pod('a', { nodeName: 'dead' });
+  const leaving = { ...victim, metadata: { ...victim.metadata, deletionTimestamp: '1970-01-01T00:00:01Z' } };
+  const preemptor = { ...pod('c', { priority: 1 }), status: { ...unscheduled, nominatedNodeName: 'dead' } };
+  const others = [small('n1'), small('dead'), pod('b', { nodeName: 'n1' }), preemptor];
+  expect(debtsOf('scheduler', ...others, victim)).toContain('although n1 can run it');
+  expect(debtsOf('scheduler', ...others, leaving)).toBe('');
+  expect(debtsOf('scheduler', ...others, leaving, small('n2'))).toContain('although n2 can run it');
+});
+
 test('a pod must leave a node that has a taint or is gone', () => {
   const tainted = node('n1', { taints: [{ key: 'own', effect: 'NoExecute' }] });
   const tolerant = pod('b', { nodeName: 'n1', tolerations: [{ operator: 'Exists' }] });

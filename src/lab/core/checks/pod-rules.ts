@@ -94,7 +94,10 @@ export function admits(node: Node, pod: Pick<Pod, 'spec'>): boolean {
   );
 }
 
-/** Pods of lower priority make room, unless the node is in the middle of that or of a resize. */
+/**
+ * Pods of lower priority make room, unless the node is in the middle of that or of a resize. A pod waits for its victims
+ * before it looks for others, even if their node is dead.
+ */
 function hasRoom(node: Node, pod: Pod, state: ClusterState): boolean {
   const name = nameOf(node);
   if (state.healthOf(name) !== 'live' || node.spec?.unschedulable || !admits(node, pod)) return false;
@@ -104,7 +107,9 @@ function hasRoom(node: Node, pod: Pod, state: ClusterState): boolean {
   const bound = state.podsOn(name).filter((each) => !hasEnded(each));
   if (bound.some(isResized) || state.all<Pod>('Pod').some(isNominated)) return false;
   const { priority = 0, preemptionPolicy } = pod.spec;
-  const preempts = preemptionPolicy !== 'Never' && bound.every(isActive);
+  const nominated = pod.status?.nominatedNodeName;
+  const awaitsVictims = nominated !== undefined && state.podsOn(nominated).some(isBeingDeleted);
+  const preempts = preemptionPolicy !== 'Never' && !awaitsVictims && bound.every(isActive);
   return fits(node, [pod, ...bound.filter(({ spec }) => !preempts || (spec.priority ?? 0) >= priority)]);
 }
 
