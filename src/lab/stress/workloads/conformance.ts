@@ -79,7 +79,10 @@ export class Conformance extends Workload {
     const decided = this.#runs.filter((run) => (run.fault === null ? run.state === 'ended' : blamed.includes(run)));
     for (const [promise, runs] of groupBy(decided, (run) => run.promise)) {
       const invariant = this.invariant(promise);
-      for (const { fault } of runs) invariant.note(fault);
+      for (const { fault } of runs) {
+        if (this.faults !== null) invariant.note(fault);
+        else if (fault !== null) invariant.doubt = `${fault}; the faults of a function may explain that, so use a plan`;
+      }
     }
   }
 
@@ -87,10 +90,11 @@ export class Conformance extends Workload {
     for (const run of this.#last.values()) await run.clear();
   }
 
-  /** Returns whether the faults have left the spec a way to hold. */
+  /** Returns whether the known faults have left the spec a way to hold. */
   #isFair({ usedNodes }: SpecRun): boolean {
-    if (this.faults === null || this.faults.some(({ fault }) => spoiling.has(fault))) return false;
-    const unbroken = unbrokenNodes([...usedNodes], this.faults);
+    const faults = this.faults ?? [];
+    if (faults.some(({ fault }) => spoiling.has(fault))) return false;
+    const unbroken = unbrokenNodes([...usedNodes], faults);
     return [...usedNodes].every((node) => unbroken.has(node) && !this.#lost.has(node));
   }
 

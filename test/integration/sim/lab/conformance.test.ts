@@ -15,13 +15,18 @@ test('each spec holds, and the objects are removed', async () => {
   expect(await cluster.api.list('nodes')).toHaveLength(3);
 });
 
-test('a state that does not come and a forbidden one violate their specs', async () => {
-  await using cluster = await Cluster.start({ masters: 1, nodes: 3, simulated: { seed: 2 } });
+async function startForgetful(): Promise<Cluster> {
+  const cluster = await Cluster.start({ masters: 1, nodes: 3, simulated: { seed: 2 } });
   const create = cluster.api.create.bind(cluster.api);
   cluster.api.create = ({ spec, ...object }, options) => {
     const kept = { ...spec, activeDeadlineSeconds: undefined, readinessGates: undefined };
     return create({ ...object, ...(spec && { spec: kept }) }, options);
   };
+  return cluster;
+}
+
+test('a state that does not come and a forbidden one violate their specs', async () => {
+  await using cluster = await startForgetful();
   const { findings } = await stress(cluster, everySpec);
   const violated = findings
     .filter(({ outcome }) => outcome !== 'holds')
@@ -30,6 +35,13 @@ test('a state that does not come and a forbidden one violate their specs', async
     ['a pod fails at its deadline', expect.stringContaining('Pod pod: .status.phase is "Running" instead of "Failed"')],
     ['a pod with a readiness gate is Ready only with that condition', expect.stringContaining('a forbidden state')],
   ]);
+});
+
+test('with faults from a function, a failed spec leaves the verdict unknown', async () => {
+  await using cluster = await startForgetful();
+  const { outcome, text } = await stress(cluster, { ...everySpec, faults: async () => {} });
+  expect(outcome).toBe('unknown');
+  expect(text).toContain('UNKNOWN   conformance: a pod fails at its deadline');
 });
 
 test('a cluster without the parts that the specs need is refused', async () => {
