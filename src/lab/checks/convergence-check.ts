@@ -4,7 +4,7 @@ import type { ApiClient } from '../../cluster/api/api-client.ts';
 import { buildRequest } from '../../cluster/api/build-request.ts';
 import { StoreRequestError } from '../../cluster/api/store-client.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { hasDefaultScheduler } from '../../cluster/options/default-parts.ts';
+import { hasDefaultScheduler, hasSimulatedContainers } from '../../cluster/options/default-parts.ts';
 import { neededParts } from '../../cluster/options/master-options.ts';
 import { storePath } from '../../cluster/topology/names.ts';
 import { type KubeObject, nameOf, uidOf } from '../../kubernetes/api/object-meta.ts';
@@ -172,20 +172,16 @@ export class ConvergenceCheck {
 
   #stateOf(stored: readonly KeyValue[], { nodes }: Core): ClusterState {
     const { options, clock } = this.#cluster.inspection;
-    const { stages, runtime, machines } = options;
     const components = [
       ...options.controllers,
       hasDefaultScheduler(options) ? 'scheduler' : '',
-      stages.manifests.length > 0 ? '' : 'kubelet',
+      options.stages.manifests.length > 0 ? '' : 'kubelet',
     ];
-    const hasSimulatedContainers = [{ runtime }, ...machines].every(
-      (each) => (each.runtime ?? runtime) === 'simulated',
-    );
     const objects = stored.map((each) => this.#objects.of(each)).filter(({ metadata }) => metadata.uid !== undefined);
     return new ClusterState(objects, {
       components: new Set(components),
       nodes,
-      hasSimulatedContainers,
+      hasSimulatedContainers: hasSimulatedContainers(options),
       wallMs: clock.wallMs(),
     });
   }

@@ -95,8 +95,8 @@ export function admits(node: Node, pod: Pick<Pod, 'spec'>): boolean {
 }
 
 /**
- * Pods of lower priority make room, unless the node is in the middle of that or of a resize. A pod waits for its victims
- * before it looks for others, even if their node is dead.
+ * Pods of lower priority make room, unless the node is in the middle of that or of a resize. A pod waits for its
+ * victims before it looks for others, even if their node is dead.
  */
 function hasRoom(node: Node, pod: Pod, state: ClusterState): boolean {
   const name = nameOf(node);

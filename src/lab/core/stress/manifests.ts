@@ -37,7 +37,6 @@ const apiVersions = {
   PriorityClass: 'scheduling.k8s.io/v1',
   CSINode: 'storage.k8s.io/v1',
   StorageClass: 'storage.k8s.io/v1',
-  VolumeAttachment: 'storage.k8s.io/v1',
   Widget: 'stress.threemaster.dev/v1',
 } as const;
 

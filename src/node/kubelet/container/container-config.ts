@@ -36,12 +36,17 @@ type Settings =
   | { readonly type: 'made'; readonly values: Values; readonly mounts: readonly Mount[] }
   | Exclude<Environment, { type: 'made' }>;
 
+/** Returns the name of a pod in messages. Models kubernetes pkg/kubelet/util/format. */
+export function formatPod(pod: PodScope['pod']): string {
+  return `${nameOf(pod)}_${namespaceOf(pod)}(${uidOf(pod)})`;
+}
+
 export function settingsOf(spec: Container, scope: PodScope, files?: EnvFiles): Settings {
   const environment = environmentOf(spec, scope, files);
   if (environment.type !== 'made') return environment;
   const { mustNotBeRoot, uid } = rightsOf(spec, scope.pod);
   if (mustNotBeRoot === true && uid === 0) {
-    const place = `pod: "${nameOf(scope.pod)}_${namespaceOf(scope.pod)}(${uidOf(scope.pod)})", container: ${spec.name}`;
+    const place = `pod: "${formatPod(scope.pod)}", container: ${spec.name}`;
     return { type: 'missing', message: `container's runAsUser breaks non-root policy (${place})` };
   }
   const { values } = environment;

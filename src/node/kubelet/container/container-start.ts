@@ -7,11 +7,10 @@
 
 import { assert } from '../../../base/assert.ts';
 import { goDuration } from '../../../base/go-duration.ts';
-import { nameOf, namespaceOf, uidOf } from '../../../kubernetes/api/object-meta.ts';
 import { type MountedImage, pullTimeoutMs } from '../../../kubernetes/protocol/runtime.ts';
 import type { PodScope } from '../context/pod-context.ts';
 import type { Turn } from '../context/turn.ts';
-import { containerConfigOf, type FoundParts, imageVolumesOf, settingsOf } from './container-config.ts';
+import { containerConfigOf, type FoundParts, formatPod, imageVolumesOf, settingsOf } from './container-config.ts';
 import { runHook } from './container-hook.ts';
 import { awaitsPullSecrets, findImage, showPullBackoff } from './container-image.ts';
 import { begin, finish, retryLater } from './container-operation.ts';
@@ -52,7 +51,7 @@ function isBackingOff(record: ContainerRecord, { pod }: PodScope, turn: Turn): b
   const waitMs = record.crashBackoff.waitMs(instance.sinceMs);
   const untilMs = instance.sinceMs + waitMs;
   if (turn.nowMs >= untilMs) return false;
-  const name = `${nameOf(pod)}_${namespaceOf(pod)}(${uidOf(pod)})`;
+  const name = formatPod(pod);
   const what = `restarting failed container=${record.spec.name} pod=${name}`;
   record.waiting = { reason: 'CrashLoopBackOff', message: `back-off ${goDuration(Math.round(waitMs))} ${what}` };
   if (record.reportedBackoffOf !== instance.id) {

@@ -12,20 +12,12 @@ export function podPhaseOf(
   // A pod that has finished is not initialized again if its sandbox is gone.
   const hasFinished = main.every((record) => record.instance?.state === 'exited' && !isRestarted(record, policy));
   if (!isInitialized && !hasFinished) return hasInitFailed(init, policy) ? 'Failed' : 'Pending';
-  let running = 0;
-  let stopped = 0;
-  let succeeded = 0;
-  for (const record of main) {
-    if (record.instance?.state === 'running') running += 1;
-    else if (record.instance?.state === 'exited') {
-      stopped += 1;
-      if (hasSucceeded(record)) succeeded += 1;
-    } else if (record.lastExit !== null) stopped += 1;
-    // A container that has never run keeps the pod pending.
-    else return 'Pending';
-  }
-  if (running > 0 || !hasFinished) return 'Running';
-  return succeeded === stopped ? 'Succeeded' : 'Failed';
+  if (hasFinished) return main.every(hasSucceeded) ? 'Succeeded' : 'Failed';
+  return main.every(hasRun) ? 'Running' : 'Pending';
+}
+
+function hasRun({ instance, lastExit }: ContainerRecord): boolean {
+  return instance?.state === 'running' || instance?.state === 'exited' || lastExit !== null;
 }
 
 /** An init container that failed for good fails the pod. */
