@@ -166,8 +166,9 @@ export class ConvergenceCheck {
     return [...debts, ...found.flat(), ...this.#informerDebts(members)];
   }
 
+  /** A master may have left since the core was found. */
   #withPart({ masters }: Core, part: 'store' | 'apiserver'): readonly string[] {
-    return masters.filter((master) => this.#cluster.inspection.roster.has(master, part));
+    return this.#cluster.inspection.roster.withPart(part).filter((master) => masters.includes(master));
   }
 
   #stateOf(stored: readonly KeyValue[], { nodes }: Core): ClusterState {

@@ -279,3 +279,15 @@ test('what a user leaves unfinished is no violation, and the checks do not wait 
   expect(verdict.findings.filter(({ outcome }) => outcome !== 'holds')).toEqual([]);
   expect(cluster.nowMs()).toBeLessThan(10_000);
 });
+
+test('a master can leave in the middle of the final check', async () => {
+  await using cluster = await Cluster.start({ masters: 3, nodes: 0, simulated: { seed: 1 } });
+  const request = cluster.store.request.bind(cluster.store);
+  cluster.store.request = async (asked, ...rest) => {
+    if (asked.type === 'status') await cluster.removeMaster('master-2');
+    return request(asked, ...rest);
+  };
+  const { outcome, text } = await stress(cluster, { workloads: ['registers'], seconds: 1 });
+  expect(outcome, text).toBe('ok');
+  expect(cluster.masters()).toEqual(['master-0', 'master-1']);
+});
