@@ -11,6 +11,7 @@
 
 import { membersOf } from '../../store/raft/membership.ts';
 import {
+  forgetStep,
   handOverStep,
   joinStep,
   leaveStep,
@@ -78,6 +79,8 @@ const leaveTimeoutMs = 15_000;
 /** The time limit for one attempt to finish an interrupted join or removal, and the pause before the next attempt. */
 const finishTimeoutMs = 3_000;
 const finishAgainMs = 1_000;
+/** A follower that is far behind delays the end of a removed replica by at most this time. */
+const forgetTimeoutMs = 3_000;
 const requestTimeoutMs = 1_000;
 const pollMs = 20;
 
@@ -152,9 +155,7 @@ export class Masters {
       return step.type === 'wait' ? { type: 'done' } : step;
     };
     const endMs = this.#sources.fabric.monotonicMs() + this.#sources.options.timing.writeTimeoutMs;
-    await this.#carryOut(plan, { what: name, endMs }).catch((error: unknown) => {
-      if (!(error instanceof MembershipError && error.code === 'timeout')) throw error;
-    });
+    await this.#carryOut(plan, { what: name, endMs }).catch(ignoreTimeout);
   }
 
   optionsOf(name: string): MasterOptions {
@@ -320,6 +321,7 @@ export class Masters {
     await end(serving);
     await launcher.removeDesigns(serving);
     await this.#removeReplica(name, endMs);
+    await this.#untilForgotten(name);
     await this.#removeParts(name);
     await roster.remove(name);
     emit({ type: 'masterRemoved', wallMs: fabric.wallMs(), name });
@@ -369,6 +371,13 @@ export class Masters {
       endMs,
       isLast: (reply) => reply.type === 'members' && !membersOf(reply.membership).includes(replica),
     });
+  }
+
+  async #untilForgotten(name: string): Promise<void> {
+    const { roster, fabric } = this.#sources;
+    if (!roster.has(name, 'store')) return;
+    const plan: Planner = (statuses) => forgetStep(replicaIdOf(name), statuses);
+    await this.#carryOut(plan, { what: name, endMs: fabric.monotonicMs() + forgetTimeoutMs }).catch(ignoreTimeout);
   }
 
   #finishLater(): void {
@@ -434,6 +443,10 @@ function learnerStep(...given: Parameters<typeof joinStep>): MemberStep {
 
 function pathsOf({ actors }: ThreadDesign): readonly string[] {
   return actors.map(({ path }) => path);
+}
+
+function ignoreTimeout(error: unknown): void {
+  if (!(error instanceof MembershipError && error.code === 'timeout')) throw error;
 }
 
 /** Returns a StoreRequestError as a value. Throws any other error, because it is a bug. */

@@ -71,6 +71,18 @@ export function leaveStep(replica: ReplicaId, statuses: readonly StoreStatus[]):
   return leader.id === replica ? handOverStep(replica, statuses) : request({ type: 'memberRemove', replica });
 }
 
+/**
+ * Waits until the followers know that `replica` was removed. Until then they need its vote if the leader fails, so it
+ * must go on running.
+ */
+export function forgetStep(replica: ReplicaId, statuses: readonly StoreStatus[]): MemberStep {
+  const leader = leaderAmong(statuses);
+  if (leader === undefined) return noLeader;
+  const others = [leader, ...followersOf(leader, statuses)];
+  const isForgotten = others.every(({ membership }) => !membership.voters.includes(replica));
+  return isForgotten && lossComplaint(replica, statuses) === null ? done : wait('the others still count on its vote');
+}
+
 /** Returns the next step for another replica to lead in place of `replica`. */
 export function handOverStep(replica: ReplicaId, statuses: readonly StoreStatus[]): MemberStep {
   const leader = leaderAmong(statuses);

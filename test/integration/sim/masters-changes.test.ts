@@ -82,6 +82,17 @@ test('a leave amid which the majority dies goes on by itself', async () => {
   await cluster.ready();
 });
 
+test('the leader can fail as soon as a master is removed, although its messages were slow', async () => {
+  await using cluster = await Cluster.start({ simulated: { seed: 5 }, masters: 4, nodes: 0 });
+  const leader = await cluster.leader();
+  const [removed, ...staying] = cluster.masters().filter((name) => name !== leader.name);
+  await cluster.disturb(...staying.map((to) => ({ from: leader.name, to, delayMinMs: 80, delayMaxMs: 80 })));
+  await cluster.removeMaster(removed);
+  expect((await cluster.storeStatuses()).map(({ membership }) => membership.voters.length)).toEqual([3, 3, 3]);
+  await leader.pause();
+  expect(staying).toContain((await cluster.waitForNewLeader(leader)).name);
+});
+
 test('changes that are asked for at once are made one after the other', async () => {
   await using cluster = await Cluster.start({ simulated: { seed: 4 }, masters: 2, nodes: 0 });
   const [one, two] = await Promise.all([

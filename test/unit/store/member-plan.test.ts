@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { membershipOf } from '../../../src/store/raft/membership.ts';
 import type { LogIndex, ReplicaId, Term } from '../../../src/store/raft/message.ts';
 import {
+  forgetStep,
   joinStep,
   leaveStep,
   lossComplaint,
@@ -87,6 +88,19 @@ test.each([
   ],
 ])('a leave when %s', (_when, observed, step) => {
   expect(leaveStep(1 as ReplicaId, observed)).toEqual(step);
+});
+
+const unaware = { membership: membershipOf(ids([1, 2, 3, 4])) };
+const cutOff = { ...unaware, leader: 0 as ReplicaId };
+
+test.each([
+  ['all know it', statuses(three, [1, 2, 3]), done],
+  ['nobody leads', statuses({ ...three, leader: 0 }, [2, 3]), wait],
+  ['a follower does not know it', statuses(three, [1, 2, 3], { 3: unaware }), wait],
+  ['only one that is cut off does not know it', statuses(three, [1, 2, 3], { 3: cutOff }), done],
+  ['only the leader answers', statuses(three, [1]), wait],
+])('after a removal, when %s', (_when, observed, step) => {
+  expect(forgetStep(4 as ReplicaId, observed)).toEqual(step);
 });
 
 test.each([
