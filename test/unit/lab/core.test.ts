@@ -45,3 +45,9 @@ test('a master that leads with the only other voter it reaches leaves the rest w
   const rules = ['master-1', 'master-3', 'master-4'].map((to) => ({ from: 'master-2', to, drop: 1 }));
   expect(coreWith([], { masters: all, possibleVoters: all, rules }).masters).toEqual(['master-0']);
 });
+
+test('a master that is leaving may still lead', () => {
+  const staying = ['master-1', 'master-2'];
+  const rules = [{ from: 'master-0', to: 'master-1', drop: 1 }];
+  expect(coreWith([], { masters: staying, voters: staying, rules }).masters).toEqual(['master-2']);
+});

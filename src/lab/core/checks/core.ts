@@ -50,7 +50,8 @@ export function findCore(troubles: Troubles): Core {
   const mayLead = (master: string): boolean =>
     possibleVoters.filter((other) => isLinked(master, other)).length >
     voters.filter((other) => !isLinked(master, other)).length;
-  const leaders = masters.filter(mayLead);
+  // A master that joins or leaves can lead, too.
+  const leaders = [...new Set([...masters, ...possibleVoters])].filter(mayLead);
   const served = able.filter((master) => leaders.every((leader) => isLinked(master, leader)));
   const core = needed.every((owners) => owners.some((master) => served.includes(master))) ? served : [];
   const healthOf = (node: string): NodeHealth => {
