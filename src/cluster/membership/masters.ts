@@ -14,6 +14,7 @@ import {
   forgetStep,
   handOverStep,
   joinStep,
+  leaderAmong,
   leaveStep,
   lossComplaint,
   type MemberStep,
@@ -30,7 +31,7 @@ import { type CheckedOptions, ClusterOptionsError } from '../options/options.ts'
 import type { StatusReader } from '../reports/status.ts';
 import { type MasterDesign } from '../topology/masters.ts';
 import { type MemberList, type NewMaster } from '../topology/member-list.ts';
-import { replicaIdOf } from '../topology/names.ts';
+import { replicaIdOf, storePath } from '../topology/names.ts';
 import type { ThreadDesign } from '../topology/topology.ts';
 import { MembershipError } from './membership-error.ts';
 
@@ -404,15 +405,18 @@ export class Masters {
     let reason = 'the store does not answer';
     for (;;) {
       this.#assertNotStopping();
-      const step = plan(await status.storeStatuses());
+      const statuses = await status.storeStatuses();
+      const step = plan(statuses);
       if (step.type === 'done') return;
       if (step.type === 'wait') reason = step.reason;
       if (fabric.monotonicMs() >= endMs) throw new MembershipError('timeout', `${what}: ${reason}`);
       if (step.type === 'request') {
         await before?.(step.request);
-        const expected = step.request.type === 'transferLeadership' ? 'transferRequested' : 'members';
+        // Any replica accepts a transfer, even one that cannot pass it on.
+        const leader = step.request.type === 'transferLeadership' ? leaderAmong(statuses) : undefined;
+        const options = { timeoutMs: requestTimeoutMs, ...(leader && { replica: storePath(leader.name) }) };
         const outcome = await store
-          .request(step.request, expected, { timeoutMs: requestTimeoutMs })
+          .request(step.request, leader ? 'transferRequested' : 'members', options)
           .catch(storeFailure);
         if (outcome instanceof StoreRequestError) reason = outcome.message;
         else if (isLast?.(outcome) === true) return;

@@ -93,6 +93,15 @@ test('the leader can fail as soon as a master is removed, although its messages 
   expect(staying).toContain((await cluster.waitForNewLeader(leader)).name);
 });
 
+test.each([0, 1, 2])('the leader can leave although it cannot reach follower %i', async (index) => {
+  await using cluster = await Cluster.start({ simulated: { seed: 5 }, masters: 4, nodes: 0 });
+  const { name } = await cluster.leader();
+  const others = cluster.masters().filter((each) => each !== name);
+  await cluster.disturb({ from: name, to: others[index], drop: 1 }, { from: others[index], to: name, drop: 1 });
+  await cluster.removeMaster(name);
+  expect(cluster.masters()).toEqual(others);
+});
+
 test('changes that are asked for at once are made one after the other', async () => {
   await using cluster = await Cluster.start({ simulated: { seed: 4 }, masters: 2, nodes: 0 });
   const [one, two] = await Promise.all([
