@@ -1,26 +1,37 @@
 /**
  * Sends requests to a Service while its Deployment is updated and scaled. Pods and clients are on the last node. If
- * that node has no fault, no request may be lost, whatever happens to the masters.
+ * that node has no fault, no request may be lost, whatever happens to the masters. There is one exception, as in
+ * Kubernetes: with faults, the proxy may hear too late that a pod terminates, and a request can be cut off by its end.
  */
 
 import { Random } from '../../../base/random.ts';
 import { ClusterOptionsError } from '../../../cluster/options/options.ts';
+import { isBeingDeleted } from '../../../kubernetes/api/object-meta.ts';
 import type { Deployment } from '../../../kubernetes/kinds/deployment/strategy.ts';
 import type { Attempt } from '../../attempt.ts';
 import { attempt } from '../../attempt.ts';
 import { untouchedNodes } from '../../core/checks/history.ts';
 import { hostname } from '../../core/checks/pod-rules.ts';
 import { imagePatch, podSpec, quickProbe, replicatedSpec, serviceSpec } from '../../core/stress/manifests.ts';
+import { lastSegment } from '../../core/stress/names.ts';
 import { ServiceClient } from '../../service-client.ts';
 import { Workload } from '../workload.ts';
 import { rolloutFault } from './rollouts.ts';
+
+interface Loss {
+  readonly text: string;
+  /** A terminating pod had accepted the request. */
+  readonly isCutOff: boolean;
+}
 
 const changeChance = 0.02;
 
 export class Service extends Workload {
   readonly #node = this.cluster.nodes().at(-1) ?? '';
   readonly #client = new ServiceClient(this.cluster, this.#node);
-  readonly #lost: string[] = [];
+  readonly #losses: Loss[] = [];
+  /** The names of the pods that were deleted. */
+  readonly #terminating = new Set<string>();
   #version = 0;
 
   override async begin(): Promise<void> {
@@ -29,7 +40,7 @@ export class Service extends Workload {
       throw new ClusterOptionsError(
         'the workload service needs a simulated cluster with a node: pass simulated and nodes',
       );
-    // It finishes what it has begun when it is asked to end, as servers do.
+    // It still serves for a moment when it is asked to end, as servers do.
     const annotations = { 'threemaster.dev/ready-delay-ms': '50', 'threemaster.dev/stop-latency-ms': '100' };
     const place = { nodeSelector: { [hostname]: this.#node }, priorityClassName: 'system-cluster-critical' };
     const pod = podSpec({ readinessProbe: quickProbe }, { ...place, terminationGracePeriodSeconds: 30 });
@@ -37,25 +48,33 @@ export class Service extends Workload {
     const spec = { strategy, ...replicatedSpec(name, 2, pod, { annotations }) };
     await cluster.api.create(this.own('Deployment', name, { spec }));
     await cluster.api.create(this.own('Service', name, { spec: serviceSpec(name) }));
-    await this.settle(() => this.#ask());
+    await this.settle(async () => (await this.#ask())?.text ?? null);
+    this.follow(`/registry/pods/default/${name}-`, ({ key, value }) => {
+      if (value === null || isBeingDeleted(JSON.parse(value))) this.#terminating.add(lastSegment(key));
+    });
   }
 
   operate(_client: number, random: Random): Promise<Attempt<void>> {
     if (random.chance(changeChance)) void attempt(() => this.#change(random.pick([0, 0, 0, 0, 1, 2, 3, 4])));
     return this.measure(async () => {
-      const fault = await this.#ask();
-      if (fault !== null) throw new Error(this.#lost[this.#lost.push(fault) - 1]);
+      const loss = await this.#ask();
+      if (loss === null) return;
+      this.#losses.push(loss);
+      throw new Error(loss.text);
     });
   }
 
   override async judge(): Promise<void> {
-    if (untouchedNodes(this.cluster.nodes(), this.faults).has(this.#node))
-      this.invariant('a Service on a node without faults answers every request').conclude(this.#lost);
+    if (!untouchedNodes(this.cluster.nodes(), this.faults).has(this.#node)) return;
+    const losses = this.#losses.filter(({ isCutOff }) => !isCutOff || this.faults?.length === 0);
+    this.invariant('a Service on a node without faults answers every request').conclude(losses.map(({ text }) => text));
   }
 
-  async #ask(): Promise<string | null> {
+  async #ask(): Promise<Loss | null> {
     const outcome = await this.#client.get(`default/${this.prefix}`, 80);
-    return outcome.type === 'answered' ? null : `a request was ${outcome.type}: ${outcome.message}`;
+    if (outcome.type === 'answered') return null;
+    const isCutOff = outcome.type === 'lost' && this.#terminating.has(outcome.pod);
+    return { text: `a request was ${outcome.type}: ${outcome.message}`, isCutOff };
   }
 
   /**

@@ -291,3 +291,19 @@ test('a master can leave in the middle of the final check', async () => {
   expect(outcome, text).toBe('ok');
   expect(cluster.masters()).toEqual(['master-0', 'master-1']);
 });
+
+test('without controllers, requests reach a deleted pod until its end cuts them off', async () => {
+  await using cluster = await Cluster.start({ masters: 1, nodes: 1, simulated: { seed: 1 } });
+  cluster.events$.subscribe(async ({ type }) => {
+    if (type !== 'faultBegan') return;
+    const [pod] = await cluster.api.list('pods');
+    await cluster.api.delete(`pod/${pod.metadata.name}`);
+  });
+  const { outcome, text, workloads } = await stress(cluster, {
+    workloads: [{ run: 'service', rate: 2_000, clients: 32 }],
+    seconds: 0.5,
+    faults: { steps: [{ pause: 'master-0/controllers', for: '400ms' }] },
+  });
+  expect(outcome, text).toBe('ok');
+  expect(workloads[0].outcomes.failed?.count).toBeGreaterThan(0);
+});
