@@ -10,9 +10,17 @@ const algorithmsOfCurves: Readonly<Record<string, SignatureAlgorithm>> = {
 };
 const pemBlocks = /-----BEGIN ([A-Z0-9 ]+)-----[\s\S]+?-----END \1-----/g;
 
-/** Makes a key for a new cluster. */
+/**
+ * Makes a key for a new cluster. It is read from its text, because a generated KeyObject shares a lock with the job
+ * that made it. Node.js stops for ever if the garbage collector frees that job while the key is exported as a JWK.
+ */
 export function makeTokenKey(): TokenKey {
-  return tokenKeyFrom(generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey);
+  const { privateKey } = generateKeyPairSync('ec', {
+    namedCurve: 'P-256',
+    publicKeyEncoding: { type: 'spki', format: 'pem' },
+    privateKeyEncoding: { type: 'pkcs8', format: 'pem' },
+  });
+  return readTokenKey(privateKey);
 }
 
 /** Reads a private key. Throws if the text contains none, or one that cannot sign tokens. */
