@@ -2,6 +2,8 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { directFetch } from '../platform/system/direct-fetch.ts';
+import { Deadline, realTime } from '../waiting/deadline.ts';
+import { waitUntil } from '../waiting/wait-until.ts';
 
 export interface Purchases {
   readonly made: number;
@@ -46,13 +48,14 @@ export class Customer {
 
 /** Resolves when all parts of the shop answer. Proxies learn of a pod a moment after it has become ready. */
 export async function untilOpen(shop: string): Promise<void> {
-  const endMs = performance.now() + patienceMs;
+  const deadline = new Deadline(realTime, patienceMs);
   for (const path of ['/prices', '/sold']) {
-    const ask = (): Promise<string | null> => failureOf('GET', new URL(path, shop));
-    for (let failure = await ask(); failure !== null; failure = await ask()) {
-      if (performance.now() > endMs) throw new Error(`${path} of the shop does not answer: ${failure}`);
-      await delay(pauseMs);
-    }
+    let failure: string | null = null;
+    const isOpen = await waitUntil(deadline, async () => {
+      failure = await failureOf('GET', new URL(path, shop));
+      return failure === null;
+    });
+    if (!isOpen) throw new Error(`${path} of the shop does not answer: ${failure}`);
   }
 }
 

@@ -9,6 +9,8 @@ import type { Status } from '../kubernetes/api/status.ts';
 import { isNotFound } from '../kubernetes/api/status-errors.ts';
 import { isOutcomeUnknown } from '../kubernetes/api/store-failures.ts';
 import { AskFailedError } from '../runtime/actor/failure.ts';
+import { Deadline, type WaitClock } from '../waiting/deadline.ts';
+import { waitUntil } from '../waiting/wait-until.ts';
 import type { OutcomeKind } from './core/stress/meter.ts';
 import { causesOf } from './user-lines.ts';
 
@@ -83,6 +85,11 @@ export async function atOnce<T>(
   return [...results];
 }
 
+/** Returns the time of a cluster as its client sees it: a sleep also lasts while the client is paused. */
+export function clockOf(cluster: Cluster): WaitClock {
+  return { monotonicMs: () => cluster.nowMs(), sleep: (durationMs) => cluster.sleep(durationMs) };
+}
+
 /**
  * Looks until a result is final or the time is over, and resolves with the last result. By default, each pause is a
  * quarter of the time waited, so that a long wait is cheap.
@@ -94,10 +101,15 @@ export async function poll<T>(
   withinMs: number,
   pauseMs?: number,
 ): Promise<T> {
-  for (const startMs = cluster.nowMs(); ; ) {
-    const result = await look();
-    const waitedMs = cluster.nowMs() - startMs;
-    if (isFinal(result) || waitedMs >= withinMs) return result;
-    await cluster.sleep(pauseMs ?? Math.max(50, Math.min(waitedMs / 4, withinMs - waitedMs)));
-  }
+  let result: T | undefined;
+  const check = async (): Promise<boolean> => {
+    result = await look();
+    return isFinal(result);
+  };
+  await waitUntil(
+    new Deadline(clockOf(cluster), withinMs),
+    check,
+    (elapsedMs) => pauseMs ?? Math.max(50, elapsedMs / 4),
+  );
+  return result as T;
 }

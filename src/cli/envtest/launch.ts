@@ -1,4 +1,7 @@
 /** Starts the process of a cluster for tests, and connects with it. */
+
+import { Deadline, realTime } from '../../waiting/deadline.ts';
+import { waitUntil } from '../../waiting/wait-until.ts';
 import { logIn, runInBackground } from '../background.ts';
 import { connectIn } from '../waiting/channel.ts';
 import { type Taken, take } from '../waiting/handshake.ts';
@@ -7,7 +10,6 @@ import { socketName } from './sockets.ts';
 
 /** A waiting process can still be loading its code, beside a compiler. A new one would take longer. */
 const answerMs = 3_000;
-const connectPollMs = 10;
 const connectTimeoutMs = 20_000;
 
 /**
@@ -30,11 +32,8 @@ export async function openCluster(program: string, key: string): Promise<Taken<F
   const taken = isStandbyWanted() ? await take<FromCluster, ToCluster>('.', key, {}, answerMs) : null;
   if (taken !== null) return taken;
   const pid = launch(program, 'taken');
-  const endMs = performance.now() + connectTimeoutMs;
-  while (performance.now() < endMs) {
-    const channel = await connectIn<FromCluster, ToCluster>('.', socketName(pid));
-    if (channel !== null) return { channel, pid };
-    await new Promise((resolve) => setTimeout(resolve, connectPollMs));
-  }
+  const deadline = new Deadline(realTime, connectTimeoutMs);
+  const channel = await waitUntil(deadline, () => connectIn<FromCluster, ToCluster>('.', socketName(pid)));
+  if (channel !== null) return { channel, pid };
   throw new Error(`the process of the cluster does not answer: see ${logIn(process.cwd())}`);
 }

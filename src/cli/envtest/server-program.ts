@@ -2,6 +2,8 @@
 
 import { connect } from 'node:net';
 import { basename, dirname } from 'node:path';
+import { Deadline, realTime } from '../../waiting/deadline.ts';
+import { waitUntil } from '../../waiting/wait-until.ts';
 import { readServerFlags, type ServerRequest } from '../core/envtest/server-request.ts';
 import { connectIn } from '../waiting/channel.ts';
 import { bare, socketPath } from './etcd-answers.ts';
@@ -13,7 +15,6 @@ import { withPaths } from './server-paths.ts';
 
 const askTimeoutMs = 20_000;
 const etcdPatienceMs = 60_000;
-const etcdPollMs = 20;
 
 /** Runs until it gets a signal. `typedIn` is the folder to which relative paths refer. */
 export async function runServer(given: readonly string[], place: EtcdAddress, typedIn: string): Promise<void> {
@@ -64,14 +65,16 @@ async function clusterOf(
  * cluster, or null for a real etcd.
  */
 async function awaitEtcd(servers: readonly string[], beforeWaiting: () => Promise<unknown>): Promise<string | null> {
-  const endMs = performance.now() + etcdPatienceMs;
-  for (let attempt = 0; performance.now() < endMs; attempt += 1) {
+  const deadline = new Deadline(realTime, etcdPatienceMs);
+  const firstAnswer = async (): Promise<string | null> => {
     for (const url of servers) {
       const answer = await askForSocket(url);
-      if (answer !== null) return /^HTTP\/1\.1 200 [\s\S]*?\r\n\r\n(\/.+)$/.exec(answer)?.[1] ?? null;
+      if (answer !== null) return answer;
     }
-    await (attempt === 0 ? beforeWaiting() : new Promise((resolve) => setTimeout(resolve, etcdPollMs)));
-  }
+    return null;
+  };
+  const answer = (await firstAnswer()) ?? (await beforeWaiting().then(() => waitUntil(deadline, firstAnswer)));
+  if (answer !== null) return /^HTTP\/1\.1 200 [\s\S]*?\r\n\r\n(\/.+)$/.exec(answer)?.[1] ?? null;
   throw new Error(`no etcd listens at ${servers.join(', ')} after ${etcdPatienceMs / 1000} s; start etcd, too`);
 }
 

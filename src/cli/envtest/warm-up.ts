@@ -6,9 +6,10 @@
 import { once } from 'node:events';
 import { type ClientHttp2Session, type ClientHttp2Stream, connect } from 'node:http2';
 import { text } from 'node:stream/consumers';
-import { setTimeout as delay } from 'node:timers/promises';
 import { must } from '../../base/assert.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
+import { Deadline, realTime } from '../../waiting/deadline.ts';
+import { waitUntil } from '../../waiting/wait-until.ts';
 import {
   cleanUp,
   collectionOf,
@@ -37,7 +38,7 @@ export async function sendBatch(cluster: Cluster, batch: number, signal: AbortSi
   };
   try {
     for (const request of installation(batch, webhook.clientConfig)) await send(request);
-    while (!(await send({ method: 'GET', path: collectionOf(batch) }, 404))) await delay(1);
+    await waitUntil(new Deadline(realTime, Infinity), () => send({ method: 'GET', path: collectionOf(batch) }, 404));
     for (const path of watchedPaths(batch)) {
       const events = open(session, token, { method: 'GET', path });
       events.on('error', () => {}).resume();

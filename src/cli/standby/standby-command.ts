@@ -2,8 +2,9 @@
 
 import { chmodSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { isProcessRunning } from '../../platform/data-directory/process-identity.ts';
+import { Deadline, realTime } from '../../waiting/deadline.ts';
+import { waitUntil } from '../../waiting/wait-until.ts';
 import { logIn } from '../background.ts';
 import { CommandError } from '../command-error.ts';
 import type { CommandContext } from '../control.ts';
@@ -17,7 +18,6 @@ import { livingPidFilesIn, pidFilesIn, socketOf, stopWaiting } from '../waiting/
 import { folderInUse, ownObstacle, standbyFolder, switchIn } from './folder.ts';
 import { launchWaiting } from './respawn.ts';
 
-const pollMs = 20;
 const warmTimeoutMs = 60_000;
 const endTimeoutMs = 15_000;
 
@@ -63,7 +63,7 @@ async function switchOn(folder: string): Promise<void> {
   const child = states().length === 0 ? launchWaiting(folder) : null;
   const isWarming = (): boolean =>
     states().includes('warming') || (child?.exitCode === null && child.signalCode === null);
-  await until(() => states().includes('ready') || !isWarming(), warmTimeoutMs);
+  await waitUntil(new Deadline(realTime, warmTimeoutMs), () => states().includes('ready') || !isWarming());
   if (states().includes('ready')) return;
   throw new CommandError(`standby is on, but its process did not get ready; see ${logIn(folder)}`);
 }
@@ -75,13 +75,7 @@ async function switchOff(folder: string): Promise<void> {
     pidFilesIn(each).filter((notice) => stopWaiting(each, notice)),
   );
   const left = (): PidFile | undefined => dismissed.find((notice) => isProcessRunning(notice.process));
-  await until(() => left() === undefined, endTimeoutMs);
+  await waitUntil(new Deadline(realTime, endTimeoutMs), () => left() === undefined);
   const pid = left()?.process.pid;
   if (pid !== undefined) throw new CommandError(`process ${pid} did not end within ${endTimeoutMs / 1_000} s`);
-}
-
-/** Resolves when the condition is met, or when the time is over. */
-async function until(isMet: () => boolean, timeoutMs: number): Promise<void> {
-  const endMs = performance.now() + timeoutMs;
-  while (!isMet() && performance.now() < endMs) await sleep(pollMs);
 }

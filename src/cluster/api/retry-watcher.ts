@@ -3,6 +3,7 @@
  * fails.
  */
 import { Observable, type Subscriber, Subscription } from 'rxjs';
+import { backoffMs } from '../../base/backoff.ts';
 import { utf8Text } from '../../base/bytes.ts';
 import { FailoverList } from '../../base/failover-list.ts';
 import { apiVersionOf } from '../../kubernetes/api/group-version.ts';
@@ -137,7 +138,7 @@ class Watching {
     this.#close();
     this.#servers.next();
     const inVain = Math.max(0, this.#informer.fruitlessWatches - 2 * this.#servers.members.length);
-    const delayMs = Math.min(reopenDelayMs * 2 ** Math.min(inVain, 10), reopenDelayMaxMs);
+    const delayMs = backoffMs(inVain, reopenDelayMs, reopenDelayMaxMs);
     this.#cancelTimer = this.#watch.fabric.after(delayMs, () => this.#open());
   }
 

@@ -4,6 +4,8 @@ import { filter, map, merge, type Observable, Subject } from 'rxjs';
 import type { StringMap } from '../../kubernetes/api/object-meta.ts';
 import { readStrictYaml } from '../../kubernetes/api/yaml/yaml-text.ts';
 import type { Revision } from '../../store/mvcc/key-value.ts';
+import { Deadline } from '../../waiting/deadline.ts';
+import { waitUntil } from '../../waiting/wait-until.ts';
 import { checkCalls } from '../actor-api/checked-calls.ts';
 import type { ApiClient } from '../api/api-client.ts';
 import { StoreClient } from '../api/store-client.ts';
@@ -63,7 +65,6 @@ export interface FaultRunOptions {
 
 /** How long a fault that needs a leader waits for an election. */
 const electionMs = 2_000;
-const pollMs = 20;
 const noLeaders: Membership['leaders'] = { store: null, controllers: null, scheduler: null };
 
 /** A leader of the store. */
@@ -279,12 +280,7 @@ export class FaultPlans {
 
   async #leaders(): Promise<Membership['leaders']> {
     const { fabric, status } = this.#sources;
-    const endMs = fabric.monotonicMs() + electionMs;
-    let store = await status.leader();
-    while (store === null && fabric.monotonicMs() < endMs) {
-      await fabric.sleep(pollMs);
-      store = await status.leader();
-    }
+    const store = await waitUntil(new Deadline(fabric, electionMs), () => status.leader());
     return { ...noLeaders, store, ...(store === null ? {} : await status.holders()) };
   }
 }

@@ -2,10 +2,11 @@
  * Starts the nodes of a large cluster in waves, as fast as the masters register them. If thousands asked at the same
  * moment, their requests would time out and be repeated, and a slow machine would do several times the work.
  */
-import type { Fabric } from '../fabric/fabric.ts';
+import { Deadline, type WaitClock } from '../../waiting/deadline.ts';
+import { waitUntil } from '../../waiting/wait-until.ts';
 
 export interface WaveParts {
-  readonly clock: Pick<Fabric, 'monotonicMs' | 'sleep'>;
+  readonly clock: WaitClock;
   readonly isReady: (node: string) => Promise<boolean>;
   readonly start: (nodes: readonly string[]) => Promise<void>;
   readonly progress: (text: string) => void;
@@ -14,7 +15,6 @@ export interface WaveParts {
 const nodesPerWave = 250;
 /** The waves that register at the same time. With one, the masters would idle between two waves. */
 const wavesAtOnce = 2;
-const pollMs = 50;
 /** After this time for one wave, the other nodes start at once, so that the start fails in time and names the cause. */
 const waveMsMax = 30_000;
 
@@ -28,16 +28,7 @@ export async function startLaterNodes(nodes: readonly string[], parts: WaveParts
   const waiting = [...laterNodes(nodes)];
   for (let last = nodesPerWave - 1; waiting.length > 0; last += nodesPerWave) {
     parts.progress(`starting nodes: ${nodes.length - waiting.length} of ${nodes.length}`);
-    const isInTime = await becomesReady(nodes[last] as string, parts);
+    const isInTime = await waitUntil(new Deadline(parts.clock, waveMsMax), () => parts.isReady(nodes[last] as string));
     await parts.start(waiting.splice(0, isInTime ? nodesPerWave : waiting.length));
   }
-}
-
-async function becomesReady(node: string, { clock, isReady }: WaveParts): Promise<boolean> {
-  const endMs = clock.monotonicMs() + waveMsMax;
-  while (!(await isReady(node))) {
-    if (clock.monotonicMs() >= endMs) return false;
-    await clock.sleep(pollMs);
-  }
-  return true;
 }

@@ -2,6 +2,8 @@
 import type { MemberChangeReply } from '../../kubernetes/protocol/membership.ts';
 import type { MemberChange, MemberRefusal } from '../../store/replica/member-change.ts';
 import { healthRefusal } from '../../store/replica/member-plan.ts';
+import { Deadline } from '../../waiting/deadline.ts';
+import { waitUntil } from '../../waiting/wait-until.ts';
 import { replicaIdOf } from '../topology/names.ts';
 import type { Masters, MastersSources } from './masters.ts';
 import { MembershipError } from './membership-error.ts';
@@ -10,7 +12,6 @@ type Sources = Pick<MastersSources, 'roster' | 'fabric' | 'launcher' | 'status'>
 
 /** Long enough for an election, and shorter than the five seconds for which `etcdctl` waits. */
 const healthTimeoutMs = 2_000;
-const pollMs = 50;
 
 export class MemberRequests {
   readonly #sources: Sources;
@@ -59,11 +60,11 @@ export class MemberRequests {
       .replicas()
       .find((other) => other !== name && roster.peerUrls(other).some((url) => urls.includes(url)));
     if (owner !== undefined) return { reason: 'peerUrlExists', message: `${owner} has this peer URL` };
-    const endMs = fabric.monotonicMs() + healthTimeoutMs;
-    for (;;) {
-      const refusal = healthRefusal(change, await status.storeStatuses());
-      if (refusal === null || fabric.monotonicMs() >= endMs) return refusal;
-      await fabric.sleep(pollMs);
-    }
+    let refusal: MemberRefusal | null = null;
+    await waitUntil(new Deadline(fabric, healthTimeoutMs), async () => {
+      refusal = healthRefusal(change, await status.storeStatuses());
+      return refusal === null;
+    });
+    return refusal;
   }
 }

@@ -6,6 +6,7 @@
  * Models kubernetes pkg/scheduler/backend/queue.
  */
 import { assert } from '../../base/assert.ts';
+import { backoffMs } from '../../base/backoff.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import { Heap } from '../../base/heap.ts';
 import { TimerQueue } from '../../base/timer-queue.ts';
@@ -250,7 +251,7 @@ export class SchedulingQueue {
   #backoffMs(attempts: number): number {
     assert(attempts > 0, 'a pod backs off after an attempt', { attempts });
     const { backoffInitialMs, backoffMaxMs } = this.#limits;
-    return Math.min(backoffMaxMs, backoffInitialMs * 2 ** Math.min(attempts - 1, 30));
+    return backoffMs(attempts - 1, backoffInitialMs, backoffMaxMs);
   }
 }
 

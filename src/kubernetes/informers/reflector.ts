@@ -8,6 +8,7 @@
  * A large cluster has tens of thousands of watches, so this is one object, and not a chain of operators.
  */
 import { type Subscriber, Subscription } from 'rxjs';
+import { backoffMs } from '../../base/backoff.ts';
 import { FailoverList } from '../../base/failover-list.ts';
 import type { Random } from '../../base/random.ts';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
@@ -122,7 +123,7 @@ export class Reflector<T extends KubeObject> {
   #pauseMs(): number {
     const rounds = Math.floor(Math.max(0, this.#informer.fruitlessWatches - 1) / this.#servers.members.length);
     if (rounds === 0) return 0;
-    const fullMs = Math.min(reconnectMaxMs, reconnectMinMs * 2 ** Math.min(rounds - 1, 20));
+    const fullMs = backoffMs(rounds - 1, reconnectMinMs, reconnectMaxMs);
     return fullMs * (0.5 + 0.5 * this.#sources.random.fraction());
   }
 }

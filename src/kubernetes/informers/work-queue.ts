@@ -11,6 +11,7 @@
  * `nextAtMs`. Models client-go util/workqueue queue.go, delaying_queue.go and default_rate_limiters.go.
  */
 import { assert } from '../../base/assert.ts';
+import { backoffMs } from '../../base/backoff.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import type { Random } from '../../base/random.ts';
 import { RingBuffer } from '../../base/ring-buffer.ts';
@@ -93,7 +94,7 @@ export class WorkQueue {
   addAfterFailure(key: string, nowMs: MonotonicMs): number {
     const failures = this.#failures.get(key) ?? 0;
     this.#failures.set(key, failures + 1);
-    const fullMs = Math.min(backoffMaxMs, backoffMinMs * 2 ** Math.min(failures, 30));
+    const fullMs = backoffMs(failures, backoffMinMs, backoffMaxMs);
     const delayMs = fullMs * (1 - backoffJitter * this.#random.fraction());
     this.addAfter(key, delayMs, nowMs);
     return delayMs;

@@ -14,6 +14,9 @@ import type { Event } from '../../store/mvcc/event.ts';
 import type { KeyRange } from '../../store/mvcc/key-range.ts';
 import { prefixRange } from '../../store/mvcc/key-range.ts';
 import type { Revision } from '../../store/mvcc/key-value.ts';
+import { Deadline } from '../../waiting/deadline.ts';
+import { waitUntil } from '../../waiting/wait-until.ts';
+import { clockOf } from '../attempt.ts';
 import { checkArguments, runningCluster } from '../lab-calls.ts';
 import { schedulerOf } from './clock.ts';
 
@@ -30,7 +33,6 @@ export interface KeyChange {
 
 const reopenMs = 20;
 const progressMs = 100;
-const pollMs = 10;
 
 /**
  * Returns the changes of all keys that begin with `prefix`. Each subscriber gets the existing keys first.
@@ -54,7 +56,7 @@ export async function feedsCaughtUp(cluster: Cluster): Promise<void> {
   const feeds = cluster.inspection.historyReaders;
   if (feeds.through === Infinity || cluster.inspection.actors.isClosed) return;
   const revision = await cluster.store.revision();
-  while (feeds.through < revision) await cluster.sleep(pollMs);
+  await waitUntil(new Deadline(clockOf(cluster), Infinity), () => feeds.through >= revision);
 }
 
 class Feed {

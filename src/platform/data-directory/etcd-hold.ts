@@ -4,7 +4,6 @@
  * next one can start at once on the same machine, and after the end of the lease on another machine.
  */
 import { hostname } from 'node:os';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { must } from '../../base/assert.ts';
 import { utf8, utf8Text } from '../../base/bytes.ts';
 import type { CheckedEtcd } from '../../cluster/options/etcd-options.ts';
@@ -18,6 +17,8 @@ import { type KeyValue, type LeaseId, noLease } from '../../store/mvcc/key-value
 import { noReplica } from '../../store/raft/message.ts';
 import { campaign, readCampaign } from '../../store/replica/recipes/election.ts';
 import type { StoreReply, StoreRequest } from '../../store/replica/store-request.ts';
+import { Deadline, realTime } from '../../waiting/deadline.ts';
+import { waitUntil } from '../../waiting/wait-until.ts';
 import { GrpcCalls } from '../io/etcd/grpc-calls.ts';
 import { isProcessRunning, ownNamespace, ownProcess, type ProcessIdentity } from './process-identity.ts';
 
@@ -30,7 +31,6 @@ interface Holder {
 const ttlSeconds = 10;
 const renewMs = 3_000;
 const waitMs = (ttlSeconds + 3) * 1_000;
-const pollMs = 250;
 const callMs = 2_000;
 
 export class EtcdHold {
@@ -54,23 +54,21 @@ export class EtcdHold {
    * `progress` is called if this has to wait until it is clear whether the other process still runs.
    */
   async take(progress: (text: string) => void): Promise<void> {
-    const endMs = performance.now() + waitMs;
-    for (let isTold = false; ; isTold = true) {
+    let text = '';
+    const refusal = (): Error => new ClusterOptionsError(`${text}; stop it, or use another prefix of the etcd`);
+    const isTaken = await waitUntil(new Deadline(realTime, waitMs), async () => {
       const other = await this.#campaign();
-      if (other === null) break;
+      if (other === null) return true;
       const holder = JSON.parse(utf8Text(other.value)) as Holder;
       const isHere = holder.host === hostname() && holder.namespace === ownNamespace();
-      if (isHere && !isProcessRunning(holder.process)) {
-        await this.#ask({ type: 'leaseRevoke', id: other.lease });
-        continue;
-      }
-      const text = `the cluster with the prefix ${this.#etcd.prefix} runs in process ${holder.process.pid} on ${holder.host}`;
-      if (isHere || performance.now() >= endMs) {
-        throw new ClusterOptionsError(`${text}; stop it, or use another prefix of the etcd`);
-      }
-      if (!isTold) progress(`${text}, or ran there until a moment ago: waiting for up to ${waitMs / 1_000} s`);
-      await sleep(pollMs);
-    }
+      const isTold = text !== '';
+      text = `the cluster with the prefix ${this.#etcd.prefix} runs in process ${holder.process.pid} on ${holder.host}`;
+      if (isHere && isProcessRunning(holder.process)) throw refusal();
+      if (isHere) await this.#ask({ type: 'leaseRevoke', id: other.lease });
+      else if (!isTold) progress(`${text}, or ran there until a moment ago: waiting for up to ${waitMs / 1_000} s`);
+      return false;
+    });
+    if (!isTaken) throw refusal();
     this.#renewal = setInterval(() => void this.#renew(), renewMs).unref();
   }
 

@@ -5,7 +5,8 @@ import { randomUUID } from 'node:crypto';
 import { closeSync, constants, openSync, readFileSync, readlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { Deadline, realTime } from '../../waiting/deadline.ts';
+import { waitUntil } from '../../waiting/wait-until.ts';
 import { system } from '../system/system.ts';
 
 /** Plain data. Two identities belong to the same process only if both fields are equal. */
@@ -18,7 +19,6 @@ export interface ProcessIdentity {
   readonly started: string | null;
 }
 
-const pollMs = 20;
 const pollsPerProof = 50;
 /** UV_FS_O_TEMPORARY: Windows removes the file when it is closed. */
 const temporaryFlag = 0x40;
@@ -47,14 +47,14 @@ export function isProcessRunning(identity: ProcessIdentity): boolean {
 
 /** Resolves with true when the process has ended, and with false after `timeoutMs`. */
 export async function waitForEnd(identity: ProcessIdentity, timeoutMs: number): Promise<boolean> {
-  const endMs = performance.now() + timeoutMs;
-  for (let poll = 1; performance.now() < endMs; poll += 1) {
+  let polls = 0;
+  const hasEnded = await waitUntil(new Deadline(realTime, timeoutMs), () => {
+    polls += 1;
     // Without /proc, a proof can take a new process. It is only needed for a zombie and for a reused id.
-    const isThorough = system.hasProc || poll % pollsPerProof === 0;
-    if (!(isThorough ? isProcessRunning(identity) : isIdInUse(identity.pid))) return true;
-    await sleep(pollMs);
-  }
-  return !isProcessRunning(identity);
+    const isThorough = system.hasProc || polls % pollsPerProof === 0;
+    return !(isThorough ? isProcessRunning(identity) : isIdInUse(identity.pid));
+  });
+  return hasEnded ?? !isProcessRunning(identity);
 }
 
 /**

@@ -1,7 +1,8 @@
 /** Operations on files that differ between systems. */
 import { rmSync, type Stats } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
-import { setTimeout as delay } from 'node:timers/promises';
+import { Deadline, realTime } from '../../waiting/deadline.ts';
+import { retry } from '../../waiting/retry.ts';
 import { system } from './system.ts';
 
 const busyCodes: ReadonlySet<string> = new Set(['EACCES', 'EBUSY', 'EPERM']);
@@ -34,18 +35,11 @@ export function removeTreeSync(path: string): void {
   }
 }
 
-async function retried(
-  change: () => Promise<void>,
-  isPassing: (error: NodeJS.ErrnoException) => boolean,
-): Promise<void> {
-  for (let attempt = 1; ; attempt += 1) {
-    try {
-      return await change();
-    } catch (error) {
-      if (!isPassing(error as NodeJS.ErrnoException) || attempt === attemptsMax) throw error;
-    }
-    await delay(retryMs);
-  }
+function retried(change: () => Promise<void>, isPassing: (error: NodeJS.ErrnoException) => boolean): Promise<void> {
+  return retry(new Deadline(realTime, Infinity), change, {
+    isRetryable: (error, attempts) => isPassing(error as NodeJS.ErrnoException) && attempts < attemptsMax,
+    minMs: retryMs,
+  });
 }
 
 function isBusy({ code = '' }: NodeJS.ErrnoException): boolean {

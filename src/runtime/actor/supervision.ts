@@ -3,6 +3,7 @@
  * escalate the fault to its parent. The decision is pure, and the host carries it out.
  */
 import { assert } from '../../base/assert.ts';
+import { backoffMs } from '../../base/backoff.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import type { Random } from '../../base/random.ts';
 
@@ -70,7 +71,7 @@ export class FaultRecord {
     this.#times = [...this.#times.filter((atMs) => nowMs - atMs < policy.windowMs), nowMs];
     this.#consecutive += 1;
     if (this.#times.length > policy.restartsMax) return { type: 'escalate' };
-    const backoffMs = Math.min(policy.backoffMaxMs, policy.backoffMinMs * 2 ** (this.#consecutive - 1));
-    return { type: 'restart', afterMs: backoffMs * (1 - policy.jitter * random.fraction()) };
+    const fullMs = backoffMs(this.#consecutive - 1, policy.backoffMinMs, policy.backoffMaxMs);
+    return { type: 'restart', afterMs: fullMs * (1 - policy.jitter * random.fraction()) };
   }
 }

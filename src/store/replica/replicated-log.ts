@@ -8,6 +8,7 @@
  * snapshot_merge.go.
  */
 import { assert, must } from '../../base/assert.ts';
+import { nextBackoffMs } from '../../base/backoff.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import { mark } from '../../base/marks.ts';
 import { hasShortcut } from '../../base/shortcuts.ts';
@@ -201,7 +202,7 @@ export class ReplicatedLog {
     const { metadata } = saving;
     saving.close();
     this.#saving = null;
-    const afterMs = ok ? 0 : Math.min(snapshotRetryMsMax, Math.max(snapshotRetryMsMin, this.#retry.afterMs * 2));
+    const afterMs = ok ? 0 : nextBackoffMs(this.#retry.afterMs, snapshotRetryMsMin, snapshotRetryMsMax);
     // Replicas on the same disk do not try at the same time, because together they need several times the space.
     const staggerMs = ok ? 0 : ((this.#id - 1) % staggeredReplicas) * snapshotStaggerMs;
     const { bytes: stateBytes } = this.#machine.mvcc.keyspace;

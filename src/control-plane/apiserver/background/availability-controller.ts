@@ -3,6 +3,7 @@
  * flow at a time for each server.
  */
 
+import { backoffMs } from '../../../base/backoff.ts';
 import { equalJson } from '../../../kubernetes/api/json/json.ts';
 import { labelsOf } from '../../../kubernetes/api/object-meta.ts';
 import type { ApiService } from '../../../kubernetes/kinds/apiservice/strategy.ts';
@@ -103,7 +104,7 @@ export class AvailabilityController {
     else this.#failures.delete(name);
     if (examined === 'local') return [{ type: 'cancelTimer', key }];
     const afterMs =
-      examined === 'available' ? extensionProbeMs : Math.min(extensionProbeMs, extensionRetryMs * 2 ** failures);
+      examined === 'available' ? extensionProbeMs : backoffMs(failures, extensionRetryMs, extensionProbeMs);
     return [{ type: 'timer', key, afterMs }];
   }
 }

@@ -4,6 +4,7 @@
  * Models kubernetes pkg/controller/daemon/daemon_controller.go and update.go.
  */
 
+import { nextBackoffMs } from '../../../base/backoff.ts';
 import type { MonotonicMs } from '../../../base/brand.ts';
 import { isBeingDeleted, labelsOf, nameOf, namespaceOf, uidOf } from '../../../kubernetes/api/object-meta.ts';
 import type { DaemonSet } from '../../../kubernetes/kinds/daemonset/strategy.ts';
@@ -140,7 +141,7 @@ function finishedInMs(daemonSet: DaemonSet, pod: Pod, { memory, monotonicMs }: R
   const known = memory.get(key);
   if (known !== undefined && known.untilMs > monotonicMs) return known.untilMs - monotonicMs;
   const isForgotten = known === undefined || monotonicMs - known.untilMs > 2 * failedDaemonBackoffMaxMs;
-  const delayMs = isForgotten ? failedDaemonBackoffMinMs : Math.min(known.delayMs * 2, failedDaemonBackoffMaxMs);
+  const delayMs = nextBackoffMs(isForgotten ? 0 : known.delayMs, failedDaemonBackoffMinMs, failedDaemonBackoffMaxMs);
   memory.set(key, { delayMs, untilMs: (monotonicMs + delayMs) as MonotonicMs });
   return 0;
 }

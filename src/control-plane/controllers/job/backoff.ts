@@ -4,6 +4,7 @@
  * Models kubernetes pkg/controller/job/backoff_utils.go.
  */
 
+import { backoffMs } from '../../../base/backoff.ts';
 import type { WallMs } from '../../../base/brand.ts';
 import { isBeingDeleted } from '../../../kubernetes/api/object-meta.ts';
 import type { Job } from '../../../kubernetes/kinds/job/types.ts';
@@ -29,6 +30,6 @@ export function indexBackoffInMs(pod: Pod, minMs: number, nowMs: WallMs): number
 }
 
 function leftMs(lastMs: number, failures: number, minMs: number, nowMs: WallMs): number {
-  const delayMs = Math.min(minMs * 2 ** Math.min(failures - 1, 30), jobBackoffMaxMs);
+  const delayMs = backoffMs(failures - 1, minMs, jobBackoffMaxMs);
   return Math.max(0, lastMs + delayMs - nowMs);
 }

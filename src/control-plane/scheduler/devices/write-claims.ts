@@ -4,6 +4,7 @@
  * isClaimReadyForBinding.
  */
 
+import { nextBackoffMs } from '../../../base/backoff.ts';
 import { timestampSeconds } from '../../../base/time.ts';
 import type { GroupVersionResource } from '../../../kubernetes/api/group-version.ts';
 import { equalSemantic } from '../../../kubernetes/api/json/json.ts';
@@ -78,7 +79,7 @@ export function* bindClaims(
   // This waits until the cache shows the claims. Otherwise, when the plan is deleted, their devices would seem to be
   // free.
   let waitedMs = 0;
-  for (let pauseMs = lookMinMs; waitedMs < timeoutMs; pauseMs = Math.min(lookMaxMs, pauseMs * 2)) {
+  for (let pauseMs = lookMinMs; waitedMs < timeoutMs; pauseMs = nextBackoffMs(pauseMs, lookMinMs, lookMaxMs)) {
     const verdict = look(pod, claims, snapshot, made);
     if (verdict !== null) return verdict;
     yield* sleep(pauseMs);

@@ -3,6 +3,8 @@
  * as the one before, up to the maximum. After a long time without failures it begins again.
  * Models client-go util/flowcontrol/backoff.go as kubelet uses it for crashing containers and failing pulls.
  */
+
+import { nextBackoffMs } from '../../../base/backoff.ts';
 import type { MonotonicMs } from '../../../base/brand.ts';
 
 export interface BackoffLimits {
@@ -28,7 +30,7 @@ export class Backoff {
   /** Counts an attempt at `nowMs` that follows a failure at `failedAtMs`, so that the next one waits longer. */
   count(failedAtMs: MonotonicMs, nowMs: MonotonicMs): void {
     const { minMs, maxMs } = this.#limits;
-    this.#durationMs = this.#isForgotten(failedAtMs) ? minMs : Math.min(maxMs, Math.max(minMs, this.#durationMs * 2));
+    this.#durationMs = nextBackoffMs(this.waitMs(failedAtMs), minMs, maxMs);
     this.#countedAtMs = nowMs;
   }
 

@@ -6,6 +6,7 @@
  */
 
 import { assert } from '../../../base/assert.ts';
+import { nextBackoffMs } from '../../../base/backoff.ts';
 import { RunningHash } from '../../../base/hash.ts';
 import { uidOf } from '../../../kubernetes/api/object-meta.ts';
 import { containersOf } from '../../../kubernetes/kinds/pod/references.ts';
@@ -181,7 +182,7 @@ export class PodVolumes {
     }
     if (turn.nowMs < state.reportAtMs) return;
     turn.event('Warning', 'FailedMount', error);
-    state.backoffMs = Math.min(mountRetryMaxMs, Math.max(mountRetryMinMs, state.backoffMs * 2));
+    state.backoffMs = nextBackoffMs(state.backoffMs, mountRetryMinMs, mountRetryMaxMs);
     state.reportAtMs = turn.nowMs + state.backoffMs;
   }
 }

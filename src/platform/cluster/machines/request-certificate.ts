@@ -3,15 +3,15 @@
  * nobody else sees it.
  */
 import type { RequestOptions } from 'node:https';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { ClusterOptionsError } from '../../../cluster/options/options.ts';
 import type { KeyedCertificate } from '../../../cluster/topology/identity.ts';
 import { machineSigner } from '../../../control-plane/controllers/certificatesigning/signers.ts';
 import type { CertificateSigningRequest } from '../../../kubernetes/kinds/certificatesigningrequest/types.ts';
+import { Deadline, realTime } from '../../../waiting/deadline.ts';
+import { waitUntil } from '../../../waiting/wait-until.ts';
 import { ask } from './ask.ts';
 
 const path = '/apis/certificates.k8s.io/v1/certificatesigningrequests';
-const pollMs = 200;
 /** Longer than it takes another master to become the leader. */
 const patienceMs = 60_000;
 
@@ -30,23 +30,17 @@ export async function requestCertificate(
   };
   const metadata = { generateName: 'threemaster-machine-' };
   const body = { apiVersion: 'certificates.k8s.io/v1', kind: 'CertificateSigningRequest', metadata, spec };
-  let answer = await ask<CertificateSigningRequest>(server, path, options, body);
-  const endMs = performance.now() + patienceMs;
-  for (;;) {
-    const { status, object } = answer;
+  const created = await ask<CertificateSigningRequest>(server, path, options, body);
+  const issued = ({ status, object }: typeof created): string | null => {
     const refusal = status >= 400 ? object : object.status?.conditions?.find(({ type }) => type !== 'Approved');
     if (refusal !== undefined) throw unsigned(server, refusal.message ?? `it answers ${status}`);
-    const { certificate = '' } = object.status ?? {};
-    if (certificate !== '') return { certificate: Buffer.from(certificate, 'base64').toString(), key };
-    if (performance.now() > endMs) {
-      throw unsigned(
-        server,
-        `no certificate within ${patienceMs / 1_000} s; the controllers for certificates must run`,
-      );
-    }
-    await sleep(pollMs);
-    answer = await ask<CertificateSigningRequest>(server, `${path}/${object.metadata.name}`, options);
-  }
+    return object.status?.certificate || null;
+  };
+  const read = async (): Promise<string | null> =>
+    issued(await ask<CertificateSigningRequest>(server, `${path}/${created.object.metadata.name}`, options));
+  const certificate = issued(created) ?? (await waitUntil(new Deadline(realTime, patienceMs), read));
+  if (certificate !== null) return { certificate: Buffer.from(certificate, 'base64').toString(), key };
+  throw unsigned(server, `no certificate within ${patienceMs / 1_000} s; the controllers for certificates must run`);
 }
 
 function unsigned(server: string, reason: string): ClusterOptionsError {
