@@ -15,6 +15,7 @@ import {
 } from '../../kubernetes/http/kubeconfig.ts';
 import { readTextFile } from '../io/text-file.ts';
 import { replaceFile } from '../system/files.ts';
+import { withLock } from './kubeconfig-lock.ts';
 
 /** A file of the user. `encode` returns a changed text in the encoding of the file. */
 interface OpenFile {
@@ -44,8 +45,6 @@ const linksMax = 40;
  */
 export async function checkFile(path: string): Promise<void> {
   const file = await open(path);
-  const none = { clusters: [], users: [], contexts: [] };
-  if (file !== null) edited(path, file.text, (given) => removeFromKubeconfig(given, none));
   const target = await targetOf(path);
   const folder = dirname(target);
   try {
@@ -54,24 +53,48 @@ export async function checkFile(path: string): Promise<void> {
   } catch (error) {
     throw new ClusterOptionsError(`${path} cannot be written: ${(error as Error).message}`);
   }
+  await change(path, (locked) => {
+    const none = { clusters: [], users: [], contexts: [] };
+    if (locked !== null) edited(path, locked.text, (given) => removeFromKubeconfig(given, none));
+    return null;
+  });
 }
 
 /**
  * Adds the cluster to the file and makes it the current context. Throws ClusterOptionsError if the file is not a
  * kubeconfig.
  */
-export async function addToFile(path: string, config: Kubeconfig): Promise<void> {
-  const file = await open(path);
-  if (file === null) return replace(path, plain.encode(formatKubeconfig(config)));
-  await replace(path, file.encode(edited(path, file.text, (given) => mergeKubeconfig(given, config))));
+export function addToFile(path: string, config: Kubeconfig): Promise<void> {
+  return change(path, (file) =>
+    file === null
+      ? plain.encode(formatKubeconfig(config))
+      : file.encode(edited(path, file.text, (given) => mergeKubeconfig(given, config))),
+  );
 }
 
 /** Removes the cluster from the file, if the file contains it. */
-export async function removeFromFile(path: string, entries: KubeconfigEntries): Promise<void> {
-  const file = await open(path);
-  if (file === null) return;
-  const text = edited(path, file.text, (given) => removeFromKubeconfig(given, entries));
-  if (text !== file.text) await replace(path, file.encode(text));
+export function removeFromFile(path: string, entries: KubeconfigEntries): Promise<void> {
+  return change(path, (file) => {
+    if (file === null) return null;
+    const text = edited(path, file.text, (given) => removeFromKubeconfig(given, entries));
+    return text === file.text ? null : file.encode(text);
+  });
+}
+
+/**
+ * Reads and replaces the file under its lock. `edit` returns null to leave it as it is. A symbolic link is locked under
+ * its own name, which is what kubectl locks, and under that of its target, which other links lead to.
+ */
+async function change(path: string, edit: (file: OpenFile | null) => Uint8Array | null): Promise<void> {
+  const target = await targetOf(path);
+  const write = async (): Promise<void> => {
+    const content = edit(await open(path));
+    if (content === null) return;
+    await replace(target, content).catch(({ message }: Error) => {
+      throw new ClusterOptionsError(`${path} cannot be written: ${message}`);
+    });
+  };
+  await withLock(path, target === resolve(path) ? write : () => withLock(target, write));
 }
 
 function edited(path: string, text: string, edit: (text: string) => string): string {
@@ -100,12 +123,8 @@ async function open(path: string): Promise<OpenFile | null> {
   return { text: decoded.text, encode: (text) => Buffer.concat([encoding.mark, encoding.encode(text)]) };
 }
 
-/**
- * Replaces the file atomically. Keeps its mode and owner. If the file is a symbolic link, replaces the target of the
- * link.
- */
-async function replace(path: string, content: Uint8Array): Promise<void> {
-  const target = await targetOf(path);
+/** Replaces a file that is no symbolic link atomically. Keeps its mode and owner. */
+async function replace(target: string, content: Uint8Array): Promise<void> {
   const before = await stat(target).catch(() => null);
   const draft = `${target}.threemaster-${process.pid}`;
   try {
