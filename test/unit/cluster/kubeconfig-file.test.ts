@@ -17,6 +17,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { entryNames } from '../../../src/cluster/access.ts';
 import { kubeconfig } from '../../../src/kubernetes/http/kubeconfig.ts';
 import { addToFile, checkFile, removeFromFile } from '../../../src/platform/data-directory/kubeconfig-file.ts';
+import { withLock } from '../../../src/platform/data-directory/kubeconfig-lock.ts';
 import { has } from '../../needs.ts';
 
 const config = kubeconfig({ name: 'threemaster-a', server: 'https://one', userName: 'admin', token: 't' });
@@ -63,4 +64,28 @@ test.each<[string, BufferEncoding]>([
   expect(readFileSync(path, encoding)).toMatch(/^\ufeffkind: Config\n/);
   await removeFromFile(path, entryNames('a'));
   expect(readFileSync(path, encoding)).toBe(`\ufeff${text.replace('\u00e9', '')}`);
+});
+
+test('changes at the same time all arrive, also through a link', async () => {
+  const link = has('symbolicLinks') ? join(folder, 'link') : path;
+  if (link !== path) symlinkSync(path, link);
+  const names = ['a', 'b', 'c', 'd', 'e', 'f'];
+  const pathOf = (index: number): string => (index % 2 === 0 ? path : link);
+  const configOf = (name: string) =>
+    kubeconfig({ name: `threemaster-${name}`, server: `https://${name}`, userName: '' });
+  await Promise.all(names.map((name, index) => addToFile(pathOf(index), configOf(name))));
+  expect(readFileSync(path, 'utf8').match(/https:/g)).toHaveLength(names.length);
+  await Promise.all(names.map((name, index) => removeFromFile(pathOf(index), entryNames(name))));
+  expect(readFileSync(path, 'utf8')).not.toContain('https:');
+});
+
+test("another program's lock is waited for and left alone, and a stale one has a remedy", async () => {
+  writeFileSync(`${path}.lock`, '');
+  const adding = addToFile(path, config);
+  const refused = withLock(path, async () => writeFileSync(path, text), 100);
+  await expect(refused).rejects.toThrow(`remove the stale lock ${path}.lock`);
+  expect(readdirSync(folder)).toEqual(['config.lock']);
+  rmSync(`${path}.lock`);
+  await adding;
+  expect(readdirSync(folder)).toEqual(['config']);
 });
