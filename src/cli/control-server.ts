@@ -28,11 +28,18 @@ export interface ControlServer {
 
 const signMs = 10_000;
 
-/** Serves commands for `cluster`. `onStop` is called after the answer to `stop` has been sent. */
-export async function serveControl(cluster: Cluster, onStop: () => void): Promise<ControlServer> {
+export interface ControlHooks {
+  /** Is called after the answer to `stop` has been sent. */
+  readonly onStop: () => void;
+  /** Is awaited before the answer to a command that has added or removed a node. */
+  readonly onNodesChanged: () => Promise<void>;
+}
+
+/** Serves commands for `cluster`. */
+export async function serveControl(cluster: Cluster, hooks: ControlHooks): Promise<ControlServer> {
   const token = randomBytes(24).toString('base64url');
   const server = createServer((request, response) => {
-    void answer(cluster, token, request, response, onStop);
+    void answer(cluster, token, request, response, hooks);
   });
   server.listen(0, listenHost);
   await once(server, 'listening');
@@ -52,7 +59,7 @@ async function answer(
   token: string,
   request: IncomingMessage,
   response: ServerResponse,
-  onStop: () => void,
+  { onStop, onNodesChanged }: ControlHooks,
 ): Promise<void> {
   if (!isSameText(request.headers.authorization ?? '', `Bearer ${token}`))
     return end(response, 401, { error: 'wrong token' });
@@ -65,7 +72,9 @@ async function answer(
     return runFaults(cluster, parsed.command, response);
   if (parsed.command.type === 'holdLock') return holdLock(cluster, parsed.command, response);
   try {
-    end(response, 200, await carryOut(cluster, parsed.command));
+    const result = await carryOut(cluster, parsed.command);
+    if (parsed.command.type === 'addNode' || parsed.command.type === 'removeNode') await onNodesChanged();
+    end(response, 200, result);
   } catch (error) {
     end(response, statusOf(error), { error: (error as Error).message });
   }

@@ -19,7 +19,7 @@ import { typedWord } from '../platform/system/user-shell.ts';
 import { CommandError } from './command-error.ts';
 import type { ControlCommand, PlainCommand } from './core/control.ts';
 import type { OutputFormat } from './core/invocation.ts';
-import { absenceReport, type ClusterSummary, listReport, statusReport } from './core/reports.ts';
+import { absenceReport, type ClusterSummary, isHealthy, listReport, statusReport } from './core/reports.ts';
 import type { ClusterRecord, Home } from './home.ts';
 import { printResult, type Terminal } from './terminal.ts';
 import { asTyped } from './typed-command.ts';
@@ -56,7 +56,7 @@ export async function listClusters({ home, terminal, command }: CommandContext, 
   return 0;
 }
 
-/** Prints the status of a cluster. Returns 0 only if the cluster and all its masters are ready. */
+/** Prints the status of a cluster. Returns 0 only if the cluster is ready, and no member is down or keeps crashing. */
 export async function showStatus(
   { home, terminal, command }: CommandContext,
   name: string,
@@ -74,7 +74,7 @@ export async function showStatus(
     ...status,
     masters: status.masters,
   });
-  return status.ready && status.masters.every(({ ready }) => ready) ? 0 : 1;
+  return isHealthy(status) ? 0 : 1;
 }
 
 /** Prints why an object is in its present state. Returns the exit code. */

@@ -5,6 +5,8 @@
  *   NAME/record.json   the options of the cluster; if it runs, also its process, control address and token
  *   NAME/kubeconfig    for kubectl, while it runs or if it has a data directory
  *   NAME/log           the log of a detached cluster
+ *   NAME/first/        the CA and tokens of a cluster that other machines can join, if it has no data directory
+ *   NAME/joined/       the same for a machine that has joined
  *   NAME/lock          names the process that runs the cluster
  *
  * Only the owner can read them, because a record contains the token that controls the cluster.
@@ -58,6 +60,10 @@ export class Home {
 
   kubeconfigPath(name: string): string {
     return join(this.folder(name), 'kubeconfig');
+  }
+
+  identityFolder(name: string, hasJoined: boolean): string {
+    return join(this.folder(name), hasJoined ? 'joined' : 'first');
   }
 
   logPath(name: string): string {

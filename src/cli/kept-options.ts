@@ -2,6 +2,7 @@
 import { resolve } from 'node:path';
 import { collect, type NamesWith, type Rows } from '../cluster/core/options/row.ts';
 import { startOptions } from '../cluster/core/options/table.ts';
+import { clusterWideOptions } from '../cluster/options/join-options.ts';
 import type { StartRequest } from './core/invocation.ts';
 
 type Transient = NamesWith<typeof startOptions, { flag: { isTransient: true } }>;
@@ -23,13 +24,21 @@ type Values = Readonly<Record<string, unknown>>;
 
 /** Returns the options of the command line. Missing ones come from the last start, or else from the defaults. */
 export function keptOptions(request: StartRequest, earlier: KeptOptions | undefined): KeptOptions {
-  const chosen: Values = { ...defaults, ...earlier, ...withAbsolutePaths(startOptions, request) };
+  const former = request.join === undefined ? earlier : ownOptions(earlier);
+  const chosen: Values = { ...defaults, ...former, ...withAbsolutePaths(startOptions, request) };
   const kept = collect(startOptions, ({ flag }, name) => {
     const isRemoved = chosen[name] === null || chosen[name] === false || chosen[name] === '';
     return isRemoved || flag?.isTransient ? undefined : chosen[name];
   });
-  const joined = request.join === undefined ? {} : { joined: request.join.server };
+  const server = request.join?.server ?? earlier?.joined;
+  const joined = server === undefined ? {} : { joined: server };
   return { dataDirectory: null, kubeconfigFile: null, ...joined, ...kept } as KeptOptions;
+}
+
+/** Returns the options with which a machine joins: its earlier ones, without those that the cluster decides. */
+function ownOptions(earlier: KeptOptions | undefined): Values {
+  const own = Object.entries(earlier ?? {}).filter(([name]) => !clusterWideOptions.some((common) => common === name));
+  return { masters: startOptions.masters.default, nodes: startOptions.nodes.default, ...Object.fromEntries(own) };
 }
 
 /** Returns the options that apply to this start only. */

@@ -31,7 +31,8 @@ export async function register(
   const askedToStop = new Promise<void>((done) => {
     askForEnd = done;
   });
-  const control = await serveControl(cluster, askForEnd);
+  let update = async (): Promise<void> => {};
+  const control = await serveControl(cluster, { onStop: askForEnd, onNodesChanged: () => update() });
   try {
     await copyFile(cluster.kubeconfigPath, home.kubeconfigPath(name));
     if (options.kubeconfigFile !== null) await addToFile(options.kubeconfigFile, cluster.access.config);
@@ -48,10 +49,12 @@ export async function register(
     await home.write(name, { options: asItIs(options, cluster), running });
     let written = Promise.resolve();
     const changed = cluster.events$.pipe(filter(({ type }) => type === 'masterAdded' || type === 'masterRemoved'));
-    changed.subscribe(() => {
+    update = () => {
       const record = { options: asItIs(options, cluster), running };
       written = written.then(() => home.write(name, record)).catch(() => {});
-    });
+      return written;
+    };
+    changed.subscribe(() => void update());
     const close = async (): Promise<void> => {
       control.close();
       await written;
@@ -63,7 +66,7 @@ export async function register(
   }
 }
 
-/** Updates the number of masters, which can have changed since the start. */
+/** Updates the numbers of masters and nodes, which can have changed since the start. */
 export function asItIs(options: KeptOptions, cluster: Cluster): KeptOptions {
-  return { ...options, masters: cluster.masters().length };
+  return { ...options, masters: cluster.masters().length, nodes: cluster.inspection.ungroupedNodes() };
 }

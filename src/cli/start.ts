@@ -3,12 +3,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { exportLine } from '../base/shell-word.ts';
 import type { EtcdAccess } from '../cluster/access.ts';
+import type { Cluster } from '../cluster/cluster.ts';
 import { clusterOptions } from '../cluster/core/options/table.ts';
-import { clusterWideOptions } from '../cluster/options/join-options.ts';
 import type { ClusterOptions } from '../cluster/options/options.ts';
 import { logLine, plainLine, warningSink } from '../cluster/reports/log-lines.ts';
-import { tokenOfFlags } from '../platform/cluster/machines/join-token.ts';
-import { Cluster } from '../platform/cluster/node-platform.ts';
 import { mastersIn } from '../platform/data-directory/data-folder.ts';
 import { checkFile } from '../platform/data-directory/kubeconfig-file.ts';
 import { ownProcess } from '../platform/data-directory/process-identity.ts';
@@ -25,6 +23,7 @@ import type { Home } from './home.ts';
 import { type KeptOptions, keptOptions, transientOptions } from './kept-options.ts';
 import { asItIs, type Registration, register } from './registration.ts';
 import { beginRespawn, respawnWhenQuiet } from './standby/respawn.ts';
+import { startOrJoin } from './start-or-join.ts';
 import { printResult } from './terminal.ts';
 
 /** The result of a start. `--output json` prints it. */
@@ -120,7 +119,7 @@ export async function serve(
   let isRegistered = false;
   try {
     if (earlier !== null) await home.clearAfterCrash(earlier);
-    const options = await withMastersHeld(chosenOptions(request, earlier?.options), request);
+    const options = await withMastersHeld(keptOptions(request, earlier?.options), request);
     if (options.kubeconfigFile !== null) await checkFile(options.kubeconfigFile);
     const beganMs = performance.now();
     progress(`starting cluster ${name}: ${count(options.masters, 'master')}, ${count(options.nodes, 'node')}`);
@@ -128,7 +127,7 @@ export async function serve(
     if (obstacle !== null) progress(`warning: the pods will not start: ${obstacle}`);
     const all = { name, log, progress, ...(await libraryOptions(options)), ...transientOptions(request) };
     await home.writeIfSpace(name, { options, running: null, starting: ownProcess() });
-    const cluster = await startUnlessEnded(() => startOrJoin(request, all), signals);
+    const cluster = await startUnlessEnded(() => startOrJoin({ home, name, request, kept: options }, all), signals);
     if (cluster === null) {
       progress(`the start of cluster ${name} was cancelled`);
       return exitCodeOf(await signals.asked);
@@ -165,13 +164,6 @@ export async function serve(
   }
 }
 
-function startOrJoin({ join, adminToken }: StartRequest, options: ClusterOptions): Promise<Cluster> {
-  if (join === undefined) return Cluster.start(options);
-  const token = tokenOfFlags({ ...join, token: join.token === '' ? (adminToken ?? '') : join.token });
-  const own = Object.entries(options).filter(([name]) => !clusterWideOptions.some((common) => common === name));
-  return Cluster.join({ server: join.server, token, ...Object.fromEntries(own) });
-}
-
 /** Publishes the Services. Stops the cluster if a port is taken, because the user asked for these ports. */
 async function publishAll(cluster: Cluster, { publish = [] }: KeptOptions): Promise<void> {
   try {
@@ -206,13 +198,6 @@ async function runUntilStopped(
     await registration?.close();
     if (registration !== null) await home.write(name, { options: asItIs(options, cluster), running: null });
   }
-}
-
-function chosenOptions(request: StartRequest, earlier: KeptOptions | undefined): KeptOptions {
-  if (earlier?.joined === undefined || request.join !== undefined) return keptOptions(request, earlier);
-  throw new CommandError(
-    `this machine has joined the cluster at ${earlier.joined}: use \`threemaster join\` again, with a token of that cluster`,
-  );
 }
 
 /**

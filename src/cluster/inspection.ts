@@ -52,6 +52,8 @@ export interface ClusterView {
   readonly leaderClaims$: Observable<Leadership>;
   /** Returns the names of the spawned actors. */
   spawned(): readonly string[];
+  /** Returns the number of nodes that belong to no node group. */
+  ungroupedNodes(): number;
   /** Returns the members of each site. */
   sites(): ReadonlyMap<string, readonly string[]>;
   /** Returns the name of the client that has sent a request. */
@@ -99,6 +101,7 @@ export function viewCluster(running: RunningCluster): ClusterView {
     replicaViews$: replicaViews(parts),
     leaderClaims$: claimsOfLeadership(parts),
     spawned: () => running.customActors.names(),
+    ungroupedNodes: () => running.nodes.names().length - running.nodes.grouped().length,
     sites: () => running.sites,
     senderOf: (request) => bridge.senders.get(request),
     onAsk(listener) {

@@ -24,7 +24,10 @@ const joinOptions = {
     flag: { usage: nodes.flag.usage, help: 'the number of worker nodes, 0 to 1000, on this machine' },
   },
   bind: { ...bind, help: 'the address at which the others reach this machine (default: the one that reaches them)' },
-  dataDirectory: { ...dataDirectory, help: 'keeps the names of the masters, and persistent volumes, in this folder' },
+  dataDirectory: {
+    ...dataDirectory,
+    help: 'keeps the certificate of this machine, and persistent volumes, in this folder',
+  },
   runtime,
   kubeconfigFile,
   registryMirrors,
@@ -51,7 +54,6 @@ export function addJoin(command: Command, take: TakeStart): void {
         ...(certificateKey === undefined ? {} : { certificateKey }),
       };
       const { server, token = '', detach } = options;
-      const usual = { masters: masters.default, nodes: nodes.default };
-      take(options, detach, { join: { server, token, ...trust }, ...usual, ...given() });
+      take(options, detach, { join: { server, token, ...trust }, ...given() });
     });
 }

@@ -3,6 +3,8 @@ import { alignedColumns } from '../../base/aligned-columns.ts';
 import type { ClusterStatus, MachineStatus, MemberStatus, PartStatus } from '../../cluster/core/cluster-status.ts';
 
 const namesMax = 4;
+/** The JSON has all problems and commands. */
+const problemsMax = 10;
 
 /** `crashed` means that the process ended without a final report. */
 export type ClusterState = 'starting' | 'running' | 'stopped' | 'crashed';
@@ -61,14 +63,39 @@ export function statusReport({ name, url, kubeconfig, status }: NamedStatus): st
     '',
     alignedColumns([['MEMBER', 'STATE', 'LEADS', 'TROUBLE'], ...members]),
     ...machinesText(machines),
+    ...remediesText(name, status),
     ...notes.flatMap((note) => ['', note]),
   ].join('\n');
 }
 
-function readinessOf({ ready, missing, masters }: ClusterStatus): string {
-  if (!ready) return `not ready, ${missing ?? 'no reason given'}`;
-  const absent = masters.filter((master) => !master.ready).map(({ name }) => name);
-  return absent.length === 0 ? 'ready' : `ready without ${absent.join(' and ')}`;
+/** Returns whether the cluster is ready, and none of its members is down or in trouble, not even on purpose. */
+export function isHealthy(status: ClusterStatus): boolean {
+  return status.ready && degradationsOf(status).length === 0;
+}
+
+export function readinessOf(status: ClusterStatus): string {
+  if (!status.ready) return `not ready, ${status.missing ?? 'no reason given'}`;
+  const [first, ...others] = degradationsOf(status);
+  if (first === undefined) return 'ready';
+  return `degraded, ${first}${others.length === 0 ? '' : ` (and ${others.length} more)`}`;
+}
+
+function degradationsOf({ problems = [], masters, nodes }: ClusterStatus): readonly string[] {
+  if (problems.length > 0) return problems.map(({ description }) => description);
+  return [...masters, ...nodes].filter(({ ready }) => !ready).map((member) => `${member.name}: ${troubleOf(member)}`);
+}
+
+/** Returns a line for each problem, with the commands that solve it in the cluster `name`. */
+function remediesText(name: string, { problems = [] }: ClusterStatus): readonly string[] {
+  const lines = problems.map(({ description, remedy, commands }) => {
+    const [first, ...others] = commands;
+    const command = first === undefined ? '.' : `: threemaster ${first} --name ${name}`;
+    const more = others.length === 0 ? '' : ` (and ${others.length} more, which --output json lists)`;
+    return `${description}. ${remedy}${command}${more}`;
+  });
+  const hidden = lines.length - problemsMax;
+  const more = hidden > 0 ? [`and ${hidden} more, which --output json lists`] : [];
+  return lines.length === 0 ? [] : ['', ...lines.slice(0, problemsMax), ...more];
 }
 
 function machinesText(machines: readonly MachineStatus[]): readonly string[] {

@@ -1,7 +1,7 @@
 /** The report of `threemaster status --watch`: masters with their logs, nodes with problems, and rollouts. */
 import { alignedColumns } from '../../base/aligned-columns.ts';
 import type { ClusterStatus, MemberStatus } from '../../cluster/core/cluster-status.ts';
-import { rolesOf, storeText, troubleOf } from './reports.ts';
+import { readinessOf, rolesOf, storeText, troubleOf } from './reports.ts';
 
 const troubledNodesMax = 10;
 
@@ -19,7 +19,7 @@ export function watchReport(name: string, status: ClusterStatus): string {
   const troubled = nodes.filter(({ ready }) => !ready);
   const more = troubled.length - troubledNodesMax;
   return [
-    `cluster ${name}: ${status.ready ? 'ready' : `not ready, ${status.missing ?? 'no reason given'}`}`,
+    `cluster ${name}: ${readinessOf(status)}`,
     `store: ${storeText(status)}, term ${term}, revision ${revision}`,
     '',
     alignedColumns([['MASTER', 'STATE', 'LEADS', 'COMMITTED', 'APPLIED', 'LAST', 'TROUBLE'], ...rows]),
@@ -41,7 +41,7 @@ export function withoutPositions(status: ClusterStatus): ClusterStatus {
 /** Returns the report with coloured states. */
 export function withColors(report: string): string {
   return report
-    .replace(/\bnot ready\b/g, `${colors.red}not ready${colors.end}`)
+    .replace(/\b(?:not ready|degraded)\b/g, `${colors.red}$&${colors.end}`)
     .replace(/(?<!not )(?<!\d )\bready\b/g, `${colors.green}ready${colors.end}`);
 }
 

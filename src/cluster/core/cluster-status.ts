@@ -91,6 +91,18 @@ export interface ClusterStatus {
    * earlier versions.
    */
   readonly notes?: readonly string[];
+  /**
+   * Members and parts that are down, paused, cut off or keep crashing, also on purpose. The cluster can be `ready`
+   * without them. Absent in the status of earlier versions.
+   */
+  readonly problems?: readonly {
+    /** What is wrong, such as `node-0 is down`. */
+    readonly description: string;
+    /** What to do, as a sentence without its full stop. */
+    readonly remedy: string;
+    /** The commands of the CLI that do it, such as `restart node-0`. */
+    readonly commands: readonly string[];
+  }[];
   /** Workloads whose rollout is not complete, a few words each. Absent if they were not requested. */
   readonly rollouts?: readonly string[];
 }

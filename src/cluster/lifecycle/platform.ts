@@ -6,6 +6,7 @@
 import type { BugName } from '../../base/bugs.ts';
 import type { AnyObject } from '../../kubernetes/api/object-meta.ts';
 import type { ImageContent, PushedImage } from '../../node/images/content.ts';
+import type { Inspector } from '../../runtime/host/inspector.ts';
 import type { SimulatedRoles } from '../../runtime/sim/simulated-roles.ts';
 import type { Dashboard, DashboardOptions } from '../api/dashboard.ts';
 import type { SavedSnapshot } from '../core/recovery-report.ts';
@@ -13,7 +14,7 @@ import type { ApiServerOptions } from '../options/api-server-options.ts';
 import type { Environment } from '../options/environment.ts';
 import type { InstalledServer, InstallFiles, InstallOptions } from '../options/install-options.ts';
 import type { JoinOptions } from '../options/join-options.ts';
-import type { CheckedOptions } from '../options/options.ts';
+import type { CheckedOptions, ClusterOptions } from '../options/options.ts';
 import type { Backend } from './backend.ts';
 import type { RunningCluster } from './running-cluster.ts';
 
@@ -28,6 +29,8 @@ export interface Platform extends Environment {
 export interface MachineServices {
   openThreadBackend(options: CheckedOptions): Promise<Backend>;
   join(options: JoinOptions): Promise<RunningCluster>;
+  /** Resolves with null unless the data directory is that of a machine that has joined a cluster. */
+  rejoiningStart(options: ClusterOptions): Promise<Start | null>;
   joinToken(cluster: RunningCluster): Promise<string>;
   pushImage(cluster: RunningCluster, name: string, content: ImageContent): Promise<PushedImage>;
   saveSnapshot(cluster: RunningCluster, path: string): Promise<SavedSnapshot>;
@@ -42,6 +45,22 @@ export interface MachineServices {
   ): Promise<InstalledServer>;
   /** Resolves with the objects in `files` that have one of `kinds`. */
   objectsIn(files: InstallFiles, kinds: readonly string[]): Promise<AnyObject[]>;
+}
+
+/** How a start differs from that of `Cluster.start`. */
+export interface StartVariant {
+  /** Sees the messages of a simulated cluster from the first one on. */
+  readonly inspector?: Inspector;
+  /** Replaces that of the platform, for a machine that joins a cluster. */
+  readonly openThreadBackend?: MachineServices['openThreadBackend'];
+  /** The number of nodes if neither the options nor the data of the cluster have one. */
+  readonly defaultNodes?: number;
+}
+
+/** The arguments of `startCluster`. */
+export interface Start {
+  readonly options: ClusterOptions;
+  readonly variant: StartVariant;
 }
 
 export interface Serving {

@@ -36,6 +36,7 @@ import { Refusals } from '../membership/refusals.ts';
 import type { CheckedApiServer } from '../options/api-server-options.ts';
 import { needed } from '../options/environment.ts';
 import { type CheckedOptions, ClusterOptionsError } from '../options/options.ts';
+import { CrashLoops } from '../reports/crash-loops.ts';
 import { leadershipOf } from '../reports/leadership.ts';
 import { Reports } from '../reports/reports.ts';
 import { StatusReader } from '../reports/status.ts';
@@ -110,13 +111,15 @@ export class RunningCluster {
   readonly historyReaders = new HistoryReaders();
   readonly #clients = new Map<string, ProgramClient>();
   readonly #nodeGroups: NodeGroups;
+  readonly #crashLoops = new CrashLoops();
   #stopping: Promise<void> | null = null;
   #openedClients = 0;
 
   constructor(parts: ClusterParts) {
-    const { options, fabric, bridge, launcher, roster, random } = parts;
+    const { options, fabric, bridge, roster, random } = parts;
     this.parts = parts;
     this.reports = new Reports(fabric, options.log);
+    this.reports.events$.subscribe((event) => this.#crashLoops.take(event));
     this.faults = new Faults({
       ...parts,
       emit: (event) => this.reports.emit(event),
@@ -127,25 +130,11 @@ export class RunningCluster {
     this.api = new ApiClient({ bridge, fabric, random }, () => this.apiServers());
     this.program = this.#makeClient();
     this.#clients.set(wholeProgram, this.program);
-    this.nodes = new Nodes({ ...parts, faults: this.faults, api: this.api });
+    this.nodes = new Nodes({ ...parts, faults: this.faults, api: this.api, store: this.store });
     this.#nodeGroups = this.#makeNodeGroups();
     this.refusals = new Refusals(options.name, roster, options.dataDirectory, parts.platform.os?.shell());
     this.replayProgress = new ReplayProgress(fabric, options.progress);
-    this.status = new StatusReader({
-      ...parts,
-      store: this.store,
-      api: this.api,
-      faults: this.faults,
-      takeoverMs: hasShortcut(options.timing, 'earlyTakeover') ? 0 : options.timing.roleLeaseSeconds * 2_000,
-      name: options.name,
-      topology: () => launcher.topology,
-      masters: () => roster.members(),
-      replicas: () => roster.replicas().filter((name) => launcher.holds(storePath(name))),
-      nodes: () => this.nodes.names(),
-      etcd: options.etcd?.endpoints ?? null,
-      hasMachines: options.bind !== null,
-      progressAtMs: () => this.replayProgress.progressAtMs,
-    });
+    this.status = this.#makeStatusReader();
     this.customActors = new CustomActors({
       ...parts,
       faults: this.faults,
@@ -170,6 +159,27 @@ export class RunningCluster {
       recorder: new EventRecorder({ component: 'fault-plans', host: '' }, random.fork('events')),
       nodes: () => this.nodes.names(),
       onError: ({ message, stack = '' }) => this.reports.log('fault-plans', 'error', message, { stack }),
+    });
+  }
+
+  #makeStatusReader(): StatusReader {
+    const { options, fabric, launcher, roster } = this.parts;
+    return new StatusReader({
+      ...this.parts,
+      store: this.store,
+      api: this.api,
+      faults: this.faults,
+      takeoverMs: hasShortcut(options.timing, 'earlyTakeover') ? 0 : options.timing.roleLeaseSeconds * 2_000,
+      name: options.name,
+      topology: () => launcher.topology,
+      masters: () => roster.members(),
+      replicas: () => roster.replicas().filter((name) => launcher.holds(storePath(name))),
+      nodes: () => this.nodes.names(),
+      etcd: options.etcd?.endpoints ?? null,
+      hasMachines: options.bind !== null,
+      progressAtMs: () => this.replayProgress.progressAtMs,
+      crashLoops: () => this.#crashLoops.at(fabric.wallMs()),
+      refused: () => this.refusals.masters(),
     });
   }
 
@@ -256,6 +266,7 @@ export class RunningCluster {
     supervisor.inherit(former.parts.supervisor);
     this.faults.inherit(former.faults);
     this.refusals.inherit(former.refusals);
+    this.#crashLoops.inherit(former.#crashLoops);
     this.masters.inherit(former.masters);
     this.store.inherit(former.store);
     this.api.inherit(former.api);

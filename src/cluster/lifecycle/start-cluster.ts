@@ -3,7 +3,6 @@
  * that fails, everything that was started is stopped and removed.
  */
 import { Random } from '../../base/random.ts';
-import type { Inspector } from '../../runtime/host/inspector.ts';
 import { hasCondition } from '../api/waits.ts';
 import { hasPart, type MasterOptions, masterParts } from '../core/options/control-plane.ts';
 import { Bridge } from '../fabric/bridge.ts';
@@ -14,23 +13,19 @@ import type { DataFolder } from '../topology/data-folder.ts';
 import { foundersOf } from '../topology/masters.ts';
 import { firstMemberList, MemberList, type MemberListRecord } from '../topology/member-list.ts';
 import { bridgePath, firstOfMachine, ownThread } from '../topology/names.ts';
+import { areNodesSaved } from '../topology/nodes.ts';
 import type { Backend } from './backend.ts';
 import { composeCluster } from './compose-cluster.ts';
 import { laterNodes, startLaterNodes } from './node-waves.ts';
-import type { MachineServices, Platform } from './platform.ts';
+import type { Platform, StartVariant } from './platform.ts';
+import { OtherSize, restoreNodes, type Sizing } from './restore-nodes.ts';
 import type { RunningCluster } from './running-cluster.ts';
 import { simulatedBackend } from './simulated-backend.ts';
 
+export type { StartVariant };
+
 const cutDamagedLogError =
   'cutDamagedLog is for a cluster of one master; of several, the others have what one has lost, and a new master can take its place';
-
-/** How a start differs from that of `Cluster.start`. */
-export interface StartVariant {
-  /** Sees the messages of a simulated cluster from the first one on. */
-  readonly inspector?: Inspector;
-  /** Replaces that of the platform, for a machine that joins a cluster. */
-  readonly openThreadBackend?: MachineServices['openThreadBackend'];
-}
 
 /** Starts a cluster, or this machine's part of one. Resolves when it is ready. */
 export async function startCluster(
@@ -38,7 +33,14 @@ export async function startCluster(
   options: ClusterOptions,
   variant: StartVariant = {},
 ): Promise<RunningCluster> {
-  const checked = await withPlugins(checkOptions(options, platform.os), platform);
+  const sized = (nodes: number | undefined): CheckedOptions =>
+    checkOptions(nodes === undefined ? options : { ...options, nodes }, platform.os);
+  const count = options?.nodes ?? undefined;
+  const checked = await withPlugins(sized(count ?? variant.defaultNodes), platform);
+  if (checked.dataDirectory !== null && variant.openThreadBackend === undefined) {
+    const again = await platform.services?.rejoiningStart(options);
+    if (again) return startCluster(platform, again.options, { ...variant, ...again.variant });
+  }
   const bridge = new Bridge(bridgePath);
   let cluster: RunningCluster | undefined;
   const events: FabricEvents = {
@@ -71,7 +73,7 @@ export async function startCluster(
       roster,
       machine,
     });
-    await launch(cluster, backend);
+    await launch(cluster, backend, { count, sized });
     cluster.announceReady(fabric.monotonicMs() - startedMs);
     return cluster;
   } catch (error) {
@@ -80,6 +82,7 @@ export async function startCluster(
       await fabric.close();
       await folder.cleanUp();
     } else await cluster.stop();
+    if (error instanceof OtherSize) return startCluster(platform, options, { ...variant, defaultNodes: error.nodes });
     throw explained;
   }
 }
@@ -92,15 +95,15 @@ async function openBackend(platform: Platform, options: CheckedOptions, variant:
 }
 
 /** Starts the actors, waits until they serve, and continues what an earlier run has left unfinished. */
-async function launch(cluster: RunningCluster, backend: Backend): Promise<void> {
+async function launch(cluster: RunningCluster, backend: Backend, sizing: Sizing): Promise<void> {
   const { options, fabric, launcher } = cluster.parts;
   const { folder } = backend;
   await fabric.startActors(ownThread, [{ path: bridgePath, role: 'bridge', args: null, incarnation: 1 }]);
   await cluster.refusals.failIfUnstartable(async () => {
-    const nodes = cluster.nodes.names();
-    await fabric.drive(launcher.start(laterNodes(nodes)));
+    await fabric.drive(launcher.start(laterNodes(cluster.nodes.names())));
+    if (areNodesSaved(options)) await restoreNodes(cluster, folder, sizing);
     await backend.serve?.(cluster);
-    await startLaterNodes(nodes, {
+    await startLaterNodes(cluster.nodes.names(), {
       clock: fabric,
       isReady: (name) =>
         cluster.api.get(`node/${name}`).then(

@@ -15,6 +15,7 @@ import { StatusError } from '../../kubernetes/api/status.ts';
 import type { Node } from '../../kubernetes/kinds/node/strategy.ts';
 import type { Pod } from '../../kubernetes/kinds/pod/types.ts';
 import type { ApiClient } from '../api/api-client.ts';
+import { StoreRequestError } from '../api/store-client.ts';
 import type { Fabric } from '../fabric/fabric.ts';
 
 export interface NodeGroupsOptions {
@@ -25,7 +26,7 @@ export interface NodeGroupsOptions {
   readonly members: () => readonly GroupMember[];
   readonly add: (group: string) => Promise<unknown>;
   readonly remove: (node: string) => Promise<void>;
-  /** Called for errors that are not StatusErrors, which are bugs. */
+  /** Called for errors that are no answers of the API or the store, which are bugs. */
   readonly onError: (error: Error) => void;
 }
 
@@ -77,7 +78,8 @@ export class NodeGroups {
       }
     } catch (error: unknown) {
       // The request was refused, or the cluster has no majority. The next round tries again.
-      if (!(error instanceof StatusError) && !this.#isOver) this.#options.onError(error as Error);
+      const isExpected = error instanceof StatusError || error instanceof StoreRequestError;
+      if (!isExpected && !this.#isOver) this.#options.onError(error as Error);
     }
   }
 

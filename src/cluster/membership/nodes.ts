@@ -1,56 +1,104 @@
-/** Adds and removes worker nodes, and records the group of each. */
+/** Adds and removes worker nodes, and brings them back when a cluster whose data survive the process starts again. */
 import type { GroupMember } from '../../control-plane/controllers/nodeautoscaler/plan-nodes.ts';
 import { isNotFound } from '../../kubernetes/api/status-errors.ts';
 import type { ApiClient } from '../api/api-client.ts';
+import type { StoreClient } from '../api/store-client.ts';
+import { hasCondition } from '../api/waits.ts';
+import { type NodeList, type NodeNumbers, nodesForStart, withNewNode, withoutNode } from '../core/node-list.ts';
 import type { Faults } from '../fabric/faults.ts';
 import type { Launcher } from '../fabric/launcher.ts';
 import { type CheckedOptions, ClusterOptionsError } from '../options/options.ts';
-import { firstOfMachine, nodeIndex, nodeName } from '../topology/names.ts';
+import { nodeIndex, nodeName, nodeNumbersOf } from '../topology/names.ts';
+import { areNodesSaved, sharingThreads } from '../topology/nodes.ts';
 import type { ThreadDesign } from '../topology/topology.ts';
+import { registeredNodes, SavedNodes } from './saved-nodes.ts';
 
 export interface NodesSources {
   readonly options: CheckedOptions;
   readonly launcher: Launcher;
   readonly faults: Faults;
   readonly api: ApiClient;
+  readonly store: StoreClient;
   /** Returns the thread of node number `index`. `group` is the group of the node, if it has one. */
   readonly designNode: (index: number, group?: string) => ThreadDesign;
 }
 
+export interface NodesRestore {
+  /** The option `nodes`, or undefined if it was left out. */
+  readonly count: number | undefined;
+  /** False if the store is known to be empty. */
+  readonly hasData: boolean;
+  readonly timeoutMs: number;
+  /** Resolves when an API server is ready. */
+  readonly untilServing: () => Promise<unknown>;
+}
+
 export class Nodes {
   readonly #sources: NodesSources;
-  readonly #names: string[];
-  /** The group by node name, only for nodes that belong to a group. */
-  readonly #groupOf = new Map<string, string>();
-  #next: number;
+  readonly #numbers: NodeNumbers;
+  /** Null if the data end with the process. */
+  readonly #saved: SavedNodes | null;
+  /** The group of each node in the topology, or an empty string. */
+  #groupOf = new Map<string, string>();
+  /** What is saved. It also has the nodes that are being added or removed. */
+  #list: NodeList;
 
   constructor(sources: NodesSources) {
+    const { options, store } = sources;
     this.#sources = sources;
-    const { nodes, machine } = sources.options;
-    const first = firstOfMachine(machine).node;
-    this.#next = first + nodes;
-    this.#names = Array.from({ length: nodes }, (_, index) => nodeName(first + index));
+    this.#numbers = nodeNumbersOf(options);
+    this.#saved = areNodesSaved(options) ? new SavedNodes(store, options.machine) : null;
+    const { first } = this.#numbers;
+    const nodes = Array.from({ length: options.nodes }, (_, index) => ({ index: first + index }));
+    this.#list = { count: options.nodes, nodes, next: first + options.nodes };
+    if (this.#saved === null) this.#groupOf = groupsOf(this.#list);
   }
 
   /** Takes over the nodes of `former`, when this cluster is a fork of its cluster. */
   inherit(former: Nodes): void {
-    this.#names.splice(0, this.#names.length, ...former.#names);
-    for (const [name, group] of former.#groupOf) this.#groupOf.set(name, group);
-    this.#next = former.#next;
+    this.#groupOf = new Map(former.#groupOf);
+    this.#list = former.#list;
+  }
+
+  /**
+   * Reads the nodes of the last run, applies the options of this start, and saves the result. The store must have a
+   * leader. `plan` then adds the nodes to the topology.
+   */
+  async restore({ count, hasData, timeoutMs, untilServing }: NodesRestore): Promise<NodeList> {
+    const { api, options } = this.#sources;
+    const saved = hasData ? ((await this.#saved?.read({ timeoutMs })) ?? null) : null;
+    if (hasData && saved === null) await untilServing();
+    const known = saved ?? (hasData ? registeredNodes(await api.list('nodes'), this.#numbers) : null);
+    if (known !== null) this.#list = nodesForStart(known, this.#numbers, { count, groups: options.nodeGroups });
+    // Without the node controller nobody manages Node objects, so such a start leaves them alone.
+    if (saved !== null && options.controllers.includes('node-controller')) {
+      const kept = groupsOf(this.#list);
+      const dropped = [...groupsOf(saved).keys()].filter((name) => !kept.has(name));
+      if (dropped.length > 0) await untilServing();
+      for (const name of dropped) await this.#deleteObject(name);
+    }
+    if (JSON.stringify(saved) !== JSON.stringify(this.#list)) await this.#saved?.save(() => this.#list, { timeoutMs });
+    return this.#list;
+  }
+
+  /** Adds the restored nodes to the topology, without starting them. */
+  plan(nodesPerThread: number): void {
+    this.#groupOf = groupsOf(this.#list);
+    for (const design of sharingThreads(this.designs(), nodesPerThread)) this.#sources.launcher.plan(design);
   }
 
   /** Returns the threads of all nodes. Nodes that share a thread are listed as if each had its own. */
   designs(): readonly ThreadDesign[] {
-    return this.#names.map((name) => this.#sources.designNode(nodeIndex(name), this.#groupOf.get(name)));
+    return [...this.#groupOf].map(([name, group]) => this.#sources.designNode(nodeIndex(name), group));
   }
 
   names(): string[] {
-    return [...this.#names];
+    return [...this.#groupOf.keys()];
   }
 
   /** Returns the nodes that belong to a group. */
   grouped(): GroupMember[] {
-    return [...this.#groupOf].map(([name, group]) => ({ name, group }));
+    return [...this.#groupOf].flatMap(([name, group]) => (group === '' ? [] : [{ name, group }]));
   }
 
   /** Adds a node, to `group` if it is not empty, and returns the name of the node. */
@@ -59,31 +107,67 @@ export class Nodes {
     if (group !== '' && !options.nodeGroups.some(({ name }) => name === group)) {
       throw new ClusterOptionsError(`no node group ${group}`);
     }
-    const index = this.#next;
-    const name = nodeName(index);
-    this.#next += 1;
-    this.#names.push(name);
-    if (group !== '') this.#groupOf.set(name, group);
+    this.#list = withNewNode(this.#list, this.#numbers, group);
+    const { index } = this.#list.nodes.at(-1) as NodeList['nodes'][number];
+    // The node is saved before it registers, so that a kill leaves no Node object without a node.
+    if (this.#saved !== null) {
+      await this.#saved
+        .save(() => this.#list)
+        .catch((error: unknown) => {
+          this.#list = withoutNode(this.#list, index);
+          throw error;
+        });
+    }
+    this.#groupOf.set(nodeName(index), group);
     await launcher.add(designNode(index, group));
-    return name;
+    return nodeName(index);
   }
 
-  /** Removes a node and its Node object permanently. */
+  /** Removes a node and its Node object permanently. If that has failed halfway, another call finishes it. */
   async remove(name: string): Promise<void> {
-    const { launcher, faults, api } = this.#sources;
-    if (!this.#names.includes(name)) {
-      throw new ClusterOptionsError(`no node ${name}; there are ${this.#names.join(', ')}`);
+    const { launcher, faults } = this.#sources;
+    if (!this.#list.nodes.some(({ index }) => nodeName(index) === name)) return this.#removeForeign(name);
+    if (this.#groupOf.has(name)) {
+      const target = faults.target(name);
+      this.#groupOf.delete(name);
+      if (target.type === 'threads') await launcher.remove(target.threads.map((thread) => thread.name));
+      else await launcher.removeActors(target.thread.name, target.paths);
     }
-    const target = faults.target(name);
-    this.#names.splice(this.#names.indexOf(name), 1);
-    this.#groupOf.delete(name);
-    if (target.type === 'threads') await launcher.remove(target.threads.map((thread) => thread.name));
-    else await launcher.removeActors(target.thread.name, target.paths);
-    try {
-      await api.delete(`node/${name}`);
-    } catch (error) {
-      // The node was removed before it had registered.
-      if (!isNotFound(error)) throw error;
-    }
+    // The Node object goes first, for the same reason.
+    await this.#deleteObject(name);
+    const removed = this.#list.nodes.filter(({ index }) => nodeName(index) === name);
+    this.#list = withoutNode(this.#list, nodeIndex(name));
+    if (this.#saved === null) return;
+    await this.#saved
+      .save(() => this.#list)
+      .catch((error: unknown) => {
+        this.#list = { ...this.#list, nodes: [...this.#list.nodes, ...removed] };
+        throw error;
+      });
   }
+
+  /** Removes the Node object of a machine that is gone. */
+  async #removeForeign(name: string): Promise<void> {
+    const { api, options } = this.#sources;
+    const node = options.bind === null ? null : await api.get(`node/${name}`).catch(nullIfNotFound);
+    if (node === null) throw new ClusterOptionsError(`no node ${name}; there are ${this.names().join(', ')}`);
+    if (hasCondition(node, 'Ready')) {
+      throw new ClusterOptionsError(`${name} is Ready and runs on another machine: remove it on that machine`);
+    }
+    await this.#deleteObject(name);
+  }
+
+  /** There is no Node object if the node has not registered yet. */
+  #deleteObject(name: string): Promise<unknown> {
+    return this.#sources.api.delete(`node/${name}`).catch(nullIfNotFound);
+  }
+}
+
+function groupsOf({ nodes }: NodeList): Map<string, string> {
+  return new Map(nodes.map(({ index, group = '' }) => [nodeName(index), group]));
+}
+
+function nullIfNotFound(error: unknown): null {
+  if (!isNotFound(error)) throw error;
+  return null;
 }

@@ -59,6 +59,11 @@ export class Refusals {
     for (const [master, refusal] of former.#refused) this.#refused.set(master, refusal);
   }
 
+  /** Returns the masters whose replicas do not start. */
+  masters(): string[] {
+    return [...this.#refused.keys()];
+  }
+
   /** Forgets the refusal of a replica, because it is started again. */
   forget(master: string): void {
     this.#refused.delete(master);

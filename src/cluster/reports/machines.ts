@@ -3,6 +3,7 @@ import type { KubernetesObject } from '../../kubernetes/api/kubernetes-object.ts
 import { machineLabel } from '../../kubernetes/kinds/node/machine-label.ts';
 import { hasCondition } from '../api/waits.ts';
 import type { MachineStatus } from '../core/cluster-status.ts';
+import type { AbsentMachine } from '../core/problems.ts';
 
 export function machinesOf(nodes: readonly KubernetesObject[]): readonly MachineStatus[] {
   const machines = new Map<string, MachineStatus>();
@@ -13,6 +14,17 @@ export function machinesOf(nodes: readonly KubernetesObject[]): readonly Machine
     machines.set(address, { address, nodes: count + 1, readyNodes: readyNodes + Number(isReady) });
   }
   return [...machines.values()].filter(({ address }) => address !== '');
+}
+
+/** Returns the machines with nodes that are not Ready, without the nodes `own` of this one. */
+export function absentMachines(nodes: readonly KubernetesObject[], own: ReadonlySet<string>): readonly AbsentMachine[] {
+  const absent = new Map<string, string[]>();
+  for (const node of nodes) {
+    const { name = '', labels: { [machineLabel]: address } = {} } = node.metadata;
+    if (address === undefined || own.has(name) || hasCondition(node, 'Ready')) continue;
+    absent.set(address, [...(absent.get(address) ?? []), name]);
+  }
+  return [...absent].map(([address, names]) => ({ address, nodes: names }));
 }
 
 /** Returns which machine does not take part completely, or null. */

@@ -15,14 +15,8 @@ import { areMajority, furthestAmong, hasCaughtUp, leaderAmong } from '../../stor
 import type { StoreStatus } from '../../store/replica/store-request.ts';
 import type { ApiClient } from '../api/api-client.ts';
 import { type StoreClient, textOf } from '../api/store-client.ts';
-import type {
-  ClusterStatus,
-  LogPositions,
-  MachineStatus,
-  MemberStatus,
-  PartStatus,
-  ThreadStatus,
-} from '../core/cluster-status.ts';
+import type { ClusterStatus } from '../core/cluster-status.ts';
+import { type CrashLoop, problemsOf } from '../core/problems.ts';
 import type { Bridge } from '../fabric/bridge.ts';
 import { withinTime } from '../fabric/deadline.ts';
 import type { Fabric } from '../fabric/fabric.ts';
@@ -31,12 +25,20 @@ import { timingNotes } from '../options/large-clusters.ts';
 import type { CheckedOptions } from '../options/options.ts';
 import { usesOwnReplica } from '../topology/masters.ts';
 import type { MemberList } from '../topology/member-list.ts';
-import { apiServerPath, electionKeys, replicaIdOf, storePath } from '../topology/names.ts';
+import {
+  apiServerPath,
+  balancerPath,
+  electionKeys,
+  nameServerPath,
+  registryPath,
+  replicaIdOf,
+  storePath,
+} from '../topology/names.ts';
 import type { ThreadDesign, Topology } from '../topology/topology.ts';
-import { actorsOf } from '../topology/topology.ts';
 import { balancerDelayMs, unusedByBalancer } from './balancer.ts';
 import { reportDivergence } from './divergence.ts';
-import { machinesOf, machineTrouble } from './machines.ts';
+import { absentMachines, machinesOf, machineTrouble } from './machines.ts';
+import { memberStatuses, ownPart, waitOf } from './member-status.ts';
 import { missingNodes, type NodeTroubles, nodeTrouble, troubleOf } from './node-readiness.ts';
 
 export interface StoreMemberStatus extends StoreStatus {
@@ -67,6 +69,9 @@ export interface StatusSources {
   readonly hasMachines: boolean;
   /** When a store last made progress with reading its log. Timeouts start again from that time. */
   readonly progressAtMs: () => number;
+  readonly crashLoops: () => readonly CrashLoop[];
+  /** The masters whose replicas refuse to start. */
+  readonly refused: () => readonly string[];
 }
 
 /**
@@ -81,10 +86,8 @@ interface Observation {
   readonly nodes: () => Promise<NodeTroubles>;
 }
 
-type ActorReports = ReadonlyMap<string, HostReport['actors'][number]>;
-
-/** A member counts as slow if requests wait this long on average. */
-const slowMs = 20;
+/** The members that serve the programs of this machine. */
+const machineMembers = [balancerPath, registryPath, memberOf(nameServerPath)];
 /** A part that does not answer within this time counts as not ready. */
 const answerTimeoutMs = 1_000;
 const storeAnswerTimeoutMs = 300;
@@ -254,20 +257,21 @@ export class StatusReader {
   }
 
   async status(): Promise<ClusterStatus> {
-    const { topology, masters, nodes, faults, etcd, options } = this.#sources;
-    const shown = new Set([...masters(), ...nodes()]);
+    const { topology, masters, nodes, faults, etcd, options, fabric } = this.#sources;
+    const shown = new Set([...masters(), ...nodes(), ...machineMembers]);
     const designs = [...topology().threads.values()].filter(({ actors }) =>
       actors.some(({ path }) => shown.has(memberOf(path))),
     );
     const look = this.#look();
-    const [stores, servers, holders, nodeTroubles, reports, machines] = await Promise.all([
+    const [stores, servers, holders, nodeTroubles, reports, allNodes] = await Promise.all([
       look.stores(),
       look.servers(),
       look.holders(),
       look.nodes(),
       this.#inspect(designs),
-      this.#machines(),
+      this.#sources.hasMachines ? this.#listNodes() : null,
     ]);
+    const machines = allNodes === null ? null : machinesOf(allNodes);
     const leader = leaderAmong(stores);
     const furthest = leader ?? furthestAmong(stores);
     const divergence = reportDivergence(stores, this.#sources.name);
@@ -275,30 +279,15 @@ export class StatusReader {
     const missing =
       divergence?.trouble ?? storeTrouble(stores) ?? (await this.#missingOf(look)) ?? machineTrouble(machines);
     const links = disturbedLinks(faults.rules(), [...masters(), ...nodes()]);
-    const actors = new Map(
-      [...reports.values()].flatMap((each) => each?.actors ?? []).map((each) => [each.path, each]),
-    );
-    const memberStatus = (name: string, trouble: string | null): MemberStatus => {
-      const own = designs.flatMap((design) => ownPart(design, name));
-      const threads = own.map(({ name: thread }) => this.#threadStatus(thread, reports.get(thread) ?? null));
-      const parts = own.flatMap((design) => this.#partStatuses(design, reports.get(design.name) ?? null, actors));
-      const areRunning = parts.every(({ state }) => state === 'running');
-      const { cutOffFrom = [], disturbedWith = [] } = links.get(name) ?? {};
-      const log = logOf(stores, name);
-      const waitMs = waitOf(own, reports);
-      const isAlone = masters().includes(name) && name !== leader?.name && isCutOff(cutOffFrom, leader?.name);
-      return {
-        name,
-        ready: trouble === null && areRunning && !isAlone,
-        trouble: areRunning ? trouble : null,
-        ...(cutOffFrom.length === 0 ? {} : { cutOffFrom }),
-        ...(disturbedWith.length === 0 ? {} : { disturbedWith }),
-        ...(waitMs === null ? {} : { waitMs }),
-        ...(log === undefined ? {} : { log }),
-        parts,
-        threads,
-      };
-    };
+    const memberStatus = memberStatuses({ fabric, designs, reports, stores, links, masters: masters() });
+    const masterStatuses = masters().map((name) => {
+      if (divergence?.masters.includes(name)) return memberStatus(name, 'its data differ');
+      const isFull = stores.some((store) => store.name === name && store.isFull);
+      const refusal = leader === undefined ? noLeader : isFull ? 'refuses writes' : null;
+      return memberStatus(name, this.#masterTrouble(name, stores, servers) ?? refusal);
+    });
+    const nodeStatuses = nodes().map((name) => memberStatus(name, nodeTrouble(nodeTroubles, name)));
+    const services = machineMembers.map((name) => memberStatus(name, null)).filter(({ parts }) => parts.length > 0);
     return {
       ready: missing === null,
       missing,
@@ -313,22 +302,17 @@ export class StatusReader {
         ...(await this.#majorityNotes(stores)),
         ...timingNotes(options.profile, options.timing),
       ],
-      masters: masters().map((name) => {
-        if (divergence?.masters.includes(name)) return memberStatus(name, 'its data differ');
-        const isFull = stores.some((store) => store.name === name && store.isFull);
-        const refusal = leader === undefined ? noLeader : isFull ? 'refuses writes' : null;
-        return memberStatus(name, this.#masterTrouble(name, stores, servers) ?? refusal);
+      problems: problemsOf({
+        members: [...masterStatuses, ...nodeStatuses, ...services],
+        threadOf: new Map(designs.flatMap(({ name, actors }) => actors.map(({ path }) => [path, name]))),
+        crashLoops: this.#sources.crashLoops(),
+        machines: absentMachines(allNodes ?? [], shown),
+        refused: this.#sources.refused(),
       }),
-      nodes: nodes().map((name) => memberStatus(name, nodeTrouble(nodeTroubles, name))),
+      masters: masterStatuses,
+      nodes: nodeStatuses,
       ...(machines === null ? {} : { machines }),
     };
-  }
-
-  /** Resolves with the machines of the cluster; null if it has only this one, or if no API server answers. */
-  async #machines(): Promise<readonly MachineStatus[] | null> {
-    if (!this.#sources.hasMachines) return null;
-    const nodes = await this.#listNodes();
-    return nodes === null ? null : machinesOf(nodes);
   }
 
   #look({ needsStore = false } = {}): Observation {
@@ -426,24 +410,6 @@ export class StatusReader {
     );
   }
 
-  #threadStatus(name: string, report: HostReport | null): ThreadStatus {
-    const { fabric } = this.#sources;
-    if (report !== null) return { name, state: 'running' };
-    if (fabric.isPaused(name)) return { name, state: 'paused' };
-    return { name, state: fabric.threads().includes(name) ? 'silent' : 'down' };
-  }
-
-  #partStatuses(design: ThreadDesign, report: HostReport | null, actors: ActorReports): PartStatus[] {
-    const { state } = this.#threadStatus(design.name, report);
-    return design.actors.map(({ path }) => {
-      if (report === null) return { path, state, incarnation: 0, waiting: 0 };
-      const actor = actors.get(path);
-      if (actor === undefined) return { path, state: 'down', incarnation: 0, waiting: 0 };
-      const { status, incarnation, waiting } = actor;
-      return { path, state: status === 'running' ? 'running' : 'paused', incarnation, waiting };
-    });
-  }
-
   /** Resolves with null if the request fails or takes too long. */
   #listNodes(): Promise<KubernetesObject[] | null> {
     const { api, fabric } = this.#sources;
@@ -460,16 +426,6 @@ function storeTrouble(stores: readonly StoreMemberStatus[]): string | null {
   return stores.find(({ trouble }) => trouble !== null)?.trouble ?? null;
 }
 
-function logOf(stores: readonly StoreMemberStatus[], master: string): LogPositions | undefined {
-  const store = stores.find(({ name }) => name === master);
-  return store === undefined ? undefined : { committed: store.commit, applied: store.applied, last: store.lastIndex };
-}
-
-/** True even if only the replica of the store is cut off. */
-function isCutOff(others: readonly string[], leader: string | undefined): boolean {
-  return others.some((other) => other === '*' || memberOf(other) === leader);
-}
-
 /** Returns a function that calls `ask` once, and always returns that promise. */
 function once<Answer>(ask: () => Promise<Answer>): () => Promise<Answer> {
   let asked: Promise<Answer> | undefined;
@@ -477,16 +433,4 @@ function once<Answer>(ask: () => Promise<Answer>): () => Promise<Answer> {
     asked ??= ask();
     return asked;
   };
-}
-
-/** Returns how long requests wait on average at the slowest of some threads. Null if none of them is slow. */
-function waitOf(designs: readonly ThreadDesign[], reports: ReadonlyMap<string, HostReport | null>): number | null {
-  const waitMs = Math.round(Math.max(0, ...designs.map(({ name }) => reports.get(name)?.waitMs ?? 0)));
-  return waitMs < slowMs ? null : waitMs;
-}
-
-/** Returns the thread with only the actors of one member, or nothing if the thread has none of them. */
-function ownPart(design: ThreadDesign, member: string): readonly ThreadDesign[] {
-  const actors = actorsOf(design, member);
-  return actors.length === 0 ? [] : [{ ...design, actors }];
 }

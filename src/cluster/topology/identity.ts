@@ -2,6 +2,8 @@
 
 import type { FrontProxy } from '../../control-plane/apiserver/objects/settings.ts';
 import type { TokenKey } from '../../runtime/ports/crypto-port.ts';
+import type { EtcdOptions } from '../options/etcd-options.ts';
+import type { ProfileName } from '../options/timing.ts';
 
 /** PEM texts of the certificate authority and the serving certificate. */
 export interface ClusterCertificates {
@@ -17,6 +19,17 @@ export interface KeyedCertificate {
   readonly key: string;
 }
 
+/** What a machine that has joined a cluster needs to start again. */
+export interface JoinedMachine {
+  /** The number of the machine, and the address for which its certificate is valid. */
+  readonly machine: number;
+  readonly ownAddress: string;
+  /** The options that the first machine has decided. */
+  readonly name: string;
+  readonly profile: ProfileName;
+  readonly etcd: EtcdOptions;
+}
+
 export interface ClusterIdentity {
   /** The key of the authority is empty on machines that have joined. */
   readonly certificates: ClusterCertificates;
@@ -27,6 +40,8 @@ export interface ClusterIdentity {
   readonly frontProxy: FrontProxy;
   /** The client certificate for other machines of the cluster. Absent if the cluster has only this machine. */
   readonly machine?: KeyedCertificate;
+  /** Absent on the machine that has started the cluster, and in files of earlier versions. */
+  readonly joined?: JoinedMachine;
   /**
    * The ports by the paths of the actors that listen. Without a port, or with 0, an actor chooses a free one, which is
    * then saved here.

@@ -10,6 +10,7 @@ import type { RegistryProtocol } from '../../kubernetes/protocol/registry.ts';
 import type { StoreRef } from '../../kubernetes/protocol/store.ts';
 import { type ActorRef, actorAt } from '../../runtime/actor/protocol.ts';
 import type { ReplicaId } from '../../store/raft/message.ts';
+import type { NodeNumbers } from '../core/node-list.ts';
 
 /** All servers listen on the loopback address. */
 export const listenHost = '127.0.0.1';
@@ -49,6 +50,15 @@ const nodesPerMachine = 1_000;
 /** Returns the numbers of the first master and the first node of a machine. */
 export function firstOfMachine(machine: number): { readonly master: number; readonly node: number } {
   return { master: machine * mastersPerMachine, node: machine * nodesPerMachine };
+}
+
+/** The network of the nodes has addresses for this many. */
+const nodeNumbersMax = 64_000;
+
+/** Returns the numbers that the nodes of a machine can have. `bind` is null if there can be no other machines. */
+export function nodeNumbersOf({ machine, bind }: { machine: number; bind: string | null }): NodeNumbers {
+  const first = firstOfMachine(machine).node;
+  return { first, end: bind === null ? nodeNumbersMax : first + nodesPerMachine };
 }
 
 /** Returns the number of the machine whose masters these are; 0 if there are none yet. */

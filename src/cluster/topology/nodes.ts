@@ -21,13 +21,24 @@ const zoneLabel = 'topology.kubernetes.io/zone';
 
 const nobody: ResolverSettings = { servers: [], searches: [], options: [] };
 
-/** Returns the threads of the first nodes. Each thread has one node, or `nodesPerThread` nodes. */
-export function nodeThreads(blueprint: BlueprintOptions): ThreadDesign[] {
+/** Returns whether the store keeps a list of the nodes. They are then planned when the store runs. */
+export function areNodesSaved({ dataDirectory, etcd }: CheckedOptions): boolean {
+  return dataDirectory !== null || etcd !== null;
+}
+
+/** Returns the threads of the nodes that start together with the masters. */
+export function nodeThreads(blueprint: BlueprintOptions): readonly ThreadDesign[] {
+  if (areNodesSaved(blueprint.options)) return [];
   const { nodes, nodesPerThread, machine } = blueprint.options;
   const first = firstOfMachine(machine).node;
   const designs = Array.from({ length: nodes }, (_, index) => designNode(blueprint, first + index));
+  return sharingThreads(designs, nodesPerThread);
+}
+
+/** Puts `nodesPerThread` nodes on each thread. */
+export function sharingThreads(designs: readonly ThreadDesign[], nodesPerThread: number): readonly ThreadDesign[] {
   if (nodesPerThread === 1) return designs;
-  return Array.from({ length: Math.ceil(nodes / nodesPerThread) }, (_, index) => {
+  return Array.from({ length: Math.ceil(designs.length / nodesPerThread) }, (_, index) => {
     const shared = designs.slice(index * nodesPerThread, (index + 1) * nodesPerThread);
     return { name: `nodes-${index}`, entry: 'node', actors: shared.flatMap(({ actors }) => actors) };
   });

@@ -3,7 +3,7 @@
 import { registryOwner } from '../../cluster/access.ts';
 import { Cluster } from '../../cluster/cluster.ts';
 import type { Platform } from '../../cluster/lifecycle/platform.ts';
-import { joinCluster, makeToken } from './machines/join.ts';
+import { joinCluster, makeToken, rejoiningStart } from './machines/join.ts';
 import { nodeEnvironment } from './node-system.ts';
 import { objectsIn, prepareServer } from './own-server.ts';
 import { restartApiServers } from './restart-api-servers.ts';
@@ -15,6 +15,7 @@ export const nodePlatform: Platform = {
   services: {
     openThreadBackend,
     join: (options) => joinCluster(nodePlatform, options),
+    rejoiningStart,
     joinToken: makeToken,
     async pushImage({ access }, name, content) {
       const { pushTo } = await import('./push-image.ts');

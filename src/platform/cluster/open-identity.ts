@@ -10,23 +10,36 @@ import { networksOf } from '../../cluster/topology/networks.ts';
 import { identityWithKept, loadIdentity, makeIdentity } from '../data-directory/identity.ts';
 import { freeNamesPort, freePortFrom } from '../io/names/free-port.ts';
 import { system } from '../system/system.ts';
+import { commonOptions } from './machines/invitation.ts';
 import type { AcceptedInvitation } from './machines/read-invitation.ts';
 
 /** The first ports to try for a cluster of several machines. */
 const apiPort = 6_443;
 const passagePort = 10_249;
 
+export interface IdentitySource {
+  /** The folder that keeps the identity, or null. */
+  readonly keptIn: string | null;
+  /** Absent on the machine that has started the cluster. */
+  readonly invitation?: AcceptedInvitation | undefined;
+  /** The number of this machine. */
+  readonly machine: number;
+  /** Other machines have joined, and expect the saved ports. */
+  readonly hasOthers: boolean;
+}
+
 /** Loads or makes the identity. */
 export async function openIdentity(
   options: CheckedOptions,
   folder: DataFolder,
-  invitation?: AcceptedInvitation,
+  source: IdentitySource,
 ): Promise<ClusterIdentity> {
+  const { invitation, machine } = source;
   const networks = networksOf(folder.clusterId, system.hasLoopbackNetwork);
   const address = apiServerAddress(networks.services);
   const identity = await (invitation === undefined
-    ? ownIdentity(options, folder, address)
-    : joinedIdentity(invitation, [options.bind ?? '', address]));
+    ? ownIdentity(options, folder, source, address)
+    : joinedIdentity(options, invitation, machine, address));
   const nameServer = nameServerPlace(networks, identity);
   const ports = {
     ...identity.ports,
@@ -36,8 +49,13 @@ export async function openIdentity(
   return { ...identity, ports, adminToken: options.adminToken ?? identity.adminToken };
 }
 
-async function ownIdentity(options: CheckedOptions, folder: DataFolder, address: string): Promise<ClusterIdentity> {
-  const { bind, dataDirectory, progress } = options;
+async function ownIdentity(
+  options: CheckedOptions,
+  folder: DataFolder,
+  { keptIn, hasOthers }: IdentitySource,
+  address: string,
+): Promise<ClusterIdentity> {
+  const { bind, port, progress } = options;
   const tellMade = (path: string): void => {
     if (!folder.isExisting) return;
     progress(
@@ -47,28 +65,33 @@ async function ownIdentity(options: CheckedOptions, folder: DataFolder, address:
   const { certificateFolder } = options.apiServer;
   const made = (): Promise<ClusterIdentity> =>
     certificateFolder === null ? makeIdentity(address) : identityWithKept(certificateFolder, address);
-  const identity = await (dataDirectory === null ? made() : loadIdentity(folder.path, tellMade, address));
+  const identity = await (keptIn === null ? made() : loadIdentity(keptIn, tellMade, address));
   if (bind === null) return identity;
   const { certificatesAt } = await import('../data-directory/certificates.ts');
   const reachable = await certificatesAt(identity.certificates, [bind, address]);
-  return { ...identity, ...reachable, ports: { ...identity.ports, ...(await commonPorts(bind, options, identity)) } };
+  const isFixed = hasOthers && identity.ports[tunnelPath] !== undefined;
+  const common = isFixed ? {} : await commonPorts(bind, port, identity);
+  return { ...identity, ...reachable, ports: { ...identity.ports, ...common } };
 }
 
 /** Returns what all machines share, with a certificate for the addresses of this one. */
 async function joinedIdentity(
+  options: CheckedOptions,
   { identity, certify }: AcceptedInvitation,
-  addresses: readonly string[],
+  number: number,
+  serviceAddress: string,
 ): Promise<ClusterIdentity> {
-  const machine = await certify(addresses);
+  const ownAddress = options.bind ?? '';
+  const machine = await certify([ownAddress, serviceAddress]);
   const { authority } = identity.certificates;
   const certificates = { authority, authorityKey: '', server: machine.certificate, serverKey: machine.key };
-  return { ...identity, certificates, machine };
+  return { ...identity, certificates, machine, joined: { ...commonOptions(options), machine: number, ownAddress } };
 }
 
 /** Returns the ports that are the same on all machines of a cluster. */
 async function commonPorts(
   bind: string,
-  { port }: CheckedOptions,
+  port: number | null,
   { ports }: ClusterIdentity,
 ): Promise<ClusterIdentity['ports']> {
   return {

@@ -15,12 +15,13 @@ import { fullMessage, persistentFolder, temporaryFolder } from '../data-director
 import type { EtcdClaim } from '../data-directory/etcd-claim.ts';
 import { openEtcdAccess } from '../data-directory/etcd-files.ts';
 import type { EtcdHold } from '../data-directory/etcd-hold.ts';
-import { certificateKeyOf, saveIdentity } from '../data-directory/identity.ts';
+import { certificateKeyOf, readIdentityIn, saveIdentity } from '../data-directory/identity.ts';
 import { checkLogs } from '../data-directory/log-checks.ts';
 import { replicaFilesIn } from '../data-directory/replica-files.ts';
 import { isNoSpace } from '../io/disk/no-space.ts';
 import { machineResolver } from '../io/names/machine-resolver.ts';
 import { writeCodeCaches } from '../threads/code-cache.ts';
+import { authorityHashOf, checkFirst, checkJoined } from './machines/common-trust.ts';
 import type { AcceptedInvitation } from './machines/read-invitation.ts';
 import { openAccess } from './open-access.ts';
 import { openIdentity } from './open-identity.ts';
@@ -28,8 +29,17 @@ import { WorkerFabric } from './worker-fabric.ts';
 
 const seedsMax = 2 ** 47;
 
+export interface MachineOptions {
+  /** Absent on the machine that starts the cluster. */
+  readonly invitation?: AcceptedInvitation;
+  /** Keeps the identity of a machine that can have others, if it has no data directory. */
+  readonly identityFolder?: string | null;
+}
+
 /** Opens the folder of a cluster, or of this machine's part of the cluster that has invited it. */
-export async function openThreadBackend(options: CheckedOptions, invitation?: AcceptedInvitation): Promise<Backend> {
+export async function openThreadBackend(options: CheckedOptions, given: MachineOptions = {}): Promise<Backend> {
+  const { invitation, identityFolder = null } = given;
+  const keptIn = options.dataDirectory ?? (options.bind === null || options.etcd === null ? null : identityFolder);
   const claim = await openClaim(options);
   let hold: EtcdHold | null = null;
   const opened = await openDataFolder(options, claim);
@@ -38,22 +48,30 @@ export async function openThreadBackend(options: CheckedOptions, invitation?: Ac
     await opened.cleanUp();
   };
   const folder = { ...opened, cleanUp };
-  const isNewMachine = invitation !== undefined && folder.roster === null;
+  const machine = await machineNumber(options, folder, claim, invitation).catch(async (error: unknown) => {
+    claim?.close();
+    await cleanUp();
+    throw error;
+  });
   const seed = seedOf(options, folder);
   return {
     folder,
     seed,
-    // Only machines that share an etcd have ranges of numbers. Otherwise high numbers come from replaced masters.
-    machine: claim === null ? 0 : isNewMachine ? await claim.addMachine() : machineOf(folder.roster),
+    machine,
     isInvited: invitation !== undefined,
     openFabric: async (bridge, events) =>
       new WorkerFabric({ clusterSeed: seed, bugs: options.bugs, ownThread, ownRoles: [bridge.role()], ...events }),
     async claim(roster) {
-      const identity = await openIdentity(options, folder, invitation);
       hold = await openHold(options, roster);
-      if (!isNewMachine) await claim?.take(folder);
+      const owner = claim?.owner ?? null;
+      if (invitation === undefined && hold !== null) {
+        checkFirst(options, keptIn === null ? null : await readIdentityIn(keptIn), owner, await hold.others());
+      }
+      const hasOthers = (owner?.machines ?? 1) > 1;
+      const identity = await openIdentity(options, folder, { keptIn, invitation, machine, hasOthers });
+      await claim?.take({ ...folder, authority: authorityHashOf(identity), machine, address: options.bind });
       claim?.close();
-      return machineParts(options, folder, identity);
+      return machineParts(options, folder, identity, keptIn);
     },
     serve: (cluster) => serve(cluster, folder),
     onReady: writeCodeCaches,
@@ -64,16 +82,29 @@ export async function openThreadBackend(options: CheckedOptions, invitation?: Ac
   };
 }
 
+/** Returns the number of this machine. Throws ClusterOptionsError if it cannot rejoin its cluster. */
+async function machineNumber(
+  { bind }: CheckedOptions,
+  { roster }: DataFolder,
+  claim: EtcdClaim | null,
+  invitation: AcceptedInvitation | undefined,
+): Promise<number> {
+  if (claim === null || invitation === undefined) return 0;
+  checkJoined(invitation.identity, claim.owner);
+  return invitation.machine ?? (roster === null ? claim.machineAt(bind ?? '') : machineOf(roster));
+}
+
 function machineParts(
-  { dataDirectory, bind }: CheckedOptions,
+  { bind }: CheckedOptions,
   folder: DataFolder,
   identity: ClusterIdentity,
+  keptIn: string | null,
 ): MachineParts {
   const secret = bind === null ? {} : { machineSecret: certificateKeyOf(identity).toString('base64') };
   return {
     identity,
     async saveIdentity() {
-      if (dataDirectory !== null) await saveIdentity(dataDirectory, identity);
+      if (keptIn !== null) await saveIdentity(keptIn, identity);
     },
     replicaFiles: replicaFilesIn(folder.path),
     blueprint: { machineResolver: machineResolver(), ...secret },

@@ -28,6 +28,14 @@ interface Examined {
   readonly modRevision: number;
 }
 
+export interface MachineStart extends Pick<EtcdOwner, 'clusterId' | 'starts'> {
+  /** The hash of its CA. */
+  readonly authority: string;
+  /** Its number, and the address at which other machines reach it. */
+  readonly machine: number;
+  readonly address: string | null;
+}
+
 const timeoutMs = 5_000;
 
 export class EtcdClaim {
@@ -67,20 +75,40 @@ export class EtcdClaim {
     return owner;
   }
 
-  /** Records that `owner` has its data in the etcd. Throws ClusterOptionsError if another cluster was faster. */
-  async take({ clusterId, starts }: EtcdOwner): Promise<void> {
-    const machines = this.#examined?.owner?.machines ?? 1;
-    if (await this.#record({ clusterId, starts, machines })) return;
-    throw this.#error(`was just taken by another cluster under ${this.#etcd.prefix}`);
+  /** The result of the last `examine`. */
+  get owner(): EtcdOwner | null {
+    return must(this.#examined, 'the etcd was examined').owner;
   }
 
-  /** Adds a machine to the cluster and returns its number. Several machines can do this at the same time. */
-  async addMachine(): Promise<number> {
+  /**
+   * Records the start of a machine, and that its cluster has its data in the etcd. Several machines of a cluster can do
+   * this at the same time. Throws ClusterOptionsError if another cluster was faster.
+   */
+  async take({ clusterId, starts, authority, machine, address }: MachineStart): Promise<void> {
+    const expected = [this.owner?.authority, authority];
+    for (let { owner } = this; ; owner = await this.examine()) {
+      if (owner !== null && (owner.clusterId !== clusterId || !expected.includes(owner.authority))) {
+        throw this.#error(`was just taken by another cluster under ${this.#etcd.prefix}`);
+      }
+      const addresses = address === null ? owner?.addresses : withAddress(owner, address, machine);
+      const counted = Math.max(starts, (owner?.starts ?? 0) + 1);
+      if (await this.#record({ ...owner, clusterId, starts: counted, authority, addresses })) return;
+    }
+  }
+
+  /**
+   * Returns the number of the machine that joins from `address`: the one that had this address, or else a new one.
+   * Several machines can do this at the same time.
+   */
+  async machineAt(address: string): Promise<number> {
     for (;;) {
       const owner = await this.examine();
       if (owner === null) throw this.#error(`has no cluster under ${this.#etcd.prefix} that a machine could join`);
-      const { machines = 1, starts } = owner;
-      if (await this.#record({ ...owner, starts: starts + 1, machines: machines + 1 })) return machines;
+      const { machines = 1, addresses = {} } = owner;
+      const known = addresses[address];
+      if (known !== undefined) return known;
+      const added = { ...owner, machines: machines + 1, addresses: withAddress(owner, address, machines) };
+      if (await this.#record(added)) return machines;
     }
   }
 
@@ -133,4 +161,10 @@ export class EtcdClaim {
   #call(method: string, bytes: Uint8Array): Promise<CallOutcome> {
     return this.#calls.call(this.#endpoint, `/etcdserverpb.${method}`, bytes, timeoutMs);
   }
+}
+
+/** Returns the addresses of the machines, of which each has only its latest one. */
+function withAddress(owner: EtcdOwner | null, address: string, machine: number): Record<string, number> {
+  const others = Object.entries(owner?.addresses ?? {}).filter(([, number]) => number !== machine);
+  return Object.fromEntries([...others, [address, machine]]);
 }

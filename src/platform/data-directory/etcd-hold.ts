@@ -13,7 +13,9 @@ import { storeErrorOf } from '../../store/etcd/client/failure.ts';
 import { Incoming } from '../../store/etcd/client/incoming.ts';
 import { KeySpace } from '../../store/etcd/client/key-space.ts';
 import { refusalText } from '../../store/etcd/client/suitability.ts';
+import { prefixRange } from '../../store/mvcc/key-range.ts';
 import { type KeyValue, type LeaseId, noLease } from '../../store/mvcc/key-value.ts';
+import { rangeQuery } from '../../store/mvcc/transaction.ts';
 import { noReplica } from '../../store/raft/message.ts';
 import { campaign, readCampaign } from '../../store/replica/recipes/election.ts';
 import type { StoreReply, StoreRequest } from '../../store/replica/store-request.ts';
@@ -28,10 +30,15 @@ interface Holder {
   readonly namespace: string | null;
 }
 
+const holdersPrefix = '/threemaster/processes/';
 const ttlSeconds = 10;
 const renewMs = 3_000;
 const waitMs = (ttlSeconds + 3) * 1_000;
 const callMs = 2_000;
+
+function isOnThisMachine({ host, namespace }: Holder): boolean {
+  return host === hostname() && namespace === ownNamespace();
+}
 
 export class EtcdHold {
   readonly #etcd: CheckedEtcd;
@@ -44,7 +51,7 @@ export class EtcdHold {
   /** `master`: the first master of this process. */
   constructor(etcd: CheckedEtcd, master: string) {
     this.#etcd = etcd;
-    this.#key = `/threemaster/processes/${master}`;
+    this.#key = `${holdersPrefix}${master}`;
     this.#space = new KeySpace(etcd.prefix);
     this.#calls = new GrpcCalls(etcd.credentials);
   }
@@ -60,7 +67,7 @@ export class EtcdHold {
       const other = await this.#campaign();
       if (other === null) return true;
       const holder = JSON.parse(utf8Text(other.value)) as Holder;
-      const isHere = holder.host === hostname() && holder.namespace === ownNamespace();
+      const isHere = isOnThisMachine(holder);
       const isTold = text !== '';
       text = `the cluster with the prefix ${this.#etcd.prefix} runs in process ${holder.process.pid} on ${holder.host}`;
       if (isHere && isProcessRunning(holder.process)) throw refusal();
@@ -70,6 +77,21 @@ export class EtcdHold {
     });
     if (!isTaken) throw refusal();
     this.#renewal = setInterval(() => void this.#renew(), renewMs).unref();
+  }
+
+  /** Describes the other processes that run masters of the cluster, or did until their lease ends. */
+  async others(): Promise<string[]> {
+    const reply = await this.#ask({
+      type: 'range',
+      query: rangeQuery(prefixRange(holdersPrefix)),
+      serializable: false,
+    });
+    if (reply.type !== 'range') throw this.#unanswered(reply);
+    return reply.keyValues
+      .filter(({ key }) => key !== this.#key)
+      .map(({ value }) => JSON.parse(utf8Text(value)) as Holder)
+      .filter((holder) => !isOnThisMachine(holder) || isProcessRunning(holder.process))
+      .map(({ process: { pid }, host }) => `process ${pid} on ${host}`);
   }
 
   /** Gives up the key, so that the next process need not wait. */

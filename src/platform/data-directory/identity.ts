@@ -11,7 +11,7 @@ import { readKept, writeKept } from './kept-file.ts';
 import { makeTokenKey } from './token-keys.ts';
 
 /** What all machines of a cluster have in common. */
-export interface SharedIdentity extends Omit<ClusterIdentity, 'certificates' | 'machine'> {
+export interface SharedIdentity extends Omit<ClusterIdentity, 'certificates' | 'machine' | 'joined'> {
   readonly certificates: Pick<ClusterCertificates, 'authority'>;
   readonly certificateKey: string;
 }
@@ -67,6 +67,11 @@ export async function loadIdentity(
   const identity = kept === null ? await makeIdentity(address) : await completed(kept);
   await saveIdentity(folder, identity);
   return identity;
+}
+
+/** Resolves with the identity in `folder` as it was saved, or null. Throws ClusterOptionsError if it is damaged. */
+export function readIdentityIn(folder: string): Promise<ClusterIdentity | null> {
+  return readIdentity(join(folder, fileName)) as Promise<ClusterIdentity | null>;
 }
 
 function readIdentity(path: string): Promise<ClusterIdentity | KeptIdentity | null> {

@@ -40,5 +40,5 @@ test.each<readonly [Partial<MemberStatus>, string]>([
   const masters = [{ ...running, parts: [part], ...member }];
   const report = statusReport({ ...summary, dataDirectory: null, status: { ...status, masters } });
   expect(report.split('\n').at(-1)).toBe(line);
-  expect(report).toMatch(member.ready === false ? /^cluster a: ready without master-0\n/ : /^cluster a: ready\n/);
+  expect(report).toMatch(member.ready === false ? /^cluster a: degraded, master-0: / : /^cluster a: ready\n/);
 });

@@ -7,7 +7,9 @@
  * reads it, when there is something to sign, so any master can take over if the first machine fails.
  */
 
+import { must } from '../../../base/assert.ts';
 import type { EtcdOptions } from '../../../cluster/options/etcd-options.ts';
+import type { CheckedOptions } from '../../../cluster/options/options.ts';
 import type { ProfileName } from '../../../cluster/options/timing.ts';
 import type { NewObject } from '../../../kubernetes/api/kubernetes-object.ts';
 import { formatKubeconfig, kubeconfig } from '../../../kubernetes/http/kubeconfig.ts';
@@ -21,6 +23,12 @@ export interface Invitation {
   readonly profile: ProfileName;
   readonly etcd: EtcdOptions;
   readonly identity: SharedIdentity;
+}
+
+/** Returns the options that the first machine decides for all. */
+export function commonOptions({ name, profile, etcd }: CheckedOptions): Omit<Invitation, 'identity'> {
+  const { endpoints, credentials, prefix } = must(etcd, 'machines share an etcd');
+  return { name, profile, etcd: { endpoints, ...credentials, prefix } };
 }
 
 export const invitationName = 'threemaster-invitation';

@@ -1,38 +1,72 @@
 /** Clusters of several machines. Each machine has masters and nodes of its own, and all share one etcd. */
 import { fields, secret, text } from '../../../base/argument-checks.ts';
-import type { Platform } from '../../../cluster/lifecycle/platform.ts';
+import type { Platform, Start } from '../../../cluster/lifecycle/platform.ts';
 import type { RunningCluster } from '../../../cluster/lifecycle/running-cluster.ts';
 import { startCluster } from '../../../cluster/lifecycle/start-cluster.ts';
-import type { JoinOptions } from '../../../cluster/options/join-options.ts';
-import { ClusterOptionsError, checkAgainstTable } from '../../../cluster/options/options.ts';
+import { clusterWideOptions, type JoinOptions } from '../../../cluster/options/join-options.ts';
+import { type ClusterOptions, ClusterOptionsError, checkAgainstTable } from '../../../cluster/options/options.ts';
 import { requireOption } from '../../../cluster/options/options-error.ts';
 import { balancerPath } from '../../../cluster/topology/names.ts';
 import { certificateKeyOf, sharedOf } from '../../data-directory/identity.ts';
 import { openThreadBackend } from '../thread-backend.ts';
-import { invitingObjects } from './invitation.ts';
-import { formatJoinToken, makeJoinToken, parseJoinToken } from './join-token.ts';
-import { readInvitation } from './read-invitation.ts';
+import { commonOptions, invitingObjects } from './invitation.ts';
+import { formatJoinToken, hashOfAuthority, makeJoinToken, parseJoinToken } from './join-token.ts';
+import { type AcceptedInvitation, readInvitation } from './read-invitation.ts';
+import { savedInvitation } from './saved-invitation.ts';
 
 const tokenMs = 24 * 60 * 60 * 1_000;
 
 /** Starts masters and nodes of this machine in the cluster that has made the token. */
 export async function joinCluster(platform: Platform, options: JoinOptions): Promise<RunningCluster> {
+  const start = await joiningStart(options);
+  return startCluster(platform, start.options, start.variant);
+}
+
+/** Returns how this machine joins. `identityFolder` keeps its identity if it has no data directory. */
+export async function joiningStart(options: JoinOptions, identityFolder: string | null = null): Promise<Start> {
   requireOption('', secret(fields({ server: text('the URL of the API'), token: text('a join token') })), options);
-  const { server, token, ...own } = options;
+  const { server, token: tokenText, ...own } = options;
   checkAgainstTable(own);
-  const { ownAddress, ...invitation } = await readInvitation(server, parseJoinToken(token));
-  const { name, profile, etcd } = invitation;
-  return startCluster(
-    platform,
-    { ...own, name, profile, etcd, bind: own.bind ?? ownAddress },
-    { openThreadBackend: (checked) => openThreadBackend(checked, invitation) },
+  const token = parseJoinToken(tokenText);
+  const found = await savedInvitation(own.dataDirectory ?? identityFolder);
+  const isOfCluster =
+    found !== null && hashOfAuthority(found.identity.certificates.authority).equals(token.authorityHash);
+  const saved = isOfCluster ? found : null;
+  const invitation = await readInvitation(server, token).then(
+    (read) => ({ ...read, machine: saved?.machine }),
+    (error: unknown) => {
+      // The command with which a machine has joined still works when its server is gone or its token has expired.
+      if (saved === null || !(error instanceof ClusterOptionsError)) throw error;
+      own.progress?.(`${error.message}; starting with the certificate that this machine has saved`);
+      return saved;
+    },
   );
+  return invitedStart(own, invitation, identityFolder);
+}
+
+/** Returns how a machine that has joined starts again. Null if there is no identity of such a machine. */
+export async function rejoiningStart(
+  options: ClusterOptions,
+  identityFolder: string | null = null,
+): Promise<Start | null> {
+  const saved = await savedInvitation(options.dataDirectory ?? identityFolder);
+  // The members of the etcd can have changed since.
+  return saved && invitedStart(options, { ...saved, etcd: options.etcd ?? saved.etcd }, identityFolder);
+}
+
+function invitedStart(options: ClusterOptions, invitation: AcceptedInvitation, identityFolder: string | null): Start {
+  const { name, profile, etcd, ownAddress } = invitation;
+  const own = Object.entries(options).filter(([option]) => !clusterWideOptions.some((common) => common === option));
+  return {
+    options: { ...Object.fromEntries(own), name, profile, etcd, bind: options.bind ?? ownAddress },
+    variant: { openThreadBackend: (checked) => openThreadBackend(checked, { invitation, identityFolder }) },
+  };
 }
 
 /** Makes a token with which other machines can join for a day. */
 export async function makeToken({ parts, api }: RunningCluster): Promise<string> {
   const { options, identity } = parts;
-  const { bind, etcd, name, profile } = options;
+  const { bind, etcd } = options;
   if (bind === null || etcd === null || identity === null) {
     throw new ClusterOptionsError(
       'other machines can join only a cluster whose data are in an etcd, and which they can reach: start it with --etcd-servers and --bind, or with the options `etcd` and `bind`',
@@ -40,8 +74,7 @@ export async function makeToken({ parts, api }: RunningCluster): Promise<string>
   }
   const { authority, authorityKey } = identity.certificates;
   const token = makeJoinToken(authority, certificateKeyOf(identity));
-  const { endpoints, credentials, prefix } = etcd;
-  const invitation = { name, profile, etcd: { endpoints, ...credentials, prefix }, identity: sharedOf(identity) };
+  const invitation = { ...commonOptions(options), identity: sharedOf(identity) };
   const url = `https://${bind}:${identity.ports[balancerPath]}`;
   for (const object of invitingObjects(invitation, token, authorityKey, Date.now() + tokenMs, url)) {
     await api.apply(JSON.stringify(object));

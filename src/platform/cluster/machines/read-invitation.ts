@@ -17,9 +17,8 @@ import { requestCertificate } from './request-certificate.ts';
 export interface AcceptedInvitation extends Invitation {
   /** Resolves with a certificate for this machine. The first address is that at which the others reach it. */
   readonly certify: (addresses: readonly string[]) => Promise<KeyedCertificate>;
-}
-
-export interface ReadInvitation extends AcceptedInvitation {
+  /** The number that this machine had before it stopped. */
+  readonly machine?: number | undefined;
   /** The address of this machine from which it has reached the cluster. */
   readonly ownAddress: string;
 }
@@ -33,7 +32,7 @@ const authorityPath = '/api/v1/namespaces/kube-public/configmaps/cluster-info';
 const invitationPath = `/api/v1/namespaces/kube-system/secrets/${invitationName}`;
 
 /** Throws ClusterOptionsError if the server is not the one that has made the token, or refuses it. */
-export async function readInvitation(server: string, token: JoinToken): Promise<ReadInvitation> {
+export async function readInvitation(server: string, token: JoinToken): Promise<AcceptedInvitation> {
   if (!URL.canParse(server) || new URL(server).protocol !== 'https:') {
     throw new ClusterOptionsError(`server must be a URL such as https://10.0.0.1:6443, not ${server}`);
   }

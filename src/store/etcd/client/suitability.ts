@@ -10,6 +10,10 @@ export interface EtcdOwner {
   readonly starts: number;
   /** How many machines have joined the cluster so far. Earlier versions have not written it. */
   readonly machines?: number;
+  /** The number of the machine at each address. Absent if no machine has an address, and in earlier versions. */
+  readonly addresses?: Readonly<Record<string, number>> | undefined;
+  /** The hash of the CA that the machines have. Earlier versions have not written it. */
+  readonly authority?: string | undefined;
 }
 
 export const ownerKey = '/threemaster/cluster';
@@ -42,15 +46,16 @@ export function spaceTrouble(errors: readonly string[]): string | null {
  */
 export function readOwner(value: Uint8Array): EtcdOwner | null {
   try {
-    const { clusterId, starts, machines = 1 } = JSON.parse(utf8Text(value)) as Partial<EtcdOwner>;
-    return typeof clusterId === 'string' && typeof starts === 'number' ? { clusterId, starts, machines } : null;
+    const { clusterId, starts, machines = 1, addresses, authority } = JSON.parse(utf8Text(value)) as Partial<EtcdOwner>;
+    if (typeof clusterId !== 'string' || typeof starts !== 'number') return null;
+    return { clusterId, starts, machines, addresses, authority };
   } catch {
     return null;
   }
 }
 
-export function ownerBytes({ clusterId, starts, machines = 1 }: EtcdOwner): Uint8Array {
-  return utf8(JSON.stringify({ clusterId, starts, machines }));
+export function ownerBytes({ clusterId, starts, machines = 1, addresses, authority }: EtcdOwner): Uint8Array {
+  return utf8(JSON.stringify({ clusterId, starts, machines, addresses, authority }));
 }
 
 /** Returns the text about a refused request. `message` is the one of the etcd. */

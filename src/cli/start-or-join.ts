@@ -1,0 +1,44 @@
+/** Starts the cluster of `threemaster start`, or this machine's part of a cluster that it joins or has joined. */
+import type { Start } from '../cluster/lifecycle/platform.ts';
+import type { ClusterOptions } from '../cluster/options/options.ts';
+import { joiningStart, rejoiningStart } from '../platform/cluster/machines/join.ts';
+import { tokenOfFlags } from '../platform/cluster/machines/join-token.ts';
+import { Cluster, nodePlatform } from '../platform/cluster/node-platform.ts';
+import { openThreadBackend } from '../platform/cluster/thread-backend.ts';
+import { CommandError } from './command-error.ts';
+import type { StartRequest } from './core/invocation.ts';
+import type { Home } from './home.ts';
+import type { KeptOptions } from './kept-options.ts';
+
+interface NamedStart {
+  readonly home: Home;
+  readonly name: string;
+  readonly request: StartRequest;
+  readonly kept: KeptOptions;
+}
+
+/** Without `--nodes`, the nodes in the data of the cluster count, and the kept number only if it has none. */
+export async function startOrJoin(named: NamedStart, { nodes: _, ...others }: ClusterOptions): Promise<Cluster> {
+  const { nodes } = named.request;
+  const { options, variant } = await startOf(named, nodes === undefined ? others : { ...others, nodes });
+  return Cluster.startOn(nodePlatform, options, { ...variant, defaultNodes: named.kept.nodes });
+}
+
+async function startOf({ home, name, request, kept }: NamedStart, options: ClusterOptions): Promise<Start> {
+  const { join, adminToken = '' } = request;
+  const identityFolder = home.identityFolder(name, kept.joined !== undefined);
+  if (join !== undefined) {
+    const token = tokenOfFlags({ ...join, token: join.token === '' ? adminToken : join.token });
+    // THREEMASTER_TOKEN has the join token here.
+    const { adminToken: _, ...own } = options;
+    return joiningStart({ ...own, server: join.server, token }, identityFolder);
+  }
+  const again = await rejoiningStart(options, identityFolder);
+  if (again !== null) return again;
+  if (kept.joined !== undefined) {
+    throw new CommandError(
+      `this machine has joined the cluster at ${kept.joined}, but has no saved certificate: use \`threemaster join\` again, with a token of that cluster`,
+    );
+  }
+  return { options, variant: { openThreadBackend: (checked) => openThreadBackend(checked, { identityFolder }) } };
+}

@@ -1,0 +1,52 @@
+/** Starts the nodes of a cluster whose store keeps a list of them. */
+import { Deadline } from '../../waiting/deadline.ts';
+import { waitUntil } from '../../waiting/wait-until.ts';
+import { ungroupedCount } from '../core/node-list.ts';
+import { nodesMax } from '../core/options/table.ts';
+import type { CheckedOptions } from '../options/options.ts';
+import type { DataFolder } from '../topology/data-folder.ts';
+import { laterNodes } from './node-waves.ts';
+import type { RunningCluster } from './running-cluster.ts';
+
+export interface Sizing {
+  /** The option `nodes`, or undefined if it was left out. */
+  readonly count: number | undefined;
+  /** Returns the options with the defaults for a number of nodes. */
+  readonly sized: (nodes: number) => CheckedOptions;
+}
+
+/** The masters were started with the timings for another number of nodes, so the start has to begin again. */
+export class OtherSize extends Error {
+  readonly nodes: number;
+
+  constructor(nodes: number) {
+    super(`the cluster has ${nodes} nodes`);
+    this.nodes = nodes;
+  }
+}
+
+const storeTimeoutMs = 30_000;
+
+/** Starts all nodes but the `laterNodes`. Rejects with OtherSize. */
+export async function restoreNodes(cluster: RunningCluster, folder: DataFolder, sizing: Sizing): Promise<void> {
+  const { count, sized } = sizing;
+  const { status, nodes } = cluster;
+  const { options, launcher, fabric, roster } = cluster.parts;
+  await status.untilLeader();
+  const hasData = folder.isExisting || options.etcd !== null;
+  const timeoutMs = storeTimeoutMs + (await status.patienceMs());
+  const isServing = async (): Promise<boolean> =>
+    (await Promise.all(roster.withPart('apiserver').map((master) => status.isServing(master)))).includes(true);
+  const untilServing = (): Promise<unknown> => waitUntil(new Deadline(fabric, timeoutMs), isServing);
+  const list = await nodes.restore({ count, hasData, timeoutMs, untilServing });
+  const size = Math.min(ungroupedCount(list), nodesMax);
+  if (count === undefined && sized(size).timing.heartbeatFactor !== options.timing.heartbeatFactor) {
+    throw new OtherSize(size);
+  }
+  if (count !== undefined && count !== ungroupedCount(list)) {
+    options.progress(`keeping ${size} nodes instead of ${count}, because nodes were added or removed since`);
+  }
+  nodes.plan(sized(Math.min(list.nodes.length, nodesMax)).nodesPerThread);
+  const names = nodes.names();
+  await launcher.startMembers(names.slice(0, names.length - laterNodes(names).length));
+}

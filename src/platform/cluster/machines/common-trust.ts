@@ -1,0 +1,57 @@
+/** Keeps a machine from starting with a CA or a port that the other machines of its cluster do not have. */
+import { type CheckedOptions, ClusterOptionsError } from '../../../cluster/options/options.ts';
+import type { ClusterIdentity } from '../../../cluster/topology/identity.ts';
+import { balancerPath } from '../../../cluster/topology/names.ts';
+import type { EtcdOwner } from '../../../store/etcd/client/suitability.ts';
+import type { SharedIdentity } from '../../data-directory/identity.ts';
+import { hashOfAuthority } from './join-token.ts';
+
+const joinAgain = 'run `threemaster token` on a running machine, and the `join` command that it prints on this one';
+
+/** Returns the hash by which the etcd names the CA of its cluster. */
+export function authorityHashOf({ certificates }: ClusterIdentity | SharedIdentity): string {
+  return hashOfAuthority(certificates.authority).toString('hex');
+}
+
+/** Throws ClusterOptionsError unless the etcd has the cluster that this machine has joined. */
+export function checkJoined(identity: SharedIdentity, owner: EtcdOwner | null): void {
+  if (owner === null) {
+    throw new ClusterOptionsError(
+      `the etcd no longer has the cluster that this machine has joined. Start a new cluster, then ${joinAgain}`,
+    );
+  }
+  if (owner.authority === undefined || owner.authority === authorityHashOf(identity)) return;
+  throw new ClusterOptionsError(`the cluster has got a new CA since this machine joined it: ${joinAgain}`);
+}
+
+/**
+ * Checks a start with the identity `saved`, or with a new one if that is null. `others` describes the other processes
+ * that run the cluster. Throws ClusterOptionsError if they could not work with this one.
+ */
+export function checkFirst(
+  { port, progress }: CheckedOptions,
+  saved: ClusterIdentity | null,
+  owner: EtcdOwner | null,
+  others: readonly string[],
+): void {
+  if (saved?.certificates.authorityKey === '') {
+    throw new ClusterOptionsError(`this machine has joined its cluster with an earlier version: ${joinAgain}`);
+  }
+  if (owner === null) return;
+  const running = `the cluster runs in ${others.join(' and ')}`;
+  const hasAuthority = saved !== null && (owner.authority ?? authorityHashOf(saved)) === authorityHashOf(saved);
+  if (!hasAuthority && others.length > 0) {
+    throw new ClusterOptionsError(
+      `${running}, and this machine does not have its CA. To bring this machine back, ${joinAgain}. In a program, use Cluster.join, and keep the CA in a dataDirectory`,
+    );
+  }
+  if (!hasAuthority && (owner.machines ?? 1) > 1) {
+    progress('the cluster gets a new CA, so its other machines have to join again with a new token');
+  }
+  const common = saved?.ports[balancerPath];
+  if (others.length > 0 && port !== null && common !== undefined && port !== common) {
+    throw new ClusterOptionsError(
+      `${running}, and all its machines use port ${common}, not ${port}: leave out the port`,
+    );
+  }
+}

@@ -1,0 +1,24 @@
+/** Lets a machine that has joined start again from its saved identity, without a token and without other machines. */
+import { ClusterOptionsError } from '../../../cluster/options/options.ts';
+import { readIdentityIn, sharedOf } from '../../data-directory/identity.ts';
+import type { AcceptedInvitation } from './read-invitation.ts';
+
+/**
+ * Resolves with the invitation that the machine with the identity in `folder` has accepted. Null if it has not joined a
+ * cluster, or if the identity cannot be read, so that it has to join again.
+ */
+export async function savedInvitation(folder: string | null): Promise<AcceptedInvitation | null> {
+  const identity = folder === null ? null : await readIdentityIn(folder).catch(() => null);
+  if (identity?.joined === undefined || identity.machine === undefined) return null;
+  const { joined, machine: certificate } = identity;
+  return {
+    ...joined,
+    identity: sharedOf(identity),
+    async certify([address]) {
+      if (address === joined.ownAddress) return certificate;
+      throw new ClusterOptionsError(
+        `the certificate of this machine is for ${joined.ownAddress}, not ${address}. To get another one, run \`threemaster token\` on a running machine, and the \`join\` command that it prints on this one`,
+      );
+    },
+  };
+}
