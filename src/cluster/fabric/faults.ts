@@ -63,6 +63,7 @@ export type FaultView = Pick<
   | 'hasUselessDisk'
   | 'refusesWrites'
   | 'stopsClients'
+  | 'isClusterPaused'
 >;
 
 export class Faults {
@@ -368,9 +369,13 @@ export class Faults {
     return disks.some(({ of, isFull, failure = 0 }) => of === store && (isFull || failure > 0));
   }
 
+  get isClusterPaused(): boolean {
+    return this.#paused.has(wholeCluster);
+  }
+
   /** True while the whole cluster, or the program that uses it, is paused. */
   get stopsClients(): boolean {
-    return this.#paused.has(wholeCluster) || this.#paused.has(wholeProgram);
+    return this.isClusterPaused || this.#paused.has(wholeProgram);
   }
 
   /** Resolves with true if an actor has ended permanently, without being killed, while its thread runs. */
