@@ -112,6 +112,10 @@ function statusOf(error: unknown): number {
 async function carryOut(cluster: Cluster, command: PlainCommand): Promise<object> {
   switch (command.type) {
     case 'status':
+      // The time of a paused cluster stands still, so the answer would come only after `resume`. A watch can wait.
+      if (command.rollouts !== true && cluster.inspection.faults.isClusterPaused) {
+        throw new ClusterOptionsError(`the whole cluster is paused: threemaster resume cluster --name ${cluster.name}`);
+      }
       return command.rollouts === true
         ? { ...(await cluster.status()), rollouts: await rolloutsOf(cluster.inspection.observer.api) }
         : cluster.status();

@@ -57,7 +57,7 @@ function loopProblem({ path, crashes, error }: CrashLoop, member: MemberStatus |
   const part = member?.parts.find((each) => path.startsWith(`${each.path}/`))?.path ?? path;
   return {
     description: `${path} keeps crashing`,
-    remedy: `It has crashed ${crashes} times in a row, last with: ${error}. The log has the stack. Fix or delete the object that causes it, then restart it`,
+    remedy: `It has crashed ${crashes} times in a row, last with ${JSON.stringify(error)}, and the log has the stack. Remove the cause, such as an object that it cannot handle, then restart it`,
     commands: [`restart ${part}`],
   };
 }

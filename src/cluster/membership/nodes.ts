@@ -87,6 +87,11 @@ export class Nodes {
     for (const design of sharingThreads(this.designs(), nodesPerThread)) this.#sources.launcher.plan(design);
   }
 
+  /** Saves the list of nodes, if the data survive the process. */
+  async save(): Promise<void> {
+    await this.#saved?.save(() => this.#list);
+  }
+
   /** Returns the threads of all nodes. Nodes that share a thread are listed as if each had its own. */
   designs(): readonly ThreadDesign[] {
     return [...this.#groupOf].map(([name, group]) => this.#sources.designNode(nodeIndex(name), group));
@@ -111,12 +116,10 @@ export class Nodes {
     const { index } = this.#list.nodes.at(-1) as NodeList['nodes'][number];
     // The node is saved before it registers, so that a kill leaves no Node object without a node.
     if (this.#saved !== null) {
-      await this.#saved
-        .save(() => this.#list)
-        .catch((error: unknown) => {
-          this.#list = withoutNode(this.#list, index);
-          throw error;
-        });
+      await this.save().catch((error: unknown) => {
+        this.#list = withoutNode(this.#list, index);
+        throw error;
+      });
     }
     this.#groupOf.set(nodeName(index), group);
     await launcher.add(designNode(index, group));
@@ -138,12 +141,10 @@ export class Nodes {
     const removed = this.#list.nodes.filter(({ index }) => nodeName(index) === name);
     this.#list = withoutNode(this.#list, nodeIndex(name));
     if (this.#saved === null) return;
-    await this.#saved
-      .save(() => this.#list)
-      .catch((error: unknown) => {
-        this.#list = { ...this.#list, nodes: [...this.#list.nodes, ...removed] };
-        throw error;
-      });
+    await this.save().catch((error: unknown) => {
+      this.#list = { ...this.#list, nodes: [...this.#list.nodes, ...removed] };
+      throw error;
+    });
   }
 
   /** Removes the Node object of a machine that is gone. */

@@ -1,6 +1,6 @@
 /**
- * Keeps the list of a machine's nodes in the store, so that it is wherever the Node objects are: in a data directory, in
- * an etcd, in a snapshot, and in the log that survives a recovery.
+ * Keeps the list of a machine's nodes in the store, so that it is wherever the Node objects are: in a data directory,
+ * in an etcd, in a snapshot, and in the log that survives a recovery.
  */
 import { groupLabel } from '../../control-plane/controllers/nodeautoscaler/plan-nodes.ts';
 import type { KubernetesObject } from '../../kubernetes/api/kubernetes-object.ts';
@@ -52,8 +52,8 @@ export class SavedNodes {
 }
 
 /**
- * Returns the list of the nodes that kubelets of this machine have registered, or null if there are none. It replaces the
- * saved list in data of earlier versions, and in snapshots of clusters without a data directory.
+ * Returns the list of the nodes that kubelets of this machine have registered, or null if there are none. It replaces
+ * the saved list in data of earlier versions, and in snapshots of clusters without a data directory.
  */
 export function registeredNodes(objects: readonly KubernetesObject[], { first, end }: NodeNumbers): NodeList | null {
   const nodes = objects.flatMap((object): ListedNode[] => {

@@ -53,7 +53,10 @@ export interface ClusterOptions {
    * once.
    */
   readonly loadBalancer?: LoadBalancerOptions;
-  /** The number of worker nodes, 0 to 5,000. Default: 1. */
+  /**
+   * The number of worker nodes, 0 to 5,000. Default: 1. A cluster with a data directory or an etcd keeps its nodes,
+   * with those that were added and without those that were removed, unless this differs from its last value.
+   */
   readonly nodes?: number;
   /**
    * The number of worker threads of a master. 3: one for the store, one for the API server, one for controllers and

@@ -2,9 +2,11 @@
 import { type CheckedOptions, ClusterOptionsError } from '../../../cluster/options/options.ts';
 import type { ClusterIdentity } from '../../../cluster/topology/identity.ts';
 import { balancerPath } from '../../../cluster/topology/names.ts';
-import type { EtcdOwner } from '../../../store/etcd/client/suitability.ts';
+import type { EtcdClaim } from '../../data-directory/etcd-claim.ts';
 import type { SharedIdentity } from '../../data-directory/identity.ts';
 import { hashOfAuthority } from './join-token.ts';
+
+type Owner = EtcdClaim['owner'];
 
 const joinAgain = 'run `threemaster token` on a running machine, and the `join` command that it prints on this one';
 
@@ -14,7 +16,7 @@ export function authorityHashOf({ certificates }: ClusterIdentity | SharedIdenti
 }
 
 /** Throws ClusterOptionsError unless the etcd has the cluster that this machine has joined. */
-export function checkJoined(identity: SharedIdentity, owner: EtcdOwner | null): void {
+export function checkJoined(identity: SharedIdentity, owner: Owner): void {
   if (owner === null) {
     throw new ClusterOptionsError(
       `the etcd no longer has the cluster that this machine has joined. Start a new cluster, then ${joinAgain}`,
@@ -31,7 +33,7 @@ export function checkJoined(identity: SharedIdentity, owner: EtcdOwner | null): 
 export function checkFirst(
   { port, progress }: CheckedOptions,
   saved: ClusterIdentity | null,
-  owner: EtcdOwner | null,
+  owner: Owner,
   others: readonly string[],
 ): void {
   if (saved?.certificates.authorityKey === '') {
