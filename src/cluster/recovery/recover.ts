@@ -36,7 +36,10 @@ export async function recoverRunning(
     cluster.reports.emit({ type: 'masterAdded', wallMs: fabric.wallMs(), name: committed.master });
     return committed;
   });
-  if (!dryRun) await cluster.status.withoutNodes().untilReady(() => {});
+  if (dryRun) return report;
+  await cluster.status.withoutNodes().untilReady(() => {});
+  // The survivor can have missed that a node was added or removed.
+  await cluster.nodes.save();
   return report;
 }
 
