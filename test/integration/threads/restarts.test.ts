@@ -1,4 +1,4 @@
-/** A cluster with a data directory has the same nodes after a stop, a kill and a restore. */
+/** A cluster with a data directory has the same nodes after a stop, a kill, a recovery and a restore. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { Cluster, type ClusterStatus } from '../../../src/index.ts';
@@ -64,7 +64,25 @@ test('the CLI remembers nodes after a kill, and its status fails while one is do
   await command.json('kill node-1');
   expect(await status()).toMatchObject([1, { ready: true, problems: [{ commands: ['restart node-1'] }] }]);
   await command.json('restart node-1');
+  await command.json('pause cluster');
+  expect(await command.run('status')).toMatchObject({ code: 1, stderr: expect.stringContaining('resume cluster') });
+  await command.json('resume cluster');
   await expect.poll(async () => (await status())[0]).toBe(0);
+});
+
+test('a node that the survivor of a recovery had missed is remembered', async () => {
+  await using command = new CommandLine();
+  const options = { dataDirectory: join(command.folder, 'data'), controllers: [], scheduler: false, nodes: 0 } as const;
+  {
+    await using cluster = await Cluster.start({ ...options, masters: 3 });
+    await cluster.kill('master-2');
+    await cluster.ready();
+    await cluster.addNode();
+    for (const master of ['master-0', 'master-1']) await cluster.kill(master);
+    await cluster.recover({ survivor: 'master-2' });
+  }
+  await using cluster = await Cluster.start(options);
+  expect(cluster.nodes()).toEqual(['node-0']);
 });
 
 test('a restored snapshot has the nodes of its cluster, also if that had no data directory', async () => {
