@@ -57,9 +57,11 @@ export function dispatchEnvelope(tables: Dispatch, link: InboundLink, envelope: 
       consume(arrival);
       return asks.receiveCancel(peer, envelope[1]);
     case operation.watch:
-      return watches.receiveWatch(peer, envelope[1]);
+      return watches.watchers.receiveWatch(peer, envelope[1], envelope[2]);
     case operation.unwatch:
-      return watches.receiveUnwatch(peer, envelope[1]);
+      return watches.watchers.receiveUnwatch(peer, envelope[1], envelope[2]);
+    case operation.watchedAck:
+      return watches.watchers.receiveAck(peer, envelope[1], envelope[2]);
     case operation.watched:
       return watches.receiveWatched(peer, envelope[1], envelope[2], envelope[3]);
     case operation.ping:

@@ -29,9 +29,13 @@ export const operation = {
   pong: 15,
   consumed: 16,
   repeatedItem: 17,
+  watchedAck: 18,
 } as const;
 
 type Operation = typeof operation;
+
+/** The status of a watched actor. A later report of the same host has a higher `version`. */
+export type StatusReport = readonly [version: number, incarnation: number, status: ActorStatus, needsAck: boolean];
 
 export type Envelope =
   | readonly [op: Operation['tell'], to: string, from: string, incarnation: number, body: Body]
@@ -60,9 +64,10 @@ export type Envelope =
   | readonly [op: Operation['unsubscribe'], id: number]
   | readonly [op: Operation['item'], id: number, sequence: number, body: unknown]
   | readonly [op: Operation['ended'], id: number, sequence: number, reason: StreamEndReason]
-  | readonly [op: Operation['watch'], path: string]
-  | readonly [op: Operation['unwatch'], path: string]
-  | readonly [op: Operation['watched'], path: string, incarnation: number, status: ActorStatus]
+  | readonly [op: Operation['watch'], path: string, id: number]
+  | readonly [op: Operation['unwatch'], path: string, id: number]
+  | readonly [op: Operation['watched'], path: string, id: number, report: StatusReport]
+  | readonly [op: Operation['watchedAck'], path: string, version: number]
   | readonly [op: Operation['ping']]
   | readonly [op: Operation['pong']]
   /** Refills the window of the sender by the messages and bytes that were consumed. */

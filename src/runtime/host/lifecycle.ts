@@ -116,7 +116,7 @@ export class Lifecycle {
     asks.actorGone(cell, cause);
     streams.actorGone(cell);
     watches.actorGone(cell);
-    watches.statusChanged(cell.self.path, cell.self.incarnation, 'terminated');
+    watches.watchers.statusChanged(cell.self.path, cell.self.incarnation, 'terminated');
     for (let queued = cell.mailbox.shift(); queued !== undefined; queued = cell.mailbox.shift()) {
       if (queued.link !== null) noteConsumed(queued.link, queued.bytes);
     }
@@ -171,7 +171,7 @@ export class Lifecycle {
       cell.ports.set(port, { handle: (command) => opened.handle(command), close });
     }
     kernel.deliver(cell, { type: 'started' });
-    watches.statusChanged(path, incarnation, 'running');
+    watches.watchers.statusChanged(path, incarnation, 'running');
     report({ type: 'started', path, incarnation });
   }
 

@@ -1,8 +1,10 @@
 /**
  * Watches between actors. A watch refers to a path and continues when either side is restarted. The watcher gets
  * `terminated` when the actor or its thread dies, and `running` when an actor starts at the path again. A thread that
- * does not answer pings is `unresponsive` until it sends something. A partition loses questions and answers, so the
- * host asks until it has an answer, and again after a long silence.
+ * does not answer pings is `unresponsive` until it sends something.
+ *
+ * Links can lose messages. So this host repeats a watch until it has a reply, and the other host repeats each change
+ * until it is acknowledged (watcher-table.ts).
  */
 
 import { assert } from '../../base/assert.ts';
@@ -11,11 +13,16 @@ import type { MonotonicMs } from '../../base/brand.ts';
 import type { ActorStatus } from '../actor/failure.ts';
 import { livenessPingMs, livenessTimeoutMs } from '../actor/limits.ts';
 import type { Cell } from './cell.ts';
-import { operation } from './envelope.ts';
+import { type Envelope, operation, type StatusReport } from './envelope.ts';
 import type { Kernel } from './kernel.ts';
+import { WatcherTable } from './watcher-table.ts';
 
 interface Interest {
+  /** Tells this watch from earlier ones of the same path. */
+  readonly id: number;
   readonly watchers: Set<Cell>;
+  /** That of the latest report from `peer`. */
+  version: number;
   /** False until the host of the path has answered. */
   isKnown: boolean;
   peer: string | null;
@@ -28,16 +35,18 @@ interface Interest {
 }
 
 export class WatchTable {
+  /** The threads that watch actors of this host. */
+  readonly watchers: WatcherTable;
   readonly #kernel: Kernel;
   /** The paths that actors of this host watch. */
   readonly #interests = new Map<string, Interest>();
-  /** The paths on this host that other threads watch. */
-  readonly #watchedBy = new Map<string, Set<string>>();
   readonly #heardAtMs = new Map<string, MonotonicMs>();
   #isPinging = false;
+  #lastId = 0;
 
   constructor(kernel: Kernel) {
     this.#kernel = kernel;
+    this.watchers = new WatcherTable(kernel);
   }
 
   watch(cell: Cell, path: string): void {
@@ -48,8 +57,11 @@ export class WatchTable {
       if (known.isKnown) this.#tell(cell, path, known);
       return;
     }
+    this.#lastId += 1;
     const interest: Interest = {
+      id: this.#lastId,
       watchers: new Set([cell]),
+      version: 0,
       isKnown: false,
       peer: null,
       askedAtMs: null,
@@ -70,34 +82,23 @@ export class WatchTable {
     interest.watchers.delete(cell);
     if (interest.watchers.size > 0) return;
     this.#interests.delete(path);
-    if (interest.peer !== null) this.#kernel.send(interest.peer, this.#kernel.thread, path, [operation.unwatch, path]);
+    if (interest.peer !== null) this.#send(interest.peer, path, [operation.unwatch, path, interest.id]);
   }
 
-  receiveWatch(peer: string, path: string): void {
-    const watchers = this.#watchedBy.get(path) ?? new Set<string>();
-    this.#watchedBy.set(path, watchers.add(peer));
-    const cell = this.#kernel.cellAt(path);
-    const status = cell === undefined ? 'terminated' : 'running';
-    this.#kernel.send(peer, path, peer, [operation.watched, path, cell?.self.incarnation ?? 0, status]);
-  }
-
-  receiveUnwatch(peer: string, path: string): void {
-    this.#watchedBy.get(path)?.delete(peer);
-  }
-
-  receiveWatched(peer: string, path: string, incarnation: number, status: ActorStatus): void {
+  receiveWatched(peer: string, path: string, id: number, [version, incarnation, status, needsAck]: StatusReport): void {
     const interest = this.#interests.get(path);
-    if (interest === undefined || interest.peer !== peer) return;
+    // The end of that watch may have been lost.
+    if (interest?.id !== id) return needsAck ? this.#send(peer, path, [operation.unwatch, path, id]) : undefined;
+    if (interest.peer !== peer) return;
+    if (needsAck) this.#send(peer, path, [operation.watchedAck, path, version]);
+    if (version <= interest.version) return;
+    interest.version = version;
     interest.askedAtMs = null;
     interest.statusWhenHeard = status;
+    // A report can replace a lost one about the death of the former incarnation.
+    if (status === 'running' && interest.status !== 'terminated' && incarnation !== interest.incarnation)
+      this.#change(path, interest, interest.incarnation, 'terminated');
     this.#change(path, interest, incarnation, status);
-  }
-
-  /** Reports the start or the end of an actor on this host to its watchers. */
-  statusChanged(path: string, incarnation: number, status: ActorStatus): void {
-    for (const peer of this.#watchedBy.get(path) ?? []) {
-      this.#kernel.send(peer, path, peer, [operation.watched, path, incarnation, status]);
-    }
   }
 
   peerConnected(peer: string, paths: readonly string[]): void {
@@ -110,10 +111,11 @@ export class WatchTable {
 
   peerGone(peer: string): void {
     this.#heardAtMs.delete(peer);
-    for (const watchers of this.#watchedBy.values()) watchers.delete(peer);
+    this.watchers.peerGone(peer);
     for (const [path, interest] of this.#interests) {
       if (interest.peer !== peer) continue;
       interest.peer = null;
+      interest.version = 0;
       interest.statusWhenHeard = 'terminated';
       this.#change(path, interest, interest.incarnation, 'terminated');
     }
@@ -140,12 +142,17 @@ export class WatchTable {
   }
 
   #askAfter(path: string, interest: Interest, peer: string): void {
+    if (interest.peer !== peer) interest.version = 0;
     interest.peer = peer;
     interest.askedAtMs = this.#kernel.stamp.monotonicMs;
-    this.#kernel.send(peer, this.#kernel.thread, path, [operation.watch, path]);
-    if (this.#isPinging || peer === this.#kernel.thread) return;
+    this.#send(peer, path, [operation.watch, path, interest.id]);
+    if (this.#isPinging) return;
     this.#isPinging = true;
     this.#pingLater();
+  }
+
+  #send(peer: string, path: string, envelope: Envelope): void {
+    this.#kernel.send(peer, this.#kernel.thread, path, envelope);
   }
 
   #pingLater(): void {
@@ -155,7 +162,8 @@ export class WatchTable {
   #ping(): void {
     const peers = new Set([...this.#interests.values()].flatMap(({ peer }) => peer ?? []));
     peers.delete(this.#kernel.thread);
-    this.#isPinging = peers.size > 0;
+    const isAsking = [...this.#interests.values()].some(({ peer, askedAtMs }) => peer !== null && askedAtMs !== null);
+    this.#isPinging = peers.size > 0 || isAsking;
     if (!this.#isPinging) return;
     const nowMs = this.#kernel.stamp.monotonicMs;
     for (const peer of peers) {

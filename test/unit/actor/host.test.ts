@@ -240,16 +240,19 @@ test.each([
   expect(scripted.of('a/one', 'watched').map(({ status }) => status)).toEqual(['running']);
 });
 
-test('a watcher learns after a partition that the actor has ended in it', () => {
-  const { universe, scripted } = startPair(onStart({ type: 'watch', path: 'b/two' }), nothing);
-  universe.runFor(20);
-  universe.setFaults([{ from: 'b', to: 'a', drop: 1 }]);
-  universe.thread('b')?.host.stop('b/two');
-  universe.runFor(livenessTimeoutMs + livenessPingMs * 2);
-  universe.setFaults([]);
-  universe.runFor(livenessPingMs * 2);
-  expect(scripted.of('a/one', 'watched').at(-1)?.status).toBe('terminated');
-});
+test.each([1, 100, 800, livenessTimeoutMs + livenessPingMs * 2, 60_000])(
+  'a watcher learns after a partition of %i ms that the actor has ended in it',
+  (durationMs) => {
+    const { universe, scripted } = startPair(onStart({ type: 'watch', path: 'b/two' }), nothing);
+    universe.runFor(20);
+    universe.setFaults([{ from: 'b', to: 'a', drop: 1 }]);
+    universe.thread('b')?.host.kill('b/two');
+    universe.runFor(durationMs);
+    universe.setFaults([]);
+    universe.runFor(livenessPingMs * 2);
+    expect(scripted.of('a/one', 'watched').at(-1)?.status).toBe('terminated');
+  },
+);
 
 test('a timer says how late it fired, without the time in which its thread was paused', () => {
   const { universe, scripted } = startPair(onStart({ type: 'timer', key: 'paused', afterMs: 20 }), nothing);

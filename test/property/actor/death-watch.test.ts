@@ -1,0 +1,62 @@
+/** Whatever a link loses, a watcher ends up with the true status, and hears of the death of each incarnation it knew. */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { livenessPingMs } from '../../../src/runtime/actor/limits.ts';
+import { nothing, startPair } from '../../unit/actor/scripted-actor.ts';
+
+const chance = fc.constantFrom(0, 0.5, 1);
+const steps = fc.array(
+  fc.record({
+    dropThere: chance,
+    dropBack: chance,
+    act: fc.constantFrom('nothing', 'kill or start', 'restart', 'watch again'),
+    durationMs: fc.constantFrom(0, 1, 100, 800, 3_000),
+  }),
+  { maxLength: 8 },
+);
+
+test('a death watch survives any loss of messages', () => {
+  fc.assert(
+    fc.property(fc.nat(), steps, (seed, planned) => {
+      const watch = { type: 'watch', path: 'b/two' } as const;
+      const watcher = (input) => {
+        if (input.type === 'started') return [watch];
+        return input.type === 'reconfigured' ? [{ ...watch, type: 'unwatch' }, watch] : [];
+      };
+      const { universe, scripted } = startPair(watcher, nothing, seed);
+      const [a, b] = [universe.thread('a').host, universe.thread('b').host];
+      let incarnation = 1;
+      const start = () => b.start({ path: 'b/two', role: 'scripted', args: null, incarnation: ++incarnation });
+      for (const { dropThere, dropBack, act, durationMs } of planned) {
+        universe.setFaults([
+          { from: 'a', to: 'b', drop: dropThere },
+          { from: 'b', to: 'a', drop: dropBack },
+        ]);
+        const isRunning = b.cellAt('b/two') !== undefined;
+        if (act === 'watch again') a.reconfigure('a/one', null);
+        else if (act !== 'nothing') b.kill('b/two');
+        if (act === 'restart' || (act === 'kill or start' && !isRunning)) start();
+        universe.runFor(durationMs);
+      }
+      universe.setFaults([]);
+      universe.runFor(4 * livenessPingMs);
+      const last = () => scripted.of('a/one', 'watched').at(-1);
+      const truth = b.cellAt('b/two') === undefined ? { status: 'terminated' } : { status: 'running', incarnation };
+      expect(last()).toMatchObject(truth);
+
+      // The watch still works.
+      b.kill('b/two');
+      start();
+      universe.runFor(20);
+      expect(last()).toMatchObject({ status: 'running', incarnation });
+      let living = null;
+      for (const input of scripted.seen.get('a/one')) {
+        if (input.type === 'reconfigured') living = null;
+        if (input.type !== 'watched') continue;
+        if (input.status === 'running' && living !== null) expect(input.incarnation).toBe(living);
+        living = input.status === 'terminated' ? null : input.incarnation;
+      }
+    }),
+    { numRuns: 300 },
+  );
+});
