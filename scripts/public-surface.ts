@@ -6,7 +6,14 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { Command } from 'commander';
-import { API, type Checker, SymbolFlags, type Type, type Symbol as TypeSymbol } from 'typescript/unstable/sync';
+import {
+  API,
+  type Checker,
+  SignatureKind,
+  SymbolFlags,
+  type Type,
+  type Symbol as TypeSymbol,
+} from 'typescript/unstable/sync';
 import { addCommands } from '../src/cli/core/command-line.ts';
 import { addCompletionCommands } from '../src/cli/core/completion-commands.ts';
 
@@ -59,7 +66,61 @@ function variableLines(): readonly string[] {
     .map((name) => `variable ${name}`);
 }
 
+/** Returns the exported functions and the methods of exported types that return a Promise, such as `Cluster.stop`. */
+export function asynchronousCalls(): readonly string[] {
+  return withExports((checker, exported) => {
+    const isAsynchronous = (type: Type | undefined): boolean =>
+      type !== undefined &&
+      checker
+        .getSignaturesOfType(checker.getNonNullableType(type) ?? type, SignatureKind.Call)
+        .some((signature) => checker.getReturnTypeOfSignature(signature)?.getSymbol()?.name === 'Promise');
+    const seen = new Set<TypeSymbol>();
+    const methodsOf = (path: string, type: Type | undefined): readonly string[] =>
+      (type === undefined ? [] : checker.getPropertiesOfType(type)).flatMap((member) => {
+        if (seen.has(member) || !isPublic(checker, member)) return [];
+        seen.add(member);
+        const inner = checker.getTypeOfSymbol(member);
+        const name = `${path}.${member.name}`;
+        if (isAsynchronous(inner)) return [name];
+        // Such as `cluster.metrics`, whose class has no export.
+        const own = inner?.getSymbol();
+        const isHidden =
+          own !== undefined && own.flags & SymbolFlags.Class && !exported.some(({ symbol }) => symbol === own);
+        return isHidden ? methodsOf(name, inner) : [];
+      });
+    const calls = exported.flatMap(({ symbol, isValue }) => {
+      const value = isValue ? checker.getTypeOfSymbol(symbol) : undefined;
+      const isObject = symbol.flags & (SymbolFlags.Class | SymbolFlags.Interface);
+      return [
+        ...(isAsynchronous(value) ? [symbol.name] : methodsOf(symbol.name, value)),
+        ...(isObject ? methodsOf(symbol.name, checker.getDeclaredTypeOfSymbol(symbol)) : []),
+      ];
+    });
+    return [...new Set(calls)].sort();
+  });
+}
+
 function exportLines(extent: Extent): readonly string[] {
+  return withExports((checker, exported) => {
+    const walker = new TypeWalker(
+      checker,
+      extent === 'recorded' ? new Set(exported.map(({ symbol }) => symbol)) : null,
+    );
+    return exported.flatMap(({ name, symbol, isValue }) => [
+      ...(isValue ? walker.lines(`value ${name}`, checker.getTypeOfSymbol(symbol), 1) : []),
+      ...(symbol.flags & SymbolFlags.Type ? walker.lines(`type ${name}`, checker.getDeclaredTypeOfSymbol(symbol)) : []),
+    ]);
+  });
+}
+
+interface Export {
+  readonly isValue: boolean;
+  /** With the entry before it. */
+  readonly name: string;
+  readonly symbol: TypeSymbol;
+}
+
+function withExports<Result>(read: (checker: Checker, exported: readonly Export[]) => Result): Result {
   const api = new API({ cwd: process.cwd() });
   try {
     const [project] = api.updateSnapshot({ openProjects: [resolve('tsconfig.build.json')] }).getProjects();
@@ -78,14 +139,7 @@ function exportLines(extent: Extent): readonly string[] {
         symbol: symbol.flags & SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol,
       }));
     });
-    const walker = new TypeWalker(
-      checker,
-      extent === 'recorded' ? new Set(exported.map(({ symbol }) => symbol)) : null,
-    );
-    return exported.flatMap(({ name, symbol, isValue }) => [
-      ...(isValue ? walker.lines(`value ${name}`, checker.getTypeOfSymbol(symbol), 1) : []),
-      ...(symbol.flags & SymbolFlags.Type ? walker.lines(`type ${name}`, checker.getDeclaredTypeOfSymbol(symbol)) : []),
-    ]);
+    return read(checker, exported);
   } finally {
     api.close();
   }
@@ -113,7 +167,7 @@ class TypeWalker {
     if (!type.isObjectType() && !type.isIntersectionType()) return [];
     return this.#checker
       .getPropertiesOfType(type)
-      .filter((member) => this.#isPublic(member))
+      .filter((member) => isPublic(this.#checker, member))
       .flatMap((member) => {
         const inner = this.#checker.getTypeOfSymbol(member);
         const isFollowed =
@@ -126,11 +180,11 @@ class TypeWalker {
     const own = type && this.#checker.getNonNullableType(type);
     return [own?.getAliasSymbol(), own?.getSymbol()].some((symbol) => symbol && this.#exported?.has(symbol));
   }
+}
 
-  #isPublic(member: TypeSymbol): boolean {
-    if (/^(#|__|prototype$)/.test(member.name) || isDeclaredIn(member, '/node_modules/')) return false;
-    return !member.getJsDocTags(this.#checker).some(({ name }) => name === 'internal');
-  }
+function isPublic(checker: Checker, member: TypeSymbol): boolean {
+  if (/^(#|__|prototype$)/.test(member.name) || isDeclaredIn(member, '/node_modules/')) return false;
+  return !member.getJsDocTags(checker).some(({ name }) => name === 'internal');
 }
 
 function isDeclaredIn({ declarations }: TypeSymbol, folder: string): boolean {

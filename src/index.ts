@@ -32,32 +32,30 @@ export type { Hold, Hold as ActorLockHandle } from './cluster/actor-api/locks.ts
 export {
   type ApiClient,
   type ApiEvent,
-  type DeleteOptions,
-  type EvictionOptions,
-  type ListOptions,
   type NamedKind,
-  type PatchOptions,
-  type ReadOptions,
-  type Reference,
   StatusError,
-  type UpdateOptions,
   type WatchError,
-  type WatchOptions,
 } from './cluster/api/api-client.ts';
+export type {
+  DeleteOptions,
+  EvictionOptions,
+  ListOptions,
+  PatchOptions,
+  ReadOptions,
+  Reference,
+  UpdateOptions,
+  WatchOptions,
+} from './cluster/api/api-options.ts';
 export type { Applied, ApplyOptions } from './cluster/api/apply-manifest.ts';
 export type { CoordinationOptions, Held, Held as LockHandle } from './cluster/api/coordination.ts';
 export type { RestartOptions, SpawnOptions } from './cluster/api/custom-actors.ts';
 export type { Dashboard, DashboardOptions } from './cluster/api/dashboard.ts';
 export type { MetricPublisher, MetricReference, MetricValue } from './cluster/api/metric-publisher.ts';
 export type { Published, PublishOptions } from './cluster/api/published-ports.ts';
-export {
-  StoreClient,
-  type StoreReplyOf,
-  StoreRequestError,
-  type StoreRequestOptions,
-  textOf,
-} from './cluster/api/store-client.ts';
-export { type WaitCondition, type WaitOptions, WaitTimeoutError } from './cluster/api/waits.ts';
+export { StoreClient, type StoreReplyOf, type StoreRequestOptions, textOf } from './cluster/api/store-client.ts';
+export { StoreRequestError } from './cluster/api/store-request-error.ts';
+export { WaitTimeoutError } from './cluster/api/wait-timeout-error.ts';
+export { type WaitCondition, type WaitOptions } from './cluster/api/waits.ts';
 export type { WhyOptions } from './cluster/api/why.ts';
 export type { ClusterMembers } from './cluster/cluster.ts';
 export type {

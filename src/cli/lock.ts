@@ -1,12 +1,15 @@
 /**
  * `threemaster lock`: the process of the cluster holds the lock while the command line is connected to it. So the lock
- * is released when this process ends, even if it is killed.
+ * is released when this process ends, even if it is killed. The cluster's process can hang, too, so it reports each
+ * renewal, and the command line counts the lease down by itself.
  */
 
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import { constants } from 'node:os';
+import { take } from 'rxjs';
+import { timerMsMax } from '../base/timer-limit.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { startProgram, stopProgram } from '../platform/system/processes.ts';
 import { CommandError } from './command-error.ts';
@@ -20,7 +23,7 @@ const signMs = 10_000;
 /** Holds a lock while the client is connected, and writes a line of JSON at each change. */
 export async function holdLock(
   cluster: Pick<Cluster, 'acquireLock' | 'tryLock'>,
-  { lock, ttlSeconds, waits }: ControlCommand & { readonly type: 'holdLock' },
+  { lock, ttlSeconds, waits, renewals }: ControlCommand & { readonly type: 'holdLock' },
   response: ServerResponse,
 ): Promise<void> {
   const left = new AbortController();
@@ -31,11 +34,10 @@ export async function holdLock(
   try {
     const held = await cluster[waits ? 'acquireLock' : 'tryLock'](lock, { ttlSeconds, signal: left.signal });
     if (held === null) return tell({ type: 'taken' });
-    tell({ type: 'held' });
-    const lost = new Promise<void>((resolve) => void held.lost$.subscribe({ next: () => resolve() }));
-    const leaving = left.signal.aborted ? Promise.resolve() : once(left.signal, 'abort').then(() => {});
-    const isLost = await Promise.race([lost.then(() => true), leaving.then(() => false)]);
-    if (isLost) return tell({ type: 'lost' });
+    held.validMs$.pipe(take(renewals ? Infinity : 1)).subscribe((validMs) => tell({ type: 'held', validMs }));
+    const ended = AbortSignal.any([held.signal, left.signal]);
+    if (!ended.aborted) await once(ended, 'abort');
+    if (held.signal.aborted) return tell({ type: 'lost' });
     await held.release();
   } catch (error) {
     if (!left.signal.aborted) tell({ type: 'failed', message: (error as Error).message });
@@ -58,7 +60,7 @@ export async function runWithLock(
   const leaving = new AbortController();
   const place = await running(surroundings, name);
   try {
-    const response = await post(name, place, { type: 'holdLock', ...request }, leaving.signal);
+    const response = await post(name, place, { type: 'holdLock', renewals: true, ...request }, leaving.signal);
     const news = newsOf(name, response);
     const { value: first } = await news.next();
     if (first?.type === 'taken') {
@@ -68,11 +70,7 @@ export async function runWithLock(
     if (first?.type !== 'held') throw new CommandError(first?.type === 'failed' ? first.message : goneText(name));
     const child = start(command);
     const ended = exitCodeOf(child);
-    const lost = news.next().then(
-      () => 'lost' as const,
-      () => 'lost' as const,
-    );
-    const outcome = await Promise.race([ended, lost]);
+    const outcome = await Promise.race([ended, untilLost(first.validMs, news)]);
     if (outcome !== 'lost') return outcome;
     terminal.warn(`threemaster: the lock ${request.lock} was lost; ending ${command[0]}`);
     stopProgram(child);
@@ -81,6 +79,23 @@ export async function runWithLock(
   } finally {
     leaving.abort();
   }
+}
+
+/** Resolves when the cluster reports the loss of the lock, has ended, or has reported no renewal in time. */
+function untilLost(firstValidMs: number | undefined, news: AsyncGenerator<LockNews>): Promise<'lost'> {
+  return new Promise((resolve) => {
+    const lose = (): void => resolve('lost');
+    const expiry = (validMs = timerMsMax): NodeJS.Timeout => setTimeout(lose, validMs).unref();
+    const follow = async (): Promise<void> => {
+      let timer = expiry(firstValidMs);
+      for await (const each of news) {
+        if (each.type !== 'held') return;
+        clearTimeout(timer);
+        timer = expiry(each.validMs);
+      }
+    };
+    follow().then(lose, lose);
+  });
 }
 
 function start(command: readonly string[]): ChildProcess {

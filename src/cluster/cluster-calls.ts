@@ -30,7 +30,7 @@ const member = text('the name of a member such as "master-0"');
 const reference = text('a reference such as "deployment/web"');
 export const signal: Check = fields({ throwIfAborted: callback }, 'an AbortSignal');
 const turn = { name: text('the name of a lock or an election') };
-const turnOptions = options({ ttlSeconds: number, signal });
+const turnOptions = options({ ttlSeconds: number, signal, timeoutMs: number });
 const chance = accepting('a probability from 0 to 1', (value) => typeof value === 'number' && value >= 0 && value <= 1);
 export const faultRule: Check = exactFields(
   { from: member, to: member },
@@ -97,7 +97,7 @@ export const clusterCalls = {
     options: waiting,
   }),
   waitForDeleted: rejects({ reference, options: waiting }),
-  why: rejects({ reference, options: options({ namespace: text(), sinceMs: number }) }),
+  why: rejects({ reference, options: options({ namespace: text(), sinceMs: number, timeoutMs: number }) }),
   settled: rejects({ options: waiting }),
   kubeconfigFor: rejects({ user: text('the name of a user'), groups: optional(listOf(text())) }),
   ready: rejects({ progress: optional(callback) }),

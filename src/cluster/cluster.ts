@@ -7,6 +7,7 @@ import type { Observable } from 'rxjs';
 import { must } from '../base/assert.ts';
 import type { Why } from '../control-plane/why/why.ts';
 import type { KubernetesObject } from '../kubernetes/api/kubernetes-object.ts';
+import { electionContest, lockContest } from '../kubernetes/election/contest.ts';
 import type { ImageContent, PushedImage } from '../node/images/content.ts';
 import type { FaultRule } from '../runtime/host/faults.ts';
 import { type Access, type KubeConfigOptions, kubeConfigOptions } from './access.ts';
@@ -14,14 +15,7 @@ import { checkCalls } from './actor-api/checked-calls.ts';
 import { type ActorBehaviour, type ActorDefinition } from './actor-api/define-actor.ts';
 import type { ApiClient } from './api/api-client.ts';
 import type { Applied, ApplyOptions } from './api/apply-manifest.ts';
-import {
-  acquireLock,
-  type CoordinationOptions,
-  type Held,
-  leaderOf$,
-  tryLock,
-  winElection,
-} from './api/coordination.ts';
+import { acquire, type CoordinationOptions, type Held, leaderOf$, tryLockTimeoutMs } from './api/coordination.ts';
 import type { SpawnOptions } from './api/custom-actors.ts';
 import type { Dashboard, DashboardOptions } from './api/dashboard.ts';
 import { MetricPublisher } from './api/metric-publisher.ts';
@@ -180,7 +174,7 @@ export class Cluster implements AsyncDisposable {
    * @example await cluster.waitForDeleted('pod/web');
    */
   waitForDeleted(reference: string, options?: WaitOptions): Promise<void> {
-    return waitUntilDeleted(this.api, this.#fabric, reference, options);
+    return waitUntilDeleted(this.#client, reference, options);
   }
 
   /**
@@ -189,7 +183,7 @@ export class Cluster implements AsyncDisposable {
    * @example await cluster.settled({ timeoutMs: 10_000 });
    */
   settled(options?: Pick<WaitOptions, 'timeoutMs'>): Promise<void> {
-    return waitUntilSettled(this.api, this.#fabric, options);
+    return waitUntilSettled(this.#client, options);
   }
 
   /**
@@ -197,7 +191,7 @@ export class Cluster implements AsyncDisposable {
    * @example console.log((await cluster.why('deployment/web')).text);
    */
   async why(reference: string, options: WhyOptions = {}): Promise<Why> {
-    return (await import('./api/why.ts')).explain(this.api, reference, options);
+    return (await import('./api/why.ts')).explain(this.api, this.#fabric, reference, options);
   }
 
   /** The address and credentials for clients outside this process. Throws for a simulated cluster: it has no HTTP. */
@@ -229,8 +223,8 @@ export class Cluster implements AsyncDisposable {
   /**
    * Resolves when all members run and serve, except for those that you have stopped. Then the store has a leader and
    * its replicas have caught up, each API server is ready, controllers and scheduler have a leader, and each node is
-   * Ready. Rejects after 30 s with a list of what is missing. The time limit is longer for clusters with many nodes or
-   * a large store.
+   * Ready. Rejects after 30 s with a WaitTimeoutError that says what is missing. The time limit is longer for clusters
+   * with many nodes or a large store.
    * `progress` is called with a description of what is missing, each time the description changes.
    * @example await cluster.ready(console.log);
    */
@@ -292,7 +286,8 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Resolves with the master whose replica leads the store. If there is no leader, waits for an election.
+   * Resolves with the master whose replica leads the store. If there is no leader, waits for an election, and
+   * rejects with WaitTimeoutError after 10 s.
    * @example await (await cluster.leader()).kill();
    */
   async leader(): Promise<Member> {
@@ -457,6 +452,7 @@ export class Cluster implements AsyncDisposable {
    * @example const { name } = await cluster.addNode();
    */
   async addNode({ group = '' }: { readonly group?: string } = {}): Promise<Member> {
+    this.#running.assertNotStopped('addNode');
     return new Member(this.#faults, await this.#running.nodes.add(group));
   }
 
@@ -527,6 +523,7 @@ export class Cluster implements AsyncDisposable {
     actor: string | URL | Pick<ActorDefinition, 'module'>,
     options: SpawnOptions = {},
   ): Promise<object> {
+    this.#running.assertNotStopped('spawn');
     const module = typeof actor === 'object' && 'module' in actor ? actor.module : String(actor);
     await this.#running.customActors.spawn(name, module, options);
     return new SpawnedActor(this.#running, this.#client, name);
@@ -548,8 +545,8 @@ export class Cluster implements AsyncDisposable {
    * Waits for a fair lock in the store. The lock is held until it is released or its lease is lost.
    * @example await using lock = await cluster.acquireLock('printer', { ttlSeconds: 5 });
    */
-  acquireLock(name: string, options?: CoordinationOptions): Promise<Held> {
-    return acquireLock(this.store, this.#fabric, name, options);
+  async acquireLock(name: string, options?: CoordinationOptions): Promise<Held> {
+    return must(await acquire(this.#client, lockContest(name, { waits: true }), options), 'a waiter gets the lock');
   }
 
   /**
@@ -557,15 +554,16 @@ export class Cluster implements AsyncDisposable {
    * @example const isFree = (await cluster.tryLock('printer')) !== null;
    */
   tryLock(name: string, options?: CoordinationOptions): Promise<Held | null> {
-    return tryLock(this.store, this.#fabric, name, options);
+    const timeoutMs = options?.timeoutMs ?? tryLockTimeoutMs;
+    return acquire(this.#client, lockContest(name, { waits: false }), { ...options, timeoutMs });
   }
 
   /**
    * Joins the leader election `name`, and resolves when this candidate leads. Others see the name `candidate`.
    * @example await using leadership = await cluster.winElection('report', 'ann');
    */
-  winElection(name: string, candidate: string, options?: CoordinationOptions): Promise<Held> {
-    return winElection(this.store, this.#fabric, name, candidate, options);
+  async winElection(name: string, candidate: string, options?: CoordinationOptions): Promise<Held> {
+    return must(await acquire(this.#client, electionContest(name, candidate), options), 'a candidate waits to lead');
   }
 
   /**

@@ -69,6 +69,7 @@ export interface Inspection extends ClusterView {
   openClient(options: ClientOptions): { readonly cluster: Cluster; readonly close: () => void };
   /** Resolves as soon as the client of this `Cluster` is not paused. */
   whenRunning(): Promise<void>;
+  isClientPaused(): boolean;
   /** Forks a cluster whose messages an inspector has changed. `inspector` must change them in the same way. */
   fork(inspector: Inspector): Promise<Cluster>;
   /** Closes the port of the API, until `restartApiServers` opens another one. The data stay. */
@@ -126,6 +127,7 @@ export function inspectCluster(
       return { cluster: wrap(running, opened.client), close: opened.close };
     },
     whenRunning: () => client.whenRunning(),
+    isClientPaused: () => client.isPaused,
     fork: async (inspector) => wrap(await forkCluster(running, {}, inspector)),
     stopServing: () => launcher.killActors(balancerPath, [balancerPath]),
     restartApiServers: (serving) => running.services('a port').restartApiServers(running, serving),

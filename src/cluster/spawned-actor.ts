@@ -2,6 +2,7 @@
 
 import { AskFailedError } from '../runtime/actor/failure.ts';
 import { type AnyProtocol, actorAt } from '../runtime/actor/protocol.ts';
+import { Deadline } from '../waiting/deadline.ts';
 import { checkCalls } from './actor-api/checked-calls.ts';
 import { type ActorMessages, type AskOptions, askTimeoutMs } from './actor-api/define-actor.ts';
 import { decodePayload, encodePayload } from './actor-api/payloads.ts';
@@ -43,11 +44,10 @@ export class SpawnedActor extends Member {
     const { bridge, fabric } = this.#client.parts;
     const { timeoutMs = askTimeoutMs } = options;
     const body = { type, request: encodePayload(request) };
-    const endMs = fabric.monotonicMs() + timeoutMs;
+    const deadline = new Deadline(fabric, timeoutMs);
     const restart = this.#cluster.customActors.restartOf(this.name);
     if (restart !== null) await withinTime(fabric, restart, timeoutMs, undefined);
-    const leftMs = Math.max(0, endMs - fabric.monotonicMs());
-    const outcome = await fabric.drive(bridge.ask(actorAt<AnyProtocol>(this.name), body, leftMs));
+    const outcome = await fabric.drive(bridge.ask(actorAt<AnyProtocol>(this.name), body, deadline.remainingMs));
     if (outcome.type === 'reply') return decodePayload(outcome.reply) as Reply;
     throw new AskFailedError(this.name, outcome.failure);
   }

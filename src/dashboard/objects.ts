@@ -39,7 +39,7 @@ export class DashboardObjects {
     this.#kinds = new KnownKinds({
       discover: () => this.#discover(),
       definitions: () => cluster.api.list<CustomResourceDefinition>('customresourcedefinitions'),
-      sleep: (durationMs) => cluster.parts.fabric.sleep(durationMs),
+      clock: cluster.parts.fabric,
     });
   }
 
@@ -95,7 +95,9 @@ export class DashboardObjects {
   async why(asked: URLSearchParams): Promise<WhyView> {
     const reference = `${asked.get('resource') ?? ''}/${asked.get('name') ?? ''}`;
     const namespace = asked.get('namespace') ?? 'default';
-    const { text, steps, spent } = await explain(this.#cluster.api, reference, { namespace });
+    const { text, steps, spent } = await explain(this.#cluster.api, this.#cluster.parts.fabric, reference, {
+      namespace,
+    });
     const lines = text.trimEnd().split('\n');
     return {
       headline: lines[0] ?? '',

@@ -1,8 +1,8 @@
 /** The outcome of an operation, for the figures and for the checks. */
 
 import { StatusError } from '../cluster/api/api-client.ts';
-import { StoreRequestError } from '../cluster/api/store-client.ts';
-import { WaitTimeoutError } from '../cluster/api/waits.ts';
+import { StoreRequestError } from '../cluster/api/store-request-error.ts';
+import { WaitTimeoutError } from '../cluster/api/wait-timeout-error.ts';
 import { Cluster } from '../cluster/cluster.ts';
 import { withinTime } from '../cluster/fabric/deadline.ts';
 import type { Status } from '../kubernetes/api/status.ts';

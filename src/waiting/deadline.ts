@@ -12,12 +12,14 @@ export const realTime: WaitClock = {
 };
 
 export class Deadline {
+  readonly timeoutMs: number;
   readonly #clock: WaitClock;
   readonly #startMs: number;
   #endMs: number;
 
   /** `timeoutMs` can be Infinity. */
   constructor(clock: WaitClock, timeoutMs: number) {
+    this.timeoutMs = timeoutMs;
     this.#clock = clock;
     this.#startMs = clock.monotonicMs();
     this.#endMs = this.#startMs + timeoutMs;

@@ -113,3 +113,80 @@ test('a lock stays although the answers to its renewals are late', async () => {
   expect(isLost).toBe(false);
   await lock.put('a', 'b');
 });
+
+const holds = {
+  acquireLock: (cluster: Cluster, options = {}) => cluster.acquireLock('x', options),
+  tryLock: (cluster: Cluster, options = {}) => cluster.tryLock('x', options),
+  winElection: (cluster: Cluster, options = {}) => cluster.winElection('x', 'ann', options),
+};
+
+test.each(Object.keys(holds).flatMap((call) => [0, 700, 1_900, 4_100].map((afterMs) => [call, afterMs])))(
+  'the holder from %s is cut off after %i ms, and is told before the next one takes over',
+  async (call, afterMs) => {
+    await using cluster = await start(7);
+    const { cluster: holder } = cluster.inspection.openClient({ name: 'client-0' });
+    const held = await holds[call](holder, { ttlSeconds: 6 });
+    const order: string[] = [];
+    held.lost$.subscribe(() => order.push('lost$'));
+    const next = (call === 'winElection' ? holds.winElection : holds.acquireLock)(cluster);
+    await cluster.sleep(afterMs);
+    void cluster.faults.run({ steps: [{ isolate: 'client-0', for: '20s' }] });
+    await next;
+    order.push('next');
+    held.lost$.subscribe(() => order.push('late subscriber'));
+    expect(order).toEqual(['lost$', 'next', 'late subscriber']);
+    expect(held.signal.reason).toMatchObject({ code: 'lockLost', message: expect.stringContaining('renewed in time') });
+    await expect(held.put('key', 'late')).rejects.toMatchObject({ code: 'lockLost', definite: true });
+  },
+);
+
+test('a reply that comes after its lease has expired makes nobody a holder', async () => {
+  await using cluster = await start(8);
+  const { cluster: late } = cluster.inspection.openClient({ name: 'client-0' });
+  const first = await cluster.acquireLock('x');
+  let second: Held | null = null;
+  const waiting = late.acquireLock('x', { ttlSeconds: 1 }).then((held) => (second = held));
+  await cluster.sleep(100);
+  // The store makes the waiter the holder, but its reply is slow.
+  await cluster.disturb({ from: '*', to: 'main', delayMinMs: 20, delayMaxMs: 20 });
+  await first.release();
+  await cluster.sleep(10);
+  await cluster.pause('client-0');
+  await cluster.sleep(100);
+  const third = await cluster.acquireLock('x');
+  await cluster.resume('client-0');
+  await cluster.sleep(2_000);
+  expect(second).toBeNull();
+  await third.release();
+  expect((await waiting).fence.createRevision).toBeGreaterThan(third.fence.createRevision);
+});
+
+test('the signal of a lock is aborted by a release, a refused write and the end of the cluster', async () => {
+  const cluster = await start(9);
+  const [released, refused, stopped] = await Promise.all(['a', 'b', 'c'].map((name) => cluster.acquireLock(name)));
+  const lost: string[] = [];
+  for (const [name, held] of Object.entries({ released, refused, stopped }))
+    held.lost$.subscribe(() => lost.push(name));
+  await released.release();
+  await cluster.store.delete(refused.fence.key);
+  await expect(refused.put('key', 'value')).rejects.toMatchObject({ code: 'lockLost' });
+  expect([released, refused, stopped].map(({ signal }) => signal.aborted)).toEqual([true, true, false]);
+  await cluster.stop();
+  expect([stopped.signal.aborted, lost]).toEqual([true, ['refused', 'stopped']]);
+});
+
+test('waiters keep their order through an outage that is longer than their leases', async () => {
+  await using cluster = await start(10);
+  const first = await cluster.acquireLock('x', { ttlSeconds: 60 });
+  const order: number[] = [];
+  const waiters = [];
+  for (const number of [0, 1, 2, 3]) {
+    const waiter = cluster.acquireLock('x', { ttlSeconds: 2 });
+    waiters.push(waiter.then((held) => (order.push(number), held.release())));
+    await cluster.sleep(130);
+  }
+  await cluster.faults.run({ steps: [{ kill: 'every master', for: '10s' }] });
+  await first.release();
+  await Promise.all(waiters);
+  expect(order).toEqual([0, 1, 2, 3]);
+});

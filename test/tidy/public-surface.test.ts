@@ -1,7 +1,8 @@
 /** Programs that were written against a release keep working. */
 
 import { describe } from 'vitest';
-import { publicSurface, recordedSurface } from '../../scripts/public-surface.ts';
+import { asynchronousCalls, publicSurface, recordedSurface } from '../../scripts/public-surface.ts';
+import { exemptions, rows, rowsOnThreads } from '../deadlines/calls.ts';
 import { has } from '../needs.ts';
 import { rule } from './rule.ts';
 
@@ -15,5 +16,14 @@ describe.runIf(has('compilerApi'))('the public surface', () => {
       return present.has(line) ? [] : [line];
     },
     bad: ['type threemaster FaultPlans.isGone'],
+  });
+
+  rule('each call that returns a Promise has a row in test/deadlines/calls.ts', {
+    inputs: asynchronousCalls,
+    faults(call) {
+      const isExempt = Object.values(exemptions).some((pattern) => pattern.test(call));
+      return isExempt || call in rows || call in rowsOnThreads ? [] : [call];
+    },
+    bad: ['Cluster.waitForSomethingNew'],
   });
 });

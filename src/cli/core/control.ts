@@ -53,7 +53,13 @@ export type ControlCommand =
   /** The same for one fault, as people type it: `fields` are texts such as `for=3s`. */
   | { readonly type: 'injectFault'; readonly kind: string; readonly target: string; readonly fields: readonly string[] }
   /** The answer is a line of `LockNews` at each change. The lock is held while the client is connected. */
-  | { readonly type: 'holdLock'; readonly lock: string; readonly ttlSeconds: number; readonly waits: boolean }
+  | {
+      readonly type: 'holdLock';
+      readonly lock: string;
+      readonly ttlSeconds: number;
+      readonly waits: boolean;
+      readonly renewals?: true;
+    }
   /** The answer has the address of the page. `port` is null for any port. */
   | { readonly type: 'dashboard'; readonly port: number | null }
   /** The answer has the URL of the API for other machines, and a token with which they can join. */
@@ -67,7 +73,9 @@ export type PlainCommand = Exclude<ControlCommand, { readonly type: 'runFaults' 
 
 /** News of a lock. `taken` is sent only if the client does not want to wait. After `held`, only `lost` can follow. */
 export type LockNews =
-  | { readonly type: 'held' | 'taken' | 'lost' }
+  /** Nobody else can get the lock within `validMs`. With `renewals`, this comes again after each renewal. */
+  | { readonly type: 'held'; readonly validMs?: number }
+  | { readonly type: 'taken' | 'lost' }
   | { readonly type: 'failed'; readonly message: string };
 
 export type ParsedControlCommand =
@@ -139,7 +147,10 @@ function parseFields(fields: Record<string, unknown>): ParsedControlCommand {
         : malformed('plan must be an object');
     case 'holdLock':
       return isText(lock) && isTtl(ttlSeconds) && typeof waits === 'boolean'
-        ? { type: 'command', command: { type, lock, ttlSeconds, waits } }
+        ? {
+            type: 'command',
+            command: { type, lock, ttlSeconds, waits, ...(fields['renewals'] === true && { renewals: true }) },
+          }
         : malformed('lock must be a name, and ttlSeconds a whole number greater than zero');
     case 'dashboard':
       return port === null || (typeof port === 'number' && Number.isInteger(port) && port > 0 && port < 65_536)

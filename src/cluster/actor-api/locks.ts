@@ -1,6 +1,5 @@
 /**
- * The locks and leaderships of an actor that a user wrote. They are those of `Cluster.acquireLock` and
- * `Cluster.winElection`, so programs and actors can take turns.
+ * The locks and leaderships of a user's actor. Programs use the same `Contender`, so programs and actors can compete.
  *
  * An actor that was paused can lose them without noticing. Therefore its writes carry a fence, with which the store
  * refuses them after another one has taken over.
@@ -8,10 +7,10 @@
 
 import {
   BehaviorSubject,
-  concat,
   debounceTime,
   defer,
   distinctUntilChanged,
+  endWith,
   filter,
   finalize,
   ignoreElements,
@@ -19,24 +18,25 @@ import {
   merge,
   mergeMap,
   type Observable,
-  of,
+  repeat,
   Subject,
   startWith,
   switchMap,
   take,
   takeUntil,
-  takeWhile,
   tap,
+  timer,
 } from 'rxjs';
+import { Contender } from '../../kubernetes/election/contender.ts';
+import { type Contest, electionContest, lockContest } from '../../kubernetes/election/contest.ts';
 import { FencedStore } from '../../kubernetes/election/fenced-store.ts';
-import { leadership$ } from '../../kubernetes/election/leadership.ts';
-import { lock$ } from '../../kubernetes/election/lock.ts';
+import { electionRetryMs } from '../../kubernetes/election/limits.ts';
 import { StoreRequests } from '../../kubernetes/election/store-requests.ts';
 import type { ApiConnection } from '../../kubernetes/informers/api-connection.ts';
 import type { Fence } from '../../kubernetes/protocol/apiserver.ts';
 import type { StoreRef } from '../../kubernetes/protocol/store.ts';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
-import type { Flow } from '../../runtime/actor/flow.ts';
+import type { Fence as StoreFence } from '../../store/replica/recipes/election.ts';
 import { ActorApi } from './actor-api.ts';
 import { traced } from './call-sites.ts';
 
@@ -46,6 +46,8 @@ export interface Hold extends Pick<FencedStore, 'put$' | 'transaction$'> {
   readonly api: ActorApi;
   /** The condition that the lock or leadership is still held: its key has this create revision. */
   readonly fence: Fence;
+  /** Aborted when the lock or leadership is lost or given up. */
+  readonly signal: AbortSignal;
 }
 
 /** The arguments of a spawned actor that are used here. */
@@ -66,7 +68,8 @@ export class ActorLocks {
   readonly #store = new StoreRequests();
   /** The number of locks and elections for which the actor has not sent the last request. */
   readonly #open$ = new BehaviorSubject(0);
-  readonly #afterwards$ = new Subject<() => Flow<void>>();
+  /** Releases outlive the subscriptions that cause them. */
+  readonly #releases$ = new Subject<Observable<unknown>>();
   readonly #refused$ = new Subject<Fence>();
   /** The fences of the elections that `leads$` has won, the last one last. */
   readonly #won = new Set<Fence>();
@@ -75,9 +78,10 @@ export class ActorLocks {
     this.#connection = connection;
     this.#context = context;
     this.#stop$ = stop$;
+    this.#store.replicas.replace(context.args.replicas);
     this.upkeep$ = merge(
       context.args$.pipe(tap(({ replicas }) => this.#store.replicas.replace(replicas))),
-      this.#afterwards$.pipe(mergeMap((run) => context.run$(run).pipe(finalize(() => this.#count(-1))))),
+      this.#releases$.pipe(mergeMap((release$) => this.#counted$(release$))),
     ).pipe(ignoreElements());
     this.released$ = stop$.pipe(
       switchMap(() => this.#open$),
@@ -103,7 +107,7 @@ export class ActorLocks {
       const leave = (): void => {
         if (won !== null) this.#won.delete(won);
       };
-      return this.#elected$(name).pipe(
+      return this.#fences$(this.#election(name)).pipe(
         tap((fence) => {
           leave();
           won = fence;
@@ -117,71 +121,70 @@ export class ActorLocks {
 
   /** Emits the leadership while this actor has it, and null while it does not. */
   leadership$(name: string): Observable<Hold | null> {
-    return this.#elected$(name).pipe(map((fence) => this.#holdOf(fence)));
+    return this.#holds$(this.#election(name));
   }
 
   /** Emits the lock while this actor has it, and null while it waits. */
   lock$(name: string): Observable<Hold | null> {
-    const candidacy = {
-      prefix: `lock/${name}`,
-      ttlSeconds: leaseSeconds,
-      replicas$: this.#replicas$(),
-      afterwards: (run: () => Flow<void>): void => {
-        this.#count(1);
-        this.#afterwards$.next(run);
-      },
-    };
-    return this.#counted$(
-      concat(lock$(candidacy, this.#context).pipe(takeUntil(this.#stop$)), of(null)).pipe(
-        startWith(null),
-        distinctUntilChanged(),
-        map((fence) => this.#holdOf(fence)),
-      ),
-    );
+    return this.#holds$(lockContest(name, { waits: true }));
   }
 
-  #elected$(name: string): Observable<Fence | null> {
+  #election(name: string): Contest {
+    return electionContest(name, this.#context.self.path);
+  }
+
+  #holds$(contest: Contest): Observable<Hold | null> {
     return defer(() => {
-      let won: Fence | null = null;
-      const candidacy = {
-        key: `election/${name}`,
-        name: this.#context.self.path,
-        ttlSeconds: leaseSeconds,
-        replicas$: this.#replicas$(),
-        refusals$: this.#refused$.pipe(
-          filter((fence) => fence === won),
-          map(() => 'a write was refused by the store'),
-        ),
-        resign$: this.#stop$,
-      };
+      let ending: AbortController | null = null;
+      const end = (): void => ending?.abort(new Error(`the ${contest.title} is not held any more`));
+      return this.#fences$(contest).pipe(
+        map((fence) => {
+          end();
+          if (fence === null) return null;
+          ending = new AbortController();
+          return this.#holdOf(fence, ending.signal);
+        }),
+        finalize(end),
+      );
+    });
+  }
+
+  /** Emits the fence while this actor is the holder, and null while it is not. After a loss, it competes again. */
+  #fences$(contest: Contest): Observable<StoreFence | null> {
+    const context = this.#context;
+    const options = { ttlSeconds: leaseSeconds, isTtlFixed: false, replicas: this.#store.replicas };
+    return defer(() => {
+      const contender = new Contender(contest, options, context);
+      let held: StoreFence | null = null;
+      const term$ = contender.compete$().pipe(
+        map((event) => (held = event.type === 'held' ? event.fence : null)),
+        takeUntil(this.#refused$.pipe(filter((fence) => fence === held))),
+        endWith(null),
+        // Others need not wait until the lease expires, and this actor does not wait behind its own old key.
+        finalize(() => this.#releases$.next(contender.release$(leaseSeconds * 1_000))),
+      );
       return this.#counted$(
-        leadership$(candidacy, this.#context).pipe(
-          takeWhile(({ type }) => type !== 'resigned'),
-          map((event) => (event.type === 'elected' ? event.fence : null)),
+        term$.pipe(
+          repeat({ delay: () => timer(electionRetryMs, context.scheduler) }),
+          takeUntil(this.#stop$),
+          endWith(null),
           startWith(null),
           distinctUntilChanged(),
-          tap((fence) => {
-            won = fence;
-          }),
         ),
       );
     });
   }
 
-  #holdOf(fence: Fence | null): Hold | null {
-    if (fence === null) return null;
-    const guard = { fence: () => fence, refused: () => this.#refused$.next(fence) };
-    const store = new FencedStore(fence, this.#store, this.#context);
+  #holdOf(fence: StoreFence, signal: AbortSignal): Hold {
+    const refused = (): void => this.#refused$.next(fence);
+    const store = new FencedStore(fence, this.#store, this.#context, refused);
     return {
       fence,
-      api: new ActorApi(this.#connection, this.#context, guard),
+      signal,
+      api: new ActorApi(this.#connection, this.#context, { fence: () => fence, refused }),
       put$: (key, value) => traced(() => store.put$(key, value)),
       transaction$: (transaction) => traced(() => store.transaction$(transaction)),
     };
-  }
-
-  #replicas$(): Observable<readonly StoreRef[]> {
-    return this.#context.args$.pipe(map(({ replicas }) => replicas));
   }
 
   #counted$<T>(source$: Observable<T>): Observable<T> {

@@ -1,6 +1,7 @@
 /** The arguments of the methods of `cluster.api`. */
 import {
   anything,
+  type Check,
   callback,
   either,
   fields,
@@ -22,29 +23,34 @@ const manifest = either('a path, a URL, YAML, bytes or objects', text(), (value)
   typeof value === 'object' && value !== null ? null : { at: '', expected: '', value },
 );
 
+/** Accepts `timeoutMs`, and options of these names that are strings. */
+function requestOptions(...names: readonly string[]): Check {
+  return callOptions({ ...Object.fromEntries(names.map((name) => [name, text()])), timeoutMs: number });
+}
+
 export const apiCalls = {
-  get: rejects({ reference, options: textOptions('namespace', 'resourceVersion') }),
-  list: rejects({ resource, options: textOptions('namespace', 'selector', 'resourceVersion') }),
-  create: rejects({ object: typedObject, options: textOptions('namespace') }),
-  update: rejects({ object: typedObject, options: textOptions('namespace', 'subresource') }),
+  get: rejects({ reference, options: requestOptions('namespace', 'resourceVersion') }),
+  list: rejects({ resource, options: requestOptions('namespace', 'selector', 'resourceVersion') }),
+  create: rejects({ object: typedObject, options: requestOptions('namespace') }),
+  update: rejects({ object: typedObject, options: requestOptions('namespace', 'subresource') }),
   patch: rejects({
     reference,
     patch: either('an object or a list', object(), listOf(anything)),
-    options: textOptions('namespace', 'subresource', 'type'),
+    options: requestOptions('namespace', 'subresource', 'type'),
   }),
   retryOnConflict: rejects({ attempt: callback }),
-  scale: rejects({ reference, replicas: number, options: textOptions('namespace') }),
-  delete: rejects({ reference, options: callOptions({ namespace: text(), body: object() }) }),
-  referenceOf: rejects({ reference }),
-  evict: rejects({ pod: text('the name of a pod'), options: textOptions('namespace', 'uid') }),
+  scale: rejects({ reference, replicas: number, options: requestOptions('namespace') }),
+  delete: rejects({ reference, options: callOptions({ namespace: text(), body: object(), timeoutMs: number }) }),
+  referenceOf: rejects({ reference, options: requestOptions() }),
+  evict: rejects({ pod: text('the name of a pod'), options: requestOptions('namespace', 'uid') }),
   apply: rejects({
     manifest,
-    options: callOptions({ namespace: text(), validate: oneOf('strict', 'warn', 'ignore') }),
+    options: callOptions({ namespace: text(), validate: oneOf('strict', 'warn', 'ignore'), timeoutMs: number }),
   }),
   watch: emits({ resource, options: watchOptions }),
   watch$: emits({ resource, options: watchOptions }),
   stream: emits({ request: object('a request') }),
   open: emits({ request: requestForResource }),
-  request: rejects({ request: object('a request') }),
-  send: rejects({ request: object('a request') }),
+  request: rejects({ request: object('a request'), options: requestOptions() }),
+  send: rejects({ request: object('a request'), options: requestOptions() }),
 } as const;

@@ -4,18 +4,18 @@
  * to the next one. src/kubernetes/client/retry.ts says which writes are sent again when their outcome is unknown.
  */
 
-import { catchError, defer, EMPTY, map, mergeMap, Observable, of, switchMap } from 'rxjs';
+import { catchError, defer, EMPTY, map, mergeMap, Observable, of, switchMap, takeUntil } from 'rxjs';
 import { FailoverList } from '../../base/failover-list.ts';
 import type { Random } from '../../base/random.ts';
+import { stoppedText } from '../../base/wait-messages.ts';
 import { apiVersionOf } from '../../kubernetes/api/group-version.ts';
-import type { Json, JsonObject } from '../../kubernetes/api/json/json.ts';
+import type { Json } from '../../kubernetes/api/json/json.ts';
 import { copyForPrograms } from '../../kubernetes/api/json/json-for-programs.ts';
 import type { KubernetesObject, NewObject, TypedObject } from '../../kubernetes/api/kubernetes-object.ts';
-import type { PatchType } from '../../kubernetes/api/request.ts';
 import { StatusError } from '../../kubernetes/api/status.ts';
 import { badRequest, isConflict, serviceUnavailable } from '../../kubernetes/api/status-errors.ts';
 import { newUid } from '../../kubernetes/api/uid.ts';
-import { Attempts, answerOf, retryDelayMs } from '../../kubernetes/client/attempts.ts';
+import { Attempts, answerOf, awaitedBy, retryDelayMs } from '../../kubernetes/client/attempts.ts';
 import { type DiscoveryDocument, discoveryRequest } from '../../kubernetes/client/discovered-kinds.ts';
 import {
   findKindOf,
@@ -35,6 +35,9 @@ import type {
   ResourceRequest,
 } from '../../kubernetes/protocol/apiserver.ts';
 import { requestProblem } from '../../kubernetes/protocol/request-check.ts';
+import { sendFailures } from '../../runtime/actor/failure.ts';
+import { Deadline } from '../../waiting/deadline.ts';
+import { type RetryPolicy, retry } from '../../waiting/retry.ts';
 import type { ObjectChange } from '../actor-api/actor-api.ts';
 import { checkCalls } from '../actor-api/checked-calls.ts';
 import type { ActorCalls } from '../fabric/client-bridge.ts';
@@ -42,54 +45,22 @@ import type { Fabric } from '../fabric/fabric.ts';
 import { type Manifest, readManifest } from '../options/manifest.ts';
 import { apiCalls } from './api-calls.ts';
 import { type ApiGate, openGate } from './api-gate.ts';
+import {
+  type CallOptions,
+  type DeleteOptions,
+  type EvictionOptions,
+  type ListOptions,
+  type PatchOptions,
+  type ReadOptions,
+  type Reference,
+  remainderOf,
+  type UpdateOptions,
+  type WatchOptions,
+} from './api-options.ts';
 import { type Applied, type ApplyOptions, applyObject } from './apply-manifest.ts';
 import { buildRequest, objectIn, pathDefaults, requestDefaults } from './build-request.ts';
 import { KnownKinds } from './known-kinds.ts';
 import { type ApiEvent, eventsFrom, type WatchError, type WatchedEvent, watchOver } from './retry-watcher.ts';
-
-export interface Reference {
-  /** Default: `default`. For lists, an empty namespace means all namespaces. */
-  readonly namespace?: string;
-}
-
-export interface ReadOptions {
-  /**
-   * `0`: any version from the cache of an API server, which can be old; informers use it. Another version: that version
-   * or a later one. Default: the latest version.
-   */
-  readonly resourceVersion?: string;
-}
-
-export interface ListOptions extends Reference {
-  /** A label selector. */
-  readonly selector?: string;
-}
-
-export interface WatchOptions extends ListOptions {
-  readonly name?: string;
-  /** Such as `spec.nodeName=node-0`. */
-  readonly fieldSelector?: string;
-}
-
-export interface UpdateOptions extends Reference {
-  /** For example `status`. */
-  readonly subresource?: string;
-}
-
-export interface PatchOptions extends UpdateOptions {
-  /** Default: `merge`. */
-  readonly type?: PatchType;
-}
-
-export interface DeleteOptions extends Reference {
-  /** The DeleteOptions of Kubernetes. */
-  readonly body?: JsonObject;
-}
-
-export interface EvictionOptions extends Reference {
-  /** Evicts the pod only if it has this uid. */
-  readonly uid?: string;
-}
 
 /** A name with its kind. */
 export interface NamedKind extends NamedResource {
@@ -97,9 +68,14 @@ export interface NamedKind extends NamedResource {
 }
 
 /** As DefaultBackoff of client-go: five attempts, each pause five times as long as the one before. */
-const conflictAttempts = 5;
-const conflictDelayMs = 10;
-const conflictDelayFactor = 5;
+const onConflict: RetryPolicy = {
+  isRetryable: (error, attempts) => isConflict(error) && attempts < 5,
+  minMs: 10,
+  maxMs: Infinity,
+  factor: 5,
+};
+
+const noServer = { type: 'failed', failure: sendFailures.noSuchActor } as const;
 
 /** The parts of a cluster that a client uses. */
 export interface ApiClientParts {
@@ -115,11 +91,7 @@ export class ApiClient {
   readonly #running: () => readonly ApiServerRef[];
   readonly #gate: ApiGate;
   readonly #servers = new FailoverList<ApiServerRef>([]);
-  readonly #kinds = new KnownKinds({
-    discover: async () => (await this.request(discoveryRequest)) as DiscoveryDocument,
-    definitions: () => this.list<CustomResourceDefinition>('customresourcedefinitions'),
-    sleep: (durationMs) => this.#fabric.sleep(durationMs),
-  });
+  readonly #kinds: KnownKinds;
 
   /** `running` returns the API servers that run at the moment. */
   constructor(parts: ApiClientParts, running: () => readonly ApiServerRef[], gate: ApiGate = openGate) {
@@ -128,6 +100,12 @@ export class ApiClient {
     this.#fabric = parts.fabric;
     this.#running = running;
     this.#gate = gate;
+    this.#kinds = new KnownKinds({
+      discover: async (deadline) => (await this.#request(deadline, discoveryRequest)) as DiscoveryDocument,
+      definitions: (deadline) =>
+        this.list<CustomResourceDefinition>('customresourcedefinitions', remainderOf(deadline)),
+      clock: parts.fabric,
+    });
   }
 
   /** Returns another client of the same servers. Its requests and watches pass through `gate`. @internal */
@@ -159,8 +137,9 @@ export class ApiClient {
   get<T>(reference: string, options?: Reference & ReadOptions): Promise<T>;
   get(reference: string, options?: Reference & ReadOptions): Promise<KubernetesObject>;
   async get(reference: string, options: Reference & ReadOptions = {}): Promise<KubernetesObject> {
-    const { info, name } = await this.#kinds.find(findReference, reference);
-    return this.request(buildRequest('get', info, options, { name, parameters: versionOf(options) }));
+    const deadline = this.#deadlineOf(options);
+    const { info, name } = await this.#kinds.find(findReference, reference, deadline);
+    return this.#request(deadline, buildRequest('get', info, options, { name, parameters: versionOf(options) }));
   }
 
   /**
@@ -171,10 +150,11 @@ export class ApiClient {
   list<T>(resource: string, options?: ListOptions & ReadOptions): Promise<T[]>;
   list(resource: string, options?: ListOptions & ReadOptions): Promise<KubernetesObject[]>;
   async list(resource: string, options: ListOptions & ReadOptions = {}): Promise<KubernetesObject[]> {
-    const { info, name } = await this.#kinds.find(findSelection, resource);
+    const deadline = this.#deadlineOf(options);
+    const { info, name } = await this.#kinds.find(findSelection, resource, deadline);
     const selected: Record<string, string> = options.selector === undefined ? {} : { labelSelector: options.selector };
     const parameters = { ...selected, ...selectorForNames([name]), ...versionOf(options) };
-    const list = await this.request(buildRequest('list', info, options, { parameters }));
+    const list = await this.#request(deadline, buildRequest('list', info, options, { parameters }));
     return list['items'] as KubernetesObject[];
   }
 
@@ -182,14 +162,15 @@ export class ApiClient {
    * Creates an object and resolves with the stored object. Rejects with StatusError AlreadyExists if the name is taken.
    * @example await cluster.api.create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } });
    */
-  create(object: NewObject, options?: Reference): Promise<KubernetesObject>;
-  create<T extends TypedObject>(object: T, options?: Reference): Promise<T>;
-  create(object: NewObject, options?: Reference): Promise<KubernetesObject>;
-  async create(object: TypedObject, options: Reference = {}): Promise<KubernetesObject> {
-    const info = await this.#kinds.find(findKindOf, object);
+  create(object: NewObject, options?: Reference & CallOptions): Promise<KubernetesObject>;
+  create<T extends TypedObject>(object: T, options?: Reference & CallOptions): Promise<T>;
+  create(object: NewObject, options?: Reference & CallOptions): Promise<KubernetesObject>;
+  async create(object: TypedObject, options: Reference & CallOptions = {}): Promise<KubernetesObject> {
+    const deadline = this.#deadlineOf(options);
+    const info = await this.#kinds.find(findKindOf, object, deadline);
     // A repeated creation finds the object of the first attempt by its uid.
     const uid = newUid(this.#parts.random);
-    return this.request(buildRequest('create', info, placeOf(object, options), { body: object, uid }));
+    return this.#request(deadline, buildRequest('create', info, placeOf(object, options), { body: object, uid }));
   }
 
   /**
@@ -202,11 +183,15 @@ export class ApiClient {
   update<T extends TypedObject>(object: T, options?: UpdateOptions): Promise<T>;
   update(object: NewObject, options?: UpdateOptions): Promise<KubernetesObject>;
   async update(object: TypedObject, options: UpdateOptions = {}): Promise<KubernetesObject> {
-    const info = await this.#kinds.find(findKindOf, object);
+    const deadline = this.#deadlineOf(options);
+    const info = await this.#kinds.find(findKindOf, object, deadline);
     const name = object.metadata?.name ?? '';
     if (name === '') throw badRequest(`the ${info.kind} to be updated has no metadata.name`);
     const { subresource = '' } = options;
-    return this.request(buildRequest('update', info, placeOf(object, options), { name, subresource, body: object }));
+    return this.#request(
+      deadline,
+      buildRequest('update', info, placeOf(object, options), { name, subresource, body: object }),
+    );
   }
 
   /**
@@ -217,9 +202,13 @@ export class ApiClient {
   patch<T>(reference: string, patch: Json | object, options?: PatchOptions): Promise<T>;
   patch(reference: string, patch: Json | object, options?: PatchOptions): Promise<KubernetesObject>;
   async patch(reference: string, patch: unknown, options: PatchOptions = {}): Promise<KubernetesObject> {
-    const { info, name } = await this.#kinds.find(findReference, reference);
+    const deadline = this.#deadlineOf(options);
+    const { info, name } = await this.#kinds.find(findReference, reference, deadline);
     const { type = 'merge', subresource = '' } = options;
-    return this.request(buildRequest('patch', info, options, { name, body: patch, patch: type, subresource }));
+    return this.#request(
+      deadline,
+      buildRequest('patch', info, options, { name, body: patch, patch: type, subresource }),
+    );
   }
 
   /**
@@ -229,18 +218,11 @@ export class ApiClient {
    * @example await cluster.api.retryOnConflict(async () => cluster.api.update(await cluster.api.get('pod/a')));
    */
   async retryOnConflict<T>(attempt: () => Promise<T>): Promise<T> {
-    for (let failed = 0; ; failed += 1) {
-      try {
-        return await attempt();
-      } catch (error: unknown) {
-        if (!isConflict(error) || failed + 1 === conflictAttempts) throw error;
-        await this.#fabric.sleep(conflictDelayMs * conflictDelayFactor ** failed);
-      }
-    }
+    return retry(new Deadline(this.#fabric, Infinity), () => attempt(), onConflict);
   }
 
   /** @example await cluster.api.scale('deployment/web', 5); */
-  scale(reference: string, replicas: number, options: Reference = {}): Promise<KubernetesObject> {
+  scale(reference: string, replicas: number, options: Reference & CallOptions = {}): Promise<KubernetesObject> {
     return this.patch(reference, { spec: { replicas } }, { ...options, subresource: 'scale' });
   }
 
@@ -250,8 +232,10 @@ export class ApiClient {
    * @example await cluster.api.delete('deployment/web');
    */
   async delete(reference: string, options: DeleteOptions = {}): Promise<KubernetesObject> {
-    const { info, name } = await this.#kinds.find(findReference, reference);
-    return this.request(
+    const deadline = this.#deadlineOf(options);
+    const { info, name } = await this.#kinds.find(findReference, reference, deadline);
+    return this.#request(
+      deadline,
       buildRequest('delete', info, options, { name, ...(options.body === undefined ? {} : { body: options.body }) }),
     );
   }
@@ -260,11 +244,12 @@ export class ApiClient {
    * Resolves with the kind, name and namespace of a reference such as `deployment/web`. Rejects with StatusError
    * BadRequest for an unknown kind. The name is empty for `deployments/`.
    */
-  async referenceOf(reference: string): Promise<NamedKind> {
+  async referenceOf(reference: string, options: CallOptions = {}): Promise<NamedKind> {
+    const deadline = this.#deadlineOf(options);
     const hasName = !reference.endsWith('/');
     const found = await (hasName
-      ? this.#kinds.find(findReference, reference)
-      : this.#kinds.find(findSelection, reference.slice(0, -1)));
+      ? this.#kinds.find(findReference, reference, deadline)
+      : this.#kinds.find(findSelection, reference.slice(0, -1), deadline));
     return { ...found, apiVersion: apiVersionOf(found.info) };
   }
 
@@ -274,8 +259,10 @@ export class ApiClient {
    * differs.
    * @example await cluster.api.evict('pod/web-0', { namespace: 'shop' });
    */
-  async evict(pod: string, { namespace = 'default', uid }: EvictionOptions = {}): Promise<KubernetesObject> {
-    const { info, name } = await this.#kinds.find(findReference, pod.includes('/') ? pod : `pod/${pod}`);
+  async evict(pod: string, options: EvictionOptions = {}): Promise<KubernetesObject> {
+    const { namespace = 'default', uid } = options;
+    const deadline = this.#deadlineOf(options);
+    const { info, name } = await this.#kinds.find(findReference, pod.includes('/') ? pod : `pod/${pod}`, deadline);
     if (info.resource !== 'pods') throw badRequest(`expected a pod such as pod/web-0, not ${JSON.stringify(pod)}`);
     const metadata = { name, namespace };
     const deleteOptions = { preconditions: { uid } };
@@ -285,7 +272,10 @@ export class ApiClient {
       metadata,
       ...(uid === undefined ? {} : { deleteOptions }),
     };
-    return this.request(buildRequest('create', info, { namespace }, { name, subresource: 'eviction', body }));
+    return this.#request(
+      deadline,
+      buildRequest('create', info, { namespace }, { name, subresource: 'eviction', body }),
+    );
   }
 
   /**
@@ -297,13 +287,15 @@ export class ApiClient {
   async apply(manifest: Manifest, options: ApplyOptions = {}): Promise<Applied[]> {
     const applied: Applied[] = [];
     const { environment } = this.#fabric;
+    const deadline = this.#deadlineOf(options);
     const client = {
       environment,
-      send: (request: ApiRequest) => this.send(request),
+      send: (request: ApiRequest) => this.send(request, remainderOf(deadline)),
       newUid: () => newUid(this.#parts.random),
     };
     for (const object of await readManifest(manifest, environment.os)) {
-      applied.push(await applyObject(object, { info: await this.#kinds.find(findKindOf, object), ...client }, options));
+      const info = await this.#kinds.find(findKindOf, object, deadline);
+      applied.push(await applyObject(object, { info, ...client }, options));
     }
     return applied;
   }
@@ -311,7 +303,7 @@ export class ApiClient {
   /**
    * Watches a resource, beginning with the objects that exist. Emits the types of Kubernetes: `ADDED`, `MODIFIED` and
    * `DELETED`, and one `BOOKMARK` without a name after the objects that exist. If an API server fails, the watch
-   * continues at another one. It ends when you unsubscribe.
+   * continues at another one. It completes when the cluster stops.
    * @example cluster.api.watch('pods').subscribe(({ type, object }) => console.log(type, object.metadata.name));
    */
   watch(resource: string, options?: WatchOptions): Observable<ApiEvent>;
@@ -364,14 +356,14 @@ export class ApiClient {
   }
 
   /** Sends any typed request. Resolves with the object in the response, or rejects with StatusError. */
-  async request(request: ApiRequest): Promise<KubernetesObject> {
-    return objectIn(await this.send(request));
+  async request(request: ApiRequest, options?: CallOptions): Promise<KubernetesObject> {
+    return objectIn(await this.send(request, options));
   }
 
   /** Sends any typed request and resolves with the response, also if it is an error. */
-  async send(sent: ApiRequest): Promise<ApiResponse> {
+  async send(sent: ApiRequest, { timeoutMs }: CallOptions = {}): Promise<ApiResponse> {
     const request = completed(sent);
-    return this.#gate.call(request, () => this.#fabric.drive(this.#sendUntilAnswered(request)));
+    return this.#gate.call(request, () => this.#fabric.drive(this.#sendUntilAnswered(request, timeoutMs)));
   }
 
   /** Does the same as `request`, as a client without retries does. @internal */
@@ -381,15 +373,25 @@ export class ApiClient {
     return objectIn(answerOf(await this.#fabric.drive(this.#bridge.ask(to, { type: 'call', request }, timeoutMs))));
   }
 
-  async #sendUntilAnswered(request: ApiRequest): Promise<ApiResponse> {
-    const attempts = new Attempts(request, this.#servers, this.#fabric.monotonicMs());
+  #deadlineOf({ timeoutMs }: CallOptions): Deadline | null {
+    return timeoutMs === undefined ? null : new Deadline(this.#fabric, timeoutMs);
+  }
+
+  #request(deadline: Deadline | null, request: ApiRequest): Promise<KubernetesObject> {
+    return this.request(request, remainderOf(deadline));
+  }
+
+  async #sendUntilAnswered(request: ApiRequest, limitMs: number | undefined): Promise<ApiResponse> {
+    const attempts = new Attempts(request, this.#servers, this.#fabric.monotonicMs(), limitMs);
     for (;;) {
+      if (this.#bridge.isClosed) return attempts.giveUp(stoppedText(awaitedBy(request)));
       const to = this.#server();
-      if (to === undefined) return attempts.giveUp();
+      // Like a refused connection, this ends a call at once, unless its caller has said how long it may wait.
+      if (to === undefined && limitMs === undefined) return attempts.giveUp();
       const timeoutMs = attempts.timeoutMs(this.#fabric.monotonicMs());
       const body = { type: 'call', request: attempts.request } as const;
-      const outcome = await this.#bridge.ask(to, body, timeoutMs);
-      const answer = attempts.take(to, outcome, this.#fabric.monotonicMs());
+      const outcome = to === undefined ? noServer : await this.#bridge.ask(to, body, timeoutMs);
+      const answer = attempts.take(to ?? '', outcome, this.#fabric.monotonicMs());
       if (answer !== null) return answer;
       await this.#fabric.sleep(attempts.pauseMs);
     }
@@ -402,7 +404,12 @@ export class ApiClient {
   #events$(resource: string, options: WatchOptions): Observable<WatchedEvent> {
     const info = findResource(this.#kinds.registry, resource);
     const found$ = info === undefined ? defer(() => this.#kinds.find(findSelection, resource)) : of({ info, name: '' });
-    return this.#fabric.observable(found$.pipe(switchMap((found) => this.#watch(found, options))));
+    return this.#fabric.observable(
+      found$.pipe(
+        switchMap((found) => this.#watch(found, options)),
+        takeUntil(this.#bridge.closed$),
+      ),
+    );
   }
 
   #watch({ info, name }: NamedResource, options: WatchOptions): Observable<WatchedEvent> {

@@ -10,9 +10,10 @@ import { isNotFound } from '../../kubernetes/api/status-errors.ts';
 import type { ResourceInfo } from '../../kubernetes/kinds/registry.ts';
 import type { ApiResponse, ResourceRequest } from '../../kubernetes/protocol/apiserver.ts';
 import type { Environment } from '../options/environment.ts';
+import { type CallOptions } from './api-options.ts';
 import { buildRequest, objectIn, type RequestDetails } from './build-request.ts';
 
-export interface ApplyOptions {
+export interface ApplyOptions extends CallOptions {
   /** For objects that name no namespace. Default: `default`. */
   readonly namespace?: string;
   /**

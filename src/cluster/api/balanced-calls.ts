@@ -10,8 +10,12 @@ export const balancedAddress = apiServerPath(balancerPath);
 const connectTimeoutMs = 5_000;
 
 export function balancedCalls(calls: ActorCalls): ActorCalls {
-  const connect = async <P extends Protocol>(to: ActorRef<P>): Promise<ActorRef<P>> => {
-    const outcome = await calls.ask(balancerPath, { type: 'route', request: null }, connectTimeoutMs);
+  const connect = async <P extends Protocol>(to: ActorRef<P>, timeoutMs = Infinity): Promise<ActorRef<P>> => {
+    const outcome = await calls.ask(
+      balancerPath,
+      { type: 'route', request: null },
+      Math.min(timeoutMs, connectTimeoutMs),
+    );
     const master = outcome.type === 'reply' ? outcome.reply.master : null;
     return master === null ? to : actorAt(apiServerPath(master));
   };
@@ -19,7 +23,8 @@ export function balancedCalls(calls: ActorCalls): ActorCalls {
     get isClosed() {
       return calls.isClosed;
     },
-    ask: async (to, body, timeoutMs) => calls.ask(await connect(to), body, timeoutMs),
+    closed$: calls.closed$,
+    ask: async (to, body, timeoutMs) => calls.ask(await connect(to, timeoutMs), body, timeoutMs),
     stream: (to, body) => defer(() => connect(to)).pipe(switchMap((server) => calls.stream(server, body))),
   };
 }

@@ -56,6 +56,10 @@ export class ProgramClient {
     this.api.prefer(apiServerPath(master));
   }
 
+  get isPaused(): boolean {
+    return this.#bridge.isPaused;
+  }
+
   /** Holds the calls of this client and the answers to it, until `resume`. */
   pause(): void {
     this.#bridge.pause();

@@ -5,9 +5,11 @@
  */
 
 import { concatMap, defer, EMPTY, from, merge, type Observable, tap, throwError } from 'rxjs';
-import { must } from '../../base/assert.ts';
+import { assert, must } from '../../base/assert.ts';
+import { backoffMs } from '../../base/backoff.ts';
 import { utf8, utf8Text } from '../../base/bytes.ts';
 import { FailoverList } from '../../base/failover-list.ts';
+import { majorityAdvice, timedOutText } from '../../base/wait-messages.ts';
 import type { StoreRef, WatchItem } from '../../kubernetes/protocol/store.ts';
 import type { AskOutcome } from '../../runtime/actor/flow.ts';
 import { actorAt } from '../../runtime/actor/protocol.ts';
@@ -16,30 +18,18 @@ import { type KeyRange, prefixRange, singleKey } from '../../store/mvcc/key-rang
 import { type KeyValue, type LeaseId, noLease, type Revision } from '../../store/mvcc/key-value.ts';
 import { putOperation, rangeQuery, type Transaction } from '../../store/mvcc/transaction.ts';
 import { requestProblem, watchProblem } from '../../store/replica/request-shape.ts';
-import type { StoreError } from '../../store/replica/store-error.ts';
 import type { StoreReply, StoreRequest } from '../../store/replica/store-request.ts';
+import { Deadline } from '../../waiting/deadline.ts';
+import { retry } from '../../waiting/retry.ts';
 import { checkCalls } from '../actor-api/checked-calls.ts';
 import { storeCalls } from '../cluster-calls.ts';
 import type { ActorCalls } from '../fabric/client-bridge.ts';
 import type { Fabric } from '../fabric/fabric.ts';
+import { invalidRequest, isPassing, StoreRequestError, storeCancelled } from './store-request-error.ts';
 import { resumingWatch, type WatchSources } from './store-watch.ts';
 
-/** The store refused a request, or no replica answered in time. */
-export class StoreRequestError extends Error {
-  readonly code: string;
-  /** True if the request certainly had no effect. */
-  readonly definite: boolean;
-
-  constructor({ code, definite, message }: Pick<StoreError, 'definite' | 'message'> & { readonly code: string }) {
-    super(message);
-    this.name = 'StoreRequestError';
-    this.code = code;
-    this.definite = definite;
-  }
-}
-
 export interface StoreRequestOptions {
-  /** The timeout of the whole request, including retries. */
+  /** The timeout of the whole request, including retries. Default: 5 s. */
   readonly timeoutMs?: number;
   /** The path of the replica to ask. Default: the replica that answered last. */
   readonly replica?: string;
@@ -49,7 +39,7 @@ export interface StoreRequestOptions {
 export type StoreReplyOf<Type extends StoreReply['type']> = Extract<StoreReply, { type: Type }>;
 
 const requestTimeoutMs = 5_000;
-/** How long one replica is tried before the next one. This is longer than an election takes. */
+/** After this silence, which is longer than an election, the next replica is used. A read waits longer each time. */
 const attemptTimeoutMs = 2_000;
 const retryDelayMs = 10;
 
@@ -69,6 +59,12 @@ export class StoreClient {
   /** Begins with the same replica as `former`, so that equal calls have equal effects. @internal */
   inherit(former: StoreClient): void {
     this.#replicas.follow(former.#replicas);
+  }
+
+  /** Returns the replicas that run, for requests that choose among them together with this client. @internal */
+  refreshReplicas(): FailoverList<StoreRef> {
+    this.#replicas.replace(this.#running());
+    return this.#replicas;
   }
 
   /** @internal */
@@ -172,12 +168,12 @@ export class StoreClient {
   /** Sends any request of the store. Resolves with the reply or rejects with StoreRequestError. */
   async request<Type extends StoreReply['type']>(
     request: StoreRequest,
-    expected: Type,
+    _expected: Type,
     options: StoreRequestOptions = {},
   ): Promise<StoreReplyOf<Type>> {
     const problem = requestProblem(request);
     if (problem !== null) throw invalidRequest(problem);
-    return this.#fabric.drive(this.#persist(request, expected, options));
+    return (await this.#fabric.drive(this.#persist(request, options))) as StoreReplyOf<Type>;
   }
 
   #watchSources(range: KeyRange): WatchSources {
@@ -202,37 +198,43 @@ export class StoreClient {
     };
   }
 
-  async #persist<Type extends StoreReply['type']>(
-    request: StoreRequest,
-    expected: Type,
-    options: StoreRequestOptions,
-  ): Promise<StoreReplyOf<Type>> {
-    const endMs = this.#fabric.monotonicMs() + (options.timeoutMs ?? requestTimeoutMs);
-    for (;;) {
-      // The pause before a retry may have taken longer than planned.
-      const leftMs = Math.max(1, endMs - this.#fabric.monotonicMs());
+  async #persist(request: StoreRequest, options: StoreRequestOptions): Promise<StoreReply> {
+    const { timeoutMs = requestTimeoutMs } = options;
+    const deadline = new Deadline(this.#fabric, timeoutMs);
+    let silences = 0;
+    const attempt = async (remainingMs: number): Promise<StoreReply> => {
       const to = this.#target(options);
-      const outcome = await this.#ask(to, request, leftMs);
-      const failure = failureOf(outcome);
-      if (failure === null && outcome.type === 'reply') return outcome.reply as StoreReplyOf<typeof expected>;
-      const error = failure ?? { code: 'timeout', definite: false, message: 'no answer' };
+      const patienceMs = backoffMs(silences, attemptTimeoutMs, Infinity);
+      const outcome = await this.#ask(to, request, isRead(request) ? Math.min(remainingMs, patienceMs) : remainingMs);
+      if (outcome.type === 'reply' && outcome.reply.type !== 'failed') return outcome.reply;
+      const error = errorOf(to, request, outcome);
+      if (error.code === 'deadlineExceeded') silences += 1;
       // This client can use any replica, so it changes the replica sooner than an API server does
       // (src/control-plane/apiserver/objects/storage/replica-choice.ts).
-      const isFinal = error.code === 'cancelled' || error.code === 'compacted';
-      const isElsewhereBetter = !isFinal && (isPassing(error.code) || !error.definite || isRead(request));
-      if (isElsewhereBetter) this.#replicas.next(to);
-      const mayRepeat = isElsewhereBetter && (error.definite || isRead(request));
-      if (!mayRepeat || this.#fabric.monotonicMs() + retryDelayMs >= endMs) throw new StoreRequestError(error);
-      await this.#fabric.sleep(retryDelayMs);
+      if (isElsewhereBetter(request, error)) this.#replicas.next(to);
+      throw error;
+    };
+    const isRetryable = (error: unknown): boolean =>
+      error instanceof StoreRequestError && isElsewhereBetter(request, error) && (error.definite || isRead(request));
+    try {
+      return await retry(deadline, attempt, { isRetryable, minMs: retryDelayMs });
+    } catch (error) {
+      if (!(error instanceof StoreRequestError)) throw error;
+      if (error.code !== 'deadlineExceeded' && !isPassing(error.code)) throw error;
+      const { code, definite } = error;
+      const effect = definite || isRead(request) ? '' : ' The request may still take effect.';
+      const why = `${error.message}.${effect} ${majorityAdvice}`;
+      const message = timedOutText(Math.min(timeoutMs, deadline.elapsedMs), awaitedBy(request), why);
+      throw new StoreRequestError({ code, definite, message });
     }
   }
 
-  async #ask(to: StoreRef, request: StoreRequest, leftMs: number): Promise<AskOutcome<StoreReply>> {
+  async #ask(to: StoreRef, request: StoreRequest, timeoutMs: number): Promise<AskOutcome<StoreReply>> {
     const body = { type: 'request', request } as const;
-    if (request.type !== 'leaseKeepAlive') return this.#bridge.ask(to, body, Math.min(leftMs, attemptTimeoutMs));
-    // A late answer still tells that the lease was renewed. Only the next requests go to another replica.
+    if (isRead(request) || timeoutMs <= attemptTimeoutMs) return this.#bridge.ask(to, body, timeoutMs);
+    // A write cannot be sent again, so it waits for its reply. Only the next requests go to another replica.
     const cancel = this.#fabric.after(attemptTimeoutMs, () => this.#replicas.next(to));
-    return this.#bridge.ask(to, body, leftMs).finally(cancel);
+    return this.#bridge.ask(to, body, timeoutMs).finally(cancel);
   }
 
   #target(options: StoreRequestOptions | undefined): StoreRef {
@@ -246,21 +248,25 @@ export function textOf(keyValue: KeyValue): string {
   return utf8Text(keyValue.value);
 }
 
-function invalidRequest(problem: string): StoreRequestError {
-  return new StoreRequestError({ code: 'invalidRequest', definite: true, message: problem });
-}
-
-function failureOf(
-  outcome: AskOutcome<StoreReply>,
-): (Pick<StoreError, 'definite' | 'message'> & { code: string }) | null {
-  if (outcome.type === 'reply') return outcome.reply.type === 'failed' ? outcome.reply.error : null;
+function errorOf(to: StoreRef, request: StoreRequest, outcome: AskOutcome<StoreReply>): StoreRequestError {
+  if (outcome.type === 'reply') {
+    assert(outcome.reply.type === 'failed', 'an error is made of a failure');
+    return new StoreRequestError(outcome.reply.error);
+  }
   const { code, definite } = outcome.failure;
-  return { code, definite, message: `the replica could not be asked: ${code}` };
+  if (code === 'cancelled') return storeCancelled(awaitedBy(request));
+  return new StoreRequestError({ code, definite, message: `${to} did not reply (${code})` });
 }
 
-/** Returns whether an error is temporary or limited to one replica, so that a retry can succeed. */
-export function isPassing(code: string): boolean {
-  return ['noLeader', 'proposalDropped', 'timeout', 'tooManyRequests', 'noSuchActor', 'mailboxFull'].includes(code);
+/** Returns whether another replica may do better after this failure. */
+function isElsewhereBetter(request: StoreRequest, { code, definite }: StoreRequestError): boolean {
+  return code !== 'cancelled' && code !== 'compacted' && (isPassing(code) || !definite || isRead(request));
+}
+
+/** Completes "waiting for". */
+function awaitedBy(request: StoreRequest): string {
+  if (request.type === 'leaseKeepAlive') return 'the store to renew a lease';
+  return isRead(request) ? 'the store to answer a read' : 'the store to commit a write';
 }
 
 function isRead(request: StoreRequest): boolean {

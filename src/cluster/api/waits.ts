@@ -1,37 +1,30 @@
-/** Waits for the state of an object, like `kubectl wait`. The wait continues at another API server when one fails. */
+/** Waits for the state of objects, like `kubectl wait`. A wait outlasts the failure of API servers and the store. */
 
 import { filter, firstValueFrom, map, Observable, race } from 'rxjs';
+import { stoppedText } from '../../base/wait-messages.ts';
 import type { KubernetesObject } from '../../kubernetes/api/kubernetes-object.ts';
 import type { KubeObject } from '../../kubernetes/api/object-meta.ts';
-import { redactSecret } from '../../kubernetes/api/redaction.ts';
-import { isNotFound } from '../../kubernetes/api/status-errors.ts';
+import { StatusError } from '../../kubernetes/api/status.ts';
+import { isNotFound, serviceUnavailable } from '../../kubernetes/api/status-errors.ts';
 import { settlingResources, unsettled } from '../../kubernetes/kinds/unsettled.ts';
+import { Deadline } from '../../waiting/deadline.ts';
+import { waitUntil } from '../../waiting/wait-until.ts';
 import type { Fabric } from '../fabric/fabric.ts';
-import type { ApiClient, Reference } from './api-client.ts';
+import { type ApiClient } from './api-client.ts';
+import { type Reference, remainderOf } from './api-options.ts';
+import type { ProgramClient } from './program-client.ts';
+import { WaitTimeoutError } from './wait-timeout-error.ts';
 
 export interface WaitOptions extends Reference {
+  /** Default: 60 s. */
   readonly timeoutMs?: number;
 }
 
 /** The name of a condition that must be True, or a function that returns true for the awaited state. */
 export type WaitCondition<T = KubernetesObject> = string | ((object: T) => boolean);
 
-/** The awaited condition was not met in time. */
-export class WaitTimeoutError extends Error {
-  /** The last known state of the object, or undefined if it was never seen. A Secret has no values here. */
-  readonly last: KubernetesObject | undefined;
-
-  constructor(what: string, timeoutMs: number, last: KubernetesObject | undefined) {
-    super(
-      `${what} did not come true within ${timeoutMs} ms; last status: ${JSON.stringify((last as { status?: unknown } | undefined)?.status ?? null)}`,
-    );
-    this.name = 'WaitTimeoutError';
-    this.last = redactSecret(last);
-  }
-}
-
 const waitTimeoutMs = 60_000;
-const pollMs = 20;
+const noAnswer = 'no API server has answered';
 
 /** Resolves with the object when the condition is met. Rejects with WaitTimeoutError. */
 export async function waitForObject(
@@ -43,66 +36,88 @@ export async function waitForObject(
 ): Promise<KubernetesObject> {
   const { timeoutMs = waitTimeoutMs } = options;
   const slash = reference.indexOf('/');
-  const holds =
-    typeof condition === 'string' ? (object: KubernetesObject) => hasCondition(object, condition) : condition;
+  const isNamed = typeof condition === 'string';
+  const holds = isNamed ? (object: KubernetesObject) => hasCondition(object, condition) : condition;
+  const what = `${reference} to ${isNamed ? `be ${condition}` : 'meet the condition'}`;
   let last: KubernetesObject | undefined;
-  const matches = api.watch(reference.slice(0, slash), { ...options, name: reference.slice(slash + 1) }).pipe(
-    filter(({ type }) => type === 'ADDED' || type === 'MODIFIED'),
-    map(({ object }) => (last = object)),
+  let absence: string | undefined = noAnswer;
+  const matches$ = api.watch(reference.slice(0, slash), { ...options, name: reference.slice(slash + 1) }).pipe(
+    filter(({ type, object }) => {
+      const exists = type === 'ADDED' || type === 'MODIFIED';
+      if (exists) last = object;
+      if (type !== 'BOOKMARK' || last === undefined) absence = exists ? undefined : 'it does not exist';
+      return exists;
+    }),
+    map(({ object }) => object),
     filter(holds),
   );
-  const found = await fabric.drive(firstValueFrom(race(matches, expiry(fabric, timeoutMs))));
-  if (found !== null) return found;
-  throw new WaitTimeoutError(
-    `${reference} ${typeof condition === 'string' ? condition : 'condition'}`,
-    timeoutMs,
-    last,
-  );
+  const ended = firstValueFrom(race(matches$, expiry(fabric, timeoutMs)), { defaultValue: 'stopped' as const });
+  const found = await fabric.drive(ended);
+  if (found === 'stopped') throw serviceUnavailable(stoppedText(what));
+  if (found === null) throw new WaitTimeoutError(what, timeoutMs, last, absence);
+  return found;
 }
 
 /** Resolves when no object with that name exists. Rejects with WaitTimeoutError. */
-export async function waitUntilDeleted(
-  api: ApiClient,
-  fabric: Fabric,
-  reference: string,
-  { timeoutMs = waitTimeoutMs, ...where }: WaitOptions = {},
-): Promise<void> {
-  const endMs = fabric.monotonicMs() + timeoutMs;
-  for (;;) {
-    const last = await api.get(reference, where).catch((error: unknown) => {
-      if (isNotFound(error)) return undefined;
+export function waitUntilDeleted(client: ProgramClient, reference: string, options: WaitOptions = {}): Promise<void> {
+  return waitWhileObstructed(client, `${reference} to be deleted`, options, async (deadline) => {
+    try {
+      const last = await client.api.get(reference, { ...options, ...remainderOf(deadline) });
+      const { finalizers = [], deletionTimestamp } = last.metadata;
+      if (deletionTimestamp === undefined) return { last, why: 'nobody has requested its deletion' };
+      return {
+        last,
+        why: finalizers.length === 0 ? 'it is terminating' : `it has the finalizers ${finalizers.join(', ')}`,
+      };
+    } catch (error: unknown) {
+      if (isNotFound(error)) return null;
       throw error;
-    });
-    if (last === undefined) return;
-    if (fabric.monotonicMs() >= endMs) throw new WaitTimeoutError(`the end of ${reference}`, timeoutMs, last);
-    await fabric.sleep(pollMs);
-  }
+    }
+  });
 }
 
 /**
  * Resolves when all workloads and pods have reached their desired state; see src/kubernetes/kinds/unsettled.ts. Rejects
- * with WaitTimeoutError. Its message names those that have not.
+ * with WaitTimeoutError. Its message names one that has not.
  */
-export async function waitUntilSettled(
-  api: ApiClient,
-  fabric: Fabric,
-  { timeoutMs = waitTimeoutMs }: Pick<WaitOptions, 'timeoutMs'> = {},
-): Promise<void> {
-  const endMs = fabric.monotonicMs() + timeoutMs;
-  for (;;) {
-    const fault = await firstUnsettled(api);
-    if (fault === null) return;
-    if (fabric.monotonicMs() >= endMs) throw new WaitTimeoutError(`rest: ${fault}:`, timeoutMs, undefined);
-    await fabric.sleep(pollMs);
-  }
+export function waitUntilSettled(client: ProgramClient, options: Pick<WaitOptions, 'timeoutMs'> = {}): Promise<void> {
+  return waitWhileObstructed(client, 'the cluster to settle', options, async (deadline) => {
+    for (const resource of settlingResources) {
+      const objects = await client.api.list(resource, remainderOf(deadline));
+      const why = unsettled(resource, objects as readonly KubeObject[]);
+      if (why !== null) return { why };
+    }
+    return null;
+  });
 }
 
-async function firstUnsettled(api: ApiClient): Promise<string | null> {
-  for (const resource of settlingResources) {
-    const fault = unsettled(resource, (await api.list(resource)) as readonly KubeObject[]);
-    if (fault !== null) return fault;
-  }
-  return null;
+/** What a wait is still waiting for. */
+interface Obstacle {
+  readonly why: string;
+  readonly last?: KubernetesObject;
+}
+
+/** Resolves when `find` finds no obstacle. An unavailable API is one, too. */
+async function waitWhileObstructed(
+  { parts: { fabric, bridge } }: ProgramClient,
+  what: string,
+  { timeoutMs = waitTimeoutMs }: WaitOptions,
+  find: (deadline: Deadline) => Promise<Obstacle | null>,
+): Promise<void> {
+  let obstacle: Obstacle = { why: noAnswer };
+  const isClear = await waitUntil(new Deadline(fabric, timeoutMs), async (remainingMs) => {
+    try {
+      const found = await find(new Deadline(fabric, remainingMs));
+      obstacle = found ?? obstacle;
+      return found === null;
+    } catch (error: unknown) {
+      if (bridge.isClosed) throw serviceUnavailable(stoppedText(what));
+      if (!(error instanceof StatusError) || (error.status.code < 500 && error.status.code !== 429)) throw error;
+      if (!obstacle.why.endsWith(noAnswer)) obstacle = { ...obstacle, why: `${obstacle.why}; since then, ${noAnswer}` };
+      return false;
+    }
+  });
+  if (!isClear) throw new WaitTimeoutError(what, timeoutMs, obstacle.last, obstacle.why);
 }
 
 /**

@@ -1,18 +1,24 @@
 /** Asks an API server why an object is in its present state. */
 import type { Why } from '../../control-plane/why/why.ts';
-import type { ApiClient, Reference } from './api-client.ts';
+import { Deadline, type WaitClock } from '../../waiting/deadline.ts';
+import type { ApiClient } from './api-client.ts';
+import { type CallOptions, type Reference, remainderOf } from './api-options.ts';
 import { buildRequest } from './build-request.ts';
 
-export interface WhyOptions extends Reference {
+export interface WhyOptions extends Reference, CallOptions {
   /** Only the steps of this last time. Default: all that the cluster remembers. */
   readonly sinceMs?: number;
 }
 
-export async function explain(api: ApiClient, reference: string, options: WhyOptions): Promise<Why> {
-  const { info, name } = await api.referenceOf(reference);
+export async function explain(api: ApiClient, clock: WaitClock, reference: string, options: WhyOptions): Promise<Why> {
+  const deadline = options.timeoutMs === undefined ? null : new Deadline(clock, options.timeoutMs);
+  const { info, name } = await api.referenceOf(reference, remainderOf(deadline));
   const { sinceMs } = options;
   const since = sinceMs === undefined ? {} : { sinceSeconds: String(Math.max(1, Math.ceil(sinceMs / 1_000))) };
   const parameters = { output: 'json', ...since };
-  const answer = await api.request(buildRequest('get', info, options, { name, subresource: 'why', parameters }));
+  const answer = await api.request(
+    buildRequest('get', info, options, { name, subresource: 'why', parameters }),
+    remainderOf(deadline),
+  );
   return answer as unknown as Why;
 }

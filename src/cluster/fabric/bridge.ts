@@ -4,7 +4,7 @@
  * faults and simulation apply to them, too.
  */
 
-import { Observable } from 'rxjs';
+import { AsyncSubject, Observable } from 'rxjs';
 import { assert } from '../../base/assert.ts';
 import type { MemberChangeReply, MembershipProtocol } from '../../kubernetes/protocol/membership.ts';
 import type { StepMachine } from '../../runtime/actor/actor.ts';
@@ -42,6 +42,7 @@ export class Bridge {
   answer: (asked: Ask<MembershipProtocol>) => Promise<MemberChangeReply> = () => new Promise(() => {});
   /** The name of the client that has sent each request, for the stories of simulated runs. */
   readonly senders = new WeakMap<object, string>();
+  readonly #closed$ = new AsyncSubject<void>();
   readonly #exchanges = new Exchanges();
   readonly #watches = new Map<string, Set<(input: Extract<Input, { type: 'watched' }>) => void>>();
   #toActors: (effects: readonly Effect[]) => void = () => {};
@@ -54,6 +55,11 @@ export class Bridge {
   /** True after the cluster has ended. */
   get isClosed(): boolean {
     return this.#state === 'closed';
+  }
+
+  /** Emits when the cluster has ended, also to later subscribers. */
+  get closed$(): Observable<void> {
+    return this.#closed$;
   }
 
   role(): Role {
@@ -172,6 +178,8 @@ export class Bridge {
   /** The cluster has ended. Fails all asks and completes all streams. */
   close(): void {
     this.#state = 'closed';
+    this.#closed$.next();
+    this.#closed$.complete();
     this.#exchanges.endAll();
     this.#watches.clear();
     this.#toActors = () => {};

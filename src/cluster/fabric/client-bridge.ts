@@ -14,7 +14,7 @@ import { Bridge } from './bridge.ts';
 import type { Fabric } from './fabric.ts';
 
 /** What clients of the store and of the API servers use. */
-export type ActorCalls = Pick<Bridge, 'ask' | 'stream' | 'isClosed'>;
+export type ActorCalls = Pick<Bridge, 'ask' | 'stream' | 'isClosed' | 'closed$'>;
 
 export interface ClientOptions {
   /** The name in fault plans and stories. */
@@ -86,6 +86,14 @@ export class ClientBridge implements ActorCalls {
     return this.#bridge.isClosed;
   }
 
+  get closed$(): Observable<void> {
+    return this.#bridge.closed$;
+  }
+
+  get isPaused(): boolean {
+    return this.#process.isClosed;
+  }
+
   pause(): void {
     this.#process.close();
   }
@@ -133,7 +141,8 @@ export class ClientBridge implements ActorCalls {
     const { place } = this.#options;
     const delayMs = place?.delayMs(to) ?? 0;
     if (delayMs > 0) await this.#travel(delayMs);
-    const outcome = await this.#bridge.ask(to, this.#signed(body), Math.min(timeoutMs, place?.timeoutMs ?? timeoutMs));
+    const remainingMs = Math.max(1, endMs - this.#fabric.monotonicMs());
+    const outcome = await this.#bridge.ask(to, this.#signed(body), Math.min(remainingMs, place?.timeoutMs ?? Infinity));
     if (place !== undefined && cannotServe(outcome))
       this.#avoidedUntilMs.set(to, this.#fabric.monotonicMs() + avoidedTimeouts * place.timeoutMs);
     if (delayMs > 0) await this.#travel(delayMs);

@@ -49,6 +49,7 @@ interface FaultSources {
   readonly hasReplicas: boolean;
   readonly clients: FaultyClients;
   readonly roster: Pick<MemberList, 'isRetired'>;
+  readonly assertNotStopped: (call: string) => void;
 }
 
 /** The questions that `Faults` answers about the present faults. */
@@ -72,6 +73,7 @@ export class Faults {
   readonly #hasReplicas: boolean;
   readonly #clients: FaultyClients;
   readonly #roster: FaultSources['roster'];
+  readonly #assertNotStopped: FaultSources['assertNotStopped'];
   #partition: readonly FaultRule[] = [];
   #disturbances: readonly FaultRule[] = [];
   /** Rules in addition to those of `disturb` and partitions. Each list ends separately. */
@@ -86,9 +88,10 @@ export class Faults {
   /** The members that `slow` made slow. */
   readonly #slow = new Map<string, Partial<HostFaults>>();
 
-  constructor({ fabric, launcher, emit, hasReplicas, clients, roster }: FaultSources) {
+  constructor({ fabric, launcher, emit, hasReplicas, clients, roster, assertNotStopped }: FaultSources) {
     this.#clients = clients;
     this.#roster = roster;
+    this.#assertNotStopped = assertNotStopped;
     this.#fabric = fabric;
     this.#launcher = launcher;
     this.#emit = emit;
@@ -224,6 +227,7 @@ export class Faults {
 
   /** `stop` can end the actors in a gentler way, before what is left of them is killed. */
   async restart(name: string, stop?: () => Promise<void>): Promise<void> {
+    this.#assertNotStopped('restart');
     if (this.#roster.isRetired(memberOf(name))) throw replacedError(memberOf(name));
     this.#assertReplica(name);
     const target = this.target(name);

@@ -49,6 +49,7 @@ export interface FaultPlanSources {
   readonly marks$: Observable<Occurrence>;
   readonly leadership$: Observable<Leadership>;
   readonly emit: (event: ClusterEvent) => void;
+  readonly assertNotStopped: (call: string) => void;
   readonly api: Pick<ApiClient, 'list' | 'delete' | 'watch'>;
   readonly store: Pick<StoreClient, 'revision' | 'request'>;
 }
@@ -112,6 +113,7 @@ export class FaultPlans {
    * @example await cluster.faults.run({ steps: [{ at: '1s', kill: 'leader', for: '3s' }] });
    */
   async run(plan: FaultPlan | string, options: FaultRunOptions = {}): Promise<FaultReport> {
+    this.#sources.assertNotStopped('faults.run');
     const planned = parseFaultPlan(typeof plan === 'string' ? planOf(plan) : plan);
     this.#checkNames(planned);
     this.#checkMessages(planned);

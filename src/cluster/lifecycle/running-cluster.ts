@@ -120,6 +120,7 @@ export class RunningCluster {
     this.faults = new Faults({
       ...parts,
       emit: (event) => this.reports.emit(event),
+      assertNotStopped: (call) => this.assertNotStopped(call),
       hasReplicas: options.etcd === null,
       clients: this.#clients,
     });
@@ -204,6 +205,7 @@ export class RunningCluster {
     return new FaultPlans({
       clients: this.#clients,
       historyReaders: this.historyReaders,
+      assertNotStopped: (call) => this.assertNotStopped(call),
       sites: () => this.sites,
       actors: () => this.customActors.names(),
       fabric,
@@ -239,6 +241,12 @@ export class RunningCluster {
   /** True when the cluster is stopping or has stopped. */
   get isStopping(): boolean {
     return this.#stopping !== null;
+  }
+
+  /** Throws ClusterOptionsError after `stop`. For calls that would start something. */
+  assertNotStopped(call: string): void {
+    if (this.parts.bridge.isClosed)
+      throw new ClusterOptionsError(`${call} failed: the cluster has been stopped. Start a new one`);
   }
 
   /** Takes over the state of `former`, when this cluster is a fork of it. */
@@ -333,11 +341,13 @@ export class RunningCluster {
 
   /** Returns the features that need threads, files or sockets. `use` is for the error if there are none. */
   services(use: string): MachineServices {
+    this.assertNotStopped(use);
     return needed(this.parts.platform.services, use);
   }
 
   /** See Cluster.publish. */
   async publish(service: string, options: PublishOptions): Promise<Published> {
+    this.assertNotStopped('publish');
     if (this.parts.options.simulatedSeed !== null)
       throw new ClusterOptionsError('a simulated cluster has no sockets: nothing can be published');
     return this.parts.published.publish(service, options, needed(this.parts.platform.os, 'publish'));

@@ -9,9 +9,11 @@
  * succeeds.
  */
 
+import { backoffMs } from '../../base/backoff.ts';
+import { timedOutText } from '../../base/wait-messages.ts';
 import { membersOf } from '../../store/raft/membership.ts';
 import {
-  forgetStep,
+  forgetPlan,
   handOverStep,
   joinStep,
   leaderAmong,
@@ -21,7 +23,10 @@ import {
   strayStep,
 } from '../../store/replica/member-plan.ts';
 import type { StoreReply, StoreStatus } from '../../store/replica/store-request.ts';
-import { type StoreClient, StoreRequestError } from '../api/store-client.ts';
+import { Deadline } from '../../waiting/deadline.ts';
+import { waitUntil } from '../../waiting/wait-until.ts';
+import { type StoreClient } from '../api/store-client.ts';
+import { StoreRequestError } from '../api/store-request-error.ts';
 import { hasPart, type MasterOptions, sizeProblem } from '../core/options/control-plane.ts';
 import type { ClusterEvent } from '../events.ts';
 import type { Fabric } from '../fabric/fabric.ts';
@@ -33,7 +38,7 @@ import { type MasterDesign } from '../topology/masters.ts';
 import { type MemberList, type NewMaster } from '../topology/member-list.ts';
 import { replicaIdOf, storePath } from '../topology/names.ts';
 import type { ThreadDesign } from '../topology/topology.ts';
-import { MembershipError } from './membership-error.ts';
+import { MembershipError, type MembershipErrorCode } from './membership-error.ts';
 
 export interface MastersSources {
   readonly options: CheckedOptions;
@@ -65,9 +70,9 @@ type Planner = (statuses: readonly StoreStatus[]) => MemberStep;
 type MemberStepRequest = Extract<MemberStep, { readonly type: 'request' }>['request'];
 
 interface CarryOutOptions {
-  /** The subject of error messages, such as the name of a master. */
+  /** Completes "waiting for". */
   readonly what: string;
-  readonly endMs: number;
+  readonly deadline: Deadline;
   /** Called before each request to the store, which waits for the result. */
   readonly before?: (request: MemberStepRequest) => Promise<void>;
   readonly isLast?: (reply: StoreReply) => boolean;
@@ -80,10 +85,7 @@ const leaveTimeoutMs = 15_000;
 /** The time limit for one attempt to finish an interrupted join or removal, and the pause before the next attempt. */
 const finishTimeoutMs = 3_000;
 const finishAgainMs = 1_000;
-/** A follower that is far behind delays the end of a removed replica by at most this time. */
-const forgetTimeoutMs = 3_000;
 const requestTimeoutMs = 1_000;
-const pollMs = 20;
 
 export class Masters {
   readonly #sources: MastersSources;
@@ -131,12 +133,12 @@ export class Masters {
   /** Gives the replica of a learner a vote. Does nothing if the replica has one. */
   promote(name: string): Promise<void> {
     return this.inTurn(async () => {
-      const { roster, fabric } = this.#sources;
+      const { roster } = this.#sources;
       this.#assertMember(name);
       this.#assertReplica(roster.optionsOf(name));
       await this.#assertQuorum();
       const plan: Planner = (statuses) => joinStep(replicaIdOf(name), statuses);
-      await this.#carryOut(plan, { what: name, endMs: fabric.monotonicMs() + joinTimeoutMs });
+      await this.#carryOut(plan, { what: `${name} to get a vote`, deadline: this.#deadline(joinTimeoutMs) });
     });
   }
 
@@ -155,8 +157,8 @@ export class Masters {
       const step = handOverStep(replicaIdOf(name), statuses);
       return step.type === 'wait' ? { type: 'done' } : step;
     };
-    const endMs = this.#sources.fabric.monotonicMs() + this.#sources.options.timing.writeTimeoutMs;
-    await this.#carryOut(plan, { what: name, endMs }).catch(ignoreTimeout);
+    const deadline = this.#deadline(this.#sources.options.timing.writeTimeoutMs);
+    await this.#carryOut(plan, { what: `${name} to hand over`, deadline }).catch(ignoreTimeout);
   }
 
   optionsOf(name: string): MasterOptions {
@@ -248,34 +250,27 @@ export class Masters {
   }
 
   async #assertQuorum(): Promise<void> {
-    const { store, fabric } = this.#sources;
-    const endMs = fabric.monotonicMs() + quorumTimeoutMs;
-    for (;;) {
-      this.#assertNotStopping();
-      const outcome = await store.revision({ timeoutMs: requestTimeoutMs }).catch(storeFailure);
-      if (!(outcome instanceof StoreRequestError)) return;
-      if (fabric.monotonicMs() < endMs) continue;
-      throw new MembershipError('noQuorum', `no master can join: no majority of the masters answers (${outcome.code})`);
-    }
+    const deadline = this.#deadline(quorumTimeoutMs);
+    await this.#until('noQuorum', 'a majority that can accept the change', deadline, async (remainingMs) => {
+      const timeoutMs = Math.min(remainingMs, requestTimeoutMs);
+      const outcome = await this.#sources.store.revision({ timeoutMs }).catch(storeFailure);
+      return outcome instanceof StoreRequestError ? `no majority of the masters answers (${outcome.code})` : null;
+    });
   }
 
+  /** Waits a little, because there may be an election. */
   async #assertDispensable(name: string): Promise<void> {
-    const { status, fabric, hasReplicas } = this.#sources;
+    const { status, hasReplicas } = this.#sources;
     if (!hasReplicas) return;
-    const endMs = fabric.monotonicMs() + quorumTimeoutMs;
-    for (;;) {
-      this.#assertNotStopping();
-      const problem = lossComplaint(replicaIdOf(name), await status.storeStatuses());
-      if (problem === null) return;
-      // Retry, because there may be an election.
-      if (fabric.monotonicMs() >= endMs) throw new MembershipError('noQuorum', `${name} cannot leave: ${problem}`);
-      await fabric.sleep(pollMs);
-    }
+    await this.#until('noQuorum', `a majority without ${name}`, this.#deadline(quorumTimeoutMs), async () =>
+      lossComplaint(replicaIdOf(name), await status.storeStatuses()),
+    );
   }
 
   async #join(name: string, timeoutMs: number): Promise<void> {
-    const { roster, launcher, fabric, design, places } = this.#sources;
-    const endMs = fabric.monotonicMs() + timeoutMs;
+    const { roster, launcher, status, design, places } = this.#sources;
+    const deadline = this.#deadline(timeoutMs);
+    const what = `${name} to join`;
     const { store, api, control, others } = design(name);
     const nextStep = roster.beganAsLearner(name) ? learnerStep : joinStep;
     try {
@@ -283,8 +278,8 @@ export class Masters {
       await launcher.reconfigure('replicas');
       if (roster.has(name, 'store'))
         await this.#carryOut((statuses) => nextStep(replicaIdOf(name), statuses), {
-          what: name,
-          endMs,
+          what,
+          deadline,
           // The phase is saved first, because the replica may get a vote even if the request seems to fail.
           before: ({ type }) => (type === 'memberPromote' ? roster.set(name, 'promoting') : Promise.resolve()),
         });
@@ -292,7 +287,10 @@ export class Masters {
       await launcher.add(control);
       for (const other of others) await launcher.add(other);
       await places.open(name);
-      if (roster.has(name, 'apiserver')) await this.#untilServing(name, endMs);
+      if (roster.has(name, 'apiserver'))
+        await this.#until('timeout', what, deadline, async () =>
+          (await status.isServing(name)) ? null : 'its API server is not ready',
+        );
       await roster.set(name, 'member');
       await launcher.reconfigure('replicas', 'masters');
     } catch (error) {
@@ -315,14 +313,14 @@ export class Masters {
 
   async #leave(name: string, timeoutMs: number): Promise<void> {
     const { roster, launcher, fabric, end, emit } = this.#sources;
-    const endMs = fabric.monotonicMs() + timeoutMs;
+    const deadline = this.#deadline(timeoutMs);
     await launcher.reconfigure('masters');
     const { api, control, others } = this.#sources.design(name);
     const serving = [api, control, ...others].filter((design) => launcher.holds(...pathsOf(design)));
     await end(serving);
     await launcher.removeDesigns(serving);
-    await this.#removeReplica(name, endMs);
-    await this.#untilForgotten(name);
+    await this.#removeReplica(name, deadline);
+    await this.#untilForgotten(name, deadline);
     await this.#removeParts(name);
     await roster.remove(name);
     emit({ type: 'masterRemoved', wallMs: fabric.wallMs(), name });
@@ -340,15 +338,14 @@ export class Masters {
 
   /** Finishes the removal of a master in the phase `abandoned`. */
   async #finishRemoval(name: string, timeoutMs: number): Promise<void> {
-    const { roster, fabric } = this.#sources;
     await this.#removeParts(name);
-    await this.#removeReplica(name, fabric.monotonicMs() + timeoutMs);
-    await roster.remove(name);
+    await this.#removeReplica(name, this.#deadline(timeoutMs));
+    await this.#sources.roster.remove(name);
   }
 
   /** Tries once to finish all interrupted joins and removals. */
   async #finishPending(): Promise<void> {
-    const { roster, fabric, warn } = this.#sources;
+    const { roster, warn } = this.#sources;
     const attempt = async (name: string, run: () => Promise<void>): Promise<void> => {
       await run().catch((error: Error) => {
         if (!this.#isOver) warn('a master is not gone yet', { master: name, reason: error.message });
@@ -360,25 +357,25 @@ export class Masters {
     const known = roster.replicas().map(replicaIdOf);
     const plan: Planner = (statuses) => strayStep(known, statuses);
     if (this.#isFinishDue) return;
-    await attempt('', () => this.#carryOut(plan, { what: 'a stray', endMs: fabric.monotonicMs() + finishTimeoutMs }));
+    const what = 'the removal of unknown replicas';
+    await attempt('', () => this.#carryOut(plan, { what, deadline: this.#deadline(finishTimeoutMs) }));
   }
 
   /** Removes the replica of a master, a voter or a learner, from the members of the store. */
-  async #removeReplica(name: string, endMs: number): Promise<void> {
+  async #removeReplica(name: string, deadline: Deadline): Promise<void> {
     if (!this.#sources.roster.has(name, 'store')) return;
     const replica = replicaIdOf(name);
     await this.#carryOut((statuses) => leaveStep(replica, statuses), {
-      what: name,
-      endMs,
+      what: `${name} to leave`,
+      deadline,
       isLast: (reply) => reply.type === 'members' && !membersOf(reply.membership).includes(replica),
     });
   }
 
-  async #untilForgotten(name: string): Promise<void> {
-    const { roster, fabric } = this.#sources;
-    if (!roster.has(name, 'store')) return;
-    const plan: Planner = (statuses) => forgetStep(replicaIdOf(name), statuses);
-    await this.#carryOut(plan, { what: name, endMs: fabric.monotonicMs() + forgetTimeoutMs }).catch(ignoreTimeout);
+  /** Rejects at the deadline. The replica then keeps running, and its removal is finished later. */
+  async #untilForgotten(name: string, deadline: Deadline): Promise<void> {
+    if (!this.#sources.roster.has(name, 'store')) return;
+    await this.#carryOut(forgetPlan(replicaIdOf(name)), { what: `${name} to leave`, deadline });
   }
 
   #finishLater(): void {
@@ -397,41 +394,50 @@ export class Masters {
 
   /**
    * Sends the requests that `plan` returns, until it returns none, or until `isLast` returns true for a reply. Rejects
-   * if that is not done by `endMs`.
+   * at the deadline.
    */
-  async #carryOut(plan: Planner, { what, endMs, before, isLast }: CarryOutOptions): Promise<void> {
-    const { status, fabric, store, hasReplicas } = this.#sources;
+  async #carryOut(plan: Planner, { what, deadline, before, isLast }: CarryOutOptions): Promise<void> {
+    const { status, store, hasReplicas } = this.#sources;
     if (!hasReplicas) return;
-    let reason = 'the store does not answer';
-    for (;;) {
-      this.#assertNotStopping();
+    let silences = 0;
+    await this.#until('timeout', what, deadline, async (remainingMs) => {
       const statuses = await status.storeStatuses();
       const step = plan(statuses);
-      if (step.type === 'done') return;
-      if (step.type === 'wait') reason = step.reason;
-      if (fabric.monotonicMs() >= endMs) throw new MembershipError('timeout', `${what}: ${reason}`);
-      if (step.type === 'request') {
-        await before?.(step.request);
-        // Any replica accepts a transfer, even one that cannot pass it on.
-        const leader = step.request.type === 'transferLeadership' ? leaderAmong(statuses) : undefined;
-        const options = { timeoutMs: requestTimeoutMs, ...(leader && { replica: storePath(leader.name) }) };
-        const outcome = await store
-          .request(step.request, leader ? 'transferRequested' : 'members', options)
-          .catch(storeFailure);
-        if (outcome instanceof StoreRequestError) reason = outcome.message;
-        else if (isLast?.(outcome) === true) return;
-      }
-      await fabric.sleep(pollMs);
-    }
+      if (step.type !== 'request') return step.type === 'done' ? null : step.reason;
+      await before?.(step.request);
+      // Any replica accepts a transfer, even one that cannot pass it on.
+      const leader = step.request.type === 'transferLeadership' ? leaderAmong(statuses) : undefined;
+      // The replica may be dead, or its disk slow.
+      const timeoutMs = backoffMs(silences, requestTimeoutMs, remainingMs, 4);
+      const options = { timeoutMs, ...(leader && { replica: storePath(leader.name) }) };
+      const outcome = await store
+        .request(step.request, leader ? 'transferRequested' : 'members', options)
+        .catch(storeFailure);
+      if (!(outcome instanceof StoreRequestError)) return isLast?.(outcome) === true ? null : 'it is in progress';
+      if (!outcome.definite) silences += 1;
+      return `the store has not confirmed the change (${outcome.code})`;
+    });
   }
 
-  async #untilServing(name: string, endMs: number): Promise<void> {
-    const { status, fabric } = this.#sources;
-    while (!(await status.isServing(name))) {
+  /** Waits until `obstacle` resolves with null. At the deadline, rejects with `code` and the last obstacle. */
+  async #until(
+    code: MembershipErrorCode,
+    what: string,
+    deadline: Deadline,
+    obstacle: (remainingMs: number) => Promise<string | null>,
+  ): Promise<void> {
+    let last: string | null = null;
+    const check = async (remainingMs: number): Promise<boolean> => {
       this.#assertNotStopping();
-      if (fabric.monotonicMs() >= endMs) throw new MembershipError('timeout', `${name}: its API server is not ready`);
-      await fabric.sleep(pollMs);
-    }
+      last = await obstacle(remainingMs);
+      return last === null;
+    };
+    if (await waitUntil(deadline, check)) return;
+    throw new MembershipError(code, timedOutText(deadline.timeoutMs, what, last ?? ''));
+  }
+
+  #deadline(timeoutMs: number): Deadline {
+    return new Deadline(this.#sources.fabric, timeoutMs);
   }
 
   #assertNotStopping(): void {

@@ -1,6 +1,7 @@
 /** Adds and removes worker nodes, and records the group of each. */
 import type { GroupMember } from '../../control-plane/controllers/nodeautoscaler/plan-nodes.ts';
 import { isNotFound } from '../../kubernetes/api/status-errors.ts';
+import { requestTimeoutMs } from '../../kubernetes/client/attempts.ts';
 import type { ApiClient } from '../api/api-client.ts';
 import type { Faults } from '../fabric/faults.ts';
 import type { Launcher } from '../fabric/launcher.ts';
@@ -80,7 +81,7 @@ export class Nodes {
     if (target.type === 'threads') await launcher.remove(target.threads.map((thread) => thread.name));
     else await launcher.removeActors(target.thread.name, target.paths);
     try {
-      await api.delete(`node/${name}`);
+      await api.delete(`node/${name}`, { timeoutMs: requestTimeoutMs });
     } catch (error) {
       // The node was removed before it had registered.
       if (!isNotFound(error)) throw error;

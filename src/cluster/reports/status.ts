@@ -38,6 +38,7 @@ import { balancerDelayMs, unusedByBalancer } from './balancer.ts';
 import { reportDivergence } from './divergence.ts';
 import { machinesOf, machineTrouble } from './machines.ts';
 import { missingNodes, type NodeTroubles, nodeTrouble, troubleOf } from './node-readiness.ts';
+import { noLeader, waitForLeader, waitForReady } from './status-waits.ts';
 
 export interface StoreMemberStatus extends StoreStatus {
   /** Member name: `master-1`. */
@@ -90,17 +91,8 @@ const answerTimeoutMs = 1_000;
 const storeAnswerTimeoutMs = 300;
 /** Additional time for each answer, because the threads of a large cluster take longer turns. */
 const answerTimeoutMsPerNode = 1;
-/** The limits for an election, and for the whole cluster to become ready. */
-const leaderTimeoutMs = 10_000;
-/** The same limit after a store has read part of a large log, because it still has to build its state from the log. */
-const recoveryTimeoutMs = 60_000;
-const readyTimeoutMs = 30_000;
 /** Additional time for API servers, which have to read a large store, too. */
 const readyTimeoutMsPerMegabyte = 200;
-const readyTimeoutMsPerNode = 100;
-const pollMs = 5;
-const pollMsPerNode = 0.5;
-const noLeader = 'the store has no leader';
 
 export class StatusReader {
   readonly #sources: StatusSources;
@@ -175,42 +167,16 @@ export class StatusReader {
   }
 
   /** Resolves with the leader of the store as soon as there is one other than `former`. Rejects after a timeout. */
-  async untilLeader(former?: string): Promise<string> {
-    const { fabric, progressAtMs } = this.#sources;
-    const beganMs = fabric.monotonicMs();
-    const timeoutMs = (): number => (progressAtMs() > beganMs ? recoveryTimeoutMs : leaderTimeoutMs);
-    for (;;) {
-      const leader = await this.leader();
-      if (leader !== null && leader !== former) return leader;
-      if (fabric.monotonicMs() >= Math.max(beganMs, progressAtMs()) + timeoutMs())
-        throw new Error(
-          `no ${former === undefined ? '' : 'new '}leader within ${timeoutMs()} ms: check that a majority of the masters runs`,
-        );
-      await fabric.sleep(pollMs);
-    }
+  untilLeader(former?: string): Promise<string> {
+    return waitForLeader(this, this.#sources, former);
   }
 
   /**
    * Resolves when the cluster is ready. Rejects after a timeout, with the reason why it is not ready. Calls `progress`
    * whenever that reason changes.
    */
-  async untilReady(progress: (text: string) => void): Promise<void> {
-    const { fabric, nodes, progressAtMs, takeoverMs } = this.#sources;
-    const beganMs = fabric.monotonicMs();
-    await this.untilLeader();
-    const timeoutMs = readyTimeoutMs + takeoverMs + readyTimeoutMsPerNode * nodes().length + (await this.patienceMs());
-    let shown = '';
-    for (;;) {
-      const lookedAtMs = fabric.monotonicMs();
-      const missing = await this.missing();
-      if (missing === null) return;
-      if (missing !== shown) progress(`waiting: ${missing}`);
-      shown = missing;
-      if (fabric.monotonicMs() >= Math.max(beganMs, progressAtMs()) + timeoutMs)
-        throw new Error(`not ready within ${timeoutMs} ms: ${missing}`);
-      // A large cluster needs its time for the start, so it is asked less often.
-      await fabric.sleep(Math.max(pollMs, pollMsPerNode * nodes().length, fabric.monotonicMs() - lookedAtMs));
-    }
+  untilReady(progress: (text: string) => void): Promise<void> {
+    return waitForReady(this, this.#sources, progress);
   }
 
   /**

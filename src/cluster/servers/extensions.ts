@@ -5,6 +5,7 @@
  */
 import { encodeBase64 } from '../../base/base64.ts';
 import { utf8 } from '../../base/bytes.ts';
+import { requestTimeoutMs } from '../../kubernetes/client/attempts.ts';
 import type { ApiService } from '../../kubernetes/kinds/apiservice/strategy.ts';
 import type { SimulatedExtension } from '../../runtime/sim/simulated-extensions.ts';
 import { checkCalls } from '../actor-api/checked-calls.ts';
@@ -87,7 +88,7 @@ export class ClusterExtensions {
   }
 
   async #apply(object: object): Promise<void> {
-    await this.#running.api.apply(JSON.stringify(object));
+    await this.#running.api.apply(JSON.stringify(object), { timeoutMs: requestTimeoutMs });
   }
 }
 

@@ -28,6 +28,8 @@ export type {
   InstallOptions as WebhookInstallOptions,
 } from '../options/install-options.ts';
 
+import { requestTimeoutMs } from '../../kubernetes/client/attempts.ts';
+
 type Kind = 'MutatingWebhookConfiguration' | 'ValidatingWebhookConfiguration' | 'CustomResourceDefinition';
 
 const kinds: readonly Kind[] = [
@@ -85,7 +87,7 @@ export class ClusterWebhooks {
 
   async #apply(objects: readonly AnyObject[]): Promise<void> {
     const { api, parts } = this.#running;
-    for (const object of objects) await api.apply(JSON.stringify(object));
+    for (const object of objects) await api.apply(JSON.stringify(object), { timeoutMs: requestTimeoutMs });
     for (const { kind, metadata } of objects) {
       const reference = `${kind.toLowerCase()}/${metadata.name}`;
       if (kind === 'CustomResourceDefinition') await waitForObject(api, parts.fabric, reference, 'Established');

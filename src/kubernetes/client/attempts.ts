@@ -6,13 +6,14 @@
 
 import { utf8, utf8Text } from '../../base/bytes.ts';
 import type { FailoverList } from '../../base/failover-list.ts';
+import { majorityAdvice, timedOutText } from '../../base/wait-messages.ts';
 import type { AskOutcome } from '../../runtime/actor/flow.ts';
 import type { StatusError } from '../api/status.ts';
 import { serviceUnavailable, timeout } from '../api/status-errors.ts';
 import type { ApiRequest, ApiResponse, ApiServerRef } from '../protocol/apiserver.ts';
 import { attemptEnd, bodyOf, isRead, mayRetry } from './retry.ts';
 
-const requestTimeoutMs = 30_000;
+export const requestTimeoutMs = 30_000;
 const readTimeoutMs = 5_000;
 /** Longer than an API server waits for the store, so that the API server can still answer. */
 const writeTimeoutMs = 8_000;
@@ -24,6 +25,7 @@ const overloadDelayMs = 1_000;
 export class Attempts {
   #request: ApiRequest;
   readonly #servers: FailoverList<ApiServerRef>;
+  readonly #timeoutMs: number;
   readonly #endMs: number;
   readonly #attemptTimeoutMs: number;
   /**
@@ -38,10 +40,11 @@ export class Attempts {
   /**
    * `servers` belongs to the client. If a server cannot serve, the client's other requests also move to the next one.
    */
-  constructor(request: ApiRequest, servers: FailoverList<ApiServerRef>, nowMs: number) {
+  constructor(request: ApiRequest, servers: FailoverList<ApiServerRef>, nowMs: number, timeoutMs = requestTimeoutMs) {
     this.#request = request;
     this.#servers = servers;
-    this.#endMs = nowMs + requestTimeoutMs;
+    this.#timeoutMs = timeoutMs;
+    this.#endMs = nowMs + timeoutMs;
     this.#attemptTimeoutMs = attemptTimeoutOf(request);
   }
 
@@ -52,7 +55,7 @@ export class Attempts {
 
   /** Returns the time limit for the next server. */
   timeoutMs(nowMs: number): number {
-    return Math.min(this.#attemptTimeoutMs, this.#endMs - nowMs);
+    return Math.max(1, Math.min(this.#attemptTimeoutMs, this.#endMs - nowMs));
   }
 
   /** The pause before the next attempt. */
@@ -71,8 +74,16 @@ export class Attempts {
     if (end === 'answered') return this.#read(answer);
     if (end !== 'notDone' && !isRead(request)) this.#unknown ??= answer;
     this.#pauseMs = answer.status === 429 ? overloadDelayMs : retryDelayMs;
-    const isLate = nowMs + this.#pauseMs >= this.#endMs;
-    return isLate || !mayRetry(request, end) ? (this.#unknown ?? answer) : null;
+    if (nowMs + this.#pauseMs >= this.#endMs) return this.#timedOut(this.#unknown ?? answer);
+    return mayRetry(request, end) ? null : (this.#unknown ?? answer);
+  }
+
+  /** Returns the last answer, with a message that says what was awaited. */
+  #timedOut(answer: ApiResponse): ApiResponse {
+    if (answer.contentType !== 'application/json' || answer.status < 500) return answer;
+    const status = JSON.parse(utf8Text(answer.bytes)) as { readonly message?: string };
+    const message = timedOutText(this.#timeoutMs, awaitedBy(this.#request), `${status.message}. ${majorityAdvice}`);
+    return { ...answer, bytes: utf8(JSON.stringify({ ...status, message })) };
   }
 
   /** Returns the answer to the request, or null if it takes another request to find out. */
@@ -98,8 +109,8 @@ export class Attempts {
    * Returns the answer if no server is running. Throws a StatusError unless an earlier attempt at a write may have
    * taken effect.
    */
-  giveUp(): ApiResponse {
-    if (this.#unknown === null) throw serviceUnavailable('no API server is running');
+  giveUp(message = 'no API server is running'): ApiResponse {
+    if (this.#unknown === null) throw serviceUnavailable(message);
     return this.#unknown;
   }
 }
@@ -107,7 +118,14 @@ export class Attempts {
 /** Returns the time limit for one server. A write that must not be repeated has the time of the whole request. */
 function attemptTimeoutOf(request: ApiRequest): number {
   if (isRead(request)) return readTimeoutMs;
-  return mayRetry(request, 'unanswered') ? writeTimeoutMs : requestTimeoutMs;
+  return mayRetry(request, 'unanswered') ? writeTimeoutMs : Infinity;
+}
+
+/** Completes "waiting for". */
+export function awaitedBy(request: ApiRequest): string {
+  if (request.type !== 'resource') return `an API server to answer ${request.path}`;
+  const { verb, resource, name } = request;
+  return `an API server to ${verb} ${name === '' ? resource : `${resource}/${name}`}`;
 }
 
 /**

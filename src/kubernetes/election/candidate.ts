@@ -6,32 +6,23 @@
  * lease may exist. It is left to expire.
  */
 
-import type { MonotonicMs } from '../../base/brand.ts';
 import { utf8, utf8Text } from '../../base/bytes.ts';
 import { type Flow, sleep } from '../../runtime/actor/flow.ts';
 import { singleKey } from '../../store/mvcc/key-range.ts';
-import { type KeyValue, type LeaseId, noLease, type Revision } from '../../store/mvcc/key-value.ts';
+import { type KeyValue, type LeaseId, type Revision } from '../../store/mvcc/key-value.ts';
 import { rangeQuery } from '../../store/mvcc/transaction.ts';
-import { attach, campaign, type Fence, readCampaign } from '../../store/replica/recipes/election.ts';
-import { deadLeaseRetryMs, renewalsPerLease, standDownShare, stretchedLeaseSecondsMax } from './limits.ts';
-import { StoreRequests } from './store-requests.ts';
+import { campaign, type Fence, readCampaign } from '../../store/replica/recipes/election.ts';
+import { type Granted, LeaseHolder, type LeaseHolderOptions } from './lease-holder.ts';
+import { deadLeaseRetryMs, standDownShare } from './limits.ts';
 
-export interface CandidateOptions {
+export interface CandidateOptions extends LeaseHolderOptions {
   /** The key that represents the leadership. */
   readonly key: string;
-  /** The candidate's name, which others can read. */
-  readonly name: string;
-  readonly ttlSeconds: number;
-  readonly nowMs: () => MonotonicMs;
 }
 
-/** `sinceMs`: the time at which the lease was requested. The lease cannot have started earlier. */
-export interface Won {
+export interface Won extends Granted {
   readonly type: 'won';
   readonly fence: Fence;
-  readonly lease: LeaseId;
-  readonly sinceMs: MonotonicMs;
-  readonly lifetimeMs: number;
 }
 
 /** `revision`: the revision at which `leader` was read. `createRevision` and `lease` are those of its key. */
@@ -45,34 +36,12 @@ export interface Lost {
 
 export type Campaign = Won | Lost | { readonly type: 'failed' };
 
-/** A new lease. */
-export type Granted = Pick<Won, 'lease' | 'sinceMs' | 'lifetimeMs'>;
-
-export class Candidate extends StoreRequests {
-  /** The lease of the present or a possible leadership. It must be revoked to give up the leadership. */
-  lease: LeaseId | null = null;
+export class Candidate extends LeaseHolder {
   readonly #options: CandidateOptions;
-  /** The lifetime of the next lease. */
-  #ttlMs: number;
-  #usualMs: number;
 
   constructor(options: CandidateOptions) {
-    super();
+    super(options);
     this.#options = options;
-    this.#usualMs = options.ttlSeconds * 1000;
-    this.#ttlMs = this.#usualMs;
-  }
-
-  /** Takes a new lease. Returns null if there is no answer. */
-  *grant(): Flow<Granted | null> {
-    const sinceMs = this.#options.nowMs();
-    const granted = yield* this.send({ type: 'leaseGrant', id: noLease, ttlSeconds: this.#ttlMs / 1000 });
-    if (granted.type !== 'leaseGranted') return null;
-    const lifetimeMs = granted.ttlSeconds * 1000;
-    // An etcd has a minimum, which follows from its election timeout.
-    if (lifetimeMs > this.#ttlMs) this.#usualMs = lifetimeMs;
-    this.#ttlMs = Math.max(this.#ttlMs, lifetimeMs);
-    return { lease: granted.id, sinceMs, lifetimeMs };
   }
 
   /** Takes the leadership if it is vacant. Otherwise returns the present leader. */
@@ -101,30 +70,6 @@ export class Candidate extends StoreRequests {
     return { type: 'failed' };
   }
 
-  /**
-   * Takes a lease, and moves the leadership to it. The former one is left to expire, because it is still renewed until
-   * the answer arrives. Returns null if the leadership stays with the former lease. `unknown`: the store has not said
-   * which lease it is, so the candidate cannot rely on either.
-   */
-  *moveLease(fence: Fence): Flow<Granted | 'unknown' | null> {
-    const { name, nowMs } = this.#options;
-    const granted = yield* this.grant();
-    if (granted === null) return null;
-    const transaction = attach(fence, utf8(name), granted.lease);
-    let isUnknown = false;
-    while (nowMs() < granted.sinceMs + granted.lifetimeMs / 2) {
-      const reply = yield* this.send({ type: 'transaction', transaction }, granted.lifetimeMs / renewalsPerLease);
-      if (reply.type === 'transaction') {
-        if (!reply.succeeded) return null;
-        this.lease = granted.lease;
-        return granted;
-      }
-      isUnknown ||= reply.type !== 'failed' || !reply.definite;
-      yield* this.pauseIfAllDown();
-    }
-    return isUnknown ? 'unknown' : null;
-  }
-
   /** Returns whether `leader` still leads, without a write. Returns false if there is no answer. */
   *isLedBy(leader: string): Flow<boolean> {
     const holder = yield* this.#holder();
@@ -136,21 +81,6 @@ export class Candidate extends StoreRequests {
     const query = rangeQuery(singleKey(this.#options.key));
     const reply = yield* this.send({ type: 'range', query, serializable: false });
     return (reply.type === 'range' ? reply.keyValues[0] : null) ?? null;
-  }
-
-  /** The lifetime of leases while the store answers quickly. */
-  get usualMs(): number {
-    return this.#usualMs;
-  }
-
-  /** Makes the next lease longer, because the store answers slowly. */
-  lengthen(): void {
-    this.#ttlMs = Math.max(this.#ttlMs, Math.min(this.#ttlMs * 2, stretchedLeaseSecondsMax * 1000));
-  }
-
-  /** Gives the next lease the usual lifetime. */
-  shorten(): void {
-    this.#ttlMs = this.#usualMs;
   }
 
   /**

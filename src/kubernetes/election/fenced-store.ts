@@ -2,15 +2,15 @@
  * Writes to the store that are carried out only while a lock or a leadership is held. The holder may have lost it
  * without noticing, for example while it was paused.
  */
-import { map, type Observable } from 'rxjs';
+import { catchError, finalize, map, type Observable, throwError } from 'rxjs';
+import { backoffMs } from '../../base/backoff.ts';
 import { utf8 } from '../../base/bytes.ts';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
 import { type Flow, sleep } from '../../runtime/actor/flow.ts';
 import type { Revision } from '../../store/mvcc/key-value.ts';
 import { type OperationResult, putOperation, type Transaction } from '../../store/mvcc/transaction.ts';
-import { heldCompare } from '../../store/replica/recipes/election.ts';
-import type { Fence } from '../protocol/apiserver.ts';
-import { electionRetryMs, heldWriteTriesMax } from './limits.ts';
+import { type Fence, readWhileHeld, whileHeld } from '../../store/replica/recipes/election.ts';
+import { electionAskTimeoutMs, electionRetryMs, heldWriteTimeoutMsMax, heldWriteTriesMax } from './limits.ts';
 import type { StoreAnswer, StoreRequests } from './store-requests.ts';
 
 /** A write that did not succeed. `lockLost`: the lock or the leadership is lost, and nothing was written. */
@@ -38,36 +38,45 @@ export class FencedStore {
   readonly #fence: Fence;
   readonly #store: StoreRequests;
   readonly #run$: StreamContext['run$'];
+  readonly #onRefused: () => void;
 
-  constructor(fence: Fence, store: StoreRequests, { run$ }: Pick<StreamContext, 'run$'>) {
+  /** `onRefused` is called after a write has failed with `lockLost`. */
+  constructor(fence: Fence, store: StoreRequests, { run$ }: Pick<StreamContext, 'run$'>, onRefused: () => void) {
     this.#fence = fence;
     this.#store = store;
     this.#run$ = run$;
+    this.#onRefused = onRefused;
   }
 
   /** Writes a key and emits the revision. Fails with HeldWriteError. */
   put$(key: string, value: string | Uint8Array): Observable<Revision> {
     const bytes = typeof value === 'string' ? utf8(value) : value;
     // A second write of the same holder has the same result.
-    const transaction = { compares: [], success: [putOperation(key, bytes)], failure: [] };
-    return this.#run$(() => this.#transact(transaction, true)).pipe(map(({ revision }) => revision));
+    return this.#write$({ success: [putOperation(key, bytes)] }, true).pipe(map(({ revision }) => revision));
   }
 
   /** Runs a transaction and emits its result. Fails with HeldWriteError. */
   transaction$(transaction: Partial<Transaction>): Observable<HeldResult> {
-    return this.#run$(() => this.#transact({ compares: [], success: [], failure: [], ...transaction }, false));
+    return this.#write$(transaction, false);
   }
 
-  *#transact(inner: Transaction, isRepeatable: boolean): Flow<HeldResult> {
-    const { key, createRevision } = this.#fence;
-    const success = [{ type: 'transaction', transaction: inner }] as const;
-    const transaction: Transaction = {
-      compares: [heldCompare({ key, createRevision: createRevision as Revision })],
-      success,
-      failure: [],
-    };
+  #write$(inner: Partial<Transaction>, isRepeatable: boolean): Observable<HeldResult> {
+    return this.#run$(() => this.#transact(inner, isRepeatable)).pipe(
+      catchError((error: unknown) => {
+        const isRefused = error instanceof HeldWriteError && error.code === 'lockLost';
+        // The writer gets its error first, because the loss usually unsubscribes it.
+        return throwError(() => error).pipe(finalize(() => isRefused && this.#onRefused()));
+      }),
+    );
+  }
+
+  *#transact(inner: Partial<Transaction>, isRepeatable: boolean): Flow<HeldResult> {
+    const transaction = whileHeld(this.#fence, inner);
     for (let tries = 1; ; tries += 1) {
-      const answer = yield* this.#store.send({ type: 'transaction', transaction });
+      const answer = yield* this.#store.send(
+        { type: 'transaction', transaction },
+        heldWriteTimeoutMs(tries, isRepeatable),
+      );
       if (answer.type !== 'failed') return this.#resultOf(answer);
       const { code, definite } = answer;
       if ((!definite && !isRepeatable) || tries === heldWriteTriesMax)
@@ -77,9 +86,13 @@ export class FencedStore {
   }
 
   #resultOf(answer: StoreAnswer): HeldResult {
-    const [result] = answer.type === 'transaction' ? answer.results : [];
-    if (answer.type === 'transaction' && result?.type === 'transaction')
-      return { revision: answer.revision, succeeded: result.succeeded, results: result.results };
+    const result = answer.type === 'transaction' ? readWhileHeld(answer) : null;
+    if (answer.type === 'transaction' && result !== null) return { revision: answer.revision, ...result };
     throw new HeldWriteError('lockLost', true, `${this.#fence.key} is not held any more: nothing was written`);
   }
+}
+
+/** A write that cannot be retried gets all the time at once. Others try the next replica first. */
+function heldWriteTimeoutMs(tries: number, isRepeatable: boolean): number {
+  return isRepeatable ? backoffMs(tries - 1, electionAskTimeoutMs, heldWriteTimeoutMsMax) : heldWriteTimeoutMsMax;
 }

@@ -139,7 +139,10 @@ class Standing {
     this.#isLeading = true;
     const elected: LeadershipEvent = { type: 'elected', fence: won.fence };
     const renewed$ = new Subject<number>();
-    const ended$ = renewUntilLost$(won, this.#candidate, this.#context, (tookMs) => renewed$.next(tookMs));
+    const ended$ = renewUntilLost$(won, this.#candidate, this.#context, {
+      fence: () => won.fence,
+      onRenewed: (tookMs) => renewed$.next(tookMs),
+    });
     const deposed$ = merge(this.#lossy$(renewed$), ended$, this.#candidacy.refusals$).pipe(
       take(1),
       tap(() => this.#leave()),

@@ -1,5 +1,5 @@
 /**
- * Keeps a leadership with leases that fit the speed of the store. A short lease lets others take over soon from a
+ * Keeps a leadership or a lock with leases that fit the speed of the store. A short lease lets others take over soon from a
  * leader that is paused or cut off. On a busy machine it would expire although the leader is alive. So if the store
  * answers slowly, the leader moves to a longer lease before that can happen, and back when the store has been fast for
  * a while.
@@ -17,23 +17,19 @@ import {
   switchMap,
   take,
 } from 'rxjs';
-import type { StreamContext } from '../../runtime/actor/actor.ts';
-import type { Candidate, Granted, Won } from './candidate.ts';
-import { calmRenewals, renewalsPerLease, stretchedLeaseSecondsMax } from './limits.ts';
-import { leaseEnd$ } from './renewal.ts';
+import type { Granted, LeaseHolder } from './lease-holder.ts';
+import { calmRenewals, renewalsPerLease } from './limits.ts';
+import { leaseEnd$, type Reliance, type RenewalContext } from './renewal.ts';
 
-/**
- * Emits the reason once when the leadership cannot be relied on any more. `onRenewed` is called with the time that each
- * renewal took.
- */
+/** Emits the reason once when the lock or leadership cannot be relied on any more. */
 export function renewUntilLost$(
-  won: Won,
-  candidate: Candidate,
-  context: StreamContext,
-  onRenewed: (tookMs: number) => void,
+  granted: Granted,
+  candidate: LeaseHolder,
+  context: RenewalContext,
+  { fence, onRenewed }: Reliance,
 ): Observable<string> {
   return defer(() => {
-    const lease$ = new BehaviorSubject<Granted>(won);
+    const lease$ = new BehaviorSubject(granted);
     const change$ = new Subject<'lengthen' | 'shorten'>();
     let quickAnswers = 0;
     const onKept = (tookMs: number): void => {
@@ -41,14 +37,18 @@ export function renewUntilLost$(
       const { lifetimeMs } = lease$.value;
       const isSlow = tookMs > lifetimeMs / renewalsPerLease;
       quickAnswers = isSlow ? 0 : quickAnswers + 1;
-      if (isSlow && lifetimeMs < stretchedLeaseSecondsMax * 1000) change$.next('lengthen');
+      if (isSlow && lifetimeMs < candidate.longestMs) change$.next('lengthen');
       else if (quickAnswers >= calmRenewals && lifetimeMs > candidate.usualMs) change$.next('shorten');
     };
-    const ended$ = lease$.pipe(switchMap((granted) => leaseEnd$(granted, candidate, context, onKept)));
+    const ended$ = lease$.pipe(
+      switchMap((lease) => leaseEnd$(lease, candidate, context, { fence, onRenewed: onKept })),
+    );
     const uncertain$ = change$.pipe(
       exhaustMap((change) => {
+        const held = fence();
+        if (held === null) return EMPTY;
         candidate[change]();
-        return context.run$(() => candidate.moveLease(won.fence));
+        return context.run$(() => candidate.moveLease(held));
       }),
       mergeMap((moved) => {
         if (moved === 'unknown') return of('the store did not say which lease the leadership has');

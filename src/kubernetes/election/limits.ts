@@ -3,6 +3,9 @@
 /** The time limit of a request to a store replica. After this time, the next replica is used. */
 export const electionAskTimeoutMs = 1_000;
 
+/** The time for which a contender still takes the reply of one replica, while it asks the next ones. */
+export const hedgedAskTimeoutMs = 30_000;
+
 /** The pause after a failed attempt, and before a deposed leader campaigns again. */
 export const electionRetryMs = 100;
 
@@ -14,6 +17,8 @@ export const standbyPollMs = 5_000;
 
 /** How often a write to the store that depends on a lock or a leadership is tried. */
 export const heldWriteTriesMax = 50;
+/** The longest time limit of one of these tries. */
+export const heldWriteTimeoutMsMax = 5_000;
 
 /** A waiter for a lock reads the queue at this interval, in case its watch reports nothing. */
 export const queueLookMs = 1_000;

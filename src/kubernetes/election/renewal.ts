@@ -5,31 +5,56 @@
  * counts.
  */
 
-import { BehaviorSubject, defer, EMPTY, map, merge, mergeMap, type Observable, of, switchMap, take, timer } from 'rxjs';
+import {
+  BehaviorSubject,
+  defer,
+  EMPTY,
+  filter,
+  map,
+  merge,
+  mergeMap,
+  type Observable,
+  of,
+  switchMap,
+  take,
+  timer,
+} from 'rxjs';
 import { untilBeat } from '../../base/beats.ts';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
+import type { Fence } from '../../store/replica/recipes/election.ts';
 import type { StoreRef } from '../protocol/store.ts';
-import type { Candidate, Granted } from './candidate.ts';
+import type { Granted, LeaseHolder } from './lease-holder.ts';
 import { electionRetryMs, renewalsPerLease, standDownShare } from './limits.ts';
 
+export type RenewalContext = Pick<StreamContext, 'run$' | 'scheduler' | 'now'>;
+
+export interface Reliance {
+  /** Returns the fence of the key that the lease holds, or null while its owner only waits. */
+  readonly fence: () => Fence | null;
+  /** Called with the time that the store took for a renewal. */
+  readonly onRenewed: (tookMs: number) => void;
+}
+
+export const leaseEnded = 'the lease has ended';
+
 /**
- * Renews the lease while there is a subscriber. Emits the reason once when the lease cannot be relied on any more.
- * `onKept` is called with the time that the store took for a renewal.
+ * Renews the lease while there is a subscriber. Emits the reason once when the lease has ended, or when it holds a key
+ * and may end soon.
  */
 export function leaseEnd$(
   granted: Granted,
-  candidate: Candidate,
-  context: StreamContext,
-  onKept: (tookMs: number) => void = () => {},
+  candidate: LeaseHolder,
+  context: RenewalContext,
+  reliance: Reliance,
 ): Observable<string> {
-  return defer(() => new Renewal(granted, candidate, context, onKept).end$);
+  return defer(() => new Renewal(granted, candidate, context, reliance).end$);
 }
 
 class Renewal {
   readonly end$: Observable<string>;
   readonly #lease: Granted['lease'];
-  readonly #candidate: Candidate;
-  readonly #context: StreamContext;
+  readonly #candidate: LeaseHolder;
+  readonly #context: RenewalContext;
   readonly #onKept: (tookMs: number) => void;
   readonly #intervalMs: number;
   readonly #safeMs: number;
@@ -42,14 +67,14 @@ class Renewal {
 
   constructor(
     { lease, sinceMs, lifetimeMs }: Granted,
-    candidate: Candidate,
-    context: StreamContext,
-    onKept: (tookMs: number) => void,
+    candidate: LeaseHolder,
+    context: RenewalContext,
+    { fence, onRenewed }: Reliance,
   ) {
     this.#lease = lease;
     this.#candidate = candidate;
     this.#context = context;
-    this.#onKept = onKept;
+    this.#onKept = onRenewed;
     this.#intervalMs = lifetimeMs / renewalsPerLease;
     this.#safeMs = lifetimeMs * standDownShare;
     this.#pauseMs$ = new BehaviorSubject(Math.max(0, sinceMs + this.#intervalMs - this.#nowMs()));
@@ -60,7 +85,11 @@ class Renewal {
       mergeMap(() => this.#renew$()),
     );
     const late$ = this.#safeUntilMs$.pipe(
-      switchMap((safeUntilMs) => timer(Math.max(0, safeUntilMs - this.#nowMs()), scheduler)),
+      switchMap((safeUntilMs) => {
+        candidate.safeUntilMs = safeUntilMs;
+        return timer(Math.max(0, safeUntilMs - this.#nowMs()), scheduler);
+      }),
+      filter(() => fence() !== null),
       map(() => {
         candidate.lengthen();
         return 'the lease could not be renewed in time';
@@ -82,7 +111,7 @@ class Renewal {
       .run$(() => this.#candidate.send(request, this.#safeMs))
       .pipe(
         mergeMap((answer) => {
-          if (answer.type === 'failed' && answer.code === 'leaseNotFound') return of('the lease has ended');
+          if (answer.type === 'failed' && answer.code === 'leaseNotFound') return of(leaseEnded);
           if (this.#silent === replica) this.#silent = null;
           if (answer.type === 'leaseKept') {
             const safeUntilMs = sentMs + this.#safeMs;

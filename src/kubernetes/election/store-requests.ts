@@ -12,10 +12,14 @@ export type StoreAnswer =
 
 export class StoreRequests {
   /** Paths of store replicas. */
-  readonly replicas = new FailoverList<StoreRef>([]);
+  readonly replicas: FailoverList<StoreRef>;
 
   /** The number of requests in a row that have found no replica. */
   #misses = 0;
+
+  constructor(replicas = new FailoverList<StoreRef>([])) {
+    this.replicas = replicas;
+  }
 
   /** Waits before another attempt if all replicas are down, because a request then fails without any delay. */
   protected *pauseIfAllDown(): Flow<void> {

@@ -2,7 +2,7 @@
 
 import type { ApiClient } from '../../cluster/api/api-client.ts';
 import { buildRequest } from '../../cluster/api/build-request.ts';
-import { StoreRequestError } from '../../cluster/api/store-client.ts';
+import { StoreRequestError } from '../../cluster/api/store-request-error.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { hasDefaultScheduler, hasSimulatedContainers } from '../../cluster/options/default-parts.ts';
 import { neededParts } from '../../cluster/options/master-options.ts';

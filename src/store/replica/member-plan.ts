@@ -7,7 +7,7 @@
  * election before it has applied the removal, too. So the leadership is transferred first.
  */
 import { membersOf } from '../raft/membership.ts';
-import type { Membership, ReplicaId } from '../raft/message.ts';
+import type { LogIndex, Membership, ReplicaId } from '../raft/message.ts';
 import { type MemberChange, type MemberRefusal } from './member-change.ts';
 import type { MemberRequest, StoreRequest, StoreStatus } from './store-request.ts';
 
@@ -72,15 +72,25 @@ export function leaveStep(replica: ReplicaId, statuses: readonly StoreStatus[]):
 }
 
 /**
- * Waits until the followers know that `replica` was removed. Until then they need its vote if the leader fails, so it
- * must go on running.
+ * Returns the plan that waits, after the removal of `replica`, until the others can elect a leader without it. Until
+ * then they need its vote if the leader fails, so it must go on running.
+ *
+ * A voter that is out of reach may never learn of the removal, and then still asks for the old majority. That does no
+ * harm as long as it votes for one that knows. So those must have every entry that it can have received unaware.
  */
-export function forgetStep(replica: ReplicaId, statuses: readonly StoreStatus[]): MemberStep {
-  const leader = leaderAmong(statuses);
-  if (leader === undefined) return noLeader;
-  const others = [leader, ...followersOf(leader, statuses)];
-  const isForgotten = others.every(({ membership }) => !membership.voters.includes(replica));
-  return isForgotten && lossComplaint(replica, statuses) === null ? done : wait('the others still count on its vote');
+export function forgetPlan(replica: ReplicaId): (statuses: readonly StoreStatus[]) => MemberStep {
+  let knownAt: LogIndex | null = null;
+  return (statuses) => {
+    const leader = leaderAmong(statuses);
+    if (leader === undefined) return noLeader;
+    const knows = ({ membership }: StoreStatus): boolean => !membership.voters.includes(replica);
+    if (knows(leader)) knownAt ??= leader.lastIndex;
+    const others = [leader, ...followersOf(leader, statuses)];
+    const areAll = others.length === leader.membership.voters.length;
+    const isSafe = (status: StoreStatus): boolean => knows(status) && (areAll || status.lastIndex >= (knownAt ?? 0));
+    const isForgotten = others.every(isSafe) && lossComplaint(replica, statuses) === null;
+    return isForgotten ? done : wait('the others still count on its vote, so its replica keeps running for now');
+  };
 }
 
 /** Returns the next step for another replica to lead in place of `replica`. */

@@ -102,6 +102,35 @@ test.each([0, 1, 2])('the leader can leave although it cannot reach follower %i'
   expect(cluster.masters()).toEqual(others);
 });
 
+test('a removed replica keeps running for as long as the others count on its vote', async () => {
+  await using cluster = await Cluster.start({
+    simulated: { seed: 5 },
+    controlPlane: [{ count: 4, parts: ['store'] }],
+    nodes: 0,
+    controllers: [],
+    scheduler: false,
+  });
+  const leader = await cluster.leader();
+  const [removed, ...staying] = cluster.masters().filter((name) => name !== leader.name);
+  const statusOf = async (name) => (await cluster.storeStatuses()).find((each) => each.name === name);
+  const votersOf = async (name) => (await statusOf(name)).membership.voters.length;
+  // The followers get the removal, and the leader commits it. They never hear of that.
+  const { lastIndex } = await statusOf(leader.name);
+  await cluster.disturb(...staying.map((from) => ({ from, to: leader.name, delayMinMs: 80, delayMaxMs: 80 })));
+  const removal = cluster.removeMaster(removed);
+  while ((await statusOf(staying[1])).lastIndex === lastIndex) await cluster.sleep(1);
+  await cluster.sleep(10);
+  await cluster.partition([leader.name], [staying[0]], [staying[1]], [removed]);
+  await cluster.sleep(6_000);
+  expect(await Promise.all([leader.name, ...staying].map(votersOf))).toEqual([3, 4, 4]);
+  await leader.kill();
+  await cluster.heal();
+  await cluster.waitForNewLeader(leader);
+  await removal;
+  await cluster.store.put('key', 'value');
+  expect((await cluster.storeStatuses()).map(({ name }) => name)).toEqual(staying);
+});
+
 test('changes that are asked for at once are made one after the other', async () => {
   await using cluster = await Cluster.start({ simulated: { seed: 4 }, masters: 2, nodes: 0 });
   const [one, two] = await Promise.all([

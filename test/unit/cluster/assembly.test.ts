@@ -187,6 +187,7 @@ test('a thread goes with the last of its actors', async () => {
 test('what was paused is resumed by the same name, though actors have come or gone on its thread', async () => {
   const { fabric, launcher } = await standing('store', 'apiserver');
   const faults = new Faults({
+    assertNotStopped: () => {},
     fabric: fabric as unknown as Fabric,
     launcher,
     emit: () => {},

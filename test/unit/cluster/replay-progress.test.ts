@@ -37,10 +37,13 @@ test('the time for a first leader counts from when a store last got further', as
   const fabric = { monotonicMs: () => nowMs, sleep } as unknown as Fabric;
   const sources = {
     fabric,
+    bridge: { isClosed: false },
     options: { nodes: 0 },
     replicas: () => [],
     progressAtMs: () => progressAtMs,
   } as unknown as StatusSources;
-  await expect(new StatusReader(sources).untilLeader()).rejects.toThrow('no leader within 60000 ms');
+  await expect(new StatusReader(sources).untilLeader()).rejects.toThrow(
+    'Timed out after 60000 ms waiting for the store to elect a leader',
+  );
   expect(nowMs).toBe(160_000);
 });

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { membershipOf } from '../../../src/store/raft/membership.ts';
 import type { LogIndex, ReplicaId, Term } from '../../../src/store/raft/message.ts';
 import {
-  forgetStep,
+  forgetPlan,
   joinStep,
   leaveStep,
   lossComplaint,
@@ -30,6 +30,7 @@ function statuses(
   const common = {
     commit: commit as LogIndex,
     applied: commit as LogIndex,
+    lastIndex: commit as LogIndex,
     term: 3 as Term,
     leader: leader as ReplicaId,
   };
@@ -98,9 +99,14 @@ test.each([
   ['nobody leads', statuses({ ...three, leader: 0 }, [2, 3]), wait],
   ['a follower does not know it', statuses(three, [1, 2, 3], { 3: unaware }), wait],
   ['only one that is cut off does not know it', statuses(three, [1, 2, 3], { 3: cutOff }), done],
+  [
+    'one that is cut off may have a longer log than one that knows it',
+    statuses(three, [1, 2, 3], { 2: { lastIndex: 1 as LogIndex }, 3: cutOff }),
+    wait,
+  ],
   ['only the leader answers', statuses(three, [1]), wait],
 ])('after a removal, when %s', (_when, observed, step) => {
-  expect(forgetStep(4 as ReplicaId, observed)).toEqual(step);
+  expect(forgetPlan(4 as ReplicaId)(observed)).toEqual(step);
 });
 
 test.each([

@@ -1,7 +1,7 @@
 /**
  * Clients that compete for locks or for leadership. The holder writes under its fence, and these writes prove who held
  * the lock at what time. Some holders write once more after they have released the lock, like a write that was late: to
- * the store, or through an API server.
+ * the store, or through an API server. Each new holder also checks that those before it know of their loss.
  */
 
 import { utf8 } from '../../../base/bytes.ts';
@@ -25,11 +25,21 @@ const writesMax = 4;
 const workMs = 20;
 const lateWriteChance = 0.2;
 
+/** A holder that has not been told of a loss, and has not begun to release. */
+interface Believer {
+  readonly holding: Holding;
+  readonly cluster: Cluster;
+}
+
 export class Locks extends Workload {
   readonly #clusters = this.openClients();
   readonly #exclusive = this.invariant(`one ${this.role} at a time`);
   readonly #fenced = this.invariant('nobody writes without the lock');
+  readonly #told = this.invariant(`a ${this.role} is told of its loss before the next one takes over`);
   readonly #holdings: Holding[] = [];
+  readonly #believers = new Set<Believer>();
+  /** Takeovers from a holder that had not been told. */
+  readonly #surprises: { readonly last: Holding; readonly next: Holding }[] = [];
   #written = 0;
 
   protected get role(): string {
@@ -50,6 +60,7 @@ export class Locks extends Workload {
     const times = { fromMs: cluster.nowMs(), untilMs: cluster.nowMs(), firstRevision: 0, lastRevision: 0 };
     const holding: Holding = { lock, holder, fence: fence.createRevision, ...times };
     this.#holdings.push(holding);
+    const believer = this.#believe({ holding, cluster }, won.value);
     // After a refusal, another client may hold the lock.
     for (let writes = random.integer(1, writesMax); writes > 0; writes -= 1) {
       const sentMs = cluster.nowMs();
@@ -60,6 +71,7 @@ export class Locks extends Workload {
       holding.firstRevision ||= revision;
       await cluster.sleep(random.fraction() * workMs);
     }
+    this.#believers.delete(believer);
     if ((await attempt(() => won.value.release())).type !== 'done' || !random.chance(lateWriteChance)) return won;
     const late = await (random.chance(0.7)
       ? this.#write(cluster, holding, fence)
@@ -70,12 +82,31 @@ export class Locks extends Workload {
 
   override async judge(): Promise<void> {
     this.#exclusive.conclude(checkHoldings(this.#holdings));
+    for (const { last, next } of this.#surprises) {
+      const text = `${next.holder} got ${next.lock} at ${next.fromMs.toFixed(1)} ms, while ${last.holder} believed to have it`;
+      // A lease that runs on a fast clock ends early.
+      const hadWrongClock = this.faults?.some(
+        ({ fault, fromMs, untilMs }) => fault === 'driftClock' && fromMs <= next.fromMs && untilMs >= last.fromMs,
+      );
+      if (hadWrongClock === false) this.#told.conclude(text);
+      else this.#told.doubt = `${text}, but a clock may have been wrong`;
+    }
   }
 
   override async clear(): Promise<void> {
     for (const lock of new Set(this.#holdings.map((each) => each.lock)))
       await this.cluster.store.delete(`${lock}/work`);
     await super.clear();
+  }
+
+  /** Notes a new holder. One that is paused cannot be told anything. */
+  #believe(believer: Believer, held: Held): Believer {
+    const next = believer.holding;
+    for (const { holding: last, cluster } of this.#believers)
+      if (last.lock === next.lock && !cluster.inspection.isClientPaused()) this.#surprises.push({ last, next });
+    this.#believers.add(believer);
+    held.signal.addEventListener('abort', () => this.#believers.delete(believer));
+    return believer;
   }
 
   /** Writes under a fence. Resolves with the revision, or null if the write was not accepted. */

@@ -77,6 +77,21 @@ export function fenced(fence: Fence, transaction: Transaction): Transaction {
   return { ...transaction, compares: [heldCompare(fence), ...transaction.compares] };
 }
 
+/** Wraps a transaction, so that neither of its branches runs once the fence is invalid. */
+export function whileHeld(fence: Fence, transaction: Partial<Transaction>): Transaction {
+  const inner: Transaction = { compares: [], success: [], failure: [], ...transaction };
+  return { compares: [heldCompare(fence)], success: [{ type: 'transaction', transaction: inner }], failure: [] };
+}
+
+/** Returns the result of the transaction inside `whileHeld`, or null if the fence was invalid. */
+export function readWhileHeld({
+  results: [result],
+}: {
+  readonly results: readonly OperationResult[];
+}): { readonly succeeded: boolean; readonly results: readonly OperationResult[] } | null {
+  return result?.type === 'transaction' ? { succeeded: result.succeeded, results: result.results } : null;
+}
+
 /** Attaches the leader's key to another lease, without an interruption. The fence stays valid. */
 export function attach(fence: Fence, name: Uint8Array, lease: LeaseId): Transaction {
   assert(lease !== noLease, 'leadership needs a lease', { key: fence.key });

@@ -1,0 +1,32 @@
+/** The errors of requests that programs send to the store. */
+
+import { stoppedText } from '../../base/wait-messages.ts';
+import type { StoreError } from '../../store/replica/store-error.ts';
+
+/** The store refused a request, or no replica answered in time. */
+export class StoreRequestError extends Error {
+  readonly code: string;
+  /** True if the request certainly had no effect. */
+  readonly definite: boolean;
+
+  constructor({ code, definite, message }: Pick<StoreError, 'definite' | 'message'> & { readonly code: string }) {
+    super(message);
+    this.name = 'StoreRequestError';
+    this.code = code;
+    this.definite = definite;
+  }
+}
+
+export function invalidRequest(problem: string): StoreRequestError {
+  return new StoreRequestError({ code: 'invalidRequest', definite: true, message: problem });
+}
+
+/** `what` completes "waiting for". */
+export function storeCancelled(what: string): StoreRequestError {
+  return new StoreRequestError({ code: 'cancelled', definite: false, message: stoppedText(what) });
+}
+
+/** Returns whether an error is temporary or limited to one replica, so that a retry can succeed. */
+export function isPassing(code: string): boolean {
+  return ['noLeader', 'proposalDropped', 'timeout', 'tooManyRequests', 'noSuchActor', 'mailboxFull'].includes(code);
+}
