@@ -1,4 +1,6 @@
-/** The one way to wait for a condition that no event announces. */
+/** The one way to wait for a condition that no event announces. Flows have `waitUntil` in src/runtime/actor. */
+
+import { pollIntervalMs } from '../base/poll-interval.ts';
 import type { Deadline } from './deadline.ts';
 
 /** What a check returns while its condition does not hold. */
@@ -10,9 +12,6 @@ export type PollInterval = (elapsedMs: number, checkMs: number) => number;
 /** A check that begins at or just before the deadline still needs time for a reply. */
 const checkMsMin = 100;
 
-/** Notices a change about 2 % late, so that short waits are precise and long ones are cheap. */
-export const pollInterval: PollInterval = (elapsedMs) => Math.min(500, Math.max(5, Math.floor(elapsedMs / 50)));
-
 /**
  * Calls `check` until it returns anything but false, null or undefined, and resolves with that. Resolves with null at
  * the deadline. `check` runs at least once, must end within the time that it is given, and ends the wait if it throws.
@@ -20,7 +19,7 @@ export const pollInterval: PollInterval = (elapsedMs) => Math.min(500, Math.max(
 export async function waitUntil<Result>(
   deadline: Deadline,
   check: (remainingMs: number) => Result | NotYet | Promise<Result | NotYet>,
-  interval: PollInterval = pollInterval,
+  interval: PollInterval = pollIntervalMs,
 ): Promise<Result | null> {
   for (;;) {
     const beganMs = deadline.elapsedMs;

@@ -143,3 +143,19 @@ fileRule('tests and benchmarks read nothing from outside of the repository', {
   faults: ({ text }) => matches(text, /\b(?:resolve|existsSync|readFileSync|readdirSync)\(['`]\.\.\/.*/g),
   bad: ['test/new.test.ts', `const folder = resolve(${"'../inputs'"});`],
 });
+
+fileRule('waits and retries use src/waiting and src/base/backoff.ts', {
+  // Stand-ins imitate the retries of other programs.
+  files: /^(src|actors)\/(?!waiting\/|programs\/|base\/backoff).*\.ts$/,
+  faults: ({ text }) =>
+    matches(
+      code(text),
+      /\bconst \w*[pP]ollMs\b(?<!standbyPollMs)|\w*Ms \* 2 \*\*|(?:while \(|for \().*(?:performance\.now\(\)|monotonicMs\(\)) [<>]=? \w*[eE]ndMs/g,
+    ),
+  bad: [
+    example,
+    'const pollMs = 20;',
+    'go(Math.min(maxMs, minMs * 2 ** failures));',
+    'while (performance.now() < endMs) go();',
+  ],
+});

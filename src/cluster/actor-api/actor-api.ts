@@ -5,6 +5,7 @@
 
 import { defer, map, mergeMap, type Observable, of, retry, switchMap, tap, timer } from 'rxjs';
 import { anything, either, fields, listOf, object, optional, text } from '../../base/argument-checks.ts';
+import { pollIntervalMs } from '../../base/poll-interval.ts';
 import type { KubernetesObject, NewObject, TypedObject } from '../../kubernetes/api/kubernetes-object.ts';
 import type { KubeObject } from '../../kubernetes/api/object-meta.ts';
 import type { PatchType } from '../../kubernetes/api/request.ts';
@@ -17,8 +18,7 @@ import {
   discoveredKinds,
   discoveryRequest,
   isDefined,
-  servedPollMs,
-  servedPollsMax,
+  servedTimeoutMs,
 } from '../../kubernetes/client/discovered-kinds.ts';
 import {
   findKindOf,
@@ -190,12 +190,16 @@ export class ActorApi {
     find: (kinds: KindRegistry, argument: Argument) => Found,
     argument: Argument,
   ): Observable<Found> {
+    const { scheduler } = this.#context;
+    let startMs = 0;
     return defer(() => of(find(this.#kinds, argument))).pipe(
       retry({
         delay: (error: unknown, failed) => {
-          if (!(error instanceof StatusError) || failed > servedPollsMax) throw error;
+          if (failed === 1) startMs = scheduler.now();
+          const elapsedMs = scheduler.now() - startMs;
+          if (!(error instanceof StatusError) || elapsedMs > servedTimeoutMs) throw error;
           if (failed === 1) return this.#discovered$();
-          const discovered$ = timer(servedPollMs, this.#context.scheduler).pipe(mergeMap(() => this.#discovered$()));
+          const discovered$ = timer(pollIntervalMs(elapsedMs), scheduler).pipe(mergeMap(() => this.#discovered$()));
           if (failed > 2) return discovered$;
           return this.#definitions$().pipe(
             mergeMap((definitions) => {

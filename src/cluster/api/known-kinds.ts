@@ -7,8 +7,7 @@ import {
   type DiscoveryDocument,
   discoveredKinds,
   isDefined,
-  servedPollMs,
-  servedPollsMax,
+  servedTimeoutMs,
 } from '../../kubernetes/client/discovered-kinds.ts';
 import type { CustomResourceDefinition } from '../../kubernetes/kinds/customresourcedefinition/types.ts';
 import { builtInRegistry, type KindRegistry } from '../../kubernetes/kinds/registry.ts';
@@ -67,7 +66,7 @@ export class KnownKinds {
       return !(found() instanceof StatusError);
     };
     if (!(await isServed()) && isDefined(find, argument, await sources.definitions(deadline))) {
-      const timeoutMs = Math.min(servedPollMs * servedPollsMax, deadline?.remainingMs ?? Infinity);
+      const timeoutMs = Math.min(servedTimeoutMs, deadline?.remainingMs ?? Infinity);
       await waitUntil(new Deadline(sources.clock, timeoutMs), isServed);
     }
     return find(this.#registry, argument);

@@ -1,8 +1,10 @@
 /** Waits for a leader of the store, and for a ready cluster. */
+
+import { pollIntervalMs } from '../../base/poll-interval.ts';
 import { majorityAdvice, stoppedText } from '../../base/wait-messages.ts';
 import { serviceUnavailable } from '../../kubernetes/api/status-errors.ts';
 import { Deadline, type WaitClock } from '../../waiting/deadline.ts';
-import { type PollInterval, pollInterval, waitUntil } from '../../waiting/wait-until.ts';
+import { type PollInterval, waitUntil } from '../../waiting/wait-until.ts';
 import { WaitTimeoutError } from '../api/wait-timeout-error.ts';
 
 /** See StatusReader. */
@@ -71,7 +73,7 @@ export async function waitForReady(reader: Reader, sources: Sources, progress: (
   };
   // A large cluster needs its time for the start, so it is asked less often.
   const interval: PollInterval = (elapsedMs, checkMs) =>
-    Math.max(pollInterval(elapsedMs, checkMs), pollMsPerNode * nodes().length, checkMs);
+    Math.max(pollIntervalMs(elapsedMs), pollMsPerNode * nodes().length, checkMs);
   if (await waitUntil(deadline, check, interval)) return;
   throw new WaitTimeoutError(what, timeoutMs, undefined, shown === noLeader ? `${shown}. ${majorityAdvice}` : shown);
 }

@@ -7,9 +7,8 @@ import { type CustomResourceDefinition, hasCondition } from '../kinds/customreso
 import { builtInRegistry, type KindRegistry, type ResourceInfo } from '../kinds/registry.ts';
 import type { NonResourceRequest } from '../protocol/apiserver.ts';
 
-/** How often and how long a caller asks for a kind that is defined, but not served yet. */
-export const servedPollMs = 20;
-export const servedPollsMax = 500;
+/** How long a caller asks for a kind that is defined, but not served yet. */
+export const servedTimeoutMs = 10_000;
 
 interface DiscoveredResource {
   readonly resource: string;

@@ -13,7 +13,7 @@ import { handOver } from '../hand-over.ts';
 import { type Layout, placeMembers } from './layout.ts';
 import { type Load, runLoad } from './load.ts';
 
-const pollMs = 20;
+const retryMs = 20;
 const leadMs = 30_000;
 /** The writes and the time without writes for which messages are counted. */
 const countedWrites = 20;
@@ -38,7 +38,7 @@ export async function measureDesign(cluster: Cluster, task: DesignTask): Promise
   const { roster, options } = cluster.inspection;
   const [first = ''] = roster.voters();
   // The place of the leader decides how long writes take.
-  if (!(await poll(cluster, () => handOver(cluster, first), Boolean, leadMs, pollMs * 10)))
+  if (!(await poll(cluster, () => handOver(cluster, first), Boolean, leadMs, 10 * retryMs)))
     throw new Error(`${first} did not become the leader within ${leadMs / 1_000} s`);
   // With slow links, each write would also have a share of the heartbeats.
   const messagesPerWrite = await countMessages(cluster, first);
@@ -110,7 +110,7 @@ async function killOneByOne(cluster: Cluster): Promise<number> {
 function canWrite(cluster: Cluster): Promise<boolean> {
   const write = async (): Promise<boolean> =>
     (await attempt(() => cluster.store.put('lab/survives', 'x'))).type === 'done';
-  return poll(cluster, write, Boolean, survivalMs, pollMs);
+  return poll(cluster, write, Boolean, survivalMs, retryMs);
 }
 
 function faultsOf({ faults }: FaultReport, startMs: number): readonly DesignFault[] {

@@ -6,6 +6,8 @@ import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import { readJson } from '../../kubernetes/api/json/json-text.ts';
 import { type AnyObject, isBeingDeleted } from '../../kubernetes/api/object-meta.ts';
 import type { Service } from '../../kubernetes/kinds/service/types.ts';
+import { Deadline } from '../../waiting/deadline.ts';
+import { waitUntil } from '../../waiting/wait-until.ts';
 import { Activity } from '../core/programs/activity.ts';
 import { subjectOf } from '../core/programs/difference.ts';
 import { Election, type FailoverTimes } from '../core/programs/election.ts';
@@ -21,7 +23,7 @@ import { Pace, silence } from './pace.ts';
 import { ServiceRoutes } from './pod/service-routes.ts';
 import { type FaultAtRequest, ProgramGate } from './program-gate.ts';
 import { Replica } from './replica.ts';
-import { type ProgramSetup, RunClock, type RunContext, startMs, until } from './run-context.ts';
+import { type ProgramSetup, RunClock, type RunContext, startMs, throwIfEnded, until } from './run-context.ts';
 import { isDeletion, type ReadStep } from './scenario.ts';
 import { User } from './user.ts';
 
@@ -202,13 +204,18 @@ export class ProgramRun {
   /** Repeats the user's check until it passes. Rejects with its error when the time of the program is over. */
   async #check(): Promise<void> {
     const { setup, cluster, clock } = this.#context;
-    for (const endMs = clock.nowMs + setup.settleMs; ; await until(this.#context, () => false, lookAgainMs)) {
+    let failure: unknown;
+    const passes = async (): Promise<boolean> => {
+      throwIfEnded(this.#context);
       try {
-        return void (await setup.check?.(cluster));
+        await setup.check?.(cluster);
+        return true;
       } catch (error) {
-        if (clock.nowMs >= endMs) throw error;
+        failure = error;
+        return false;
       }
-    }
+    };
+    if (!(await waitUntil(new Deadline(clock, setup.settleMs), passes, () => lookAgainMs))) throw failure;
   }
 
   /** Throws if RBAC has refused a request during the scenario. Programs may try optional things when they start. */
@@ -261,14 +268,14 @@ export class ProgramRun {
   async #accompany(work: Promise<void>, canWait: boolean): Promise<void> {
     const { setup, clock, activity } = this.#context;
     const timeoutMs = 3 * (setup.reference?.durationMs ?? Infinity) + 4 * startMs;
-    const endMs = clock.nowMs + timeoutMs;
+    const deadline = new Deadline(clock, timeoutMs);
     let isDone = false;
     const done = (): void => {
       isDone = true;
     };
     work.then(done, done);
     while (!(await until(this.#context, () => isDone, lookAgainMs))) {
-      if (clock.nowMs > endMs) throw new Error(`the step has not ended in ${secondsText(timeoutMs, 0)}`);
+      if (deadline.hasPassed) throw new Error(`the step has not ended in ${secondsText(timeoutMs, 0)}`);
       if (!canWait || !this.#pace.isQuiet) continue;
       this.#gate.delayed = null;
       this.#gate.update();

@@ -3,6 +3,8 @@
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { ClusterCertificates } from '../../cluster/topology/identity.ts';
 import type { AnyObject } from '../../kubernetes/api/object-meta.ts';
+import { Deadline, type WaitClock } from '../../waiting/deadline.ts';
+import { waitUntil } from '../../waiting/wait-until.ts';
 import type { Activity } from '../core/programs/activity.ts';
 import type { Election } from '../core/programs/election.ts';
 import type { Comparison } from '../core/programs/end-state.ts';
@@ -73,13 +75,21 @@ export const startMs = 30_000;
 const tickMs = 50;
 
 /** The time of a run. It stands still while this process is held up, because the program gets no answers then. */
-export class RunClock {
+export class RunClock implements WaitClock {
   nowMs = 0;
   readonly #waiting: (() => void)[] = [];
   readonly #timer = setInterval(() => {
     this.nowMs += tickMs;
     for (const wake of this.#waiting.splice(0)) wake();
   }, tickMs);
+
+  monotonicMs(): number {
+    return this.nowMs;
+  }
+
+  async sleep(durationMs: number): Promise<void> {
+    for (let ticks = Math.ceil(durationMs / tickMs); ticks > 0; ticks -= 1) await this.tick();
+  }
 
   tick(): Promise<void> {
     return new Promise((resolve) => this.#waiting.push(resolve));
@@ -92,11 +102,14 @@ export class RunClock {
 
 /** Resolves with true as soon as the condition holds, or with false after the time. Rejects if the run has ended. */
 export async function until(context: RunContext, condition: () => boolean, timeoutMs: number): Promise<boolean> {
-  const { clock, setup } = context;
-  for (const endMs = clock.nowMs + timeoutMs; ; await clock.tick()) {
-    if (context.error !== null) throw context.error;
-    setup.signal?.throwIfAborted();
-    if (condition()) return true;
-    if (clock.nowMs >= endMs) return false;
-  }
+  const check = (): boolean => {
+    throwIfEnded(context);
+    return condition();
+  };
+  return (await waitUntil(new Deadline(context.clock, timeoutMs), check, () => tickMs)) !== null;
+}
+
+export function throwIfEnded({ error, setup }: RunContext): void {
+  if (error !== null) throw error;
+  setup.signal?.throwIfAborted();
 }

@@ -13,6 +13,8 @@ import { openGate } from '../../cluster/api/api-gate.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import type { AnyObject } from '../../kubernetes/api/object-meta.ts';
 import type { ResourceRequest } from '../../kubernetes/protocol/apiserver.ts';
+import { Deadline } from '../../waiting/deadline.ts';
+import { waitUntil } from '../../waiting/wait-until.ts';
 import { unlessAbsent } from '../attempt.ts';
 import { describeRequest } from '../core/programs/injection-point.ts';
 import { type ObjectState, steadyPath } from '../core/programs/object-history.ts';
@@ -21,7 +23,7 @@ import { errorText, secondsText, shortened } from '../core/texts.ts';
 import type { ScenarioCommand } from '../crashes/options.ts';
 import { openProxy, type ProgramProxy } from './program-proxy.ts';
 import type { ProxiedExchange } from './proxied-exchange.ts';
-import { type RunContext, startMs, until } from './run-context.ts';
+import { type RunContext, startMs, throwIfEnded } from './run-context.ts';
 import { isDeletion, type ReadStep } from './scenario.ts';
 import { Workspace } from './workspace.ts';
 
@@ -71,21 +73,20 @@ export class User {
   async waitFor({ conditions }: ReadStep): Promise<void> {
     const { setup, clock } = this.#context;
     const timeoutMs = startMs + 10 * setup.settleMs;
-    const endMs = clock.nowMs + timeoutMs;
+    const deadline = new Deadline(clock, timeoutMs);
     for (const condition of conditions) {
       const look = async (): Promise<unknown> => {
         if (typeof condition !== 'function') return this.#run(condition);
         return (await condition({ api: this.#api })) ? undefined : 'the function has not returned true';
       };
-      for (
-        let problem = await look().catch(errorText);
-        problem !== undefined;
-        problem = await look().catch(errorText)
-      ) {
-        if (clock.nowMs > endMs)
-          throw new Error(`the condition of the step does not hold after ${secondsText(timeoutMs)}: ${problem}`);
-        await until(this.#context, () => false, 2 * againMs);
-      }
+      let problem: unknown;
+      const holds = async (): Promise<boolean> => {
+        throwIfEnded(this.#context);
+        problem = await look().catch(errorText);
+        return problem === undefined;
+      };
+      if (!(await waitUntil(deadline, holds, () => 2 * againMs)))
+        throw new Error(`the condition of the step does not hold after ${secondsText(timeoutMs)}: ${problem}`);
     }
   }
 
@@ -161,11 +162,11 @@ export class User {
   async #send<Result extends Answer>(request: ResourceRequest, send: () => Promise<Result>): Promise<Result> {
     const { cluster, history, trace, clock, setup } = this.#context;
     const { verb, resource, object: path } = describeRequest({ ...request, subresource: '' });
-    const endMs = clock.nowMs + startMs + setup.settleMs;
+    const deadline = new Deadline(clock, startMs + setup.settleMs);
     this.#requestCount += 1;
     if (isWrite(request)) history.willWrite(resource, path);
     let answer = await send();
-    while (this.#context.error === null && clock.nowMs < endMs && this.#needsProgram(answer)) {
+    while (this.#context.error === null && !deadline.hasPassed && this.#needsProgram(answer)) {
       await cluster.sleep(againMs);
       answer = await send();
     }

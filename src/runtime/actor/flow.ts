@@ -3,6 +3,8 @@
  * result. So it reads like async code, but the simulator can run other events, fail or crash at each yield. Define
  * flows at module level: a generator function that is created for each request is ten times slower.
  */
+
+import { pollIntervalMs } from '../../base/poll-interval.ts';
 import type { SendFailure } from './failure.ts';
 import { type AskStep, question } from './messages.ts';
 import type { ActorRef, Protocol, ReplyOf, RequestOf } from './protocol.ts';
@@ -43,6 +45,17 @@ export function outcomeOf<Reply>(_asked: AskStep<Reply>, outcome: unknown): AskO
 
 export function* sleep(durationMs: number): Flow<void> {
   yield { type: 'sleep', durationMs };
+}
+
+/** Returns true as soon as `isMet` does, and false after `timeoutMs`. For conditions that no signal announces. */
+export function* waitUntil(isMet: () => boolean, timeoutMs: number): Flow<boolean> {
+  for (let elapsedMs = 0; !isMet(); ) {
+    if (elapsedMs >= timeoutMs) return false;
+    const pauseMs = Math.min(pollIntervalMs(elapsedMs), timeoutMs - elapsedMs);
+    yield* sleep(pauseMs);
+    elapsedMs += pauseMs;
+  }
+  return true;
 }
 
 /** Waits until the actor of the flow sends `signal` (see FlowRunner.signal). */

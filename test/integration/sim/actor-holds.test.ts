@@ -32,6 +32,25 @@ test.each([
   expect(await actors.get(first)?.ask<string[]>('refusals')).toEqual(expect.not.arrayContaining(['TypeError']));
 });
 
+test.each(['lock$', 'leadership$'])(
+  '%s: an actor that is cut off is told before another one takes over',
+  async (args) => {
+    const holder = new URL('./holding-actor.ts', import.meta.url);
+    await using cluster = await Cluster.start({ masters: 3, nodes: 0, simulated: { seed: 5 } });
+    await cluster.api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'owner' } });
+    const alice = await cluster.spawn('alice', holder, { args });
+    await cluster.waitFor<Owner>('configmap/owner', ({ data }) => data?.by === 'alice');
+    const bob = await cluster.spawn('bob', holder, { args });
+    await cluster.isolate('alice');
+    await cluster.waitFor<Owner>('configmap/owner', ({ data }) => data.by === 'bob');
+    await cluster.heal();
+    const [, [lost, lostMs]] = await alice.ask('holds');
+    const [[, heldMs]] = await bob.ask('holds');
+    expect(lost).toBe('lost');
+    expect(lostMs).toBeLessThan(heldMs);
+  },
+);
+
 test('programs and actors wait for the same lock, and an actor releases it when it stops', async () => {
   const holder = new URL('./holding-actor.ts', import.meta.url);
   await using cluster = await Cluster.start({ masters: 3, nodes: 0, simulated: { seed: 3 } });

@@ -7,10 +7,13 @@ const writeMs = 100;
 const holder: CustomActor<'lock$' | 'leadership$'> = (context) => {
   const { args, name, scheduler, answers$, tell, tells$ } = context;
   const refusals: string[] = [];
+  const holds: [string, number][] = [];
   const greetings: string[] = [];
   const written$ = context[args]('job').pipe(
     switchMap((hold) => {
       if (hold === null) return EMPTY;
+      hold.signal.addEventListener('abort', () => holds.push(['lost', context.nowMs()]));
+      holds.push(['held', context.nowMs()]);
       const token = String(hold.fence.createRevision);
       return interval(writeMs, scheduler).pipe(
         concatMap(() =>
@@ -30,6 +33,7 @@ const holder: CustomActor<'lock$' | 'leadership$'> = (context) => {
   return merge(
     written$.pipe(ignoreElements()),
     answers$('refusals', () => of(refusals)),
+    answers$('holds', () => of(holds)),
     answers$('greetings', () => of(greetings)),
     tells$<string>('greet').pipe(map((other) => tell(other, 'greeting', name))),
     tells$<string>('greeting').pipe(

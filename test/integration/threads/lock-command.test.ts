@@ -1,6 +1,7 @@
 /** `threemaster lock` runs one command at a time, and releases the lock when its process ends. */
 import { expect, test } from 'vitest';
 import { CommandLine } from '../../command.ts';
+import { has } from '../../needs.ts';
 
 test('commands take turns with a lock, and their exit codes are passed on', async () => {
   await using command = new CommandLine();
@@ -23,3 +24,18 @@ test('commands take turns with a lock, and their exit codes are passed on', asyn
   expect([code, text]).toEqual([1, expect.stringContaining('the command cannot be run')]);
   await command.run('stop --name lab');
 });
+
+test.runIf(has('signals')).each(['its store', 'its whole process'])(
+  'a command is ended when the cluster cannot renew the lock, because %s hangs',
+  async (what) => {
+    await using command = new CommandLine();
+    const { pid } = await command.json('start --detach --name lab --masters 1 --nodes 0');
+    const pause = 'child_process.execFileSync(process.execPath,"dist/command.js,pause,master-0,--name,lab".split(","))';
+    const script = `${what === 'its store' ? pause : `process.kill(${pid},"SIGSTOP")`};setInterval(()=>{},1000)`;
+    const { code, stderr } = await command
+      .run(`lock --name lab --ttl 2 turn -- ${process.execPath} -e ${script}`)
+      .finally(() => process.kill(pid, 'SIGCONT'));
+    expect([code, stderr]).toEqual([1, expect.stringContaining('the lock turn was lost')]);
+    await command.run('stop --name lab');
+  },
+);

@@ -93,11 +93,7 @@ export const chunkBytesMax = 64 * 1024;
  */
 export const relayHeadMs = 500;
 
-/**
- * The API server beside the store's leader creates the default roles. The others check for the roles each
- * `rightsPollMs`, and create them after `rightsPatienceMs`.
- */
-export const rightsPollMs = 5;
+/** The API server beside the store's leader creates the default roles. The others create them after this time. */
 export const rightsPatienceMs = 200;
 
 /** The time between bookmarks for watchers that requested them. */
@@ -171,12 +167,8 @@ export const kubeletPort = 10_250;
 /** Kubelets that have not reported their usage after this time are omitted from the answer. */
 export const usageGatherMs = 2_000;
 
-/**
- * The usage of all kubelets is collected again after `usageFreshMs`. Requests that wait for a collection check each
- * `usagePollMs` whether it has finished.
- */
+/** The usage of all kubelets is collected again after this time. */
 export const usageFreshMs = 1_000;
-export const usagePollMs = 10;
 
 /**
  * An API server remembers who made its last writes, and why. Leases and Events are not counted, because they are

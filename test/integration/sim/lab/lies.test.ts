@@ -117,7 +117,6 @@ const lies: readonly (readonly [string, WorkloadName, Lie, string])[] = [
   ['a stale answer to an empty patch', 'objects', stalePatch, 'nothing explains'],
   ['a lost update', 'counters', lostUpdate, 'increases were acknowledged'],
   ['a lost pod', 'pods', lostPod, 'was acknowledged at revision'],
-  ['a lock with two holders', 'locks', twoHolders, 'had it until'],
   ['a watch with a gap', 'watchers', watchWithGap, 'came after'],
 ];
 
@@ -130,6 +129,53 @@ test.each(lies)('%s is found by %s', async (_lie, workload, lie, detail) => {
   expect(violated).toMatchObject([{ about: workload, outcome: 'violated' }]);
   expect(violated[0]?.details.join()).toContain(detail);
   expect(verdict.ok).toBe(false);
+});
+
+/** Returns the details of the claims of `locks` that do not hold. */
+async function violationsOfLocks(lie: Lie, steps: object[]): Promise<Record<string, string>> {
+  await using cluster = await Cluster.start({ masters: 3, nodes: 0, simulated: { seed: 31 } });
+  lie(cluster);
+  const faults = steps.length === 0 ? undefined : { steps };
+  const { findings } = await stress(cluster, {
+    workloads: [{ type: 'locks', clients: 4 }],
+    seconds: steps.length * 4 + 1,
+    faults,
+  });
+  const violated = findings.filter(({ outcome }) => outcome !== 'holds');
+  return Object.fromEntries(violated.map(({ claim, details }) => [claim, details.join()]));
+}
+
+const toldInTime = 'a holder is told of its loss before the next one takes over';
+
+test('a lock with two holders is found by locks', async () => {
+  expect(await violationsOfLocks(twoHolders, [])).toEqual({
+    'one holder at a time': expect.stringContaining('had it until'),
+    [toldInTime]: expect.stringContaining('believed to have it'),
+  });
+});
+
+test('a holder that is told too late is found by locks, unless it is paused', async () => {
+  const toldLate: Lie = () => {
+    const { acquireLock } = Cluster.prototype;
+    vi.spyOn(Cluster.prototype, 'acquireLock').mockImplementation(async function lie(this: Cluster, name, options) {
+      const held = await acquireLock.call(this, name, options);
+      const late = new AbortController();
+      held.lost$.subscribe(() => this.inspection.clock.after(700, () => late.abort()));
+      return { ...held, signal: late.signal };
+    });
+  };
+  // One of the four clients has the lock at almost any time.
+  const each = (fault: string) =>
+    [0, 1, 2, 3, 0, 1, 2, 3].map((client, turn) => ({
+      at: `${turn * 4 + 1}s`,
+      [fault]: `client-${client}`,
+      for: '3s',
+    }));
+  expect(await violationsOfLocks(() => {}, each('isolate'))).toEqual({});
+  expect(await violationsOfLocks(() => {}, each('pause'))).toEqual({});
+  expect(await violationsOfLocks(toldLate, each('isolate'))).toEqual({
+    [toldInTime]: expect.stringContaining('believed to have it'),
+  });
 });
 
 /** Lets the clients of all API servers lie. */

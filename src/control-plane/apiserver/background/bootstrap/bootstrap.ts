@@ -20,10 +20,10 @@ import { suggestedObjects } from '../../../../kubernetes/kinds/flowcontrol/sugge
 import type { FlowSchema } from '../../../../kubernetes/kinds/flowcontrol/types.ts';
 import { ingressController } from '../../../../kubernetes/kinds/ingress/types.ts';
 import { rbacGroup } from '../../../../kubernetes/kinds/role/strategy.ts';
-import { type Flow, sleep } from '../../../../runtime/actor/flow.ts';
+import { type Flow, waitUntil } from '../../../../runtime/actor/flow.ts';
 import { defaultPolicy } from '../../access/rbac/default-policy.ts';
 import { registrationResource } from '../../objects/catalog/group-priorities.ts';
-import { rightsPatienceMs, rightsPollMs } from '../../objects/limits.ts';
+import { rightsPatienceMs } from '../../objects/limits.ts';
 import { ensure, type Original, replace } from '../../objects/storage/ensure.ts';
 import { configuredRanges } from '../../objects/storage/service-ranges.ts';
 import { defaultsMark } from '../../objects/storage/stored-defaults.ts';
@@ -97,11 +97,7 @@ function* renewTrust(environment: RequestEnvironment, trust: Original): Flow<voi
  * of the data of a new cluster. Otherwise each master would write them to the log.
  */
 function* letLeaderBegin(environment: RequestEnvironment): Flow<void> {
-  const attempts = environment.replicas.isPreferredLeading ? 0 : rightsPatienceMs / rightsPollMs;
-  for (let attempt = 0; attempt < attempts; attempt += 1) {
-    if (hasRoles(environment)) return;
-    yield* sleep(rightsPollMs);
-  }
+  if (!environment.replicas.isPreferredLeading) yield* waitUntil(() => hasRoles(environment), rightsPatienceMs);
 }
 
 function hasRoles({ cache, catalog }: RequestEnvironment): boolean {

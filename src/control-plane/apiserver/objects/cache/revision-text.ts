@@ -2,11 +2,9 @@
 
 import { StatusError } from '../../../../kubernetes/api/status.ts';
 import { badRequest } from '../../../../kubernetes/api/status-errors.ts';
-import { type Flow, sleep } from '../../../../runtime/actor/flow.ts';
+import { type Flow, waitUntil } from '../../../../runtime/actor/flow.ts';
 import type { ObjectEnvironment } from '../environment.ts';
 import { futureRevisionWaitMs } from '../limits.ts';
-
-const pollMs = 25;
 
 /** Parses a resourceVersion; empty means 0. Throws StatusError BadRequest. */
 export function parseResourceVersion(text: string): number {
@@ -24,14 +22,10 @@ export function parseResourceVersion(text: string): number {
  */
 export function* awaitRevision(environment: ObjectEnvironment, revision: number): Flow<void> {
   const { cache } = environment;
-  for (let waitedMs = 0; !cache.isSynced || cache.revision < revision; waitedMs += pollMs) {
-    if (waitedMs >= futureRevisionWaitMs) {
-      const message = `Too large resource version: ${revision}, current: ${cache.revision}`;
-      throw new StatusError(504, 'Timeout', `Timeout: ${message}`, {
-        causes: [{ reason: 'ResourceVersionTooLarge', message: 'Too large resource version' }],
-        retryAfterSeconds: 1,
-      });
-    }
-    yield* sleep(pollMs);
-  }
+  if (yield* waitUntil(() => cache.isSynced && cache.revision >= revision, futureRevisionWaitMs)) return;
+  const message = `Too large resource version: ${revision}, current: ${cache.revision}`;
+  throw new StatusError(504, 'Timeout', `Timeout: ${message}`, {
+    causes: [{ reason: 'ResourceVersionTooLarge', message: 'Too large resource version' }],
+    retryAfterSeconds: 1,
+  });
 }

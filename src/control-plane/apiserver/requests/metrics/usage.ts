@@ -7,9 +7,9 @@
 import type { MonotonicMs } from '../../../../base/brand.ts';
 import { utf8Text } from '../../../../base/bytes.ts';
 import { kubeletOf, type UsageSummary, usagePath } from '../../../../kubernetes/protocol/kubelet.ts';
-import { askAll, type Flow, sleep } from '../../../../runtime/actor/flow.ts';
+import { askAll, type Flow, waitUntil } from '../../../../runtime/actor/flow.ts';
 import { question } from '../../../../runtime/actor/messages.ts';
-import { usageFreshMs, usageGatherMs, usagePollMs } from '../../objects/limits.ts';
+import { usageFreshMs, usageGatherMs } from '../../objects/limits.ts';
 import type { RequestEnvironment } from '../environment.ts';
 import { orderTo, otherMachineOf, pageRequest } from '../machines/machine-request.ts';
 import type { Measured, PodSample, UsageRound } from './usage-round.ts';
@@ -19,12 +19,10 @@ const nodeResource = { group: '', version: 'v1', resource: 'nodes' };
 /** Returns answers that are at most `usageFreshMs` old. If a round has already started, waits for its result. */
 export function* latestUsage(environment: RequestEnvironment): Flow<UsageRound> {
   const { usage } = environment;
-  for (;;) {
-    const { monotonicMs } = environment.stamp;
-    if (usage.last !== null && monotonicMs - usage.last.atMs < usageFreshMs) return usage.last;
-    if (!usage.isGathering) return yield* gather(environment);
-    yield* sleep(usagePollMs);
-  }
+  const fresh = (): UsageRound | null =>
+    usage.last !== null && environment.stamp.monotonicMs - usage.last.atMs < usageFreshMs ? usage.last : null;
+  yield* waitUntil(() => fresh() !== null || !usage.isGathering, Infinity);
+  return fresh() ?? (yield* gather(environment));
 }
 
 function* gather(environment: RequestEnvironment): Flow<UsageRound> {

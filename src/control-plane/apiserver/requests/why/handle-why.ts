@@ -7,7 +7,7 @@ import { invalid, notSupported } from '../../../../kubernetes/api/field-error.ts
 import { invalidObject, notFound } from '../../../../kubernetes/api/status-errors.ts';
 import { integerOf, valueOf } from '../../../../kubernetes/http/query.ts';
 import type { ResourceRequest } from '../../../../kubernetes/protocol/apiserver.ts';
-import { type Flow, sleep } from '../../../../runtime/actor/flow.ts';
+import { type Flow, waitUntil } from '../../../../runtime/actor/flow.ts';
 import { type Evidence, isSamePlace, type KnownObject, type ObjectPlace } from '../../../why/evidence.ts';
 import { explain, subjectsOf } from '../../../why/why.ts';
 import { authorizeRequest } from '../../access/authorization.ts';
@@ -25,7 +25,6 @@ export const whySubresource = 'why';
 /** How often writes are collected for objects that were added in the meantime. */
 const collectionsMax = 3;
 const contactWaitMs = 500;
-const contactPollMs = 50;
 
 interface WhyOptions {
   readonly output: string;
@@ -108,11 +107,7 @@ function* gather(environment: RequestEnvironment, user: User): Flow<Gathered> {
 
 /** Waits a moment if the store has been silent, because a partition or a pause may just have ended. */
 function* reachesStore(environment: RequestEnvironment): Flow<boolean> {
-  for (let waitedMs = 0; environment.contact.isSilent(environment.stamp.monotonicMs); waitedMs += contactPollMs) {
-    if (waitedMs >= contactWaitMs) return false;
-    yield* sleep(contactPollMs);
-  }
-  return true;
+  return yield* waitUntil(() => !environment.contact.isSilent(environment.stamp.monotonicMs), contactWaitMs);
 }
 
 function optionsOf(request: ResourceRequest): WhyOptions {
