@@ -1,6 +1,7 @@
 /** Adds and removes worker nodes, and brings them back when a cluster whose data survive the process starts again. */
 import type { GroupMember } from '../../control-plane/controllers/nodeautoscaler/plan-nodes.ts';
 import { isNotFound } from '../../kubernetes/api/status-errors.ts';
+import { requestTimeoutMs } from '../../kubernetes/client/attempts.ts';
 import type { ApiClient } from '../api/api-client.ts';
 import type { StoreClient } from '../api/store-client.ts';
 import { hasCondition } from '../api/waits.ts';
@@ -32,6 +33,9 @@ export interface NodesRestore {
   /** Resolves when an API server is ready. */
   readonly untilServing: () => Promise<unknown>;
 }
+
+/** Deletions that are sent together share a write to the disk. */
+const deletionsAtOnce = 50;
 
 export class Nodes {
   readonly #sources: NodesSources;
@@ -75,7 +79,8 @@ export class Nodes {
       const kept = groupsOf(this.#list);
       const dropped = [...groupsOf(saved).keys()].filter((name) => !kept.has(name));
       if (dropped.length > 0) await untilServing();
-      for (const name of dropped) await this.#deleteObject(name);
+      while (dropped.length > 0)
+        await Promise.all(dropped.splice(0, deletionsAtOnce).map((name) => this.#deleteObject(name)));
     }
     if (JSON.stringify(saved) !== JSON.stringify(this.#list)) await this.#saved?.save(() => this.#list, { timeoutMs });
     return this.#list;
@@ -160,7 +165,7 @@ export class Nodes {
 
   /** There is no Node object if the node has not registered yet. */
   #deleteObject(name: string): Promise<unknown> {
-    return this.#sources.api.delete(`node/${name}`).catch(nullIfNotFound);
+    return this.#sources.api.delete(`node/${name}`, { timeoutMs: requestTimeoutMs }).catch(nullIfNotFound);
   }
 }
 
