@@ -15,7 +15,7 @@ import { StatusError } from '../../kubernetes/api/status.ts';
 import type { Node } from '../../kubernetes/kinds/node/strategy.ts';
 import type { Pod } from '../../kubernetes/kinds/pod/types.ts';
 import type { ApiClient } from '../api/api-client.ts';
-import { StoreRequestError } from '../api/store-client.ts';
+import { StoreRequestError } from '../api/store-request-error.ts';
 import type { Fabric } from '../fabric/fabric.ts';
 
 export interface NodeGroupsOptions {
