@@ -4,7 +4,19 @@
  * to the next one. src/kubernetes/client/retry.ts says which writes are sent again when their outcome is unknown.
  */
 
-import { catchError, defer, EMPTY, map, mergeMap, Observable, of, switchMap, takeUntil } from 'rxjs';
+import {
+  catchError,
+  defer,
+  EMPTY,
+  map,
+  mergeMap,
+  Observable,
+  of,
+  retry as retryStream,
+  switchMap,
+  takeUntil,
+  throwError,
+} from 'rxjs';
 import { FailoverList } from '../../base/failover-list.ts';
 import type { Random } from '../../base/random.ts';
 import { stoppedText } from '../../base/wait-messages.ts';
@@ -15,7 +27,7 @@ import type { KubernetesObject, NewObject, TypedObject } from '../../kubernetes/
 import { StatusError } from '../../kubernetes/api/status.ts';
 import { badRequest, isConflict, serviceUnavailable } from '../../kubernetes/api/status-errors.ts';
 import { newUid } from '../../kubernetes/api/uid.ts';
-import { Attempts, answerOf, awaitedBy, retryDelayMs } from '../../kubernetes/client/attempts.ts';
+import { Attempts, answerOf, awaitedBy, isOutage, retryDelayMs } from '../../kubernetes/client/attempts.ts';
 import { type DiscoveryDocument, discoveryRequest } from '../../kubernetes/client/discovered-kinds.ts';
 import {
   findKindOf,
@@ -75,6 +87,7 @@ const onConflict: RetryPolicy = {
   factor: 5,
 };
 
+const rediscoverMs = 100;
 const noServer = { type: 'failed', failure: sendFailures.noSuchActor } as const;
 
 /** The parts of a cluster that a client uses. */
@@ -403,7 +416,11 @@ export class ApiClient {
 
   #events$(resource: string, options: WatchOptions): Observable<WatchedEvent> {
     const info = findResource(this.#kinds.registry, resource);
-    const found$ = info === undefined ? defer(() => this.#kinds.find(findSelection, resource)) : of({ info, name: '' });
+    // A watch outlasts an outage, also one that keeps it from discovering its kind.
+    const discovered$ = defer(() => this.#kinds.find(findSelection, resource)).pipe(
+      retryStream({ delay: (error) => (isOutage(error) ? this.#fabric.sleep(rediscoverMs) : throwError(() => error)) }),
+    );
+    const found$ = info === undefined ? discovered$ : of({ info, name: '' });
     return this.#fabric.observable(
       found$.pipe(
         switchMap((found) => this.#watch(found, options)),

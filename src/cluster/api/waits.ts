@@ -4,8 +4,8 @@ import { filter, firstValueFrom, map, Observable, race } from 'rxjs';
 import { stoppedText } from '../../base/wait-messages.ts';
 import type { KubernetesObject } from '../../kubernetes/api/kubernetes-object.ts';
 import type { KubeObject } from '../../kubernetes/api/object-meta.ts';
-import { StatusError } from '../../kubernetes/api/status.ts';
 import { isNotFound, serviceUnavailable } from '../../kubernetes/api/status-errors.ts';
+import { isOutage } from '../../kubernetes/client/attempts.ts';
 import { settlingResources, unsettled } from '../../kubernetes/kinds/unsettled.ts';
 import { Deadline } from '../../waiting/deadline.ts';
 import { waitUntil } from '../../waiting/wait-until.ts';
@@ -112,7 +112,7 @@ async function waitWhileObstructed(
       return found === null;
     } catch (error: unknown) {
       if (bridge.isClosed) throw serviceUnavailable(stoppedText(what));
-      if (!(error instanceof StatusError) || (error.status.code < 500 && error.status.code !== 429)) throw error;
+      if (!isOutage(error)) throw error;
       if (!obstacle.why.endsWith(noAnswer)) obstacle = { ...obstacle, why: `${obstacle.why}; since then, ${noAnswer}` };
       return false;
     }

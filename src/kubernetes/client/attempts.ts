@@ -8,7 +8,7 @@ import { utf8, utf8Text } from '../../base/bytes.ts';
 import type { FailoverList } from '../../base/failover-list.ts';
 import { majorityAdvice, timedOutText } from '../../base/wait-messages.ts';
 import type { AskOutcome } from '../../runtime/actor/flow.ts';
-import type { StatusError } from '../api/status.ts';
+import { StatusError } from '../api/status.ts';
 import { serviceUnavailable, timeout } from '../api/status-errors.ts';
 import type { ApiRequest, ApiResponse, ApiServerRef } from '../protocol/apiserver.ts';
 import { attemptEnd, bodyOf, isRead, mayRetry } from './retry.ts';
@@ -150,4 +150,9 @@ export function answerOf(outcome: AskOutcome<ApiResponse>): ApiResponse {
 function responseOf({ status }: StatusError): ApiResponse {
   const bytes = utf8(JSON.stringify(status));
   return { status: status.code, contentType: 'application/json', bytes, warnings: [], headers: {} };
+}
+
+/** Returns whether a call has failed because no server could serve it, so that a later one may succeed. */
+export function isOutage(error: unknown): boolean {
+  return error instanceof StatusError && (error.status.code >= 500 || error.status.code === 429);
 }

@@ -1,5 +1,6 @@
 /** Each public call ends at its deadline, with its error, whatever is wrong with the cluster; see test/deadlines. */
 import { expect, test } from 'vitest';
+import { Cluster } from '../../../src/index.ts';
 import { rows } from '../../deadlines/calls.ts';
 import { conditions, violations, violationsOfSignals } from '../../deadlines/run.ts';
 
@@ -12,4 +13,32 @@ test.each(conditions)('%s: each call ends as its row says', async (condition) =>
 
 test('each call with options obeys an aborted signal, or says that it takes none', async () => {
   expect(await violationsOfSignals(rows, setting)).toEqual([]);
+});
+
+test('waits and calls with a timeout outlast the death of every master', async () => {
+  await using cluster = await Cluster.start({ masters: 1, nodes: 0, simulated: { seed: 2 } });
+  const { cluster: other } = cluster.inspection.openClient({});
+  const schema = { openAPIV3Schema: { type: 'object' } };
+  const versions = [{ name: 'v1', served: true, storage: true, schema }];
+  const spec = { group: 'example.com', names: { kind: 'Lamp', plural: 'lamps' }, scope: 'Namespaced', versions };
+  await other.apply([
+    {
+      apiVersion: 'apiextensions.k8s.io/v1',
+      kind: 'CustomResourceDefinition',
+      metadata: { name: 'lamps.example.com' },
+      spec,
+    },
+    { apiVersion: 'example.com/v1', kind: 'Lamp', metadata: { name: 'desk' } },
+  ]);
+  await cluster.kill('master-0');
+  const calls = Promise.all([
+    cluster.waitFor('lamp/desk', () => true),
+    cluster.waitForDeleted('pod/none'),
+    cluster.settled(),
+    cluster.api.get('namespace/default', { timeoutMs: Infinity }),
+    cluster.store.put('key', 'value', { timeoutMs: Infinity }),
+  ]);
+  await cluster.sleep(40_000);
+  await cluster.restart('master-0');
+  expect((await calls)[0].metadata.name).toBe('desk');
 });

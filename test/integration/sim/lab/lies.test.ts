@@ -137,7 +137,7 @@ async function violationsOfLocks(lie: Lie, steps: object[]): Promise<Record<stri
   lie(cluster);
   const faults = steps.length === 0 ? undefined : { steps };
   const { findings } = await stress(cluster, {
-    workloads: [{ type: 'locks', clients: 4 }],
+    workloads: [{ run: 'locks', clients: 4 }],
     seconds: steps.length * 4 + 1,
     faults,
   });
