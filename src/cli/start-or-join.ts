@@ -29,9 +29,8 @@ async function startOf({ home, name, request, kept }: NamedStart, options: Clust
   const identityFolder = home.identityFolder(name, kept.joined !== undefined);
   if (join !== undefined) {
     const token = tokenOfFlags({ ...join, token: join.token === '' ? adminToken : join.token });
-    // THREEMASTER_TOKEN has the join token here.
-    const { adminToken: _, ...own } = options;
-    return joiningStart({ ...own, server: join.server, token }, identityFolder);
+
+    return joiningStart({ ...options, server: join.server, token }, identityFolder);
   }
   const again = await rejoiningStart(options, identityFolder);
   if (again !== null) return again;

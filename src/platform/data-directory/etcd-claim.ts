@@ -85,9 +85,9 @@ export class EtcdClaim {
    * this at the same time. Throws ClusterOptionsError if another cluster was faster.
    */
   async take({ clusterId, starts, authority, machine, address }: MachineStart): Promise<void> {
-    const expected = [this.owner?.authority, authority];
+    const expected = new Set([this.owner?.authority, authority]);
     for (let { owner } = this; ; owner = await this.examine()) {
-      if (owner !== null && (owner.clusterId !== clusterId || !expected.includes(owner.authority))) {
+      if (owner !== null && (owner.clusterId !== clusterId || !expected.has(owner.authority))) {
         throw this.#error(`was just taken by another cluster under ${this.#etcd.prefix}`);
       }
       const addresses = address === null ? owner?.addresses : withAddress(owner, address, machine);
