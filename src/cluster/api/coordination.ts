@@ -76,7 +76,7 @@ const ttlSecondsDefault = 5;
 const releaseTimeoutMs = 15_000;
 export const tryLockTimeoutMs = 30_000;
 
-/** Resolves when this program holds the lock or leadership, or with null if it is taken and the contest does not wait. */
+/** Resolves with the lock or leadership, or with null if it is taken and the contest does not wait. */
 export async function acquire(
   client: ProgramClient,
   contest: Contest,

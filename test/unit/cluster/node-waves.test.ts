@@ -32,11 +32,13 @@ test('500 nodes start with the masters', async () => {
 });
 
 test('a wave starts when the last but one is Ready', async () => {
-  expect(await startsOf(1_100, (index) => (index + 1) * 40)).toEqual([
-    [10_000, 250],
-    [20_000, 250],
-    [30_000, 100],
-  ]);
+  const starts = await startsOf(1_100, (index) => (index + 1) * 40);
+  expect(starts.map(([, size]) => size)).toEqual([250, 250, 100]);
+  // A wait of ten seconds notices its end up to 2 % late.
+  for (const [wave, [atMs]] of starts.entries()) {
+    expect(atMs).toBeGreaterThanOrEqual((wave + 1) * 10_000);
+    expect(atMs).toBeLessThanOrEqual((wave + 1) * 10_000 + 200);
+  }
 });
 
 test('a node that never becomes Ready holds up the others once', async () => {

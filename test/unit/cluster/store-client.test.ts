@@ -5,7 +5,7 @@ import type { Bridge } from '../../../src/cluster/fabric/bridge.ts';
 import type { Fabric } from '../../../src/cluster/fabric/fabric.ts';
 import { definiteError } from '../../../src/store/replica/store-error.ts';
 
-test('a pause that takes too long leaves no request without a deadline', async () => {
+test('a pause that takes too long is followed by no request after the deadline', async () => {
   let nowMs = 0;
   const timeouts: number[] = [];
   const error = definiteError('noLeader', 'nobody answers');
@@ -24,5 +24,5 @@ test('a pause that takes too long leaves no request without a deadline', async (
   };
   const client = new StoreClient(bridge as unknown as Bridge, fabric as unknown as Fabric, () => ['master-0/store']);
   await expect(client.get('a', { timeoutMs: 100 })).rejects.toMatchObject({ code: 'noLeader' });
-  expect(timeouts).toEqual([100, 1]);
+  expect(timeouts).toEqual([100]);
 });

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { StoreRequestError } from '../../../src/cluster/api/store-request-error.ts';
 import { valueOf$ } from '../../../src/cluster/api/wait-for-keys.ts';
 
-const fabric = { observable: (source$: unknown) => source$ } as never;
+const fabric = { observable: (source$: unknown) => source$, monotonicMs: () => 0 } as never;
 
 function endOf(code: string): Promise<unknown> {
   const range = () => Promise.reject(new StoreRequestError({ code, definite: true, message: code }));
