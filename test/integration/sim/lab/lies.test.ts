@@ -124,7 +124,8 @@ test.each(lies)('%s is found by %s', async (_lie, workload, lie, detail) => {
   await using cluster = await Cluster.start({ nodes: 1, simulated: { seed: 31 } });
   expect(await stress(cluster, { workloads: [workload], seconds: 1 })).toMatchObject({ outcome: 'ok' });
   lie(cluster);
-  const verdict = await stress(cluster, { workloads: [workload], seconds: 1 });
+  // Registers get few lies in a second, and the next write can cover each one.
+  const verdict = await stress(cluster, { workloads: [workload], seconds: workload === 'registers' ? 5 : 1 });
   const violated = verdict.findings.filter(({ outcome }) => outcome !== 'holds');
   expect(violated).toMatchObject([{ about: workload, outcome: 'violated' }]);
   expect(violated[0]?.details.join()).toContain(detail);
