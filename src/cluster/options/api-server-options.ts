@@ -117,6 +117,8 @@ export function checkApiServerOptions(
   }
   const problem = checkFeatureSettings(flags) ?? checkServiceRanges(flags.serviceRanges);
   if (problem !== null) return problem;
+  const auditProblem = flags.audit && os?.dataFileProblem(flags.audit.file);
+  if (auditProblem) return `apiServer.audit.file: ${auditProblem}`;
   const reader = (): PemReader => needed(os, 'a key or certificate').pem;
   try {
     return {

@@ -36,6 +36,8 @@ export interface OperatingSystem {
   fileUrl(path: string): string;
   /** Returns null if nothing is at the path. */
   fileType(path: string): 'file' | 'folder' | null;
+  /** Returns why nothing may be written to a path that belongs to a data directory, or null. */
+  dataFileProblem(path: string): string | null;
   /** Rejects with TextFileError. */
   readTextFile(place: string | URL): Promise<string>;
   /** Resolves with `port`, or with a free port if it is 0. Rejects if nothing can listen there. */

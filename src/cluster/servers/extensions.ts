@@ -5,6 +5,7 @@
  */
 import { encodeBase64 } from '../../base/base64.ts';
 import { utf8 } from '../../base/bytes.ts';
+import { extensionsFolder } from '../../base/data-layout.ts';
 import type { ApiService } from '../../kubernetes/kinds/apiservice/strategy.ts';
 import type { SimulatedExtension } from '../../runtime/sim/simulated-extensions.ts';
 import { checkCalls } from '../actor-api/checked-calls.ts';
@@ -14,7 +15,6 @@ import { SimulatedFabric } from '../fabric/simulated-fabric.ts';
 import type { RunningCluster } from '../lifecycle/running-cluster.ts';
 import type { InstalledServer, InstallFiles, InstallOptions } from '../options/install-options.ts';
 import { ClusterOptionsError } from '../options/options.ts';
-import { extensionsFolder } from '../topology/data-folder.ts';
 import { untilKnown } from './until-known.ts';
 
 interface ServiceName {

@@ -6,6 +6,7 @@
  */
 import { encodeBase64 } from '../../base/base64.ts';
 import { utf8 } from '../../base/bytes.ts';
+import { webhooksFolder } from '../../base/data-layout.ts';
 import type { AnyObject } from '../../kubernetes/api/object-meta.ts';
 import { webhookUrl } from '../../kubernetes/http/webhook-url.ts';
 import type { CustomResourceDefinition } from '../../kubernetes/kinds/customresourcedefinition/types.ts';
@@ -19,7 +20,6 @@ import { SimulatedFabric } from '../fabric/simulated-fabric.ts';
 import type { RunningCluster } from '../lifecycle/running-cluster.ts';
 import type { InstalledServer, InstallFiles, InstallOptions } from '../options/install-options.ts';
 import { ClusterOptionsError } from '../options/options.ts';
-import { webhooksFolder } from '../topology/data-folder.ts';
 import { untilKnown } from './until-known.ts';
 
 export type {

@@ -32,14 +32,6 @@ export interface DataFolder {
   readonly cleanUp: () => Promise<void>;
 }
 
-/** The folders for the files of real programs in pods, and for their persistent volumes. */
-export const nodesFolder = 'nodes';
-export const volumesFolder = 'volumes';
-export const registryFolder = 'registry';
-export const etcdFolder = 'etcd';
-export const webhooksFolder = 'webhooks';
-export const extensionsFolder = 'extensions';
-
 /** Returns a folder that does not exist on disk, because simulated disks are in memory. */
 export function simulatedFolder(seed: number): DataFolder {
   return {

@@ -2,6 +2,8 @@
  * The actors that serve programs of this machine: the balancer, the proxy for Services, the name server and the
  * registry.
  */
+
+import { registryFolder } from '../../base/data-layout.ts';
 import { ingressAddress, nameServerAddress } from '../../base/service-network.ts';
 import { hasShortcut } from '../../base/shortcuts.ts';
 import type { BalancerArgs, SimulatedBalancerArgs } from '../../kubernetes/protocol/args/balancer.ts';
@@ -15,7 +17,6 @@ import type { NameServerPlace } from '../../runtime/ports/programs-port.ts';
 import { registryOwner } from '../access.ts';
 import type { CheckedOptions } from '../options/options.ts';
 import { type BlueprintOptions, dataPath, networksOfCluster } from './blueprint.ts';
-import { registryFolder } from './data-folder.ts';
 import type { ClusterIdentity } from './identity.ts';
 import {
   apiServerPath,

@@ -1,5 +1,6 @@
 /** The threads and actors of worker nodes, and the arguments of each actor. */
 
+import { nodesFolder, volumesFolder } from '../../base/data-layout.ts';
 import { nameServerAddress } from '../../base/service-network.ts';
 import { machineLabel } from '../../kubernetes/kinds/node/machine-label.ts';
 import type { KubeletArgs, NodeRuntimeArgs } from '../../kubernetes/protocol/args/kubelet.ts';
@@ -11,7 +12,6 @@ import type { ResolverSettings } from '../../node/names/resolver-file.ts';
 import { kubeletLimitsOf } from '../options/large-clusters.ts';
 import type { CheckedOptions } from '../options/options.ts';
 import { type BlueprintOptions, dataPath, networksOfCluster } from './blueprint.ts';
-import { nodesFolder, volumesFolder } from './data-folder.ts';
 import { nameServerPlace, proxyArgs, tunnelCredentials } from './machine.ts';
 import { apiServerPath, firstOfMachine, nodeName } from './names.ts';
 import { nodeAddress } from './networks.ts';

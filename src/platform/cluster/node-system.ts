@@ -12,6 +12,7 @@ import { pathToFileURL } from 'node:url';
 import type { Environment, OperatingSystem } from '../../cluster/options/environment.ts';
 import { readAcceptedKeys, readTokenKey } from '../data-directory/token-keys.ts';
 import { importModules } from '../io/modules.ts';
+import { dataFileProblem } from '../io/output-file.ts';
 import { readTextFile } from '../io/text-file.ts';
 import { system } from '../system/system.ts';
 import { userShell } from '../system/user-shell.ts';
@@ -34,6 +35,7 @@ export const nodeSystem: OperatingSystem = {
     if (!existsSync(path)) return null;
     return statSync(path).isDirectory() ? 'folder' : 'file';
   },
+  dataFileProblem,
   readTextFile,
   listenablePort,
 };

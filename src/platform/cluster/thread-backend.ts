@@ -11,7 +11,7 @@ import type { DataFolder } from '../../cluster/topology/data-folder.ts';
 import type { ClusterIdentity } from '../../cluster/topology/identity.ts';
 import { MemberList } from '../../cluster/topology/member-list.ts';
 import { etcdPath, listenHost, machineOf, ownThread, registryPath } from '../../cluster/topology/names.ts';
-import { fullMessage, persistentFolder, temporaryFolder } from '../data-directory/data-folder.ts';
+import { explainFullDisk, fullMessage, persistentFolder, temporaryFolder } from '../data-directory/data-folder.ts';
 import type { EtcdClaim } from '../data-directory/etcd-claim.ts';
 import { openEtcdAccess } from '../data-directory/etcd-files.ts';
 import type { EtcdHold } from '../data-directory/etcd-hold.ts';
@@ -73,7 +73,7 @@ function machineParts(
   return {
     identity,
     async saveIdentity() {
-      if (dataDirectory !== null) await saveIdentity(dataDirectory, identity);
+      if (dataDirectory !== null) await saveIdentity(dataDirectory, identity).catch(explainFullDisk(dataDirectory));
     },
     replicaFiles: replicaFilesIn(folder.path),
     blueprint: { machineResolver: machineResolver(), ...secret },
@@ -132,6 +132,7 @@ async function openDataFolder(options: CheckedOptions, claim: EtcdClaim | null):
       ? temporaryFolder(name, elsewhere)
       : persistentFolder(dataDirectory, {
           etcd: elsewhere,
+          segmentBytesMax: options.store.segmentBytesMax,
           checkLogs: (stored) => checkLogs(dataDirectory, stored, options),
         }));
   } catch (error) {

@@ -1,50 +1,39 @@
 /**
- * The folder with the files of a cluster: its data directory, or a temporary folder.
- *
- *   cluster.json    the cluster's id, its masters (member-list.ts), and whether its first start was finished
- *   identity.json   certificate authority, token, ports (identity.ts)
- *   kubeconfig      for kubectl
- *   lock            names the process that uses the folder; lock.held is locked by it (process-lock.ts)
- *   reserve         space for the files above, so that a cluster can start on a full disk
- *   master-N/       the log of a replica; removed when that master leaves, but kept when a recovery replaces it
- *   watermark.ID    how far the log of a replica has come, to notice an older copy of its folder
- *   before-upgrade/ a copy from before the first start of this version, if its quota was in doubt (log-checks.ts)
- *   nodes/          the files of real programs in pods; removed at the next start
- *   volumes/        persistent volumes of real programs
- *   registry/       images that were pushed to the cluster's own registry
- *   etcd/           certificates for clients of etcd
- *   webhooks/       certificate and key for the user's webhook server (webhooks.ts)
- *   extensions/     certificate and key for the user's extension API server (extensions.ts)
+ * The folder with the files of a cluster: its data directory, or a temporary folder. src/base/data-layout.ts lists them.
  *
  * A cluster serves only after `cluster.json` says that it is founded and each master has a log (bootstrap.ts). If the
  * first start was interrupted before that, no write was acknowledged, and the next start begins again. After the
  * founding, a log must never be missing, because a replica without its log could vote twice.
  */
 import { randomBytes } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { chmod, mkdir, readdir, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { must } from '../../base/assert.ts';
-import { hasPart } from '../../cluster/core/options/control-plane.ts';
-import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import {
-  type DataFolder,
-  etcdFolder,
-  extensionsFolder,
+  clusterFileName,
+  clusterRemains,
   nodesFolder,
-  registryFolder,
-  volumesFolder,
-  webhooksFolder,
-} from '../../cluster/topology/data-folder.ts';
+  ownFile,
+  ownFolders,
+  replicaFile,
+  replicaFolder,
+} from '../../base/data-layout.ts';
+import { ClusterOptionsError } from '../../cluster/options/options.ts';
+import type { DataFolder } from '../../cluster/topology/data-folder.ts';
 import { firstMemberList, type MemberListRecord } from '../../cluster/topology/member-list.ts';
 import type { EtcdOwner } from '../../store/etcd/client/suitability.ts';
-import { segmentLengthsFile } from '../../store/replica/segment-lengths.ts';
+import { segmentBytesMax as segmentBytesDefault } from '../../store/replica/limits.ts';
 import { isNoSpace } from '../io/disk/no-space.ts';
+import { dataFileProblem } from '../io/output-file.ts';
 import { removeTree } from '../system/files.ts';
+import { typedWord } from '../system/user-shell.ts';
 import { servedMembership, writeBootstrapLogs } from './bootstrap.ts';
+import { acceptLiveCopy } from './copied-directory.ts';
 import { readKept, writeKept } from './kept-file.ts';
 import { claimNetworks, type NetworkClaim } from './network-claim.ts';
 import { lockFolder } from './process-lock.ts';
-import { watermarkPath } from './replica-files.ts';
+import { clusterIdsOfLogs, watermarkPath } from './replica-files.ts';
+import { interruptedRestore, unmarkRestore } from './restore-marker.ts';
 import { makeTemporaryFolder, removeTemporaryFolder } from './temporary-folders.ts';
 
 interface ClusterFile {
@@ -78,6 +67,10 @@ export interface FolderOptions {
   readonly etcd?: DataElsewhere | null;
   /** The id of the cluster if the folder has none. */
   readonly newId?: string | undefined;
+  /** A restore opens the folder, and replaces what an interrupted one has left. See `checkRestorable`. */
+  readonly isRestore?: boolean;
+  /** The size at which the replicas begin a new segment. */
+  readonly segmentBytesMax?: number | undefined;
   /** Is called for an existing cluster with a store of its own, before the start is recorded. */
   readonly checkLogs?: (cluster: StoredCluster) => Promise<LogVerdict>;
 }
@@ -89,24 +82,8 @@ export interface DataElsewhere {
   readonly owner: EtcdOwner | null;
 }
 
-const clusterFileName = 'cluster.json';
 const reserveName = 'reserve';
 const reserveBytes = 256 * 1024;
-export const upgradeCopyFolder = 'before-upgrade';
-export const replicaFolder = /^master-\d+$/;
-const replicaFile = /^(master-|watermark\.)\d+$/;
-/** Files of this module, and temporary files that a killed process may have left. */
-const ownFile = /^(cluster\.json|identity\.json|kubeconfig|lock|reserve|watermark)(\..*)?$/;
-
-const ownFolders: ReadonlySet<string> = new Set([
-  upgradeCopyFolder,
-  nodesFolder,
-  volumesFolder,
-  registryFolder,
-  etcdFolder,
-  webhooksFolder,
-  extensionsFolder,
-]);
 
 /** Makes a folder that is removed when the cluster stops. */
 export async function temporaryFolder(name: string, etcd: DataElsewhere | null = null): Promise<DataFolder> {
@@ -128,28 +105,26 @@ export async function temporaryFolder(name: string, etcd: DataElsewhere | null =
 }
 
 /**
- * Opens a data directory. Throws ClusterOptionsError if another process uses it, or if it has logs but no cluster.json.
+ * Opens a data directory. Throws ClusterOptionsError if another process uses it, or if it has only a part of a cluster.
  */
 export async function persistentFolder(path: string, options: FolderOptions = {}): Promise<DataFolder> {
-  const { etcd = null, newId, checkLogs } = options;
-  await mkdir(path, { recursive: true, mode: 0o700 });
-  const lock = await mustLock(path);
+  const { etcd = null, newId, checkLogs, segmentBytesMax = segmentBytesDefault } = options;
+  refuseNested(path);
+  // A copy has the lock file if it was made while the cluster ran.
+  const wasRunning = existsSync(join(path, 'lock'));
+  const lock = await mkdir(path, { recursive: true, mode: 0o700 })
+    .then(() => mustLock(path))
+    .catch(explainFullDisk(path));
   let networks: NetworkClaim | undefined;
   const cleanUp = (): Promise<void> => lock.release().finally(networks?.release);
   try {
     await rm(join(path, reserveName), { force: true });
-    const written = await readCluster(path);
     const replicas = (await readdir(path)).filter((name) => replicaFolder.test(name));
-    if (written === null && replicas.length > 0) {
-      const found = replicas.join(', ');
-      throw new ClusterOptionsError(
-        `${path} holds ${found} but no ${clusterFileName}: it cannot be told which cluster's`,
-      );
-    }
-    const known = written?.isFounded === false ? await foundedLate(path, written, replicas) : written;
+    const known = await examine(path, replicas, options);
     const isExisting = known?.isFounded === true;
     const { ino: inode } = await stat(path);
-    if (isExisting && known.inode !== undefined && known.inode !== inode) await acceptCopy(path, rosterOf(known));
+    const isCopy = isExisting && known.inode !== undefined && known.inode !== inode;
+    if (isCopy && wasRunning) await acceptLiveCopy(path, rosterOf(known), segmentBytesMax);
     if (isExisting) checkStore(path, known, etcd);
     const verdict = isExisting && etcd === null ? await checkLogs?.({ ...known, roster: rosterOf(known) }) : undefined;
     const formerQuotaBytes = verdict?.isFinal ? verdict.formerQuotaBytes : isExisting ? known.formerQuotaBytes : null;
@@ -178,7 +153,7 @@ export async function persistentFolder(path: string, options: FolderOptions = {}
       keepReserve: () => writeReserve(join(path, reserveName)),
       formerQuotaBytes: verdict?.formerQuotaBytes,
       notes: verdict?.notes ?? [],
-      saveRoster: save,
+      saveRoster: (masters) => save(masters).catch(explainFullDisk(path)),
       eraseReplica: async (master) => {
         for (const file of [join(path, master), watermarkPath(path, master)]) await removeTree(file);
       },
@@ -186,19 +161,74 @@ export async function persistentFolder(path: string, options: FolderOptions = {}
     };
   } catch (error) {
     await cleanUp();
-    if (isNoSpace(error)) throw new ClusterOptionsError(fullMessage(path));
-    throw error;
+    return explainFullDisk(path)(error);
   }
 }
 
-/** Locks the data directory of a founded cluster during `use`. Changes nothing itself. */
+/** Resolves with the content of `cluster.json`. Throws ClusterOptionsError if the folder has only a part of a cluster. */
+async function examine(path: string, replicas: readonly string[], options: FolderOptions): Promise<ClusterFile | null> {
+  const written = await readCluster(path);
+  if (written?.isFounded === true) {
+    await unmarkRestore(path);
+    return written;
+  }
+  if (options.isRestore === true) return null;
+  await refuseInterruptedRestore(path, written);
+  if (written !== null) return foundedLate(path, written, replicas);
+  // With an etcd, the folder has no data to lose, and the etcd knows the id of the cluster.
+  const remains = options.etcd ? replicas : clusterRemains(await readdir(path));
+  if (remains.length === 0) return null;
+  const remedy =
+    replicas.length > 0
+      ? `Put it back from a copy, or ${recoveryAdvice(path)}`
+      : 'Put the missing files back from a copy, or restore a backup into another folder with `threemaster snapshot restore`. For a new cluster, use an empty folder';
+  throw new ClusterOptionsError(
+    `${path} has ${remains.join(', ')} but no ${clusterFileName}. Nothing was changed. ${remedy}`,
+  );
+}
+
+async function refuseInterruptedRestore(path: string, written: ClusterFile | null): Promise<void> {
+  const command = await interruptedRestore(path, written !== null);
+  if (command === null) return;
+  throw new ClusterOptionsError(
+    `the restore of a snapshot into ${path} was interrupted, so its data are incomplete. Run it again: ${command}`,
+  );
+}
+
+function recoveryAdvice(path: string): string {
+  return `rebuild the cluster from the logs: threemaster recover --data-dir ${typedWord(path)}`;
+}
+
+/** Throws ClusterOptionsError if the folder is a part of another data directory. */
+function refuseNested(path: string): void {
+  const problem = dataFileProblem(path);
+  if (problem !== null) throw new ClusterOptionsError(problem);
+}
+
+/** Throws ClusterOptionsError unless a restore can use the folder without destroying anything. */
+export async function checkRestorable(path: string): Promise<void> {
+  refuseNested(path);
+  const written = await readCluster(path);
+  if (written?.isFounded !== true && (await interruptedRestore(path, written !== null)) !== null) return;
+  const remains = clusterRemains(await readdir(path).catch(() => []));
+  if (written?.isFounded !== true && remains.length === 0) return;
+  const found = [...(written === null ? [] : [clusterFileName]), ...remains].join(', ');
+  throw new ClusterOptionsError(`${path} has a cluster already (${found}): use another folder`);
+}
+
+/**
+ * Locks the data directory of a founded cluster during `use`. Changes nothing itself. If `cluster.json` is missing, the
+ * roster is empty, and the id comes from the logs.
+ */
 export async function withStoppedCluster<Result>(
   path: string,
   use: (cluster: StoredCluster & Pick<DataFolder, 'saveRoster'>) => Promise<Result>,
 ): Promise<Result> {
+  // Locking creates files, which must not happen in an unrelated folder.
+  await foundedCluster(path);
   const lock = await mustLock(path);
   try {
-    const known = must(await readCluster(path), 'the folder has a cluster');
+    const known = await foundedCluster(path);
     checkStore(path, known, null);
     return await use({
       ...known,
@@ -210,21 +240,24 @@ export async function withStoppedCluster<Result>(
   }
 }
 
+async function foundedCluster(path: string): Promise<ClusterFile> {
+  const written = await readCluster(path);
+  if (written?.isFounded === true) return written;
+  await refuseInterruptedRestore(path, written);
+  const [clusterId, ...others] = written === null ? await clusterIdsOfLogs(path) : [];
+  if (clusterId === undefined) {
+    throw new ClusterOptionsError(`expected the data directory of a cluster, but ${path} has no cluster`);
+  }
+  if (others.length === 0) return { clusterId, masters: 0, isFounded: true };
+  throw new ClusterOptionsError(
+    `${path} has no ${clusterFileName}, and its logs belong to different clusters (${[clusterId, ...others].join(', ')}). Move the folders of the other clusters' masters away`,
+  );
+}
+
 async function mustLock(path: string): Promise<{ release(): Promise<void> }> {
   const outcome = await lockFolder(path);
   if (outcome.type !== 'taken') return outcome.lock;
   throw new ClusterOptionsError(`the data directory ${path} is in use by ${outcome.holder}; ${outcome.remedy}`);
-}
-
-/**
- * Lets a cluster start from a copy of its data directory that was made while it ran. The log of a single master is
- * whole up to the time at which it was copied, but the lengths of its segments were copied later. Several masters need
- * their lengths: their logs were copied one after another, and together might have forgotten an acknowledged write.
- */
-async function acceptCopy(path: string, { masters }: MemberListRecord): Promise<void> {
-  const [only, ...others] = masters.filter((master) => hasPart(master, 'store')).map(({ name }) => name);
-  if (only === undefined || others.length > 0) return;
-  for (const file of [join(path, only, segmentLengthsFile), watermarkPath(path, only)]) await rm(file, { force: true });
 }
 
 /** Throws ClusterOptionsError if the data of the cluster in this folder are not where the options say. */
@@ -266,7 +299,14 @@ async function foundedLate(path: string, found: ClusterFile, replicas: readonly 
 }
 
 export function fullMessage(path: string): string {
-  return `the disk of ${path} is full. The data are whole; free some space and start again`;
+  return `the disk of ${path} is full. The data are whole; free some space and try again`;
+}
+
+/** Returns a handler that throws an error again, with a remedy if the disk is full. */
+export function explainFullDisk(path: string): (error: unknown) => never {
+  return (error) => {
+    throw isNoSpace(error) ? Object.assign(new ClusterOptionsError(fullMessage(path)), { cause: error }) : error;
+  };
 }
 
 /**
@@ -276,7 +316,7 @@ export function fullMessage(path: string): string {
 export async function removeDataFolder(path: string): Promise<void> {
   const names = await readdir(path).catch(() => []);
   for (const name of names) {
-    const isOwnFolder = replicaFolder.test(name) || ownFolders.has(name);
+    const isOwnFolder = replicaFolder.test(name) || ownFolders.includes(name);
     if (ownFile.test(name) || isOwnFolder) await removeTree(join(path, name));
   }
   if ((await readdir(path).catch(() => ['?'])).length === 0) await rm(path, { recursive: true });
@@ -308,7 +348,7 @@ function readCluster(path: string): Promise<ClusterFile | null> {
   return readKept({
     path: join(path, clusterFileName),
     fields: ['clusterId', 'masters', 'isFounded'],
-    remedy: 'Put it back from a copy of the data directory: it tells whose logs these are',
+    remedy: `Put it back from a copy of the data directory, or remove it and ${recoveryAdvice(path)}`,
   });
 }
 

@@ -1,8 +1,8 @@
 /** The files with which clients such as etcdctl reach a cluster's store: certificates and a key. */
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { etcdFolder } from '../../base/data-layout.ts';
 import type { EtcdAccess } from '../../cluster/access.ts';
-import { etcdFolder } from '../../cluster/topology/data-folder.ts';
 import type { ClusterIdentity } from '../../cluster/topology/identity.ts';
 
 /**

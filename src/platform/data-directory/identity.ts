@@ -23,7 +23,7 @@ type KeptIdentity = Pick<ClusterIdentity, 'certificates' | 'adminToken' | 'ports
 const subjectKeyIdentifier = Buffer.from('0603551d0e', 'hex');
 const fileName = 'identity.json';
 const renewal =
-  'remove it: then the cluster gets a new authority and new tokens, and every kubeconfig of before is refused';
+  'remove it and the file kubeconfig beside it: then the cluster gets a new authority and new tokens, and every kubeconfig of before is refused';
 
 /** Makes a new identity. `address` is the address of the Service `kubernetes`. */
 export async function makeIdentity(address?: string): Promise<ClusterIdentity> {

@@ -5,11 +5,9 @@
  */
 
 import { createHash } from 'node:crypto';
-import { open, readFile, rm } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { readFile } from 'node:fs/promises';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
-import { syncFolder } from '../io/disk/sync-folder.ts';
-import { replaceFile } from '../system/files.ts';
+import { writeDurably } from '../io/disk/durable-file.ts';
 
 export interface KeptFile {
   readonly path: string;
@@ -35,26 +33,14 @@ export async function readKept<Content extends object>({ path, fields, remedy }:
   const missing = fields.find((field) => content[field] === undefined);
   if (missing !== undefined) return refuse(`expected a field ${JSON.stringify(missing)}`);
   if (checksum !== undefined && checksum !== checksumOf(content)) {
-    return refuse('it does not match its checksum (who changed it by hand takes the field "checksum" out)');
+    return refuse('it does not match its checksum (if you edited it on purpose, remove the field "checksum")');
   }
   return content as Content;
 }
 
 /** Writes a file that only its owner can read. Resolves when the content is durable. */
-export async function writeKept(path: string, content: object): Promise<void> {
-  const draft = `${path}.draft`;
-  const file = await open(draft, 'w', 0o600);
-  try {
-    await file.writeFile(JSON.stringify({ ...content, checksum: checksumOf(content) }, null, 2));
-    await file.sync();
-  } catch (error) {
-    await rm(draft, { force: true });
-    throw error;
-  } finally {
-    await file.close();
-  }
-  await replaceFile(draft, path);
-  await syncFolder(dirname(path));
+export function writeKept(path: string, content: object): Promise<void> {
+  return writeDurably(path, JSON.stringify({ ...content, checksum: checksumOf(content) }, null, 2));
 }
 
 function parsed(text: string): unknown {

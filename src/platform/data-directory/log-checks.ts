@@ -3,9 +3,18 @@
  * against its watermark. That is not enough if the watermarks are from another time, or if an earlier version wrote
  * none. Only then are the logs read here.
  */
-import { cp, mkdir, readdir, readFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { existsSync } from 'node:fs';
+import { mkdir, readdir, readFile, stat } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import type { WallMs } from '../../base/brand.ts';
+import {
+  clusterFileName,
+  identityFileName,
+  kubeconfigFileName,
+  replicaFolder,
+  upgradeCopyFolder,
+  upgradeDraftFolder,
+} from '../../base/data-layout.ts';
 import { hasPart } from '../../cluster/core/options/control-plane.ts';
 import type { CheckedOptions } from '../../cluster/options/options.ts';
 import { ClusterOptionsError } from '../../cluster/options/options-error.ts';
@@ -15,16 +24,20 @@ import type { MemberListRecord } from '../../cluster/topology/member-list.ts';
 import { replicaIdOf } from '../../cluster/topology/names.ts';
 import { segmentLengthsFile } from '../../store/replica/segment-lengths.ts';
 import { forgetfulMajority } from '../../store/replica/surviving-log.ts';
+import { writeDurably } from '../io/disk/durable-file.ts';
+import { syncFolder } from '../io/disk/sync-folder.ts';
+import { removeTree, replaceFile } from '../system/files.ts';
 import { typedWord } from '../system/user-shell.ts';
-import { type LogVerdict, replicaFolder, type StoredCluster, upgradeCopyFolder } from './data-folder.ts';
+import type { LogVerdict, StoredCluster } from './data-folder.ts';
 import { replicaFilesIn, watermarkPath } from './replica-files.ts';
 
-/** Throws ClusterOptionsError if a start could lose writes. */
+/** Throws ClusterOptionsError if a start could lose writes or the identity. */
 export async function checkLogs(
   path: string,
   { clusterId, roster, formerQuotaBytes }: StoredCluster,
   options: CheckedOptions,
 ): Promise<LogVerdict> {
+  checkIdentity(path);
   const remedy = `Go on with the newest log: threemaster recover --data-dir ${typedWord(path)}`;
   const unlisted = await unlistedMasters(path, clusterId, roster);
   if (unlisted.length > 0) {
@@ -72,13 +85,47 @@ async function hasOwnWatermark(path: string, master: string): Promise<boolean> {
   return watermark !== '' && watermark === (await read(join(path, master, segmentLengthsFile)));
 }
 
-/** Makes a data directory with the logs as they are. Resolves with a sentence about it. */
+/**
+ * Throws ClusterOptionsError if the CA and the tokens are lost although clients have got them. Deleting the kubeconfig,
+ * which is useless without them, is how the user accepts new ones.
+ */
+function checkIdentity(path: string): void {
+  const identity = join(path, identityFileName);
+  const kubeconfig = join(path, kubeconfigFileName);
+  if (existsSync(identity) || !existsSync(kubeconfig)) return;
+  throw new ClusterOptionsError(
+    `${identity} is missing, which has the CA and the tokens of the cluster. Nothing was changed. Put it back from a copy. Or delete ${kubeconfig} and start again: the cluster then keeps its data and gets a new CA and new tokens, so existing kubeconfigs stop working`,
+  );
+}
+
+/**
+ * Makes a data directory with the logs as they are. It gets its name only when it is complete. One that an interrupted
+ * upgrade has made is kept, because the user may have started it. Resolves with a sentence about it.
+ */
 async function keepCopy(path: string, masters: readonly string[]): Promise<string> {
   const copy = join(path, upgradeCopyFolder);
-  await mkdir(copy, { recursive: true, mode: 0o700 });
-  const names = (await readdir(path)).filter(
-    (name) => masters.includes(name) || /^(cluster|identity)\.json$/.test(name),
-  );
-  for (const name of names) await cp(join(path, name), join(copy, name), { recursive: true });
+  if (!existsSync(copy)) {
+    const draft = join(path, upgradeDraftFolder);
+    await removeTree(draft);
+    await mkdir(draft, { mode: 0o700 });
+    const wanted = [clusterFileName, identityFileName, ...masters];
+    try {
+      for (const name of await readdir(path)) {
+        if (wanted.includes(name)) await copyDurably(join(path, name), join(draft, name));
+      }
+    } catch (error) {
+      await removeTree(draft);
+      throw error;
+    }
+    await replaceFile(draft, copy);
+    await syncFolder(path);
+  }
   return `If the quota was another one, start the copy in ${copy} with store.formerQuotaBytes. Otherwise delete that copy.`;
+}
+
+async function copyDurably(source: string, target: string): Promise<void> {
+  if (!(await stat(source)).isDirectory()) return writeDurably(target, await readFile(source));
+  await mkdir(target, { mode: 0o700 });
+  for (const name of await readdir(source)) await copyDurably(join(source, name), join(target, name));
+  await syncFolder(dirname(target));
 }

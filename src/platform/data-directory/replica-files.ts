@@ -1,10 +1,12 @@
 /** The files of the replicas of a cluster, for those who read or write them while the replicas do not run. */
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { replicaFolder } from '../../base/data-layout.ts';
 import type { ReplicaFiles } from '../../cluster/topology/data-folder.ts';
 import { replicaIdOf } from '../../cluster/topology/names.ts';
 import { readDirectory } from '../../store/replica/disk-plan.ts';
 import { segmentLengthsFile, watermarkFile } from '../../store/replica/segment-lengths.ts';
+import { readWalRecord } from '../../store/replica/wal-record.ts';
 import { syncFolder } from '../io/disk/sync-folder.ts';
 import { writeLog } from './bootstrap.ts';
 
@@ -22,6 +24,18 @@ export function replicaFilesIn(path: string): ReplicaFiles {
 
 export function watermarkPath(path: string, master: string): string {
   return join(path, master, watermarkFile(replicaIdOf(master)));
+}
+
+/** Resolves with the ids of the clusters that the headers of the segments name. */
+export async function clusterIdsOfLogs(path: string): Promise<readonly string[]> {
+  const ids = new Set<string>();
+  for (const master of (await readdir(path).catch(() => [])).filter((name) => replicaFolder.test(name))) {
+    for (const { file } of readDirectory(await readdir(join(path, master))).segments) {
+      const first = readWalRecord(await readFile(join(path, master, file)), 0, 0);
+      if (first.type === 'record' && first.record.type === 'header') ids.add(first.record.header.clusterId);
+    }
+  }
+  return [...ids];
 }
 
 async function readLogFiles(path: string, master: string): Promise<ReadonlyMap<string, Uint8Array>> {

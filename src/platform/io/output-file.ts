@@ -1,14 +1,20 @@
 /** Prepares the files that users name for output. */
-import { mkdirSync, statSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { mkdirSync, readdirSync, readFileSync, readlinkSync, realpathSync, statSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { clusterFileName, ownFile, ownFolders, replicaFolder, restoreMarkerName } from '../../base/data-layout.ts';
 import { TextFileError } from './text-file.ts';
+
+/** As many symbolic links as Linux follows. */
+const linksMax = 40;
 
 /**
  * Creates the folder of a file. Call it before the work whose result goes there. Throws TextFileError if no file can
- * have this path.
+ * have this path, or if it belongs to a data directory.
  */
 export function prepareOutputFile(file: string): void {
   const path = resolve(file);
+  const problem = dataFileProblem(path);
+  if (problem !== null) throw new TextFileError(problem);
   prepareOutputFolder(dirname(path));
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) {
     throw new TextFileError(`${path} is a folder: name a file in it`, 'EISDIR');
@@ -23,5 +29,53 @@ export function prepareOutputFolder(folder: string): void {
     const { code = '', message } = error as NodeJS.ErrnoException;
     const reason = code === 'EEXIST' || code === 'ENOTDIR' ? 'a file is in its place' : message;
     throw new TextFileError(`the folder ${resolve(folder)} cannot be created: ${reason}`, code);
+  }
+}
+
+/**
+ * Returns why nothing may be written to a path, if it is or could become a file of a data directory. Otherwise returns
+ * null: users may keep files of their own there, such as backups.
+ */
+export function dataFileProblem(path: string): string | null {
+  // A rename replaces a symbolic link itself, and a write changes its target.
+  const owner = dataDirectoryOf(resolve(path)) ?? dataDirectoryOf(realPathOf(resolve(path)));
+  if (owner === null) return null;
+  return `${resolve(path)} belongs to the data directory ${owner}, and writing there could destroy its cluster. Choose a path outside of that directory`;
+}
+
+function dataDirectoryOf(path: string): string | null {
+  const isFile = orNull(() => statSync(path).isFile()) === true;
+  for (let entry = path; dirname(entry) !== entry; entry = dirname(entry)) {
+    // The file systems of macOS and Windows ignore case.
+    const name = basename(entry).toLowerCase();
+    const isOwn = ownFile.test(name) || replicaFolder.test(name) || (isFile && ownFolders.includes(name));
+    if (isOwn && isDataDirectory(dirname(entry))) return dirname(entry);
+  }
+  return null;
+}
+
+/** Also recognizes a data directory whose `cluster.json` is lost or damaged. */
+function isDataDirectory(folder: string): boolean {
+  const namesIn = (...parts: string[]): string[] => orNull(() => readdirSync(join(folder, ...parts))) ?? [];
+  const hasLog = (name: string): boolean =>
+    replicaFolder.test(name) && namesIn(name).some((file) => file.startsWith('segment-'));
+  if (namesIn().some((name) => name === restoreMarkerName || hasLog(name))) return true;
+  return orNull(() => readFileSync(join(folder, clusterFileName), 'utf8'))?.includes('"isFounded"') === true;
+}
+
+/** Resolves all symbolic links, also if the path or the target of a link does not exist yet. */
+function realPathOf(path: string, linksLeft = linksMax): string {
+  const real = orNull(() => realpathSync.native(path));
+  if (real !== null || dirname(path) === path) return real ?? path;
+  const folder = realPathOf(dirname(path), linksLeft);
+  const target = linksLeft === 0 ? null : orNull(() => readlinkSync(path));
+  return target === null ? join(folder, basename(path)) : realPathOf(resolve(folder, target), linksLeft - 1);
+}
+
+function orNull<Result>(read: () => Result): Result | null {
+  try {
+    return read();
+  } catch {
+    return null;
   }
 }

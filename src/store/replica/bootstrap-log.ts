@@ -30,14 +30,16 @@ export interface InheritedState extends Backup {
  */
 export const revisionBump = 1_000_000_000;
 
+/** The index of the snapshot with the inherited data. Index 1 is an empty store. */
+export const restoredIndex = 2 as LogIndex;
+
 /** The only key that is written in the revision after the jump. */
 export const markerKey = '/threemaster/restored';
 
 /** Returns the writes for a founding replica of a cluster that begins with data from elsewhere. */
 export function restoredLog(owner: LogOwner, membership: Membership, inherited: InheritedState): readonly DiskWrite[] {
   const { base, hardState } = raftStart({ type: 'found', membership });
-  // Index 1 is an empty store.
-  const index = (base.index + 1) as LogIndex;
+  const index = restoredIndex;
   const term = Math.max(base.term, inherited.term) as Term;
   const snapshot = { ...base, index, term };
   const unused = { segmentBytesMax: 0, snapshotEveryEntries: 0, snapshotEveryBytes: 0 };

@@ -3,14 +3,18 @@
  * keep their uids and resourceVersions.
  */
 
-import { readFile } from 'node:fs/promises';
+import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { identityFileName } from '../../../base/data-layout.ts';
 import { apiServerAddress } from '../../../base/service-network.ts';
 import { writeLog } from '../../../platform/data-directory/bootstrap.ts';
-import { mastersIn, persistentFolder } from '../../../platform/data-directory/data-folder.ts';
+import { checkRestorable, persistentFolder } from '../../../platform/data-directory/data-folder.ts';
 import { loadIdentity } from '../../../platform/data-directory/identity.ts';
+import { markRestore, unmarkRestore } from '../../../platform/data-directory/restore-marker.ts';
+import { isNoSpace } from '../../../platform/io/disk/no-space.ts';
 import { unreadableText } from '../../../platform/io/text-file.ts';
 import { system } from '../../../platform/system/system.ts';
+import { typedWord } from '../../../platform/system/user-shell.ts';
 import { defaultEtcdPrefix } from '../../../store/etcd/client/key-space.ts';
 import { readSnapshotFile, type SavedState } from '../../../store/etcd/snapshot-reader.ts';
 import { membershipOf } from '../../../store/raft/membership.ts';
@@ -40,21 +44,30 @@ export interface RestoredSnapshot {
   readonly warnings: readonly string[];
 }
 
-/** Throws ClusterOptionsError if the file is no snapshot, or if the data directory has a cluster. */
+/** Throws ClusterOptionsError if the file is no snapshot, or if the data directory has a cluster or its remains. */
 export async function restoreSnapshot(
   file: string,
   { dataDirectory, masters, prefix = defaultEtcdPrefix }: RestoreOptions,
 ): Promise<RestoredSnapshot> {
-  // Opening the folder would count as a start of its cluster.
-  if ((await mastersIn(dataDirectory)) !== null) throw occupied(dataDirectory);
+  await checkRestorable(dataDirectory);
   const saved = await read(file);
   const restored = restoredKeys(saved.keyValues, prefix);
   if (restored === null)
-    throw new ClusterOptionsError(`${file} has no cluster under the prefix ${prefix}: use --prefix`);
+    throw new ClusterOptionsError(`${file} has no cluster under the prefix ${prefix}: use --etcd-prefix`);
   const { revision, leases, renumberedLeases, etcdUsers } = saved;
   const { keyValues, leftOut } = restored;
   const clusterId = restored.clusterId ?? saved.clusterId ?? undefined;
-  await found({ dataDirectory, masters, clusterId, revision, keyValues, leases });
+  const prefixFlag = prefix === defaultEtcdPrefix ? '' : ` --etcd-prefix ${typedWord(prefix)}`;
+  const command = `threemaster snapshot restore ${typedWord(file)} --data-dir ${typedWord(dataDirectory)} --masters ${masters}${prefixFlag}`;
+  try {
+    await markRestore(dataDirectory, command);
+    await found({ dataDirectory, masters, clusterId, revision, keyValues, leases });
+  } catch (error) {
+    if (!isNoSpace(error) && !isNoSpace((error as Error).cause)) throw error;
+    throw new ClusterOptionsError(
+      `the disk of ${dataDirectory} is full, so the restore is incomplete. Free some space and run it again: ${command}`,
+    );
+  }
   const warnings = [
     ...(etcdUsers.length === 0
       ? []
@@ -63,10 +76,6 @@ export async function restoreSnapshot(
     ...leftOut.map(({ key, reason }) => `${key} ${reason}, and is left out`),
   ];
   return { keys: keyValues.length, leases: leases.length, ignored: leftOut.map(({ key }) => key), warnings };
-}
-
-function occupied(dataDirectory: string): ClusterOptionsError {
-  return new ClusterOptionsError(`${dataDirectory} has a cluster already: use another folder`);
 }
 
 async function read(file: string): Promise<SavedState> {
@@ -88,9 +97,10 @@ interface Founding extends Backup {
 
 /** Writes the logs of the masters, and then marks the directory as one of a cluster. */
 async function found({ dataDirectory, masters, clusterId, ...backup }: Founding): Promise<void> {
-  const folder = await persistentFolder(dataDirectory, { newId: clusterId });
+  const folder = await persistentFolder(dataDirectory, { newId: clusterId, isRestore: true });
   try {
-    if (folder.isExisting) throw occupied(dataDirectory);
+    // Another process has founded a cluster here since the check.
+    if (folder.isExisting) throw new ClusterOptionsError(`${dataDirectory} has a cluster already: use another folder`);
     const roster = firstMemberList(masters);
     const replicas = roster.masters.map(({ name }) => replicaIdOf(name));
     const membership = membershipOf(replicas);
@@ -100,8 +110,11 @@ async function found({ dataDirectory, masters, clusterId, ...backup }: Founding)
       await writeLog(join(dataDirectory, name), restoredLog(log, membership, inherited));
     }
     const { services } = networksOf(folder.clusterId, system.hasLoopbackNetwork);
+    // An interrupted restore of another file may have left one for other addresses.
+    await rm(join(dataDirectory, identityFileName), { force: true });
     await loadIdentity(dataDirectory, undefined, apiServerAddress(services));
     await folder.found(roster, membership);
+    await unmarkRestore(dataDirectory);
   } finally {
     await folder.cleanUp();
   }

@@ -4,10 +4,10 @@
  */
 
 import { createHash } from 'node:crypto';
-import { rm, writeFile } from 'node:fs/promises';
 import { kubernetesKeys } from '../../../control-plane/apiserver/objects/storage/kubernetes-keys.ts';
+import { writeDurably } from '../../../platform/io/disk/durable-file.ts';
+import { isNoSpace } from '../../../platform/io/disk/no-space.ts';
 import { prepareOutputFile } from '../../../platform/io/output-file.ts';
-import { replaceFile } from '../../../platform/system/files.ts';
 import { defaultEtcdPrefix, KeySpace } from '../../../store/etcd/client/key-space.ts';
 import { ownerBytes, ownerKey } from '../../../store/etcd/client/suitability.ts';
 import { snapshotFile } from '../../../store/etcd/snapshot-file.ts';
@@ -48,14 +48,12 @@ export async function saveSnapshot(sources: SnapshotSources, clusterId: string, 
   const pages = snapshotFile({ revision, keyValues: [...moved, owner], leases, clusterId });
   const digest = createHash('sha256');
   for (const page of pages) digest.update(page);
-  const draft = `${path}.draft`;
   try {
     prepareOutputFile(path);
-    await writeFile(draft, Buffer.concat([...pages, digest.digest()]), { mode: 0o600 });
-    await replaceFile(draft, path);
+    await writeDurably(path, Buffer.concat([...pages, digest.digest()]));
   } catch (error) {
-    await rm(draft, { force: true }).catch(() => {});
-    throw new ClusterOptionsError(`${path} cannot be written: ${(error as Error).message}`);
+    const reason = isNoSpace(error) ? 'the disk is full. Free some space, or name a file on another disk' : null;
+    throw new ClusterOptionsError(`the snapshot cannot be saved as ${path}: ${reason ?? (error as Error).message}`);
   }
   return { revision, keys: moved.length, ...(survivor === null ? {} : { survivor }) };
 }

@@ -1,0 +1,56 @@
+/**
+ * The names of the files in a data directory.
+ *
+ *   cluster.json        the cluster's id, its masters (member-list.ts), and whether its first start was finished
+ *   identity.json       certificate authority, token, ports (identity.ts)
+ *   kubeconfig          for kubectl
+ *   lock                names the process that uses the folder; lock.held is locked by it (process-lock.ts)
+ *   reserve             space for the files above, so that a cluster can start on a full disk
+ *   restore-incomplete  exists while a snapshot is being restored (restore-marker.ts)
+ *   master-N/           the log of a replica; removed when that master leaves, but kept when a recovery replaces it
+ *   watermark.ID        how far the log of a replica has come, to notice an older copy of its folder
+ *   before-upgrade/     a copy from before the first start of this version, if its quota was in doubt (log-checks.ts)
+ *   nodes/              the files of real programs in pods; removed at the next start
+ *   volumes/            persistent volumes of real programs
+ *   registry/           images that were pushed to the cluster's own registry
+ *   etcd/               certificates for clients of etcd
+ *   webhooks/           certificate and key for the user's webhook server (webhooks.ts)
+ *   extensions/         certificate and key for the user's extension API server (extensions.ts)
+ */
+
+export const clusterFileName = 'cluster.json';
+export const identityFileName = 'identity.json';
+export const kubeconfigFileName = 'kubeconfig';
+export const restoreMarkerName = 'restore-incomplete';
+
+export const upgradeCopyFolder = 'before-upgrade';
+export const upgradeDraftFolder = `${upgradeCopyFolder}.draft`;
+export const nodesFolder = 'nodes';
+export const volumesFolder = 'volumes';
+export const registryFolder = 'registry';
+export const etcdFolder = 'etcd';
+export const webhooksFolder = 'webhooks';
+export const extensionsFolder = 'extensions';
+
+/** All folders except those of replicas. */
+export const ownFolders: readonly string[] = [
+  upgradeCopyFolder,
+  upgradeDraftFolder,
+  nodesFolder,
+  volumesFolder,
+  registryFolder,
+  etcdFolder,
+  webhooksFolder,
+  extensionsFolder,
+];
+
+export const replicaFolder = /^master-\d+$/;
+/** The folder of a replica, or its watermark. */
+export const replicaFile = /^(master-|watermark\.)\d+$/;
+/** The files at the top level, including temporary ones that a killed process may have left. */
+export const ownFile = /^(cluster\.json|identity\.json|kubeconfig|lock|reserve|restore-incomplete|watermark)(\..*)?$/;
+
+/** Returns those of the names in a folder that show that a cluster has existed there. */
+export function clusterRemains(names: readonly string[]): string[] {
+  return names.filter((name) => name === identityFileName || replicaFile.test(name)).sort();
+}
