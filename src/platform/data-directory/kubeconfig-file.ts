@@ -1,7 +1,8 @@
 /** Adds a cluster to the user's own kubeconfig file, which may contain other clusters, and removes it again. */
 
 import { access, chmod, chown, constants, mkdir, readFile, readlink, rm, stat, writeFile } from 'node:fs/promises';
-import { dirname, resolve } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
+import { kubeconfigFileName } from '../../base/data-layout.ts';
 import { decodeText } from '../../base/text-file.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import { yamlErrorText } from '../../cluster/options/yaml-error-text.ts';
@@ -13,6 +14,7 @@ import {
   mergeKubeconfig,
   removeFromKubeconfig,
 } from '../../kubernetes/http/kubeconfig.ts';
+import { dataFileProblem } from '../io/output-file.ts';
 import { readTextFile } from '../io/text-file.ts';
 import { replaceFile } from '../system/files.ts';
 
@@ -43,6 +45,9 @@ const linksMax = 40;
  * before the cluster starts.
  */
 export async function checkFile(path: string): Promise<void> {
+  // Adding an entry does no harm to the kubeconfig of a data directory.
+  const problem = basename(path) === kubeconfigFileName ? null : dataFileProblem(path);
+  if (problem !== null) throw new ClusterOptionsError(problem);
   const file = await open(path);
   const none = { clusters: [], users: [], contexts: [] };
   if (file !== null) edited(path, file.text, (given) => removeFromKubeconfig(given, none));
@@ -61,6 +66,8 @@ export async function checkFile(path: string): Promise<void> {
  * kubeconfig.
  */
 export async function addToFile(path: string, config: Kubeconfig): Promise<void> {
+  // The start may have made a data directory around the file since it was checked.
+  await checkFile(path);
   const file = await open(path);
   if (file === null) return replace(path, plain.encode(formatKubeconfig(config)));
   await replace(path, file.encode(edited(path, file.text, (given) => mergeKubeconfig(given, config))));
