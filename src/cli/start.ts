@@ -22,6 +22,7 @@ import type { OutputFormat, StartRequest } from './core/invocation.ts';
 import { EndSignals, exitCodeOf } from './end-signals.ts';
 import { readEtcdOptions } from './etcd-files.ts';
 import type { Home } from './home.ts';
+import { checkKeptDirectory } from './kept-directory.ts';
 import { type KeptOptions, keptOptions, transientOptions } from './kept-options.ts';
 import { asItIs, type Registration, register } from './registration.ts';
 import { beginRespawn, respawnWhenQuiet } from './standby/respawn.ts';
@@ -121,6 +122,7 @@ export async function serve(
   try {
     if (earlier !== null) await home.clearAfterCrash(earlier);
     const options = await withMastersHeld(chosenOptions(request, earlier?.options), request);
+    if (request.dataDirectory === undefined) await checkKeptDirectory(name, options.dataDirectory);
     if (options.kubeconfigFile !== null) await checkFile(options.kubeconfigFile);
     const beganMs = performance.now();
     progress(`starting cluster ${name}: ${count(options.masters, 'master')}, ${count(options.nodes, 'node')}`);
