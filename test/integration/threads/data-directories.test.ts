@@ -18,7 +18,9 @@ interface Identity {
   readonly adminToken: string;
 }
 
-test.for(['one', 'three'] as const)('directory %s of an earlier version is a cluster that goes on', async (name) => {
+const directories = ['one', 'three', 'quota'] as const;
+
+test.for(directories)('directory %s of an earlier version is a cluster that goes on', async (name) => {
   const folder = await unpack(name);
   const identity = JSON.parse(readFileSync(join(folder, 'identity.json'), 'utf8')) as Identity;
   const { revision, keys } = contentsOf(name);
@@ -40,6 +42,8 @@ test.for(['one', 'three'] as const)('directory %s of an earlier version is a clu
       if (modRevision > revision) expect(`${createRevision} `, key).toBe(expected.slice(0, expected.indexOf(' ') + 1));
       else expect(`${createRevision} ${modRevision} ${digest}`, key).toBe(expected);
     }
+    // The quota of that time has refused this write, and the larger one of this start must not bring it back.
+    expect(found.has('large-2')).toBe(false);
     const wheels = await cluster.api.list('wheels', { namespace: 'shop' });
     expect(wheels.map(({ metadata }) => metadata.name)).toEqual(['front', 'rear']);
     const more = { apiVersion: 'shop.example.com/v1', kind: 'Wheel', metadata: { name: 'spare', namespace: 'shop' } };

@@ -9,6 +9,7 @@ import { expect, test } from 'vitest';
 import { Replay, type ReplayStep } from '../../../actors/store/replay.ts';
 import type { MonotonicMs } from '../../../src/base/brand.ts';
 import { Random } from '../../../src/base/random.ts';
+import { replicaIdOf } from '../../../src/cluster/topology/names.ts';
 import type { StoreArgs } from '../../../src/kubernetes/protocol/args/store.ts';
 import type { DiskCommand, DiskEvent } from '../../../src/runtime/ports/disk-port.ts';
 import { everyKey } from '../../../src/store/mvcc/key-range.ts';
@@ -87,19 +88,22 @@ function contentsIn(start: ReplicaStart, id: ReplicaId, clusterId: string): obje
   return { revision: reply.revision, keys: Object.fromEntries(entries) };
 }
 
-test.for(['one', 'three'] as const)('the logs of directory %s hold what their writer read in them', async (name) => {
-  const folder = await unpack(name);
-  try {
-    const { clusterId } = JSON.parse(readFileSync(join(folder, 'cluster.json'), 'utf8')) as { clusterId: string };
-    const { revision, keys } = contentsOf(name);
-    const masters = readdirSync(folder).filter((file) => file.startsWith('master-'));
-    expect(masters).toHaveLength(name === 'one' ? 1 : 3);
-    for (const [index, master] of masters.entries()) {
-      const id = (index + 1) as ReplicaId;
-      const start = recover(join(folder, master), id, clusterId);
-      expect(contentsIn(start, id, clusterId)).toEqual({ revision, keys });
+test.for(['one', 'three', 'quota'] as const)(
+  'the logs of directory %s hold what their writer read in them',
+  async (name) => {
+    const folder = await unpack(name);
+    try {
+      const { clusterId } = JSON.parse(readFileSync(join(folder, 'cluster.json'), 'utf8')) as { clusterId: string };
+      const { revision, keys } = contentsOf(name);
+      const masters = readdirSync(folder).filter((file) => file.startsWith('master-'));
+      expect(masters).toHaveLength(name === 'one' ? 1 : 3);
+      for (const master of masters) {
+        const id = replicaIdOf(master);
+        const start = recover(join(folder, master), id, clusterId);
+        expect(contentsIn(start, id, clusterId)).toEqual({ revision, keys });
+      }
+    } finally {
+      rmSync(folder, { recursive: true });
     }
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
-});
+  },
+);

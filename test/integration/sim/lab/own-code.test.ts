@@ -40,7 +40,7 @@ test.each([
   expect(corrected.search?.text).toContain(`not found in ${runs} runs`);
 });
 
-test.each(['0.2.0/pages', '0.2.0/seats', '0.3.0/pages', '0.3.0/seats'])(
+test.each(['0.2.0', '0.3.0', '0.3.0-ccece23b'].flatMap((version) => [`${version}/pages`, `${version}/seats`]))(
   'the failure file %s still fails',
   async (name) => {
     using run = await replay(`test/fixtures/failure-files/${name}-1.json`);
