@@ -14,7 +14,8 @@ import type { MemberList } from '../topology/member-list.ts';
 
 /** Describes how much of the log can be kept. The replica may have lost more entries than are known. */
 function extentOf({ keptIndex, lostEntries }: Remains): string {
-  if (lostEntries === 0) return `every known entry of the log, up to ${keptIndex}`;
+  if (lostEntries === 0)
+    return `every known entry of the log, up to ${keptIndex}; a missing or truncated file can have had more`;
   return `the log up to entry ${keptIndex}; at least ${lostEntries} later ${lostEntries === 1 ? 'entry is' : 'entries are'} lost`;
 }
 

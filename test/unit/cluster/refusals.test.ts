@@ -11,7 +11,7 @@ test.each([
   [null, ''],
   [
     { keptIndex: 90, lostEntries: 0 },
-    `. Or go on with what can be saved (every known entry of the log, up to 90): ${command}`,
+    `. Or go on with what can be saved (every known entry of the log, up to 90; a missing or truncated file can have had more): ${command}`,
   ],
   [
     { keptIndex: 90, lostEntries: 1 },
