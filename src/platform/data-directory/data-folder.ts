@@ -23,12 +23,12 @@ import type { DataFolder } from '../../cluster/topology/data-folder.ts';
 import { firstMemberList, type MemberListRecord } from '../../cluster/topology/member-list.ts';
 import type { EtcdOwner } from '../../store/etcd/client/suitability.ts';
 import { segmentBytesMax as segmentBytesDefault } from '../../store/replica/limits.ts';
-import { isNoSpace } from '../io/disk/no-space.ts';
 import { dataFileProblem } from '../io/output-file.ts';
 import { removeTree } from '../system/files.ts';
 import { typedWord } from '../system/user-shell.ts';
 import { servedMembership, writeBootstrapLogs } from './bootstrap.ts';
 import { acceptLiveCopy } from './copied-directory.ts';
+import { explainFullDisk } from './full-disk.ts';
 import { readKept, writeKept } from './kept-file.ts';
 import { claimNetworks, type NetworkClaim } from './network-claim.ts';
 import { lockFolder } from './process-lock.ts';
@@ -296,17 +296,6 @@ async function foundedLate(path: string, found: ClusterFile, replicas: readonly 
   const founded = { ...found, masters, isFounded: true };
   await writeCluster(path, founded);
   return founded;
-}
-
-export function fullMessage(path: string): string {
-  return `the disk of ${path} is full. The data are whole; free some space and try again`;
-}
-
-/** Returns a handler that throws an error again, with a remedy if the disk is full. */
-export function explainFullDisk(path: string): (error: unknown) => never {
-  return (error) => {
-    throw isNoSpace(error) ? Object.assign(new ClusterOptionsError(fullMessage(path)), { cause: error }) : error;
-  };
 }
 
 /**

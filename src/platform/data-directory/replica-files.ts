@@ -9,6 +9,7 @@ import { segmentLengthsFile, watermarkFile } from '../../store/replica/segment-l
 import { readWalRecord } from '../../store/replica/wal-record.ts';
 import { syncFolder } from '../io/disk/sync-folder.ts';
 import { writeLog } from './bootstrap.ts';
+import { explainFullDisk } from './full-disk.ts';
 
 /** Returns the files in the folder of a cluster. */
 export function replicaFilesIn(path: string): ReplicaFiles {
@@ -16,8 +17,9 @@ export function replicaFilesIn(path: string): ReplicaFiles {
     folder: (master) => join(path, master),
     read: (master) => readLogFiles(path, master),
     write: async (master, writes) => {
-      await writeLog(join(path, master), writes);
-      await syncFolder(path);
+      await writeLog(join(path, master), writes)
+        .then(() => syncFolder(path))
+        .catch(explainFullDisk(path));
     },
   };
 }

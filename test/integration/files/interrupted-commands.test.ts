@@ -49,7 +49,8 @@ const scenarios: readonly Scenario[] = [
     name: 'restore of one master',
     ...restore,
     words: cli('snapshot restore FILE --data-dir DIR --masters 1'),
-    masters: [1],
+    // If the marker is incomplete, the advised command has the default number.
+    masters: [1, 3],
     isNightly: true,
   },
   { name: 'recover', ...recover, from: 3, prepare: (image) => without(image, 'master-0', 'master-1') },

@@ -48,6 +48,18 @@ test.for(directories)(
   },
 );
 
+test('a single master can continue without its newest segment, and the error admits the loss', async () => {
+  await using command = new CommandLine();
+  const dataDirectory = join(command.folder, 'data');
+  const { image } = await makeSample(dataDirectory, 1, join(command.folder, 'saved.db'));
+  rmSync(join(dataDirectory, namesIn(image).findLast((name) => name.endsWith('.log')) ?? ''));
+  await expect(Cluster.start({ ...serversOnly, dataDirectory })).rejects.toThrow(
+    /file can have had more.*--cut-damaged-log/,
+  );
+  await using cluster = await Cluster.start({ ...serversOnly, dataDirectory, cutDamagedLog: true });
+  expect(await cluster.api.list('configmaps', { namespace: 'default' })).toHaveLength(10);
+});
+
 test('the remains of a cluster are not taken for a new data directory', async () => {
   await using command = new CommandLine();
   const dataDirectory = join(command.folder, 'data');

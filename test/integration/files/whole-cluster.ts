@@ -1,6 +1,6 @@
 /** Judges a data directory: its cluster starts with all its data, or the error names a remedy after which it does. */
 import { createHash, X509Certificate } from 'node:crypto';
-import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { parseCommandLine } from '../../../src/cli/core/command-line.ts';
@@ -66,12 +66,14 @@ async function runSample(dataDirectory: string, masters: number, backup: string)
     await cluster.saveSnapshot(backup);
   }
   expect(Object.keys(digests)).toHaveLength(15);
+  forgetPorts(dataDirectory);
   return { digests, backup, identity: identityIn(dataDirectory), image: readImage(dataDirectory) };
 }
 
 /** Puts a data directory of an earlier version into `dataDirectory`. */
 export async function earlierSample(dataDirectory: string, name: DirectoryName): Promise<Sample> {
   const unpacked = await unpack(name);
+  forgetPorts(unpacked);
   const image = readImage(unpacked);
   rmSync(unpacked, { recursive: true });
   writeImage(dataDirectory, image);
@@ -96,6 +98,7 @@ export async function expectWhole(
     const state = stateOf(readImage(dataDirectory));
     const earlier = known?.get(state);
     if (earlier !== undefined) return { ...earlier, remedies };
+    forgetPorts(options.dataDirectory ?? '');
     const started = await Cluster.start(options).catch((error: Error) => error);
     if (started instanceof Error) {
       expect(started, started.message).toMatchObject({ name: 'ClusterOptionsError' });
@@ -154,6 +157,13 @@ async function digestsIn({ store }: Cluster): Promise<Expected['digests']> {
   const { keyValues } = await store.range({ start: '/registry/configmaps/', end: '/registry/configmaps0' });
   const digestOf = (value: Uint8Array): string => createHash('sha256').update(value).digest('hex').slice(0, 16);
   return Object.fromEntries(keyValues.flatMap(({ key, value }) => (isUserKey(key) ? [[key, digestOf(value)]] : [])));
+}
+
+/** Tests that run at the same time can take the ports of a stopped cluster. */
+function forgetPorts(dataDirectory: string): void {
+  const file = join(dataDirectory, 'identity.json');
+  if (!existsSync(file)) return;
+  writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, 'utf8')), ports: {}, checksum: undefined }));
 }
 
 function identityIn(dataDirectory: string): string {
