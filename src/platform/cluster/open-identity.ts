@@ -8,6 +8,7 @@ import { nameServerPlace } from '../../cluster/topology/machine.ts';
 import { balancerPath, nameServerPath, tunnelPath } from '../../cluster/topology/names.ts';
 import { networksOf } from '../../cluster/topology/networks.ts';
 import { identityWithKept, loadIdentity, makeIdentity } from '../data-directory/identity.ts';
+import { reportLostIdentity } from '../data-directory/lost-identity.ts';
 import { freeNamesPort, freePortFrom } from '../io/names/free-port.ts';
 import { system } from '../system/system.ts';
 import type { AcceptedInvitation } from './machines/read-invitation.ts';
@@ -39,10 +40,7 @@ export async function openIdentity(
 async function ownIdentity(options: CheckedOptions, folder: DataFolder, address: string): Promise<ClusterIdentity> {
   const { bind, dataDirectory, progress } = options;
   const tellMade = (path: string): void => {
-    if (!folder.isExisting) return;
-    progress(
-      `${path} was gone: the cluster has a new authority and new tokens, and every kubeconfig of before is refused`,
-    );
+    if (folder.isExisting) reportLostIdentity(path, progress);
   };
   const { certificateFolder } = options.apiServer;
   const made = (): Promise<ClusterIdentity> =>

@@ -1,5 +1,5 @@
 /**
- * The folder with the files of a cluster: its data directory, or a temporary folder. src/base/data-layout.ts lists them.
+ * The folder with the files of a cluster: its data directory, or a temporary folder. See src/base/data-layout.ts.
  *
  * A cluster serves only after `cluster.json` says that it is founded and each master has a log (bootstrap.ts). If the
  * first start was interrupted before that, no write was acknowledged, and the next start begins again. After the
@@ -165,7 +165,7 @@ export async function persistentFolder(path: string, options: FolderOptions = {}
   }
 }
 
-/** Resolves with the content of `cluster.json`. Throws ClusterOptionsError if the folder has only a part of a cluster. */
+/** Reads `cluster.json`. Throws ClusterOptionsError if the folder has only a part of a cluster. */
 async function examine(path: string, replicas: readonly string[], options: FolderOptions): Promise<ClusterFile | null> {
   const written = await readCluster(path);
   if (written?.isFounded === true) {

@@ -10,7 +10,6 @@ import type { WallMs } from '../../base/brand.ts';
 import {
   clusterFileName,
   identityFileName,
-  kubeconfigFileName,
   replicaFolder,
   upgradeCopyFolder,
   upgradeDraftFolder,
@@ -31,13 +30,12 @@ import { typedWord } from '../system/user-shell.ts';
 import type { LogVerdict, StoredCluster } from './data-folder.ts';
 import { replicaFilesIn, watermarkPath } from './replica-files.ts';
 
-/** Throws ClusterOptionsError if a start could lose writes or the identity. */
+/** Throws ClusterOptionsError if a start could lose writes. */
 export async function checkLogs(
   path: string,
   { clusterId, roster, formerQuotaBytes }: StoredCluster,
   options: CheckedOptions,
 ): Promise<LogVerdict> {
-  checkIdentity(path);
   const remedy = `Go on with the newest log: threemaster recover --data-dir ${typedWord(path)}`;
   const unlisted = await unlistedMasters(path, clusterId, roster);
   if (unlisted.length > 0) {
@@ -86,19 +84,6 @@ async function hasOwnWatermark(path: string, master: string): Promise<boolean> {
 }
 
 /**
- * Throws ClusterOptionsError if the CA and the tokens are lost although clients have got them. Deleting the kubeconfig,
- * which is useless without them, is how the user accepts new ones.
- */
-function checkIdentity(path: string): void {
-  const identity = join(path, identityFileName);
-  const kubeconfig = join(path, kubeconfigFileName);
-  if (existsSync(identity) || !existsSync(kubeconfig)) return;
-  throw new ClusterOptionsError(
-    `${identity} is missing, which has the CA and the tokens of the cluster. Nothing was changed. Put it back from a copy. Or delete ${kubeconfig} and start again: the cluster then keeps its data and gets a new CA and new tokens, so existing kubeconfigs stop working`,
-  );
-}
-
-/**
  * Makes a data directory with the logs as they are. It gets its name only when it is complete. One that an interrupted
  * upgrade has made is kept, because the user may have started it. Resolves with a sentence about it.
  */
@@ -108,10 +93,10 @@ async function keepCopy(path: string, masters: readonly string[]): Promise<strin
     const draft = join(path, upgradeDraftFolder);
     await removeTree(draft);
     await mkdir(draft, { mode: 0o700 });
-    const wanted = [clusterFileName, identityFileName, ...masters];
+    const wanted = new Set([clusterFileName, identityFileName, ...masters]);
     try {
       for (const name of await readdir(path)) {
-        if (wanted.includes(name)) await copyDurably(join(path, name), join(draft, name));
+        if (wanted.has(name)) await copyDurably(join(path, name), join(draft, name));
       }
     } catch (error) {
       await removeTree(draft);

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect } from 'vitest';
 import { parseCommandLine } from '../../../src/cli/core/command-line.ts';
 import { restoreSnapshot } from '../../../src/cluster/recovery/files/restore-snapshot.ts';
-import { Cluster, type ClusterOptions, recoverDataDirectory } from '../../../src/index.ts';
+import { Cluster, recoverDataDirectory } from '../../../src/index.ts';
 import { contentsOf, type DirectoryName, unpack } from '../../fixtures/data-directories/directories.ts';
 import { type Image, readImage, stateOf, writeImage } from './images.ts';
 
@@ -92,20 +92,20 @@ export async function expectWhole(
   known?: Map<string, Verdict>,
 ): Promise<Verdict> {
   const remedies: string[] = [];
-  let options: ClusterOptions = { ...serversOnly, dataDirectory };
+  let folder = dataDirectory;
   const fromBackup = `${dataDirectory}-from-backup`;
   for (;;) {
     const state = stateOf(readImage(dataDirectory));
     const earlier = known?.get(state);
     if (earlier !== undefined) return { ...earlier, remedies };
-    forgetPorts(options.dataDirectory ?? '');
-    const started = await Cluster.start(options).catch((error: Error) => error);
+    forgetPorts(folder);
+    const started = await Cluster.start({ ...serversOnly, dataDirectory: folder }).catch((error: Error) => error);
     if (started instanceof Error) {
       expect(started, started.message).toMatchObject({ name: 'ClusterOptionsError' });
       const remedy = await followAdvice(started.message, expected, fromBackup);
       expect(remedies, `the remedy does not help: ${started.message}`).not.toContain(remedy);
       remedies.push(remedy);
-      if (remedy === 'backup') options = { ...options, dataDirectory: fromBackup };
+      if (remedy === 'backup') folder = fromBackup;
       continue;
     }
     await using cluster = started;
