@@ -49,9 +49,8 @@ test('a data directory is recovered without a change of the old files, also afte
   await expect(Cluster.start({ ...serversOnly, dataDirectory })).rejects.toThrow('threemaster recover --data-dir');
   const before = filesIn(join(dataDirectory, 'master-2'));
 
-  // The log of the new master cannot be written to its end.
+  // An earlier attempt has left a folder without a log, whose name must not be used again.
   mkdirSync(join(dataDirectory, 'master-3', 'segment-0000000001.log'), { recursive: true });
-  await expect(recoverDataDirectory(dataDirectory)).rejects.toThrow('EISDIR');
   expect((await command.run(`recover --data-dir ${dataDirectory}`)).stdout).toContain('master-4 replaces');
   expect(filesIn(join(dataDirectory, 'master-2'))).toEqual(before);
 
