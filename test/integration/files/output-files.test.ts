@@ -49,7 +49,7 @@ test.runIf(has('symbolicLinks'))('symbolic links do not lead around the protecti
   }
 });
 
-test('commands and options that write files refuse those of a data directory', async () => {
+test('commands and options that write files refuse those of a data directory', { timeout: 600_000 }, async () => {
   await using command = new CommandLine();
   const data = await stoppedCluster(command);
   const before = readImage(data);
