@@ -430,8 +430,8 @@ export class Cluster implements AsyncDisposable {
   /**
    * Removes a master permanently, even if it is down. Its leaderships are handed over first. Resolves when its vote and
    * all its actors are removed. Rejects with MembershipError, and changes nothing, if it is the last master, or if the
-   * other running masters are not a majority. If the others have not confirmed the removal within 15 s, rejects with the
-   * code `timeout`; its replica then keeps running until they have. Does nothing if the master was removed before.
+   * other running masters are not a majority. If the others have not confirmed the removal within 15 s, rejects with
+   * the code `timeout`; its replica then keeps running until they have. Does nothing if the master was removed before.
    * @example await cluster.removeMaster('master-0');
    */
   async removeMaster(name: string): Promise<void> {

@@ -1,8 +1,8 @@
 /**
- * Keeps a leadership or a lock with leases that fit the speed of the store. A short lease lets others take over soon from a
- * leader that is paused or cut off. On a busy machine it would expire although the leader is alive. So if the store
- * answers slowly, the leader moves to a longer lease before that can happen, and back when the store has been fast for
- * a while.
+ * Keeps a leadership or a lock with leases that fit the speed of the store. A short lease lets others take over soon
+ * from a holder that is paused or cut off. On a busy machine it would expire although the holder is alive. So if the
+ * store answers slowly, the holder moves to a longer lease before that can happen, and back when the store has been
+ * fast for a while.
  */
 import {
   BehaviorSubject,
