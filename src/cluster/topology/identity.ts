@@ -20,7 +20,7 @@ export interface KeyedCertificate {
 }
 
 /** What a machine that has joined a cluster needs to start again. */
-export interface JoinedMachine {
+interface JoinedMachine {
   /** The number of the machine, and the address for which its certificate is valid. */
   readonly machine: number;
   readonly ownAddress: string;
