@@ -14,6 +14,9 @@ export function goDuration(ms: number): string {
   return hours > 0 ? `${hours}h${minutes}m${seconds}` : minutes > 0 ? `${minutes}m${seconds}` : seconds;
 }
 
+/** Go counts nanoseconds in 64 bits, which is about 292 years. */
+const durationMsMax = 2 ** 63 / 1e6;
+
 const unitMs: Readonly<Record<string, number>> = {
   ns: 1e-6,
   us: 1e-3,
@@ -36,5 +39,20 @@ export function parseGoDuration(text: string): number | undefined {
   let totalMs = 0;
   for (const [, amount, unit] of parts.matchAll(/([\d.]+)([a-z\u00b5\u03bc]+)/g))
     totalMs += Number(amount) * (unitMs[unit ?? ''] ?? 0);
-  return sign === '-' ? -totalMs : totalMs;
+  if (totalMs > durationMsMax) return undefined;
+  // In floating point, `1.15m` is a little less than 69 s.
+  const roundedMs = Number(totalMs.toFixed(6));
+  return sign === '-' ? -roundedMs : roundedMs;
+}
+
+/** Returns the error message of Go for a string that `parseGoDuration` rejects. */
+export function goDurationProblem(text: string): string {
+  const quoted = JSON.stringify(text);
+  for (const [, amount = '', unit = ''] of text.replace(/^[+-]/, '').matchAll(/(\d*\.?\d*)([^\d.]*)/g)) {
+    if (!/\d/.test(amount)) break;
+    if (unit === '') return `time: missing unit in duration ${quoted}`;
+    if (!Object.hasOwn(unitMs, unit)) return `time: unknown unit ${JSON.stringify(unit)} in duration ${quoted}`;
+    if (parseGoDuration(amount + unit) === undefined) break;
+  }
+  return `time: invalid duration ${quoted}`;
 }

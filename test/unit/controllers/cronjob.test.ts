@@ -3,9 +3,10 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { must } from '../../../src/base/assert.ts';
 import type { WallMs } from '../../../src/base/brand.ts';
 import { cronJobController } from '../../../src/control-plane/controllers/cronjob/controller.ts';
-import { calendarOf, zonedTimestamp } from '../../../src/control-plane/controllers/cronjob/schedule.ts';
+import { calendarOf, passedTimes, zonedTimestamp } from '../../../src/control-plane/controllers/cronjob/schedule.ts';
 import type { Plan } from '../../../src/control-plane/controllers/plan.ts';
 import { parseSchedule } from '../../../src/kubernetes/kinds/cronjob/schedule-syntax.ts';
+import { timeZoneNamed } from '../../../src/kubernetes/kinds/cronjob/time-zone.ts';
 import type { CronJob, CronJobSpec, CronJobStatus } from '../../../src/kubernetes/kinds/cronjob/types.ts';
 import type { Job } from '../../../src/kubernetes/kinds/job/types.ts';
 import { caches, context, createdOf, events, statusOf, told } from './builders.ts';
@@ -16,8 +17,10 @@ const ms = (text: string): WallMs => Date.parse(text) as WallMs;
 const shown = (instantMs: number | undefined): string | undefined =>
   instantMs === undefined ? undefined : new Date(instantMs).toISOString().replace('.000', '');
 
+const zoneNamed = (name = 'UTC') => must(timeZoneNamed(name), name);
+
 function calendar(schedule: string, timeZone?: string) {
-  const found = calendarOf(schedule, timeZone);
+  const found = calendarOf(schedule, zoneNamed(timeZone));
   if (typeof found === 'string') throw new Error(found);
   return found;
 }
@@ -37,13 +40,31 @@ test.each<[string, string | undefined, string, string]>([
   expect(shown(calendar(schedule, timeZone).next(ms(after)))).toBe(want);
 });
 
-test('the last due time is found without going through all the others', () => {
-  const minutely = calendar('* * * * *');
-  expect(shown(minutely.latest(ms('2020-01-01T00:00:00Z'), ms('2026-01-01T00:00:30Z')))).toBe('2026-01-01T00:00:00Z');
-  expect(shown(minutely.latest(ms('2025-12-31T23:59:00Z'), ms('2026-01-01T00:00:00Z')))).toBe('2026-01-01T00:00:00Z');
-  expect(minutely.latest(ms('2026-01-01T00:00:00Z'), ms('2026-01-01T00:00:59Z'))).toBeUndefined();
-  const every = calendar('@every 10m');
-  expect(shown(every.latest(ms('2026-01-01T00:00:00Z'), ms('2026-01-01T00:35:00Z')))).toBe('2026-01-01T00:30:00Z');
+test.each<[string, string, string, string | undefined]>([
+  ['* * * * *', '1600-01-01T00:00:00Z', '2026-01-01T00:00:30Z', '2026-01-01T00:00:00Z'],
+  ['* * * * *', '2025-12-31T23:59:00Z', '2026-01-01T00:00:00Z', '2026-01-01T00:00:00Z'],
+  ['* * * * *', '2026-01-01T00:00:00Z', '2026-01-01T00:00:59Z', undefined],
+  ['* * * 1 *', '2024-01-31T23:58:00Z', '2026-01-20T10:17:30Z', '2026-01-20T10:17:00Z'],
+  ['* * * 1 *', '2024-01-31T23:58:00Z', '2026-06-01T00:00:00Z', '2026-01-31T23:59:00Z'],
+  ['@every 10m', '2026-01-01T00:00:00Z', '2026-01-01T00:35:00Z', '2026-01-01T00:30:00Z'],
+])(
+  'the last due time of %s from %s to %s is found without going through all the others',
+  (schedule, from, to, want) => {
+    const found = calendar(schedule);
+    const next = vi.spyOn(found, 'next');
+    expect(shown(passedTimes(found, ms(from), ms(to))?.latestMs)).toBe(want);
+    expect(next.mock.calls.length).toBeLessThan(200);
+  },
+);
+
+test('a day that a zone has skipped does not stop the search', () => {
+  expect(shown(calendar('0 0 2 1 *', 'Pacific/Apia').next(ms('2011-12-01T00:00:00Z')))).toBe('2012-01-01T10:00:00Z');
+  expect(shown(calendar('0 0 31 12 *', 'Pacific/Apia').next(ms('2011-12-02T00:00:00Z')))).toBe('2011-12-30T10:00:00Z');
+});
+
+test('the next time is in the future, also in a repeated hour that does not begin at a full hour', () => {
+  const found = calendar('45 3 5 4 *', 'Pacific/Chatham');
+  expect(shown(found.next(ms('2026-04-04T14:00:00Z')))).toBe('2027-04-04T15:00:00Z');
 });
 
 test('a date that never comes is never due', () => {
@@ -57,7 +78,7 @@ test('the calendar depends on its arguments alone: neither on the clock nor on t
         const found = calendar(schedule, zone);
         return [
           found.next(ms('2026-03-07T12:00:00Z')),
-          found.latest(ms('2025-01-01T00:00:00Z'), ms('2026-03-09T12:00:00Z')),
+          passedTimes(found, ms('2025-01-01T00:00:00Z'), ms('2026-03-09T12:00:00Z')),
         ];
       }),
     );
@@ -233,7 +254,15 @@ test('a job that somebody else makes of the template is left alone', () => {
 });
 
 test('times are told with the offset of their zone', () => {
-  expect(zonedTimestamp(now, undefined)).toBe('2026-01-01T12:03:20Z');
-  expect(zonedTimestamp(now, 'Asia/Kolkata')).toBe('2026-01-01T17:33:20+05:30');
-  expect(zonedTimestamp(now, 'Europe/London')).toBe('2026-01-01T12:03:20Z');
+  expect(zonedTimestamp(now, zoneNamed())).toBe('2026-01-01T12:03:20Z');
+  expect(zonedTimestamp(now, zoneNamed('Asia/Kolkata'))).toBe('2026-01-01T17:33:20+05:30');
+  expect(zonedTimestamp(now, zoneNamed('Europe/London'))).toBe('2026-01-01T12:03:20Z');
+});
+
+test('the period of @every counts from the last Job, however often the CronJob is reconciled', () => {
+  expect(reconcile(cronJob({ schedule: '@every 10m' })).requeueAfterMs).toBe(400_100);
+});
+
+test('a zone that this Node.js does not know is reported', () => {
+  expect(events(reconcile(cronJob({ timeZone: 'Mars/Base' })))).toEqual([expect.stringMatching(/UnknownTimeZone/)]);
 });

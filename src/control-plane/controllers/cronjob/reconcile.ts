@@ -18,6 +18,7 @@ import {
   uidOf,
 } from '../../../kubernetes/api/object-meta.ts';
 import { isConditionTrue } from '../../../kubernetes/kinds/condition.ts';
+import { type TimeZone, timeZoneNamed, utc } from '../../../kubernetes/kinds/cronjob/time-zone.ts';
 import type { ActiveJob, CronJob, CronJobStatus } from '../../../kubernetes/kinds/cronjob/types.ts';
 import type { Job } from '../../../kubernetes/kinds/job/types.ts';
 import type { ReconcileContext } from '../controller.ts';
@@ -25,7 +26,7 @@ import { isJobFinished } from '../job/job-target.ts';
 import { missedTimesMax } from '../limits.ts';
 import { type ApiCall, create, type EventRecord, type Plan, plan, remove, update } from '../plan.ts';
 import { cronJobResource, jobResource } from '../resources.ts';
-import { type Calendar, calendarOf, zonedTimestamp } from './schedule.ts';
+import { type Calendar, calendarOf, passedTimes, zonedTimestamp } from './schedule.ts';
 
 export interface CronJobObserved {
   readonly cronJob: CronJob;
@@ -50,19 +51,29 @@ export function reconcileCronJob({ cronJob, jobs }: CronJobObserved, context: Re
   removeHistory(draft, jobs);
   const { spec } = cronJob;
   if (isBeingDeleted(cronJob) || spec.suspend === true) return finish(draft, [], undefined);
-  const calendar = calendarOf(spec.schedule, spec.timeZone);
+  // A zone that was accepted can be unknown to another version of Node.js.
+  const zone = spec.timeZone === undefined ? utc : timeZoneNamed(spec.timeZone);
+  if (zone === undefined) {
+    tell(
+      draft,
+      'Warning',
+      'UnknownTimeZone',
+      `invalid timeZone: "${spec.timeZone}": unknown time zone ${spec.timeZone}`,
+    );
+    return finish(draft, [], undefined);
+  }
+  const calendar = calendarOf(spec.schedule, zone);
   if (typeof calendar === 'string') {
     tell(draft, 'Warning', 'UnparseableSchedule', `unparseable schedule: ${spec.schedule} : ${calendar}`);
     return finish(draft, [], undefined);
   }
-  const nextMs = calendar.next(wallMs);
+  const { dueMs, nextMs } = dueTimes(draft, calendar, wallMs);
   const waitMs = nextMs === undefined ? undefined : nextMs - wallMs + scheduleSlackMs;
-  const dueMs = dueTime(draft, calendar, wallMs);
   if (dueMs === undefined || !mayStart(draft, dueMs, wallMs)) return finish(draft, [], waitMs);
   // An orphan can have the name, or an earlier Job of this minute. Further failures would keep the status back.
   if (context.failure?.status.reason === 'AlreadyExists') return finish(draft, [], waitMs);
   if (spec.concurrencyPolicy === 'Replace') replaceActive(draft, jobs);
-  const job = jobFor(cronJob, dueMs);
+  const job = jobFor(cronJob, dueMs, zone);
   if (context.failure?.write.verb === 'create') {
     const message = `Error creating job: ${context.failure.status.message ?? ''}`;
     draft.events.push({ object: cronJob, type: 'Warning', reason: 'FailedCreate', message, isOfFailure: true });
@@ -77,12 +88,12 @@ function statusOf({ status = {} }: CronJob, jobs: readonly Job[]): CronJobStatus
   const known = new Set((status.active ?? []).map(({ uid }) => uid));
   const active = jobs.filter((job) => !isJobFinished(job) && (known.has(uidOf(job)) || isScheduled(job)));
   const times = jobs.map((job) => scheduledAt(job)).filter((time) => time !== undefined);
-  const lastMs = Math.max(parseTimestamp(status.lastScheduleTime ?? '') ?? 0, ...times);
+  const lastMs = Math.max(parseTimestamp(status.lastScheduleTime ?? '') ?? Number.NEGATIVE_INFINITY, ...times);
   const ends = jobs.filter(isComplete).map(({ status: ended }) => parseTimestamp(ended?.completionTime ?? '') ?? 0);
   const successMs = Math.max(parseTimestamp(status.lastSuccessfulTime ?? '') ?? 0, ...ends);
   return {
     ...(active.length === 0 ? {} : { active: active.map(referenceTo) }),
-    ...(lastMs === 0 ? {} : { lastScheduleTime: timestampSeconds(lastMs as WallMs) }),
+    ...(Number.isFinite(lastMs) ? { lastScheduleTime: timestampSeconds(lastMs as WallMs) } : {}),
     ...(successMs === 0 ? {} : { lastSuccessfulTime: timestampSeconds(successMs as WallMs) }),
   };
 }
@@ -123,35 +134,35 @@ function removeJob(draft: Draft, job: Job): void {
   tell(draft, 'Normal', 'SuccessfulDelete', `Deleted job ${nameOf(job)}`);
 }
 
-/** Returns the latest due time that has had no Job. */
-function dueTime(draft: Draft, calendar: Calendar, nowMs: WallMs): WallMs | undefined {
+interface DueTimes {
+  /** The latest due time that has had no Job. */
+  readonly dueMs: WallMs | undefined;
+  /** The first due time in the future. */
+  readonly nextMs: WallMs | undefined;
+}
+
+function dueTimes(draft: Draft, calendar: Calendar, nowMs: WallMs): DueTimes {
   const { cronJob, status } = draft;
-  const { startingDeadlineSeconds } = cronJob.spec;
-  const sinceMs =
-    parseTimestamp(status.lastScheduleTime ?? '') ?? parseTimestamp(cronJob.metadata.creationTimestamp ?? '');
-  if (sinceMs === undefined) return undefined;
-  const deadlineMs = startingDeadlineSeconds === undefined ? 0 : nowMs - startingDeadlineSeconds * 1000;
+  const { startingDeadlineSeconds, schedule } = cronJob.spec;
+  const sinceMs = parseTimestamp(status.lastScheduleTime ?? cronJob.metadata.creationTimestamp ?? '') ?? nowMs;
+  const deadlineMs = startingDeadlineSeconds === undefined ? sinceMs : nowMs - startingDeadlineSeconds * 1000;
   const fromMs = Math.max(sinceMs, deadlineMs) as WallMs;
-  const dueMs = calendar.latest(fromMs, nowMs);
+  const passed = passedTimes(calendar, fromMs, nowMs);
+  if (passed === null) {
+    const message = `invalid schedule: ${schedule} : time difference between two schedules is less than 1 second`;
+    tell(draft, 'Warning', 'InvalidSchedule', message);
+    return { dueMs: undefined, nextMs: undefined };
+  }
+  const { latestMs: dueMs, count } = passed;
   const isDue = dueMs === undefined || (dueMs > fromMs && dueMs <= nowMs);
   assert(isDue, 'a job is created once for each time that is due', { fromMs, dueMs, nowMs });
-  if (
-    dueMs !== undefined &&
-    startingDeadlineSeconds === undefined &&
-    missedTimes(calendar, fromMs, nowMs) > missedTimesMax
-  ) {
+  if (dueMs !== undefined && count > missedTimesMax) {
     const message = 'too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew';
     tell(draft, 'Warning', 'TooManyMissedTimes', message);
   }
-  return dueMs;
-}
-
-/** Estimates the number of missed times from the interval between the first two. */
-function missedTimes(calendar: Calendar, fromMs: WallMs, nowMs: WallMs): number {
-  const firstMs = calendar.next(fromMs);
-  const secondMs = firstMs === undefined ? undefined : calendar.next(firstMs);
-  if (firstMs === undefined || secondMs === undefined || firstMs > nowMs) return 0;
-  return Math.floor((nowMs - firstMs) / (secondMs - firstMs)) + 1;
+  // The period of `@every` counts from the last due time, not from this reconcile.
+  const nextMs = calendar.next(dueMs ?? sinceMs);
+  return { dueMs, nextMs: nextMs !== undefined && nextMs > nowMs ? nextMs : calendar.next(nowMs) };
 }
 
 function mayStart(draft: Draft, dueMs: WallMs, nowMs: WallMs): boolean {
@@ -173,8 +184,8 @@ function replaceActive(draft: Draft, jobs: readonly Job[]): void {
   for (const job of jobs) if (active.has(uidOf(job))) removeJob(draft, job);
 }
 
-function jobFor(cronJob: CronJob, dueMs: WallMs): Job {
-  const { jobTemplate, timeZone } = cronJob.spec;
+function jobFor(cronJob: CronJob, dueMs: WallMs, zone: TimeZone): Job {
+  const { jobTemplate } = cronJob.spec;
   const { labels, annotations } = jobTemplate.metadata ?? {};
   return {
     apiVersion: 'batch/v1',
@@ -183,7 +194,7 @@ function jobFor(cronJob: CronJob, dueMs: WallMs): Job {
       name: `${nameOf(cronJob)}-${Math.floor(dueMs / 60_000)}`,
       namespace: namespaceOf(cronJob),
       ...(labels === undefined ? {} : { labels }),
-      annotations: { ...annotations, [scheduledAnnotation]: zonedTimestamp(dueMs, timeZone) },
+      annotations: { ...annotations, [scheduledAnnotation]: zonedTimestamp(dueMs, zone) },
       ownerReferences: [controllerReference(cronJob)],
     },
     spec: jobTemplate.spec,

@@ -1,13 +1,28 @@
 /**
- * The syntax of schedules: five fields, or a descriptor such as `@daily`. Error messages are those of the parser that
- * Kubernetes uses.
- * Models robfig/cron v3 parser.go ParseStandard.
+ * Parses cron schedules: five fields, or a descriptor such as `@daily`. Validation and the controller both use this
+ * parser, so the controller understands every schedule that the API server accepts. The syntax and the error messages
+ * are those of the standard parser of robfig/cron v3, which Kubernetes uses.
  */
+import { goDurationProblem, parseGoDuration } from '../../../base/go-duration.ts';
+import { timeZoneNamed } from './time-zone.ts';
 
-/** A valid schedule. */
-type Schedule =
-  /** Five fields: minute, hour, day of month, month, day of week. */
-  { readonly type: 'fields'; readonly pattern: string } | { readonly type: 'every'; readonly seconds: number };
+/** The values of the local time that a schedule matches. */
+export interface CronFields {
+  readonly minutes: ReadonlySet<number>;
+  readonly hours: ReadonlySet<number>;
+  readonly daysOfMonth: ReadonlySet<number>;
+  /** January is 1. */
+  readonly months: ReadonlySet<number>;
+  /** Sunday is 0. */
+  readonly daysOfWeek: ReadonlySet<number>;
+  /** If neither day field has a wildcard, a day has to match only one of them. */
+  readonly matchesEitherDay: boolean;
+}
+
+export type Schedule =
+  /** `timeZone` is from a prefix `TZ=` or `CRON_TZ=`. */
+  | { readonly type: 'fields'; readonly fields: CronFields; readonly timeZone?: string }
+  | { readonly type: 'every'; readonly seconds: number };
 
 export type ScheduleOutcome =
   | { readonly type: 'parsed'; readonly schedule: Schedule }
@@ -16,18 +31,22 @@ export type ScheduleOutcome =
 interface Bounds {
   readonly min: number;
   readonly max: number;
+  /** The names of the values, from `min` on. */
   readonly names: readonly string[];
 }
 
-const months = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'];
-const days = ['sun', 'mon', 'tue', 'wed', 'thu', 'fri', 'sat'];
+interface Field {
+  readonly values: ReadonlySet<number>;
+  /** It contains `*` or `?` without a step above 1. */
+  readonly hasWildcard: boolean;
+}
 
-const bounds: readonly Bounds[] = [
+const fieldBounds: readonly Bounds[] = [
   { min: 0, max: 59, names: [] },
   { min: 0, max: 23, names: [] },
   { min: 1, max: 31, names: [] },
-  { min: 1, max: 12, names: months },
-  { min: 0, max: 6, names: days },
+  { min: 1, max: 12, names: ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'] },
+  { min: 0, max: 6, names: ['sun', 'mon', 'tue', 'wed', 'thu', 'fri', 'sat'] },
 ];
 
 const descriptors: Readonly<Record<string, string>> = {
@@ -40,114 +59,110 @@ const descriptors: Readonly<Record<string, string>> = {
   '@hourly': '0 * * * *',
 };
 
-const secondsIn: Readonly<Record<string, number>> = { h: 3600, m: 60, s: 1, ms: 0.001, us: 0.000001, ns: 0.000000001 };
+const everyPrefix = '@every ';
 
 export function parseSchedule(text: string): ScheduleOutcome {
   if (text === '') return malformed('empty spec string');
-  if (text.startsWith('@')) return parseDescriptor(text);
-  const fields = text.trim().split(/\s+/);
-  if (fields.length !== 5) return malformed(`expected exactly 5 fields, found ${fields.length}: [${fields.join(' ')}]`);
-  for (const [index, field] of fields.entries()) {
-    const complaint = fieldComplaint(field, bounds[index] as Bounds);
-    if (complaint !== null) return malformed(complaint);
-  }
-  return { type: 'parsed', schedule: { type: 'fields', pattern: fields.join(' ').replaceAll('?', '*') } };
+  const [, timeZone, rest = text] = /^(?:CRON_)?TZ=([^ ]*)(.*)$/s.exec(text) ?? [];
+  if (timeZone === undefined) return parseWithoutZone(text);
+  // Go reads an empty name as UTC, and that is also the local time of a control plane.
+  const name = timeZone === '' || timeZone === 'Local' ? 'UTC' : timeZone;
+  if (timeZoneNamed(name) === undefined) return malformed(`provided bad location ${name}: unknown time zone ${name}`);
+  const outcome = parseWithoutZone(rest.trim());
+  if (outcome.type === 'malformed' || outcome.schedule.type === 'every') return outcome;
+  return { type: 'parsed', schedule: { timeZone: name, ...outcome.schedule } };
 }
 
-function parseDescriptor(text: string): ScheduleOutcome {
-  const pattern = descriptors[text];
-  if (pattern !== undefined) return { type: 'parsed', schedule: { type: 'fields', pattern } };
-  const every = /^@every (.+)$/.exec(text)?.[1];
-  if (every === undefined) return malformed(`unrecognized descriptor: ${text}`);
-  if (!/^(\d+(\.\d+)?(h|m|s|ms|us|ns))+$/.test(every)) {
-    return malformed(`failed to parse duration ${text}: time: invalid duration "${every}"`);
+function parseWithoutZone(text: string): ScheduleOutcome {
+  if (!text.startsWith('@')) return parseFields(text);
+  if (text.startsWith(everyPrefix)) return parseEvery(text);
+  const fields = descriptors[text];
+  return fields === undefined ? malformed(`unrecognized descriptor: ${text}`) : parseFields(fields);
+}
+
+/** The period is rounded down to whole seconds, and is at least one second. */
+function parseEvery(text: string): ScheduleOutcome {
+  const duration = text.slice(everyPrefix.length);
+  const periodMs = parseGoDuration(duration);
+  if (periodMs === undefined) return malformed(`failed to parse duration ${text}: ${goDurationProblem(duration)}`);
+  return { type: 'parsed', schedule: { type: 'every', seconds: Math.max(1, Math.floor(periodMs / 1_000)) } };
+}
+
+function parseFields(text: string): ScheduleOutcome {
+  const words = text.match(/\P{White_Space}+/gu) ?? [];
+  if (words.length !== fieldBounds.length) {
+    return malformed(`expected exactly 5 fields, found ${words.length}: [${words.join(' ')}]`);
   }
-  let seconds = 0;
-  for (const [, amount, unit = 's'] of every.matchAll(/(\d+(?:\.\d+)?)(ms|us|ns|h|m|s)/g)) {
-    seconds += Number(amount) * (secondsIn[unit] ?? 0);
+  const parsed = fieldBounds.map((bounds, index) => parseField(words[index] ?? '', bounds));
+  const problem = parsed.find((field) => typeof field === 'string');
+  if (problem !== undefined) return malformed(problem);
+  const [minute, hour, dayOfMonth, month, dayOfWeek] = parsed as [Field, Field, Field, Field, Field];
+  const fields = {
+    minutes: minute.values,
+    hours: hour.values,
+    daysOfMonth: dayOfMonth.values,
+    months: month.values,
+    daysOfWeek: dayOfWeek.values,
+    matchesEitherDay: !dayOfMonth.hasWildcard && !dayOfWeek.hasWildcard,
+  };
+  return { type: 'parsed', schedule: { type: 'fields', fields } };
+}
+
+/** Parses a list of ranges, or returns an error message. Empty items are skipped, so `,` matches nothing. */
+function parseField(text: string, bounds: Bounds): Field | string {
+  const values = new Set<number>();
+  let hasWildcard = false;
+  for (const item of text.match(/[^,]+/g) ?? []) {
+    const range = parseRange(item, bounds);
+    if (typeof range === 'string') return range;
+    const { first, last, step } = range;
+    if (first < bounds.min) return `beginning of range (${first}) below minimum (${bounds.min}): ${item}`;
+    if (last > bounds.max) return `end of range (${last}) above maximum (${bounds.max}): ${item}`;
+    if (first > last) return `beginning of range (${first}) beyond end of range (${last}): ${item}`;
+    if (step === 0n) return `step of range should be a positive number: ${item}`;
+    for (let value = first; value <= last; value += step) values.add(Number(value));
+    hasWildcard ||= range.isWildcard && step === 1n;
   }
-  return { type: 'parsed', schedule: { type: 'every', seconds: Math.max(1, Math.floor(seconds)) } };
+  return { values, hasWildcard };
+}
+
+/** The numbers have 64 bits, and error messages show them exactly. */
+interface Range {
+  readonly first: bigint;
+  readonly last: bigint;
+  readonly step: bigint;
+  readonly isWildcard: boolean;
+}
+
+/** Parses `*`, `3` or `3-9` with an optional step, or returns an error message. `3/5` runs from 3 to the maximum. */
+function parseRange(item: string, bounds: Bounds): Range | string {
+  const [span = '', ...steps] = item.split('/');
+  const [from = '', ...ends] = span.split('-');
+  const isWildcard = from === '*' || from === '?';
+  const first = isWildcard ? BigInt(bounds.min) : parseValue(from, bounds);
+  if (typeof first === 'string') return first;
+  if (!isWildcard && ends.length > 1) return `too many hyphens: ${item}`;
+  const isOpen = isWildcard || (ends.length === 0 && steps.length > 0);
+  const last = isOpen ? BigInt(bounds.max) : parseValue(ends[0] ?? from, bounds);
+  if (typeof last === 'string') return last;
+  if (steps.length > 1) return `too many slashes: ${item}`;
+  const step = parseNumber(steps[0] ?? '1');
+  return typeof step === 'string' ? step : { first, last, step, isWildcard };
+}
+
+function parseValue(text: string, { min, names }: Bounds): bigint | string {
+  const index = names.indexOf(text.toLowerCase());
+  return index === -1 ? parseNumber(text) : BigInt(min + index);
+}
+
+function parseNumber(text: string): bigint | string {
+  const failure = `failed to parse int from ${text}: strconv.Atoi: parsing ${JSON.stringify(text)}`;
+  if (!/^[+-]?\d+$/.test(text)) return `${failure}: invalid syntax`;
+  const value = BigInt(text);
+  if (value !== BigInt.asIntN(64, value)) return `${failure}: value out of range`;
+  return value < 0n ? `negative number (${value}) not allowed: ${text}` : value;
 }
 
 function malformed(message: string): ScheduleOutcome {
   return { type: 'malformed', message };
-}
-
-function fieldComplaint(field: string, limits: Bounds): string | null {
-  for (const part of field.split(',')) {
-    const complaint = rangeComplaint(part, limits);
-    if (complaint !== null) return complaint;
-  }
-  return null;
-}
-
-function rangeComplaint(part: string, { min, max, names }: Bounds): string | null {
-  const [range = '', step, ...more] = part.split('/');
-  if (more.length > 0) return `too many slashes: ${part}`;
-  const [low = '', high, ...rest] = range.split('-');
-  if (rest.length > 0) return `too many hyphens: ${part}`;
-  const isStar = low === '*' || low === '?';
-  const start = isStar ? min : numberOf(low, names);
-  if (start === undefined) return notANumber(low);
-  const end = endOf(isStar, start, high, step, max, names);
-  if (end === undefined) return notANumber(high ?? '');
-  const every = step === undefined ? 1 : numberOf(step, []);
-  if (every === undefined) return notANumber(step ?? '');
-  if (start < min) return `beginning of range (${start}) below minimum (${min}): ${part}`;
-  if (end > max) return `end of range (${end}) above maximum (${max}): ${part}`;
-  if (start > end) return `beginning of range (${start}) beyond end of range (${end}): ${part}`;
-  return every === 0 ? `step of range should be a positive number: ${part}` : null;
-}
-
-/** Returns the end of a range. `3/5` means from 3 to the maximum. */
-function endOf(
-  isStar: boolean,
-  start: number,
-  high: string | undefined,
-  step: string | undefined,
-  max: number,
-  names: readonly string[],
-): number | undefined {
-  if (isStar) return max;
-  if (high !== undefined) return numberOf(high, names);
-  return step === undefined ? start : max;
-}
-
-function numberOf(text: string, names: readonly string[]): number | undefined {
-  const named = names.indexOf(text.toLowerCase());
-  if (named !== -1) return named + (names === months ? 1 : 0);
-  return /^\d{1,9}$/.test(text) ? Number(text) : undefined;
-}
-
-function notANumber(text: string): string {
-  return `failed to parse int from ${text}: strconv.Atoi: parsing ${JSON.stringify(text)}: invalid syntax`;
-}
-
-/** Returns whether a time zone with this name exists. */
-export function isTimeZone(name: string): boolean {
-  if (/^[+-]/.test(name) || !hasLettersOfZones(name)) return false;
-  try {
-    return new Intl.DateTimeFormat('en-US', { timeZone: name }).resolvedOptions().timeZone !== '';
-  } catch {
-    return false;
-  }
-}
-
-/** Words in the names of time zones that do not consist of a capital letter followed by small letters. */
-const oddWords: ReadonlyMap<string, string> = new Map(
-  (
-    'of es au McMurdo DumontDUrville ComodRivadavia DeNoronha EasterIsland BajaNorte BajaSur IN ACT LHI NSW UTC UCT GMT GMT0 EST MST HST CET MET EET WET ' +
-    'EST5EDT CST6CDT MST7MDT PST8PDT GB NZ PRC ROC ROK SU CHAT US'
-  )
-    .split(' ')
-    .map((word) => [word.toLowerCase(), word]),
-);
-
-/** Checks the case of a time zone's name. JavaScript ignores it, but Go does not: `asia/tokyo` is invalid. */
-function hasLettersOfZones(name: string): boolean {
-  const words = name.split(/[^A-Za-z0-9]+/).filter((word) => word !== '');
-  return words.every((word) => {
-    const lower = word.toLowerCase();
-    return word === (oddWords.get(lower) ?? lower.charAt(0).toUpperCase() + lower.slice(1));
-  });
 }

@@ -6,7 +6,8 @@ import { type FieldError, invalid, notSupported, required } from '../../api/fiel
 import { nameOf } from '../../api/object-meta.ts';
 import { checkedChoice, checkedNonNegative } from '../field-checks.ts';
 import { validateJobSpec } from '../job/validate.ts';
-import { isTimeZone, parseSchedule } from './schedule-syntax.ts';
+import { parseSchedule } from './schedule-syntax.ts';
+import { timeZoneNamed } from './time-zone.ts';
 import type { CronJob, CronJobSpec } from './types.ts';
 
 /**
@@ -39,11 +40,10 @@ export function validateCronJob(cronJob: CronJob): FieldError[] {
 function validateSchedule({ schedule = '' }: CronJobSpec): FieldError[] {
   const path = 'spec.schedule';
   if (schedule === '') return [required(path)];
-  if (schedule.includes('TZ')) {
-    return [invalid(path, schedule, 'cannot use TZ or CRON_TZ in schedule, use timeZone field instead')];
-  }
   const outcome = parseSchedule(schedule);
-  return outcome.type === 'parsed' ? [] : [invalid(path, schedule, outcome.message)];
+  const errors = outcome.type === 'parsed' ? [] : [invalid(path, schedule, outcome.message)];
+  if (!schedule.includes('TZ')) return errors;
+  return [...errors, invalid(path, schedule, 'cannot use TZ or CRON_TZ in schedule, use timeZone field instead')];
 }
 
 function validateTimeZone(timeZone: string | undefined): FieldError[] {
@@ -54,5 +54,5 @@ function validateTimeZone(timeZone: string | undefined): FieldError[] {
     const detail = 'timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones';
     return [invalid(path, timeZone, detail)];
   }
-  return isTimeZone(timeZone) ? [] : [invalid(path, timeZone, `unknown time zone ${timeZone}`)];
+  return timeZoneNamed(timeZone) === undefined ? [invalid(path, timeZone, `unknown time zone ${timeZone}`)] : [];
 }
