@@ -1,6 +1,7 @@
 /** Judges the crashes of the user's actors. An actor may leave the error of a fault to its supervisor. */
-import type { ClusterEvent } from '../../cluster/events.ts';
+import type { ClusterEvent, LogEntry } from '../../cluster/events.ts';
 import type { ClusterView } from '../../cluster/inspection.ts';
+import { exceptionLogMessage } from '../../kubernetes/protocol/contained-exception.ts';
 import { isCausedByFault } from '../attempt.ts';
 import { namesInText } from '../core/stress/names.ts';
 import type { Finding } from '../core/stress/verdict.ts';
@@ -19,15 +20,20 @@ export class ActorCrashes {
     this.#invariant = new WorkloadInvariant('actors', 'only faults crash them', () => view.clock.trueMs(), onViolation);
   }
 
+  /** Returns whether a part of the cluster has crashed, or has logged an exception that it contained to one object. */
+  isOfCluster(item: ClusterEvent | LogEntry): boolean {
+    return 'type' in item ? this.#ownerOf(item) === 'cluster' : item.message === exceptionLogMessage;
+  }
+
   /** Returns whose crash an event reports, or null for other events. */
-  ownerOf(event: ClusterEvent): 'user' | 'cluster' | null {
+  #ownerOf(event: ClusterEvent): 'user' | 'cluster' | null {
     if (event.type !== 'actorFailed' && event.type !== 'threadCrashed') return null;
     const name = event.type === 'actorFailed' ? event.fault.path : event.thread;
     return this.#view.spawned().includes(name) ? 'user' : 'cluster';
   }
 
   take(event: ClusterEvent): void {
-    if (this.ownerOf(event) !== 'user') return;
+    if (this.#ownerOf(event) !== 'user') return;
     if (event.type === 'threadCrashed' && !this.#escalated.delete(event.thread))
       this.#invariant.note(`${event.thread} crashed: ${event.reason}`, { names: [event.thread] });
     if (event.type !== 'actorFailed') return;

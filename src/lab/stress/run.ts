@@ -2,7 +2,7 @@
 
 import { randomInt } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
-import { interval, Subscription } from 'rxjs';
+import { interval, merge, Subscription } from 'rxjs';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { FaultPlan } from '../../cluster/core/faults/plan.ts';
 import type { FaultReport } from '../../cluster/core/faults/report.ts';
@@ -272,7 +272,9 @@ export class StressRun {
     const cluster = this.#cluster;
     return {
       'one leader a term': each(leaderClaims$(cluster), oneLeaderATerm()),
-      'nothing crashes by itself': never(cluster.events$, (event) => this.#crashes.ownerOf(event) === 'cluster'),
+      'nothing crashes by itself': never(merge(cluster.events$, cluster.inspection.logs$), (item) =>
+        this.#crashes.isOfCluster(item),
+      ),
       ...this.#options.invariants?.(cluster),
     };
   }

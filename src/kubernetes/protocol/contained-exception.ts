@@ -1,0 +1,30 @@
+/**
+ * How controllers, the scheduler and kubelets report an exception that they have contained to one object. It is always
+ * a bug, so it is logged as an error, which the laboratory treats like a crash. Users see a Warning event on the object.
+ */
+import type { Effect } from '../../runtime/actor/effect.ts';
+import { describeError } from '../../runtime/actor/thrown.ts';
+import type { Occurrence } from '../kinds/event/event-recorder.ts';
+
+export const exceptionLogMessage = 'an exception occurred while processing an object';
+export const exceptionReason = 'InternalError';
+
+/** Assertions can quote whole objects. */
+const errorLengthMax = 500;
+
+/** Returns the log entry, with the stack. `key` names the object or the work. */
+export function exceptionLog(key: string, error: unknown): Effect {
+  return { type: 'log', level: 'error', message: exceptionLogMessage, fields: { key, error: describeError(error) } };
+}
+
+/** Returns the event for the object. `component` is such as `scheduler`. */
+export function exceptionEvent(component: string, error: unknown): Omit<Occurrence, 'object'> {
+  const { name, message } = describeError(error);
+  const advice = 'This is a bug in Threemaster: report it with the stack from the log, and change or delete the object';
+  return {
+    type: 'Warning',
+    reason: exceptionReason,
+    message: `the ${component} threw ${name}: ${message.slice(0, errorLengthMax)}. It retries with backoff. ${advice}`,
+    fieldPath: '',
+  };
+}
