@@ -6,14 +6,22 @@
 
 import { from, map, merge, mergeMap, type Observable, Subject, takeUntil } from 'rxjs';
 import type { AnyController, Cache, Watched } from '../../src/control-plane/controllers/controller.ts';
+import { apiVersionOf } from '../../src/kubernetes/api/group-version.ts';
 import type { KubeObject } from '../../src/kubernetes/api/object-meta.ts';
 import type { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';
 import type { Change, Informer, InformerOptions } from '../../src/kubernetes/informers/informer.ts';
+import { revisionOf } from '../../src/kubernetes/informers/watch-event.ts';
+import { builtInRegistry } from '../../src/kubernetes/kinds/registry.ts';
 import { resourceKey } from './revision-barrier.ts';
 
 export interface NamedChanges {
   readonly cache: string;
   readonly changes: readonly Change[];
+}
+
+export interface CachedObject {
+  readonly cache: string;
+  readonly object: KubeObject;
 }
 
 /** A cache whose watch has not begun. */
@@ -44,6 +52,9 @@ export class ControllerCaches {
   readonly #listing = new Set<Informer>();
   readonly #unneeded = new Map<string, Unneeded>();
   readonly #byResource = new Map<string, Informer>();
+  readonly #byCache = new Map<string, Informer>();
+  /** The exception for each object that `keep` could not trim, or that is missing from an index. */
+  readonly #unindexed = new WeakMap<KubeObject, unknown>();
   /** By group, and then by name. */
   readonly #dynamic = new Map<string, Map<string, Dynamic>>();
   readonly #begun$ = new Subject<Observable<NamedChanges>>();
@@ -77,23 +88,51 @@ export class ControllerCaches {
     return this.#byResource.get(resource);
   }
 
-  /** Begins the watches that need `cache` to have an object, and adds and removes dependent caches. */
-  follow({ cache, changes }: NamedChanges): void {
+  /** Begins the watches that need `cache` to have an object. */
+  beginNeededBy(cache: string): void {
     for (const [name, { informer, neededBy }] of this.#unneeded) {
       if (neededBy !== cache || this.byName[cache]?.size === 0) continue;
       this.#unneeded.delete(name);
       this.#listing.add(informer);
       this.#begun$.next(this.#changes$(name, informer));
     }
-    const { dynamic } = this.#controller;
-    if (dynamic === undefined) return;
-    let chosen: Set<string> | undefined;
-    for (const { object } of changes) {
-      const group = dynamic.groupOf(cache, object);
-      if (group === undefined || chosen?.has(group) === true) continue;
-      chosen = (chosen ?? new Set<string>()).add(group);
-      this.choose(group);
+  }
+
+  /** Throws what the controller's `keep` or one of its index functions has thrown for this object. */
+  assertIndexed(object: KubeObject): void {
+    if (this.#unindexed.has(object)) throw this.#unindexed.get(object);
+  }
+
+  /** Returns all objects as additions. Those that could not be indexed are indexed again. */
+  relist(): readonly NamedChanges[] {
+    return Array.from(this.#byCache, ([cache, { indexer }]) => {
+      const objects = [...indexer.values()];
+      for (const object of objects) if (this.#unindexed.delete(object)) indexer.set(object);
+      return { cache, changes: objects.map((object): Change => ({ type: 'added', object })) };
+    });
+  }
+
+  /**
+   * Returns the object that a key stands for. A key is the key of an object, or has its cache in front: `volume data`.
+   * For any other key, it is the object of one of the changes at `revisions`, if that is still cached.
+   */
+  subjectOf(key: string, revisions: readonly number[]): CachedObject | undefined {
+    const [, prefix, rest = ''] = /^(\S+) (.*)$/.exec(key) ?? [];
+    for (const [cache, informer] of this.#byCache) {
+      const object = informer.get(cache === prefix || cache === `${prefix}s` ? rest : key);
+      if (object !== undefined) return { cache, object };
     }
+    for (const [cache, { indexer }] of this.#byCache) {
+      for (const object of indexer.values()) if (revisions.includes(revisionOf(object))) return { cache, object };
+    }
+    return undefined;
+  }
+
+  /** Returns an object with its kind, which a cache of metadata lacks; undefined if the kind is not built in. */
+  withKind({ cache, object }: CachedObject): KubeObject | undefined {
+    const resource = this.#byCache.get(cache)?.selection.resource;
+    const info = resource === undefined ? undefined : builtInRegistry().resource(resource);
+    return info === undefined ? undefined : { ...object, apiVersion: apiVersionOf(info), kind: info.kind };
   }
 
   /** Starts the watches that a group needs now, and ends its others. */
@@ -107,6 +146,7 @@ export class ControllerCaches {
       running.delete(name);
       this.#listing.delete(informer);
       this.#byResource.delete(resourceKey(resource));
+      this.#byCache.delete(name);
       delete this.byName[name];
       ended$.next();
     }
@@ -122,13 +162,34 @@ export class ControllerCaches {
   }
 
   #add(name: string, watched: Watched & Pick<InformerOptions, 'isOptional'>): Informer {
-    const informer = this.#api.informer(watched as InformerOptions);
+    const informer = this.#api.informer(this.#contained(watched as InformerOptions));
     const { neededBy } = watched;
     if (neededBy === undefined) this.#listing.add(informer);
     else this.#unneeded.set(name, { informer, neededBy });
     this.#byResource.set(resourceKey(watched.resource), informer);
+    this.#byCache.set(name, informer);
     this.byName[name] = new InformerCache(informer, this.reads);
     return informer;
+  }
+
+  /** An object for which a function of the controller throws still enters the cache, so the watch goes on. */
+  #contained(options: InformerOptions): InformerOptions {
+    const contain =
+      <Result>(compute: (object: KubeObject) => Result, instead: (object: KubeObject) => Result) =>
+      (object: KubeObject): Result => {
+        try {
+          return compute(object);
+        } catch (error) {
+          this.#unindexed.set(object, error);
+          return instead(object);
+        }
+      };
+    const { indexes = {}, keep } = options;
+    return {
+      ...options,
+      indexes: Object.fromEntries(Object.entries(indexes).map(([name, index]) => [name, contain(index, () => [])])),
+      ...(keep === undefined ? {} : { keep: contain(keep, (object) => object) }),
+    };
   }
 
   #changes$(cache: string, informer: Informer): Observable<NamedChanges> {

@@ -3,20 +3,21 @@
  * writes.
  */
 
-import { EMPTY, forkJoin, ignoreElements, map, merge, mergeMap, type Observable, of } from 'rxjs';
+import { catchError, defer, EMPTY, forkJoin, ignoreElements, map, merge, mergeMap, type Observable, of } from 'rxjs';
 import { mark } from '../../src/base/marks.ts';
 import type { AnyController, ReconcileContext, WriteFailure } from '../../src/control-plane/controllers/controller.ts';
 import { eventWrite } from '../../src/control-plane/controllers/event-write.ts';
 import { outdatedCreations } from '../../src/control-plane/controllers/outdated-creations.ts';
-import type { EventRecord, Plan } from '../../src/control-plane/controllers/plan.ts';
+import { type EventRecord, nothingToDo, type Plan } from '../../src/control-plane/controllers/plan.ts';
 import type { ApiServerClient } from '../../src/kubernetes/client/api-client.ts';
 import { EventRecorder } from '../../src/kubernetes/kinds/event/event-recorder.ts';
 import type { WriteCause } from '../../src/kubernetes/protocol/apiserver.ts';
 import type { ControllerArgs } from '../../src/kubernetes/protocol/args/controllers.ts';
+import { exceptionEvent, exceptionLog } from '../../src/kubernetes/protocol/contained-exception.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { tell } from '../../src/runtime/actor/messages.ts';
-import type { ControllerCaches } from './caches.ts';
+import type { CachedObject, ControllerCaches } from './caches.ts';
 import { issue$ } from './issue.ts';
 import type { KeyQueue } from './key-queue.ts';
 import { carryOut, type PlanEnd, sendOnce, type Writer } from './plan-flow.ts';
@@ -28,11 +29,14 @@ export interface ReconcilerParts {
   readonly client: ApiServerClient;
 }
 
-/** A plan, and the changes for which it was made. */
-interface Reconciled {
+/** A plan, and what became of its writes. */
+interface Planned {
+  readonly type: 'planned';
   readonly plan: Plan;
-  readonly because: WriteCause;
+  readonly end: PlanEnd;
 }
+
+type Attempt = Planned | { readonly type: 'threw'; readonly error: unknown };
 
 type Learnt = Pick<ReconcileContext, 'answers' | 'certificate'>;
 
@@ -42,6 +46,7 @@ const readTimeoutMs = 5_000;
 const failuresToReport = 8;
 const nothingLearnt$ = of<Learnt>({ answers: [], certificate: null });
 const nothingToWrite$ = of<PlanEnd>({ type: 'done', requirements: [] });
+const nothingObserved$ = nothingToWrite$.pipe(map((end): Attempt => ({ type: 'planned', plan: nothingToDo, end })));
 
 export class Reconciler {
   readonly #parts: ReconcilerParts;
@@ -61,26 +66,52 @@ export class Reconciler {
     this.#memory = controller.remember();
   }
 
-  /** Reconciles a key from the queue, then returns the key to the queue. */
+  /** Reconciles a key from the queue, then returns the key to the queue. An exception counts as a failure of the key. */
   reconcile$(key: string): Observable<Effect> {
+    const because = this.#parts.queue.causeOf(key);
+    return defer(() => this.#attempt$(key, because)).pipe(
+      catchError((error: unknown) => of<Attempt>({ type: 'threw', error })),
+      mergeMap((attempt) =>
+        attempt.type === 'threw' ? this.#threw$(key, because, attempt.error) : this.#finish$(key, because, attempt),
+      ),
+    );
+  }
+
+  /** Logs an exception, and records it as an event of the object that it concerns. */
+  reportException$(key: string, subject: CachedObject | undefined, error: unknown): Observable<Effect> {
+    const { controller, caches } = this.#parts;
+    const object = subject === undefined ? undefined : caches.withKind(subject);
+    const recorded$ =
+      object === undefined ? EMPTY : this.#record$({ object, ...exceptionEvent(controller.name, error) });
+    return merge(of(exceptionLog(key, error)), recorded$);
+  }
+
+  #attempt$(key: string, because: WriteCause): Observable<Attempt> {
     const { controller, caches, queue } = this.#parts;
     const { now, random } = this.#context;
-    const because = queue.causeOf(key);
     caches.reads.objects = 0;
     const observed = controller.observe(key, caches.byName);
     queue.pace(key, observed === null ? 0 : caches.reads.objects);
-    if (observed === null) {
-      this.#failures.delete(key);
-      queue.succeeded(key, []);
-      return EMPTY;
-    }
+    if (observed === null) return nothingObserved$;
     const failure = this.#failures.get(key) ?? null;
     return this.#learn$(observed).pipe(
       map((learnt) => controller.reconcile(observed, { random, failure, memory: this.#memory, ...now(), ...learnt })),
       mergeMap((plan) =>
-        this.#carryOut$(plan, because).pipe(mergeMap((end) => this.#finish$(key, { plan, because }, end))),
+        this.#carryOut$(plan, because).pipe(
+          map((end): Attempt => {
+            if (plan.changedWatches !== undefined) caches.choose(plan.changedWatches);
+            return { type: 'planned', plan, end };
+          }),
+        ),
       ),
     );
+  }
+
+  #threw$(key: string, because: WriteCause, error: unknown): Observable<Effect> {
+    const { caches, queue } = this.#parts;
+    const reported$ = this.reportException$(key, caches.subjectOf(key, because.revisions), error);
+    queue.failed(key, [], because, null);
+    return reported$;
   }
 
   #learn$(observed: unknown): Observable<Learnt> {
@@ -101,13 +132,12 @@ export class Reconciler {
     return this.#context.run$(() => carryOut(plan, { because, isOutdated, ...this.#writer }));
   }
 
-  #finish$(key: string, { plan, because }: Reconciled, end: PlanEnd): Observable<Effect> {
-    const { controller, queue, caches } = this.#parts;
+  #finish$(key: string, because: WriteCause, { plan, end }: Planned): Observable<Effect> {
+    const { controller, queue } = this.#parts;
     if (end.type === 'fenceLost') {
       // The key is not returned to the queue. The new leader works on it, and this actor will be stopped.
       return of(tell(this.#context.args.parent, 'fenceLost', { controller: controller.name }));
     }
-    if (plan.changedWatches !== undefined) caches.choose(plan.changedWatches);
     const events = (plan.events ?? []).filter(({ isOfFailure }) => end.type === 'done' || isOfFailure === true);
     const recorded$ = events.map((event) => this.#record$(event));
     if (end.type === 'done') {

@@ -12,9 +12,11 @@
  * containers.
  */
 import { EMPTY, filter, ignoreElements, merge, mergeMap, type Observable, tap } from 'rxjs';
+import { objectKey } from '../../src/kubernetes/api/object-meta.ts';
 import { Alarm } from '../../src/kubernetes/informers/alarm.ts';
 import { onDemand, silently } from '../../src/kubernetes/informers/operators.ts';
 import type { KubeletArgs } from '../../src/kubernetes/protocol/args/kubelet.ts';
+import { exceptionEvent, exceptionLog } from '../../src/kubernetes/protocol/contained-exception.ts';
 import type { KubeletProtocol } from '../../src/kubernetes/protocol/kubelet.ts';
 import type { KubeletWork } from '../../src/node/kubelet/context/kubelet-work.ts';
 import type { Actor } from '../../src/runtime/actor/actor.ts';
@@ -65,8 +67,8 @@ function isRequest({ type }: Input<KubeletProtocol>): boolean {
 
 /** Returns whether there is work. Most turns lead to none. */
 function isAny(work: KubeletWork): boolean {
-  const { calls, tokens, events, changed, wantsList, wantsMirrors } = work;
-  const count = calls.length + tokens.length + events.length + changed.size;
+  const { calls, tokens, events, exceptions, changed, wantsList, wantsMirrors } = work;
+  const count = calls.length + tokens.length + events.length + exceptions.length + changed.size;
   return count > 0 || wantsList || wantsMirrors;
 }
 
@@ -79,7 +81,9 @@ function carryOut$(work: KubeletWork, { runtime, writes, events }: KubeletParts)
   ];
   if (work.wantsList) runtime.list();
   for (const { pod, event } of work.events) events.record(pod, event);
-  return merge(...tasks.map(ignoreElements()), ...Array.from(work.changed, (uid) => writes.status$(uid)));
+  for (const { pod, error } of work.exceptions) events.record(pod, exceptionEvent('kubelet', error));
+  const logs = work.exceptions.map(({ pod, error }) => exceptionLog(objectKey(pod), error));
+  return merge(logs, ...tasks.map(ignoreElements()), ...Array.from(work.changed, (uid) => writes.status$(uid)));
 }
 
 /** Answers the requests of the API servers. */

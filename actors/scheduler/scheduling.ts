@@ -4,6 +4,7 @@
  */
 import {
   catchError,
+  defer,
   EMPTY,
   filter,
   finalize,
@@ -40,8 +41,11 @@ import { EventRecorder, type Occurrence } from '../../src/kubernetes/kinds/event
 import type { Node } from '../../src/kubernetes/kinds/node/strategy.ts';
 import type { Pod } from '../../src/kubernetes/kinds/pod/types.ts';
 import type { Fence, WriteCause } from '../../src/kubernetes/protocol/apiserver.ts';
+import { exceptionEvent, exceptionLog } from '../../src/kubernetes/protocol/contained-exception.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
+import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { Flow } from '../../src/runtime/actor/flow.ts';
+import { Containment, type Thrown } from './containment.ts';
 import { DeviceCaches } from './devices.ts';
 import { InformerListers, SurroundingCaches } from './listers.ts';
 
@@ -58,7 +62,7 @@ const core = { group: '', version: 'v1' };
 /** Pods that have finished use no resources of a node. The Kubernetes scheduler does not watch them either. */
 const unfinished = 'status.phase!=Succeeded,status.phase!=Failed';
 
-export function schedule$(options: SchedulingOptions, context: StreamContext): Observable<never> {
+export function schedule$(options: SchedulingOptions, context: StreamContext): Observable<Effect> {
   const { api, limits, profiles } = options;
   const { now, random, turnEnds$ } = context;
   const nowMs = (): ReturnType<typeof now>['monotonicMs'] => now().monotonicMs;
@@ -67,24 +71,30 @@ export function schedule$(options: SchedulingOptions, context: StreamContext): O
   const others = new SurroundingCaches(api);
   const devices = new DeviceCaches(api);
   const surroundings = new InformerListers(others, devices);
-  const scheduler = new Scheduler({ profiles, random: random.fork('choice'), limits, surroundings });
-  const decisions = new Decisions(scheduler, options, context);
+  const containment = new Containment(context);
+  const onException = (pod: Pod, error: unknown): void => containment.report('Pod', pod, error);
+  const scheduler = new Scheduler({ profiles, random: random.fork('choice'), limits, surroundings, onException });
+  const decisions = new Decisions(scheduler, containment, options, context);
   const alarm = new Alarm(context.scheduler);
 
   const nodeChanges$ = api.changes$(nodes).pipe(
     eachOf((changes) => changes),
-    tap((change) => {
-      if (change.type === 'deleted') scheduler.nodeDeleted(nameOf(change.object), nowMs());
-      else scheduler.nodeSet(change.object, nowMs());
-    }),
+    tap(({ type, object }) =>
+      containment.apply('Node', object, () => {
+        if (type === 'deleted') scheduler.nodeDeleted(nameOf(object), nowMs());
+        else scheduler.nodeSet(object, nowMs());
+      }),
+    ),
   );
   const podChanges$ = api.changes$(pods).pipe(
     eachOf((changes) => changes),
-    tap((change) => {
-      devices.look(change.object);
-      if (change.type === 'deleted') scheduler.podDeleted(change.object, nowMs());
-      else scheduler.podSet(change.object, nowMs());
-    }),
+    tap(({ type, object }) =>
+      containment.apply('Pod', object, () => {
+        if (type === 'deleted') return scheduler.podDeleted(object, nowMs());
+        devices.look(object);
+        scheduler.podSet(object, nowMs());
+      }),
+    ),
   );
   const otherChanges$ = merge(others.events$, devices.events$).pipe(tap((event) => scheduler.happened(event, nowMs())));
 
@@ -102,22 +112,28 @@ export function schedule$(options: SchedulingOptions, context: StreamContext): O
     eachOf(decide),
     mergeMap((decision) => decisions.carryOut$(decision)),
   );
-  return merge(nodeChanges$, podChanges$, otherChanges$, decided$).pipe(
-    ignoreElements(),
-    finalize(() => alarm.set(undefined)),
-  );
+  const reported$ = containment.thrown$.pipe(mergeMap((thrown) => decisions.reportException$(thrown)));
+  const worked$ = merge(nodeChanges$, podChanges$, otherChanges$, decided$).pipe(ignoreElements());
+  return merge(reported$, worked$).pipe(finalize(() => alarm.set(undefined)));
 }
 
 /** Writes the decisions of the scheduler, and reports the results to the scheduler. */
 class Decisions {
   readonly #scheduler: Scheduler;
+  readonly #containment: Containment;
   readonly #context: StreamContext;
   readonly #refusals$: Subject<string>;
   readonly #writer: Writer;
   readonly #recorder: EventRecorder;
 
-  constructor(scheduler: Scheduler, { api, fence, refusals$ }: SchedulingOptions, context: StreamContext) {
+  constructor(
+    scheduler: Scheduler,
+    containment: Containment,
+    { api, fence, refusals$ }: SchedulingOptions,
+    context: StreamContext,
+  ) {
     this.#scheduler = scheduler;
+    this.#containment = containment;
     this.#context = context;
     this.#refusals$ = refusals$;
     this.#writer = { api: api.client, fence, now: context.now };
@@ -125,6 +141,25 @@ class Decisions {
   }
 
   carryOut$(decision: Decision): Observable<unknown> {
+    return defer(() => this.#write$(decision)).pipe(
+      catchError((error: unknown) => {
+        const { uid, pod } = decision.pod;
+        const nowMs = this.#context.now().monotonicMs;
+        this.#containment.report('Pod', pod, error);
+        if (decision.type === 'bind') this.#scheduler.bindFailed(uid, nowMs);
+        else this.#scheduler.tryAgain(uid, nowMs);
+        return EMPTY;
+      }),
+    );
+  }
+
+  /** Logs an exception, and records it as an event of its pod or node. */
+  reportException$({ object, error }: Thrown): Observable<Effect> {
+    const recorded$ = this.#occurred$({ object, ...exceptionEvent('scheduler', error) });
+    return merge(of(exceptionLog(objectKey(object), error)), recorded$.pipe(ignoreElements()));
+  }
+
+  #write$(decision: Decision): Observable<unknown> {
     if (decision.type === 'bind') return this.#bind$(decision);
     const { pod, message } = decision;
     return merge(this.#reject$(decision), this.#record$(pod.pod, 'Warning', 'FailedScheduling', message));
@@ -134,13 +169,7 @@ class Decisions {
     const { pod, nodeName, because } = decision;
     const { flow, mustPrepare } = bindingOf(decision, this.#scheduler.snapshot, { ...this.#writer, because });
     if (mustPrepare) this.#scheduler.preparing(pod.uid);
-    return this.#run$(flow).pipe(
-      // A flow of a user's plugin may throw an error.
-      catchError((error: unknown) =>
-        of<BindOutcome>({ type: 'failed', message: `binding threw: ${messageOf(error)}` }),
-      ),
-      mergeMap((outcome) => this.#bound$(pod, nodeName, outcome)),
-    );
+    return this.#run$(flow).pipe(mergeMap((outcome) => this.#bound$(pod, nodeName, outcome)));
   }
 
   #bound$({ uid, pod }: PodInfo, nodeName: string, outcome: BindOutcome): Observable<unknown> {
@@ -196,7 +225,10 @@ class Decisions {
   }
 
   #record$(pod: Pod, type: Occurrence['type'], reason: string, message: string): Observable<unknown> {
-    const occurrence: Occurrence = { object: podReference(pod), fieldPath: '', type, reason, message };
+    return this.#occurred$({ object: podReference(pod), fieldPath: '', type, reason, message });
+  }
+
+  #occurred$(occurrence: Occurrence): Observable<unknown> {
     const write = this.#recorder.record(occurrence, this.#context.now().wallMs);
     return write === null ? EMPTY : this.#run$(recordEvent(this.#writer, write));
   }
@@ -204,10 +236,6 @@ class Decisions {
   #run$<Result>(flow: Flow<Result>): Observable<Result> {
     return this.#context.run$(() => flow);
   }
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }
 
 /** Returns the pod with its kind. Objects of a watch do not always contain their kind, but events need it. */

@@ -1,6 +1,7 @@
 /**
  * Assertions. They stay on in production: a broken invariant must stop its actor at once, before it damages the state
- * of others. Only the host of the actor catches an `InvariantError`, and the supervision decides what follows.
+ * of others. The host of the actor catches an `InvariantError`, and the supervision decides what follows. Only
+ * controllers, the scheduler and kubelets catch it themselves, to keep it to one object.
  */
 
 /** A bug: an assumption of the code was wrong. `details` contains the values. */

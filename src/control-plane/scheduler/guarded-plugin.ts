@@ -1,6 +1,7 @@
 /**
  * Wraps a user's plugin, so that its errors do not stop the scheduler. An error that it throws is reported, and becomes
- * a verdict with the plugin's name. Built-in plugins are not wrapped: if one throws, that is a bug in the scheduler.
+ * a verdict with the plugin's name. Built-in plugins are not wrapped: if one throws, that is a bug, which the scheduler
+ * contains to the pod and reports as one.
  */
 import type { Flow } from '../../runtime/actor/flow.ts';
 import type { AnyPlugin, Preparation, Scorer } from './plugin.ts';

@@ -17,13 +17,14 @@ import type { Node } from '../../kubernetes/kinds/node/strategy.ts';
 import { isTerminalPhase } from '../../kubernetes/kinds/pod/phase.ts';
 import type { Pod } from '../../kubernetes/kinds/pod/types.ts';
 import type { WriteCause } from '../../kubernetes/protocol/apiserver.ts';
+import { exceptionEvent } from '../../kubernetes/protocol/contained-exception.ts';
 import { type ClusterEvent, nodeChanges, placedPodChanges } from './cluster-event.ts';
 import { SchedulingCycle } from './cycle.ts';
 import { diagnosisMessage } from './diagnosis.ts';
 import { type SchedulerLimits, schedulerLimits } from './limits.ts';
 import type { Listers } from './listers.ts';
 import type { Nomination, Plugin, Profile } from './plugin.ts';
-import type { PluginStatus, Rejection } from './plugin-status.ts';
+import { type PluginStatus, type Rejection, success } from './plugin-status.ts';
 import { type PodInfo, podInfoOf } from './pod-info.ts';
 import { type QueuedPod, type QueuePlugins, type ReturnReason, SchedulingQueue } from './queue.ts';
 import { Snapshot } from './snapshot.ts';
@@ -61,12 +62,16 @@ export interface RejectDecision {
 
 export type Decision = BindDecision | RejectDecision;
 
+type OnException = (pod: Pod, error: unknown) => void;
+
 export interface SchedulerOptions {
   /** One or more profiles with different names. The queueSort plugin of the first one orders all pods. */
   readonly profiles: readonly Profile[];
   readonly random: Random;
   readonly limits?: SchedulerLimits;
   readonly surroundings?: Listers;
+  /** Receives an exception that occurred for one pod, which is then retried after its back-off. Default: it is thrown. */
+  readonly onException?: OnException;
 }
 
 /** A profile, with its cycle and the plugins for the queue. */
@@ -84,15 +89,17 @@ export class Scheduler {
   readonly #lanes: ReadonlyMap<string, Lane>;
   readonly #queue: SchedulingQueue;
   readonly #limits: SchedulerLimits;
+  readonly #onException: OnException;
   /** Decisions to bind that are not carried out yet, by uid of the pod. */
   readonly #binding = new Map<string, BindDecision>();
   /** Pods in `#binding` whose volumes or devices are being prepared. */
   readonly #preparing = new Set<string>();
 
-  constructor({ profiles, random, limits = schedulerLimits, surroundings }: SchedulerOptions) {
+  constructor({ profiles, random, limits = schedulerLimits, surroundings, onException = rethrow }: SchedulerOptions) {
+    this.#onException = onException;
     this.snapshot = new Snapshot(surroundings);
     this.#limits = limits;
-    this.#lanes = new Map(profiles.map((profile) => [profile.schedulerName, laneOf(profile, random)]));
+    this.#lanes = new Map(profiles.map((profile) => [profile.schedulerName, laneOf(profile, random, onException)]));
     assert(this.#lanes.size === profiles.length, 'two profiles have one name');
     const [first] = profiles;
     const { queueSort } = must(first, 'a scheduler has a profile');
@@ -169,6 +176,20 @@ export class Scheduler {
     const { key, uid } = pod;
     assert(this.snapshot.placementOf(uid) === undefined, 'a pod is in the queue or counted, never both', { key });
     const because = causeOf(queued);
+    try {
+      return this.#decide(pod, because, nowMs);
+    } catch (error) {
+      this.#onException(pod.pod, error);
+      this.snapshot.forget(uid);
+      this.snapshot.volumePlans.delete(uid);
+      this.snapshot.devicePlans.delete(uid);
+      this.#queue.giveBack(uid, { type: 'failed' }, nowMs);
+      const { message } = exceptionEvent('scheduler', error);
+      return { type: 'rejected', pod, reason: 'SchedulerError', message, nomination: keep, because };
+    }
+  }
+
+  #decide(pod: PodInfo, because: WriteCause, nowMs: MonotonicMs): Decision {
     const { profile, cycle, plugins } = this.#laneOf(pod.pod);
     const outcome = cycle.run(pod, this.snapshot);
     if (outcome.type === 'failed') {
@@ -352,11 +373,32 @@ function revisionOf({ metadata }: Node | Pod): number {
   return Number(metadata.resourceVersion) || 0;
 }
 
-function laneOf(profile: Profile, random: Random): Lane {
-  const { filter, reserve, permit, preEnqueue } = profile;
+/** The queue asks plugins about many pods in one loop. If one throws, that pod goes on to its own cycle. */
+function laneOf(profile: Profile, random: Random, onException: OnException): Lane {
+  const { filter, reserve, permit } = profile;
+  const contain = <Result>({ pod }: PodInfo, ask: () => Result, instead: Result): Result => {
+    try {
+      return ask();
+    } catch (error) {
+      onException(pod, error);
+      return instead;
+    }
+  };
   const rejecting = new Map<string, Plugin>();
-  for (const plugin of [...preEnqueue, ...filter, ...reserve, ...permit]) rejecting.set(plugin.name, plugin);
+  for (const plugin of [...profile.preEnqueue, ...filter, ...reserve, ...permit]) {
+    const { name, events } = plugin;
+    const mayHelp: Plugin['mayHelp'] = (pod, event) => contain(pod, () => plugin.mayHelp?.(pod, event) ?? true, true);
+    rejecting.set(name, { name, mayHelp, ...(events && { events }) });
+  }
+  const preEnqueue = profile.preEnqueue.map((plugin) => ({
+    name: plugin.name,
+    preEnqueue: (pod: PodInfo) => contain(pod, () => plugin.preEnqueue(pod), success),
+  }));
   return { profile, cycle: new SchedulingCycle(profile, random), plugins: { preEnqueue, rejecting } };
+}
+
+function rethrow(_pod: Pod, error: unknown): never {
+  throw error;
 }
 
 function refusalOf(plugin: Plugin, { type, reasons }: Rejection): { return: ReturnReason; message: string } {

@@ -9,6 +9,7 @@ import { finalizersOf, generationOf, isBeingDeleted, uidOf } from '../../kuberne
 import { type Condition, findCondition } from '../../kubernetes/kinds/condition.ts';
 import { isTerminalPhase } from '../../kubernetes/kinds/pod/phase.ts';
 import type { PodSpec } from '../../kubernetes/kinds/pod/types.ts';
+import { exceptionReason } from '../../kubernetes/protocol/contained-exception.ts';
 import { type Evidence, isSamePlace, type KnownObject, referenceOf } from './evidence.ts';
 import { depthMax } from './limits.ts';
 import { conditionsOf, join, podProblem, serviceProblem } from './pod-problem.ts';
@@ -110,6 +111,11 @@ function examine(inquiry: Inquiry, known: KnownObject): Finding | null {
 }
 
 function findingOf(evidence: Inquiry, known: KnownObject): Finding | null {
+  // A component that throws for this object cannot explain it in any other way. A later write may have fixed it.
+  const thrown = evidence
+    .eventsAbout(known)
+    .findLast(({ reason, lastRevision }) => reason === exceptionReason && lastRevision > known.revision);
+  if (thrown !== undefined) return end(thrown.message);
   if (isBeingDeleted(known.object)) return deletionFinding(evidence, known);
   if (known.resource === 'pods' && known.group === '') return podProblem(evidence, known);
   if (known.resource === 'services' && known.group === '') return serviceProblem(evidence, known);

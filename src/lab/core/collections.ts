@@ -1,4 +1,5 @@
 /** Searches and groups lists. */
+export { groupBy } from '../../base/group-by.ts';
 
 /** Counts the items up to a time or a revision, by bisection. They must be in that order. */
 export function countUpTo<Item>(items: readonly Item[], last: number, valueOf: (item: Item) => number): number {
@@ -17,11 +18,4 @@ export function addTo<Key, Item>(groups: Map<Key, Item[]>, key: Key, item: Item)
   const group = groups.get(key);
   if (group === undefined) groups.set(key, [item]);
   else group.push(item);
-}
-
-/** Does what `Map.groupBy` does from Node.js 21 on. */
-export function groupBy<Key, Item>(items: Iterable<Item>, keyOf: (item: Item) => Key): Map<Key, Item[]> {
-  const groups = new Map<Key, Item[]>();
-  for (const item of items) addTo(groups, keyOf(item), item);
-  return groups;
 }

@@ -20,6 +20,7 @@
 
 import { assert } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
+import { groupBy } from '../../base/group-by.ts';
 import { TimerQueue } from '../../base/timer-queue.ts';
 import { type KubeObject, nameOf, namespaceOf, uidOf } from '../../kubernetes/api/object-meta.ts';
 import type { Node } from '../../kubernetes/kinds/node/strategy.ts';
@@ -42,6 +43,7 @@ import { AttachedVolumes } from './node/attached-volumes.ts';
 import { removeOrphans, removePodData } from './node/garbage-collection.ts';
 import { NodeShutdown, type ShutdownPlan } from './node/node-shutdown.ts';
 import { PendingCalls } from './node/pending-calls.ts';
+import { PodExceptions } from './node/pod-exceptions.ts';
 import { PodStatuses } from './node/pod-statuses.ts';
 import { RuntimeClasses } from './node/runtime-classes.ts';
 import { type MirrorStep, Mirrors } from './node/static-pods.ts';
@@ -63,6 +65,7 @@ export class Kubelet {
   readonly #shutdown: NodeShutdown;
   /** Uids of pods that have to be synced again at some time. */
   readonly #timers = new TimerQueue<string>();
+  readonly #exceptions = new PodExceptions();
   /** Null until the node has a range of addresses. */
   #addresses: AddressPool | null = null;
   #runtimeName = 'threemaster';
@@ -125,7 +128,8 @@ export class Kubelet {
 
   /** When `wake` has to be called; undefined when nothing is due. */
   nextAtMs(): MonotonicMs | undefined {
-    const nextAtMs = Math.min(this.#timers.nextAtMs() ?? Number.POSITIVE_INFINITY, this.#shutdown.nextAtMs);
+    const times = [this.#timers.nextAtMs(), this.#exceptions.nextAtMs(), this.#shutdown.nextAtMs];
+    const nextAtMs = Math.min(...times.filter((time) => time !== undefined));
     return nextAtMs === Number.POSITIVE_INFINITY ? undefined : (nextAtMs as MonotonicMs);
   }
 
@@ -137,18 +141,15 @@ export class Kubelet {
   /** Returns what has come up since the last call. */
   takeWork(): KubeletWork {
     this.#hasLearnt = false;
-    const { calls, tokens } = this.#calls.take();
-    const { opened, closed } = this.#objects.takeChanges();
     const work = {
-      calls,
-      tokens,
-      opened,
-      closed,
       events: this.#events,
+      exceptions: this.#exceptions.take(),
       changed: this.#statuses.takeChanged(),
       wantsList: this.#wantsList,
       hasPulled: this.#hasPulled,
       wantsMirrors: this.#wantsMirrors,
+      ...this.#calls.take(),
+      ...this.#objects.takeChanges(),
     };
     this.#events = [];
     this.#wantsList = false;
@@ -210,12 +211,13 @@ export class Kubelet {
 
   /** The API has a pod for this node, or a new version of one. */
   podSet(pod: Pod, moment: ClockReading): void {
-    if (isMirror(pod)) {
-      this.#mirrorSet(pod);
-      return;
-    }
-    const uid = uidOf(pod);
     const turn = this.#turnAt(moment);
+    if (isMirror(pod)) this.#mirrorSet(pod);
+    else this.#exceptions.contain(pod, turn.nowMs, () => this.#podSet(pod, turn));
+  }
+
+  #podSet(pod: Pod, turn: Turn): void {
+    const uid = uidOf(pod);
     const known = this.#pods.get(uid);
     const knownSpec = known?.allocation.desired.spec;
     if (known !== undefined) known.allocation.desired = pod;
@@ -224,8 +226,7 @@ export class Kubelet {
       this.#admission.admit(managed, turn);
       this.#resizing.resize(managed, turn);
     } else managed.worker.update(managed.allocation.allocated, managed.allocation.pending);
-    // Most new versions only show the status that this kubelet wrote. The objects that a pod needs follow from its
-    // spec.
+    // Most new versions only show the status that this kubelet wrote. A pod's needs follow from its spec.
     if (managed.allocation.desired.spec !== knownSpec) this.#watchObjects(uid);
     this.#syncPod(uid, turn);
     if (known !== undefined) this.#statuses.compare(known.worker, pod);
@@ -238,11 +239,13 @@ export class Kubelet {
       this.#wantsMirrors = true;
       return;
     }
-    const managed = this.#pods.get(uidOf(pod));
-    if (managed === undefined) return;
-    managed.allocation.desired = pod;
-    managed.worker.remove(managed.allocation.allocated);
-    this.#syncPod(uidOf(pod), this.#turnAt(moment));
+    const turn = this.#turnAt(moment);
+    this.#exceptions.forget(uidOf(pod));
+    this.#withPod(uidOf(pod), turn, ({ allocation, worker }) => {
+      allocation.desired = pod;
+      worker.remove(allocation.allocated);
+    });
+    this.#syncPod(uidOf(pod), turn);
   }
 
   /** The pod's latest status was written, which led to this resourceVersion. */
@@ -290,20 +293,22 @@ export class Kubelet {
     this.#wantsMirrors = true;
     for (const pod of this.#mirrors.statics) {
       const status = this.#mirrors.of(pod)?.status;
-      this.#add(status === undefined ? pod : { ...pod, status }, this.#turnAt(moment));
-      this.#watchObjects(uidOf(pod));
+      this.#exceptions.contain(pod, moment.monotonicMs, () => {
+        this.#add(status === undefined ? pod : { ...pod, status }, this.#turnAt(moment));
+        this.#watchObjects(uidOf(pod));
+      });
     }
     const createdAt = ([, { worker }]: [string, ManagedPod]): string => worker.pod.metadata.creationTimestamp ?? '';
     // The oldest are admitted first, so that the latest are refused when not all fit.
     for (const [uid, managed] of [...this.#pods].sort((left, right) => (createdAt(left) < createdAt(right) ? -1 : 1))) {
       const turn = this.#turnAt(moment);
-      this.#admission.admit(managed, turn);
+      this.#withPod(uid, turn, () => this.#admission.admit(managed, turn));
       this.#collect(uid, managed, turn);
     }
     // Resizes come after all admissions: a pod may not grow at the expense of one that was there.
     for (const [uid, managed] of this.#pods) {
       const turn = this.#turnAt(moment);
-      this.#resizing.resize(managed, turn);
+      this.#withPod(uid, turn, () => this.#resizing.resize(managed, turn));
       this.#collect(uid, managed, turn);
     }
     this.#syncAll(moment);
@@ -313,22 +318,20 @@ export class Kubelet {
     this.#runtimeName = name;
   }
 
-  /**
-   * Takes everything that the runtime has. Sandboxes and containers of pods that the API does not have are stopped and
-   * removed.
-   */
+  /** Takes everything that the runtime has, and removes the sandboxes and containers of pods that the API lacks. */
   listed(sandboxes: readonly SandboxStatus[], containers: readonly RuntimeContainer[], moment: ClockReading): void {
     // A list from before `begin` is too old: pods may have come since.
     if (!this.#hasPods) return;
     this.#hasList = true;
     const turn = this.#turnAt(moment);
-    const sandboxesOf = groupedBy(sandboxes, ({ config }) => config.uid);
-    const containersOf = groupedBy(containers, ({ podUid }) => podUid);
+    const sandboxesOf = groupBy(sandboxes, ({ config }) => config.uid);
+    const containersOf = groupBy(containers, ({ podUid }) => podUid);
     for (const [uid, managed] of this.#pods) {
-      const { worker } = managed;
-      managed.isObserved = true;
-      worker.observe(sandboxesOf.get(uid) ?? [], containersOf.get(uid) ?? [], turn);
-      this.#reserveAddress(managed);
+      this.#withPod(uid, turn, ({ worker }) => {
+        worker.observe(sandboxesOf.get(uid) ?? [], containersOf.get(uid) ?? [], turn);
+        managed.isObserved = true;
+        this.#reserveAddress(managed);
+      });
     }
     removeOrphans(sandboxes, this.#pods, turn);
     this.#collect('', undefined, turn);
@@ -336,17 +339,20 @@ export class Kubelet {
   }
 
   containerChanged(container: RuntimeContainer, moment: ClockReading): void {
-    const worker = this.#pods.get(container.podUid)?.worker;
-    if (worker === undefined) return;
+    if (!this.#pods.has(container.podUid)) return;
     const turn = this.#turnAt(moment);
-    worker.observeContainer(container, turn);
+    this.#withPod(container.podUid, turn, ({ worker }) => worker.observeContainer(container, turn));
     this.#syncPod(container.podUid, turn);
   }
 
   /** Takes the answer to a call of `takeWork`, to the runtime or for a token. */
   answered(id: number, answer: unknown, moment: ClockReading): void {
-    const caller = this.#calls.answer(id, answer, moment);
-    if (caller !== null) this.#syncPod(caller.uid, caller.turn);
+    const call = this.#calls.finish(id);
+    if (call === undefined) return;
+    const turn = this.#turnAt(moment);
+    if (this.#pods.has(call.uid)) this.#withPod(call.uid, turn, () => call.onAnswer(answer, turn));
+    else call.onAnswer(answer, turn);
+    this.#syncPod(call.uid, turn);
   }
 
   /** The runtime is gone or did not answer in time. */
@@ -358,6 +364,12 @@ export class Kubelet {
   wake(moment: ClockReading): void {
     const takeDue = (): string | undefined => this.#timers.takeDue(moment.monotonicMs);
     for (let uid = takeDue(); uid !== undefined; uid = takeDue()) this.#syncPod(uid, this.#turnAt(moment));
+    this.#exceptions.retryDue(moment.monotonicMs, (pod) => {
+      // The exception may have cut off any step, so the pod is read again from the API and from the runtime.
+      this.podSet(this.#pods.get(uidOf(pod))?.allocation.desired ?? pod, moment);
+      this.#objectsChanged([uidOf(pod)], moment);
+      this.#wantsList ||= this.#hasPods;
+    });
     this.#shutdown.advance(this.#workers(), this.#turnAt(moment));
   }
 
@@ -404,9 +416,10 @@ export class Kubelet {
   /** Objects that these pods need have changed, or volumes were attached. */
   #objectsChanged(uids: readonly string[], moment: ClockReading): void {
     for (const uid of uids) {
+      const turn = this.#turnAt(moment);
       this.#pods.get(uid)?.worker.sourcesChanged();
-      this.#watchObjects(uid);
-      this.#syncPod(uid, this.#turnAt(moment));
+      this.#withPod(uid, turn, () => this.#watchObjects(uid));
+      this.#syncPod(uid, turn);
     }
   }
 
@@ -425,18 +438,28 @@ export class Kubelet {
   #syncPod(uid: string, turn: Turn): void {
     const managed = this.#pods.get(uid);
     if (managed?.isObserved === true && !this.#admission.mustWait(managed)) {
-      const { worker } = managed;
-      worker.advance(turn);
-      if (this.#resizing.follow(managed, turn)) worker.advance(turn);
-      this.#volumes.update(worker);
-      this.#statuses.update(worker, turn);
-      managed.cancelTimer();
-      if (Number.isFinite(turn.wakeAtMs)) managed.cancelTimer = this.#timers.add(turn.wakeAtMs as MonotonicMs, uid);
-      if (worker.hasEnded) this.#podEnded(managed, turn);
+      this.#withPod(uid, turn, ({ worker }) => {
+        worker.advance(turn);
+        if (this.#resizing.follow(managed, turn)) worker.advance(turn);
+        this.#volumes.update(worker);
+        this.#statuses.update(worker, turn);
+        managed.cancelTimer();
+        if (Number.isFinite(turn.wakeAtMs)) managed.cancelTimer = this.#timers.add(turn.wakeAtMs as MonotonicMs, uid);
+        if (worker.hasEnded) this.#podEnded(managed, turn);
+      });
     }
     this.#collect(uid, managed, turn);
     // Critical pods are stopped once the ordinary ones have ended.
     this.#shutdown.advance(this.#workers(), turn);
+  }
+
+  /** Runs work for a known pod. If it throws for a pod that is gone from the API, the containers become orphans. */
+  #withPod(uid: string, turn: Turn, work: (managed: ManagedPod) => void): void {
+    const managed = this.#pods.get(uid);
+    if (managed === undefined || this.#exceptions.contain(managed.worker.pod, turn.nowMs, () => work(managed))) return;
+    if (!managed.worker.isRemoved) return;
+    this.#podEnded(managed, turn);
+    turn.wantsList = true;
   }
 
   /** Gives back what a pod had of the node; the pod is forgotten once it is gone from the API, too. */
@@ -452,6 +475,7 @@ export class Kubelet {
     managed.cancelTimer();
     this.#pods.delete(uid);
     this.#statuses.delete(uid);
+    this.#exceptions.forget(uid);
     removePodData(uid, sandboxIds, hasVolumes || sandboxIds.length > 0, turn);
   }
 
@@ -462,29 +486,13 @@ export class Kubelet {
 
   /** Keeps what came up in a turn for `takeWork`. */
   #collect(uid: string, managed: ManagedPod | undefined, turn: Turn): void {
-    const { calls } = turn;
-    assert(
-      calls.length === 0 || this.#hasList,
-      'a kubelet calls the runtime only when it knows all pods and containers',
-      {
-        type: calls[0]?.type,
-      },
-    );
+    const type = turn.calls[0]?.type;
+    const mayCall = type === undefined || this.#hasList;
+    assert(mayCall, 'a kubelet calls the runtime only when it knows all pods and containers', { type });
     this.#hasLearnt = true;
     this.#calls.add(uid, turn);
     if (managed !== undefined) for (const event of turn.events) this.#events.push({ pod: managed.worker.pod, event });
     this.#wantsList ||= turn.wantsList;
     this.#hasPulled ||= turn.hasPulled;
   }
-}
-
-function groupedBy<T>(items: readonly T[], keyOf: (item: T) => string): ReadonlyMap<string, readonly T[]> {
-  const groups = new Map<string, T[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return groups;
 }

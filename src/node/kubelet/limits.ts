@@ -150,3 +150,7 @@ export const logLineBytesMax = 16 * 1024;
 
 /** How much output is kept of a command that a probe or a hook runs. */
 export const execOutputBytesMax = 64 * 1024;
+
+/** The backoff before a pod is retried for which the kubelet has thrown an exception. */
+export const exceptionBackoffMinMs = 100;
+export const exceptionBackoffMaxMs = 300_000;

@@ -243,12 +243,13 @@ export class NodeBench {
   #exchange(): void {
     for (let turn = 0; turn < turnsMax; turn += 1) {
       const work = this.kubelet.takeWork();
+      for (const { error } of work.exceptions) throw error;
       for (const { event } of work.events) this.events.push(`${event.reason}: ${event.message}`);
       for (const uid of work.changed) this.#write(uid);
       if (work.wantsList) this.#list();
       this.#watch(work);
       for (const { id } of work.tokens) this.#issueToken(id);
-      for (const { id, type, request } of work.calls) this.#ask(id, { type, request } as never);
+      for (const { id, type, request } of work.calls) this.#ask(id, structuredClone({ type, request }) as never);
       const { calls, changed, tokens, opened } = work;
       if (calls.length + changed.size + tokens.length + opened.length === 0 && !work.wantsList) return;
     }

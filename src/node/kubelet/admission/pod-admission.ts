@@ -71,16 +71,18 @@ export class PodAdmission {
   /** Decides about a pod, unless that was done before or the pod is being stopped anyway. */
   admit(managed: ManagedPod, turn: Turn): void {
     if (!managed.isNew) return;
-    managed.isNew = false;
     const { pod, isEnding } = managed.worker;
-    if (isEnding || pod.metadata.deletionTimestamp !== undefined) return;
-    const decision = this.#decide(managed);
+    const decision = isEnding || pod.metadata.deletionTimestamp !== undefined ? null : this.#decide(managed);
+    // If the decision throws, the pod stays new and must not run.
+    managed.isNew = false;
+    if (decision === null) return;
     if (decision.type === 'refused') managed.worker.refuse(decision.refusal, turn);
     else this.#preempt(managed, decision.victims, turn);
   }
 
-  /** Tells whether a pod still waits for its victims. One that is to end itself does not wait for them. */
+  /** Tells whether a pod still waits for its admission or its victims. One that is to end itself does not wait. */
   mustWait(managed: ManagedPod): boolean {
+    if (managed.isNew) return !managed.worker.isRemoved;
     if (managed.victims.length === 0) return false;
     const { isEnding, isRemoved, pod } = managed.worker;
     const isLeaving = isEnding || isRemoved || pod.metadata.deletionTimestamp !== undefined;

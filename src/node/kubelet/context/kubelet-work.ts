@@ -43,6 +43,7 @@ export interface KubeletWork {
   readonly opened: readonly ObjectNeed[];
   readonly closed: readonly ObjectNeed[];
   readonly events: readonly { readonly pod: Pod; readonly event: PodEvent }[];
+  readonly exceptions: readonly PodException[];
   /** Pods whose status changed, or that may be deleted now; see `desired`. */
   readonly changed: ReadonlySet<string>;
   /** The runtime has to list its sandboxes and containers. */
@@ -58,4 +59,10 @@ export interface DesiredPod {
   readonly pod: Pod;
   readonly status: PodStatus;
   readonly deletable: boolean;
+}
+
+/** An exception that the kubelet has contained to one pod. */
+export interface PodException {
+  readonly pod: Pod;
+  readonly error: unknown;
 }

@@ -2,9 +2,8 @@
  * The calls of pod workers, to the runtime and for tokens, from the turn in which they are made until their answers are
  * back with the worker.
  */
-import type { ClockReading } from '../../../runtime/actor/input.ts';
 import type { NumberedCall, NumberedTokenRequest } from '../context/kubelet-work.ts';
-import { type RuntimeCall, type TokenAnswer, Turn } from '../context/turn.ts';
+import type { RuntimeCall, TokenAnswer, Turn } from '../context/turn.ts';
 
 interface Pending {
   /** Of the pod whose worker made the call; empty when no pod did. */
@@ -36,17 +35,11 @@ export class PendingCalls {
     }
   }
 
-  /**
-   * Hands over the answer to a call; returns the pod and the turn in which that happened, and null when the call is not
-   * pending any more.
-   */
-  answer(id: number, answer: unknown, { monotonicMs, wallMs }: ClockReading): { uid: string; turn: Turn } | null {
+  /** Removes and returns a call whose answer has arrived; undefined if it is not pending any more. */
+  finish(id: number): Pending | undefined {
     const pending = this.#pending.get(id);
-    if (pending === undefined) return null;
     this.#pending.delete(id);
-    const turn = new Turn(monotonicMs, wallMs);
-    pending.onAnswer(answer, turn);
-    return { uid: pending.uid, turn };
+    return pending;
   }
 
   /** Returns the calls that were added since the last `take`. */

@@ -182,8 +182,8 @@ export class PodWorker {
 
   /** The API object is gone; `pod` is its last version. */
   remove(pod: Pod): void {
-    this.update(pod, this.#pendingResize);
     this.#isRemoved = true;
+    this.update(pod, this.#pendingResize);
   }
 
   /** Takes all sandboxes and containers that the runtime has of this pod. */
