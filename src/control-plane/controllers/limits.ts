@@ -1,6 +1,6 @@
 /** Bounds of controllers. */
 
-/** Pods that one reconcile of a ReplicaSet creates or deletes; the upstream default. */
+/** Pods that one reconcile of a ReplicaSet creates or deletes, or of a StatefulSet creates; the upstream default. */
 export const burstReplicas = 500;
 
 /** Writes of one reconcile that are sent at once. The next ones wait for the answers. */

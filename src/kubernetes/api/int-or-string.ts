@@ -16,6 +16,7 @@ export function isPercentage(value: IntOrString): boolean {
 export function scaledValue(value: IntOrString, total: number, rounding: 'up' | 'down'): number | undefined {
   if (typeof value === 'number') return value;
   if (!isPercentage(value)) return undefined;
-  const share = (Number(value.slice(0, -1)) * total) / 100;
+  // Validation sets no limit on the digits, and an infinite percentage of 0 would be NaN.
+  const share = (Math.min(Number(value.slice(0, -1)), Number.MAX_SAFE_INTEGER) * total) / 100;
   return rounding === 'up' ? Math.ceil(share) : Math.floor(share);
 }

@@ -41,6 +41,7 @@ export class NodeBench {
   areObjectsLate = false;
   readonly #limits: KubeletLimits;
   readonly #node: Partial<KubeletOptions>;
+  readonly #podCidr: string;
   /** Objects by resource, namespace and name. */
   readonly #objects = new Map<string, KubeObject>();
   #open: ObjectNeed[] = [];
@@ -52,8 +53,14 @@ export class NodeBench {
   #lastRequest = 0;
 
   constructor(
-    options: { profiles?: ImageProfiles; limits?: Partial<KubeletLimits>; node?: Partial<KubeletOptions> } = {},
+    options: {
+      profiles?: ImageProfiles;
+      limits?: Partial<KubeletLimits>;
+      node?: Partial<KubeletOptions>;
+      podCidr?: string;
+    } = {},
   ) {
+    this.#podCidr = options.podCidr ?? '10.244.0.0/24';
     this.#node = options.node ?? {};
     // Tests compare every status, also those that would soon be outdated.
     this.#limits = { ...kubeletLimits, statusSettlingMs: 0, replacementSettlingMs: 0, ...options.limits };
@@ -234,7 +241,7 @@ export class NodeBench {
     this.#open = [];
     this.kubelet.runtimeNamed(simulatedRuntimeName);
     for (const pod of this.#pods.values()) this.kubelet.podSet(pod, this.#moment);
-    this.kubelet.cidrSet('10.244.0.0/24', this.#moment);
+    this.kubelet.cidrSet(this.#podCidr, this.#moment);
     this.kubelet.begin(this.#moment);
     this.#exchange();
   }

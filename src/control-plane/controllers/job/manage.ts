@@ -3,7 +3,7 @@
  * Models kubernetes pkg/controller/job/job_controller.go manageJob and indexed_job_utils.go firstPendingIndexes.
  */
 import type { WallMs } from '../../../base/brand.ts';
-import { hasIndex } from '../../../kubernetes/kinds/job/indexes.ts';
+import { indexesOutside } from '../../../kubernetes/kinds/job/indexes.ts';
 import type { Job } from '../../../kubernetes/kinds/job/types.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import { jobBurst } from '../limits.ts';
@@ -47,7 +47,10 @@ export function podChange(job: Job, view: PodView, tally: Tally, backoffMs: numb
   if (job.spec.backoffLimitPerIndex !== undefined) return independentIndexes(job, tally, busy, count, backoffMs, nowMs);
   const waitMs = backoffInMs(job, view.pods, backoffMs, nowMs);
   if (waitMs > 0) return { ...nothing, waitMs };
-  return { ...nothing, creations: [...pendingIndexes(job, tally, busy)].slice(0, count) };
+  const creations: number[] = [];
+  // A Job can have 2^31 completions, so only the needed indexes are generated.
+  for (const index of pendingIndexes(job, tally, busy)) if (creations.push(index) === count) break;
+  return { ...nothing, creations };
 }
 
 /** Returns how many pods should be active. */
@@ -83,9 +86,8 @@ function surplus(job: Job, active: readonly Pod[], excess: number, nowMs: WallMs
 }
 
 function* pendingIndexes({ spec }: Job, tally: Tally, busy: ReadonlySet<number | undefined>): Generator<number> {
-  for (let index = 0; index < (spec.completions ?? 0); index += 1) {
-    if (busy.has(index) || hasIndex(tally.completedIndexes, index) || hasIndex(tally.failedIndexes, index)) continue;
-    yield index;
+  for (const index of indexesOutside([...tally.completedIndexes, ...tally.failedIndexes], spec.completions ?? 0)) {
+    if (!busy.has(index)) yield index;
   }
 }
 

@@ -42,7 +42,7 @@ export function indexFailuresOf(pod: Pod): IndexFailures {
 /** Returns the completion index of a pod; undefined if it has none. */
 export function indexOf(pod: Pod): number | undefined {
   const text = annotationsOf(pod)[indexKey];
-  return text !== undefined && /^\d{1,9}$/.test(text) ? Number(text) : undefined;
+  return text !== undefined && /^\d{1,10}$/.test(text) ? Number(text) : undefined;
 }
 
 export function isIndexed({ spec }: Job): boolean {
@@ -152,5 +152,5 @@ function withIndexVariable(container: Container): Container {
 
 function countIn(pod: Pod, key: string): number {
   const text = annotationsOf(pod)[key] ?? '';
-  return /^\d{1,9}$/.test(text) ? Number(text) : 0;
+  return /^\d{1,10}$/.test(text) ? Number(text) : 0;
 }

@@ -9,9 +9,8 @@ import type { WallMs } from '../../../base/brand.ts';
 import { parseTimestamp } from '../../../base/time.ts';
 import { annotationsOf, uidOf } from '../../../kubernetes/api/object-meta.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
+import { deletionCostAnnotation, parseDeletionCost } from '../../../kubernetes/kinds/pod/validate-annotations.ts';
 import { isActive, isReady, readySince } from '../pod-state.ts';
-
-const deletionCostAnnotation = 'controller.kubernetes.io/pod-deletion-cost';
 
 interface Ranked {
   readonly pod: Pod;
@@ -75,8 +74,7 @@ function phaseOf(pod: Pod): number {
 }
 
 function deletionCost(pod: Pod): number {
-  const text = annotationsOf(pod)[deletionCostAnnotation] ?? '';
-  return /^-?\d{1,10}$/.test(text) ? Number(text) : 0;
+  return parseDeletionCost(annotationsOf(pod)[deletionCostAnnotation] ?? '') ?? 0;
 }
 
 function restarts(pod: Pod): number {

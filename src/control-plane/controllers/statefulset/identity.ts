@@ -27,7 +27,7 @@ export function ordinalOf(set: StatefulSet, pod: KubeObject): number | undefined
   const prefix = `${nameOf(set)}-`;
   const name = nameOf(pod);
   const digits = name.startsWith(prefix) ? name.slice(prefix.length) : '';
-  return /^(0|[1-9]\d{0,8})$/.test(digits) ? Number(digits) : undefined;
+  return /^(0|[1-9]\d{0,9})$/.test(digits) ? Number(digits) : undefined;
 }
 
 export function podName(set: StatefulSet, ordinal: number): string {

@@ -11,14 +11,17 @@ import { scaledValue } from '../../../kubernetes/api/int-or-string.ts';
 import { isBeingDeleted } from '../../../kubernetes/api/object-meta.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { StatefulSet } from '../../../kubernetes/kinds/statefulset/strategy.ts';
+import { burstReplicas } from '../limits.ts';
 import { availableInMs, isFinished, isReady, isStopped } from '../pod-state.ts';
 import { ordinalOf, podName, revisionOf } from './identity.ts';
 
 /** The pods of a StatefulSet by ordinal. */
 export interface Ranks {
-  readonly start: number;
-  /** One entry for each wanted ordinal, ascending from `start`; null if there is no pod. */
-  readonly replicas: readonly (Pod | null)[];
+  /**
+   * The pods of the wanted ordinals, ascending; null if there is no pod. A set can want 2^31 pods, so of those without
+   * a pod it has only the lowest `burstReplicas`.
+   */
+  readonly replicas: ReadonlyMap<number, Pod | null>;
   /** Pods whose ordinals are not wanted, the highest first. */
   readonly condemned: readonly Pod[];
 }
@@ -35,18 +38,24 @@ const nothing: Step = { creations: [], recreations: [], deletions: [] };
 
 export function ranksOf(set: StatefulSet, pods: readonly Pod[]): Ranks {
   const start = set.spec.ordinals?.start ?? 0;
-  const replicas = new Array<Pod | null>(set.spec.replicas ?? 1).fill(null);
+  const end = start + (set.spec.replicas ?? 1);
+  const wanted = new Map<number, Pod | null>();
   const condemned: { readonly pod: Pod; readonly ordinal: number }[] = [];
   for (const pod of pods) {
     const ordinal = ordinalOf(set, pod);
     if (ordinal === undefined) continue;
-    if (ordinal >= start && ordinal < start + replicas.length) {
-      assert(replicas[ordinal - start] === null, 'an ordinal has one pod', { ordinal });
-      replicas[ordinal - start] = pod;
+    if (ordinal >= start && ordinal < end) {
+      assert(!wanted.has(ordinal), 'an ordinal has one pod', { ordinal });
+      wanted.set(ordinal, pod);
     } else condemned.push({ pod, ordinal });
   }
+  const sizeMax = wanted.size + burstReplicas;
+  for (let ordinal = start; ordinal < end && wanted.size < sizeMax; ordinal += 1) {
+    if (!wanted.has(ordinal)) wanted.set(ordinal, null);
+  }
   condemned.sort((left, right) => right.ordinal - left.ordinal);
-  return { start, replicas, condemned: condemned.map(({ pod }) => pod) };
+  const replicas = new Map([...wanted].sort(([left], [right]) => left - right));
+  return { replicas, condemned: condemned.map(({ pod }) => pod) };
 }
 
 /** `isBlocked` tells whether a pod cannot be created now, because a claim of an earlier pod still exists. */
@@ -67,19 +76,19 @@ export function nextStep(
   return type === 'OnDelete' ? nothing : { ...nothing, deletions: outdated(set, ranks, present, nowMs) };
 }
 
-function assertStep({ creations, recreations, deletions }: Step, { start, replicas }: Ranks, isOrdered: boolean): void {
+function assertStep({ creations, recreations, deletions }: Step, { replicas }: Ranks, isOrdered: boolean): void {
   const count = creations.length + recreations.length + deletions.length;
   assert(!isOrdered || count <= 1, 'pods that come and go in order do so one at a time', { count });
-  const taken = creations.find((ordinal) => replicas[ordinal - start] !== null);
+  const taken = creations.find((ordinal) => replicas.get(ordinal) !== null);
   assert(taken === undefined, 'a pod is created only for an ordinal without one', { taken });
 }
 
 /** Returns null if all wanted pods are available and there are no others. */
 function orderedStep(set: StatefulSet, ranks: Ranks, isBlocked: (name: string) => boolean, nowMs: WallMs): Step | null {
-  const { start, replicas, condemned } = ranks;
-  for (const [index, pod] of replicas.entries()) {
+  const { replicas, condemned } = ranks;
+  for (const [ordinal, pod] of replicas) {
     if (pod === null) {
-      return isBlocked(podName(set, start + index)) ? nothing : { ...nothing, creations: [start + index] };
+      return isBlocked(podName(set, ordinal)) ? nothing : { ...nothing, creations: [ordinal] };
     }
     if (isFinished(pod)) return isBeingDeleted(pod) ? nothing : { ...nothing, recreations: [pod] };
     if (!isServing(set, pod, nowMs)) return nothing;
@@ -95,14 +104,14 @@ function orderedStep(set: StatefulSet, ranks: Ranks, isBlocked: (name: string) =
 }
 
 function parallelStep(set: StatefulSet, ranks: Ranks, isBlocked: (name: string) => boolean): Step | null {
-  const { start, replicas, condemned } = ranks;
+  const { replicas, condemned } = ranks;
   const creations: number[] = [];
   const recreations: Pod[] = [];
   let isHeld = false;
-  for (const [index, pod] of replicas.entries()) {
+  for (const [ordinal, pod] of replicas) {
     if (pod === null) {
-      if (isBlocked(podName(set, start + index))) isHeld = true;
-      else creations.push(start + index);
+      if (isBlocked(podName(set, ordinal))) isHeld = true;
+      else creations.push(ordinal);
     } else if (isFinished(pod)) {
       isHeld = true;
       if (!isBeingDeleted(pod)) recreations.push(pod);
@@ -123,8 +132,8 @@ function parallelStep(set: StatefulSet, ranks: Ranks, isBlocked: (name: string) 
  */
 function outdated(set: StatefulSet, { replicas }: Ranks, present: string, nowMs: WallMs): readonly Pod[] {
   const { partition = 0 } = set.spec.updateStrategy?.rollingUpdate ?? {};
-  const max = maxAway(set, replicas.length);
-  const candidates = replicas.slice(partition).reverse();
+  const max = maxAway(set, replicas.size);
+  const candidates = [...replicas.values()].slice(partition).reverse();
   const isOld = (pod: Pod | null): pod is Pod => pod !== null && revisionOf(pod) !== present && !isBeingDeleted(pod);
   const isAway = (pod: Pod | null): boolean => pod === null || !isServing(set, pod, nowMs);
   const away = candidates.filter(isAway).length;

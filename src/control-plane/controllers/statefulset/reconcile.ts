@@ -122,23 +122,19 @@ function revisionFor(
 }
 
 /** Adds the identity labels to adopted pods that lack them. */
-function identityWrites(set: StatefulSet, { start, replicas }: Ranks): readonly ApiCall[] {
-  return replicas.flatMap((pod, index): readonly ApiCall[] => {
+function identityWrites(set: StatefulSet, { replicas }: Ranks): readonly ApiCall[] {
+  return [...replicas].flatMap(([ordinal, pod]): readonly ApiCall[] => {
     if (pod === null || isBeingDeleted(pod)) return [];
-    const labels = identityLabels(set, start + index);
+    const labels = identityLabels(set, ordinal);
     if (Object.entries(labels).every(([key, value]) => labelsOf(pod)[key] === value)) return [];
     return [patch(podResource, pod, { metadata: { uid: uidOf(pod), labels } }, { accepts: [404, 409] })];
   });
 }
 
 /** Creates the missing claims of pods that are created now, and of pending pods, which cannot start without them. */
-function claimCreations(
-  { set, claimNamed }: StatefulSetObserved,
-  { start, replicas }: Ranks,
-  step: Step,
-): readonly ApiCall[] {
-  const waiting = replicas.flatMap((pod, index) =>
-    pod !== null && !isBeingDeleted(pod) && pod.status?.phase === 'Pending' ? [start + index] : [],
+function claimCreations({ set, claimNamed }: StatefulSetObserved, { replicas }: Ranks, step: Step): readonly ApiCall[] {
+  const waiting = [...replicas].flatMap(([ordinal, pod]) =>
+    pod !== null && !isBeingDeleted(pod) && pod.status?.phase === 'Pending' ? [ordinal] : [],
   );
   return [...new Set([...step.creations, ...waiting])].flatMap((ordinal) =>
     claimTemplatesOf(set)
@@ -152,7 +148,7 @@ function claimCreations(
  * are deleted.
  */
 function retentionWrites({ set, claimNamed }: StatefulSetObserved, ranks: Ranks): readonly ApiCall[] {
-  const living = ranks.replicas.filter((pod) => pod !== null);
+  const living = [...ranks.replicas.values()].filter((pod) => pod !== null);
   return [...living, ...ranks.condemned].flatMap((pod) => {
     const wanted = claimOwners(set, pod, ranks.condemned.includes(pod));
     return claimsOf(set, nameOf(pod), claimNamed).flatMap((claim): readonly ApiCall[] => {

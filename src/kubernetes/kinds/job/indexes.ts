@@ -13,11 +13,11 @@ interface IndexRange {
 /** Ranges in ascending order, with a gap between any two. */
 export type IndexSet = readonly IndexRange[];
 
-/** Parses the output of `formatIndexes`. Ignores indexes from `end` on, and invalid ranges. */
+/** Parses all that `indexesComplaint` accepts. Ignores indexes from `end` on, and invalid ranges. */
 export function parseIndexes(text: string, end: number): IndexSet {
   const indexes: IndexRange[] = [];
   for (const part of text.split(',')) {
-    const match = /^(\d+)(?:-(\d+))?$/.exec(part);
+    const match = /^\+?(\d+)(?:-\+?(\d+))?$/.exec(part);
     if (match === null) continue;
     const first = Number(match[1]);
     const last = Math.min(Number(match[2] ?? match[1]), end - 1);
@@ -57,6 +57,15 @@ export function formatIndexes(indexes: IndexSet): string {
 
 export function hasIndex(indexes: IndexSet, index: number): boolean {
   return indexes.some(({ first, last }) => first <= index && index <= last);
+}
+
+/** Yields the indexes below `end` that are in none of the ranges, in ascending order. */
+export function* indexesOutside(ranges: readonly IndexRange[], end: number): Generator<number> {
+  let index = 0;
+  for (const { first, last } of [...normal(ranges), { first: end, last: end }]) {
+    for (; index < Math.min(first, end); index += 1) yield index;
+    index = last + 1;
+  }
 }
 
 export function countIndexes(indexes: IndexSet): number {

@@ -11,21 +11,23 @@ import { allContainers } from './all-containers.ts';
 import type { Pod, PodSpec } from './types.ts';
 
 export const mirrorAnnotation = 'kubernetes.io/config.mirror';
-const deletionCostAnnotation = 'controller.kubernetes.io/pod-deletion-cost';
+export const deletionCostAnnotation = 'controller.kubernetes.io/pod-deletion-cost';
 const appArmorPrefix = 'container.apparmor.security.beta.kubernetes.io/';
 const seccompKey =
   /^(seccomp\.security\.alpha\.kubernetes\.io\/pod$|container\.seccomp\.security\.alpha\.kubernetes\.io\/)/;
 const localPrefix = 'localhost/';
+
+/** Returns undefined if `text` is not a 32-bit integer. */
+export function parseDeletionCost(text: string): number | undefined {
+  return /^(0|-\d+|[1-9]\d*)$/.test(text) && (Number(text) | 0) === Number(text) ? Number(text) : undefined;
+}
 
 export function validatePodAnnotations(annotations: StringMap = {}, spec: PodSpec, path: string): FieldError[] {
   return Object.entries(annotations).flatMap(([key, value]) => {
     if (key === mirrorAnnotation && spec.nodeName === undefined) {
       return [invalid(at(path, key), value, 'must set spec.nodeName if mirror pod annotation is set')];
     }
-    if (
-      key === deletionCostAnnotation &&
-      !(/^(0|-\d+|[1-9]\d*)$/.test(value) && (Number(value) | 0) === Number(value))
-    ) {
+    if (key === deletionCostAnnotation && parseDeletionCost(value) === undefined) {
       return [invalid(at(path, key), value, 'must be a 32bit integer')];
     }
     if (seccompKey.test(key)) return validateSeccomp(value, child(path, key));

@@ -21,18 +21,18 @@ export interface Secret extends KubeObject {
 }
 
 /** The keys that a Secret of each type must have. */
-const requiredKeys: Readonly<Record<string, readonly string[]>> = {
-  'kubernetes.io/dockercfg': ['.dockercfg'],
-  'kubernetes.io/dockerconfigjson': ['.dockerconfigjson'],
-  'kubernetes.io/ssh-auth': ['ssh-privatekey'],
-  'kubernetes.io/tls': ['tls.crt', 'tls.key'],
-};
+const requiredKeys: ReadonlyMap<string, readonly string[]> = new Map([
+  ['kubernetes.io/dockercfg', ['.dockercfg']],
+  ['kubernetes.io/dockerconfigjson', ['.dockerconfigjson']],
+  ['kubernetes.io/ssh-auth', ['ssh-privatekey']],
+  ['kubernetes.io/tls', ['tls.crt', 'tls.key']],
+]);
 
 /** The keys whose values must be JSON. */
-const configurations: Readonly<Record<string, string>> = {
-  'kubernetes.io/dockercfg': '.dockercfg',
-  'kubernetes.io/dockerconfigjson': '.dockerconfigjson',
-};
+const configurations: ReadonlyMap<string, string> = new Map([
+  ['kubernetes.io/dockercfg', '.dockercfg'],
+  ['kubernetes.io/dockerconfigjson', '.dockerconfigjson'],
+]);
 
 export const secretStrategy: RestStrategy<Secret> = {
   fieldLabels: ['type'],
@@ -58,8 +58,8 @@ function mergeStringData(secret: Mutable<Secret>): void {
 function validateSecret({ data = {}, type = '', metadata }: Secret): FieldError[] {
   const errors = validateKeys(data, 'data');
   if (sum(data, base64ByteLength) > payloadBytesMax) errors.push(tooLong('data', payloadBytesMax));
-  for (const key of requiredKeys[type] ?? []) if (!Object.hasOwn(data, key)) errors.push(required(`data[${key}]`));
-  const configuration = configurations[type];
+  for (const key of requiredKeys.get(type) ?? []) if (!Object.hasOwn(data, key)) errors.push(required(`data[${key}]`));
+  const configuration = configurations.get(type);
   if (configuration !== undefined && Object.hasOwn(data, configuration) && !isJson(data[configuration] ?? '')) {
     errors.push(invalid(`data[${configuration}]`, '<secret contents redacted>', 'must be valid JSON'));
   }

@@ -3,7 +3,6 @@
  * last (broadcast). They are given out in a circle, so that an address is free for as long as possible before another
  * pod gets it.
  */
-import { assert } from '../../../base/assert.ts';
 
 export class AddressPool {
   readonly #first: number;
@@ -12,14 +11,14 @@ export class AddressPool {
   readonly #owners = new Map<number, string>();
   #next = 0;
 
-  /** `cidr` is an IPv4 range such as `10.244.3.0/24`, with room for at least one pod. */
+  /** `cidr` is such as `10.244.3.0/24`. A Node can also have an IPv6 range or a tiny one, whose pool is empty. */
   constructor(cidr: string) {
     const [base = '', bits = ''] = cidr.split('/');
     const size = 2 ** (32 - Number(bits));
-    assert(Number.isInteger(size) && size >= 4, 'a podCIDR with room for pods', { cidr });
     const start = numberOf(base);
-    this.#first = start - (start % size) + 2;
-    this.#count = size - 3;
+    const isUsable = Number.isInteger(start) && size >= 4;
+    this.#first = isUsable ? start - (start % size) + 2 : 0;
+    this.#count = isUsable ? size - 3 : 0;
   }
 
   /** Returns a free address for a pod, or null when all are taken. */
