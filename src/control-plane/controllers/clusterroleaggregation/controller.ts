@@ -15,7 +15,7 @@ export interface AggregationKinds {
 
 export interface AggregationObserved {
   readonly role: ClusterRole;
-  /** The selected roles, sorted by name. */
+  /** The roles that its rules come from, in their order. */
   readonly selected: readonly ClusterRole[];
 }
 
@@ -37,13 +37,26 @@ function isAggregating({ aggregationRule }: ClusterRole): boolean {
 
 function observeAggregation(key: string, { roles }: Caches<AggregationKinds>): AggregationObserved | null {
   const role = roles.get(key);
-  return role === undefined || !isAggregating(role) ? null : { role, selected: selectedBy(role, roles) };
+  return role === undefined || !isAggregating(role)
+    ? null
+    : { role, selected: sourcesOf(role, roles, new Set([role])) };
+}
+
+/**
+ * Returns the selected roles, with each aggregating one replaced by its own sources. If its stored rules were copied
+ * instead, two roles that select each other could swap their rules for ever.
+ */
+function sourcesOf(role: ClusterRole, roles: Cache<ClusterRole>, visited: Set<ClusterRole>): readonly ClusterRole[] {
+  return selectedBy(role, roles).flatMap((each) => {
+    if (visited.has(each)) return [];
+    visited.add(each);
+    return isAggregating(each) ? sourcesOf(each, roles, visited) : [each];
+  });
 }
 
 function selectedBy(role: ClusterRole, roles: Cache<ClusterRole>): readonly ClusterRole[] {
   const selectors = (role.aggregationRule?.clusterRoleSelectors ?? []).map(compileLabelSelector);
   return [...roles.values()]
-    .filter((each) => nameOf(each) !== nameOf(role))
     .filter((each) => selectors.some((selector) => matchesLabels(selector, labelsOf(each))))
     .sort((left, right) => (nameOf(left) < nameOf(right) ? -1 : 1));
 }
