@@ -66,7 +66,7 @@ export class Reconciler {
     this.#memory = controller.remember();
   }
 
-  /** Reconciles a key from the queue, then returns the key to the queue. An exception counts as a failure of the key. */
+  /** Reconciles a key from the queue, then returns the key to the queue. An exception counts as a failure. */
   reconcile$(key: string): Observable<Effect> {
     const because = this.#parts.queue.causeOf(key);
     return defer(() => this.#attempt$(key, because)).pipe(

@@ -39,20 +39,21 @@ export function parseGoDuration(text: string): number | undefined {
   let totalMs = 0;
   for (const [, amount, unit] of parts.matchAll(/([\d.]+)([a-z\u00b5\u03bc]+)/g))
     totalMs += Number(amount) * (unitMs[unit ?? ''] ?? 0);
-  if (totalMs > durationMsMax) return undefined;
   // In floating point, `1.15m` is a little less than 69 s.
   const roundedMs = Number(totalMs.toFixed(6));
   return sign === '-' ? -roundedMs : roundedMs;
 }
 
-/** Returns the error message of Go for a string that `parseGoDuration` rejects. */
-export function goDurationProblem(text: string): string {
+/** Returns the error message of Go for a duration, or null. Unlike `parseGoDuration`, it also checks the range. */
+export function goDurationProblem(text: string): string | null {
+  const isValid = (part: string): boolean => Math.abs(parseGoDuration(part) ?? Number.NaN) <= durationMsMax;
+  if (isValid(text)) return null;
   const quoted = JSON.stringify(text);
   for (const [, amount = '', unit = ''] of text.replace(/^[+-]/, '').matchAll(/(\d*\.?\d*)([^\d.]*)/g)) {
     if (!/\d/.test(amount)) break;
     if (unit === '') return `time: missing unit in duration ${quoted}`;
     if (!Object.hasOwn(unitMs, unit)) return `time: unknown unit ${JSON.stringify(unit)} in duration ${quoted}`;
-    if (parseGoDuration(amount + unit) === undefined) break;
+    if (!isValid(amount + unit)) break;
   }
   return `time: invalid duration ${quoted}`;
 }

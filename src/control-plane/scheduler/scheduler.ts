@@ -70,7 +70,7 @@ export interface SchedulerOptions {
   readonly random: Random;
   readonly limits?: SchedulerLimits;
   readonly surroundings?: Listers;
-  /** Receives an exception that occurred for one pod, which is then retried after its back-off. Default: it is thrown. */
+  /** Receives an exception for one pod, which is then retried after its back-off. Default: it is thrown. */
   readonly onException?: OnException;
 }
 

@@ -2,6 +2,8 @@
 import { NEVER } from 'rxjs';
 import { expect, test, vi } from 'vitest';
 import { ControllerCaches } from '../../../actors/controllers/caches.ts';
+import { ChangeMapper } from '../../../actors/controllers/change-mapper.ts';
+import type { KeyQueue } from '../../../actors/controllers/key-queue.ts';
 import type { AnyController } from '../../../src/control-plane/controllers/controller.ts';
 import { namespaceController } from '../../../src/control-plane/controllers/namespace/controller.ts';
 import { definitionCache } from '../../../src/control-plane/controllers/served-resources.ts';
@@ -28,12 +30,12 @@ test('pods are watched when there is an object that needs them', () => {
   caches.changes$.subscribe();
   expect(watched).toEqual(['statefulsets', 'controllerrevisions', 'persistentvolumeclaims']);
   expect(caches.byName['pods']?.size).toBe(0);
-  caches.follow({ cache: 'statefulSets', changes: [] });
+  caches.beginNeededBy('statefulSets');
   expect(watched).toHaveLength(3);
   const metadata = { name: 'web', namespace: 'default', uid: '1' };
   informers.get('statefulsets')?.indexer.set({ apiVersion: 'apps/v1', kind: 'StatefulSet', metadata });
-  caches.follow({ cache: 'statefulSets', changes: [] });
-  caches.follow({ cache: 'statefulSets', changes: [] });
+  caches.beginNeededBy('statefulSets');
+  caches.beginNeededBy('statefulSets');
   expect(watched.slice(3)).toEqual(['pods']);
 });
 
@@ -50,6 +52,8 @@ test('the cache of a custom kind comes and goes with its CRD, and no other CRD i
   const controller = namespaceController([], []);
   const watch = vi.spyOn(controller.dynamic, 'watches');
   const caches = new ControllerCaches(controller as unknown as AnyController, api);
+  const queue = { add: () => {}, look: () => {} } as unknown as KeyQueue;
+  const mapper = new ChangeMapper({ ...controller, keys: () => [] } as unknown as AnyController, caches, queue);
   const { indexer } = informers.get('customresourcedefinitions');
   const define = (plural: string, isServed: boolean) => {
     const versions = [{ name: 'v1', served: isServed }];
@@ -57,7 +61,7 @@ test('the cache of a custom kind comes and goes with its CRD, and no other CRD i
     const status = { conditions: [{ type: 'Established', status: 'True' }] };
     const object = { metadata: { name: `${plural}.a.io` }, spec, status };
     indexer.set(object);
-    caches.follow({ cache: definitionCache, changes: [{ type: 'added', object }] });
+    mapper.map({ cache: definitionCache, changes: [{ type: 'added', object }] });
     return Object.keys(caches.byName).filter((name) => name.endsWith('.a.io'));
   };
   expect(define('cats', true)).toEqual(['cats.a.io']);

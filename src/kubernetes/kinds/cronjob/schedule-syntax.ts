@@ -83,8 +83,9 @@ function parseWithoutZone(text: string): ScheduleOutcome {
 /** The period is rounded down to whole seconds, and is at least one second. */
 function parseEvery(text: string): ScheduleOutcome {
   const duration = text.slice(everyPrefix.length);
-  const periodMs = parseGoDuration(duration);
-  if (periodMs === undefined) return malformed(`failed to parse duration ${text}: ${goDurationProblem(duration)}`);
+  const problem = goDurationProblem(duration);
+  if (problem !== null) return malformed(`failed to parse duration ${text}: ${problem}`);
+  const periodMs = parseGoDuration(duration) ?? 0;
   return { type: 'parsed', schedule: { type: 'every', seconds: Math.max(1, Math.floor(periodMs / 1_000)) } };
 }
 

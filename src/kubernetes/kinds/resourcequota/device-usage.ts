@@ -27,5 +27,6 @@ export function deviceUsageOf({ spec }: ResourceClaim): ReadonlyMap<string, numb
 }
 
 function countOf({ allocationMode, count = 1 }: DeviceDemand): number {
-  return allocationMode === 'All' ? resultsMax : count;
+  // In the API server, a count above 2^53 is a bigint.
+  return allocationMode === 'All' ? resultsMax : Number(count);
 }

@@ -110,7 +110,7 @@ function isEnded({ status, metadata }: Pod, nowMs: WallMs): boolean {
   // The node has not confirmed the end of the pod for another grace period, for example because the node is lost.
   const { deletionTimestamp, deletionGracePeriodSeconds } = metadata;
   if (deletionTimestamp === undefined || deletionGracePeriodSeconds === undefined) return false;
-  return (parseTimestamp(deletionTimestamp) ?? nowMs) + deletionGracePeriodSeconds * 1_000 < nowMs;
+  return (parseTimestamp(deletionTimestamp) ?? nowMs) + Number(deletionGracePeriodSeconds) * 1_000 < nowMs;
 }
 
 /** Returns the requests and limits of a pod: `requests.cpu`, `limits.memory`, and plain names for requests. */

@@ -12,7 +12,7 @@ import { StatusError } from '../../../../src/kubernetes/api/status.ts';
 import type { ApiAnswer, RequestSubject } from '../../../../src/kubernetes/client/api-client.ts';
 import { edited, type Tree } from '../../../differential/request.ts';
 import { Components } from './components.ts';
-import { exampleOf, namespace, type SceneCluster, type Subject } from './scene.ts';
+import { exampleOf, type SceneCluster, type Subject } from './scene.ts';
 import { boundaryEdit, describeEdit } from './values.ts';
 
 const dryRun = { dryRun: 'All' };
@@ -30,10 +30,7 @@ export class SingleObjects {
   static async of(world: SceneCluster): Promise<SingleObjects> {
     await world.createScene(({ object }) => world.cluster.api.create(object));
     await world.pass(12);
-    const all = await world.list();
-    // Without the quota, dry runs of further pods are accepted.
-    await world.cluster.api.delete('resourcequota/cap', { namespace });
-    return new SingleObjects(world, all);
+    return new SingleObjects(world, await world.list());
   }
 
   private constructor(world: SceneCluster, all: readonly Subject[]) {

@@ -1,6 +1,7 @@
 /** Values that validation accepts, and that the property in test/integration/property/boundaries draws only rarely. */
 import { expect, test } from 'vitest';
 import type { WallMs } from '../../../src/base/brand.ts';
+import { clusterRoleAggregationController } from '../../../src/control-plane/controllers/clusterroleaggregation/controller.ts';
 import { podChange } from '../../../src/control-plane/controllers/job/manage.ts';
 import { indexOf } from '../../../src/control-plane/controllers/job/pods.ts';
 import type { Tally } from '../../../src/control-plane/controllers/job/tally.ts';
@@ -9,9 +10,11 @@ import { scaledValue } from '../../../src/kubernetes/api/int-or-string.ts';
 import { indexesComplaint, parseIndexes } from '../../../src/kubernetes/kinds/job/indexes.ts';
 import type { Job } from '../../../src/kubernetes/kinds/job/types.ts';
 import type { Pod } from '../../../src/kubernetes/kinds/pod/types.ts';
+import { deviceUsageOf } from '../../../src/kubernetes/kinds/resourcequota/device-usage.ts';
 import { secretStrategy } from '../../../src/kubernetes/kinds/secret/strategy.ts';
 import type { StatefulSet } from '../../../src/kubernetes/kinds/statefulset/strategy.ts';
 import { AddressPool } from '../../../src/node/kubelet/node/address-pool.ts';
+import { caches, context } from './builders.ts';
 
 const int32Max = 2 ** 31 - 1;
 const nowMs = 0 as WallMs;
@@ -60,4 +63,25 @@ test('a completion index can have ten digits', () => {
 
 test.each(['192.0.2.7/32', '2001:db8::/64', '::/0'])('a node with the podCIDR %s has no address for pods', (cidr) => {
   expect(new AddressPool(cidr).allocate('uid')).toBeNull();
+});
+
+test('a quota counts a claim for 2^63 - 1 devices, which is a bigint in the API server', () => {
+  const requests = [{ name: 'a', exactly: { deviceClassName: 'a', count: 2n ** 63n - 1n } }];
+  expect([...deviceUsageOf({ spec: { devices: { requests } } } as never).values()]).toEqual([2 ** 63]);
+});
+
+test('two ClusterRoles that aggregate each other do not swap their rules for ever', () => {
+  const controller = clusterRoleAggregationController;
+  const roles = ['get', 'list'].map((verb) => ({
+    apiVersion: 'rbac.authorization.k8s.io/v1',
+    kind: 'ClusterRole',
+    metadata: { name: verb },
+    aggregationRule: { clusterRoleSelectors: [{}] },
+    rules: [{ verbs: [verb], nonResourceURLs: ['/a'] }],
+  }));
+  const [first, second] = roles.map(({ metadata }) => {
+    const observed = controller.observe(metadata.name, caches(controller, { roles }));
+    return controller.reconcile(observed as never, context() as never).groups.flat()[0]?.body as { rules: unknown };
+  });
+  expect(first?.rules).toEqual(second?.rules);
 });
