@@ -19,7 +19,7 @@ export interface CronFields {
   readonly matchesEitherDay: boolean;
 }
 
-export type Schedule =
+type Schedule =
   /** `timeZone` is from a prefix `TZ=` or `CRON_TZ=`. */
   | { readonly type: 'fields'; readonly fields: CronFields; readonly timeZone?: string }
   | { readonly type: 'every'; readonly seconds: number };
