@@ -11,10 +11,11 @@ import type { DataFolder } from '../../cluster/topology/data-folder.ts';
 import type { ClusterIdentity } from '../../cluster/topology/identity.ts';
 import { MemberList } from '../../cluster/topology/member-list.ts';
 import { etcdPath, listenHost, machineOf, ownThread, registryPath } from '../../cluster/topology/names.ts';
-import { fullMessage, persistentFolder, temporaryFolder } from '../data-directory/data-folder.ts';
+import { persistentFolder, temporaryFolder } from '../data-directory/data-folder.ts';
 import type { EtcdClaim } from '../data-directory/etcd-claim.ts';
 import { openEtcdAccess } from '../data-directory/etcd-files.ts';
 import type { EtcdHold } from '../data-directory/etcd-hold.ts';
+import { explainFullDisk, fullMessage } from '../data-directory/full-disk.ts';
 import { certificateKeyOf, saveIdentity } from '../data-directory/identity.ts';
 import { checkLogs } from '../data-directory/log-checks.ts';
 import { replicaFilesIn } from '../data-directory/replica-files.ts';
@@ -73,7 +74,7 @@ function machineParts(
   return {
     identity,
     async saveIdentity() {
-      if (dataDirectory !== null) await saveIdentity(dataDirectory, identity);
+      if (dataDirectory !== null) await saveIdentity(dataDirectory, identity).catch(explainFullDisk(dataDirectory));
     },
     replicaFiles: replicaFilesIn(folder.path),
     blueprint: { machineResolver: machineResolver(), ...secret },
@@ -132,6 +133,7 @@ async function openDataFolder(options: CheckedOptions, claim: EtcdClaim | null):
       ? temporaryFolder(name, elsewhere)
       : persistentFolder(dataDirectory, {
           etcd: elsewhere,
+          segmentBytesMax: options.store.segmentBytesMax,
           checkLogs: (stored) => checkLogs(dataDirectory, stored, options),
         }));
   } catch (error) {
