@@ -41,6 +41,7 @@ export class NodeBench {
   areObjectsLate = false;
   readonly #limits: KubeletLimits;
   readonly #node: Partial<KubeletOptions>;
+  readonly #podCidr: string;
   /** Objects by resource, namespace and name. */
   readonly #objects = new Map<string, KubeObject>();
   #open: ObjectNeed[] = [];
@@ -52,8 +53,14 @@ export class NodeBench {
   #lastRequest = 0;
 
   constructor(
-    options: { profiles?: ImageProfiles; limits?: Partial<KubeletLimits>; node?: Partial<KubeletOptions> } = {},
+    options: {
+      profiles?: ImageProfiles;
+      limits?: Partial<KubeletLimits>;
+      node?: Partial<KubeletOptions>;
+      podCidr?: string;
+    } = {},
   ) {
+    this.#podCidr = options.podCidr ?? '10.244.0.0/24';
     this.#node = options.node ?? {};
     // Tests compare every status, also those that would soon be outdated.
     this.#limits = { ...kubeletLimits, statusSettlingMs: 0, replacementSettlingMs: 0, ...options.limits };
@@ -234,7 +241,7 @@ export class NodeBench {
     this.#open = [];
     this.kubelet.runtimeNamed(simulatedRuntimeName);
     for (const pod of this.#pods.values()) this.kubelet.podSet(pod, this.#moment);
-    this.kubelet.cidrSet('10.244.0.0/24', this.#moment);
+    this.kubelet.cidrSet(this.#podCidr, this.#moment);
     this.kubelet.begin(this.#moment);
     this.#exchange();
   }
@@ -243,12 +250,13 @@ export class NodeBench {
   #exchange(): void {
     for (let turn = 0; turn < turnsMax; turn += 1) {
       const work = this.kubelet.takeWork();
+      for (const { error } of work.exceptions) throw error;
       for (const { event } of work.events) this.events.push(`${event.reason}: ${event.message}`);
       for (const uid of work.changed) this.#write(uid);
       if (work.wantsList) this.#list();
       this.#watch(work);
       for (const { id } of work.tokens) this.#issueToken(id);
-      for (const { id, type, request } of work.calls) this.#ask(id, { type, request } as never);
+      for (const { id, type, request } of work.calls) this.#ask(id, structuredClone({ type, request }) as never);
       const { calls, changed, tokens, opened } = work;
       if (calls.length + changed.size + tokens.length + opened.length === 0 && !work.wantsList) return;
     }
