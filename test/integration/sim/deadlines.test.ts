@@ -31,6 +31,8 @@ test('waits and calls with a timeout outlast the death of every master', async (
     { apiVersion: 'example.com/v1', kind: 'Lamp', metadata: { name: 'desk' } },
   ]);
   await cluster.kill('master-0');
+  // A write that is sent before the death is known has an indeterminate outcome.
+  await cluster.sleep(100);
   const calls = Promise.all([
     cluster.waitFor('lamp/desk', () => true),
     cluster.waitForDeleted('pod/none'),

@@ -1,6 +1,6 @@
 /** Errors of programs that a real cluster refuses are refused here, too. */
 import { expect, test } from 'vitest';
-import { isTimeZone } from '../../../src/kubernetes/kinds/cronjob/schedule-syntax.ts';
+import { timeZoneNamed } from '../../../src/kubernetes/kinds/cronjob/time-zone.ts';
 import { Harness } from './harness.ts';
 
 const leases = 'coordination.k8s.io/v1/default/leases';
@@ -57,9 +57,9 @@ test('names of time zones are told apart by capital letters', () => {
   const links =
     'UTC GMT Etc/GMT+5 EST5EDT US/Eastern GB-Eire NZ-CHAT W-SU America/Port-au-Prince Africa/Dar_es_Salaam Asia/Calcutta America/Knox_IN PRC';
   for (const name of [...Intl.supportedValuesOf('timeZone'), ...links.split(' ')])
-    expect([name, isTimeZone(name)]).toEqual([name, true]);
+    expect([name, timeZoneNamed(name) !== undefined]).toEqual([name, true]);
   for (const name of ['asia/tokyo', 'EUROPE/ROME', 'utc', 'Utc', 'america/New_York'])
-    expect(isTimeZone(name)).toBe(false);
+    expect(timeZoneNamed(name) !== undefined).toBe(false);
 });
 
 test('a port that a new Service offers over two protocols has one node port', () => {

@@ -15,6 +15,7 @@ interface HeldLease {
 export function expiries(messages: readonly RunMessage[]): readonly RunEvent[] {
   const leases = new Map<string, HeldLease>();
   const leaseOfKey = new Map<string, string>();
+  const writtenAt = new Map<string, number>();
   const events: RunEvent[] = [];
   for (const { number, atMs, from, to, type, parts, answers = 0 } of messages) {
     for (const part of parts) {
@@ -28,9 +29,12 @@ export function expiries(messages: readonly RunMessage[]): readonly RunEvent[] {
         const write = messages[answers - 1]?.parts.find((asked) => asked.name === name);
         const [lease = ''] = write?.type === 'write' ? write.holders : [];
         leaseOfKey.set(name, lease);
+        writtenAt.set(name, part.revision);
         leases.get(lease)?.keys.add(name);
       }
-      const isDeletion = part.type === 'event' && part.action === 'deleted';
+      // A watch can show a deletion after the reply to the write that has created the key again.
+      const isDeletion =
+        part.type === 'event' && part.action === 'deleted' && part.revision > (writtenAt.get(name) ?? 0);
       const ended = part.type === 'revocation' ? name : isDeletion ? (leaseOfKey.get(name) ?? '') : '';
       if (isDeletion) leaseOfKey.delete(name);
       const held = leases.get(ended);

@@ -41,6 +41,6 @@ test('a master that was cut off dates a change by its time, not by the healing',
   await cluster.sleep(20_000);
   await cluster.heal();
   await cluster.sleep(3_000);
-  const { steps } = await explain(cluster.apiOf('master-0'), 'configmap/lamp', {});
+  const { steps } = await explain(cluster.apiOf('master-0'), cluster.inspection.clock, 'configmap/lamp', {});
   expect(Math.abs((steps.at(-1)?.afterMs ?? 0) - changedMs)).toBeLessThan(100);
 });

@@ -21,6 +21,8 @@ async function storyWith(bug: BugName): Promise<string> {
     const { verdict, log } = await pool.run({ trial: testFor(bug, seed), record: 'messages' });
     const [violation] = violationsOf(verdict);
     const story = violation && storyOf(log, violation);
+    // A trace shows the fences of requests to the store, and not those of requests to an API server.
+    if (bug === 'no-fence' && violation?.text.includes('/registry/')) continue;
     // The messages prove a lost event only if the watch has shown the key before, and goes on after it.
     if (story && (bug !== 'lost-event' || story.remarks.length > 0)) return story.text;
   }

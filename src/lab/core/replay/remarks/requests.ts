@@ -66,7 +66,9 @@ export function overwrites(evidence: Evidence): readonly Remark[] {
 /** Finds writes that were carried out although a key that they required, such as a lock, had been deleted. */
 export function brokenFences(evidence: Evidence): readonly Remark[] {
   const { messages } = evidence;
-  const deletions = byName(said({ messages }, 'written').filter(({ action }) => action === 'deleted'));
+  // A key that ends with its lease is deleted by no request, so only a watch shows that.
+  const changes = [...said({ messages }, 'written'), ...said({ messages }, 'event')];
+  const deletions = byName(changes.filter(({ action }) => action === 'deleted'));
   return said(evidence, 'written').flatMap(({ name, revision, message: { number, answers = 0, type } }) => {
     const asked = messages[answers - 1]?.parts.find((part) => part.name === name);
     const fences = asked?.type === 'write' && type === 'answer' ? asked.fences : [];
