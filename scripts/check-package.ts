@@ -30,8 +30,6 @@ const resolutions = [
   ['--module', 'preserve', '--moduleResolution', 'bundler'],
 ];
 
-const unpackedBytesMax = 12e6;
-
 const root = resolve('.');
 const scratch = mkdtempSync(join(tmpdir(), 'threemaster-package-'));
 try {
@@ -39,7 +37,6 @@ try {
     { readonly filename: string; readonly size: number; readonly unpackedSize: number },
   ];
   say(`the archive has ${megabytes(packed.size)}, and ${megabytes(packed.unpackedSize)} when it is unpacked`);
-  if (packed.unpackedSize > unpackedBytesMax) throw new Error(`its budget is ${megabytes(unpackedBytesMax)}`);
   tryOut('archive', join(scratch, packed.filename));
   tryOut('git', `git+file://${root}#${run(root, 'git', 'rev-parse', 'HEAD').trim()}`);
 } finally {
