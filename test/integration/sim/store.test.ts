@@ -9,7 +9,7 @@ import { segmentFile } from '../../../src/store/replica/disk-plan.ts';
 import { decodeSegmentLengths, segmentLengthsFile } from '../../../src/store/replica/segment-lengths.ts';
 import { storeScenario } from '../../sim/scenarios/scenarios.ts';
 import { runSeeds, seedRange, spareSeedRange } from '../../sim/seeds.ts';
-import type { DiskCommand } from '../../src/runtime/ports/disk.ts';
+import type { DiskCommand } from '../../../src/runtime/ports/disk-port.ts';
 
 test('the store keeps its promises under faults, for seeds 1 to 12', async () => {
   const summary = await runSeeds(storeScenario, {
