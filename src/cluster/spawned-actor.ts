@@ -1,5 +1,6 @@
 /** The handle of an actor of user code: messages to it, its faults, and its end. */
 
+import { timedOutText } from '../base/wait-messages.ts';
 import { AskFailedError } from '../runtime/actor/failure.ts';
 import { type AnyProtocol, actorAt } from '../runtime/actor/protocol.ts';
 import { Deadline } from '../waiting/deadline.ts';
@@ -49,7 +50,8 @@ export class SpawnedActor extends Member {
     if (restart !== null) await withinTime(fabric, restart, timeoutMs, undefined);
     const outcome = await fabric.drive(bridge.ask(actorAt<AnyProtocol>(this.name), body, deadline.remainingMs));
     if (outcome.type === 'reply') return decodePayload(outcome.reply) as Reply;
-    throw new AskFailedError(this.name, outcome.failure);
+    const isLate = outcome.failure.code === 'deadlineExceeded';
+    throw new AskFailedError(this.name, outcome.failure, isLate ? timedOutText(timeoutMs, `a reply to "${type}"`) : '');
   }
 
   /** Stops the actor permanently. */

@@ -169,10 +169,10 @@ export const rows: Readonly<Record<string, Row>> = {
 
   'Cluster.spawn': local(({ cluster, module }) => cluster.spawn('other', module), { inTurn: true }),
   'SpawnedActor.ask': row(
-    fails('AskFailedError', timeoutMs, /silent did not answer/),
+    fails('AskFailedError', timeoutMs, waitingFor('a reply to "never"')),
     fails('AskFailedError', 0, /cancelled/),
   )(({ actor }, options) => actor.ask('never', null, options), {
-    slowDisk: fails('AskFailedError', timeoutMs, /silent did not answer/),
+    slowDisk: fails('AskFailedError', timeoutMs, waitingFor('a reply to "never"')),
   }),
   'CustomActorContext.sleep': row(
     resolves(),

@@ -168,12 +168,12 @@ export class StoreClient {
   /** Sends any request of the store. Resolves with the reply or rejects with StoreRequestError. */
   async request<Type extends StoreReply['type']>(
     request: StoreRequest,
-    _expected: Type,
+    expected: Type,
     options: StoreRequestOptions = {},
   ): Promise<StoreReplyOf<Type>> {
     const problem = requestProblem(request);
     if (problem !== null) throw invalidRequest(problem);
-    return (await this.#fabric.drive(this.#persist(request, options))) as StoreReplyOf<Type>;
+    return (await this.#fabric.drive(this.#persist(request, options))) as StoreReplyOf<typeof expected>;
   }
 
   #watchSources(range: KeyRange): WatchSources {

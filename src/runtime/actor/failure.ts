@@ -42,9 +42,10 @@ export type StreamEndReason = 'completed' | 'rejected' | 'overflow' | 'gap' | 'p
 export class AskFailedError extends Error {
   readonly failure: SendFailure;
 
-  constructor(to: string, failure: SendFailure) {
+  constructor(to: string, failure: SendFailure, detail = '') {
     const { code, cause } = failure;
-    super(`${to} did not answer: ${code}${cause ? `: ${cause.message}` : ''}`, cause && { cause: reviveError(cause) });
+    const reason = [code, cause?.message ?? detail].filter((part) => part !== '').join(': ');
+    super(`${to} did not answer: ${reason}`, cause && { cause: reviveError(cause) });
     this.name = 'AskFailedError';
     this.failure = failure;
   }

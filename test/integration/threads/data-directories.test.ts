@@ -36,8 +36,8 @@ test.for(directories)('directory %s of an earlier version is a cluster that goes
     const objects = Object.entries(keys).filter(([key]) => key.startsWith('/registry/'));
     expect(objects.length).toBeGreaterThan(50);
     for (const [key, expected] of objects) {
-      // The identity Lease of a removed master is deleted an hour after its last renewal.
-      if (name === 'quota' && key.endsWith('/leases/kube-system/apiserver-ikvv4tbsccscc6vslq5b7kflme')) continue;
+      // The identity Lease of an API server expires an hour after its last renewal.
+      if (key.includes('/leases/kube-system/apiserver-')) continue;
       const { createRevision, modRevision, value } = found.get(key) ?? { createRevision: 0, modRevision: 0, value: '' };
       const digest = createHash('sha256').update(value).digest('hex').slice(0, 16);
       // Controllers and kubelets may have gone on with it.
