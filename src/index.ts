@@ -37,6 +37,7 @@ export {
   type WatchError,
 } from './cluster/api/api-client.ts';
 export type {
+  CallOptions,
   DeleteOptions,
   EvictionOptions,
   ListOptions,
