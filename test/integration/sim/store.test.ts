@@ -4,12 +4,12 @@ import type { BugName } from '../../../src/base/bugs.ts';
 import { runTrial } from '../../../src/lab/engine/run-trial.ts';
 import { bareCluster, paced } from '../../../src/lab/stress/catalog.ts';
 import { stress } from '../../../src/lab/stress.ts';
+import type { DiskCommand } from '../../../src/runtime/ports/disk-port.ts';
 import { SimulatedDisk } from '../../../src/runtime/sim/simulated-disk.ts';
 import { segmentFile } from '../../../src/store/replica/disk-plan.ts';
 import { decodeSegmentLengths, segmentLengthsFile } from '../../../src/store/replica/segment-lengths.ts';
 import { storeScenario } from '../../sim/scenarios/scenarios.ts';
 import { runSeeds, seedRange, spareSeedRange } from '../../sim/seeds.ts';
-import type { DiskCommand } from '../../../src/runtime/ports/disk-port.ts';
 
 test('the store keeps its promises under faults, for seeds 1 to 12', async () => {
   const summary = await runSeeds(storeScenario, {
