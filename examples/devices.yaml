@@ -1,4 +1,4 @@
-# Two nodes with two graphics cards each, and three pods that need a card with much memory. See docs/devices.md.
+# Two nodes with two graphics cards each, and three pods that need a card with much memory. See docs/reference/devices.md.
 apiVersion: resource.k8s.io/v1
 kind: ResourceSlice
 metadata: { name: node-0-gpus }

@@ -1,4 +1,7 @@
-/** Writes docs/limits.md with the values of the sources. A test checks that the page is up to date. `npm run docs`. */
+/**
+ * Writes docs/reference/limits.md with the values of the sources. A test checks that the page is up to date. `npm run
+ * docs`.
+ */
 import { writeFileSync } from 'node:fs';
 import * as faults from '../src/cluster/core/faults/limits.ts';
 import { faultPlanSchema } from '../src/cluster/core/faults/schema.ts';
@@ -70,6 +73,6 @@ A forwarded connection needs two file descriptors, so that limit needs a \`ulimi
 }
 
 if (process.argv[1]?.endsWith('limits.ts')) {
-  writeFileSync('docs/limits.md', limitsPage());
+  writeFileSync('docs/reference/limits.md', limitsPage());
   writeFileSync('docs/fault-plan.schema.json', faultPlanSchemaText());
 }

@@ -28,10 +28,14 @@ function flagLines(rows: Rows, page?: string): readonly Line[] {
 
 const rows = Object.entries<Row>(clusterOptions);
 const tables = [
-  { page: 'docs/library.md', title: 'option', lines: rows.map(([name, row]) => line(name, helpText(row), row.page)) },
-  { page: 'docs/command.md', title: 'flag', lines: flagLines(startOptions) },
   {
-    page: 'docs/go-operators.md',
+    page: 'docs/reference/library.md',
+    title: 'option',
+    lines: rows.map(([name, row]) => line(name, helpText(row), row.page)),
+  },
+  { page: 'docs/reference/cli.md', title: 'flag', lines: flagLines(startOptions) },
+  {
+    page: 'docs/reference/envtest.md',
     title: 'variable',
     lines: rows.flatMap(([, row]) => (row.variable ? [line(row.variable.name, helpText(row, row.variable))] : [])),
   },

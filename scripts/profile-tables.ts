@@ -1,4 +1,6 @@
-/** Writes the tables of docs/profiles.md, from the shortcuts and from the recorded failovers. `npm run docs`. */
+/**
+ * Writes the tables of docs/reference/profiles.md, from the shortcuts and from the recorded failovers. `npm run docs`.
+ */
 import { writeFileSync } from 'node:fs';
 import { shortcutTable } from '../src/base/shortcuts.ts';
 import { differingRows } from '../test/differential/failovers/measure.ts';
@@ -8,7 +10,7 @@ import { type Scenario, scenarios } from '../test/differential/failovers/scenari
 import { withTable } from './markdown-table.ts';
 import { repositoryText } from './repository-text.ts';
 
-const path = 'docs/profiles.md';
+const path = 'docs/reference/profiles.md';
 
 function linesOf(scenario: Scenario): readonly (readonly string[])[] {
   const rounds = sides.map((side) => recorded(side, scenario.name));

@@ -2,8 +2,8 @@
  * Delays a key until the caches show the writes of its last plan. Otherwise, a ReplicaSet would create its pods twice.
  * All revisions belong to one store. So a write with revision r is visible when the informer of its resource has
  * reached revision r. If the answer to a deletion has no revision, the deletion is visible when the cache does not
- * contain the object any more, or shows its deletionTimestamp. See docs/adr/0006-revision-barrier.md. Replaces the
- * expectations of kubernetes pkg/controller.
+ * contain the object any more, or shows its deletionTimestamp. See docs/internals/adr/0006-revision-barrier.md.
+ * Replaces the expectations of kubernetes pkg/controller.
  */
 
 import type { MonotonicMs } from '../../src/base/brand.ts';

@@ -96,7 +96,7 @@ export class StagePlayer {
 
 /**
  * Returns a parsed stage. Stages are large and the same for all nodes, so each thread parses them once. See
- * docs/adr/0015-stages.md.
+ * docs/internals/adr/0015-stages.md.
  */
 function stageOf(manifest: unknown, memo: Memo): Stage {
   return memo.get(`Stage ${JSON.stringify(manifest)}`, () => {

@@ -12,7 +12,12 @@ import { type Block, blocksOf, commandsOf, fileNameOf, recordedOutput, showsOutp
 
 const flag = { type: 'boolean', default: false } as const;
 const { values, positionals } = parseArgs({ options: { record: flag, slow: flag }, allowPositionals: true });
-const pages = ['README.md', ...readdirSync('docs').flatMap((name) => (name.endsWith('.md') ? [`docs/${name}`] : []))];
+const pages = [
+  'README.md',
+  ...['tutorials', 'guides', 'concepts', 'reference'].flatMap((folder) =>
+    readdirSync(`docs/${folder}`).flatMap((name) => (name.endsWith('.md') ? [`docs/${folder}/${name}`] : [])),
+  ),
+];
 /** Ends what the commands of a page have started, and names the command that failed. */
 const prelude = `set -eo pipefail
 trap 'echo "failed: $BASH_COMMAND" >&2' ERR

@@ -90,7 +90,7 @@ export class Cluster implements AsyncDisposable {
 
   /**
    * Joins a cluster that runs on other machines, with masters and nodes of this one. Resolves when they are ready. See
-   * docs/several-machines.md.
+   * docs/guides/several-machines.md.
    * @example await Cluster.join({ server: 'https://10.0.0.1:6443', token: await cluster.joinToken() });
    */
   static async join(options: JoinOptions): Promise<Cluster> {
@@ -187,7 +187,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Resolves with the cause of the present state of an object, and the steps that led to it; see docs/why.md.
+   * Resolves with the cause of the present state of an object, and the steps that led to it; see docs/reference/why.md.
    * @example console.log((await cluster.why('deployment/web')).text);
    */
   async why(reference: string, options: WhyOptions = {}): Promise<Why> {
@@ -254,7 +254,7 @@ export class Cluster implements AsyncDisposable {
 
   /**
    * Saves all data as a file for `etcdctl snapshot restore`. A cluster that is started on that etcd continues with the
-   * same objects. See docs/etcd-store.md. Throws ClusterOptionsError if the data are in an etcd already.
+   * same objects. See docs/reference/external-etcd.md. Throws ClusterOptionsError if the data are in an etcd already.
    * @example await cluster.saveSnapshot('backup.db');
    */
   saveSnapshot(path: string): Promise<SavedSnapshot> {
@@ -440,7 +440,8 @@ export class Cluster implements AsyncDisposable {
 
   /**
    * Replaces all masters by one with the newest data of those that run or are paused, when the majority is lost for
-   * good. Rejects with RecoveryError while a majority runs. Acknowledged writes can be lost; see docs/recovery.md.
+   * good. Rejects with RecoveryError while a majority runs. Acknowledged writes can be lost; see
+   * docs/reference/recovery.md.
    * @example console.log((await cluster.recover({ dryRun: true })).text);
    */
   recover(options: RecoveryOptions = {}): Promise<RecoveryReport> {
@@ -579,7 +580,7 @@ export class Cluster implements AsyncDisposable {
 
   /**
    * Resolves with a second cluster that begins in the present state of this one. After that, the two clusters are
-   * independent. Only for simulated clusters. Rejects with ForkError. See docs/lab.md.
+   * independent. Only for simulated clusters. Rejects with ForkError. See docs/reference/lab.md.
    * @example await using future = await cluster.fork({ seed: 7 });
    */
   async fork(options: ForkOptions = {}): Promise<Cluster> {

@@ -90,7 +90,7 @@ async function withReport<Result extends SubjectResult>(
 }
 
 const shrinkingAdvice =
-  'shrink(plan, fails) of threemaster/lab finds the smallest fault plan that still does this: docs/stress.md';
+  'shrink(plan, fails) of threemaster/lab finds the smallest fault plan that still does this: docs/reference/workloads.md';
 
 function canShrink({ faults }: TestOptions): boolean {
   return typeof faults === 'object';

@@ -1,6 +1,6 @@
 /**
- * The differences from kube-apiserver 1.34 that are known and stay. Each topic has a row in docs/deviations.md,
- * which a test checks. Whatever is not listed here fails the comparison.
+ * The differences from kube-apiserver 1.34 that are known and stay. Each topic has a row in
+ * docs/reference/differences.md, which a test checks. Whatever is not listed here fails the comparison.
  */
 
 import { ofChoices } from './listed/choices.ts';

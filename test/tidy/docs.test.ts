@@ -9,13 +9,15 @@ import { fileRule, generatedRule, matches, rule, type TextFile } from './rule.ts
 
 const pages = /^((actors|docs|scripts|src|test)\/.*|[A-Z]+)\.md$/;
 
-generatedRule('docs/limits.md is what the sources say; otherwise run npm run docs', () => [
-  ['docs/limits.md', limitsPage()],
+generatedRule('docs/reference/limits.md is what the sources say; otherwise run npm run docs', () => [
+  ['docs/reference/limits.md', limitsPage()],
 ]);
 
 generatedRule('the pages have the table of options; otherwise run npm run docs', () => [...pagesWithOptionTables()]);
 
-generatedRule('docs/profiles.md has the shortcuts and the figures; otherwise run npm run docs', () => [profilesPage()]);
+generatedRule('docs/reference/profiles.md has the shortcuts and the figures; otherwise run npm run docs', () => [
+  profilesPage(),
+]);
 
 function anchorsOf(markdown: string): string[] {
   return matches(markdown, /^#+ (.*)/gm).map((title) =>
@@ -59,19 +61,19 @@ fileRule('actors/README.md has a row for each actor', {
   bad: ['actors/README.md', '\n| `store` |'],
 });
 
-fileRule('docs/architecture.md names each folder of src/', {
-  files: /^docs\/architecture\.md$/,
+fileRule('docs/internals/architecture.md names each folder of src/', {
+  files: /^docs\/internals\/architecture\.md$/,
   faults: ({ text }) => readdirSync('src').filter((name) => !name.includes('.') && !text.includes(`\`src/${name}`)),
-  bad: ['docs/architecture.md', '`src/base`'],
+  bad: ['docs/internals/architecture.md', '`src/base`'],
 });
 
-rule('docs/dependencies.md has each package', {
+rule('docs/internals/dependencies.md has each package', {
   inputs() {
     const { dependencies, devDependencies } = JSON.parse(repositoryText('package.json'));
     return Object.keys({ ...dependencies, ...devDependencies }).filter((name) => !name.startsWith('@types/'));
   },
   faults: (name) =>
-    repositoryText('docs/dependencies.md').includes(`**${name.replace('@biomejs/', '')}`) ? [] : [name],
+    repositoryText('docs/internals/dependencies.md').includes(`**${name.replace('@biomejs/', '')}`) ? [] : [name],
   bad: ['left-pad'],
 });
 
@@ -92,8 +94,8 @@ rule('test/requirements.md names a test that there is, or a page with figures, f
   bad: ['- It works.', '- It works. `none.test.ts` "it works"', '- It works. `tidy/rule.ts` "no such title"'],
 });
 
-rule('docs/deviations.md names tests that there are', {
-  inputs: () => matches(repositoryText('docs/deviations.md'), /[\w./-]+\.test\.ts/g),
+rule('docs/reference/differences.md names tests that there are', {
+  inputs: () => matches(repositoryText('docs/reference/differences.md'), /[\w./-]+\.test\.ts/g),
   faults: (file) => (hasTest(file, '') ? [] : [file]),
   bad: ['unit/none.test.ts'],
 });

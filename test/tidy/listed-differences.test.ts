@@ -9,12 +9,12 @@ function pageWith(rows: readonly string[]): string {
   return heading + ['topic', '---', ...rows].map((row) => `| ${row} |\n`).join('');
 }
 
-fileRule('docs/deviations.md agrees with the listed differences', {
-  files: /^docs\/deviations\.md$/,
+fileRule('docs/reference/differences.md agrees with the listed differences', {
+  files: /^docs\/reference\/differences\.md$/,
   faults({ text }) {
     const [, section = ''] = text.split(heading);
     const rows = matches(section, /^\| (.+?) +\|/gm).slice(2);
     return [...topics, ...rows].filter((topic) => !topics.includes(topic) || !rows.includes(topic));
   },
-  bad: ['docs/deviations.md', pageWith(topics.slice(1)), pageWith([...topics, 'another one'])],
+  bad: ['docs/reference/differences.md', pageWith(topics.slice(1)), pageWith([...topics, 'another one'])],
 });

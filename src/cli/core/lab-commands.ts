@@ -117,12 +117,12 @@ export function addLabCommands(lab: Command, take: (request: LabRequest) => void
     .option('--masters <count>', 'number of masters, 1 to 7', wholeNumber(1, 7), 3)
     .option('--nodes <count>', 'number of worker nodes', wholeNumber(1, 1_000), 3)
     .option('--seconds <count>', 'how long clients start new operations', wholeNumber(1, 86_400), 20)
-    .option('--workloads <list>', 'workloads of the clients, separated by commas; docs/stress.md lists all', words, [
-      'counters',
-      'registers',
-      'locks',
-      'pods',
-    ])
+    .option(
+      '--workloads <list>',
+      'workloads of the clients, separated by commas; docs/reference/workloads.md lists all',
+      words,
+      ['counters', 'registers', 'locks', 'pods'],
+    )
     .option('--faults <plan>', 'a fault plan: a file, or one of `threemaster faults list`')
     .option('--html, --report <file>', 'write an HTML page with the picture of the run')
     .option('--save <file>', 'the file for `lab replay` if a simulated run fails (default: failure-SEED.json)')

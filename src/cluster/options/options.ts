@@ -43,8 +43,8 @@ export interface ClusterOptions {
    */
   readonly learners?: number;
   /**
-   * Groups of masters that differ, in the order of their numbers. It replaces `masters`. See docs/control-planes.md.
-   * Default: each master has all parts.
+   * Groups of masters that differ, in the order of their numbers. It replaces `masters`. See
+   * docs/reference/control-planes.md. Default: each master has all parts.
    */
   readonly controlPlane?: readonly MasterGroup[];
   /**
@@ -151,15 +151,17 @@ export interface ClusterOptions {
   readonly apiServer?: ApiServerOptions;
   /** The release of Kubernetes whose APIs and default feature gates the cluster has: `1.33` to `1.36` (default). */
   readonly emulatedVersion?: string;
-  /** Feature gates of the API servers, such as `{ MaxUnavailableStatefulSet: true }`. See docs/versions.md. */
+  /**
+   * Feature gates of the API servers, such as `{ MaxUnavailableStatefulSet: true }`. See docs/reference/versions.md.
+   */
   readonly featureGates?: Readonly<Record<string, boolean>>;
-  /** APIs that are turned on or off, such as `{ 'resource.k8s.io/v1beta2': true }`. See docs/versions.md. */
+  /** APIs that are turned on or off, such as `{ 'resource.k8s.io/v1beta2': true }`. See docs/reference/versions.md. */
   readonly runtimeConfig?: Readonly<Record<string, boolean>>;
   /** Groups of additional nodes. Nodes are added when pods cannot be scheduled, and removed when they are idle. */
   readonly nodeGroups?: readonly NodeGroupOptions[];
   /**
    * How pods without a RuntimeClass run: `simulated` (default), with a `worker` thread for each container, with a
-   * `process` of this machine for each container, or with `containers` of Linux. See docs/runtimes.md.
+   * `process` of this machine for each container, or with `containers` of Linux. See docs/reference/runtimes.md.
    */
   readonly runtime?: RuntimeHandler;
   /**
@@ -169,7 +171,7 @@ export interface ClusterOptions {
   readonly images?: Readonly<Record<string, string | URL>>;
   /**
    * The behaviour of simulated pods, as Stage objects of KWOK (kwok.x-k8s.io/v1alpha1): YAML or objects. Default: pods
-   * run simulated containers. See docs/simulated-containers.md.
+   * run simulated containers. See docs/reference/simulated-containers.md.
    */
   readonly stages?: string | readonly object[];
   /**
@@ -184,22 +186,22 @@ export interface ClusterOptions {
   readonly registryMirrors?: RegistryMirrors;
   /**
    * Connects Linux containers to a network of your own, which plugins of the Container Network Interface set up.
-   * Default: the built-in network. See docs/network.md.
+   * Default: the built-in network. See docs/reference/network.md.
    */
   readonly cni?: CniOptions;
   /**
    * Serves etcd's v3 API on loopback, one server for each master, which `access.etcd` names. Default false. See
-   * docs/etcd.md.
+   * docs/reference/etcd-api.md.
    */
   readonly serveEtcd?: boolean;
   /**
    * Serves the kind FaultPlan (threemaster.dev/v1), with which clients in any language can run fault plans. Only users
-   * with all rights in the cluster can create them. Default false. See docs/fault-plans.md.
+   * with all rights in the cluster can create them. Default false. See docs/reference/faults.md.
    */
   readonly serveFaultPlans?: boolean;
   /**
    * An etcd that has the data of the cluster. Without it, the masters have a store of their own. See
-   * docs/etcd-store.md.
+   * docs/reference/external-etcd.md.
    */
   readonly etcd?: EtcdOptions;
   /** Runs the cluster on a virtual clock, a simulated network and simulated disks, on the calling thread. */
@@ -269,7 +271,10 @@ export type CheckedOptions = Omit<WithDefaults, keyof Derived | 'simulated'> & D
 
 type StoreOptions = Partial<ReplicaSettings> & {
   readonly historyMs?: number;
-  /** The quota with which a version up to 0.3.0 wrote the data directory. Default: inferred; see docs/data.md. */
+  /**
+   * The quota with which a version up to 0.3.0 wrote the data directory. Default: inferred; see
+   * docs/reference/data-directories.md.
+   */
   readonly formerQuotaBytes?: number;
 };
 

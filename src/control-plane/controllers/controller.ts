@@ -7,7 +7,7 @@
  * Contract: level-triggered and idempotent. `reconcile` sees a state, never an event. A plan may be carried out twice,
  * or may have been made from an old state: then it can fail by its preconditions or conflicts, but it does no harm. The
  * runtime reconciles a key only when its caches show the controller's own earlier writes for that key
- * (docs/adr/0006-revision-barrier.md).
+ * (docs/internals/adr/0006-revision-barrier.md).
  */
 
 import type { MonotonicMs, WallMs } from '../../base/brand.ts';

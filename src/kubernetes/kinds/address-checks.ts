@@ -52,7 +52,7 @@ const specialRanges: readonly (readonly [string, readonly Cidr[]])[] = [
 /**
  * Checks the address of an endpoint, or an external address of a Service. Kubernetes refuses loopback addresses here.
  * They are allowed from 127.1.0.0 on, because nodes and real programs of pods have such addresses on this machine.
- * Deviates: see docs/deviations.md (test: validation.test.ts).
+ * Deviates: see docs/reference/differences.md (test: validation.test.ts).
  */
 export function checkedEndpointAddress(path: string, text: string): FieldError[] {
   const address = parseSloppyAddress(text);

@@ -14,7 +14,7 @@ import { comparisonOptions, validSetup } from './options.ts';
  * @example console.log((await compare({ three: { masters: 3 }, five: { masters: 5 } })).toText());
  */
 export function compare(one: Setup, other: Setup, options?: ComparisonOptions): Promise<FailoverReport>;
-/** Measures simulated clusters under the same load and the same faults, by name. See docs/masters.md. */
+/** Measures simulated clusters under the same load and the same faults, by name. See docs/guides/compare-designs.md. */
 export function compare(designs: Readonly<Record<string, Design>>, options?: DesignOptions): Promise<DesignReport>;
 export async function compare(
   first: Setup | Readonly<Record<string, Design>>,

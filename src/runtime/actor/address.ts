@@ -1,6 +1,6 @@
 /**
  * Addresses of actors. A path is a place, and an incarnation is one life of the actor at that place
- * (docs/actor-semantics.md). A path looks like `master-0/store`. Its first segment is the member, which users kill,
+ * (docs/reference/actors.md). A path looks like `master-0/store`. Its first segment is the member, which users kill,
  * pause and partition.
  */
 import { assert } from '../../base/assert.ts';

@@ -3,7 +3,7 @@
  * pods, and without the cache each of them would parse each event.
  *
  * A result is deeply frozen and depends only on its key. So actors still share nothing that can change. See
- * docs/adr/0014-one-parse-per-thread.md.
+ * docs/internals/adr/0014-one-parse-per-thread.md.
  *
  * Several actors can also receive views of the same bytes. `ofBytes` finds the result for such a view without reading
  * the bytes again. It is kept as long as their batch.

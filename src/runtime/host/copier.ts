@@ -1,7 +1,7 @@
 /**
  * Copies messages whose receiver is in the same heap: on the sender's thread, or anywhere in a simulation. The receiver
  * gets what the codec would give it, and shares nothing with the sender that can change. A copy takes an eighth of the
- * time of encoding and decoding. See docs/adr/0030-copied-messages.md.
+ * time of encoding and decoding. See docs/internals/adr/0030-copied-messages.md.
  */
 import { ByteSlab } from '../../base/byte-slab.ts';
 import { encodedLength, type OwnedEnvelope, throughCodec } from './codec.ts';

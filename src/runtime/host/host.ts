@@ -2,7 +2,7 @@
  * The actors of one thread, and the loop that runs them. In each turn, the host takes the messages that arrived, lets
  * each actor handle its inputs one at a time, carries out the effects, sends one batch to each other thread, and sleeps
  * until the next timer. The same host runs on real threads and in simulation, and uses only HostWorld to reach the
- * outside. docs/actor-semantics.md states its guarantees.
+ * outside. docs/reference/actors.md states its guarantees.
  */
 
 import { assert, must } from '../../base/assert.ts';

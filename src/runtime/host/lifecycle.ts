@@ -1,5 +1,5 @@
 /**
- * Starts, stops and supervises the actors of a host, as described in docs/actor-semantics.md. The map of actors
+ * Starts, stops and supervises the actors of a host, as described in docs/reference/actors.md. The map of actors
  * contains exactly those that have not ended. When an actor ends, all its counterparts are informed before anything
  * else reads the map.
  */

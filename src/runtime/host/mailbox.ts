@@ -1,7 +1,7 @@
 /**
  * The bounded mailbox of an actor, with three lanes: stop, supervision and messages. Higher lanes go first, and each
  * lane keeps its order. The limit is only a safeguard, because the credit windows of the links keep a mailbox far below
- * it (docs/actor-semantics.md, Mailboxes and back-pressure).
+ * it (docs/reference/actors.md, Mailboxes and back-pressure).
  */
 import { RingBuffer } from '../../base/ring-buffer.ts';
 import type { InputBody } from '../actor/input.ts';

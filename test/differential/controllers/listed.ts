@@ -1,4 +1,7 @@
-/** The differences from kube-controller-manager 1.34 that are known and stay. docs/deviations.md has the reasons. */
+/**
+ * The differences from kube-controller-manager 1.34 that are known and stay. docs/reference/differences.md has the
+ * reasons.
+ */
 import { edited, type Tree } from '../request.ts';
 
 const absent = [

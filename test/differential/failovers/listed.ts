@@ -1,4 +1,6 @@
-/** The rows in which we may differ from the real programs, by scenario. docs/profiles.md gives the reasons. */
+/**
+ * The rows in which we may differ from the real programs, by scenario. docs/reference/profiles.md gives the reasons.
+ */
 export const listedRows: Readonly<Record<string, readonly string[]>> = {
   'the leader of the store restarts gracefully': ['gap in writes, ms'],
   'the active controllers and scheduler restart gracefully': ['until the scheduler acts, ms'],

@@ -5,7 +5,7 @@ import type { Exchange, Request, Response } from '../request.ts';
 
 export interface ListedDifference {
   readonly title: string;
-  /** The row of the table at the end of docs/deviations.md that it belongs to. */
+  /** The row of the table at the end of docs/reference/differences.md that it belongs to. */
   readonly topic: string;
   readonly reason: string;
   /** Replacements in the errors and warnings of both servers, before they are compared. */

@@ -1,6 +1,6 @@
 /**
  * Goal: etcd's runbooks have the same outcome on three masters as on three members of a real etcd. Method: both get the
- * same commands. The steps that differ must be exactly the rows of the table "Runbooks" in docs/etcd.md.
+ * same commands. The steps that differ must be exactly the rows of the table "Runbooks" in docs/reference/etcd-api.md.
  */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -15,7 +15,7 @@ import { type Runbook, runbooks, writeKeys } from './runbooks/runbooks.ts';
 
 const hasPrograms = hasEtcd && findPackaged('curl') !== null;
 
-const listed = (/## Runbooks\n[^#]*/.exec(repositoryText('docs/etcd.md'))?.[0].match(/^\|.*/gm) ?? [])
+const listed = (/## Runbooks\n[^#]*/.exec(repositoryText('docs/reference/etcd-api.md'))?.[0].match(/^\|.*/gm) ?? [])
   .slice(2)
   .map((line) => {
     const [, runbook, step, etcd, masters, reason] = line.split('|').map((cell) => cell.trim());

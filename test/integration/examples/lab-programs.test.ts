@@ -12,18 +12,22 @@ import type { BugName } from '../../../src/base/bugs.ts';
 
 /** What the programs of each page print, in their order. */
 const printed = {
-  'docs/stress.md': [/^OK after/, /\nstale-api .* \d+\nnone +nobody/, /^OK after/, /^\[\]\n$/],
-  'docs/lab.md': [
+  'docs/reference/workloads.md': [/^OK after/, /\nstale-api .* \d+\nnone +nobody/, /^OK after/, /^\[\]\n$/],
+  'docs/reference/lab.md': [
     /message \d+/,
     /VIOLATED +cluster: nobody has two seats/,
     /^without master-0, master-[12] leads\n/,
     /killed/,
   ],
-  'docs/masters.md': [/\n3 voters [^]*\n3 \+ learner /, /\nkill +3 masters +\d+/, /\nkill +near [^]*\nkill +far /],
-  'docs/operator-faults.md': [/^The program survives/],
-  'docs/operators.md': [/^The controller survives/, /^node-0\n$/],
-  'docs/profiles.md': [/^etcdserver: request timed out\n$/],
-  'docs/control-planes.md': [/store: 'master-[0-4]',\s+controllers: 'master-[56]'/],
+  'docs/guides/compare-designs.md': [
+    /\n3 voters [^]*\n3 \+ learner /,
+    /\nkill +3 masters +\d+/,
+    /\nkill +near [^]*\nkill +far /,
+  ],
+  'docs/reference/lab-operator.md': [/^The program survives/],
+  'docs/guides/operators.md': [/^The controller survives/, /^node-0\n$/],
+  'docs/reference/profiles.md': [/^etcdserver: request timed out\n$/],
+  'docs/reference/control-planes.md': [/store: 'master-[0-4]',\s+controllers: 'master-[56]'/],
 };
 const pages = Object.keys(printed);
 const programsOf = (page: string): string[] =>
@@ -147,9 +151,9 @@ test.each(programs)('%s: program %i runs', { timeout: 360_000 }, async (page, in
   expect(await run(source)).toMatch(expected as RegExp);
 });
 
-test('the scheduler plugin of docs/library.md chooses its node', async () => {
-  writeNamedFiles('docs/library.md');
+test('the scheduler plugin of docs/reference/library.md chooses its node', async () => {
+  writeNamedFiles('docs/reference/library.md');
   const source = join(folder, 'scheduled.ts');
-  writeFileSync(source, programsOf('docs/library.md').find((code) => code.includes('plugins.mjs')) ?? '');
+  writeFileSync(source, programsOf('docs/reference/library.md').find((code) => code.includes('plugins.mjs')) ?? '');
   expect(await run(source)).toBe('node-2\n');
 });

@@ -1,4 +1,4 @@
-/** The promises of docs/actor-semantics.md to spawned actors. The same tests run on threads and in simulation. */
+/** The promises of docs/reference/actors.md to spawned actors. The same tests run on threads and in simulation. */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { Cluster, type SpawnedActor, type SpawnOptions } from '../../../src/index.ts';
 

@@ -1,4 +1,4 @@
-/** The window and the backlog of a link: docs/actor-semantics.md, "Mailboxes and back-pressure". */
+/** The window and the backlog of a link: docs/reference/actors.md, "Mailboxes and back-pressure". */
 import { expect, test } from 'vitest';
 import type { Effect, Overflow } from '../../../src/runtime/actor/effect.ts';
 import type { Input } from '../../../src/runtime/actor/input.ts';

@@ -1,4 +1,4 @@
-/** Tests each guarantee in docs/actor-semantics.md, on the same host as on real threads, with a virtual clock. */
+/** Tests each guarantee in docs/reference/actors.md, on the same host as on real threads, with a virtual clock. */
 import { expect, test } from 'vitest';
 import { must } from '../../../src/base/assert.ts';
 import type { Effect } from '../../../src/runtime/actor/effect.ts';

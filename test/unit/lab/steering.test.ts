@@ -15,7 +15,7 @@ test('each mark has a valid plan, and is in the manual', () => {
   for (const mark of markNames) {
     const steps = markPlans[mark]({ at: () => '1s', node: 'node-0', random: new Random(1) });
     expect(() => parseFaultPlan({ steps: [...steps, steering.interrupt([mark])] })).not.toThrow();
-    expect(repositoryText('docs/fault-plans.md')).toContain(`\`${mark}\``);
+    expect(repositoryText('docs/reference/faults.md')).toContain(`\`${mark}\``);
   }
 });
 

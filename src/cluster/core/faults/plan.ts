@@ -1,7 +1,7 @@
 /**
  * The format of fault plans, in TypeScript or YAML. A plan says which faults happen in a cluster, to which members,
  * when and for how long. It is data, so the same plan runs in simulation and on threads, and the same seed chooses the
- * same times and targets. See docs/fault-plans.md.
+ * same times and targets. See docs/reference/faults.md.
  */
 import { type Mark } from '../../../base/marks.ts';
 

@@ -1,7 +1,7 @@
 /**
  * Fills new secrets of type kubernetes.io/service-account-token with a token that does not expire, the root certificate
  * of the cluster, and the namespace. Deviates: the API server fills the secret when it is created. In Kubernetes, a
- * controller does this later; see docs/deviations.md. Models kubernetes
+ * controller does this later; see docs/reference/differences.md. Models kubernetes
  * pkg/controller/serviceaccount/tokens_controller.go.
  */
 

@@ -1,6 +1,7 @@
 /**
  * The Common Expression Language (CEL), as in the validation rules of CustomResourceDefinitions.
- * Models apiextensions-apiserver pkg/apiserver/schema/cel compilation.go. For differences see docs/deviations.md.
+ * Models apiextensions-apiserver pkg/apiserver/schema/cel compilation.go. For differences see
+ * docs/reference/differences.md.
  */
 
 import { checkedType, type Variables } from './check.ts';

@@ -1,7 +1,7 @@
 /**
  * The parser for expressions. It supports the whole syntax of google/cel-go parser/gen/CEL.g4, including optional
  * elements, names in backticks, and typed objects such as `Object{spec: Object.spec{replicas: 1}}`. For the reasons to
- * have our own parser see docs/dependencies.md.
+ * have our own parser see docs/internals/dependencies.md.
  */
 import { CompileError, type Token, tokensOf } from './tokens.ts';
 import { dottedTypes } from './values.ts';

@@ -209,7 +209,7 @@ function withoutRoot(): string {
     .split(delimiter)
     .some((folder) => existsSync(join(folder, 'rootlesskit')));
   const install = isInstalled ? '' : ' (apt-get install rootlesskit uidmap slirp4netns)';
-  return `run this command as root, or with rootlesskit${install}: see "Without root" in docs/runtimes.md`;
+  return `run this command as root, or with rootlesskit${install}: see "Without root" in docs/reference/runtimes.md`;
 }
 
 /** Returns whether root is only root of a user namespace, as with `unshare --map-root-user` and rootlesskit. */

@@ -1,7 +1,7 @@
 /**
  * Compiles a module of the user, in TypeScript or JavaScript, into one script with all the user's modules that it
  * imports. Unlike an ES module, a script can run many times, each time with new variables that can be collected.
- * Packages stay outside, so all instances share them. See docs/adr/0032-one-loader.md.
+ * Packages stay outside, so all instances share them. See docs/internals/adr/0032-one-loader.md.
  */
 import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';

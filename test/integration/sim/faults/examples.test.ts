@@ -1,10 +1,10 @@
-/** The examples of docs/fault-plans.md have the effects that the page describes. */
+/** The examples of docs/reference/faults.md have the effects that the page describes. */
 
 import { expect, test } from 'vitest';
 import { repositoryText } from '../../../../scripts/repository-text.ts';
 import { Cluster, type FaultPlan } from '../../../../src/index.ts';
 
-const page = repositoryText('docs/fault-plans.md');
+const page = repositoryText('docs/reference/faults.md');
 
 function exampleIn(language: string): string {
   const text = new RegExp(`\`\`\`${language}\\n([^]*?)\`\`\``).exec(page)?.[1];

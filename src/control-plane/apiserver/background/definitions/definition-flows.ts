@@ -2,7 +2,7 @@
  * Does the work that CustomResourceDefinitions need: updates their status, and deletes their objects when they are
  * deleted. Several API servers may do this at the same time. A status is computed from all definitions, and committed
  * only if none of them has changed since. A definition is removed only in a transaction that finds none of its objects.
- * See docs/adr/0009. Models apiextensions-apiserver pkg/controller/{status,establish,finalizer} and
+ * See docs/internals/adr/0009. Models apiextensions-apiserver pkg/controller/{status,establish,finalizer} and
  * pkg/registry/customresourcedefinition/etcd.go Delete.
  */
 

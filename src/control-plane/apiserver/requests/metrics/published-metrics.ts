@@ -1,7 +1,7 @@
 /**
  * Serves custom.metrics.k8s.io/v1beta2 and external.metrics.k8s.io/v1beta1 with the values that users publish. The
  * values are read from the store. Deviates: discovery does not list the names of metrics, because they appear and
- * disappear with their values; see docs/deviations.md. Models custom-metrics-apiserver pkg/registry.
+ * disappear with their values; see docs/reference/differences.md. Models custom-metrics-apiserver pkg/registry.
  */
 
 import { utf8Text } from '../../../../base/bytes.ts';

@@ -1,7 +1,7 @@
 /**
  * Collects the CPU and memory usage of nodes and pods. When a client requests metrics, all kubelets are asked. Their
  * answers are reused for a short time, so that many clients cause one round of requests. Nodes that do not answer in
- * time are omitted. See docs/adr/0012-metrics-on-request.md.
+ * time are omitted. See docs/internals/adr/0012-metrics-on-request.md.
  */
 
 import type { MonotonicMs } from '../../../../base/brand.ts';
