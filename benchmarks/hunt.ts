@@ -1,9 +1,9 @@
 /**
  * Compares `hunt` with random seeds: how much processor time does each need until a run shows a known bug, or the bug
- * of an operator in examples/operators? A random run has one of `readyFaultPlans`. For a known bug it has all workloads,
- * for the ten seconds that `stress` takes by default. Both use this thread, with code that is compiled already, and
- * neither reduces its failure. HUNT_BUGS limits the bugs and operators. HUNT_ROUNDS sets the number of hunts whose
- * median counts. Random searches take much longer, so there are a quarter as many.
+ * of an operator in examples/operators? A random run has one of `readyFaultPlans`. For a known bug it has all
+ * workloads, for the ten seconds that `stress` takes by default. Both use this thread, with code that is compiled
+ * already, and neither reduces its failure. HUNT_BUGS limits the bugs and operators. HUNT_ROUNDS sets the number of
+ * hunts whose median counts. Random searches take much longer, so there are a quarter as many.
  */
 
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -12,11 +12,11 @@ import { build } from 'esbuild';
 import { simulatedRoles } from '../actors/entries/simulation.ts';
 import { bugNames, switchBugs } from '../src/base/bugs.ts';
 import { Random } from '../src/base/random.ts';
-import { readyFaultPlans } from '../src/cluster/core/faults/ready-plans.ts';
-import type { Trial } from '../src/lab/core/engine/trial.ts';
-import { Fuzzer } from '../src/lab/core/fuzz/fuzzer.ts';
+import { readyFaultPlans } from '../src/cluster/faults/core/ready-plans.ts';
+import type { Trial } from '../src/lab/engine/core/trial.ts';
 import type { RecordedTrial } from '../src/lab/engine/recorded-trial.ts';
 import { recordTrial } from '../src/lab/engine/recorded-trial.ts';
+import { Fuzzer } from '../src/lab/fuzz/core/fuzzer.ts';
 import { generatorFor } from '../src/lab/fuzz/setups.ts';
 import { clusterWithNodes, paced } from '../src/lab/stress/catalog.ts';
 import { replaceSimulatedRoles } from '../src/platform/cluster/load-simulated-roles.ts';

@@ -3,8 +3,8 @@ import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { catchError, EMPTY, firstValueFrom, from, interval, mergeMap, startWith } from 'rxjs';
-import { poll } from '../src/lab/attempt.ts';
-import { handOver } from '../src/lab/hand-over.ts';
+import { poll } from '../src/lab/common/attempt.ts';
+import { handOver } from '../src/lab/common/hand-over.ts';
 import { processorMsOf } from './statistics.ts';
 
 export interface ScaleScenario {

@@ -1,5 +1,5 @@
 /** Computes figures from samples, and prints them as a table for people and as JSON for comparisons. */
-import { quantile } from '../src/lab/core/statistics.ts';
+import { quantile } from '../src/lab/reports/core/statistics.ts';
 
 export { quantile };
 

@@ -19,7 +19,9 @@ const lineMax = 200;
 
 const rxjsFolder = resolve(createRequire(import.meta.url).resolve('rxjs/package.json'), '..');
 
-/** By default, msgpackr loads a native addon in each thread. That takes 10 ms, and only speeds up long lists of texts. */
+/**
+ * By default, msgpackr loads a native addon in each thread. That takes 10 ms, and only speeds up long lists of texts.
+ */
 const msgpackrFiles = resolve(createRequire(import.meta.url).resolve('msgpackr'), '../../index.js');
 
 const common: BuildOptions = {
@@ -30,8 +32,8 @@ const common: BuildOptions = {
   logLevel: 'warning',
   // The ES module build of RxJS supports tree shaking. By default, the CommonJS build would be used for Node.js.
   alias: { rxjs: join(rxjsFolder, 'dist/esm/index.js'), msgpackr: msgpackrFiles },
-  // Piscina finds its own worker in its folder, so it is not bundled. It is loaded only when it is needed. No service of
-  // ours needs the loader of proto files.
+  // Piscina finds its own worker in its folder, so it is not bundled. It is loaded only when it is needed. No service
+  // of ours needs the loader of proto files.
   external: ['@napi-rs/nice', 'piscina', '@grpc/proto-loader'],
 };
 
@@ -63,7 +65,7 @@ const completeMark = 'dist/complete';
 const poolEntries = {
   'workers/certificates': 'src/platform/io/pools/certificates.ts',
   'workers/image': 'src/platform/io/pools/image.ts',
-  'workers/history': 'src/lab/threads/history.ts',
+  'workers/history': 'src/lab/checks/history-thread.ts',
   // A test imports the laboratory, and must get the classes with which this thread runs it.
   'workers/lab': 'src/lab/thread.ts',
 };

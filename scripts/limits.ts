@@ -3,10 +3,10 @@
  * docs`.
  */
 import { writeFileSync } from 'node:fs';
-import * as faults from '../src/cluster/core/faults/limits.ts';
-import { faultPlanSchema } from '../src/cluster/core/faults/schema.ts';
-import { mastersMax } from '../src/cluster/core/options/control-plane.ts';
-import { nodesMax } from '../src/cluster/core/options/table.ts';
+import * as faults from '../src/cluster/faults/core/limits.ts';
+import { faultPlanSchema } from '../src/cluster/faults/core/schema.ts';
+import { mastersMax } from '../src/cluster/options/core/control-plane.ts';
+import { nodesMax } from '../src/cluster/options/core/table.ts';
 import * as api from '../src/control-plane/apiserver/objects/limits.ts';
 import { webhookAnswerBytesMax } from '../src/control-plane/apiserver/objects/webhooks/limits.ts';
 import * as images from '../src/node/images/limits.ts';

@@ -1,7 +1,7 @@
 /** Writes the tables of options in the manual. A test checks that they are up to date. `npm run docs`. */
 import { writeFileSync } from 'node:fs';
-import { helpText, type Row, type Rows } from '../src/cluster/core/options/row.ts';
-import { clusterOptions, startOptions } from '../src/cluster/core/options/table.ts';
+import { helpText, type Row, type Rows } from '../src/cluster/options/core/row.ts';
+import { clusterOptions, startOptions } from '../src/cluster/options/core/table.ts';
 import { withTable } from './markdown-table.ts';
 import { repositoryText } from './repository-text.ts';
 

@@ -59,14 +59,9 @@ export { WaitTimeoutError } from './cluster/api/wait-timeout-error.ts';
 export { type WaitCondition, type WaitOptions } from './cluster/api/waits.ts';
 export type { WhyOptions } from './cluster/api/why.ts';
 export type { ClusterMembers } from './cluster/cluster.ts';
-export type {
-  ClusterStatus,
-  LifeState,
-  MemberStatus,
-  PartStatus,
-  ThreadStatus,
-} from './cluster/core/cluster-status.ts';
-export type { FaultName } from './cluster/core/faults/kinds.ts';
+export type { ClusterEvent, Leadership, LogEntry, ObservedMessage } from './cluster/events.ts';
+export type { SlownessOptions } from './cluster/fabric/faults.ts';
+export type { FaultName } from './cluster/faults/core/kinds.ts';
 export type {
   FaultAction,
   FaultDuration,
@@ -77,14 +72,10 @@ export type {
   FaultTarget,
   FaultTiming,
   FaultTrigger,
-} from './cluster/core/faults/plan.ts';
-export { FaultPlanError } from './cluster/core/faults/plan-error.ts';
-export { readyFaultPlans } from './cluster/core/faults/ready-plans.ts';
-export type { FaultProgress, FaultReport, InjectedFault } from './cluster/core/faults/report.ts';
-export type { MasterGroup, MasterOptions, MasterPart } from './cluster/core/options/control-plane.ts';
-export type { RecoveryOptions, RecoveryReport, SavedSnapshot } from './cluster/core/recovery-report.ts';
-export type { ClusterEvent, Leadership, LogEntry, ObservedMessage } from './cluster/events.ts';
-export type { SlownessOptions } from './cluster/fabric/faults.ts';
+} from './cluster/faults/core/plan.ts';
+export { FaultPlanError } from './cluster/faults/core/plan-error.ts';
+export { readyFaultPlans } from './cluster/faults/core/ready-plans.ts';
+export type { FaultProgress, FaultReport, InjectedFault } from './cluster/faults/core/report.ts';
 export type { FaultPlans, FaultRunOptions } from './cluster/faults/fault-plans.ts';
 export type { ForkOptions } from './cluster/lifecycle/fork-cluster.ts';
 export { ForkError, type ForkErrorCode } from './cluster/lifecycle/fork-error.ts';
@@ -92,6 +83,7 @@ export { Member } from './cluster/member.ts';
 export { MembershipError, type MembershipErrorCode } from './cluster/membership/membership-error.ts';
 export type { ApiServerOptions } from './cluster/options/api-server-options.ts';
 export type { CniOptions } from './cluster/options/cni-options.ts';
+export type { MasterGroup, MasterOptions, MasterPart } from './cluster/options/core/control-plane.ts';
 export type { InstalledServer, InstallFiles, InstallOptions } from './cluster/options/install-options.ts';
 export type { JoinOptions } from './cluster/options/join-options.ts';
 export type { MachineProfile } from './cluster/options/machines.ts';
@@ -105,8 +97,16 @@ export {
 } from './cluster/options/options.ts';
 export type { SchedulerOptions } from './cluster/options/scheduler-options.ts';
 export { type ProfileName, type TimingOptions, type TimingProfile, timingProfiles } from './cluster/options/timing.ts';
+export type { RecoveryOptions, RecoveryReport, SavedSnapshot } from './cluster/recovery/core/recovery-report.ts';
 export { recoverDataDirectory } from './cluster/recovery/files/recover-directory.ts';
 export { RecoveryError, type RecoveryErrorCode } from './cluster/recovery/recovery-error.ts';
+export type {
+  ClusterStatus,
+  LifeState,
+  MemberStatus,
+  PartStatus,
+  ThreadStatus,
+} from './cluster/reports/core/cluster-status.ts';
 export type { StoreMemberStatus } from './cluster/reports/status.ts';
 export type { ClusterExtensions } from './cluster/servers/extensions.ts';
 export type {

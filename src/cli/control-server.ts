@@ -9,9 +9,9 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { AddressInfo } from 'node:net';
 import { rolloutsOf } from '../cluster/api/rollouts.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import type { FaultPlan } from '../cluster/core/faults/plan.ts';
-import type { TypedFault } from '../cluster/core/faults/typed-fault.ts';
-import { planOfTyped } from '../cluster/core/faults/typed-fault.ts';
+import type { FaultPlan } from '../cluster/faults/core/plan.ts';
+import type { TypedFault } from '../cluster/faults/core/typed-fault.ts';
+import { planOfTyped } from '../cluster/faults/core/typed-fault.ts';
 import { MembershipError } from '../cluster/membership/membership-error.ts';
 import { ClusterOptionsError } from '../cluster/options/options.ts';
 import { RecoveryError } from '../cluster/recovery/recovery-error.ts';

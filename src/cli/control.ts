@@ -2,8 +2,8 @@
 
 import { resolve } from 'node:path';
 import { entryNames } from '../cluster/access.ts';
-import type { ClusterStatus } from '../cluster/core/cluster-status.ts';
 import { ClusterOptionsError } from '../cluster/options/options.ts';
+import type { ClusterStatus } from '../cluster/reports/core/cluster-status.ts';
 import type { Why } from '../control-plane/why/why.ts';
 import { flagsOfToken } from '../platform/cluster/machines/join-token.ts';
 import { removeDataFolder } from '../platform/data-directory/data-folder.ts';

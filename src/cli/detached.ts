@@ -9,9 +9,9 @@ import { logLine } from '../cluster/reports/log-lines.ts';
 import { CommandError } from './command-error.ts';
 import type { CommandContext } from './control.ts';
 import type { OutputFormat } from './core/invocation.ts';
-import { earlyEndText } from './core/standby/rules.ts';
 import { EndSignals, exitCodeOf } from './end-signals.ts';
 import { plainMessageOf } from './plain-errors.ts';
+import { earlyEndText } from './standby/core/rules.ts';
 import { exitIfEnded, type Outlets, type ServeOrder, type Started, serve, startedText, titleOf } from './start.ts';
 import { printResult, type Terminal } from './terminal.ts';
 

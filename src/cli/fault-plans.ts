@@ -1,12 +1,12 @@
 /** `threemaster faults`: runs fault plans against a cluster in another process. */
 
 import { alignedColumns } from '../base/aligned-columns.ts';
-import { parseFaultPlan } from '../cluster/core/faults/parse-plan.ts';
-import type { FaultPlan } from '../cluster/core/faults/plan.ts';
-import { FaultPlanError } from '../cluster/core/faults/plan-error.ts';
-import { readyFaultPlans } from '../cluster/core/faults/ready-plans.ts';
-import type { FaultReport } from '../cluster/core/faults/report.ts';
-import { describeKinds } from '../cluster/core/faults/typed-fault.ts';
+import { parseFaultPlan } from '../cluster/faults/core/parse-plan.ts';
+import type { FaultPlan } from '../cluster/faults/core/plan.ts';
+import { FaultPlanError } from '../cluster/faults/core/plan-error.ts';
+import { readyFaultPlans } from '../cluster/faults/core/ready-plans.ts';
+import type { FaultReport } from '../cluster/faults/core/report.ts';
+import { describeKinds } from '../cluster/faults/core/typed-fault.ts';
 import { readStrictYaml } from '../kubernetes/api/yaml/yaml-text.ts';
 import { readTextFile } from '../platform/io/text-file.ts';
 import { CommandError } from './command-error.ts';

@@ -1,7 +1,7 @@
 /** The options that a cluster keeps for its next start. */
 import { resolve } from 'node:path';
-import { collect, type NamesWith, type Rows } from '../cluster/core/options/row.ts';
-import { startOptions } from '../cluster/core/options/table.ts';
+import { collect, type NamesWith, type Rows } from '../cluster/options/core/row.ts';
+import { startOptions } from '../cluster/options/core/table.ts';
 import { clusterWideOptions } from '../cluster/options/join-options.ts';
 import type { StartRequest } from './core/invocation.ts';
 

@@ -1,7 +1,7 @@
 /** `threemaster recover`: makes a new cluster of a master that has outlived the majority. */
 
 import { resolve } from 'node:path';
-import type { RecoveryReport } from '../cluster/core/recovery-report.ts';
+import type { RecoveryReport } from '../cluster/recovery/core/recovery-report.ts';
 import { recoverDataDirectory } from '../cluster/recovery/files/recover-directory.ts';
 import { typedWord } from '../platform/system/user-shell.ts';
 import { CommandError } from './command-error.ts';

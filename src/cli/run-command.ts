@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { type CommandContext, control, deleteCluster, listClusters, showStatus, showWhy } from './control.ts';
 import { parseCommandLine } from './core/command-line.ts';
 import type { Invocation } from './core/invocation.ts';
-import { showDemo } from './demo-cluster.ts';
+import { showDemo } from './demo/cluster.ts';
 import { serveDetached, startDetached } from './detached.ts';
 import { askForFaults, listFaultKinds, listFaultPlans, runFaultPlan } from './fault-plans.ts';
 import { Home } from './home.ts';
@@ -67,7 +67,7 @@ async function carryOut(invocation: Invocation, detach: Start): Promise<number> 
       return manageImages(surroundings, invocation.name, invocation.request, invocation.output);
     case 'lab': {
       // Loaded only when needed, so that the other commands start faster.
-      const { runLab } = await import('./lab.ts');
+      const { runLab } = await import('./lab/lab.ts');
       return runLab(invocation.request, terminal);
     }
     case 'runFaults':

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { exportLine } from '../base/shell-word.ts';
 import type { EtcdAccess } from '../cluster/access.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import { clusterOptions } from '../cluster/core/options/table.ts';
+import { clusterOptions } from '../cluster/options/core/table.ts';
 import type { ClusterOptions } from '../cluster/options/options.ts';
 import { logLine, plainLine, warningSink } from '../cluster/reports/log-lines.ts';
 import { mastersIn } from '../platform/data-directory/data-folder.ts';

@@ -3,7 +3,7 @@
  * block of lines, or as one line of JSON.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ClusterStatus } from '../cluster/core/cluster-status.ts';
+import type { ClusterStatus } from '../cluster/reports/core/cluster-status.ts';
 import { type CommandContext, mustRead, send } from './control.ts';
 import type { OutputFormat } from './core/invocation.ts';
 import { absenceReport } from './core/reports.ts';

@@ -24,7 +24,7 @@ import {
   wholeNumber,
 } from '../base/argument-checks.ts';
 import { emits, callOptions as options, rejects, rejectsEach, throws } from './actor-api/checked-calls.ts';
-import { masterFields } from './core/options/control-plane.ts';
+import { masterFields } from './options/core/control-plane.ts';
 
 const member = text('the name of a member such as "master-0"');
 const reference = text('a reference such as "deployment/web"');

@@ -31,9 +31,6 @@ import {
 } from './api/waits.ts';
 import type { WhyOptions } from './api/why.ts';
 import { clusterCalls } from './cluster-calls.ts';
-import type { ClusterStatus } from './core/cluster-status.ts';
-import type { MasterOptions } from './core/options/control-plane.ts';
-import type { RecoveryOptions, RecoveryReport, SavedSnapshot } from './core/recovery-report.ts';
 import type { ClusterEvent, Leadership, LogEntry, ObservedMessage } from './events.ts';
 import type { Fabric } from './fabric/fabric.ts';
 import type { Faults, SlownessOptions } from './fabric/faults.ts';
@@ -46,11 +43,14 @@ import type { MemberRestartOptions, RunningCluster } from './lifecycle/running-c
 import type { StartVariant } from './lifecycle/start-cluster.ts';
 import { startCluster } from './lifecycle/start-cluster.ts';
 import { Member } from './member.ts';
+import type { MasterOptions } from './options/core/control-plane.ts';
 import { needed } from './options/environment.ts';
 import type { JoinOptions } from './options/join-options.ts';
 import type { Manifest } from './options/manifest.ts';
 import { type ClusterOptions, ClusterOptionsError } from './options/options.ts';
+import type { RecoveryOptions, RecoveryReport, SavedSnapshot } from './recovery/core/recovery-report.ts';
 import { recoverRunning } from './recovery/recover.ts';
+import type { ClusterStatus } from './reports/core/cluster-status.ts';
 import { leadershipOf } from './reports/leadership.ts';
 import type { StoreMemberStatus } from './reports/status.ts';
 import { ClusterExtensions } from './servers/extensions.ts';

@@ -2,7 +2,7 @@
 
 import type { LogEntry } from '../runtime/host/cell.ts';
 import type { ActorFault } from '../runtime/host/host-world.ts';
-import type { FaultName } from './core/faults/kinds.ts';
+import type { FaultName } from './faults/core/kinds.ts';
 
 export type ClusterEvent =
   | { readonly type: 'ready'; readonly wallMs: number; readonly startMs: number }

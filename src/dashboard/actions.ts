@@ -1,7 +1,7 @@
 /** Executes the commands that the buttons of a dashboard send. */
 
 import type { ControlCommand } from '../cli/core/control.ts';
-import { planOfTyped } from '../cluster/core/faults/typed-fault.ts';
+import { planOfTyped } from '../cluster/faults/core/typed-fault.ts';
 import type { RunningCluster } from '../cluster/lifecycle/running-cluster.ts';
 import { ClusterOptionsError } from '../cluster/options/options.ts';
 

@@ -25,7 +25,7 @@ import type { RunningCluster } from '../cluster/lifecycle/running-cluster.ts';
 import { eventFeed } from '../cluster/reports/event-feed.ts';
 import { leadershipOf } from '../cluster/reports/leadership.ts';
 import { builtInRegistry } from '../kubernetes/kinds/registry.ts';
-import type { Recording } from '../lab/core/picture/recording.ts';
+import type { Recording } from '../lab/reports/core/picture/recording.ts';
 import { Board, type BoardTexts } from './core/board.ts';
 import { happeningsKept, ratePairsMax, recordingKeptMs } from './core/limits.ts';
 import type { MessageRate, TimelineRow } from './core/messages.ts';

@@ -4,7 +4,7 @@ import { textOf } from '../cluster/api/store-client.ts';
 import type { ClusterView } from '../cluster/inspection.ts';
 import { electionKeys } from '../cluster/topology/names.ts';
 import type { KubernetesObject } from '../kubernetes/api/kubernetes-object.ts';
-import { prefixOf } from '../lab/core/checks/view.ts';
+import { prefixOf } from '../lab/checks/core/view.ts';
 import { prefixRange, singleKey } from '../store/mvcc/key-range.ts';
 import type { KeyValue } from '../store/mvcc/key-value.ts';
 import type { Keyspace } from '../store/mvcc/keyspace.ts';

@@ -13,9 +13,9 @@ import { timerDelayMs } from '../base/timer-limit.ts';
 import { type ClusterOptions, checkAgainstTable } from '../cluster/options/options.ts';
 import { requireOption } from '../cluster/options/options-error.ts';
 import { Cluster } from '../platform/cluster/node-platform.ts';
+import { checkArguments } from './common/argument-checks.ts';
 import type { LabTest } from './fuzz/setups.ts';
-import { checkArguments } from './lab-calls.ts';
-import { Timeline } from './timeline.ts';
+import { Timeline } from './reports/timeline.ts';
 
 export interface ClusterFixtures {
   readonly cluster: Cluster;

@@ -1,7 +1,7 @@
 /** What the library tells its user, and what it must never show. */
 import { from } from 'rxjs';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
-import { readyFaultPlans } from '../../src/cluster/core/faults/ready-plans.ts';
+import { readyFaultPlans } from '../../src/cluster/faults/core/ready-plans.ts';
 import { StatusWriter } from '../../src/cluster/faults/status-writer.ts';
 import { Cluster } from '../../src/index.ts';
 import { keys$, never, stress, watchInvariants } from '../../src/lab/index.ts';

@@ -13,17 +13,28 @@ interface Room {
   readonly onlyIn?: Readonly<Record<string, readonly string[]>>;
   /** A pure room has no clock, randomness, Promise or global variable, and compiles without the types of Node.js. */
   readonly pure?: boolean;
-  /** The folders and files in the room, from the lowest one up. The others stand above all of them. */
+  /**
+   * Folders and files of the room, from the lowest one up. A file is on the floor with the longest matching path, and
+   * a file on no floor is above all of them.
+   */
   readonly floors?: readonly string[];
 }
 
 const rooms = JSON.parse(readFileSync('rooms.json', 'utf8')) as Record<string, Room>;
 const sources = /^(src|actors)\/.*(?<!\.d)\.ts$/;
 
+/** A room is one folder or file, or all folders named `core` below a folder. */
+const allCores = '/**/core';
+const baseOf = (room: string): string => room.replace(allCores, '');
+const isWithin = (file: string, path: string): boolean => file === path || file.startsWith(`${path}/`);
+const longest = (paths: readonly string[]): string | undefined =>
+  paths.toSorted((left, right) => right.length - left.length)[0];
+
 function roomOf(file: string): string | undefined {
-  const holding = Object.keys(rooms).filter((room) => file === room || file.startsWith(`${room}/`));
+  const holding = Object.keys(rooms).filter((room) => isWithin(file, baseOf(room)));
+  const core = holding.find((room) => room.endsWith(allCores) && file.includes('/core/'));
   // A folder inside a room may be a room of its own.
-  return holding.toSorted((left, right) => right.length - left.length)[0];
+  return core ?? longest(holding.filter((room) => !room.endsWith(allCores)));
 }
 
 function importsOf(text: string): string[] {
@@ -58,10 +69,11 @@ function judgeFloors(file: string, specifier: string): string | undefined {
   const { floors } = rooms[room] ?? {};
   const target = posix.join(posix.dirname(file), specifier);
   if (floors === undefined || !specifier.startsWith('.') || roomOf(target) !== room) return undefined;
-  const placeOf = (path: string): string => path.slice(room.length + 1).split('/')[0] as string;
-  const [own, other] = [placeOf(file), placeOf(target)];
-  const isDown = floors.indexOf(other) < floors.indexOf(own) && floors.includes(other);
-  return own === other || isDown || !floors.includes(own) ? undefined : `${own} is below ${other}`;
+  const floorOf = (path: string): string | undefined =>
+    longest(floors.filter((floor) => isWithin(path, `${baseOf(room)}/${floor}`)));
+  const [own, other] = [floorOf(file), floorOf(target)];
+  const isDown = own === undefined || (other !== undefined && floors.indexOf(other) <= floors.indexOf(own));
+  return isDown ? undefined : `${own} is below ${other ?? target}`;
 }
 
 rule('every arrow of rooms.json points to a lower layer', {
@@ -77,7 +89,7 @@ rule('every arrow of rooms.json points to a lower layer', {
 rule('the rooms and floors of rooms.json are there', {
   inputs: () => Object.entries(rooms),
   faults: ([room, { floors = [] }]) =>
-    [room, ...floors.map((floor) => `${room}/${floor}`)].filter((path) => !existsSync(path)),
+    ['', ...floors].map((floor) => posix.join(baseOf(room), floor)).filter((path) => !existsSync(path)),
   bad: [
     ['src/none', { layer: 1, may: [] }],
     ['src/base', { layer: 1, may: [], floors: ['none.ts'] }],
@@ -170,7 +182,7 @@ const clocks = ['Date.now()', 'performance.now()', 'new Date()', 'Math.random()'
 fileRule('cores reach the world only through ports', {
   files: cores,
   faults: (file) => banned(file, [...timeAndChance, ...inputAndOutput]),
-  bad: ['src/base/new.ts', ...clocks, 'await go();', 'console.log(1);', 'process.exit();'],
+  bad: ['src/lab/fuzz/core/new.ts', ...clocks, 'await go();', 'console.log(1);', 'process.exit();'],
 });
 
 fileRule('actors that the simulation runs reach time and chance only through their inputs', {

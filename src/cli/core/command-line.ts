@@ -1,8 +1,9 @@
 /** Parses the command line. Returns the command, or the error as one line. It is pure: it does not print or exit. */
 
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
-import { startOptions } from '../../cluster/core/options/table.ts';
-import { type RecoveryOptions } from '../../cluster/core/recovery-report.ts';
+import { startOptions } from '../../cluster/options/core/table.ts';
+import { type RecoveryOptions } from '../../cluster/recovery/core/recovery-report.ts';
+import { addStandby } from '../standby/core/standby-command.ts';
 import { addCompletionCommands } from './completion-commands.ts';
 import { addDemo } from './demo-command.ts';
 import { commandGroups, groupHelp, startFlagGroups } from './help-groups.ts';
@@ -13,7 +14,6 @@ import { addLockCommand } from './lock-command.ts';
 import { addJoin } from './machine-commands.ts';
 import { addFaultCommands, addMembershipCommands, type Common, type TakeControl } from './member-commands.ts';
 import { addOptionFlags, parser, wholeNumber } from './option-flags.ts';
-import { addStandby } from './standby/standby-command.ts';
 import { addWatchingCommands } from './watching-commands.ts';
 
 /** Parses the arguments, without the name of the program. */

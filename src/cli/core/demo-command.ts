@@ -1,7 +1,7 @@
 /** `threemaster demo`. */
 import type { Command } from 'commander';
-import { startOptions } from '../../cluster/core/options/table.ts';
-import { choice, count } from '../../cluster/core/options/value-types.ts';
+import { startOptions } from '../../cluster/options/core/table.ts';
+import { choice, count } from '../../cluster/options/core/value-types.ts';
 import type { EtcdRequest } from './invocation.ts';
 import { addOptionFlags } from './option-flags.ts';
 

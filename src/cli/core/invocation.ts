@@ -1,14 +1,14 @@
 /** The commands of the command line, with their arguments. */
 
-import type { FlagValues } from '../../cluster/core/options/row.ts';
-import type { startOptions } from '../../cluster/core/options/table.ts';
-import { type RecoveryOptions } from '../../cluster/core/recovery-report.ts';
+import type { FlagValues } from '../../cluster/options/core/row.ts';
+import type { startOptions } from '../../cluster/options/core/table.ts';
+import { type RecoveryOptions } from '../../cluster/recovery/core/recovery-report.ts';
+import type { StandbyRequest } from '../standby/core/standby-command.ts';
 import type { ControlCommand, PlainCommand } from './control.ts';
 import type { DemoRequest } from './demo-command.ts';
 import type { ImageRequest } from './image-commands.ts';
 import type { LabRequest } from './lab-commands.ts';
 import type { LockRequest } from './lock-command.ts';
-import type { StandbyRequest } from './standby/standby-command.ts';
 
 export type OutputFormat = 'text' | 'json';
 

@@ -1,7 +1,7 @@
 /** The command line of `threemaster lab operator`, which tests a program with faults. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { BugName } from '../../base/bugs.ts';
-import { clusterOptions } from '../../cluster/core/options/table.ts';
+import { clusterOptions } from '../../cluster/options/core/table.ts';
 import { bugs, duration, parser, wholeNumber } from './option-flags.ts';
 
 /** The path of manifests or of a script, a command, or the condition that ends the step before. */

@@ -1,7 +1,7 @@
 /** The commands with which other machines join a cluster. */
 import type { Command } from 'commander';
-import { startOptions } from '../../cluster/core/options/table.ts';
-import { count } from '../../cluster/core/options/value-types.ts';
+import { startOptions } from '../../cluster/options/core/table.ts';
+import { count } from '../../cluster/options/core/value-types.ts';
 import type { StartRequest } from './invocation.ts';
 import type { Common } from './member-commands.ts';
 import { addOptionFlags } from './option-flags.ts';

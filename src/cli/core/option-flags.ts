@@ -1,10 +1,10 @@
 /** Turns types of values into parsers of arguments, and rows of the table of options into flags of a command. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { BugName } from '../../base/bugs.ts';
-import { collect, type FlagValues, helpText, type Row, type Rows } from '../../cluster/core/options/row.ts';
-import { clusterOptions } from '../../cluster/core/options/table.ts';
-import type { ValueType } from '../../cluster/core/options/value-types.ts';
-import { count, fraction, milliseconds } from '../../cluster/core/options/value-types.ts';
+import { collect, type FlagValues, helpText, type Row, type Rows } from '../../cluster/options/core/row.ts';
+import { clusterOptions } from '../../cluster/options/core/table.ts';
+import type { ValueType } from '../../cluster/options/core/value-types.ts';
+import { count, fraction, milliseconds } from '../../cluster/options/core/value-types.ts';
 
 /** Returns a parser for commander, which throws InvalidArgumentError with the expected form. */
 export function parser<Value>({ parse, form }: ValueType<Value>): (text: string, former?: Value) => Value {

@@ -1,6 +1,11 @@
 /** Reports about clusters for people. `--output json` prints the same facts for programs. */
 import { alignedColumns } from '../../base/aligned-columns.ts';
-import type { ClusterStatus, MachineStatus, MemberStatus, PartStatus } from '../../cluster/core/cluster-status.ts';
+import type {
+  ClusterStatus,
+  MachineStatus,
+  MemberStatus,
+  PartStatus,
+} from '../../cluster/reports/core/cluster-status.ts';
 
 const namesMax = 4;
 /** The JSON has all problems and commands. */

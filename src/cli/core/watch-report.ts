@@ -1,6 +1,6 @@
 /** The report of `threemaster status --watch`: masters with their logs, nodes with problems, and rollouts. */
 import { alignedColumns } from '../../base/aligned-columns.ts';
-import type { ClusterStatus, MemberStatus } from '../../cluster/core/cluster-status.ts';
+import type { ClusterStatus, MemberStatus } from '../../cluster/reports/core/cluster-status.ts';
 import { readinessOf, rolesOf, storeText, troubleOf } from './reports.ts';
 
 const troubledNodesMax = 10;

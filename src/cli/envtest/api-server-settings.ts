@@ -12,8 +12,8 @@ import { checkFeatureSettings } from '../../kubernetes/kinds/features/check-sett
 import { ineffectiveGates } from '../../kubernetes/kinds/features/effective-gates.ts';
 import { readTextFile } from '../../platform/io/text-file.ts';
 import { CommandError } from '../command-error.ts';
-import { warningText } from '../core/envtest/ineffective-flags.ts';
-import type { ServerRequest } from '../core/envtest/server-request.ts';
+import { warningText } from './core/ineffective-flags.ts';
+import type { ServerRequest } from './core/server-request.ts';
 
 /** The files in `--cert-dir`, with the names of kube-apiserver. */
 const certificateName = 'apiserver.crt';

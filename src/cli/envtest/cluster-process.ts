@@ -6,9 +6,9 @@
  */
 import { rmSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { readEnvtestOptions } from '../core/envtest/envtest-options.ts';
 import { Channel } from '../waiting/channel.ts';
 import { Offer } from '../waiting/handshake.ts';
+import { readEnvtestOptions } from './core/envtest-options.ts';
 import { isStandbyWanted, launch } from './launch.ts';
 import type { FromCluster, ProgramChannel, ToCluster } from './messages.ts';
 import { keyOf, socketName } from './sockets.ts';

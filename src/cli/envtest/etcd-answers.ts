@@ -1,7 +1,7 @@
 /** Answers the questions by which tests find out whether etcd is running. */
 import { createServer, type Server, type Socket } from 'node:net';
-import { type FlagValues, lastOf } from '../core/envtest/read-flags.ts';
-import { etcdVersion } from '../core/envtest/versions.ts';
+import { type FlagValues, lastOf } from './core/read-flags.ts';
+import { etcdVersion } from './core/versions.ts';
 
 /** The path at which `kube-apiserver` asks for the socket of the cluster. */
 export const socketPath = '/threemaster/socket';

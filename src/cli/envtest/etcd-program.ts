@@ -1,8 +1,8 @@
 /** The program `etcd` for tests. It keeps the cluster alive, which has the data. */
 
-import { etcdFlags } from '../core/envtest/flag-tables.ts';
-import { ineffectiveEtcdFlags } from '../core/envtest/ineffective-flags.ts';
-import { readFlags } from '../core/envtest/read-flags.ts';
+import { etcdFlags } from './core/flag-tables.ts';
+import { ineffectiveEtcdFlags } from './core/ineffective-flags.ts';
+import { readFlags } from './core/read-flags.ts';
 import { answerAt, clientUrlsOf } from './etcd-answers.ts';
 import { openCluster } from './launch.ts';
 import { socketName } from './sockets.ts';

@@ -4,8 +4,6 @@ import type { ApiServerOptions } from '../../cluster/options/api-server-options.
 import type { ClusterOptions } from '../../cluster/options/options.ts';
 import { plainLine } from '../../cluster/reports/log-lines.ts';
 import { Cluster } from '../../platform/cluster/node-platform.ts';
-import type { EnvtestOptions } from '../core/envtest/envtest-options.ts';
-import { type ServerRequest, usualServiceRange } from '../core/envtest/server-request.ts';
 import { readEtcdOptions } from '../etcd-files.ts';
 import { findPlace, leavePlace, type Slot } from '../free-slot.ts';
 import { Home } from '../home.ts';
@@ -13,6 +11,8 @@ import type { KeptOptions } from '../kept-options.ts';
 import { plainMessageOf } from '../plain-errors.ts';
 import { type Registration, register } from '../registration.ts';
 import { leaveCertificate, serviceSettings, settingsOf } from './api-server-settings.ts';
+import type { EnvtestOptions } from './core/envtest-options.ts';
+import { type ServerRequest, usualServiceRange } from './core/server-request.ts';
 import type { ProgramChannel, ToCluster } from './messages.ts';
 import { untilProcessorIsFree, untilRoomForProcess } from './processors.ts';
 import { batches, sendBatch } from './warm-up.ts';

@@ -9,11 +9,11 @@ import { emulatedVersions } from '../../kubernetes/kinds/features/features.ts';
 import { system } from '../../platform/system/system.ts';
 import { CommandError } from '../command-error.ts';
 import type { CommandContext } from '../control.ts';
-import { readEnvtestOptions } from '../core/envtest/envtest-options.ts';
-import { type ProgramFile, programFiles } from '../core/envtest/program-files.ts';
-import { type AskedVersion, assetsFolder, readVersion } from '../core/envtest/versions.ts';
 import type { EnvtestInvocation } from '../core/invocation.ts';
 import { printResult } from '../terminal.ts';
+import { readEnvtestOptions } from './core/envtest-options.ts';
+import { type ProgramFile, programFiles } from './core/program-files.ts';
+import { type AskedVersion, assetsFolder, readVersion } from './core/versions.ts';
 import { isStandbyWanted, launch } from './launch.ts';
 import { enterSocketFolder } from './sockets.ts';
 

@@ -1,6 +1,7 @@
 /** The messages between the programs `etcd` and `kube-apiserver` and the process of their cluster. */
-import type { ServerRequest } from '../core/envtest/server-request.ts';
+
 import type { Channel } from '../waiting/channel.ts';
+import type { ServerRequest } from './core/server-request.ts';
 
 export type ToCluster =
   /** The cluster ends with this connection. `ineffective` has the flags of etcd without effect. */

@@ -1,7 +1,7 @@
 /** Tells when work in the background does not slow down a test. */
 import { cpus } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
-import { isQuiet } from '../core/standby/rules.ts';
+import { isQuiet } from '../standby/core/rules.ts';
 
 /** Resolves with true when a processor is free, or with false when `signal` is aborted. */
 export async function untilProcessorIsFree(signal: AbortSignal): Promise<boolean> {

@@ -3,7 +3,7 @@
  * again and again. The cluster runs in another process.
  */
 import { fileURLToPath } from 'node:url';
-import { readEnvtestOptions } from '../core/envtest/envtest-options.ts';
+import { readEnvtestOptions } from './core/envtest-options.ts';
 import { leave, runEtcd } from './etcd-program.ts';
 import { runServer } from './server-program.ts';
 import { enterSocketFolder, keyOf } from './sockets.ts';

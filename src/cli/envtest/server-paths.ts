@@ -1,6 +1,6 @@
 /** The paths in the flags of kube-apiserver. */
 import { resolve } from 'node:path';
-import type { ServerRequest } from '../core/envtest/server-request.ts';
+import type { ServerRequest } from './core/server-request.ts';
 
 /** Returns absolute paths, because the process of the cluster works in another folder. */
 export function withPaths(request: ServerRequest, folder: string): ServerRequest {

@@ -7,9 +7,9 @@ import { chmodSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fnv1a } from '../../base/hash.ts';
 import { CommandError } from '../command-error.ts';
-import type { EnvtestOptions } from '../core/envtest/envtest-options.ts';
 import { homePath } from '../home-path.ts';
 import { ownFingerprint } from '../waiting/own-fingerprint.ts';
+import type { EnvtestOptions } from './core/envtest-options.ts';
 
 export function socketFolder(): string {
   return join(homePath(), '.envtest');

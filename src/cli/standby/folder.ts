@@ -10,8 +10,8 @@
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { system } from '../../platform/system/system.ts';
-import { obstacleToStandby } from '../core/standby/rules.ts';
 import { homePath } from '../home-path.ts';
+import { obstacleToStandby } from './core/rules.ts';
 
 export function standbyFolder(): string {
   return join(homePath(), '.standby');

@@ -1,7 +1,8 @@
 /** Offers a command to the waiting process. This runs before the program is loaded, so it imports little. */
-import { mayHandOver } from '../core/standby/rules.ts';
+
 import { type Taken, take } from '../waiting/handshake.ts';
 import { ownFingerprint } from '../waiting/own-fingerprint.ts';
+import { mayHandOver } from './core/rules.ts';
 import { folderInUse } from './folder.ts';
 import type { Call, ToCommand } from './messages.ts';
 import { Relay } from './relay.ts';

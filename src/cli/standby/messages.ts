@@ -1,7 +1,7 @@
 /** The messages between a command and the waiting process that runs its cluster. */
 
-import type { Variables } from '../core/standby/fingerprint.ts';
 import { Channel } from '../waiting/channel.ts';
+import type { Variables } from './core/fingerprint.ts';
 
 /** A command as the user has typed it. */
 export interface Call {

@@ -4,7 +4,7 @@
  */
 import type { Socket } from 'node:net';
 import { constants } from 'node:os';
-import { endingOf } from '../core/standby/rules.ts';
+import { endingOf } from './core/rules.ts';
 import type { ToCommand } from './messages.ts';
 
 const endSignals = ['SIGINT', 'SIGTERM'] as const;

@@ -3,9 +3,9 @@
 import type { ChildProcess } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { runInBackground } from '../background.ts';
-import { waitingVariablesOf } from '../core/standby/fingerprint.ts';
-import { isQuiet } from '../core/standby/rules.ts';
 import { livingPidFilesIn, pidFilesIn, stopWaiting } from '../waiting/pid-files.ts';
+import { waitingVariablesOf } from './core/fingerprint.ts';
+import { isQuiet } from './core/rules.ts';
 import { folderInUse } from './folder.ts';
 
 /** The cluster must be quiet for this long. */

@@ -9,12 +9,12 @@ import { logIn } from '../background.ts';
 import { CommandError } from '../command-error.ts';
 import type { CommandContext } from '../control.ts';
 import type { OutputFormat } from '../core/invocation.ts';
-import { type StandbyRequest, standbyReport, type WaitingSummary } from '../core/standby/standby-command.ts';
 import { socketFolder } from '../envtest/sockets.ts';
 import { printResult } from '../terminal.ts';
 import { ownFingerprint } from '../waiting/own-fingerprint.ts';
 import type { PidFile } from '../waiting/pid-files.ts';
 import { livingPidFilesIn, pidFilesIn, socketOf, stopWaiting } from '../waiting/pid-files.ts';
+import { type StandbyRequest, standbyReport, type WaitingSummary } from './core/standby-command.ts';
 import { folderInUse, ownObstacle, standbyFolder, switchIn } from './folder.ts';
 import { launchWaiting } from './respawn.ts';
 

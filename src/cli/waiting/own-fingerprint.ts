@@ -2,7 +2,7 @@
 import { readFileSync, readlinkSync, statSync } from 'node:fs';
 import { getPriority } from 'node:os';
 import { fileURLToPath } from 'node:url';
-import { fingerprintOf } from '../core/standby/fingerprint.ts';
+import { fingerprintOf } from '../standby/core/fingerprint.ts';
 
 const namespaces = ['cgroup', 'ipc', 'mnt', 'net', 'pid', 'time', 'user', 'uts'];
 /** `attr/current` has the profile of AppArmor or SELinux. */

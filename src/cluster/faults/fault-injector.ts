@@ -10,15 +10,15 @@ import { memberOf } from '../../runtime/actor/address.ts';
 import type { FaultRule } from '../../runtime/host/faults.ts';
 import type { DiskFault } from '../../runtime/host/faulty-disk.ts';
 import type { HostFaults } from '../../runtime/host/host-faults.ts';
-import type { LinkFault, PlannedAction } from '../core/faults/actions.ts';
-import type { PodChoice } from '../core/faults/pod-targets.ts';
-import { chooseTargets, type Membership, type Needs, needsOf, type TargetChoice } from '../core/faults/targets.ts';
 import type { FaultyClients } from '../fabric/faults.ts';
 import { type Faults, wholeCluster } from '../fabric/faults.ts';
 import { HeldMembers } from '../fabric/held-members.ts';
 import { ownMember, partitionRules } from '../fabric/partitions.ts';
 import type { Masters } from '../membership/masters.ts';
 import { apiServerPath, storePath } from '../topology/names.ts';
+import type { LinkFault, PlannedAction } from './core/actions.ts';
+import type { PodChoice } from './core/pod-targets.ts';
+import { chooseTargets, type Membership, type Needs, needsOf, type TargetChoice } from './core/targets.ts';
 
 /** The parts of a cluster in which faults are injected and healed. */
 interface World {

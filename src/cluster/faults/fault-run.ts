@@ -8,13 +8,13 @@
  */
 import { NEVER, type Observable, ReplaySubject, Subject, Subscription, take, takeUntil } from 'rxjs';
 import { Random } from '../../base/random.ts';
-import { aimedAt } from '../core/faults/actions.ts';
-import type { PlannedFaults, PlannedStep } from '../core/faults/parse-plan.ts';
-import type { FaultProgress, FaultReport, InjectedFault } from '../core/faults/report.ts';
-import { beginsOf, momentsOf } from '../core/faults/timing.ts';
-import { type Trigger } from '../core/faults/triggers.ts';
 import type { ClusterEvent } from '../events.ts';
 import type { Fabric } from '../fabric/fabric.ts';
+import { aimedAt } from './core/actions.ts';
+import type { PlannedFaults, PlannedStep } from './core/parse-plan.ts';
+import type { FaultProgress, FaultReport, InjectedFault } from './core/report.ts';
+import { beginsOf, momentsOf } from './core/timing.ts';
+import { type Trigger } from './core/triggers.ts';
 import type { FaultInjector, Injection } from './fault-injector.ts';
 import { type Occurrence } from './occurrences.ts';
 import { PlanWaits } from './plan-waits.ts';

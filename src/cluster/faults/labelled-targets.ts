@@ -5,8 +5,8 @@ import { nameOf, type StringMap } from '../../kubernetes/api/object-meta.ts';
 import { formatLabelSelector } from '../../kubernetes/api/selectors/label-selector.ts';
 import { isNotFound } from '../../kubernetes/api/status-errors.ts';
 import type { ApiClient } from '../api/api-client.ts';
-import { describePods, type PodChoice } from '../core/faults/pod-targets.ts';
-import { takeShare } from '../core/faults/targets.ts';
+import { describePods, type PodChoice } from './core/pod-targets.ts';
+import { takeShare } from './core/targets.ts';
 
 /** Resolves with the labels of each node. */
 export async function nodeLabels(api: Pick<ApiClient, 'list'>): Promise<ReadonlyMap<string, StringMap>> {

@@ -4,8 +4,8 @@ import { type KubeObject, nameOf, uidOf } from '../../kubernetes/api/object-meta
 import type { Pod } from '../../kubernetes/kinds/pod/types.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
 import type { ApiClient } from '../api/api-client.ts';
-import { isInState, type StateTrigger } from '../core/faults/triggers.ts';
 import type { ClusterEvent } from '../events.ts';
+import { isInState, type StateTrigger } from './core/triggers.ts';
 
 export interface Occurrence {
   /** The text of the trigger. */

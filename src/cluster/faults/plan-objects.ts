@@ -10,19 +10,19 @@ import type { CustomResourceDefinition } from '../../kubernetes/kinds/customreso
 import type { EventRecorder } from '../../kubernetes/kinds/event/event-recorder.ts';
 import type { ApiClient } from '../api/api-client.ts';
 import { waitForObject } from '../api/waits.ts';
-import type { FaultPlan } from '../core/faults/plan.ts';
-import { FaultPlanError } from '../core/faults/plan-error.ts';
-import type { FaultProgress } from '../core/faults/report.ts';
-import { faultPlanDefinition, faultPlanResource } from '../core/plan-objects/definition.ts';
-import { eventsOf } from '../core/plan-objects/plan-events.ts';
+import type { Fabric } from '../fabric/fabric.ts';
+import type { FaultPlan } from './core/plan.ts';
+import { FaultPlanError } from './core/plan-error.ts';
+import { faultPlanDefinition, faultPlanResource } from './core/plan-objects/definition.ts';
+import { eventsOf } from './core/plan-objects/plan-events.ts';
 import {
   type FaultPlanStatus,
   finishedStatus,
   refusedStatus,
   runningStatus,
   type ToWall,
-} from '../core/plan-objects/plan-status.ts';
-import type { Fabric } from '../fabric/fabric.ts';
+} from './core/plan-objects/plan-status.ts';
+import type { FaultProgress } from './core/report.ts';
 import type { FaultPlans } from './fault-plans.ts';
 import { StatusWriter } from './status-writer.ts';
 

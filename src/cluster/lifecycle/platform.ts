@@ -9,12 +9,12 @@ import type { ImageContent, PushedImage } from '../../node/images/content.ts';
 import type { Inspector } from '../../runtime/host/inspector.ts';
 import type { SimulatedRoles } from '../../runtime/sim/simulated-roles.ts';
 import type { Dashboard, DashboardOptions } from '../api/dashboard.ts';
-import type { SavedSnapshot } from '../core/recovery-report.ts';
 import type { ApiServerOptions } from '../options/api-server-options.ts';
 import type { Environment } from '../options/environment.ts';
 import type { InstalledServer, InstallFiles, InstallOptions } from '../options/install-options.ts';
 import type { JoinOptions } from '../options/join-options.ts';
 import type { CheckedOptions, ClusterOptions } from '../options/options.ts';
+import type { SavedSnapshot } from '../recovery/core/recovery-report.ts';
 import type { Backend } from './backend.ts';
 import type { RunningCluster } from './running-cluster.ts';
 

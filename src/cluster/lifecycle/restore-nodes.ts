@@ -1,8 +1,8 @@
 /** Starts the nodes of a cluster whose store keeps a list of them. */
 import { Deadline } from '../../waiting/deadline.ts';
 import { waitUntil } from '../../waiting/wait-until.ts';
-import { ungroupedCount } from '../core/node-list.ts';
-import { nodesMax } from '../core/options/table.ts';
+import { ungroupedCount } from '../membership/core/node-list.ts';
+import { nodesMax } from '../options/core/table.ts';
 import type { CheckedOptions } from '../options/options.ts';
 import type { DataFolder } from '../topology/data-folder.ts';
 import { laterNodes } from './node-waves.ts';

@@ -4,9 +4,9 @@
  */
 import { Random } from '../../base/random.ts';
 import { hasCondition } from '../api/waits.ts';
-import { hasPart, type MasterOptions, masterParts } from '../core/options/control-plane.ts';
 import { Bridge } from '../fabric/bridge.ts';
 import type { FabricEvents } from '../fabric/fabric.ts';
+import { hasPart, type MasterOptions, masterParts } from '../options/core/control-plane.ts';
 import { needed } from '../options/environment.ts';
 import { type CheckedOptions, type ClusterOptions, ClusterOptionsError, checkOptions } from '../options/options.ts';
 import type { DataFolder } from '../topology/data-folder.ts';

@@ -5,13 +5,13 @@ import { requestTimeoutMs } from '../../kubernetes/client/attempts.ts';
 import type { ApiClient } from '../api/api-client.ts';
 import type { StoreClient } from '../api/store-client.ts';
 import { hasCondition } from '../api/waits.ts';
-import { type NodeList, type NodeNumbers, nodesForStart, withNewNode, withoutNode } from '../core/node-list.ts';
 import type { Faults } from '../fabric/faults.ts';
 import type { Launcher } from '../fabric/launcher.ts';
 import { type CheckedOptions, ClusterOptionsError } from '../options/options.ts';
 import { nodeIndex, nodeName, nodeNumbersOf } from '../topology/names.ts';
 import { areNodesSaved, sharingThreads } from '../topology/nodes.ts';
 import type { ThreadDesign } from '../topology/topology.ts';
+import { type NodeList, type NodeNumbers, nodesForStart, withNewNode, withoutNode } from './core/node-list.ts';
 import { registeredNodes, SavedNodes } from './saved-nodes.ts';
 
 export interface NodesSources {

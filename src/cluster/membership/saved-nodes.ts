@@ -8,8 +8,8 @@ import { labelsOf, nameOf } from '../../kubernetes/api/object-meta.ts';
 import { machineLabel } from '../../kubernetes/kinds/node/machine-label.ts';
 import { type StoreClient, type StoreRequestOptions, textOf } from '../api/store-client.ts';
 import { StoreRequestError } from '../api/store-request-error.ts';
-import type { ListedNode, NodeList, NodeNumbers } from '../core/node-list.ts';
 import { nodeIndex, nodeName } from '../topology/names.ts';
+import type { ListedNode, NodeList, NodeNumbers } from './core/node-list.ts';
 
 export class SavedNodes {
   readonly #store: StoreClient;

@@ -1,6 +1,6 @@
 /** Checks that the options of masters fit each other, and the rest of the cluster. */
 import { checkFeatureSettings } from '../../kubernetes/kinds/features/check-settings.ts';
-import { hasPart, type MasterOptions, type MasterPart, sizeProblem } from '../core/options/control-plane.ts';
+import { hasPart, type MasterOptions, type MasterPart, sizeProblem } from './core/control-plane.ts';
 import type { CheckedOptions } from './options.ts';
 
 /** Returns what is wrong with one master, or null. */

@@ -3,7 +3,7 @@
 import { complaint, exactFields, listOf, recordOf, text, wholeNumber } from '../../base/argument-checks.ts';
 import { groupLabel, type NodeGroup } from '../../control-plane/controllers/nodeautoscaler/plan-nodes.ts';
 import { defaultNodeCapacity } from '../../node/kubelet/node/node-object.ts';
-import { clusterOptions } from '../core/options/table.ts';
+import { clusterOptions } from './core/table.ts';
 import { resourceList } from './machines.ts';
 
 /** A group of nodes. Nodes are added when pods cannot be scheduled, and removed when they are idle. */

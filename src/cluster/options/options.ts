@@ -9,12 +9,12 @@ import { mirrorProblem, type RegistryMirrors } from '../../node/images/mirrors.t
 import { type LoadBalancerOptions, withUsualChecks } from '../../node/network/round-robin.ts';
 import type { RaftSettings } from '../../store/raft/timing.ts';
 import type { ReplicaSettings } from '../../store/replica/replica-options.ts';
-import { hasPart, type MasterGroup, type MasterOptions, mastersOf } from '../core/options/control-plane.ts';
-import { collect, type Row } from '../core/options/row.ts';
-import { clusterOptions } from '../core/options/table.ts';
 import type { LogEntry } from '../events.ts';
 import { type ApiServerOptions, type CheckedApiServer, checkApiServerOptions } from './api-server-options.ts';
 import { type CniOptions, checkCniOptions } from './cni-options.ts';
+import { hasPart, type MasterGroup, type MasterOptions, mastersOf } from './core/control-plane.ts';
+import { collect, type Row } from './core/row.ts';
+import { clusterOptions } from './core/table.ts';
 import type { OperatingSystem } from './environment.ts';
 import { needed } from './environment.ts';
 import { type CheckedEtcd, checkEtcdOptions, type EtcdOptions } from './etcd-options.ts';

@@ -1,7 +1,7 @@
 /** Notices actors and threads that keep crashing. Between two crashes they run, so a look at them shows nothing. */
 import { restartByDefault } from '../../runtime/actor/supervision.ts';
-import type { CrashLoop } from '../core/problems.ts';
 import type { ClusterEvent } from '../events.ts';
+import type { CrashLoop } from './core/problems.ts';
 
 /** Fewer crashes in a row are what supervision is for. */
 const crashesMin = 3;

@@ -2,8 +2,8 @@
 import type { KubernetesObject } from '../../kubernetes/api/kubernetes-object.ts';
 import { machineLabel } from '../../kubernetes/kinds/node/machine-label.ts';
 import { hasCondition } from '../api/waits.ts';
-import type { MachineStatus } from '../core/cluster-status.ts';
-import type { AbsentMachine } from '../core/problems.ts';
+import type { MachineStatus } from './core/cluster-status.ts';
+import type { AbsentMachine } from './core/problems.ts';
 
 export function machinesOf(nodes: readonly KubernetesObject[]): readonly MachineStatus[] {
   const machines = new Map<string, MachineStatus>();

@@ -4,9 +4,9 @@ import type { disturbedLinks } from '../../runtime/host/disturbed-links.ts';
 import type { HostReport } from '../../runtime/host/host.ts';
 import { leaderAmong } from '../../store/replica/member-plan.ts';
 import type { StoreStatus } from '../../store/replica/store-request.ts';
-import type { LogPositions, MemberStatus, PartStatus, ThreadStatus } from '../core/cluster-status.ts';
 import type { Fabric } from '../fabric/fabric.ts';
 import { actorsOf, type ThreadDesign } from '../topology/topology.ts';
+import type { LogPositions, MemberStatus, PartStatus, ThreadStatus } from './core/cluster-status.ts';
 
 type NamedStore = StoreStatus & { readonly name: string };
 type ActorReports = ReadonlyMap<string, HostReport['actors'][number]>;

@@ -15,8 +15,6 @@ import { areMajority, furthestAmong, hasCaughtUp, leaderAmong } from '../../stor
 import type { StoreStatus } from '../../store/replica/store-request.ts';
 import type { ApiClient } from '../api/api-client.ts';
 import { type StoreClient, textOf } from '../api/store-client.ts';
-import type { ClusterStatus } from '../core/cluster-status.ts';
-import { type CrashLoop, problemsOf } from '../core/problems.ts';
 import type { Bridge } from '../fabric/bridge.ts';
 import { withinTime } from '../fabric/deadline.ts';
 import type { Fabric } from '../fabric/fabric.ts';
@@ -36,6 +34,8 @@ import {
 } from '../topology/names.ts';
 import type { ThreadDesign, Topology } from '../topology/topology.ts';
 import { balancerDelayMs, unusedByBalancer } from './balancer.ts';
+import type { ClusterStatus } from './core/cluster-status.ts';
+import { type CrashLoop, problemsOf } from './core/problems.ts';
 import { reportDivergence } from './divergence.ts';
 import { absentMachines, machinesOf, machineTrouble } from './machines.ts';
 import { memberStatuses, ownPart, waitOf } from './member-status.ts';

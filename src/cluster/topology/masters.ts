@@ -13,7 +13,7 @@ import { simulatedTokenKey } from '../../runtime/sim/simulated-crypto.ts';
 import { membershipOf } from '../../store/raft/membership.ts';
 import type { Membership } from '../../store/raft/message.ts';
 import type { StartIntent } from '../../store/replica/replica-start.ts';
-import type { MasterPart } from '../core/options/control-plane.ts';
+import type { MasterPart } from '../options/core/control-plane.ts';
 import type { CheckedEtcd } from '../options/etcd-options.ts';
 import type { CheckedOptions } from '../options/options.ts';
 import { type BlueprintOptions, dataPath, networksOfCluster } from './blueprint.ts';

@@ -7,7 +7,7 @@
  *      \___________\_____________________/________^
  */
 import { BehaviorSubject, type Observable } from 'rxjs';
-import { hasPart, type MasterOptions, type MasterPart, mastersOf } from '../core/options/control-plane.ts';
+import { hasPart, type MasterOptions, type MasterPart, mastersOf } from '../options/core/control-plane.ts';
 
 /**
  * `joining`: the replica may be a learner, and has never had a vote. `promoting`: the replica may have a vote.

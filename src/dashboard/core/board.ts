@@ -5,7 +5,7 @@
  */
 
 import { troubleOf } from '../../cli/core/reports.ts';
-import type { ClusterStatus, MemberStatus } from '../../cluster/core/cluster-status.ts';
+import type { ClusterStatus, MemberStatus } from '../../cluster/reports/core/cluster-status.ts';
 import type { KubeObject } from '../../kubernetes/api/object-meta.ts';
 import type { ClusterView, MasterView, NodeView, Tally } from './messages.ts';
 

@@ -1,5 +1,5 @@
 /** The messages between the server of a dashboard and its page: plain data, sent as JSON. */
-import type { LogPositions } from '../../cluster/core/cluster-status.ts';
+import type { LogPositions } from '../../cluster/reports/core/cluster-status.ts';
 
 /** The state of the whole cluster. */
 export interface ClusterView {

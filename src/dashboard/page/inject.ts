@@ -1,5 +1,5 @@
 /** A form for one fault of any kind. The server says which kinds and fields there are. */
-import type { KindDescription } from '../../cluster/core/faults/typed-fault.ts';
+import type { KindDescription } from '../../cluster/faults/core/typed-fault.ts';
 import { byId, element, setText } from './dom.ts';
 import { command, readJson } from './requests.ts';
 

@@ -1,8 +1,8 @@
 /** Moves the picture of a run through time. It works on the elements of `playerHtml`. */
-import { lanesHeight, lanesMarks, lanesWidth, positionOf } from '../../lab/core/picture/lanes.ts';
-import { pictureSvg } from '../../lab/core/picture/picture.ts';
-import type { Recording } from '../../lab/core/picture/recording.ts';
-import { ringMarks } from '../../lab/core/picture/ring.ts';
+import { lanesHeight, lanesMarks, lanesWidth, positionOf } from '../../lab/reports/core/picture/lanes.ts';
+import { pictureSvg } from '../../lab/reports/core/picture/picture.ts';
+import type { Recording } from '../../lab/reports/core/picture/recording.ts';
+import { ringMarks } from '../../lab/reports/core/picture/ring.ts';
 import { element } from './dom.ts';
 
 export class Player {

@@ -1,6 +1,6 @@
 /** The picture of the last minutes. It follows the cluster while its slider is at the end. */
-import { pictureStyle, playerHtml, playerStyle } from '../../lab/core/picture/picture.ts';
-import type { Recording } from '../../lab/core/picture/recording.ts';
+import { pictureStyle, playerHtml, playerStyle } from '../../lab/reports/core/picture/picture.ts';
+import type { Recording } from '../../lab/reports/core/picture/recording.ts';
 import { byId } from './dom.ts';
 import { Player } from './player.ts';
 import { readJson } from './requests.ts';

@@ -3,10 +3,10 @@
 import type { Cluster } from '../../cluster/cluster.ts';
 import { controllersPath, schedulerPath } from '../../cluster/topology/names.ts';
 import type { Pod } from '../../kubernetes/kinds/pod/types.ts';
-import { attempt } from '../attempt.ts';
-import { kindOf } from '../core/checks/cluster-state.ts';
-import type { Debt } from '../core/checks/convergence.ts';
-import type { Stuck } from '../core/stress/verdict.ts';
+import { attempt } from '../common/attempt.ts';
+import type { Stuck } from '../stress/core/verdict.ts';
+import { kindOf } from './core/cluster-state.ts';
+import type { Debt } from './core/convergence.ts';
 
 /** `others` are the lasting debts. Those of the same actor's informers can be the cause. */
 export async function explainDebt(

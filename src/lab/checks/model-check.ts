@@ -19,19 +19,19 @@ import { containsKey, prefixRange } from '../../store/mvcc/key-range.ts';
 import { type Transaction } from '../../store/mvcc/transaction.ts';
 import type { Replica } from '../../store/replica/replica.ts';
 import type { StoreReply, StoreRequest } from '../../store/replica/store-request.ts';
-import { ApiModel } from '../core/checks/api-model.ts';
-import { CommittedLog } from '../core/checks/committed-log.ts';
-import { DeletionAudit } from '../core/checks/deletion-audit.ts';
-import { RaftModel } from '../core/checks/raft-model.ts';
-import { ReplicaStates } from '../core/checks/replica-states.ts';
-import { StoreLedger } from '../core/checks/store-ledger.ts';
-import { compactionFault, ReplicaFollower, storeReplyFault, storeWatchJudge } from '../core/checks/store-model.ts';
-import { StoredObjects } from '../core/checks/view.ts';
-import { raftMessageOf } from '../core/engine/flood.ts';
-import { apiRequestIn } from '../core/replay/messages/describe.ts';
-import { isApiServer, isStore } from '../core/replay/places.ts';
-import { namesInText } from '../core/stress/names.ts';
-import type { Sight } from '../core/stress/verdict.ts';
+import { raftMessageOf } from '../engine/core/flood.ts';
+import { apiRequestIn } from '../replay/core/messages/describe.ts';
+import { isApiServer, isStore } from '../replay/core/places.ts';
+import { namesInText } from '../stress/core/names.ts';
+import type { Sight } from '../stress/core/verdict.ts';
+import { ApiModel } from './core/api-model.ts';
+import { CommittedLog } from './core/committed-log.ts';
+import { DeletionAudit } from './core/deletion-audit.ts';
+import { RaftModel } from './core/raft-model.ts';
+import { ReplicaStates } from './core/replica-states.ts';
+import { StoreLedger } from './core/store-ledger.ts';
+import { compactionFault, ReplicaFollower, storeReplyFault, storeWatchJudge } from './core/store-model.ts';
+import { StoredObjects } from './core/view.ts';
 
 /** An open question or watch. `judge` returns what is wrong with an answer or an item, or null. */
 interface Exchange {

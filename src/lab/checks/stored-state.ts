@@ -4,8 +4,8 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import { type KeyRange, prefixRange } from '../../store/mvcc/key-range.ts';
 import type { KeyValue, Revision } from '../../store/mvcc/key-value.ts';
 import { rangeQuery } from '../../store/mvcc/transaction.ts';
-import { CommittedLog } from '../core/checks/committed-log.ts';
-import { prefixOf, type Selection, StoredObjects, viewOf } from '../core/checks/view.ts';
+import { CommittedLog } from './core/committed-log.ts';
+import { prefixOf, type Selection, StoredObjects, viewOf } from './core/view.ts';
 
 const keysPerPage = 500;
 

@@ -7,9 +7,9 @@ import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import { prepareOutputFile } from '../../platform/io/output-file.ts';
 import { readTextFile, type TextFileError } from '../../platform/io/text-file.ts';
 import { packageFolder } from '../../platform/io/user-modules/library-files.ts';
-import { type Failure, FailureFileError, failureText, parseFailure } from '../core/engine/failure.ts';
-import type { Trial } from '../core/engine/trial.ts';
-import { pathOfModule, type TestModule } from '../test-module.ts';
+import { pathOfModule, type TestModule } from '../user-code/test-module.ts';
+import { type Failure, FailureFileError, failureText, parseFailure } from './core/failure.ts';
+import type { Trial } from './core/trial.ts';
 import type { FailedTrial } from './reduce.ts';
 
 /** Options that do not affect the run, or that the file has in another place. */

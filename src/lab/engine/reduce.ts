@@ -1,9 +1,9 @@
 /** Runs the reducer: tries smaller fault plans, and keeps those that still fail. */
 
-import { reduceSteps } from '../core/engine/reducer.ts';
-import type { Trial } from '../core/engine/trial.ts';
-import type { RunViolation } from '../core/engine/violation.ts';
-import { kindOfFailure, violationsOf } from '../core/engine/violation.ts';
+import { reduceSteps } from './core/reducer.ts';
+import type { Trial } from './core/trial.ts';
+import type { RunViolation } from './core/violation.ts';
+import { kindOfFailure, violationsOf } from './core/violation.ts';
 import type { RecordedTrial } from './recorded-trial.ts';
 
 export interface FailedTrial {

@@ -3,15 +3,15 @@
 import type { ClusterOptions } from '../../cluster/options/options.ts';
 import { Cluster, nodePlatform } from '../../platform/cluster/node-platform.ts';
 import type { Inspector } from '../../runtime/host/inspector.ts';
-import { FloodMeter } from '../core/engine/flood.ts';
-import { MessageInterceptor } from '../core/engine/interceptor.ts';
-import type { RecordedDelays } from '../core/engine/recorded-delays.ts';
-import type { TrialPlan } from '../core/engine/trial.ts';
-import { clusterFaults, type Trial } from '../core/engine/trial.ts';
-import { bareVerdict, findingOf } from '../core/stress/verdict.ts';
-import { controllerSubject } from '../crashes/controller-subject.ts';
+import { controllerSubject } from '../operators/simulated/controller-subject.ts';
+import { bareVerdict, findingOf } from '../stress/core/verdict.ts';
 import { workloadsSubject } from '../stress/workloads-subject.ts';
-import type { SubjectContext, SubjectResult, TrialSubject } from '../subject.ts';
+import { FloodMeter } from './core/flood.ts';
+import { MessageInterceptor } from './core/interceptor.ts';
+import type { RecordedDelays } from './core/recorded-delays.ts';
+import type { TrialPlan } from './core/trial.ts';
+import { clusterFaults, type Trial } from './core/trial.ts';
+import type { SubjectContext, SubjectResult, TrialSubject } from './subject.ts';
 
 export interface TrialResult extends SubjectResult {
   /** The digest of all messages between threads. Null on real threads. */

@@ -1,7 +1,7 @@
 /** The loop of every experiment: takes trials from a generator, runs them, and gives it their results. */
 
-import type { TrialGenerator } from '../core/engine/generator.ts';
-import { listed } from '../core/engine/generator.ts';
+import type { TrialGenerator } from './core/generator.ts';
+import { listed } from './core/generator.ts';
 
 export interface SearchOptions<Test, Result> {
   /** The number of trials that run at the same time. Default: 1. */

@@ -1,10 +1,10 @@
 /** Runs simulated trials on other threads, by default as many at a time as there are processors. */
 
 import { availableParallelism } from 'node:os';
-import { FaultPlanError } from '../../cluster/core/faults/plan-error.ts';
+import { FaultPlanError } from '../../cluster/faults/core/plan-error.ts';
 import { ClusterOptionsError } from '../../cluster/options/options-error.ts';
 import { WorkerPool } from '../../platform/io/worker-pool.ts';
-import { bareVerdict, unknownFinding } from '../core/stress/verdict.ts';
+import { bareVerdict, unknownFinding } from '../stress/core/verdict.ts';
 import type { RecordedTrial, TrialTask } from './recorded-trial.ts';
 
 /** A run can take for ever, for example if a workload does not end. Others take a tenth of this time. */

@@ -1,14 +1,14 @@
 /** Collects the failed runs of a search. The first of each kind is reduced, and written to a file. */
 
-import type { Trial } from '../core/engine/trial.ts';
-import { clusterFaults } from '../core/engine/trial.ts';
-import { kindOfFailure, undecidedOf, violationsOf } from '../core/engine/violation.ts';
-import type { FuzzFailure } from '../core/fuzz/report.ts';
-import { storyOf } from '../core/replay/story.ts';
+import type { Trial } from '../engine/core/trial.ts';
+import { clusterFaults } from '../engine/core/trial.ts';
+import { kindOfFailure, undecidedOf, violationsOf } from '../engine/core/violation.ts';
 import { writeFailure } from '../engine/failure-file.ts';
 import type { TrialRunner } from '../engine/recorded-trial.ts';
 import { type FailedTrial, reduceTrial } from '../engine/reduce.ts';
 import type { TrialResult } from '../engine/run-trial.ts';
+import { storyOf } from '../replay/core/trace.ts';
+import type { FuzzFailure } from './core/report.ts';
 
 export interface FailurePlace extends Pick<Trial, 'inline'> {
   /** The beginning of the paths of the files. */

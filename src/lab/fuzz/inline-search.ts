@@ -2,10 +2,10 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { Random } from '../../base/random.ts';
-import { violationsOf } from '../core/engine/violation.ts';
-import { storyOf } from '../core/replay/story.ts';
+import { violationsOf } from '../engine/core/violation.ts';
 import { readFailure } from '../engine/failure-file.ts';
 import { recordTrial, type TrialRunner } from '../engine/recorded-trial.ts';
+import { storyOf } from '../replay/core/trace.ts';
 import { fuzzWith } from './fuzz.ts';
 import { searchAgain } from './search-again.ts';
 import { generatorOf, type LabTest } from './setups.ts';

@@ -1,13 +1,13 @@
 /** Finds out whether a saved failure is still there, after the release or the test has changed. */
 import { Random } from '../../base/random.ts';
-import type { Trial } from '../core/engine/trial.ts';
-import { undecidedOf } from '../core/engine/violation.ts';
-import { Fuzzer } from '../core/fuzz/fuzzer.ts';
-import { NearbyGenerator } from '../core/fuzz/nearby-generator.ts';
-import { outcomeOf } from '../core/outcome.ts';
-import { countText } from '../core/texts.ts';
+import type { Trial } from '../engine/core/trial.ts';
+import { undecidedOf } from '../engine/core/violation.ts';
 import type { RecordedTrial, TrialRunner } from '../engine/recorded-trial.ts';
 import { search } from '../engine/search.ts';
+import { countText } from '../reports/core/format.ts';
+import { outcomeOf } from '../reports/core/outcome.ts';
+import { Fuzzer } from './core/fuzzer.ts';
+import { NearbyGenerator } from './core/nearby-generator.ts';
 import { generatorOf, type LabTest } from './setups.ts';
 
 export interface ReplayOptions {

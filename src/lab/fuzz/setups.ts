@@ -2,18 +2,18 @@
 
 import type { BugName } from '../../base/bugs.ts';
 import type { Random } from '../../base/random.ts';
-import type { FaultName } from '../../cluster/core/faults/kinds.ts';
-import { mastersOf } from '../../cluster/core/options/control-plane.ts';
-import type { Layers, Trial } from '../core/engine/trial.ts';
-import { ControllerGenerator } from '../core/fuzz/controller-generator.ts';
-import { hasChosenParts } from '../core/fuzz/draw-cluster.ts';
-import type { FuzzGenerator } from '../core/fuzz/feedback.ts';
-import { type Setup, WorkloadGenerator } from '../core/fuzz/workload-generator.ts';
-import type { CrashOptions } from '../crashes/options.ts';
+import type { FaultName } from '../../cluster/faults/core/kinds.ts';
+import { mastersOf } from '../../cluster/options/core/control-plane.ts';
+import type { Layers, Trial } from '../engine/core/trial.ts';
+import type { CrashOptions } from '../operators/options.ts';
 import { bareCluster, clusterWithNodes, paced } from '../stress/catalog.ts';
 import { mayLeaveOutLayers } from '../stress/layers.ts';
 import { clusterOptionsOf, type TestOptions } from '../stress/workloads-subject.ts';
-import { importOptions, type ModuleForm } from '../test-module.ts';
+import { importOptions, type ModuleForm } from '../user-code/test-module.ts';
+import { ControllerGenerator } from './core/controller-generator.ts';
+import { hasChosenParts } from './core/draw-cluster.ts';
+import type { FuzzGenerator } from './core/feedback.ts';
+import { type Setup, WorkloadGenerator } from './core/workload-generator.ts';
 
 /** A test of your own: workloads as for `stress`, or a controller as for `exploreCrashes`. */
 export type LabTest = TestOptions | CrashOptions;

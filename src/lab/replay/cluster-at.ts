@@ -2,9 +2,9 @@
 
 import type { Cluster } from '../../cluster/cluster.ts';
 import { ForkError } from '../../cluster/lifecycle/fork-error.ts';
-import { MessageInterceptor } from '../core/engine/interceptor.ts';
-import type { RecordedDelays } from '../core/engine/recorded-delays.ts';
-import type { Trial } from '../core/engine/trial.ts';
+import { MessageInterceptor } from '../engine/core/interceptor.ts';
+import type { RecordedDelays } from '../engine/core/recorded-delays.ts';
+import type { Trial } from '../engine/core/trial.ts';
 import { runTrial } from '../engine/run-trial.ts';
 
 /** The fork comes after everything that happens at the moment itself. */

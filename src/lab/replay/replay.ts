@@ -14,28 +14,28 @@ import {
 import type { Cluster } from '../../cluster/cluster.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import { pictureOnPage } from '../../dashboard/run-recorder.ts';
-import { FailureFileError } from '../core/engine/failure.ts';
-import { withNeededLayers } from '../core/engine/trial.ts';
-import { hasViolation, type RunViolation, violationsOf } from '../core/engine/violation.ts';
-import { htmlPage } from '../core/page/html.ts';
-import { withoutChecks } from '../core/picture/recording.ts';
-import { changedTrial, placeOfChange, type RunChange } from '../core/replay/changed-trial.ts';
-import { type Comparison, comparisonOf } from '../core/replay/comparison.ts';
-import { type FoundMoment, findMoment } from '../core/replay/moment.ts';
-import { storyHtml } from '../core/replay/page.ts';
-import { changesToTry, type Preventing, type Prevention, preventionOf } from '../core/replay/preventions.ts';
-import type { RunMessage } from '../core/replay/run-message.ts';
-import { type Story, storyAbout, storyOf, storyUntil } from '../core/replay/story.ts';
-import { Subject } from '../core/replay/subject.ts';
-import type { StressVerdict } from '../core/stress/verdict.ts';
+import { checkArguments, positive } from '../common/argument-checks.ts';
+import { FailureFileError } from '../engine/core/failure.ts';
+import { withNeededLayers } from '../engine/core/trial.ts';
+import { hasViolation, type RunViolation, violationsOf } from '../engine/core/violation.ts';
 import { readFailure } from '../engine/failure-file.ts';
 import type { RecordedTrial, RunLog, TrialTask } from '../engine/recorded-trial.ts';
 import { runEach } from '../engine/search.ts';
 import { TrialPool } from '../engine/trial-pool.ts';
 import { type ReplayOptions, type ReplaySearch, searchAgain } from '../fuzz/search-again.ts';
 import { importTest } from '../fuzz/setups.ts';
-import { checkArguments, positive } from '../lab-calls.ts';
+import { htmlPage } from '../reports/core/html.ts';
+import { withoutChecks } from '../reports/core/picture/recording.ts';
+import type { StressVerdict } from '../stress/core/verdict.ts';
 import { clusterAt } from './cluster-at.ts';
+import { changedTrial, placeOfChange, type RunChange } from './core/changed-trial.ts';
+import { type Comparison, comparisonOf } from './core/comparison.ts';
+import { type FoundMoment, findMoment } from './core/moment.ts';
+import { storyHtml } from './core/page.ts';
+import { changesToTry, type Preventing, type Prevention, preventionOf } from './core/preventions.ts';
+import type { RunMessage } from './core/run-message.ts';
+import { Subject } from './core/subject.ts';
+import { type Story, storyAbout, storyOf, storyUntil } from './core/trace.ts';
 
 export interface PreventionOptions {
   /** The largest number of runs. Default: 40. */

@@ -1,11 +1,11 @@
 /** The trials with which `score` looks for a known bug. */
 
 import { type BugName } from '../../base/bugs.ts';
-import type { FaultStep } from '../../cluster/core/faults/plan.ts';
-import type { Trial } from '../core/engine/trial.ts';
-import { scoreProfile } from '../core/score/score-report.ts';
+import type { FaultStep } from '../../cluster/faults/core/plan.ts';
+import type { Trial } from '../engine/core/trial.ts';
 import { bareCluster, clusterWithNodes, paced } from '../stress/catalog.ts';
 import type { TestOptions } from '../stress/workloads-subject.ts';
+import { scoreProfile } from './core/score-report.ts';
 
 /** Faults as any cluster can have them: late and lost messages, dead leaders, and a paused one. */
 const storm: readonly FaultStep[] = [

@@ -8,18 +8,18 @@ import type { Check } from '../../base/argument-checks.ts';
 import { callback, options, text, wholeNumber } from '../../base/argument-checks.ts';
 import { type BugName, bugNames } from '../../base/bugs.ts';
 import { prepareOutputFolder } from '../../platform/io/output-file.ts';
-import { listed } from '../core/engine/generator.ts';
-import type { Trial } from '../core/engine/trial.ts';
-import { undecidedOf, violationsOf } from '../core/engine/violation.ts';
-import type { Sighting } from '../core/score/score-report.ts';
-import { type BugScore, type ControlFailure, type ScoreReport, scoreReport } from '../core/score/score-report.ts';
+import type { Fields } from '../common/argument-checks.ts';
+import { bugs, checkArguments, threads } from '../common/argument-checks.ts';
+import { listed } from '../engine/core/generator.ts';
+import type { Trial } from '../engine/core/trial.ts';
+import { undecidedOf, violationsOf } from '../engine/core/violation.ts';
 import { writeFailure } from '../engine/failure-file.ts';
 import type { FailedTrial } from '../engine/reduce.ts';
 import type { TrialResult } from '../engine/run-trial.ts';
 import { runEach, search } from '../engine/search.ts';
 import { TrialPool } from '../engine/trial-pool.ts';
-import type { Fields } from '../lab-calls.ts';
-import { bugs, checkArguments, threads } from '../lab-calls.ts';
+import type { Sighting } from './core/score-report.ts';
+import { type BugScore, type ControlFailure, type ScoreReport, scoreReport } from './core/score-report.ts';
 import { scoreTrials } from './score-trials.ts';
 
 export interface ScoreOptions {

@@ -2,11 +2,11 @@
 import type { ClusterEvent, LogEntry } from '../../cluster/events.ts';
 import type { ClusterView } from '../../cluster/inspection.ts';
 import { exceptionLogMessage } from '../../kubernetes/protocol/contained-exception.ts';
-import { isCausedByFault } from '../attempt.ts';
-import { namesInText } from '../core/stress/names.ts';
-import type { Finding } from '../core/stress/verdict.ts';
-import { WorkloadInvariant } from '../core/stress/workload-invariant.ts';
-import { sourceOf } from '../user-lines.ts';
+import { isCausedByFault } from '../common/attempt.ts';
+import { sourceOf } from '../user-code/user-lines.ts';
+import { namesInText } from './core/names.ts';
+import type { Finding } from './core/verdict.ts';
+import { WorkloadInvariant } from './core/workload-invariant.ts';
 
 export class ActorCrashes {
   readonly #view: ClusterView;

@@ -4,7 +4,7 @@
  */
 
 import type { Cluster } from '../../cluster/cluster.ts';
-import type { OutcomeKind } from '../core/stress/meter.ts';
+import type { OutcomeKind } from './core/meter.ts';
 
 /**
  * The pause after a failure. A cluster without a leader refuses at once, and would get thousands of requests a second.

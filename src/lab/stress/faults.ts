@@ -1,8 +1,8 @@
 /** The faults during a stress run. */
 
 import type { Cluster } from '../../cluster/cluster.ts';
-import type { FaultPlan } from '../../cluster/core/faults/plan.ts';
-import type { FaultReport } from '../../cluster/core/faults/report.ts';
+import type { FaultPlan } from '../../cluster/faults/core/plan.ts';
+import type { FaultReport } from '../../cluster/faults/core/report.ts';
 
 /**
  * A fault plan, or a function that causes any faults. The function should end soon after the signal is aborted, and

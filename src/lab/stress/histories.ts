@@ -8,11 +8,11 @@ import { appendFileSync } from 'node:fs';
 import { textOf } from '../../cluster/api/store-client.ts';
 import { WorkerPool } from '../../platform/io/worker-pool.ts';
 import type { KeyValue } from '../../store/mvcc/key-value.ts';
-import { attempt, hadNoEffect } from '../attempt.ts';
-import { addTo } from '../core/collections.ts';
-import type { HistoryRecord, HistoryVerdict } from '../core/linearizability/history.ts';
-import { judgeHistory, judgeUsedKey } from '../core/linearizability/windows.ts';
-import { type Finding, findingOf, type Sight, unknownFinding } from '../core/stress/verdict.ts';
+import type { HistoryRecord, HistoryVerdict } from '../checks/core/linearizability/history.ts';
+import { judgeHistory, judgeUsedKey } from '../checks/core/linearizability/windows.ts';
+import { attempt, hadNoEffect } from '../common/attempt.ts';
+import { addTo } from '../common/core/collections.ts';
+import { type Finding, findingOf, type Sight, unknownFinding } from './core/verdict.ts';
 
 /** A call for a key. Values should be unique, so that each read identifies the write that it saw. */
 export interface KeyCall {

@@ -3,9 +3,9 @@
  */
 
 import { registryPrefix } from '../../control-plane/apiserver/objects/storage/storage-prefix.ts';
-import { History, punctualNodes, unbrokenNodes, untouchedNodes, type Violation } from '../core/checks/history.ts';
-import { type HistoryClaim, historyChecks } from '../core/checks/history-checks.ts';
-import type { WorkloadInvariant } from '../core/stress/workload-invariant.ts';
+import { History, punctualNodes, unbrokenNodes, untouchedNodes, type Violation } from '../checks/core/history.ts';
+import { type HistoryClaim, historyChecks } from '../checks/core/history-checks.ts';
+import type { WorkloadInvariant } from './core/workload-invariant.ts';
 import { Workload } from './workload.ts';
 
 const failoverMs = 6_000;

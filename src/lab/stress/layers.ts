@@ -6,8 +6,8 @@ import type { ClusterOptions } from '../../cluster/options/options.ts';
 import { operation } from '../../runtime/host/envelope.ts';
 import type { SentMessage } from '../../runtime/host/inspector.ts';
 import { containsKey, type KeyRange } from '../../store/mvcc/key-range.ts';
-import type { Layers } from '../core/engine/trial.ts';
-import { isApiServer, isProgram, isSpawned, isStore } from '../core/replay/places.ts';
+import type { Layers } from '../engine/core/trial.ts';
+import { isApiServer, isProgram, isSpawned, isStore } from '../replay/core/places.ts';
 import type { StressOptions } from './options.ts';
 import type { OwnWorkload } from './workloads/own.ts';
 

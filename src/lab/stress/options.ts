@@ -16,15 +16,15 @@ import {
   wholeNumber,
 } from '../../base/argument-checks.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { parseFaultPlan } from '../../cluster/core/faults/parse-plan.ts';
+import { parseFaultPlan } from '../../cluster/faults/core/parse-plan.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
-import { layerNames } from '../core/engine/trial.ts';
-import type { Invariant } from '../core/invariants/operators.ts';
-import type { WorkloadFigures } from '../core/stress/verdict.ts';
-import type { Fields } from '../lab-calls.ts';
-import { checkArguments, clusterFields, file, finite, positive, seed } from '../lab-calls.ts';
+import type { Invariant } from '../checks/core/invariants/operators.ts';
+import type { Fields } from '../common/argument-checks.ts';
+import { checkArguments, clusterFields, file, finite, positive, seed } from '../common/argument-checks.ts';
+import { layerNames } from '../engine/core/trial.ts';
 import type { KnownWorkload, WorkloadName } from './catalog.ts';
 import { catalog } from './catalog.ts';
+import type { WorkloadFigures } from './core/verdict.ts';
 import type { StressFaults } from './faults.ts';
 import { Own, type OwnWorkload } from './workloads/own.ts';
 

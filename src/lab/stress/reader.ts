@@ -9,7 +9,7 @@ import type { KubeObject } from '../../kubernetes/api/object-meta.ts';
 import type { ResourceInfo } from '../../kubernetes/kinds/registry.ts';
 import { builtInRegistry } from '../../kubernetes/kinds/registry.ts';
 import type { ResourceRequest } from '../../kubernetes/protocol/apiserver.ts';
-import type { Selection } from '../core/checks/view.ts';
+import type { Selection } from '../checks/core/view.ts';
 import { Workload } from './workload.ts';
 
 export interface Listed {

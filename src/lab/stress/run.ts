@@ -4,20 +4,27 @@ import { randomInt } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { interval, merge, Subscription } from 'rxjs';
 import type { Cluster } from '../../cluster/cluster.ts';
-import type { FaultPlan } from '../../cluster/core/faults/plan.ts';
-import type { FaultReport } from '../../cluster/core/faults/report.ts';
 import { withinTime } from '../../cluster/fabric/deadline.ts';
+import type { FaultPlan } from '../../cluster/faults/core/plan.ts';
+import type { FaultReport } from '../../cluster/faults/core/report.ts';
 import { isOutageForced } from '../../cluster/faults/forced-outage.ts';
 import { prepareOutputFile } from '../../platform/io/output-file.ts';
-import type { Attempt } from '../attempt.ts';
-import { attempt, poll } from '../attempt.ts';
 import { ConvergenceCheck } from '../checks/convergence-check.ts';
+import { oneLeaderATerm } from '../checks/core/invariants/built-in.ts';
+import { each, type Invariant, never } from '../checks/core/invariants/operators.ts';
+import { schedulerOf } from '../checks/invariants/clock.ts';
+import { leaderClaims$ } from '../checks/invariants/streams.ts';
+import { type InvariantWatch, type Violation, watchInvariants } from '../checks/invariants/watch-invariants.ts';
 import { ModelCheck } from '../checks/model-check.ts';
-import { oneLeaderATerm } from '../core/invariants/built-in.ts';
-import { each, type Invariant, never } from '../core/invariants/operators.ts';
-import { LongestGap } from '../core/stress/longest-gap.ts';
-import type { MeterReading } from '../core/stress/meter.ts';
-import { namesIn } from '../core/stress/names.ts';
+import type { Attempt } from '../common/attempt.ts';
+import { attempt, poll } from '../common/attempt.ts';
+import { type SubjectContext } from '../engine/subject.ts';
+import { sourceOf } from '../user-code/user-lines.ts';
+import { ActorCrashes } from './actor-crashes.ts';
+import { runClient } from './clients.ts';
+import { LongestGap } from './core/longest-gap.ts';
+import type { MeterReading } from './core/meter.ts';
+import { namesIn } from './core/names.ts';
 import {
   type Finding,
   findingOf,
@@ -25,15 +32,8 @@ import {
   unknownFinding,
   verdictOf,
   type WorkloadFigures,
-} from '../core/stress/verdict.ts';
-import { WorkloadInvariant } from '../core/stress/workload-invariant.ts';
-import { schedulerOf } from '../invariants/clock.ts';
-import { leaderClaims$ } from '../invariants/streams.ts';
-import { type InvariantWatch, type Violation, watchInvariants } from '../invariants/watch-invariants.ts';
-import { type SubjectContext } from '../subject.ts';
-import { sourceOf } from '../user-lines.ts';
-import { ActorCrashes } from './actor-crashes.ts';
-import { runClient } from './clients.ts';
+} from './core/verdict.ts';
+import { WorkloadInvariant } from './core/workload-invariant.ts';
 import { runFaults } from './faults.ts';
 import { type CheckedWorkload, checkOptions, type StressOptions } from './options.ts';
 import { SlowMasters } from './slow-masters.ts';

@@ -1,7 +1,7 @@
 /** Notes the masters at which requests wait, during a stress run. */
 
 import type { Cluster } from '../../cluster/cluster.ts';
-import type { SlowMaster } from '../core/stress/verdict.ts';
+import type { SlowMaster } from './core/verdict.ts';
 
 export class SlowMasters {
   readonly #cluster: Cluster;

@@ -1,14 +1,14 @@
 /** Workloads as the subject of a trial. */
 
 import { Cluster } from '../../cluster/cluster.ts';
-import { clusterOptions } from '../../cluster/core/options/table.ts';
+import { clusterOptions } from '../../cluster/options/core/table.ts';
 import type { ClusterOptions } from '../../cluster/options/options.ts';
-import type { Layers, Trial } from '../core/engine/trial.ts';
-import { bareVerdict } from '../core/stress/verdict.ts';
-import type { SubjectContext, SubjectResult, TrialSubject } from '../subject.ts';
-import type { ModuleForm } from '../test-module.ts';
-import { withModule } from '../test-module.ts';
-import { withTimers } from '../timers/with-timers.ts';
+import type { Layers, Trial } from '../engine/core/trial.ts';
+import type { SubjectContext, SubjectResult, TrialSubject } from '../engine/subject.ts';
+import type { ModuleForm } from '../user-code/test-module.ts';
+import { withModule } from '../user-code/test-module.ts';
+import { withTimers } from '../user-code/timers/with-timers.ts';
+import { bareVerdict } from './core/verdict.ts';
 import { mayLeaveOutLayers, noticingUse, withLayers } from './layers.ts';
 import type { StressOptions } from './options.ts';
 import { checkOptions } from './options.ts';

@@ -5,7 +5,7 @@
  */
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { hasPart } from '../../cluster/core/options/control-plane.ts';
+import { hasPart } from '../../cluster/options/core/control-plane.ts';
 import type { MemberListRecord } from '../../cluster/topology/member-list.ts';
 import { readDirectory } from '../../store/replica/disk-plan.ts';
 import { decodeSegmentLengths, segmentLengthsFile } from '../../store/replica/segment-lengths.ts';

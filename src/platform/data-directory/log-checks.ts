@@ -14,7 +14,7 @@ import {
   upgradeCopyFolder,
   upgradeDraftFolder,
 } from '../../base/data-layout.ts';
-import { hasPart } from '../../cluster/core/options/control-plane.ts';
+import { hasPart } from '../../cluster/options/core/control-plane.ts';
 import type { CheckedOptions } from '../../cluster/options/options.ts';
 import { ClusterOptionsError } from '../../cluster/options/options-error.ts';
 import { chooseFormerQuota } from '../../cluster/recovery/quota-choice.ts';

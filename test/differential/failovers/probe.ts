@@ -1,6 +1,6 @@
 /** The measurements. They use only what a client without retries can see. */
 import { catchError, lastValueFrom, of, reduce } from 'rxjs';
-import { quantile } from '../../../src/lab/core/statistics.ts';
+import { quantile } from '../../../src/lab/reports/core/statistics.ts';
 import { noAnswer, type Tree } from '../request.ts';
 import { type Answer, type Call, type Client, until } from './control-plane.ts';
 

@@ -1,5 +1,5 @@
 /** Compares our rounds of a scenario with those of the real programs, row by row. */
-import { quantile } from '../../../src/lab/core/statistics.ts';
+import { quantile } from '../../../src/lab/reports/core/statistics.ts';
 import type { Findings } from './probe.ts';
 
 /** What a row has shown in each round. Undefined if the round had no such thing, such as a failed write. */

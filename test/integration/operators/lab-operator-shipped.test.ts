@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { exploreCrashes, type ProgramCrashOptions } from '../../../src/lab/index.ts';
-import { sandboxObstacle } from '../../../src/lab/programs/pod/sandbox.ts';
+import { sandboxObstacle } from '../../../src/lab/operators/process/pod/sandbox.ts';
 import { nodeSystem } from '../../../src/platform/cluster/node-system.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'lab-shipped-'));

@@ -10,8 +10,8 @@ import { join } from 'node:path';
 import { buildSync } from 'esbuild';
 import { afterAll, expect, test, vi } from 'vitest';
 import { exploreCrashes, replay } from '../../../src/lab/index.ts';
-import { openProxy } from '../../../src/lab/programs/program-proxy.ts';
-import { Workspace } from '../../../src/lab/programs/workspace.ts';
+import { openProxy } from '../../../src/lab/operators/process/proxy.ts';
+import { Workspace } from '../../../src/lab/operators/process/workspace.ts';
 import { makeCertificates } from '../../../src/platform/data-directory/certificates.ts';
 import { CommandLine } from '../../command.ts';
 

@@ -3,7 +3,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import type { BugName } from '../../../src/base/bugs.ts';
 import { runTrial } from '../../../src/lab/engine/run-trial.ts';
 import { bareCluster, paced } from '../../../src/lab/stress/catalog.ts';
-import { stress } from '../../../src/lab/stress.ts';
+import { stress } from '../../../src/lab/stress/stress.ts';
 import type { DiskCommand } from '../../../src/runtime/ports/disk-port.ts';
 import { SimulatedDisk } from '../../../src/runtime/sim/simulated-disk.ts';
 import { segmentFile } from '../../../src/store/replica/disk-plan.ts';

@@ -11,7 +11,7 @@ import type { Readable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import type { ClusterStatus } from '../../../src/cluster/core/cluster-status.ts';
+import type { ClusterStatus } from '../../../src/cluster/reports/core/cluster-status.ts';
 import { CommandLine, type Started } from '../../command.ts';
 
 interface Summary {

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { utf8 } from '../../../src/base/bytes.ts';
-import type { ClusterStatus } from '../../../src/cluster/core/cluster-status.ts';
+import type { ClusterStatus } from '../../../src/cluster/reports/core/cluster-status.ts';
 import { Cluster } from '../../../src/index.ts';
 import { CommandLine } from '../../command.ts';
 import { contentsOf, unpack } from '../../fixtures/data-directories/directories.ts';

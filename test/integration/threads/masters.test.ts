@@ -12,7 +12,7 @@ import { CoreV1Api, KubeConfig } from '@kubernetes/client-node';
 import { filter, firstValueFrom, map } from 'rxjs';
 import { afterEach, expect, test, vi } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
-import type { ClusterStatus } from '../../../src/cluster/core/cluster-status.ts';
+import type { ClusterStatus } from '../../../src/cluster/reports/core/cluster-status.ts';
 import { Cluster, StoreRequestError } from '../../../src/index.ts';
 import { persistentFolder } from '../../../src/platform/data-directory/data-folder.ts';
 import { CommandLine } from '../../command.ts';

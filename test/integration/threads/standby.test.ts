@@ -5,7 +5,7 @@ import { existsSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { Readable } from 'node:stream';
 import { expect, test, vi } from 'vitest';
-import type { StandbySummary } from '../../../src/cli/core/standby/standby-command.ts';
+import type { StandbySummary } from '../../../src/cli/standby/core/standby-command.ts';
 import { isProcessRunning } from '../../../src/platform/data-directory/process-identity.ts';
 import { CommandLine, type Started } from '../../command.ts';
 

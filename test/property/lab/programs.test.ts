@@ -1,9 +1,13 @@
 /** Faults of programs are found again by their text, and equal ends of runs never differ. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { comparisonWith } from '../../../src/lab/core/programs/end-state.ts';
-import { ObjectHistory, objectsAfter } from '../../../src/lab/core/programs/object-history.ts';
-import { failoverActions, type ProgramFault, programGrammar } from '../../../src/lab/core/programs/program-fault.ts';
+import { comparisonWith } from '../../../src/lab/operators/core/process/end-state.ts';
+import { ObjectHistory, objectsAfter } from '../../../src/lab/operators/core/process/object-history.ts';
+import {
+  failoverActions,
+  type ProgramFault,
+  programGrammar,
+} from '../../../src/lab/operators/core/process/operator-fault.ts';
 
 const step = fc.nat(20);
 const name = fc.stringMatching(/^[a-z0-9]([a-z0-9.:-]{0,12}[a-z0-9])?$/);

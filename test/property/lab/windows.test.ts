@@ -5,9 +5,9 @@
  */
 import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
-import { checkHistory, type HistoryRecord } from '../../../src/lab/core/linearizability/history.ts';
-import { pinWrites } from '../../../src/lab/core/linearizability/pin-writes.ts';
-import { judgeHistory, judgeUsedKey, windowsOf } from '../../../src/lab/core/linearizability/windows.ts';
+import { checkHistory, type HistoryRecord } from '../../../src/lab/checks/core/linearizability/history.ts';
+import { pinWrites } from '../../../src/lab/checks/core/linearizability/pin-writes.ts';
+import { judgeHistory, judgeUsedKey, windowsOf } from '../../../src/lab/checks/core/linearizability/windows.ts';
 
 /** Each operation takes effect at a moment between its call and its return; one without an answer later, or never. */
 function historyOf(length: number, random: Random, lostShare: number): HistoryRecord[] {

@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { RunRecorder } from '../../../src/dashboard/run-recorder.ts';
 import { Cluster } from '../../../src/index.ts';
-import { stateAt } from '../../../src/lab/core/picture/recording.ts';
 import { Timeline } from '../../../src/lab/index.ts';
+import { stateAt } from '../../../src/lab/reports/core/picture/recording.ts';
 
 const options = { masters: 3, nodes: 0, controllers: [], scheduler: false, simulated: { seed: 1 } } as const;
 const key = '</script><b>';

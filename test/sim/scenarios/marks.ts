@@ -1,8 +1,10 @@
-/** Finds the marks of a simulated cluster in its events and messages. It sends nothing, so it does not change the run. */
+/**
+ * Finds the marks of a simulated cluster in its events and messages. It sends nothing, so it does not change the run.
+ */
 import type { ClusterEvent } from '../../../src/cluster/events.ts';
 import type { ApiRequest, ResourceRequest } from '../../../src/kubernetes/protocol/apiserver.ts';
-import { raftMessageOf } from '../../../src/lab/core/engine/flood.ts';
-import { rareMessage } from '../../../src/lab/core/fuzz/rare-situations.ts';
+import { raftMessageOf } from '../../../src/lab/engine/core/flood.ts';
+import { rareMessage } from '../../../src/lab/fuzz/core/rare-situations.ts';
 import { operation } from '../../../src/runtime/host/envelope.ts';
 import type { SentMessage } from '../../../src/runtime/host/inspector.ts';
 import type { Message } from '../../../src/store/raft/message.ts';

@@ -4,14 +4,14 @@ import {
   defaultEnvtestOptions,
   type EnvtestOptions,
   readEnvtestOptions,
-} from '../../../src/cli/core/envtest/envtest-options.ts';
-import { etcdFlags, serverFlags } from '../../../src/cli/core/envtest/flag-tables.ts';
-import { effectiveFlags, ineffectiveEtcdFlags } from '../../../src/cli/core/envtest/ineffective-flags.ts';
-import { optionalPlugins, usualPlugins } from '../../../src/cli/core/envtest/plugin-tables.ts';
-import { programFiles } from '../../../src/cli/core/envtest/program-files.ts';
-import { type FlagTable, readFlags } from '../../../src/cli/core/envtest/read-flags.ts';
-import { readServerFlags, type ServerRequest } from '../../../src/cli/core/envtest/server-request.ts';
-import { assetsFolder, readVersion } from '../../../src/cli/core/envtest/versions.ts';
+} from '../../../src/cli/envtest/core/envtest-options.ts';
+import { etcdFlags, serverFlags } from '../../../src/cli/envtest/core/flag-tables.ts';
+import { effectiveFlags, ineffectiveEtcdFlags } from '../../../src/cli/envtest/core/ineffective-flags.ts';
+import { optionalPlugins, usualPlugins } from '../../../src/cli/envtest/core/plugin-tables.ts';
+import { programFiles } from '../../../src/cli/envtest/core/program-files.ts';
+import { type FlagTable, readFlags } from '../../../src/cli/envtest/core/read-flags.ts';
+import { readServerFlags, type ServerRequest } from '../../../src/cli/envtest/core/server-request.ts';
+import { assetsFolder, readVersion } from '../../../src/cli/envtest/core/versions.ts';
 import {
   admissionPlugins,
   optionalPlugins as serverOptionalPlugins,

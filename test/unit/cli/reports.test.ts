@@ -1,7 +1,7 @@
 /** The output of `threemaster status` about members with faults. */
 import { expect, test } from 'vitest';
 import { statusReport } from '../../../src/cli/core/reports.ts';
-import type { ClusterStatus, MemberStatus } from '../../../src/cluster/core/cluster-status.ts';
+import type { ClusterStatus, MemberStatus } from '../../../src/cluster/reports/core/cluster-status.ts';
 
 const running: MemberStatus = { name: 'master-0', ready: true, trouble: null, threads: [], parts: [] };
 const status: ClusterStatus = {

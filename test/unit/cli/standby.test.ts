@@ -1,9 +1,9 @@
 /** The decisions about processes that wait for a start. */
 import { describe, expect, test } from 'vitest';
 import { parseCommandLine } from '../../../src/cli/core/command-line.ts';
-import { fingerprintOf, type ProcessFacts, waitingVariablesOf } from '../../../src/cli/core/standby/fingerprint.ts';
-import { endingOf, isQuiet, mayHandOver, obstacleToStandby } from '../../../src/cli/core/standby/rules.ts';
-import { standbyReport } from '../../../src/cli/core/standby/standby-command.ts';
+import { fingerprintOf, type ProcessFacts, waitingVariablesOf } from '../../../src/cli/standby/core/fingerprint.ts';
+import { endingOf, isQuiet, mayHandOver, obstacleToStandby } from '../../../src/cli/standby/core/rules.ts';
+import { standbyReport } from '../../../src/cli/standby/core/standby-command.ts';
 
 describe('likeness', () => {
   const status = 'Name:\tnode\nUmask:\t0022\nPid:\t7\nUid:\t1000\nCapEff:\t0\nSeccomp:\t0\nCpus_allowed:\t3\n';

@@ -1,7 +1,7 @@
 /** The output of `threemaster status --watch`, and the changes that count as new. */
 import { expect, test } from 'vitest';
 import { fitted, watchReport, withColors, withoutPositions } from '../../../src/cli/core/watch-report.ts';
-import type { ClusterStatus, MemberStatus } from '../../../src/cluster/core/cluster-status.ts';
+import type { ClusterStatus, MemberStatus } from '../../../src/cluster/reports/core/cluster-status.ts';
 
 const member = (name: string, more: Partial<MemberStatus> = {}): MemberStatus => {
   const parts = [{ path: `${name}/store`, state: 'running', incarnation: 1, waiting: 0 }] as const;

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { parseCommandLine } from '../../../src/cli/core/command-line.ts';
 import type { StartRequest } from '../../../src/cli/core/invocation.ts';
 import { type KeptOptions, keptOptions, transientOptions } from '../../../src/cli/kept-options.ts';
-import { clusterOptions } from '../../../src/cluster/core/options/table.ts';
+import { clusterOptions } from '../../../src/cluster/options/core/table.ts';
 import { type ClusterOptions, ClusterOptionsError } from '../../../src/cluster/options/options.ts';
 import { defaultReplicaSettings } from '../../../src/store/replica/replica-options.ts';
 import { checkOptions } from './on-node.ts';

@@ -1,6 +1,6 @@
 /** The data about nodes, pods and masters that pages receive. Only changes are sent again. */
 import { expect, test } from 'vitest';
-import type { ClusterStatus } from '../../../src/cluster/core/cluster-status.ts';
+import type { ClusterStatus } from '../../../src/cluster/reports/core/cluster-status.ts';
 import { Board, type BoardTexts, changeBetween } from '../../../src/dashboard/core/board.ts';
 import type { BoardChange } from '../../../src/dashboard/core/messages.ts';
 import { MessageRates } from '../../../src/dashboard/core/rates.ts';

@@ -1,19 +1,19 @@
 /** The parts of `again` and `hunt` that decide: the story of a violation, changed tests, and reports. */
 import { expect, test } from 'vitest';
 import type { MonotonicMs } from '../../../src/base/brand.ts';
-import { changesText } from '../../../src/lab/core/engine/message-change.ts';
-import type { Trial } from '../../../src/lab/core/engine/trial.ts';
-import { hasViolation, violationsOf } from '../../../src/lab/core/engine/violation.ts';
-import { changedTrial } from '../../../src/lab/core/replay/changed-trial.ts';
-import { Lateness } from '../../../src/lab/core/replay/lateness.ts';
-import { messageText } from '../../../src/lab/core/replay/lines.ts';
-import { findMoment } from '../../../src/lab/core/replay/moment.ts';
-import { changesToTry, preventionOf } from '../../../src/lab/core/replay/preventions.ts';
-import { withMasterNames } from '../../../src/lab/core/replay/replica-names.ts';
-import { mention, type RunMessage } from '../../../src/lab/core/replay/run-message.ts';
-import { storyOf } from '../../../src/lab/core/replay/story.ts';
-import { Subject } from '../../../src/lab/core/replay/subject.ts';
-import { findingOf } from '../../../src/lab/core/stress/verdict.ts';
+import { changesText } from '../../../src/lab/engine/core/message-change.ts';
+import type { Trial } from '../../../src/lab/engine/core/trial.ts';
+import { hasViolation, violationsOf } from '../../../src/lab/engine/core/violation.ts';
+import { changedTrial } from '../../../src/lab/replay/core/changed-trial.ts';
+import { Lateness } from '../../../src/lab/replay/core/lateness.ts';
+import { messageText } from '../../../src/lab/replay/core/lines.ts';
+import { findMoment } from '../../../src/lab/replay/core/moment.ts';
+import { changesToTry, preventionOf } from '../../../src/lab/replay/core/preventions.ts';
+import { withMasterNames } from '../../../src/lab/replay/core/replica-names.ts';
+import { mention, type RunMessage } from '../../../src/lab/replay/core/run-message.ts';
+import { Subject } from '../../../src/lab/replay/core/subject.ts';
+import { storyOf } from '../../../src/lab/replay/core/trace.ts';
+import { findingOf } from '../../../src/lab/stress/core/verdict.ts';
 
 const plain: Trial = { seed: 1, subject: 'workloads', module: null, options: {}, steps: [] };
 

@@ -1,7 +1,7 @@
 /** The patterns of the workload `conformance`, and how changes are compared with them. */
 import { expect, test } from 'vitest';
-import { Expectations } from '../../../src/lab/core/conformance/expectations.ts';
-import { groupMismatch, mismatch, only, positive } from '../../../src/lab/core/conformance/pattern.ts';
+import { Expectations } from '../../../src/lab/stress/core/conformance/expectations.ts';
+import { groupMismatch, mismatch, only, positive } from '../../../src/lab/stress/core/conformance/pattern.ts';
 
 test.each([
   [{ a: { b: 1, c: 2 } }, { a: { b: 1 } }, null],

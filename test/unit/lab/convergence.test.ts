@@ -1,7 +1,7 @@
 /** Tests rules of convergence with small states: each finds what is left undone, and spares what cannot be done. */
 import { expect, test } from 'vitest';
-import { ClusterState } from '../../../src/lab/core/checks/cluster-state.ts';
-import { Debts, objectDebts } from '../../../src/lab/core/checks/convergence.ts';
+import { ClusterState } from '../../../src/lab/checks/core/cluster-state.ts';
+import { Debts, objectDebts } from '../../../src/lab/checks/core/convergence.ts';
 
 function object(apiVersion: string, kind: string, name: string, spec: object, status: object = {}): object {
   const namespace = ['Pod', 'Job', 'CronJob', 'Service'].includes(kind) ? 'default' : undefined;

@@ -1,6 +1,6 @@
 /** The part of a cluster that must work during faults. */
 import { expect, test } from 'vitest';
-import { findCore, type Troubles } from '../../../src/lab/core/checks/core.ts';
+import { findCore, type Troubles } from '../../../src/lab/checks/core/core.ts';
 
 const masters = ['master-0', 'master-1', 'master-2'];
 

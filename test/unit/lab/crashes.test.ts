@@ -1,7 +1,12 @@
 /** The possible crashes for the requests of a controller, their notation, and the report of their runs. */
 import { expect, test } from 'vitest';
-import { type CrashPoint, crashGrammar, crashPoints, pointsAfter } from '../../../src/lab/core/crashes/crash-point.ts';
-import { type CrashRun, crashReport } from '../../../src/lab/core/crashes/crash-report.ts';
+import {
+  type CrashPoint,
+  crashGrammar,
+  crashPoints,
+  pointsAfter,
+} from '../../../src/lab/operators/core/crash-point.ts';
+import { type CrashRun, crashReport } from '../../../src/lab/operators/core/crash-report.ts';
 
 const crashPointText = (point: CrashPoint): string => crashGrammar.text([point]);
 const parseCrashPoint = (text: string) => crashGrammar.parse(text)[0] as CrashPoint;

@@ -1,9 +1,9 @@
 /** Each deletion is accepted with its reason, and found without it. */
 import { expect, test } from 'vitest';
 import { utf8 } from '../../../src/base/bytes.ts';
-import { CommittedLog } from '../../../src/lab/core/checks/committed-log.ts';
-import { DeletionAudit } from '../../../src/lab/core/checks/deletion-audit.ts';
-import { StoredObjects } from '../../../src/lab/core/checks/view.ts';
+import { CommittedLog } from '../../../src/lab/checks/core/committed-log.ts';
+import { DeletionAudit } from '../../../src/lab/checks/core/deletion-audit.ts';
+import { StoredObjects } from '../../../src/lab/checks/core/view.ts';
 import { everyKey } from '../../../src/store/mvcc/key-range.ts';
 
 const groups: Readonly<Record<string, string>> = {

@@ -1,10 +1,10 @@
 /** Places and reports of designs, with measurements whose results are obvious. */
 import { expect, test } from 'vitest';
 import { labSetups } from '../../../src/cli/core/lab-setup.ts';
-import { figureOf } from '../../../src/lab/core/designs/figures.ts';
-import { DesignReport } from '../../../src/lab/core/designs/report.ts';
-import { type DesignRun, masterSites, needlessElections } from '../../../src/lab/core/designs/run.ts';
-import { delayBetween, placeDesign, type Regions, regionLinks } from '../../../src/lab/core/regions.ts';
+import { figureOf } from '../../../src/lab/designs/core/figures.ts';
+import { delayBetween, placeDesign, type Regions, regionLinks } from '../../../src/lab/designs/core/regions.ts';
+import { DesignReport } from '../../../src/lab/designs/core/report.ts';
+import { type DesignRun, masterSites, needlessElections } from '../../../src/lab/designs/core/run.ts';
 
 const roundTripMs = { eu: { us: 80, asia: 200 }, us: { asia: 150 } };
 

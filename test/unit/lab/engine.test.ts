@@ -1,8 +1,8 @@
 /** The loop of all searches, and the files of failures. */
 import { expect, test } from 'vitest';
-import { faultNames } from '../../../src/cluster/core/faults/kinds.ts';
-import { describeKinds, planOfTyped } from '../../../src/cluster/core/faults/typed-fault.ts';
-import { listed } from '../../../src/lab/core/engine/generator.ts';
+import { faultNames } from '../../../src/cluster/faults/core/kinds.ts';
+import { describeKinds, planOfTyped } from '../../../src/cluster/faults/core/typed-fault.ts';
+import { listed } from '../../../src/lab/engine/core/generator.ts';
 import { runEach, search } from '../../../src/lab/engine/search.ts';
 
 async function after<T>(turns: number, value: T): Promise<T> {

@@ -1,7 +1,7 @@
 /** The report about failovers, with rounds whose results are obvious. */
 import { expect, test } from 'vitest';
-import { FailoverReport } from '../../../src/lab/core/failover/report.ts';
-import { type FailoverRound, windowOf } from '../../../src/lab/core/failover/round.ts';
+import { FailoverReport } from '../../../src/lab/designs/core/failover-report.ts';
+import { type FailoverRound, windowOf } from '../../../src/lab/designs/core/failover-round.ts';
 
 const timings = { electionTimeoutMs: 300, roleLeaseMs: 2_000 };
 const setups = [

@@ -1,7 +1,7 @@
 /** Tests the checks of histories: they find each falsified history, and accept the correct one. */
 import { expect, test } from 'vitest';
-import { History as Objects, untouchedNodes } from '../../../src/lab/core/checks/history.ts';
-import { historyChecks } from '../../../src/lab/core/checks/history-checks.ts';
+import { History as Objects, untouchedNodes } from '../../../src/lab/checks/core/history.ts';
+import { historyChecks } from '../../../src/lab/checks/core/history-checks.ts';
 
 type Change = readonly [key: string, object: object | null];
 

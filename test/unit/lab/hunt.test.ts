@@ -1,16 +1,16 @@
 /** The trials that a search generates, and its report. */
 import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
-import { faultNames } from '../../../src/cluster/core/faults/kinds.ts';
-import { parseFaultPlan } from '../../../src/cluster/core/faults/parse-plan.ts';
-import { crashGrammar, crashPoints, type RecordedRequests } from '../../../src/lab/core/crashes/crash-point.ts';
-import { clusterFaults, type Trial } from '../../../src/lab/core/engine/trial.ts';
-import { ControllerGenerator } from '../../../src/lab/core/fuzz/controller-generator.ts';
-import { clusterLabels, labelsOfCluster } from '../../../src/lab/core/fuzz/draw-cluster.ts';
-import { Fuzzer } from '../../../src/lab/core/fuzz/fuzzer.ts';
-import { fuzzReport } from '../../../src/lab/core/fuzz/report.ts';
-import { type Setup, sizeLabels, WorkloadGenerator } from '../../../src/lab/core/fuzz/workload-generator.ts';
-import { bareVerdict, type Finding, unknownFinding } from '../../../src/lab/core/stress/verdict.ts';
+import { faultNames } from '../../../src/cluster/faults/core/kinds.ts';
+import { parseFaultPlan } from '../../../src/cluster/faults/core/parse-plan.ts';
+import { clusterFaults, type Trial } from '../../../src/lab/engine/core/trial.ts';
+import { ControllerGenerator } from '../../../src/lab/fuzz/core/controller-generator.ts';
+import { clusterLabels, labelsOfCluster } from '../../../src/lab/fuzz/core/draw-cluster.ts';
+import { Fuzzer } from '../../../src/lab/fuzz/core/fuzzer.ts';
+import { fuzzReport } from '../../../src/lab/fuzz/core/report.ts';
+import { type Setup, sizeLabels, WorkloadGenerator } from '../../../src/lab/fuzz/core/workload-generator.ts';
+import { crashGrammar, crashPoints, type RecordedRequests } from '../../../src/lab/operators/core/crash-point.ts';
+import { bareVerdict, type Finding, unknownFinding } from '../../../src/lab/stress/core/verdict.ts';
 
 const injectionPoints = ['append', 'vote', 'snapshot'].map((kind, index) => ({
   number: index + 1,

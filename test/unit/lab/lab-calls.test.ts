@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { NEVER } from 'rxjs';
 import { expect, onTestFinished, test } from 'vitest';
 import { asTyped } from '../../../src/cli/typed-command.ts';
-import { replayAdvice } from '../../../src/lab/core/engine/failure.ts';
+import { replayAdvice } from '../../../src/lab/engine/core/failure.ts';
 import { writeFailure } from '../../../src/lab/engine/failure-file.ts';
 import type { FailedTrial } from '../../../src/lab/engine/reduce.ts';
 import * as lab from '../../../src/lab/index.ts';

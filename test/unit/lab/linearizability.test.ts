@@ -5,9 +5,13 @@
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { checkLinearizable } from '../../../src/lab/core/linearizability/checker.ts';
-import { checkHistory, type HistoryRecord, parseHistory } from '../../../src/lab/core/linearizability/history.ts';
-import { type RegisterCall, register } from '../../../src/lab/core/linearizability/register.ts';
+import { checkLinearizable } from '../../../src/lab/checks/core/linearizability/checker.ts';
+import {
+  checkHistory,
+  type HistoryRecord,
+  parseHistory,
+} from '../../../src/lab/checks/core/linearizability/history.ts';
+import { type RegisterCall, register } from '../../../src/lab/checks/core/linearizability/register.ts';
 
 type Line = Partial<HistoryRecord> & { readonly op: HistoryRecord['op']; readonly at: readonly [number, number?] };
 

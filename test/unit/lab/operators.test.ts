@@ -12,7 +12,7 @@ import {
   type Invariant,
   leadsTo,
   never,
-} from '../../../src/lab/core/invariants/operators.ts';
+} from '../../../src/lab/checks/core/invariants/operators.ts';
 
 type Row = readonly [stream: string, over: string, breaches: string];
 

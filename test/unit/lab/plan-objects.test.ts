@@ -1,9 +1,9 @@
 /** The status and the events of FaultPlans, the objects with which clients run fault plans. */
 import { expect, test } from 'vitest';
 import type { WallMs } from '../../../src/base/brand.ts';
-import type { FaultProgress } from '../../../src/cluster/core/faults/report.ts';
-import { eventsOf } from '../../../src/cluster/core/plan-objects/plan-events.ts';
-import { finishedStatus, runningStatus } from '../../../src/cluster/core/plan-objects/plan-status.ts';
+import { eventsOf } from '../../../src/cluster/faults/core/plan-objects/plan-events.ts';
+import { finishedStatus, runningStatus } from '../../../src/cluster/faults/core/plan-objects/plan-status.ts';
+import type { FaultProgress } from '../../../src/cluster/faults/core/report.ts';
 
 const plan = { apiVersion: 'threemaster.dev/v1', kind: 'FaultPlan', metadata: { name: 'storm' } };
 const began: FaultProgress = {

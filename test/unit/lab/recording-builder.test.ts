@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { positionOf } from '../../../src/lab/core/picture/lanes.ts';
-import { RecordingBuilder } from '../../../src/lab/core/picture/recording-builder.ts';
+import { positionOf } from '../../../src/lab/reports/core/picture/lanes.ts';
+import { RecordingBuilder } from '../../../src/lab/reports/core/picture/recording-builder.ts';
 
 test('a recording that forgets its beginning keeps the states and faults that still hold', () => {
   const builder = new RecordingBuilder();

@@ -1,6 +1,6 @@
 /** The delays between regions, as tables with obvious results. */
 import { expect, test } from 'vitest';
-import { type Regions, regionLinks, regionsProblem } from '../../../src/lab/core/regions.ts';
+import { type Regions, regionLinks, regionsProblem } from '../../../src/lab/designs/core/regions.ts';
 
 const known = ['master-0', 'master-1', 'node-0'];
 const members = { eu: ['master-0', 'node-0'], us: ['master-1'] };

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
 import { bugNames, hasBug, switchBugs } from '../../../src/base/bugs.ts';
-import { scoreReport } from '../../../src/lab/core/score/score-report.ts';
+import { scoreReport } from '../../../src/lab/score/core/score-report.ts';
 
 afterEach(() => switchBugs([]));
 

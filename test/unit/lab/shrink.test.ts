@@ -1,8 +1,8 @@
 /** A fault plan that causes a violation is reduced to the necessary faults. */
 import { expect, test } from 'vitest';
-import { parseFaultPlan } from '../../../src/cluster/core/faults/parse-plan.ts';
-import type { FaultPlan } from '../../../src/cluster/core/faults/plan.ts';
-import { shrink } from '../../../src/lab/shrink.ts';
+import { parseFaultPlan } from '../../../src/cluster/faults/core/parse-plan.ts';
+import type { FaultPlan } from '../../../src/cluster/faults/core/plan.ts';
+import { shrink } from '../../../src/lab/engine/shrink.ts';
 
 const plan: FaultPlan = {
   steps: [

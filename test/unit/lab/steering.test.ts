@@ -3,9 +3,9 @@ import { expect, test } from 'vitest';
 import { repositoryText } from '../../../scripts/repository-text.ts';
 import { markNames } from '../../../src/base/marks.ts';
 import { Random } from '../../../src/base/random.ts';
-import { parseFaultPlan } from '../../../src/cluster/core/faults/parse-plan.ts';
-import { markPlans } from '../../../src/lab/core/fuzz/mark-plans.ts';
-import { marksIn, Steering } from '../../../src/lab/core/fuzz/steering.ts';
+import { parseFaultPlan } from '../../../src/cluster/faults/core/parse-plan.ts';
+import { markPlans } from '../../../src/lab/fuzz/core/mark-plans.ts';
+import { marksIn, Steering } from '../../../src/lab/fuzz/core/steering.ts';
 
 const part = ['store', 'apiserver', 'controllers', 'scheduler'];
 const names = { master: ['master-0', 'master-1'], node: ['node-0', 'node-1'], part, client: [], actor: [] };

@@ -1,11 +1,11 @@
 /** Tests the model of the store: it finds each falsified answer, watch, write and message of Raft. */
 import { expect, test } from 'vitest';
 import { utf8 } from '../../../src/base/bytes.ts';
-import { CommittedLog } from '../../../src/lab/core/checks/committed-log.ts';
-import { RaftModel } from '../../../src/lab/core/checks/raft-model.ts';
-import { ReplicaStates } from '../../../src/lab/core/checks/replica-states.ts';
-import { StoreLedger } from '../../../src/lab/core/checks/store-ledger.ts';
-import { storeReplyFault, storeWatchJudge } from '../../../src/lab/core/checks/store-model.ts';
+import { CommittedLog } from '../../../src/lab/checks/core/committed-log.ts';
+import { RaftModel } from '../../../src/lab/checks/core/raft-model.ts';
+import { ReplicaStates } from '../../../src/lab/checks/core/replica-states.ts';
+import { StoreLedger } from '../../../src/lab/checks/core/store-ledger.ts';
+import { storeReplyFault, storeWatchJudge } from '../../../src/lab/checks/core/store-model.ts';
 import type { Event } from '../../../src/store/mvcc/event.ts';
 import { everyKey, singleKey } from '../../../src/store/mvcc/key-range.ts';
 import { Mvcc } from '../../../src/store/mvcc/mvcc.ts';

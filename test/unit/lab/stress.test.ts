@@ -3,12 +3,17 @@
  * cases that it must accept.
  */
 import { expect, test } from 'vitest';
-import { boundOnce, oneLeaderATerm, ordinalOnce, revisionsRise } from '../../../src/lab/core/invariants/built-in.ts';
-import { Latencies } from '../../../src/lab/core/latencies.ts';
-import { checkHoldings, type Holding } from '../../../src/lab/core/stress/holdings.ts';
-import { LongestGap } from '../../../src/lab/core/stress/longest-gap.ts';
-import { Sightings } from '../../../src/lab/core/stress/sightings.ts';
-import { findingOf, unknownFinding, verdictOf } from '../../../src/lab/core/stress/verdict.ts';
+import {
+  boundOnce,
+  oneLeaderATerm,
+  ordinalOnce,
+  revisionsRise,
+} from '../../../src/lab/checks/core/invariants/built-in.ts';
+import { Latencies } from '../../../src/lab/reports/core/latencies.ts';
+import { checkHoldings, type Holding } from '../../../src/lab/stress/core/holdings.ts';
+import { LongestGap } from '../../../src/lab/stress/core/longest-gap.ts';
+import { Sightings } from '../../../src/lab/stress/core/sightings.ts';
+import { findingOf, unknownFinding, verdictOf } from '../../../src/lab/stress/core/verdict.ts';
 
 test('quantiles are right to 5 %, whatever the number of latencies', () => {
   const latencies = new Latencies();

@@ -1,7 +1,7 @@
 /** The timeline of a leader's death. */
 import { expect, test } from 'vitest';
 import { Cluster } from '../../../src/index.ts';
-import { Timeline } from '../../../src/lab/timeline.ts';
+import { Timeline } from '../../../src/lab/reports/timeline.ts';
 
 test('faults, elections and logs stand in the order in which they came', async () => {
   await using cluster = await Cluster.start({ simulated: { seed: 3 }, masters: 3, nodes: 0 });

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { exportLine, inSequence, quoted } from '../../../src/base/shell-word.ts';
 import { asTyped } from '../../../src/cli/typed-command.ts';
-import { replayAdvice } from '../../../src/lab/core/engine/failure.ts';
+import { replayAdvice } from '../../../src/lab/engine/core/failure.ts';
 import { userShell } from '../../../src/platform/system/user-shell.ts';
 import { has } from '../../needs.ts';
 

@@ -19,9 +19,9 @@ import { furthestAmong } from '../../../store/replica/member-plan.ts';
 import type { StoreReply, StoreStatus } from '../../../store/replica/store-request.ts';
 import type { StoreClient } from '../../api/store-client.ts';
 import type { StoreRequestError } from '../../api/store-request-error.ts';
-import type { SavedSnapshot } from '../../core/recovery-report.ts';
 import { ClusterOptionsError } from '../../options/options.ts';
 import { storePath } from '../../topology/names.ts';
+import type { SavedSnapshot } from '../core/recovery-report.ts';
 
 interface SnapshotSources {
   readonly store: StoreClient;

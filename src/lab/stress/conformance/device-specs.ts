@@ -1,6 +1,6 @@
 /** What dynamic resource allocation promises: which devices a claim gets, and when it gives them back. */
 
-import { empty, only, type Pattern, present } from '../../core/conformance/pattern.ts';
+import { empty, only, type Pattern, present } from '../core/conformance/pattern.ts';
 import { createIdlePod, createNodes, expectBound, expectBoundAfter, on } from './idle-nodes.ts';
 import { createPod, type PodParts, ready, type Scene, type Specs, unbound } from './spec.ts';
 

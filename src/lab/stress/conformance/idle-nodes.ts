@@ -3,9 +3,9 @@
  * takes into account.
  */
 
-import { hostname } from '../../core/checks/pod-rules.ts';
-import type { Pattern } from '../../core/conformance/pattern.ts';
-import { podSpec } from '../../core/stress/manifests.ts';
+import { hostname } from '../../checks/core/pod-rules.ts';
+import type { Pattern } from '../core/conformance/pattern.ts';
+import { podSpec } from '../core/manifests.ts';
 import { type PodParts, patientTolerations, type Scene, unbound } from './spec.ts';
 
 export const zoneLabel = 'topology.kubernetes.io/zone';

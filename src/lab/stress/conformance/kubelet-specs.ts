@@ -1,8 +1,8 @@
 /** What a kubelet promises about containers, as the pages "Pod Lifecycle" and "Node-pressure Eviction" have it. */
 
 import type { Node } from '../../../kubernetes/kinds/node/strategy.ts';
-import { condition, type Pattern, positive, present } from '../../core/conformance/pattern.ts';
-import { shareOf } from '../../core/stress/manifests.ts';
+import { condition, type Pattern, positive, present } from '../core/conformance/pattern.ts';
+import { shareOf } from '../core/manifests.ts';
 import { createPod, type PodParts, phase, ready, requests, type Scene, type Specs } from './spec.ts';
 
 const fails = { exec: { command: ['false'] } };

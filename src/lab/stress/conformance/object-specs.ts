@@ -1,6 +1,6 @@
 /** What the controllers promise about owners, namespaces, accounts, roles and nodes. */
 
-import { condition, empty, only } from '../../core/conformance/pattern.ts';
+import { condition, empty, only } from '../core/conformance/pattern.ts';
 import { createNodes } from './idle-nodes.ts';
 import { deleted, ownedBy, type Specs } from './spec.ts';
 

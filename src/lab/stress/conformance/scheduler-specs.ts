@@ -1,7 +1,7 @@
 /** What the scheduler promises about the choice of a node, and about pods that wait. */
 
-import { hostname } from '../../core/checks/pod-rules.ts';
-import { condition } from '../../core/conformance/pattern.ts';
+import { hostname } from '../../checks/core/pod-rules.ts';
+import { condition } from '../core/conformance/pattern.ts';
 import {
   createIdlePod,
   createNodes,

@@ -1,8 +1,8 @@
 /** What the API server and the controllers promise about the addresses, ports and endpoints of Services. */
 
 import type { Service } from '../../../kubernetes/kinds/service/types.ts';
-import { empty, only, type Pattern, positive } from '../../core/conformance/pattern.ts';
-import { serviceSpec } from '../../core/stress/manifests.ts';
+import { empty, only, type Pattern, positive } from '../core/conformance/pattern.ts';
+import { serviceSpec } from '../core/manifests.ts';
 import { createPod, type Scene, type Specs } from './spec.ts';
 
 const balanced = { status: { loadBalancer: { ingress: only({ ip: /\d/ }) } } };

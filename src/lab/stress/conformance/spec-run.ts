@@ -4,10 +4,10 @@ import type { Random } from '../../../base/random.ts';
 import { StatusError } from '../../../cluster/api/api-client.ts';
 import type { KubeObject, ObjectMeta } from '../../../kubernetes/api/object-meta.ts';
 import { builtInRegistry } from '../../../kubernetes/kinds/registry.ts';
-import { type Attempt, poll, unlessAbsent } from '../../attempt.ts';
-import { Expectations } from '../../core/conformance/expectations.ts';
-import type { Pattern } from '../../core/conformance/pattern.ts';
-import { type Kind, manifest } from '../../core/stress/manifests.ts';
+import { type Attempt, poll, unlessAbsent } from '../../common/attempt.ts';
+import { Expectations } from '../core/conformance/expectations.ts';
+import type { Pattern } from '../core/conformance/pattern.ts';
+import { type Kind, manifest } from '../core/manifests.ts';
 import type { Workload } from '../workload.ts';
 import type { Scene } from './spec.ts';
 

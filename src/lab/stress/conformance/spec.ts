@@ -2,9 +2,9 @@
 
 import type { Random } from '../../../base/random.ts';
 import type { KubeObject, ObjectMeta } from '../../../kubernetes/api/object-meta.ts';
-import { hostname } from '../../core/checks/pod-rules.ts';
-import { condition, type Pattern } from '../../core/conformance/pattern.ts';
-import { type Kind, podSpec } from '../../core/stress/manifests.ts';
+import { hostname } from '../../checks/core/pod-rules.ts';
+import { condition, type Pattern } from '../core/conformance/pattern.ts';
+import { type Kind, podSpec } from '../core/manifests.ts';
 
 /** The keys are the promises. */
 export type Specs = Readonly<Record<string, (it: Scene) => Promise<unknown>>>;

@@ -2,8 +2,8 @@
 
 import { nameOf } from '../../../kubernetes/api/object-meta.ts';
 import type { PersistentVolumeClaim } from '../../../kubernetes/kinds/persistentvolumeclaim/types.ts';
-import { hostname } from '../../core/checks/pod-rules.ts';
-import type { Pattern } from '../../core/conformance/pattern.ts';
+import { hostname } from '../../checks/core/pod-rules.ts';
+import type { Pattern } from '../core/conformance/pattern.ts';
 import { createNodes, expectBound, expectBoundAfter, zoneLabel } from './idle-nodes.ts';
 import { createPod, deleted, type PodParts, phase, ready, type Scene, type Specs } from './spec.ts';
 

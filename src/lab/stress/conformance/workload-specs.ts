@@ -1,9 +1,9 @@
 /** What the controllers of workloads promise: their revisions, their policies, and each field of their status. */
 
 import { nameOf } from '../../../kubernetes/api/object-meta.ts';
-import { hostname } from '../../core/checks/pod-rules.ts';
-import { condition, type Pattern, present, zero } from '../../core/conformance/pattern.ts';
-import { imagePatch, type Kind, podSpec } from '../../core/stress/manifests.ts';
+import { hostname } from '../../checks/core/pod-rules.ts';
+import { condition, type Pattern, present, zero } from '../core/conformance/pattern.ts';
+import { imagePatch, type Kind, podSpec } from '../core/manifests.ts';
 import { createNodes, idlePodSpec } from './idle-nodes.ts';
 import {
   deleted,

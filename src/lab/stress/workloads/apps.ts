@@ -10,12 +10,12 @@ import type { KubeObject } from '../../../kubernetes/api/object-meta.ts';
 import { controllerOf, isBeingDeleted, nameOf, uidOf } from '../../../kubernetes/api/object-meta.ts';
 import type { Node } from '../../../kubernetes/kinds/node/strategy.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
-import type { Attempt } from '../../attempt.ts';
-import { attempt, unlessAbsent } from '../../attempt.ts';
-import { isReady } from '../../core/checks/cluster-state.ts';
-import type { HistoryClaim } from '../../core/checks/history-checks.ts';
-import { historyChecks } from '../../core/checks/history-checks.ts';
-import type { AppKind } from '../../core/stress/app-manifests.ts';
+import { isReady } from '../../checks/core/cluster-state.ts';
+import type { HistoryClaim } from '../../checks/core/history-checks.ts';
+import { historyChecks } from '../../checks/core/history-checks.ts';
+import type { Attempt } from '../../common/attempt.ts';
+import { attempt, unlessAbsent } from '../../common/attempt.ts';
+import type { AppKind } from '../core/app-manifests.ts';
 import {
   appKinds,
   attractiveLabel,
@@ -26,8 +26,8 @@ import {
   modestLabel,
   preemptor,
   smallCpus,
-} from '../../core/stress/app-manifests.ts';
-import { manifest, podSpec, serviceSpec } from '../../core/stress/manifests.ts';
+} from '../core/app-manifests.ts';
+import { manifest, podSpec, serviceSpec } from '../core/manifests.ts';
 import { HistoryInvariants } from '../history-invariants.ts';
 import { Workload } from '../workload.ts';
 

@@ -10,9 +10,9 @@ import { registryPrefix } from '../../../control-plane/apiserver/objects/storage
 import { type KubeObject, nameOf, namespaceOf } from '../../../kubernetes/api/object-meta.ts';
 import { isConditionTrue } from '../../../kubernetes/kinds/condition.ts';
 import type { Node } from '../../../kubernetes/kinds/node/strategy.ts';
-import { unbrokenNodes } from '../../core/checks/history.ts';
-import { groupBy } from '../../core/collections.ts';
-import type { KeyChange } from '../../invariants/feed.ts';
+import { unbrokenNodes } from '../../checks/core/history.ts';
+import type { KeyChange } from '../../checks/invariants/feed.ts';
+import { groupBy } from '../../common/core/collections.ts';
 import { SpecRun } from '../conformance/spec-run.ts';
 import { specs } from '../conformance/specs.ts';
 import { patienceMs, Workload } from '../workload.ts';

@@ -5,8 +5,8 @@
 
 import { Random } from '../../../base/random.ts';
 import type { KubernetesObject } from '../../../kubernetes/api/kubernetes-object.ts';
-import type { Attempt } from '../../attempt.ts';
-import { hadNoEffect } from '../../attempt.ts';
+import type { Attempt } from '../../common/attempt.ts';
+import { hadNoEffect } from '../../common/attempt.ts';
 import { Workload } from '../workload.ts';
 
 type Counter = KubernetesObject & { data: { count: string } };

@@ -5,9 +5,9 @@
 
 import { isBeingDeleted, nameOf } from '../../../kubernetes/api/object-meta.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
-import type { Attempt } from '../../attempt.ts';
-import { attempt } from '../../attempt.ts';
-import { podSpec } from '../../core/stress/manifests.ts';
+import type { Attempt } from '../../common/attempt.ts';
+import { attempt } from '../../common/attempt.ts';
+import { podSpec } from '../core/manifests.ts';
 import { patienceMs, Workload } from '../workload.ts';
 
 const claim = 'the pods of a dead node are evicted';

@@ -6,8 +6,8 @@
 import { Random } from '../../../base/random.ts';
 import type { ApiClient } from '../../../cluster/api/api-client.ts';
 import type { KubernetesObject } from '../../../kubernetes/api/kubernetes-object.ts';
-import type { Attempt } from '../../attempt.ts';
-import { attempt, unlessAbsent } from '../../attempt.ts';
+import type { Attempt } from '../../common/attempt.ts';
+import { attempt, unlessAbsent } from '../../common/attempt.ts';
 import { Workload } from '../workload.ts';
 
 const finalizers = ['threemaster.dev/first', 'threemaster.dev/second'];

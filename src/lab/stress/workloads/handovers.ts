@@ -2,8 +2,8 @@
 
 import { Random } from '../../../base/random.ts';
 import { ClusterOptionsError } from '../../../cluster/options/options-error.ts';
-import type { Attempt } from '../../attempt.ts';
-import { handOver } from '../../hand-over.ts';
+import type { Attempt } from '../../common/attempt.ts';
+import { handOver } from '../../common/hand-over.ts';
 import { Workload } from '../workload.ts';
 
 const handedOverWithinMs = 10_000;

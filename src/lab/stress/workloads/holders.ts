@@ -12,9 +12,9 @@ import type { Held } from '../../../cluster/api/coordination.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { putOperation } from '../../../store/mvcc/transaction.ts';
 import { type Fence, fenced } from '../../../store/replica/recipes/election.ts';
-import type { Attempt } from '../../attempt.ts';
-import { attempt } from '../../attempt.ts';
-import { checkHoldings, type Holding } from '../../core/stress/holdings.ts';
+import type { Attempt } from '../../common/attempt.ts';
+import { attempt } from '../../common/attempt.ts';
+import { checkHoldings, type Holding } from '../core/holdings.ts';
 import { configMaps } from '../reader.ts';
 import { Workload } from '../workload.ts';
 

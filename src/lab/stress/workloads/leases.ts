@@ -8,7 +8,7 @@ import { type Random } from '../../../base/random.ts';
 import { prefixRange } from '../../../store/mvcc/key-range.ts';
 import type { LeaseId } from '../../../store/mvcc/key-value.ts';
 import { putOperation } from '../../../store/mvcc/transaction.ts';
-import type { Attempt } from '../../attempt.ts';
+import type { Attempt } from '../../common/attempt.ts';
 import { Workload } from '../workload.ts';
 
 /** As short as possible: a new leader of the store gives each lease its full time again, which hides a wrong end. */

@@ -8,9 +8,9 @@ import type { KubernetesObject, NewObject } from '../../../kubernetes/api/kubern
 import { isConditionTrue } from '../../../kubernetes/kinds/condition.ts';
 import type { Job } from '../../../kubernetes/kinds/job/types.ts';
 import type { StatefulSet } from '../../../kubernetes/kinds/statefulset/strategy.ts';
-import type { Attempt } from '../../attempt.ts';
-import { attempt } from '../../attempt.ts';
-import { pauseImage, podSpec, replicatedSpec } from '../../core/stress/manifests.ts';
+import type { Attempt } from '../../common/attempt.ts';
+import { attempt } from '../../common/attempt.ts';
+import { pauseImage, podSpec, replicatedSpec } from '../core/manifests.ts';
 import { HistoryInvariants } from '../history-invariants.ts';
 import type { WorkloadContext } from '../workload.ts';
 import { Workload } from '../workload.ts';

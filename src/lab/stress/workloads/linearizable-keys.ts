@@ -10,8 +10,8 @@ import type { KubernetesObject } from '../../../kubernetes/api/kubernetes-object
 import { singleKey } from '../../../store/mvcc/key-range.ts';
 import type { Compare } from '../../../store/mvcc/transaction.ts';
 import { putOperation } from '../../../store/mvcc/transaction.ts';
-import type { Attempt } from '../../attempt.ts';
-import { unlessAbsent } from '../../attempt.ts';
+import type { Attempt } from '../../common/attempt.ts';
+import { unlessAbsent } from '../../common/attempt.ts';
 import type { KeyAnswer, KeyCall } from '../histories.ts';
 import { Workload } from '../workload.ts';
 

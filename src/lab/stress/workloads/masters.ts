@@ -6,8 +6,8 @@
 import type { Random } from '../../../base/random.ts';
 import { replicaIdOf } from '../../../cluster/topology/names.ts';
 import { MembershipError } from '../../../index.ts';
-import type { Attempt } from '../../attempt.ts';
-import { attempt } from '../../attempt.ts';
+import type { Attempt } from '../../common/attempt.ts';
+import { attempt } from '../../common/attempt.ts';
 import { Workload } from '../workload.ts';
 
 const grownMastersMax = 5;

@@ -5,11 +5,11 @@
 
 import type { Random } from '../../../base/random.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
-import type { Attempt } from '../../attempt.ts';
-import { attempt } from '../../attempt.ts';
-import type { TimerOwner } from '../../timers/timer-scope.ts';
-import { asTimerOwner } from '../../timers/timer-scope.ts';
-import { sourceOf } from '../../user-lines.ts';
+import type { Attempt } from '../../common/attempt.ts';
+import { attempt } from '../../common/attempt.ts';
+import type { TimerOwner } from '../../user-code/timers/timer-scope.ts';
+import { asTimerOwner } from '../../user-code/timers/timer-scope.ts';
+import { sourceOf } from '../../user-code/user-lines.ts';
 import type { KeyAnswer, KeyCall } from '../histories.ts';
 import type { WorkloadContext } from '../workload.ts';
 import { Workload } from '../workload.ts';

@@ -6,8 +6,8 @@
 import { Random } from '../../../base/random.ts';
 import { registryPrefix } from '../../../control-plane/apiserver/objects/storage/storage-prefix.ts';
 import { type OwnerReference } from '../../../kubernetes/api/object-meta.ts';
-import type { Attempt } from '../../attempt.ts';
-import { attempt } from '../../attempt.ts';
+import type { Attempt } from '../../common/attempt.ts';
+import { attempt } from '../../common/attempt.ts';
 import { Workload } from '../workload.ts';
 
 const lifeMs = 200;

@@ -5,7 +5,7 @@
 
 import { Random } from '../../../base/random.ts';
 import { nameOf } from '../../../kubernetes/api/object-meta.ts';
-import type { Attempt } from '../../attempt.ts';
+import type { Attempt } from '../../common/attempt.ts';
 import { configMaps, Reader } from '../reader.ts';
 import { Workload } from '../workload.ts';
 

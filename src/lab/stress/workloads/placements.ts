@@ -8,10 +8,10 @@ import { buildRequest } from '../../../cluster/api/build-request.ts';
 import { nameOf } from '../../../kubernetes/api/object-meta.ts';
 import type { Node } from '../../../kubernetes/kinds/node/strategy.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
-import type { Attempt } from '../../attempt.ts';
-import { attempt, poll } from '../../attempt.ts';
-import { hostname } from '../../core/checks/pod-rules.ts';
-import { pauseImage, podSpec, shareOf } from '../../core/stress/manifests.ts';
+import { hostname } from '../../checks/core/pod-rules.ts';
+import type { Attempt } from '../../common/attempt.ts';
+import { attempt, poll } from '../../common/attempt.ts';
+import { pauseImage, podSpec, shareOf } from '../core/manifests.ts';
 import { HistoryInvariants } from '../history-invariants.ts';
 import { Workload } from '../workload.ts';
 

@@ -4,9 +4,9 @@
  */
 
 import type { KubernetesObject } from '../../../kubernetes/api/kubernetes-object.ts';
-import type { Attempt } from '../../attempt.ts';
-import { atOnce, attempt } from '../../attempt.ts';
-import { manifest } from '../../core/stress/manifests.ts';
+import type { Attempt } from '../../common/attempt.ts';
+import { atOnce, attempt } from '../../common/attempt.ts';
+import { manifest } from '../core/manifests.ts';
 import { Workload } from '../workload.ts';
 
 const allowed = 2;

@@ -5,8 +5,8 @@
 
 import type { ApiClient } from '../../../cluster/api/api-client.ts';
 import type { KubernetesObject } from '../../../kubernetes/api/kubernetes-object.ts';
-import type { Attempt } from '../../attempt.ts';
-import { atOnce, attempt, unlessAbsent } from '../../attempt.ts';
+import type { Attempt } from '../../common/attempt.ts';
+import { atOnce, attempt, unlessAbsent } from '../../common/attempt.ts';
 import { Workload } from '../workload.ts';
 
 /** An API server that is cut off must not hold up the client. Its later answer does not count. */

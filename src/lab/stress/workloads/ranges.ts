@@ -11,9 +11,9 @@ import { registryPrefix } from '../../../control-plane/apiserver/objects/storage
 import { everyKey, prefixRange, singleKey } from '../../../store/mvcc/key-range.ts';
 import type { Revision } from '../../../store/mvcc/key-value.ts';
 import { rangeQuery } from '../../../store/mvcc/transaction.ts';
-import { type Attempt, attempt } from '../../attempt.ts';
-import { drawTransaction } from '../../core/stress/draw-transaction.ts';
-import { schedulerOf } from '../../invariants/clock.ts';
+import { schedulerOf } from '../../checks/invariants/clock.ts';
+import { type Attempt, attempt } from '../../common/attempt.ts';
+import { drawTransaction } from '../core/draw-transaction.ts';
 import { Workload } from '../workload.ts';
 
 const revisionsBack = 60;

@@ -9,10 +9,10 @@ import type { Random } from '../../../base/random.ts';
 import { buildRequest } from '../../../cluster/api/build-request.ts';
 import type { ApiEvent } from '../../../cluster/api/retry-watcher.ts';
 import type { KubeObject } from '../../../kubernetes/api/object-meta.ts';
-import type { Attempt } from '../../attempt.ts';
-import { attempt } from '../../attempt.ts';
+import { keyOf, prefixOf, type Selection, versionsFault, versionsOf } from '../../checks/core/view.ts';
 import { selectedAt } from '../../checks/stored-state.ts';
-import { keyOf, prefixOf, type Selection, versionsFault, versionsOf } from '../../core/checks/view.ts';
+import type { Attempt } from '../../common/attempt.ts';
+import { attempt } from '../../common/attempt.ts';
 import { builtInResource, configMaps, Reader } from '../reader.ts';
 import { Workload } from '../workload.ts';
 

@@ -5,8 +5,8 @@
 
 import { storePath } from '../../../cluster/topology/names.ts';
 import type { Revision } from '../../../store/mvcc/key-value.ts';
-import type { Attempt } from '../../attempt.ts';
-import { attempt } from '../../attempt.ts';
+import type { Attempt } from '../../common/attempt.ts';
+import { attempt } from '../../common/attempt.ts';
 import { Workload } from '../workload.ts';
 
 /** The time for followers to reach a revision, and to answer. */

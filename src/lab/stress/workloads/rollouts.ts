@@ -4,9 +4,9 @@
  */
 
 import type { Deployment } from '../../../kubernetes/kinds/deployment/strategy.ts';
-import type { Attempt } from '../../attempt.ts';
-import { hadNoEffect } from '../../attempt.ts';
-import { imagePatch, replicatedSpec } from '../../core/stress/manifests.ts';
+import type { Attempt } from '../../common/attempt.ts';
+import { hadNoEffect } from '../../common/attempt.ts';
+import { imagePatch, replicatedSpec } from '../core/manifests.ts';
 import { HistoryInvariants } from '../history-invariants.ts';
 import { Workload } from '../workload.ts';
 

@@ -9,7 +9,7 @@ import { textOf } from '../../../cluster/api/store-client.ts';
 import { prefixRange, singleKey } from '../../../store/mvcc/key-range.ts';
 import type { KeyValue } from '../../../store/mvcc/key-value.ts';
 import { type Compare, putOperation, type Transaction } from '../../../store/mvcc/transaction.ts';
-import type { Attempt } from '../../attempt.ts';
+import type { Attempt } from '../../common/attempt.ts';
 import { Workload } from '../workload.ts';
 
 const accounts = 4;

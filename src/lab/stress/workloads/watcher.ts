@@ -10,8 +10,8 @@ import type { KubernetesObject } from '../../../kubernetes/api/kubernetes-object
 import { nameOf } from '../../../kubernetes/api/object-meta.ts';
 import type { Event } from '../../../store/mvcc/event.ts';
 import { prefixRange } from '../../../store/mvcc/key-range.ts';
-import { Sightings } from '../../core/stress/sightings.ts';
-import type { WorkloadInvariant } from '../../core/stress/workload-invariant.ts';
+import { Sightings } from '../core/sightings.ts';
+import type { WorkloadInvariant } from '../core/workload-invariant.ts';
 import type { Listed } from '../reader.ts';
 import { configMaps, Reader } from '../reader.ts';
 import { Workload } from '../workload.ts';

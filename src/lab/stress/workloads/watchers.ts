@@ -4,7 +4,7 @@
  * shows. Then the objects are deleted, and every watcher must see that.
  */
 
-import type { Attempt } from '../../attempt.ts';
+import type { Attempt } from '../../common/attempt.ts';
 import { Workload } from '../workload.ts';
 import { type Note, Watcher } from './watcher.ts';
 

@@ -6,11 +6,11 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { quoted } from '../../../../src/base/shell-word.ts';
 import { parseCommandLine } from '../../../../src/cli/core/command-line.ts';
-import { runReplay } from '../../../../src/cli/lab-replay.ts';
+import { runReplay } from '../../../../src/cli/lab/replay.ts';
 import type { Cluster } from '../../../../src/index.ts';
-import { storyUntil } from '../../../../src/lab/core/replay/story.ts';
 import { recordTrial } from '../../../../src/lab/engine/recorded-trial.ts';
 import { again, exploreCrashes, type Run, type StressVerdict, stress } from '../../../../src/lab/index.ts';
+import { storyUntil } from '../../../../src/lab/replay/core/trace.ts';
 
 const module = new URL('seats.mjs', import.meta.url);
 const folder = mkdtempSync(join(tmpdir(), 'again-'));

@@ -4,7 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
-import { failoverPhaseNames } from '../../../../src/lab/core/failover/round.ts';
+import { failoverPhaseNames } from '../../../../src/lab/designs/core/failover-round.ts';
 import { compare, measureFailover } from '../../../../src/lab/index.ts';
 
 const cluster = { simulated: { seed: 5 } };

@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { Random } from '../../../../src/base/random.ts';
 import { Cluster } from '../../../../src/index.ts';
-import { bareVerdict, findingOf } from '../../../../src/lab/core/stress/verdict.ts';
 import { recordTrial } from '../../../../src/lab/engine/recorded-trial.ts';
 import { fuzzWith } from '../../../../src/lab/fuzz/fuzz.ts';
 import { generatorOf } from '../../../../src/lab/fuzz/setups.ts';
+import { bareVerdict, findingOf } from '../../../../src/lab/stress/core/verdict.ts';
 import { prefixRange } from '../../../../src/store/mvcc/key-range.ts';
 
 const small = { masters: 2, nodes: 0, controllers: [], scheduler: false, seconds: 0.2, workloads: [] };

@@ -1,6 +1,6 @@
 /** For each known bug, a short test that it fails with most seeds, and what the story of its failure must say. */
 import type { FaultPlan } from '../../../../src/index.ts';
-import type { Trial } from '../../../../src/lab/core/engine/trial.ts';
+import type { Trial } from '../../../../src/lab/engine/core/trial.ts';
 import type { BugName, WorkloadName } from '../../../../src/lab/index.ts';
 
 type Steps = FaultPlan['steps'];

@@ -1,13 +1,14 @@
 /**
  * Goal: for each known bug, the story of its failure has the message or the decision at the bug's switch, and a correct
- * cluster gets no remark. Method: a short test for each bug, with seeds until it fails. The story does not know the bug.
+ * cluster gets no remark. Method: a short test for each bug, with seeds until it fails. The story does not know the
+ * bug.
  */
 import { afterAll, expect, test } from 'vitest';
 import { type BugName, bugNames } from '../../../../src/base/bugs.ts';
-import { violationsOf } from '../../../../src/lab/core/engine/violation.ts';
-import { rules } from '../../../../src/lab/core/replay/selection.ts';
-import { storyOf } from '../../../../src/lab/core/replay/story.ts';
+import { violationsOf } from '../../../../src/lab/engine/core/violation.ts';
 import { TrialPool } from '../../../../src/lab/engine/trial-pool.ts';
+import { rules } from '../../../../src/lab/replay/core/selection.ts';
+import { storyOf } from '../../../../src/lab/replay/core/trace.ts';
 import { atSwitch, testFor } from './planted-runs.ts';
 
 const seedsMax = 20;

@@ -2,7 +2,7 @@
 import { afterEach, expect, test } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
 import type { Service } from '../../../../src/kubernetes/kinds/service/types.ts';
-import { type Outcome, ServiceClient } from '../../../../src/lab/service-client.ts';
+import { type Outcome, ServiceClient } from '../../../../src/lab/common/service-client.ts';
 
 let cluster: Cluster;
 

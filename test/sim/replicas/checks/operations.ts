@@ -1,5 +1,5 @@
 /** Compares reads and writes with the journal, and with a register for each key. */
-import { checkHistory, type HistoryRecord } from '../../../../src/lab/core/linearizability/history.ts';
+import { checkHistory, type HistoryRecord } from '../../../../src/lab/checks/core/linearizability/history.ts';
 import type { Evidence, OperationRecord, RangeRecord } from '../evidence.ts';
 import type { Journal } from '../journal.ts';
 

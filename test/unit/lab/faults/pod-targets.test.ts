@@ -1,8 +1,8 @@
 /** The pods that a fault plan deletes. */
 import { expect, test } from 'vitest';
 import { Random } from '../../../../src/base/random.ts';
-import { describePods, readPodChoice } from '../../../../src/cluster/core/faults/pod-targets.ts';
-import { takeShare } from '../../../../src/cluster/core/faults/targets.ts';
+import { describePods, readPodChoice } from '../../../../src/cluster/faults/core/pod-targets.ts';
+import { takeShare } from '../../../../src/cluster/faults/core/targets.ts';
 
 test.each<readonly [text: string, count: number, description: string]>([
   ['random pod', 1, 'pods in default'],

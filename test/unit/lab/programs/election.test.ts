@@ -1,6 +1,6 @@
 /** Which writes of a replica without the Lease are its fault. The times are the defaults of controller-runtime. */
 import { expect, test } from 'vitest';
-import { Election } from '../../../../src/lab/core/programs/election.ts';
+import { Election } from '../../../../src/lab/operators/core/process/election.ts';
 
 const lease = 'default/sites';
 const request = 'create secrets default/a';

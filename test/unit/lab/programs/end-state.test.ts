@@ -1,10 +1,10 @@
 /** What differs between the ends of two runs, and what an old list lacks. */
 import { expect, test } from 'vitest';
 import type { JsonObject } from '../../../../src/kubernetes/api/json/json.ts';
-import { Activity } from '../../../../src/lab/core/programs/activity.ts';
-import { comparisonWith } from '../../../../src/lab/core/programs/end-state.ts';
-import { ObjectHistory, objectsAfter } from '../../../../src/lab/core/programs/object-history.ts';
-import { programGrammar } from '../../../../src/lab/core/programs/program-fault.ts';
+import { Activity } from '../../../../src/lab/operators/core/process/activity.ts';
+import { comparisonWith } from '../../../../src/lab/operators/core/process/end-state.ts';
+import { ObjectHistory, objectsAfter } from '../../../../src/lab/operators/core/process/object-history.ts';
+import { programGrammar } from '../../../../src/lab/operators/core/process/operator-fault.ts';
 
 /** One change: the step, the name of a Secret or `Kind/name`, and its new content. Null deletes it. */
 type Step = readonly [step: number, name: string, content: JsonObject | null, metadata?: JsonObject];

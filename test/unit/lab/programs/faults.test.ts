@@ -1,14 +1,22 @@
 /** The faults of a program: where they can happen, which come first, and how a report writes them. */
 import { expect, test } from 'vitest';
 import type { BodyEncoding, ResourceRequest } from '../../../../src/kubernetes/api/request.ts';
-import { chooseFaults, choosePairs, type ProgramRecord } from '../../../../src/lab/core/programs/choose-faults.ts';
+import {
+  chooseFaults,
+  choosePairs,
+  type ProgramRecord,
+} from '../../../../src/lab/operators/core/process/choose-faults.ts';
 import {
   describeRequest,
   PointCounter,
   type ProgramRequest,
   pointText,
-} from '../../../../src/lab/core/programs/injection-point.ts';
-import { obstacleTo, type ProgramFault, programGrammar } from '../../../../src/lab/core/programs/program-fault.ts';
+} from '../../../../src/lab/operators/core/process/injection-point.ts';
+import {
+  obstacleTo,
+  type ProgramFault,
+  programGrammar,
+} from '../../../../src/lab/operators/core/process/operator-fault.ts';
 
 const faultText = (fault: ProgramFault): string => programGrammar.text([fault]);
 

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { parseManifest } from '../../../../src/cluster/options/manifest.ts';
-import { installationOf, withCertificate } from '../../../../src/lab/core/programs/installation.ts';
+import { installationOf, withCertificate } from '../../../../src/lab/operators/core/process/installation.ts';
 
 const text = readFileSync('test/fixtures/shipped-operator/install.yaml', 'utf8');
 const shipped = parseManifest(text);

@@ -1,10 +1,14 @@
 /** The outcome and the text of the report about a program. */
 import { expect, test } from 'vitest';
-import { junitText } from '../../../../src/lab/core/programs/junit.ts';
-import { Noise } from '../../../../src/lab/core/programs/noise.ts';
-import { combined, type ProgramResult, programReport } from '../../../../src/lab/core/programs/program-report.ts';
-import { Trace } from '../../../../src/lab/core/programs/trace.ts';
-import { profileNote } from '../../../../src/lab/core/texts.ts';
+import { junitText } from '../../../../src/lab/operators/core/process/junit.ts';
+import { Noise } from '../../../../src/lab/operators/core/process/noise.ts';
+import {
+  combined,
+  type ProgramResult,
+  programReport,
+} from '../../../../src/lab/operators/core/process/operator-report.ts';
+import { Trace } from '../../../../src/lab/operators/core/process/trace.ts';
+import { profileNote } from '../../../../src/lab/reports/core/format.ts';
 
 const faults = 'crash after create secrets default/volume in step 1';
 const record = { replicas: 1, writes: [], watched: [], steps: [] };

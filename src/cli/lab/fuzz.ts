@@ -1,0 +1,28 @@
+/** Runs `threemaster lab fuzz`, and prints the failures that it finds. */
+
+import { progressText } from '../../lab/fuzz/core/report.ts';
+import { fuzz } from '../../lab/fuzz/fuzz.ts';
+import type { FuzzRequest } from '../core/lab-fuzz.ts';
+import { EndSignals } from '../end-signals.ts';
+import type { Terminal } from '../terminal.ts';
+
+/** Returns 0 only if faults happened, and all runs have passed. Ctrl-C ends the search with the report so far. */
+export async function runFuzz(request: FuzzRequest, terminal: Terminal): Promise<number> {
+  const { module, minutes, runs, threads, failuresMax, seed, bugs } = request;
+  const signals = new EndSignals();
+  const interrupt = new AbortController();
+  void signals.asked.then(() => interrupt.abort());
+  const report = await fuzz(module, {
+    signal: interrupt.signal,
+    minutes,
+    runs,
+    threads,
+    seed,
+    bugs,
+    ...(failuresMax === null ? {} : { failuresMax }),
+    onProgress: (figures) => terminal.progress(progressText(figures)),
+  }).finally(() => signals.close());
+  terminal.progress('');
+  terminal.print(report.text);
+  return report.ok ? 0 : 1;
+}

@@ -1,0 +1,48 @@
+/** Runs `threemaster lab replay`: prints what led to a violation, and what would have prevented it. */
+
+import { writeFile } from 'node:fs/promises';
+import { readFailure } from '../../lab/engine/failure-file.ts';
+import { type Run, replay } from '../../lab/replay/replay.ts';
+import type { ReplayRequest } from '../core/lab-replay.ts';
+import type { Terminal } from '../terminal.ts';
+import { replayOperator } from './operator.ts';
+
+/** Returns 0 if the failure is not found any more, as after a correction of the test. */
+export async function runReplay(request: ReplayRequest, terminal: Terminal): Promise<number> {
+  const { file, changes, about, until, html, tries } = request;
+  const failure = await readFailure(file);
+  if (failure.subject === 'program') return replayOperator(failure, request, terminal);
+  terminal.progress(`repeating the run of ${file}`);
+  using original = await replay(file, {
+    ...(request.runs === undefined ? {} : { runs: request.runs }),
+    onProgress: ({ done, runs }) => terminal.progress(`tried ${done} of ${runs} runs around the saved faults`),
+  });
+  const run = changes.length === 0 ? original : await original.change(...changes);
+  terminal.progress('');
+  if (!original.isSame)
+    terminal.warn('This is not the run that failed: the test or the release has changed since the file was written.');
+  if (original.search !== null) terminal.print(original.search.text);
+  else if (!original.isSame) terminal.print('It still fails with the saved faults.');
+  if (changes.length > 0) terminal.print(`${original.compare(run).text}\n`);
+  const isUsual = changes.length === 0 && about === null && until === null;
+  if (!isUsual || run.search === null || run.violation !== null) terminal.print(storyAsked(run, request));
+  if (html !== null) {
+    await writeFile(html, run.toHtml());
+    terminal.warn(`wrote ${html}`);
+  }
+  if (run.violation !== null && tries && isUsual) await tryChanges(run, terminal);
+  return run.outcome === 'ok' ? 0 : 1;
+}
+
+function storyAsked(run: Run, { about, until }: ReplayRequest): string {
+  if (about !== null) return run.about(about, until ?? undefined).text;
+  return (until === null ? run.before(run.violation) : run.until(until)).text;
+}
+
+async function tryChanges(run: Run, terminal: Terminal): Promise<void> {
+  const { text } = await run.preventions({
+    onProgress: ({ done, runs }) => terminal.progress(`tried ${done} of ${runs} changes`),
+  });
+  terminal.progress('');
+  terminal.print(text);
+}

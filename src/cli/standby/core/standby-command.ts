@@ -1,0 +1,48 @@
+/** `threemaster standby`, and what it prints. */
+import { Argument, type Command } from 'commander';
+import type { OutputFormat } from '../../core/invocation.ts';
+
+export type StandbyRequest = 'status' | 'on' | 'off';
+
+/** A process that waits in the background. */
+export interface WaitingSummary {
+  readonly pid: number;
+  /** `start`: it waits for `start` or `demo`. */
+  readonly purpose: 'start' | 'envtest';
+  /** `different`: a command from here cannot use it, because it has another build, other limits or the like. */
+  readonly state: 'warming' | 'ready' | 'different';
+  /** The time after which it ends by itself. */
+  readonly leftMs: number;
+}
+
+export interface StandbySummary {
+  readonly on: boolean;
+  readonly processes: readonly WaitingSummary[];
+}
+
+export function addStandby(command: Command, take: (request: StandbyRequest, output: OutputFormat) => void): void {
+  command
+    .description('keep a process with warm code in the background, so that `start` and `demo` are ready sooner')
+    .addArgument(
+      new Argument('[action]', 'on keeps such a process, off ends all of them, status shows them')
+        .choices(['status', 'on', 'off'])
+        .default('status'),
+    )
+    .allowExcessArguments(false)
+    .action((request: StandbyRequest, { output }: { readonly output: OutputFormat }) => take(request, output));
+}
+
+const purposeTexts = { start: 'the next start', envtest: 'the next test with envtest' } as const;
+const stateTexts = {
+  warming: 'is warming up for',
+  ready: 'waits for',
+  different: 'has another build or other settings than this command, and waits for',
+} as const;
+
+export function standbyReport({ on, processes }: StandbySummary): string {
+  const lines = processes.map(({ pid, purpose, state, leftMs }) => {
+    const minutes = Math.max(1, Math.ceil(leftMs / 60_000));
+    return `process ${pid} ${stateTexts[state]} ${purposeTexts[purpose]}; it ends within ${minutes} min`;
+  });
+  return [`standby is ${on ? 'on' : 'off'}`, ...(lines.length === 0 ? ['no process waits'] : lines)].join('\n');
+}

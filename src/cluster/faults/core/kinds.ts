@@ -1,0 +1,259 @@
+/**
+ * The table of all kinds of faults: the fields of a step, what is injected for it, and how a search draws it. The
+ * parser, the JSON schema, the command, the dashboard and `fuzz` follow from it.
+ */
+
+import { Random } from '../../../base/random.ts';
+import { emulatedVersions } from '../../../kubernetes/kinds/features/features.ts';
+import { mastersMax } from '../../options/core/control-plane.ts';
+import type { LinkFault, PlannedAction, Targets } from './actions.ts';
+import * as forms from './forms.ts';
+import type { FaultAction } from './plan.ts';
+
+type KeysOf<Union> = Union extends unknown ? keyof Union : never;
+
+/** The field that names the fault. */
+export type FaultName = Exclude<
+  KeysOf<FaultAction>,
+  'for' | 'until' | 'by' | 'run' | 'of' | 'chance' | 'rate' | 'to' | 'oneWay' | 'version'
+>;
+
+export type Fields = Readonly<Record<string, forms.Form<unknown>>>;
+
+/** A part is one actor of a master, such as its store. An actor is one that the user has spawned. */
+export type TargetType = 'master' | 'part' | 'node' | 'client' | 'actor';
+
+export interface FaultKind {
+  readonly help: string;
+  /** The form of the field that names the fault, and of the other fields. */
+  readonly subject: forms.Form<unknown>;
+  readonly needs: Fields;
+  readonly may: Fields;
+  /** Takes the parsed values of these fields. */
+  readonly action: (subject: never, values: never) => PlannedAction;
+  /** How often a search chooses this kind for each type of target. */
+  readonly weights: Readonly<Partial<Record<TargetType, number>>>;
+  readonly draw: (target: string, duration: string, random: Random) => FaultAction;
+}
+
+type Values<Of extends Fields> = {
+  readonly [Name in keyof Of]: Of[Name] extends forms.Form<infer Value> ? Value : never;
+};
+
+/** Gives `action` the types of the fields. Each fault that lasts can end early. */
+function kind<Subject, Needs extends Fields, May extends Fields>(
+  row: Pick<FaultKind, 'help' | 'weights' | 'draw'> & {
+    readonly subject: forms.Form<Subject>;
+    readonly needs?: Needs;
+    readonly may?: May;
+    readonly action: (subject: Subject, values: Values<Needs> & Partial<Values<May>>) => PlannedAction;
+  },
+): FaultKind {
+  const { needs = {}, may = {} } = row;
+  return { ...row, needs, may: 'for' in needs || 'for' in may ? { ...may, until: forms.trigger } : may };
+}
+
+const lasts = { for: forms.duration };
+const oneWay = { oneWay: forms.flag };
+const byChance = { ...lasts, chance: forms.chance };
+const onLinks = { to: forms.target, ...oneWay };
+const healthyDisk = { type: 'disk', slowerByMs: 0, isFull: false, failure: 0 } as const;
+
+function links(
+  targets: Targets,
+  { to, oneWay: isOneWay }: Partial<Values<typeof onLinks>>,
+  fault: LinkFault,
+): PlannedAction {
+  return { type: 'links', targets, to: to ?? null, oneWay: isOneWay === true, fault };
+}
+
+function messageKind(name: 'drop' | 'duplicate' | 'reorder', help: string, weights: FaultKind['weights']): FaultKind {
+  return kind({
+    help,
+    subject: forms.target,
+    needs: byChance,
+    may: onLinks,
+    action: (targets, values) => links(targets, values, { [name]: values.chance }),
+    weights,
+    draw: (target, duration, random) =>
+      ({ [name]: target, chance: random.pick([0.05, 0.2, 0.5]), for: duration }) as unknown as FaultAction,
+  });
+}
+
+export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
+  kill: kind({
+    help: 'ends the targets like kill -9, and restarts them at the end',
+    subject: forms.target,
+    needs: lasts,
+    action: (targets) => ({ type: 'kill', targets }),
+    weights: { master: 16, part: 6, node: 6, actor: 20 },
+    draw: (kill, duration) => ({ kill, for: duration }),
+  }),
+  pause: kind({
+    help: 'pauses the targets',
+    subject: forms.target,
+    needs: lasts,
+    action: (targets) => ({ type: 'pause', targets }),
+    weights: { master: 8, part: 4, node: 2, client: 16, actor: 14 },
+    draw: (pause, duration) => ({ pause, for: duration }),
+  }),
+  slow: kind({
+    help: 'lets the targets run only for a part of each period',
+    subject: forms.target,
+    needs: { ...lasts, run: forms.duration, of: forms.duration },
+    action: (targets, { run, of }) => ({ type: 'slow', targets, runMs: run, ofMs: of }),
+    weights: { master: 1 },
+    draw: (slow, duration, random) => ({ slow, run: '10ms', of: random.pick(['50ms', '200ms']), for: duration }),
+  }),
+  isolate: kind({
+    help: 'disconnects the targets, as one group, from all others',
+    subject: forms.target,
+    needs: lasts,
+    may: oneWay,
+    action: (targets, values) => ({ type: 'isolate', targets, oneWay: values.oneWay === true }),
+    weights: { master: 12, part: 2, node: 6, client: 6, actor: 10 },
+    draw: (isolate, duration, random) => ({ isolate, ...(random.chance(0.3) ? { oneWay: true } : {}), for: duration }),
+  }),
+  partition: kind({
+    help: 'disconnects groups from each other',
+    subject: forms.groups,
+    needs: lasts,
+    may: oneWay,
+    action: (groups, values) => ({ type: 'partition', groups, oneWay: values.oneWay === true }),
+    weights: { master: 4, actor: 4 },
+    // With one master on the other side, the rest still reaches both: a partial partition.
+    draw: (target, duration, random) => ({
+      partition: [
+        target,
+        random.pick(
+          target.startsWith('actor ') ? ['random actor', 'every master'] : ['random master', 'majority of masters'],
+        ),
+      ],
+      for: duration,
+    }),
+  }),
+  delay: kind({
+    help: 'delays messages',
+    subject: forms.target,
+    needs: { ...lasts, by: forms.durations },
+    may: onLinks,
+    action: (targets, values) => links(targets, values, { delayMinMs: values.by[0], delayMaxMs: values.by[1] }),
+    weights: { master: 5, node: 1, actor: 6 },
+    draw: (delay, duration, random) => ({ delay, by: random.pick(['20ms', '100ms', '400ms']), for: duration }),
+  }),
+  drop: messageKind('drop', 'drops messages', { master: 3, actor: 8 }),
+  // Spawned actors are promised each message at most once and in order, so a search leaves theirs alone.
+  duplicate: messageKind('duplicate', 'duplicates messages that expect no answer', { master: 2 }),
+  reorder: messageKind('reorder', 'reorders messages that expect no answer', { master: 2 }),
+  slowDisk: kind({
+    help: 'makes each disk command take longer',
+    subject: forms.target,
+    needs: { ...lasts, by: forms.duration },
+    action: (targets, { by }) => ({ ...healthyDisk, targets, slowerByMs: by }),
+    weights: { master: 5 },
+    draw: (slowDisk, duration, random) => ({ slowDisk, by: random.pick(['20ms', '100ms']), for: duration }),
+  }),
+  fullDisk: kind({
+    help: 'makes the disks full',
+    subject: forms.target,
+    needs: lasts,
+    action: (targets) => ({ ...healthyDisk, targets, isFull: true }),
+    weights: { master: 1 },
+    draw: (fullDisk, duration) => ({ fullDisk, for: duration }),
+  }),
+  failingDisk: kind({
+    help: 'makes disk writes fail, which stops the store until the end',
+    subject: forms.target,
+    needs: byChance,
+    action: (targets, { chance }) => ({ ...healthyDisk, targets, failure: chance }),
+    weights: { master: 1 },
+    draw: (failingDisk, duration) => ({ failingDisk, chance: 0.2, for: duration }),
+  }),
+  skewClock: kind({
+    help: 'sets the wall clocks wrong',
+    subject: forms.target,
+    needs: { ...lasts, by: forms.offset },
+    action: (targets, { by }) => ({ type: 'clock', targets, offsetMs: by, rate: 1 }),
+    weights: { master: 1 },
+    draw: (skewClock, duration, random) => ({
+      skewClock,
+      by: random.pick(['-30s', '-1s', '1s', '30s']),
+      for: duration,
+    }),
+  }),
+  driftClock: kind({
+    help: 'makes the clocks run faster or slower',
+    subject: forms.target,
+    needs: { ...lasts, rate: forms.rate },
+    action: (targets, { rate }) => ({ type: 'clock', targets, offsetMs: 0, rate }),
+    weights: { master: 1 },
+    // Leases assume that clocks run at about the same speed.
+    draw: (driftClock, duration, random) => ({ driftClock, rate: random.pick([0.95, 1.05]), for: duration }),
+  }),
+  refuseWrites: kind({
+    help: 'makes the API servers of the targets refuse writes with status 500',
+    subject: forms.target,
+    needs: byChance,
+    action: (targets, { chance }) => ({ type: 'refuseWrites', targets, chance }),
+    weights: { master: 6 },
+    // Clients and controllers are spread over all API servers.
+    draw: (_target, duration, random) => ({
+      refuseWrites: 'every master',
+      chance: random.pick([0.2, 0.5, 1]),
+      for: duration,
+    }),
+  }),
+  delayWatches: kind({
+    help: 'delays the watches that the API servers of the targets serve, but not their answers',
+    subject: forms.target,
+    needs: { ...lasts, by: forms.durations },
+    action: (targets, { by }) => ({ type: 'delayWatches', targets, minMs: by[0], maxMs: by[1] }),
+    weights: { master: 3 },
+    draw: (_target, duration, random) => ({
+      delayWatches: 'every master',
+      by: ['1ms', random.pick(['50ms', '400ms'])],
+      for: duration,
+    }),
+  }),
+  compact: kind({
+    help: 'discards the history of the store, so that watches which are behind must list again',
+    subject: forms.history,
+    action: () => ({ type: 'compact' }),
+    weights: { master: 6 },
+    draw: () => ({ compact: 'history' }),
+  }),
+  deletePods: kind({
+    help: 'deletes pods without a grace period',
+    subject: forms.pods,
+    action: (pods) => ({ type: 'deletePods', pods }),
+    weights: { node: 3 },
+    draw: () => ({ deletePods: 'random pod' }),
+  }),
+  upgrade: kind({
+    help: 'stops masters, and starts them with another emulated version at the end',
+    subject: forms.target,
+    needs: { ...lasts, version: forms.version },
+    action: (targets, { version }) => ({ type: 'upgrade', targets, version }),
+    // A test relies on the APIs of its version. So a search upgrades only the clusters whose versions it has drawn.
+    weights: {},
+    draw: (upgrade, duration, random) => ({ upgrade, version: random.pick(emulatedVersions), for: duration }),
+  }),
+  addMasters: kind({
+    help: 'adds masters, and with a duration removes them at the end',
+    subject: forms.count(mastersMax - 1),
+    may: lasts,
+    action: (count) => ({ type: 'addMasters', count }),
+    weights: { master: 2 },
+    draw: (_target, duration) => ({ addMasters: 1, for: duration }),
+  }),
+  removeMasters: kind({
+    help: 'removes masters, and with a duration adds new ones at the end',
+    subject: forms.target,
+    may: lasts,
+    action: (targets) => ({ type: 'removeMasters', targets }),
+    weights: { master: 2 },
+    draw: (removeMasters, duration) => ({ removeMasters, for: duration }),
+  }),
+};
+
+export const faultNames = Object.keys(faultKinds) as FaultName[];

@@ -1,0 +1,30 @@
+/** The events of a running FaultPlan: about the plan, and about the nodes and pods that its faults affect. */
+import type { KubeObject } from '../../../../kubernetes/api/object-meta.ts';
+import type { Occurrence } from '../../../../kubernetes/kinds/event/event-recorder.ts';
+import { memberOf } from '../../../../runtime/actor/address.ts';
+import type { FaultProgress } from '../report.ts';
+
+/** Returns what happened when a fault began, or could not begin. `nodes` are the names of all nodes. */
+export function eventsOf(plan: KubeObject, fault: FaultProgress, nodes: readonly string[]): readonly Occurrence[] {
+  const { step, targets, prevented } = fault;
+  const place = `step ${step} (${fault.fault})`;
+  const about = (object: KubeObject, message: string): Occurrence => {
+    const type = prevented === null ? 'Normal' : 'Warning';
+    return { object, fieldPath: '', type, reason: prevented === null ? 'FaultBegan' : 'FaultPrevented', message };
+  };
+  if (prevented !== null) return [about(plan, `${place}: ${prevented}`)];
+  const concerned = targets.flatMap((target) => objectOf(fault, target, nodes));
+  const message = `${fault.fault} by the fault plan ${plan.metadata.name}`;
+  return [about(plan, `${place} of ${targets.join(', ')}`), ...concerned.map((object) => about(object, message))];
+}
+
+/** Returns the object that stands for a target in the API. Masters have none. */
+function objectOf({ fault }: FaultProgress, target: string, nodes: readonly string[]): readonly KubeObject[] {
+  if (fault === 'deletePods') {
+    const [namespace = '', name = ''] = target.split('/');
+    return [{ apiVersion: 'v1', kind: 'Pod', metadata: { name, namespace } }];
+  }
+  const name = memberOf(target);
+  // As in the events of kubelets, the uid of a node is its name.
+  return nodes.includes(name) ? [{ apiVersion: 'v1', kind: 'Node', metadata: { name, uid: name } }] : [];
+}

@@ -1,0 +1,75 @@
+/** The status of a FaultPlan: what its run has done, and when. */
+import type { WallMs } from '../../../../base/brand.ts';
+import { timestampMicros, timestampSeconds } from '../../../../base/time.ts';
+import type { Condition } from '../../../../kubernetes/kinds/condition.ts';
+import type { FaultProgress, FaultReport } from '../report.ts';
+
+export interface FaultPlanStatus {
+  readonly startTime?: string;
+  readonly completionTime?: string;
+  readonly faults?: readonly FaultStatus[];
+  readonly conditions?: readonly Condition[];
+}
+
+interface FaultStatus {
+  readonly step: number;
+  readonly fault: string;
+  readonly targets: readonly string[];
+  readonly startTime: string;
+  readonly endTime?: string;
+  readonly message?: string;
+}
+
+/** The number of faults that a status lists. An object in the store has a limited size. */
+const faultsMax = 500;
+
+/** Converts a time of the cluster into a time of day. */
+export type ToWall = (clusterMs: number) => WallMs;
+
+export function runningStatus(faults: readonly FaultProgress[], startMs: WallMs, toWall: ToWall): FaultPlanStatus {
+  return {
+    startTime: timestampSeconds(startMs),
+    faults: faults.slice(-faultsMax).map((fault) => faultStatus(fault, toWall)),
+    conditions: [
+      { type: 'Finished', status: 'False', reason: 'Running', lastTransitionTime: timestampSeconds(startMs) },
+    ],
+  };
+}
+
+/** Returns the conditions of a plan that has ended. `Succeeded` is True only if every fault happened. */
+export function finishedStatus({ faults, isAborted }: Ended, nowMs: WallMs): FaultPlanStatus {
+  const prevented = faults.find((fault) => fault.prevented !== null);
+  const message = prevented === undefined ? '' : `step ${prevented.step}, ${prevented.fault}: ${prevented.prevented}`;
+  if (isAborted) return endedStatus(nowMs, { reason: 'Aborted' }, { status: 'False', reason: 'Aborted', message });
+  const failed = prevented && ({ status: 'False', reason: 'FaultPrevented', message } as const);
+  return endedStatus(nowMs, { reason: 'Completed' }, failed ?? { status: 'True', reason: 'EveryFaultHappened' });
+}
+
+/** Returns the conditions of a plan that could not begin. */
+export function refusedStatus(message: string, nowMs: WallMs): FaultPlanStatus {
+  return endedStatus(nowMs, { reason: 'Refused', message }, { status: 'False', reason: 'Refused', message });
+}
+
+function endedStatus(nowMs: WallMs, finished: Partial<Condition>, succeeded: Omit<Condition, 'type'>): FaultPlanStatus {
+  const lastTransitionTime = timestampSeconds(nowMs);
+  return {
+    completionTime: lastTransitionTime,
+    conditions: [
+      { type: 'Finished', status: 'True', ...finished, lastTransitionTime },
+      { type: 'Succeeded', ...succeeded, lastTransitionTime },
+    ],
+  };
+}
+
+type Ended = Pick<FaultReport, 'faults' | 'isAborted'>;
+
+function faultStatus({ step, fault, targets, fromMs, untilMs, prevented }: FaultProgress, toWall: ToWall): FaultStatus {
+  return {
+    step,
+    fault,
+    targets,
+    startTime: timestampMicros(toWall(fromMs)),
+    ...(untilMs === null ? {} : { endTime: timestampMicros(toWall(untilMs)) }),
+    ...(prevented === null ? {} : { message: prevented }),
+  };
+}

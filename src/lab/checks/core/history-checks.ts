@@ -1,0 +1,303 @@
+/** What must hold after each change in a history in which users only do what the built-in workloads do. */
+
+import { controllerOf, isBeingDeleted, nameOf, uidOf } from '../../../kubernetes/api/object-meta.ts';
+import { findCondition, isConditionTrue } from '../../../kubernetes/kinds/condition.ts';
+import { type DaemonSet } from '../../../kubernetes/kinds/daemonset/strategy.ts';
+import type { Job } from '../../../kubernetes/kinds/job/types.ts';
+import type { Node } from '../../../kubernetes/kinds/node/strategy.ts';
+import type { PersistentVolume } from '../../../kubernetes/kinds/persistentvolume/types.ts';
+import { pinnedNodes } from '../../../kubernetes/kinds/pod/node-selector.ts';
+import type { Taint } from '../../../kubernetes/kinds/pod/scheduling-types.ts';
+import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
+import type { PodDisruptionBudget } from '../../../kubernetes/kinds/poddisruptionbudget/strategy.ts';
+import type { ReplicaSet } from '../../../kubernetes/kinds/replicaset/strategy.ts';
+import type { StatefulSet } from '../../../kubernetes/kinds/statefulset/strategy.ts';
+import type { VolumeAttachment } from '../../../kubernetes/kinds/volumeattachment/strategy.ts';
+import { hasEnded, isActive, isReady, isTracked } from './cluster-state.ts';
+import { type Entry, type HistoryCheck, PodCensus, Recent, type Violation } from './history.ts';
+import { boundOnce, ordinalOnce } from './invariants/built-in.ts';
+import { checkGrace, checkTolerations } from './node-checks.ts';
+import { admits, fits, shortSeconds } from './pod-rules.ts';
+import { checkReplicaSets, checkRollouts } from './rollouts.ts';
+import {
+  checkAddresses,
+  checkBudgetStatus,
+  checkCreations,
+  checkEndpoints,
+  checkJobEnds,
+  checkMetadata,
+  checkPodMemory,
+  checkPodStatus,
+  checkRetention,
+} from './status-checks.ts';
+
+/** Each function returns a new check. `forced` has the uids of the pods that a user deletes without a grace period. */
+export const historyChecks = {
+  'no pod is bound twice': checkBindings,
+  'no node gets more pods than it has room for': checkRoom,
+  'a pod is bound only to a node that allows it': checkChoices,
+  'a node accepts a pod that fits exactly': checkAdmission,
+  'a ReplicaSet with replicas is deleted only with its owner': () => checkCollection,
+  'a pod is removed only when its containers have ended': checkRemovals,
+  'pods on nodes without faults are not evicted': checkEvictions,
+  'containers are restarted only if they have ended': () => ofPods(checkRestart),
+  'no ReplicaSet has more pods than replicas': checkReplicaSets,
+  'rollouts keep to maxSurge and maxUnavailable': checkRollouts,
+  'the pods of a StatefulSet start in order': checkOrdinals,
+  'a DaemonSet has one pod on a node': checkDaemons,
+  'no Job runs more pods at a time than its parallelism': () => checkJobPods('parallelism', isActive),
+  'no Job starts more pods than it needs': checkJobStarts,
+  'a Job counts each succeeded pod once': checkJobCounts,
+  'evictions keep to the disruption budgets': checkBudgets,
+  'a disk has one node and one claim': checkDisks,
+  'objects keep their identity, and generations only rise': () => checkMetadata,
+  'the status of a pod agrees with its containers': () => checkPodStatus,
+  'a kubelet forgets nothing about running pods': () => checkPodMemory,
+  'a Job fails only for a reason, and ends once': checkJobEnds,
+  'controllers create only pods that are asked for': checkCreations,
+  'claims are protected and retained': () => checkRetention,
+  'a disruption budget keeps its minimum': () => checkBudgetStatus,
+  'no address is given twice': checkAddresses,
+  'only pods that were ready get requests': checkEndpoints,
+  'a node is lost only after its grace period': (_forced: unknown, nodeGraceMs: number) => checkGrace(nodeGraceMs),
+  'a pod stays for as long as it tolerates a taint': checkTolerations,
+} satisfies Readonly<Record<string, (forced: ReadonlySet<string>, nodeGraceMs: number) => HistoryCheck>>;
+
+/** Pods with such names come when no other pod is on its way to a node or from it. */
+export const fillerPrefix = 'filler-';
+/** A binding can wait for a master for much longer than a cache lags. */
+const bindingMs = 10_000;
+
+export type HistoryClaim = keyof typeof historyChecks;
+
+/** For a deletion, the check gets the last state of the pod. */
+function ofPods(check: (pod: Pod, entry: Entry) => Violation | null): HistoryCheck {
+  return (entry) => (entry.resource === 'pods' ? check((entry.object ?? entry.previous) as Pod, entry) : null);
+}
+
+function checkBindings(): HistoryCheck {
+  const isMoved = boundOnce();
+  return ofPods((pod, { object }) => isMoved({ type: object === null ? 'delete' : 'put', object: pod }));
+}
+
+function checkRoom(): HistoryCheck {
+  const bound = new Map<string, Pod>();
+  return ofPods((pod, { object, history }) => {
+    const { nodeName = '' } = pod.spec;
+    const node = bound.has(uidOf(pod)) ? undefined : history.get<Node>('nodes', nodeName);
+    if (object === null || hasEnded(pod) || nodeName === '') bound.delete(uidOf(pod));
+    else bound.set(uidOf(pod), pod);
+    if (node === undefined || !bound.has(uidOf(pod))) return null;
+    const pods = [...bound.values()].filter(({ spec }) => spec.nodeName === nodeName);
+    return fits(node, pods) ? null : `${nameOf(pod)} does not fit on ${nodeName}`;
+  });
+}
+
+/** The labels, the taints and the cordon of the node have allowed the pod at some time of late. */
+function checkChoices(): HistoryCheck {
+  const nodes = new Map<string, Recent<Node>>();
+  return ({ resource, object, previous, atMs }) => {
+    if (resource === 'nodes' && object !== null)
+      nodes.set(nameOf(object), (nodes.get(nameOf(object)) ?? new Recent(bindingMs)).add(atMs, object as Node));
+    if (resource !== 'pods' || object === null || previous === null || (previous as Pod).spec.nodeName) return null;
+    const pod = object as Pod;
+    const allows = (node: Node): boolean =>
+      admits(node, pod) && (!node.spec?.unschedulable || controllerOf(pod)?.kind === 'DaemonSet');
+    const isAllowed =
+      nodes
+        .get(pod.spec.nodeName ?? '')
+        ?.at(atMs)
+        .some(allows) ?? true;
+    return isAllowed ? null : `${nameOf(pod)} must not run on ${pod.spec.nodeName}`;
+  };
+}
+
+/** A pod without a grace period keeps its room for a moment when its object is gone. */
+function checkAdmission(): HistoryCheck {
+  const vacatedMs = new Map<string | undefined, number>();
+  return ofPods((pod, { object, atMs }) => {
+    const { nodeName, terminationGracePeriodSeconds } = pod.spec;
+    if (object === null && terminationGracePeriodSeconds === 0) vacatedMs.set(nodeName, atMs);
+    const isRefused = nameOf(pod).startsWith(fillerPrefix) && pod.status?.reason?.startsWith('OutOf');
+    return isRefused && object !== null && atMs - (vacatedMs.get(nodeName) ?? -Infinity) > shortSeconds * 1_000
+      ? `${nodeName} has refused ${nameOf(pod)}`
+      : null;
+  });
+}
+
+/** The owner has gone or is going, and has not left the ReplicaSet as an orphan. */
+function checkCollection({ resource, object, previous, history }: Entry): Violation | null {
+  const set = previous as ReplicaSet | null;
+  if (resource !== 'replicasets' || set === null || isBeingDeleted(set) || set.spec.replicas === 0) return null;
+  if (object !== null && !isBeingDeleted(object)) return null;
+  const owner = controllerOf(set) === undefined ? set : history.ownerOf(set, 'deployments');
+  return owner === undefined || isBeingDeleted(owner) ? null : `${nameOf(set)} was deleted for no reason`;
+}
+
+function checkRemovals(forced: ReadonlySet<string>): HistoryCheck {
+  return ofPods((pod, { object }) =>
+    object === null && !forced.has(uidOf(pod)) && pod.spec.terminationGracePeriodSeconds !== 0
+      ? ordinalOnce({ type: 'delete', object: pod })
+      : null,
+  );
+}
+
+/** Only a user's taint is a reason to evict the pods of a node without faults. */
+function checkEvictions(): HistoryCheck {
+  const tainted = new Set<string>();
+  const isOfUser = ({ key, effect }: Taint): boolean => effect === 'NoExecute' && !key.includes('kubernetes.io/');
+  return ({ resource, object }) => {
+    if (resource === 'nodes' && (object as Node | null)?.spec?.taints?.some(isOfUser))
+      tainted.add(nameOf(object as Node));
+    if (resource !== 'pods' || object === null) return null;
+    const {
+      spec: { nodeName: node = '' },
+      status,
+    } = object as Pod;
+    const { reason = '' } = findCondition(status?.conditions, 'DisruptionTarget') ?? {};
+    const text = `${nameOf(object)} on ${node} was evicted: ${reason}`;
+    return reason.startsWith('DeletionBy') && !tainted.has(node) ? { node, ifNodeIs: 'untouched', text } : null;
+  };
+}
+
+/** Only the containers of Jobs end by themselves. */
+function checkRestart(pod: Pod, { object, previous }: Entry): Violation | null {
+  if (object === null || previous === null) return null;
+  const before = previous as Pod;
+  const node = pod.spec.nodeName ?? '';
+  const where = `${nameOf(pod)} on ${node}`;
+  if (hasEnded(before) && pod.status?.phase !== before.status?.phase) return `${where} had ended already`;
+  const statusesOf = ({ status }: Pod) => [
+    ...(status?.containerStatuses ?? []),
+    ...(status?.initContainerStatuses ?? []),
+  ];
+  const ofNode = { node, ifNodeIs: 'unbroken' } as const;
+  for (const now of statusesOf(pod)) {
+    const then = statusesOf(before).find(({ name }) => name === now.name);
+    if (!then?.containerID || !now.containerID) continue;
+    if (now.restartCount < then.restartCount) return { text: `${where} counts fewer restarts than before`, ...ofNode };
+    const isRestarted = now.containerID !== then.containerID || now.restartCount > 0;
+    if (isRestarted && pod.spec.restartPolicy !== 'OnFailure') return { text: `${where} was restarted`, ...ofNode };
+  }
+  return null;
+}
+
+/** A set with the policy OrderedReady creates a pod only after the one before it has been ready. */
+function checkOrdinals(): HistoryCheck {
+  const wereReady = new Set<string>();
+  return ofPods((pod, { previous, history }) => {
+    const name = nameOf(pod);
+    const set = history.ownerOf<StatefulSet>(pod, 'statefulsets');
+    if (set?.spec.podManagementPolicy !== 'OrderedReady') return null;
+    if (isReady(pod)) wereReady.add(`${uidOf(set)} ${name}`);
+    const former = name.replace(/\d+$/, (ordinal) => String(Number(ordinal) - 1));
+    const isInTurn =
+      previous !== null ||
+      name.endsWith(`-${set.spec.ordinals?.start ?? 0}`) ||
+      wereReady.has(`${uidOf(set)} ${former}`);
+    return isInTurn ? null : `${name} exists, but ${former} has not been ready`;
+  });
+}
+
+/** Never two pods of a DaemonSet on one node, but for one that is going, or a surge. */
+function checkDaemons(): HistoryCheck {
+  const census = new PodCensus();
+  const surging = new Set<string | undefined>();
+  return ofPods((pod, entry) => {
+    const owner = controllerOf(pod);
+    if (entry.history.ownerOf<DaemonSet>(pod, 'daemonsets')?.spec.updateStrategy?.rollingUpdate?.maxSurge)
+      surging.add(owner?.uid);
+    const place = `${owner?.name} ${owner?.uid} on ${[...(pinnedNodes(pod) ?? [pod.spec.nodeName])]}`;
+    const count = census.take(place, pod, entry, owner?.kind === 'DaemonSet' && isActive(pod));
+    return count > (surging.has(owner?.uid) ? 2 : 1) ? `${nameOf(pod)} is pod ${count} of ${place}` : null;
+  });
+}
+
+/** A Job has at most as many pods that count as a field of its spec says. */
+function checkJobPods(field: 'parallelism' | 'completions', counts: (pod: Pod, entry: Entry) => boolean): HistoryCheck {
+  const census = new PodCensus();
+  return ofPods((pod, entry) => {
+    const count = census.take(controllerOf(pod)?.uid ?? '', pod, entry, counts(pod, entry));
+    const limit = entry.history.ownerOf<Job>(pod, 'jobs')?.spec[field] ?? Infinity;
+    return count > limit ? `${nameOf(pod)} is pod ${count} of a Job with ${field} ${limit}` : null;
+  });
+}
+
+/**
+ * A Job gives up a pod in two writes: it removes the finalizer, then it deletes the pod. If its controller dies between
+ * them, the pod can succeed without being counted, as in Kubernetes.
+ */
+function checkJobStarts(): HistoryCheck {
+  const givenUp = new Set<string>();
+  return checkJobPods('completions', (pod, { previous }) => {
+    if (previous !== null && isTracked(previous as Pod) && !isTracked(pod) && !hasEnded(pod)) givenUp.add(uidOf(pod));
+    return pod.status?.phase !== 'Failed' && !isBeingDeleted(pod) && !givenUp.has(uidOf(pod));
+  });
+}
+
+/** A Job's counts only grow, count no pod that did not succeed, and never exceed what was asked for. */
+function checkJobCounts(): HistoryCheck {
+  const succeeded = new Map<string, Set<string>>();
+  return ({ resource, object, previous }) => {
+    if (resource === 'pods' && object !== null && (object as Pod).status?.phase === 'Succeeded') {
+      const owner = controllerOf(object)?.uid ?? '';
+      succeeded.set(owner, (succeeded.get(owner) ?? new Set<string>()).add(uidOf(object)));
+    }
+    if (resource === 'jobs' && object === null) succeeded.delete(uidOf(previous as Job));
+    if (resource !== 'jobs' || object === null) return null;
+    const { spec, status } = object as Job;
+    const count = status?.succeeded ?? 0;
+    const before = (previous as Job | null)?.status?.succeeded ?? 0;
+    const counts = `${nameOf(object)} counts ${count}`;
+    if (count < before) return `${counts} after ${before}`;
+    if (count > (spec.completions ?? Infinity)) return `${counts} of ${spec.completions}`;
+    const real = succeeded.get(uidOf(object))?.size ?? 0;
+    return count > real ? `${counts}, and ${real} pods have succeeded` : null;
+  };
+}
+
+/** No budget is overdrawn, and a healthy pod goes by request only if its budget has granted that very pod. */
+function checkBudgets(): HistoryCheck {
+  return ({ resource, object, previous, history }) => {
+    if (object === null) return null;
+    if (resource === 'pods' && previous !== null) {
+      const budget = history.get<PodDisruptionBudget>('poddisruptionbudgets', object.metadata.labels?.['app'] ?? '');
+      return evictionFault(object as Pod, previous as Pod, budget);
+    }
+    const allowed = (object as PodDisruptionBudget).status?.disruptionsAllowed ?? 0;
+    return allowed < 0 ? `budget ${nameOf(object)} allows ${allowed}` : null;
+  };
+}
+
+function evictionFault(pod: Pod, before: Pod, budget: PodDisruptionBudget | undefined): string | null {
+  const reason = 'EvictionByEvictionAPI';
+  const wasMarked = findCondition(before.status?.conditions, 'DisruptionTarget')?.reason === reason;
+  const isMarked = findCondition(pod.status?.conditions, 'DisruptionTarget')?.reason === reason;
+  if (wasMarked || !isMarked || !isConditionTrue(before.status?.conditions, 'Ready')) return null;
+  // A pod that is being deleted already needs no grant.
+  if (isBeingDeleted(before)) return null;
+  if (budget === undefined || nameOf(pod) in (budget.status?.disruptedPods ?? {})) return null;
+  return `${nameOf(pod)} was evicted without a grant of its budget`;
+}
+
+/** A disk is at no two nodes at once, and is never handed from one claim to another. */
+function checkDisks(): HistoryCheck {
+  const holders = new Map<string, string>();
+  const claims = new Map<string, string>();
+  return ({ resource, object, previous }) => {
+    if (resource === 'volumeattachments') {
+      const { spec, status } = (object ?? previous) as unknown as VolumeAttachment;
+      const disk = spec.source.persistentVolumeName ?? '';
+      const holder = holders.get(disk);
+      if (object === null && holder === spec.nodeName) holders.delete(disk);
+      if (object === null || status?.attached !== true || holder === spec.nodeName) return null;
+      holders.set(disk, spec.nodeName);
+      return holder === undefined ? null : `${disk} is attached to ${holder} and ${spec.nodeName}`;
+    }
+    if (resource !== 'persistentvolumes' || object === null) return null;
+    const { uid = '' } = (object as PersistentVolume).spec?.claimRef ?? {};
+    const former = claims.get(nameOf(object)) ?? uid;
+    claims.set(nameOf(object), former || uid);
+    return former === uid || former === '' ? null : `${nameOf(object)} goes from ${former} to ${uid}`;
+  };
+}

@@ -1,0 +1,212 @@
+/**
+ * Claims about streams: `always`, `never`, `eventually` and `leadsTo`. A claim does nothing until it is watched with a
+ * clock. Then it emits each breach. When the watch ends, the claim expects nothing new, and it completes as soon as all
+ * expected items have arrived or are late.
+ */
+
+import {
+  catchError,
+  connect,
+  defer,
+  EMPTY,
+  filter,
+  first,
+  map,
+  merge,
+  mergeMap,
+  type Observable,
+  of,
+  type SchedulerLike,
+  startWith,
+  take,
+  takeUntil,
+  tap,
+  timer,
+} from 'rxjs';
+import {
+  callback,
+  either,
+  exactFields,
+  fields,
+  number,
+  requireArgument,
+  text,
+} from '../../../../base/argument-checks.ts';
+import { goDuration, parseGoDuration } from '../../../../base/go-duration.ts';
+
+/** A violation of a claim. */
+export interface Breach {
+  /**
+   * The item that violates the claim, or the item that was not followed by an effect. If no item arrived in time, the
+   * last one before that. Undefined if there was none.
+   */
+  readonly item: unknown;
+  /** The number of the item in the stream, from 1. 0 if there was none. */
+  readonly number: number;
+  readonly reason: string;
+}
+
+export interface WatchContext {
+  /** The clock for `within`. */
+  readonly scheduler: SchedulerLike;
+  /** Emits when the watch ends. */
+  readonly over$: Observable<void>;
+}
+
+/** A claim about a stream. */
+export type Invariant = (context: WatchContext) => Observable<Breach>;
+
+export interface Deadline {
+  /** Milliseconds, or a text such as `5s` or `300ms`. */
+  readonly within: number | string;
+}
+
+interface Numbered<T> {
+  readonly item: T;
+  readonly number: number;
+}
+
+/**
+ * Claims that every item satisfies the predicate.
+ * @example always(objects$(cluster, 'pods'), ({ all }) => all.size <= 10);
+ */
+export function always<T>(stream$: Observable<T>, predicate: (item: T) => boolean): Invariant {
+  checkClaim(stream$, { predicate });
+  return each(stream$, (item) => (predicate(item) ? null : 'it does not satisfy the predicate'));
+}
+
+/**
+ * Claims that no item satisfies the predicate.
+ * @example never(cluster.events$, ({ type }) => type === 'killed');
+ */
+export function never<T>(stream$: Observable<T>, predicate: (item: T) => boolean): Invariant {
+  checkClaim(stream$, { predicate });
+  return each(stream$, (item) => (predicate(item) ? 'it satisfies the predicate, which must never happen' : null));
+}
+
+/**
+ * Claims that no item has a fault. `fault` returns the fault of an item, or null. It can remember earlier items.
+ * @example each(keys$(cluster, 'seat/'), ({ key, value }) => (value === '' ? `${key} is empty` : null));
+ */
+export function each<T>(stream$: Observable<T>, fault: (item: T) => string | null): Invariant {
+  checkClaim(stream$, { fault });
+  return located(({ over$ }) =>
+    numbered(stream$).pipe(
+      takeUntil(over$),
+      mergeMap(({ item, number }) => {
+        const reason = fault(item);
+        return reason === null ? EMPTY : of({ item, number, reason });
+      }),
+      catchError(failed),
+    ),
+  );
+}
+
+/**
+ * Claims that an item satisfies the predicate within this time after the start of the watch.
+ * @example eventually(cluster.storeLeader$, ({ term }) => term > 2, { within: '5s' });
+ */
+export function eventually<T>(stream$: Observable<T>, predicate: (item: T) => boolean, deadline: Deadline): Invariant {
+  checkClaim(stream$, { predicate });
+  const withinMs = millisecondsOf(deadline);
+  return located(({ scheduler }) =>
+    defer(() => {
+      let last: Numbered<T | undefined> = { item: undefined, number: 0 };
+      return numbered(stream$).pipe(
+        tap((item) => {
+          last = item;
+        }),
+        connect((items$) =>
+          unlessMet(items$.pipe(filter(({ item }) => predicate(item))), withinMs, scheduler, () => last),
+        ),
+        catchError(failed),
+      );
+    }),
+  );
+}
+
+/**
+ * Claims that each cause is followed by an effect within this time, unless the cause is an effect itself. `effect` is
+ * called with an item and the cause.
+ * @example leadsTo(cluster.events$, (e) => e.type === 'killed', (e) => e.type === 'restarted', { within: '5s' });
+ */
+export function leadsTo<T>(
+  stream$: Observable<T>,
+  cause: (item: T) => boolean,
+  effect: (item: T, cause: T) => boolean,
+  deadline: Deadline,
+): Invariant {
+  checkClaim(stream$, { cause, effect });
+  const withinMs = millisecondsOf(deadline);
+  return located(({ scheduler, over$ }) =>
+    numbered(stream$).pipe(
+      connect((items$) =>
+        items$.pipe(
+          takeUntil(over$),
+          filter(({ item }) => cause(item)),
+          mergeMap((begun) => {
+            const effects$ = items$.pipe(
+              startWith(begun),
+              filter(({ item }) => effect(item, begun.item)),
+            );
+            return unlessMet(effects$, withinMs, scheduler, () => begun);
+          }),
+        ),
+      ),
+      catchError(failed),
+    ),
+  );
+}
+
+/** Emits a breach if `met$` emits nothing in time, or completes before that. */
+function unlessMet(
+  met$: Observable<unknown>,
+  withinMs: number,
+  scheduler: SchedulerLike,
+  about: () => Numbered<unknown>,
+): Observable<Breach> {
+  const isMet$ = met$.pipe(
+    map(() => null),
+    first(null, 'the stream ended before the expected item'),
+  );
+  const isLate$ = timer(withinMs, scheduler).pipe(
+    map(() => `the expected item did not come within ${goDuration(withinMs)}`),
+  );
+  return merge(isMet$, isLate$).pipe(
+    take(1),
+    filter((reason) => reason !== null),
+    map((reason) => ({ ...about(), reason })),
+  );
+}
+
+function numbered<T>(stream$: Observable<T>): Observable<Numbered<T>> {
+  return stream$.pipe(map((item, index) => ({ item, number: index + 1 })));
+}
+
+/** If a stream fails or a predicate throws, the claim cannot be checked any more. */
+function failed(error: unknown): Observable<Breach> {
+  return of({ item: error, number: 0, reason: `the claim cannot be checked any more: ${String(error)}` });
+}
+
+/** Throws ArgumentError. Otherwise a wrong argument would be reported as a violation. */
+function checkClaim(stream$: unknown, functions: Readonly<Record<string, unknown>>): void {
+  requireArgument('stream$', fields({ pipe: callback }, 'an Observable'), stream$);
+  for (const [name, value] of Object.entries(functions)) requireArgument(name, callback, value);
+}
+
+function millisecondsOf(deadline: Deadline): number {
+  requireArgument(
+    'deadline',
+    exactFields({ within: either('a time', number, text()) }, {}, "an object such as { within: '5s' }"),
+    deadline,
+  );
+  const { within } = deadline;
+  const ms = typeof within === 'number' ? within : parseGoDuration(within);
+  if (ms === undefined || !(ms >= 0)) throw new RangeError(`within is a time such as 500 or '5s', not ${within}`);
+  return ms;
+}
+
+/** Remembers where a claim was made, so that a report can show that line. */
+function located(invariant: Invariant): Invariant {
+  return Object.assign(invariant, { stack: new Error('claim').stack?.split('    at async ')[0] });
+}

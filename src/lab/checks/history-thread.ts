@@ -1,0 +1,2 @@
+/** A worker thread of Piscina that checks histories. */
+export { judgeHistory, judgeUsedKey } from './core/linearizability/windows.ts';

@@ -1,0 +1,115 @@
+/** The outcome of an operation, for the figures and for the checks. */
+
+import { StatusError } from '../../cluster/api/api-client.ts';
+import { StoreRequestError } from '../../cluster/api/store-request-error.ts';
+import { WaitTimeoutError } from '../../cluster/api/wait-timeout-error.ts';
+import { Cluster } from '../../cluster/cluster.ts';
+import { withinTime } from '../../cluster/fabric/deadline.ts';
+import type { Status } from '../../kubernetes/api/status.ts';
+import { isNotFound } from '../../kubernetes/api/status-errors.ts';
+import { isOutcomeUnknown } from '../../kubernetes/api/store-failures.ts';
+import { AskFailedError } from '../../runtime/actor/failure.ts';
+import { Deadline, type WaitClock } from '../../waiting/deadline.ts';
+import { waitUntil } from '../../waiting/wait-until.ts';
+import type { OutcomeKind } from '../stress/core/meter.ts';
+import { causesOf } from '../user-code/user-lines.ts';
+
+export type Attempt<T> =
+  | { readonly type: 'done'; readonly value: T }
+  | { readonly type: Exclude<OutcomeKind, 'done' | 'seen'>; readonly error: Error };
+
+const faultErrors: ReadonlySet<unknown> = new Set([
+  'AskFailedError',
+  'HeldWriteError',
+  'StatusError',
+  'StreamEndedError',
+]);
+
+/**
+ * Returns the outcome for an error of a cluster. An error that a cluster cannot cause under faults counts as a failure.
+ */
+function kindOf(error: unknown): Exclude<OutcomeKind, 'done' | 'seen'> {
+  if (error instanceof WaitTimeoutError) return 'late';
+  if (error instanceof AskFailedError && isCausedByFault(error)) return error.failure.definite ? 'refused' : 'unclear';
+  if (error instanceof StoreRequestError) return error.definite ? 'refused' : 'unclear';
+  const status = error instanceof StatusError ? error.status : statusOfClientNode(error);
+  if (status === undefined) return 'failed';
+  if (status.code === 409) return 'conflict';
+  return isOutcomeUnknown(status) ? 'unclear' : 'refused';
+}
+
+/** Returns whether a fault can explain an error of an actor. Such an error has lost its class on its way. */
+export function isCausedByFault(error: unknown): boolean {
+  return faultErrors.has(causesOf(error).at(-1)?.name);
+}
+
+/** Returns the status of an ApiException of @kubernetes/client-node, whose body is a Status or its text. */
+function statusOfClientNode(error: unknown): Pick<Status, 'code' | 'message'> | undefined {
+  if (!(error instanceof Error && 'code' in error && 'body' in error && 'headers' in error)) return undefined;
+  const { code, body } = error;
+  const [, message = ''] = /"message":"([^"]*)"/.exec(typeof body === 'string' ? body : JSON.stringify(body)) ?? [];
+  return typeof code === 'number' ? { code, message } : undefined;
+}
+
+export async function attempt<T>(run: () => Promise<T>): Promise<Attempt<T>> {
+  try {
+    return { type: 'done', value: await run() };
+  } catch (error) {
+    return { type: kindOf(error), error: error instanceof Error ? error : new Error(String(error)) };
+  }
+}
+
+export function hadNoEffect({ type }: Attempt<unknown>): boolean {
+  return type === 'refused' || type === 'conflict';
+}
+
+/** Resolves with null if the object of a request does not exist. */
+export function unlessAbsent<T>(answer: Promise<T>): Promise<T | null> {
+  return answer.catch((error: unknown) => (isNotFound(error) ? null : Promise.reject(error)));
+}
+
+/** Makes several attempts at the same moment. Resolves with the results of those that succeed within a time. */
+export async function atOnce<T>(
+  cluster: Cluster,
+  count: number,
+  withinMs: number,
+  run: (turn: number) => Promise<T>,
+): Promise<readonly T[]> {
+  const results = [] as T[];
+  const endMs = cluster.nowMs() + withinMs;
+  const attempts = Array.from({ length: count }, async (_, turn) => {
+    const outcome = await attempt(() => run(turn));
+    if (outcome.type === 'done' && cluster.nowMs() < endMs) results.push(outcome.value);
+  });
+  await withinTime<unknown>(cluster.inspection.clock, Promise.all(attempts), withinMs, null);
+  return [...results];
+}
+
+/** Returns the time of a cluster as its client sees it: a sleep also lasts while the client is paused. */
+export function clockOf(cluster: Cluster): WaitClock {
+  return { monotonicMs: () => cluster.nowMs(), sleep: (durationMs) => cluster.sleep(durationMs) };
+}
+
+/**
+ * Looks until a result is final or the time is over, and resolves with the last result. By default, each pause is a
+ * quarter of the time waited, so that a long wait is cheap.
+ */
+export async function poll<T>(
+  cluster: Cluster,
+  look: () => T | Promise<T>,
+  isFinal: (result: T) => boolean,
+  withinMs: number,
+  pauseMs?: number,
+): Promise<T> {
+  let result: T | undefined;
+  const check = async (): Promise<boolean> => {
+    result = await look();
+    return isFinal(result);
+  };
+  await waitUntil(
+    new Deadline(clockOf(cluster), withinMs),
+    check,
+    (elapsedMs) => pauseMs ?? Math.max(50, elapsedMs / 4),
+  );
+  return result as T;
+}

@@ -1,0 +1,93 @@
+/** Compares any number of designs of a cluster under the same load and the same faults, in simulation. */
+
+import { availableParallelism } from 'node:os';
+import { namedTargets } from '../../cluster/faults/core/named-targets.ts';
+import { parseFaultPlan } from '../../cluster/faults/core/parse-plan.ts';
+import { FaultPlanError } from '../../cluster/faults/core/plan-error.ts';
+import { mastersOf } from '../../cluster/options/core/control-plane.ts';
+import { ClusterOptionsError, checkAgainstTable } from '../../cluster/options/options.ts';
+import { WorkerPool } from '../../platform/io/worker-pool.ts';
+import { checkArguments } from '../common/argument-checks.ts';
+import { functionIn } from '../engine/failure-file.ts';
+import { runWork } from '../engine/run-trial.ts';
+import { runEach } from '../engine/search.ts';
+import { rethrowTyped } from '../engine/trial-pool.ts';
+import { placeDesign, regionNames } from './core/regions.ts';
+import { DesignReport } from './core/report.ts';
+import type { DesignRun } from './core/run.ts';
+import { memberNames } from './layout.ts';
+import { type DesignTask, type Measurement, measureDesign } from './measure-design.ts';
+import { type Design, type DesignOptions, designOptions, validDesigns } from './options.ts';
+
+/** The designs whose first run has a picture in the report. Each picture can take megabytes. */
+const picturesMax = 12;
+
+/** The name of the only region if there are none. */
+const onlyRegion = 'here';
+
+/** Rejects with ClusterOptionsError or FaultPlanError, before the first run, for invalid designs or options. */
+export async function compareDesigns(
+  designs: Readonly<Record<string, Design>>,
+  options: DesignOptions = {},
+): Promise<DesignReport> {
+  checkArguments({ designs: [designs, validDesigns], options: [options, designOptions] });
+  const { seeds = 10, firstSeed = 1, onProgress, signal } = options;
+  const plans = Object.entries(designs).map(([name, design]) => planOf(name, design, options));
+  if (plans.length === 0)
+    throw new ClusterOptionsError("there must be at least one design, such as { '3 masters': { masters: 3 } }");
+  const tasks = Array.from({ length: seeds }, (_, index) =>
+    plans.map((plan, place) => ({ ...plan, seed: firstSeed + index, isDrawn: index === 0 && place < picturesMax })),
+  ).flat();
+  // Functions cannot go to another thread.
+  const threads = functionIn(plans, '') === null ? availableParallelism() : 1;
+  const pool = new WorkerPool('#workers/lab', threads);
+  const pictures = new Map<string, string>();
+  let done = 0;
+  const measure = async (task: DesignTask): Promise<DesignRun> => {
+    const { run, picture } = await (threads === 1
+      ? runDesign(task)
+      : pool.run<DesignTask, Measurement>('runDesign', task).catch(rethrowTyped));
+    if (picture !== null) pictures.set(task.design, picture);
+    done += 1;
+    onProgress?.({ done, runs: tasks.length, last: run });
+    return run;
+  };
+  // The runs that have begun are finished, so that the report has them.
+  const isOver = (): boolean => signal?.aborted === true;
+  const runs = await runEach(tasks, measure, { threads, isOver }).finally(() => pool.close());
+  return new DesignReport(Object.keys(designs), runs, pictures);
+}
+
+/** Measures one design with one seed, on any thread. */
+export function runDesign(task: DesignTask): Promise<Measurement> {
+  return runWork({ ...task.cluster, simulated: { seed: task.seed } }, (cluster) => measureDesign(cluster, task));
+}
+
+function planOf(name: string, design: Design, options: DesignOptions): Omit<DesignTask, 'seed' | 'isDrawn'> {
+  if ('simulated' in design)
+    throw new ClusterOptionsError(`the design ${name} cannot have the option simulated: all get the same seeds`);
+  const { links = [], faults: own, sites, ...given } = design;
+  const cluster = { ...(given.controlPlane ? {} : { masters: 3 }), nodes: 0, ...checkAgainstTable(given) };
+  const regions = placeDesign(options.regions, memberNames(mastersOf(cluster).length, cluster.nodes), sites);
+  if (typeof regions === 'string') throw new ClusterOptionsError(regions);
+  const known = regionNames(regions);
+  const faults = [options.faults, own].filter((plan) => plan !== undefined);
+  for (const { path, name: site, isSite } of faults.flatMap((plan) => namedTargets(parseFaultPlan(plan)))) {
+    if (isSite && !known.includes(site))
+      throw new FaultPlanError(path, `a site among the regions [${known.join(', ')}]`, site);
+  }
+  const clients = clientsIn(known.length === 0 ? [onlyRegion] : known, options.clients);
+  const { workload, rate = 10, timeoutMs = 2_000, seconds = 10 } = options;
+  const load = { workload, clients, rate, timeoutMs, lastedMs: seconds * 1_000 };
+  return { design: name, cluster, regions, links, faults, ...load };
+}
+
+/** Returns the region of each client. */
+function clientsIn(known: readonly string[], given: DesignOptions['clients']): readonly string[] {
+  const counts = given === undefined ? known.map((region) => [region, 10] as const) : Object.entries(given);
+  if (counts.length === 0) throw new ClusterOptionsError('clients must name at least one region');
+  return counts.flatMap(([region, length]) => {
+    if (known.includes(region)) return Array.from({ length }, () => region);
+    throw new ClusterOptionsError(`clients names the region ${region}; there is ${known.join(', ')}`);
+  });
+}

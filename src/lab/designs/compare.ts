@@ -1,0 +1,30 @@
+/** `compare`: failovers of two set-ups, or any number of designs under one load. */
+
+import { ClusterOptionsError } from '../../cluster/options/options-error.ts';
+import { checkArguments } from '../common/argument-checks.ts';
+import { compareDesigns } from './compare-designs.ts';
+import type { FailoverReport } from './core/failover-report.ts';
+import type { DesignReport } from './core/report.ts';
+import { measureSetups } from './measure-failover.ts';
+import type { ComparisonOptions, Design, DesignOptions, Setup } from './options.ts';
+import { comparisonOptions, validSetup } from './options.ts';
+
+/**
+ * Makes the leading master fail in two set-ups. Simulated set-ups with the same seed get the same random numbers.
+ * @example console.log((await compare({ three: { masters: 3 }, five: { masters: 5 } })).toText());
+ */
+export function compare(one: Setup, other: Setup, options?: ComparisonOptions): Promise<FailoverReport>;
+/** Measures simulated clusters under the same load and the same faults, by name. See docs/guides/compare-designs.md. */
+export function compare(designs: Readonly<Record<string, Design>>, options?: DesignOptions): Promise<DesignReport>;
+export async function compare(
+  first: Setup | Readonly<Record<string, Design>>,
+  second: Setup | DesignOptions = {},
+  options: ComparisonOptions = {},
+): Promise<FailoverReport | DesignReport> {
+  if (typeof first?.name !== 'string') return compareDesigns(first as Record<string, Design>, second as DesignOptions);
+  checkArguments({ one: [first, validSetup], other: [second, validSetup], options: [options, comparisonOptions] });
+  const setups = [first, second] as Setup[];
+  if (setups.every(({ name }) => name === first.name))
+    throw new ClusterOptionsError(`two set-ups need different names; both are called ${first.name}`);
+  return measureSetups(setups, options);
+}

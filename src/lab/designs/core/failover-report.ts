@@ -1,0 +1,175 @@
+/** The results of many failovers: distributions for each phase, as values, text, CSV, JSON, or an HTML page. */
+
+import { groupBy } from '../../common/core/collections.ts';
+import {
+  type Column,
+  csvQuoted,
+  csvText,
+  durationText,
+  profileNote,
+  tableOf,
+  tableText,
+} from '../../reports/core/format.ts';
+import { escapeHtml, htmlPage, htmlTable, type Pictures } from '../../reports/core/html.ts';
+import { type Distribution, distributionOf } from '../../reports/core/statistics.ts';
+import {
+  type FailoverFault,
+  type FailoverPhase,
+  type FailoverRound,
+  type FailoverSetup,
+  failoverPhaseNames,
+  failoverPhases,
+  failoverRoles,
+  roleOf,
+  roundsOf,
+  windowOf,
+} from './failover-round.ts';
+
+/** The times of one phase for one set-up and one fault, from the rounds in which its role had to move. */
+export interface FailoverRow extends Pick<FailoverRound, 'setup' | 'fault'> {
+  readonly phase: FailoverPhase;
+  /** Milliseconds since the fault. Null if the phase never ended within the limit. */
+  readonly times: Distribution | null;
+  /** The number of rounds in which the phase did not end within the limit. */
+  readonly missing: number;
+}
+
+/** The requests to a Service in all rounds with one set-up and one fault. */
+export type TrafficRow = Pick<FailoverRound, 'setup' | 'fault'> & FailoverRound['traffic'];
+
+/** The rounds with one set-up and one fault. */
+interface Series extends FailoverSetup, Pick<FailoverRound, 'fault'> {
+  readonly rounds: readonly FailoverRound[];
+}
+
+const faultTitles: Readonly<Record<FailoverFault, string>> = {
+  kill: 'The leading master is killed',
+  pause: 'The leading master is paused',
+  partition: 'The leading master is disconnected from the others',
+};
+
+export class FailoverReport {
+  readonly setups: readonly FailoverSetup[];
+  readonly rounds: readonly FailoverRound[];
+  readonly #pictures: Pictures;
+
+  /** The name of a picture is a fault and a set-up, such as `kill 3 masters`. */
+  constructor(setups: readonly FailoverSetup[], rounds: readonly FailoverRound[], pictures: Pictures = new Map()) {
+    this.setups = setups;
+    this.rounds = rounds;
+    this.#pictures = pictures;
+  }
+
+  /** Returns the rows by fault, then set-up, then phase, in the order of measurement. */
+  rows(): readonly FailoverRow[] {
+    return this.#series().flatMap((series) => failoverPhaseNames.map((phase) => rowOf(series, phase)));
+  }
+
+  /** Returns the results of the requests to a Service. */
+  traffic(): readonly TrafficRow[] {
+    return this.#series().map(trafficOf);
+  }
+
+  /** Returns a table for people: medians, with p99 in brackets. */
+  toText(): string {
+    const timesText = ({ times }: FailoverRow): string =>
+      times === null ? '-' : `${times.median.toFixed(0)} (${times.p99.toFixed(0)})`;
+    const table = tableOf(this.#series(), [
+      ['Fault', ({ fault }) => fault],
+      ['Setup', ({ name }) => name],
+      ...failoverPhaseNames.map((phase): Column<Series> => [phase, (series) => timesText(rowOf(series, phase))]),
+      ['Moved', ({ rounds }) => failoverRoles.map((role) => roundsOf(role, rounds).length).join('/')],
+      ['Requests lost', (series) => `${trafficOf(series).failed} of ${trafficOf(series).sent}`],
+    ]);
+    const legend = [
+      'Milliseconds from the fault to each phase: median (p99)',
+      'MOVED counts the rounds in which store/controllers/scheduler had to move. Each phase is from those of its role.',
+      this.#profileNote(),
+    ];
+    return `${legend.join('\n')}\n\n${tableText(table)}`;
+  }
+
+  /** Returns one line for each round. */
+  toCsv(): string {
+    const head = ['setup', 'fault', 'round', ...failoverPhaseNames.map((name) => `${name}_ms`)];
+    const lines = this.rounds.map(({ setup, fault, round, moved, phases, traffic: { sent, failed, longestGapMs } }) => {
+      const name = /[",\r\n]/.test(setup) ? csvQuoted(setup) : setup;
+      const { profile } = this.setups.find((each) => each.name === setup) ?? {};
+      const rest = [sent, failed, longestGapMs, moved?.join(' '), profile];
+      return [name, fault, round, ...failoverPhaseNames.map((phase) => phases[phase]), ...rest];
+    });
+    return csvText([[...head, 'requests', 'requests_failed', 'longest_gap_ms', 'moved', 'profile'], ...lines]);
+  }
+
+  /** Returns an HTML page with the picture of each first round, which needs no other file. */
+  toHtml(): string {
+    const byFault = groupBy(this.#series(), ({ fault }) => fault);
+    const traffic = tableOf(this.traffic(), [
+      ['Fault', ({ fault }) => faultTitles[fault]],
+      ['Set-up', ({ setup }) => setup],
+      ['Sent', ({ sent }) => String(sent)],
+      ['Failed', ({ failed }) => String(failed)],
+      ['Longest time without an answer', ({ longestGapMs }) => durationText(longestGapMs)],
+    ]);
+    return htmlPage(
+      'Failovers of the leading master',
+      `<p class="note">Time from the fault to the end of each phase. The expected times follow from the configured timings. Each phase is from the rounds in which the lost master led its role: the store, the controllers or the scheduler. ${this.#profileNote()}</p>
+${Array.from(byFault, ([fault, all]) => faultSection(fault, all, this.#pictures)).join('\n')}
+<h2>Requests to a Service during the failovers</h2>
+${htmlTable(traffic)}`,
+    );
+  }
+
+  toJSON(): object {
+    return { setups: this.setups, rows: this.rows(), traffic: this.traffic(), rounds: this.rounds };
+  }
+
+  #profileNote(): string {
+    return profileNote(this.setups.map(({ profile }) => profile));
+  }
+
+  #series(): readonly Series[] {
+    return [...groupBy(this.rounds, ({ fault }) => fault)]
+      .flatMap(([fault, all]) =>
+        this.setups.map((setup) => ({ fault, rounds: all.filter((round) => round.setup === setup.name), ...setup })),
+      )
+      .filter(({ rounds }) => rounds.length > 0);
+  }
+}
+
+function rowOf({ name: setup, fault, rounds: all }: Series, phase: FailoverPhase): FailoverRow {
+  const rounds = roundsOf(roleOf(phase), all);
+  const times = rounds.flatMap(({ phases }) => phases[phase] ?? []);
+  return { setup, fault, phase, times: distributionOf(times), missing: rounds.length - times.length };
+}
+
+function trafficOf({ name: setup, fault, rounds }: Series): TrafficRow {
+  const sumOf = (field: 'sent' | 'failed'): number => rounds.reduce((sum, { traffic }) => sum + traffic[field], 0);
+  const longestGapMs = Math.max(...rounds.map(({ traffic }) => traffic.longestGapMs));
+  return { setup, fault, sent: sumOf('sent'), failed: sumOf('failed'), longestGapMs };
+}
+
+function faultSection(fault: FailoverFault, all: readonly Series[], pictures: Pictures): string {
+  const rows = failoverPhaseNames.flatMap((phase) =>
+    all.map((series, index) => {
+      const { times, missing } = rowOf(series, phase);
+      const due = windowOf(phase, fault, series.timings, series.profile);
+      const expected = due[1] === 0 ? 'at once' : [...new Set(due)].map(durationText).join(' to ');
+      return [
+        index === 0 ? failoverPhases[phase] : '',
+        series.name,
+        String((times?.count ?? 0) + missing),
+        ...(['median', 'p90', 'p99', 'max'] as const).map((name) => (times === null ? '-' : durationText(times[name]))),
+        series.isLone ? '' : expected,
+        times === null || missing === 0 ? '' : String(missing),
+      ];
+    }),
+  );
+  const firstRounds = all.map(({ name }) => {
+    const picture = pictures.get(`${fault} ${name}`);
+    return picture === undefined ? '' : `<h3>The first round of ${escapeHtml(name)}</h3>\n${picture}`;
+  });
+  return `<h2>${faultTitles[fault]}</h2>
+${htmlTable([['Until', 'Set-up', 'Rounds', 'Median', 'p90', 'p99', 'Longest', 'Expected', 'Did not happen'], ...rows])}
+${firstRounds.join('\n')}`;
+}

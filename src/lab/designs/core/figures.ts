@@ -1,0 +1,76 @@
+/**
+ * The figures of a design. Each one is the median over all seeds, with a margin for other seeds. Two designs whose
+ * ranges overlap may be equal.
+ */
+
+import { quantile } from '../../reports/core/statistics.ts';
+import { type DesignRun, type MasterSite } from './run.ts';
+
+export interface Figure {
+  /** The median over all seeds. */
+  readonly median: number;
+  /** How far other seeds can move the median. Null if there was only one seed. */
+  readonly margin: number | null;
+}
+
+/** With few seeds, the largest known difference is probably not the largest one. */
+const unseenSeeds = 6;
+
+export interface LatencyFigures {
+  readonly p50: Figure;
+  readonly p99: Figure;
+}
+
+/** A row of the table. All times are milliseconds. */
+export interface DesignRow {
+  readonly design: string;
+  readonly profile?: string;
+  /** The latency of successful operations, by the region of the clients. Null if none succeeded in some run. */
+  readonly latency: Readonly<Record<string, LatencyFigures | null>>;
+  readonly withoutService: Figure & { readonly worst: number };
+  readonly messagesPerWrite: Figure;
+  /** The number of killed masters with which writes still succeeded, with every seed. */
+  readonly survives: number;
+  /** The operations that failed, and those of them that may have had an effect. */
+  readonly failed: Figure;
+  readonly unclear: Figure;
+  readonly needlessElections: Figure;
+  /** The number of runs in whose end no write succeeded, although all masters ran. */
+  readonly unusableRuns: number;
+  /** Empty without regions. */
+  readonly sites: readonly MasterSite[];
+}
+
+/** Returns the figure for the values of all seeds. */
+export function figureOf(values: readonly number[]): Figure {
+  const median = quantile(values, 0.5);
+  if (values.length < 2) return { median, margin: null };
+  const largest = Math.max(...values.map((value) => Math.abs(value - median)));
+  return { median, margin: largest * (1 + unseenSeeds / values.length) };
+}
+
+/** Returns the row of one design. There must be at least one run. */
+export function rowOf(design: string, runs: readonly DesignRun[]): DesignRow {
+  const regions = Object.keys(runs[0]?.operations ?? {});
+  const gaps = runs.map(({ withoutServiceMs }) => withoutServiceMs);
+  return {
+    design,
+    profile: runs[0]?.profile ?? 'fast',
+    latency: Object.fromEntries(regions.map((region) => [region, latencyOf(runs, region)])),
+    withoutService: { ...figureOf(gaps), worst: Math.max(...gaps) },
+    messagesPerWrite: figureOf(runs.map(({ messagesPerWrite }) => messagesPerWrite)),
+    survives: Math.min(...runs.map(({ survives }) => survives)),
+    failed: figureOf(runs.map(({ failed }) => failed)),
+    unclear: figureOf(runs.map(({ failures = [] }) => failures.filter(({ isUnclear }) => isUnclear).length)),
+    needlessElections: figureOf(runs.map(({ needlessElections = 0 }) => needlessElections)),
+    unusableRuns: runs.filter(({ isUnusable }) => isUnusable === true).length,
+    sites: runs[0]?.sites ?? [],
+  };
+}
+
+function latencyOf(runs: readonly DesignRun[], region: string): LatencyFigures | null {
+  const times = runs.map(({ operations }) => (operations[region] ?? []).map(({ ms }) => ms));
+  if (times.some((own) => own.length === 0)) return null;
+  const at = (share: number): Figure => figureOf(times.map((own) => quantile(own, share)));
+  return { p50: at(0.5), p99: at(0.99) };
+}

@@ -1,0 +1,59 @@
+/** The table of designs, for the text and the page. */
+import { type Column, countText, profileNote, secondsText, type Table, tableOf } from '../../reports/core/format.ts';
+import type { DesignRow, Figure, LatencyFigures } from './figures.ts';
+import { type DesignRun } from './run.ts';
+
+/** With fewer runs, all of them can have had the same luck, such as the same leader after a fault. */
+const certainSeeds = 10;
+
+export function designsTable(rows: readonly DesignRow[]): Table {
+  const latencies = Object.keys(rows[0]?.latency ?? {}).map((region): Column<DesignRow> => {
+    return [`Latency in ${region}`, ({ latency }) => latencyText(latency[region] ?? null)];
+  });
+  const ofProfile: Column<DesignRow> = ['Profile', ({ profile = '' }) => profile];
+  const ofSites: readonly Column<DesignRow>[] = [
+    ['Masters in', ({ sites }) => sites.map(({ name, masters }) => `${name} ${masters}`).join(', ')],
+    [
+      'Sites that may fail',
+      ({ sites }) => sites.flatMap((site) => (site.mayFail ? site.name : [])).join(' or ') || 'none',
+    ],
+  ];
+  return tableOf(rows, [
+    ['Design', ({ design }) => design],
+    ...(new Set(rows.map(({ profile }) => profile)).size > 1 ? [ofProfile] : []),
+    ...latencies,
+    ['Without service', ({ withoutService }) => `${figureText(withoutService, 2, 1_000)} s`],
+    ['Worst', ({ withoutService }) => secondsText(withoutService.worst, 2)],
+    ['Messages a write', ({ messagesPerWrite }) => figureText(messagesPerWrite)],
+    ['Still writes with', survivalText],
+    ['Failed (unclear)', ({ failed, unclear }) => `${failed.median.toFixed(0)} (${unclear.median.toFixed(0)})`],
+    ['Needless elections', ({ needlessElections }) => figureText(needlessElections, 0)],
+    ...(rows.some(({ sites }) => sites.length > 0) ? ofSites : []),
+  ]);
+}
+
+/** Explains the figures and their margins. */
+export function tableLegend(runs: readonly DesignRun[]): string {
+  const seeds = new Set(runs.map(({ seed }) => seed)).size;
+  const profiles = profileNote(runs.map(({ profile }) => profile));
+  const figures = `${profiles}\nLatency of operations: p50 / p99 in milliseconds, the median of ${countText(seeds, 'run')}.`;
+  if (seeds < 2) return `${figures}\nOne run does not show how much is chance. Use more seeds to compare designs.`;
+  const doubt = seeds < certainSeeds ? ` With fewer than ${certainSeeds} runs, others may be equal, too.` : '';
+  return `${figures}\nThe number after ± is how far other seeds can move the figure. Designs whose ranges overlap may be equal.${doubt}`;
+}
+
+function survivalText({ survives, unusableRuns }: DesignRow): string {
+  if (unusableRuns > 0) return `no leader in ${countText(unusableRuns, 'run')}`;
+  return survives === 0 ? 'no master down' : `${countText(survives, 'master')} down`;
+}
+
+function latencyText(figures: LatencyFigures | null): string {
+  return figures === null ? '-' : `${figureText(figures.p50)} / ${figureText(figures.p99)}`;
+}
+
+/** The margin is rounded up, because a smaller one would promise too much. */
+function figureText({ median, margin }: Figure, digits = median < 20 ? 1 : 0, unit = 1): string {
+  const text = (median / unit).toFixed(digits);
+  const step = 10 ** digits;
+  return margin === null ? text : `${text} ±${(Math.ceil((margin / unit) * step) / step).toFixed(digits)}`;
+}

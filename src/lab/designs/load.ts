@@ -1,0 +1,83 @@
+/** The clients of a design. They know nothing of its faults. */
+
+import { Random } from '../../base/random.ts';
+import type { ApiClient } from '../../cluster/api/api-client.ts';
+import { buildRequest } from '../../cluster/api/build-request.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { NewObject } from '../../kubernetes/api/kubernetes-object.ts';
+import { findKindOf } from '../../kubernetes/client/find-kind.ts';
+import { builtInRegistry } from '../../kubernetes/kinds/registry.ts';
+import { memberOf } from '../../runtime/actor/address.ts';
+import { type Attempt, attempt } from '../common/attempt.ts';
+import { runClient } from '../stress/clients.ts';
+import type { OwnWorkload } from '../stress/workloads/own.ts';
+import { delayBetween, type Regions } from './core/regions.ts';
+import { type DesignRun, type FailedOperation, missedOperations, type Operation } from './core/run.ts';
+
+export interface Load extends Pick<DesignRun, 'seed' | 'lastedMs'> {
+  readonly regions: Regions;
+  readonly workload: OwnWorkload | undefined;
+  /** The region of each client. */
+  readonly clients: readonly string[];
+  /** Operations a second of each client. */
+  readonly rate: number;
+  readonly timeoutMs: number;
+}
+
+const note = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { generateName: 'load-' } };
+
+/** Creates an object of a built-in kind, in one attempt. */
+export function createOnce(api: ApiClient, body: NewObject, timeoutMs: number): Promise<unknown> {
+  const info = findKindOf(builtInRegistry(), body);
+  return api.requestOnce(buildRequest('create', info, {}, { body }), timeoutMs);
+}
+
+/**
+ * Runs the clients until the time is over and all have their answers. Each uses the nearest master that answers, and
+ * its messages travel as long as those between the regions. Rejects with an error that no cluster causes.
+ *
+ * The default load keeps its rate, whether answers come or not. A workload does one operation after another, so the
+ * operations that an outage keeps it from count as failed. Otherwise the longest waits would give the fewest failures.
+ */
+export async function runLoad(
+  whole: Cluster,
+  load: Load,
+  signal: AbortSignal,
+): Promise<Required<Pick<DesignRun, 'operations' | 'failures'>>> {
+  const { clients, regions, seed, lastedMs, rate, timeoutMs, workload } = load;
+  const startMs = whole.nowMs();
+  const source = new Random(seed, 'clients');
+  const operations = Object.fromEntries(clients.map((region): [string, Operation[]] => [region, []]));
+  const failures: FailedOperation[] = [];
+  const pace = { endMs: startMs + lastedMs, rate: rate * clients.length };
+  const measure = async (region: string, run: () => Promise<unknown>): Promise<Attempt<unknown>> => {
+    const beganMs = whole.nowMs();
+    const outcome = await attempt(run);
+    if (outcome.type === 'failed') throw outcome.error;
+    const operation = { atMs: beganMs - startMs, ms: whole.nowMs() - beganMs };
+    if (outcome.type === 'done') operations[region]?.push(operation);
+    else failures.push({ ...operation, isUnclear: outcome.type === 'unclear' });
+    if (workload !== undefined)
+      for (const missed of missedOperations(operation, outcome.type === 'done', load)) failures.push(missed);
+    return outcome;
+  };
+  const work = async (region: string, client: number): Promise<void> => {
+    const delayMs = (path: string): number => delayBetween(regions, region, memberOf(path));
+    const { cluster, close } = whole.inspection.openClient({ place: { delayMs, number: client, timeoutMs } });
+    const random = source.fork(`client ${client}`);
+    const writes: Promise<unknown>[] = [];
+    const operate = async (): Promise<Pick<Attempt<unknown>, 'type'>> => {
+      if (workload)
+        return measure(region, () => workload({ cluster, client, random, signal, record: (_call, run) => run() }));
+      const write = measure(region, () => createOnce(cluster.api, note, timeoutMs));
+      writes.push(write);
+      if (rate === Infinity) await write;
+      return { type: 'done' };
+    };
+    await runClient(cluster, operate, pace, { client, clients: clients.length })
+      .then(() => Promise.all(writes))
+      .finally(close);
+  };
+  await Promise.all(clients.map(work));
+  return { operations, failures };
+}

@@ -1,0 +1,120 @@
+/** Measures one design with one seed: writes under load while faults happen, messages, and how many masters can die. */
+
+import { filter } from 'rxjs';
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { FaultPlan } from '../../cluster/faults/core/plan.ts';
+import type { FaultReport } from '../../cluster/faults/core/report.ts';
+import { storePath } from '../../cluster/topology/names.ts';
+import { pictureOnPage, RunRecorder } from '../../dashboard/run-recorder.ts';
+import { attempt, poll } from '../common/attempt.ts';
+import { handOver } from '../common/hand-over.ts';
+import { isStore } from '../replay/core/places.ts';
+import { type DesignFault, type DesignRun, gapsOf, masterSites, needlessElections } from './core/run.ts';
+import { type Layout, placeMembers } from './layout.ts';
+import { type Load, runLoad } from './load.ts';
+
+const retryMs = 20;
+const leadMs = 30_000;
+/** The writes and the time without writes for which messages are counted. */
+const countedWrites = 20;
+const idleMs = 1_000;
+/** How long writes are tried after a master was killed. Far masters need several seconds for an election. */
+const survivalMs = 15_000;
+
+export interface DesignTask extends Layout, Load, Pick<DesignRun, 'design'> {
+  readonly faults: readonly FaultPlan[];
+  readonly isDrawn: boolean;
+}
+
+export interface Measurement {
+  readonly run: DesignRun;
+  /** The HTML of the time of the load, if it was to be drawn. */
+  readonly picture: string | null;
+}
+
+/** The cluster must have just started. Its masters are killed at the end. */
+export async function measureDesign(cluster: Cluster, task: DesignTask): Promise<Measurement> {
+  const { design, seed, lastedMs } = task;
+  const { roster, options } = cluster.inspection;
+  const [first = ''] = roster.voters();
+  // The place of the leader decides how long writes take.
+  if (!(await poll(cluster, () => handOver(cluster, first), Boolean, leadMs, 10 * retryMs)))
+    throw new Error(`${first} did not become the leader within ${leadMs / 1_000} s`);
+  // With slow links, each write would also have a share of the heartbeats.
+  const messagesPerWrite = await countMessages(cluster, first);
+  const statuses = await cluster.storeStatuses();
+  const voters = statuses.filter(({ id, membership }) => membership.voters.includes(id)).map(({ name }) => name);
+  const sites = masterSites(task.regions, cluster.masters(), voters, roster.withPart('apiserver'));
+  const electedMs: number[] = [];
+  const elections = cluster.storeLeader$
+    .pipe(filter(({ term }) => statuses.every((status) => term > status.term)))
+    .subscribe(() => electedMs.push(cluster.nowMs() - startMs));
+  await placeMembers(cluster, task);
+  const recorder = task.isDrawn ? new RunRecorder(cluster.inspection) : null;
+  const over = new AbortController();
+  const startMs = cluster.nowMs();
+  const failing = task.faults.map((plan) => cluster.faults.run(plan, { signal: over.signal }));
+  // A wrong plan is refused at once, and its error must not wait for the end of the load.
+  const refused = Promise.all(failing).then(() => new Promise<never>(() => {}));
+  const { operations, failures } = await Promise.race([runLoad(cluster, task, over.signal), refused]);
+  recorder?.close();
+  over.abort();
+  elections.unsubscribe();
+  const faults = (await Promise.all(failing)).flatMap((report) => faultsOf(report, startMs));
+  // A design can be unable to keep a leader on its links. That is a result.
+  const isUnusable = (await attempt(() => cluster.ready())).type !== 'done' && !(await canWrite(cluster));
+  // The masters that die could also be those with the API servers.
+  const survives = isUnusable ? 0 : Math.min(await killOneByOne(cluster), roster.withPart('apiserver').length - 1);
+  const withoutServiceMs = gapsOf({ operations, lastedMs }).reduce((most, [from, to]) => Math.max(most, to - from), 0);
+  const load = { lastedMs, operations, failed: failures.length, failures, withoutServiceMs };
+  const counts = { messagesPerWrite, survives, needlessElections: needlessElections(electedMs, faults) };
+  const run = { design, seed, profile: options.profile, ...load, ...counts, isUnusable, sites, faults };
+  return { run, picture: recorder && pictureOnPage(recorder.recording()) };
+}
+
+/** Resolves with the number of messages between stores for each write, without those that are always sent. */
+async function countMessages(cluster: Cluster, leader: string): Promise<number> {
+  let count = 0;
+  const counting = cluster.messages$.subscribe(({ from, to }) => {
+    if (isStore(from) && isStore(to)) count += 1;
+  });
+  await cluster.sleep(idleMs);
+  const perMs = count / idleMs;
+  count = 0;
+  const startMs = cluster.nowMs();
+  for (let written = 0; written < countedWrites; written += 1) {
+    await cluster.store.put('lab/messages', String(written), { replica: storePath(leader) });
+  }
+  const extra = count - perMs * (cluster.nowMs() - startMs);
+  counting.unsubscribe();
+  return Math.max(0, extra / countedWrites);
+}
+
+/**
+ * Kills masters until writes fail, the leader first, then the others with a vote. Resolves with the number of killed
+ * masters with which writes succeeded.
+ */
+async function killOneByOne(cluster: Cluster): Promise<number> {
+  const all = cluster.masters().length;
+  for (let killed = 0; killed < all; killed += 1) {
+    const statuses = await cluster.storeStatuses();
+    const voters = statuses.filter(({ id, membership }) => membership.voters.includes(id));
+    const victim = voters.find(({ role }) => role === 'leader') ?? voters[0] ?? statuses[0];
+    if (victim === undefined) return killed;
+    await cluster.kill(victim.name);
+    if (!(await canWrite(cluster))) return killed;
+  }
+  return all;
+}
+
+function canWrite(cluster: Cluster): Promise<boolean> {
+  const write = async (): Promise<boolean> =>
+    (await attempt(() => cluster.store.put('lab/survives', 'x'))).type === 'done';
+  return poll(cluster, write, Boolean, survivalMs, retryMs);
+}
+
+function faultsOf({ faults }: FaultReport, startMs: number): readonly DesignFault[] {
+  return faults.flatMap(({ fault, targets, fromMs, untilMs, prevented }) =>
+    prevented === null ? [{ fault, targets, fromMs: fromMs - startMs, untilMs: untilMs - startMs }] : [],
+  );
+}

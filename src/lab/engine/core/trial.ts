@@ -1,0 +1,62 @@
+/** A trial is one run of an experiment: a seed, a cluster, a subject and a fault plan. */
+
+import type { FaultPlan, FaultStep } from '../../../cluster/faults/core/plan.ts';
+import type { MessageChange } from './message-change.ts';
+
+/** A fault of the subject at one of its requests, as its report names it: `crash after request 3`. */
+export interface RequestFault {
+  readonly request: string;
+}
+
+/** A fault of the cluster, of one message, or of the subject. */
+export type TrialStep = FaultStep | MessageChange | RequestFault;
+
+export interface Trial {
+  /** The seed of the simulation and of the plan. Null for a cluster on real threads. */
+  readonly seed: number | null;
+  readonly subject: 'workloads' | 'controller' | 'program';
+  /** The file with further options, because they contain functions. Null if there is none. */
+  readonly module: string | null;
+  /** The name of the test of Vitest that has these options instead of a module. */
+  readonly inline?: string;
+  /**
+   * The options of the cluster and of the subject. They take precedence over those of the module. Only a trial without
+   * functions here can run on another thread, or be written to a file.
+   */
+  readonly options: Readonly<Record<string, unknown>>;
+  /** The fault plan. Its faults happen in addition to those of the options. */
+  readonly steps: readonly TrialStep[];
+  /** The times that replace the message numbers of steps, because an earlier change has given messages new numbers. */
+  readonly moments?: readonly (readonly [message: number, atMs: number])[];
+}
+
+/** The option `layers` of a trial: the whole cluster of its test, only the store, or only one replica of the store. */
+export const layerNames = ['all', 'store', 'replica'] as const;
+export type Layers = (typeof layerNames)[number];
+
+/** Returns the trial on the whole cluster if its run has shown that it needs one, and else the same trial. */
+export function withNeededLayers(trial: Trial, { needsAllLayers }: { readonly needsAllLayers?: boolean }): Trial {
+  const isEnough = needsAllLayers !== true || trial.options['layers'] === 'all';
+  return isEnough ? trial : { ...trial, options: { ...trial.options, layers: 'all' } };
+}
+
+/** A trial without its subject. */
+export type TrialPlan = Pick<Trial, 'seed' | 'steps' | 'moments'>;
+
+/** Returns the faults of the cluster, or null if there are none. */
+export function clusterFaults({ seed, steps }: TrialPlan): FaultPlan | null {
+  const faults = steps.filter((step): step is FaultStep => !isMessageChange(step) && !('request' in step));
+  return faults.length === 0 ? null : { seed: seed ?? 1, steps: faults };
+}
+
+export function messageChanges({ steps }: Pick<Trial, 'steps'>): readonly MessageChange[] {
+  return steps.filter(isMessageChange);
+}
+
+export function requestFaults({ steps }: Pick<Trial, 'steps'>): readonly string[] {
+  return steps.flatMap((step) => ('request' in step ? [step.request] : []));
+}
+
+function isMessageChange(step: TrialStep): step is MessageChange {
+  return 'lose' in step || 'late' in step || 'first' in step;
+}

@@ -1,0 +1,66 @@
+/** The violations in a verdict, each with its time and the names that lead to its messages. */
+
+import { namesInText } from '../../stress/core/names.ts';
+import type { SourceLine } from '../../stress/core/source-line.ts';
+import type { Finding, StressVerdict, Stuck } from '../../stress/core/verdict.ts';
+import type { Trial } from './trial.ts';
+
+export interface RunViolation {
+  /** The violated claim, such as `cluster: nobody has two seats`. */
+  readonly claim: string;
+  readonly text: string;
+  /** In the time of the cluster. Null if the violation was only found at the end. */
+  readonly atMs: number | null;
+  /** The keys, objects and values that the violation names. */
+  readonly names: readonly string[];
+  /** The number of the message that is wrong. Absent if the violation is not about one. */
+  readonly message?: number;
+  /** The line of the user that has thrown the error, or has made the claim. */
+  readonly source?: SourceLine | undefined;
+  /** Absent unless the violation is that something has not happened. */
+  readonly stuck?: Stuck;
+}
+
+/** Returns the violations in order. Those that were only found at the end come last. */
+export function violationsOf({ findings }: Pick<StressVerdict, 'findings'>): readonly RunViolation[] {
+  const violated = findings.filter(({ outcome }) => outcome === 'violated');
+  return violated.flatMap(ofFinding).toSorted((left, right) => (left.atMs ?? Infinity) - (right.atMs ?? Infinity) || 0);
+}
+
+/** Returns the claims that could not be decided, except those that only say that a workload was not tested. */
+export function undecidedOf({ findings }: Pick<StressVerdict, 'findings'>): readonly RunViolation[] {
+  return findings.filter((finding) => finding.outcome === 'unknown' && !isUntested(finding)).flatMap(ofFinding);
+}
+
+/** Faults can leave a workload no time for its work. Other runs of a search can make up for that. */
+export function isUntested({ claim }: Finding): boolean {
+  return claim === 'it was tested' || claim === 'it was served most of the time';
+}
+
+function ofFinding({ about, claim, details, seen = [] }: Finding): readonly RunViolation[] {
+  const named = { claim: `${about}: ${claim}` };
+  if (seen.length === 0) {
+    const text = details[0] ?? claim;
+    return [{ ...named, text, atMs: null, names: namesInText(text) }];
+  }
+  return seen.map((sight, index) => ({ ...named, text: details[index] ?? claim, ...sight }));
+}
+
+/** Returns whether a run has the same violation, perhaps at another time. */
+export function hasViolation(verdict: Pick<StressVerdict, 'findings'>, violation: RunViolation): boolean {
+  return violationsOf(verdict).some(
+    ({ claim, names }) =>
+      kindOfClaim(claim) === kindOfClaim(violation.claim) &&
+      (violation.names.length === 0 || names.some((name) => violation.names.includes(name))),
+  );
+}
+
+/** Failures of one kind count as one. The claim of a controller names its faults, so the error of its check decides. */
+export function kindOfFailure({ subject }: Trial, { claim, text, source }: RunViolation): string {
+  return [kindOfClaim(subject === 'workloads' ? claim : text), source?.file, source?.line].join();
+}
+
+/** Returns a claim without its figures, such as `registers: # operations are linearizable`. */
+function kindOfClaim(claim: string): string {
+  return claim.replace(/\d+/g, '#');
+}

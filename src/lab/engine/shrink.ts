@@ -1,0 +1,38 @@
+/** Finds the smallest fault plan that still causes a failure. */
+
+import { callback } from '../../base/argument-checks.ts';
+import { parseFaultPlan } from '../../cluster/faults/core/parse-plan.ts';
+import type { FaultPlan } from '../../cluster/faults/core/plan.ts';
+import { FaultPlanError } from '../../cluster/faults/core/plan-error.ts';
+import { checkArguments } from '../common/argument-checks.ts';
+import { reduce } from './reduce.ts';
+
+/**
+ * Resolves with a plan that fails, but no longer fails if any step is removed or any of its times is halved. `fails`
+ * tries a plan. It must always use the same conditions, such as a simulated cluster with one seed. Rejects with
+ * RangeError if the plan itself does not fail.
+ * @example
+ * await shrink(plan, async (faults) => !(await stress({ module: 'seats.mjs', simulated: { seed }, faults })).ok);
+ */
+export async function shrink(
+  plan: FaultPlan,
+  fails: (plan: FaultPlan) => boolean | Promise<boolean>,
+): Promise<FaultPlan> {
+  checkArguments({ fails: [fails, callback] });
+  parseFaultPlan(plan);
+  if (!(await fails(plan))) throw new RangeError('this plan does not fail, so there is no smaller plan that fails');
+  const failsWith = (steps: FaultPlan['steps']): boolean | Promise<boolean> =>
+    isPlan({ ...plan, steps }) && fails({ ...plan, steps });
+  return { ...plan, steps: await reduce(plan.steps, failsWith) };
+}
+
+/** A plan needs a step, and a removed step may have been named by another one. */
+function isPlan(plan: FaultPlan): boolean {
+  try {
+    parseFaultPlan(plan);
+    return true;
+  } catch (error: unknown) {
+    if (error instanceof FaultPlanError) return false;
+    throw error;
+  }
+}

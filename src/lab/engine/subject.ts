@@ -1,0 +1,33 @@
+/** The subject of a trial is what it tests: workloads, a controller, a program, or the figures of a cluster. */
+
+import { Cluster } from '../../cluster/cluster.ts';
+import type { FaultPlan } from '../../cluster/faults/core/plan.ts';
+import type { ClusterOptions } from '../../cluster/options/options.ts';
+import type { RecordedRequests } from '../operators/core/crash-point.ts';
+import type { CrashRun } from '../operators/core/crash-report.ts';
+import type { StressVerdict } from '../stress/core/verdict.ts';
+
+export interface TrialSubject {
+  readonly cluster: ClusterOptions;
+  /** Works with a cluster that has just started, and resolves when the result is judged. */
+  run(cluster: Cluster, context: SubjectContext): Promise<SubjectResult>;
+}
+
+export interface SubjectContext {
+  /** The faults of the cluster, which begin when the subject does. */
+  readonly faults: FaultPlan | null;
+  /** Ends the run at once. Its result then says nothing. */
+  readonly signal: AbortSignal;
+  /** Takes what happens to the subject, for the story of the run. */
+  readonly tell: (about: string, text: string) => void;
+  /** Is told when the time for faults begins, and when it is over. */
+  readonly onFaultTime?: ((isOpen: boolean) => void) | undefined;
+}
+
+export interface SubjectResult {
+  readonly verdict: StressVerdict;
+  /** The test has used more than the store. The verdict then counts only if the trial had all layers. */
+  readonly needsAllLayers?: boolean;
+  /** What a controller did. Absent for other subjects. */
+  readonly controller?: { readonly run: CrashRun; readonly requests: RecordedRequests };
+}

@@ -1,0 +1,204 @@
+/**
+ * Records the coverage of a simulated run, and messages at which a fault could be injected. A coverage point is a kind
+ * of message that an actor sends, with the kind of input that it was handling and the state of the cluster.
+ */
+
+import { fnv1a } from '../../../base/hash.ts';
+import { type Mark } from '../../../base/marks.ts';
+import { Random } from '../../../base/random.ts';
+import type { FaultName } from '../../../cluster/faults/core/kinds.ts';
+import { memberOf } from '../../../runtime/actor/address.ts';
+import type { InputBody } from '../../../runtime/actor/input.ts';
+import { bodyTypeOf, operation } from '../../../runtime/host/envelope.ts';
+import type { Disturbance } from '../../../runtime/host/faults.ts';
+import type { SentMessage } from '../../../runtime/host/inspector.ts';
+import type { Message } from '../../../store/raft/message.ts';
+import { raftMessageOf } from '../../engine/core/flood.ts';
+import { Recorder } from '../../engine/core/recorder.ts';
+import { isSpawned } from '../../replay/core/places.ts';
+import { faultLabel, targetType } from './draw-faults.ts';
+import type { RareSituation } from './rare-situations.ts';
+import { rareInput, rareMessage } from './rare-situations.ts';
+
+export interface Coverage {
+  /** The number of messages. It stands for the CPU time, and is the same on every machine. */
+  readonly messages: number;
+  readonly points: readonly number[];
+  readonly rare: readonly RareSituation[];
+  /** The marks that were reached in the time for faults. */
+  readonly marks?: readonly Mark[];
+  /** The faults that happened; see `faultLabel`. */
+  readonly faults: readonly string[];
+  readonly injectionPoints: readonly InjectionPoint[];
+  /** The clients that can have faults of their own. */
+  readonly clients: readonly string[];
+  /** The actors that the test has spawned. */
+  readonly actors: readonly string[];
+}
+
+/** A message at which a fault can be injected. */
+export interface InjectionPoint {
+  readonly number: number;
+  /** Messages of one kind are alike, so one kind is not chosen more often because it has more messages. */
+  readonly kind: string;
+  /** The members and clients at both ends. */
+  readonly members: readonly string[];
+}
+
+/** What is known of an actor. Its path is taken apart only once, because it is in thousands of messages. */
+interface Actor {
+  readonly member: string;
+  readonly canHaveFaults: boolean;
+  /** Its role, such as `store` for `master-0/store`, and the hash of the role. */
+  readonly part: string;
+  readonly hash: number;
+  /** The hash of the kind of its last input. */
+  input: number;
+}
+
+/** The number of injection points that are kept for each kind of message. */
+const keptMax = 4;
+/** After this time, an election does not count as recent any more. */
+const recentMs = 300;
+
+export class CoverageRecorder extends Recorder {
+  readonly #random: Random;
+  readonly #points = new Set<number>();
+  readonly #rare = new Set<RareSituation>();
+  readonly #marks = new Set<Mark>();
+  readonly #faults = new Set<string>();
+  readonly #clients = new Set<string>();
+  readonly #injectionPoints = new Map<string, { seen: number; readonly kept: InjectionPoint[] }>();
+  readonly #actors = new Map<string, Actor>();
+  #term = 0;
+  #electedMs = 0;
+  /** The number of members that are killed or paused. */
+  #down = 0;
+  #messages = 0;
+  #lastMark = 0;
+  #isFaultTime = true;
+
+  /** `random` chooses the injection points. */
+  constructor(random: Random) {
+    super();
+    this.#random = random;
+  }
+
+  /** `actors` are those that the test has spawned. */
+  coverage(actors: readonly string[]): Coverage {
+    // Some threads of the cluster have names like those of actors. A fault of them would never begin.
+    const isTarget = (member: string): boolean => targetType(member) !== 'actor' || actors.includes(member);
+    const kept = [...this.#injectionPoints.values()].flatMap((points) => points.kept);
+    return {
+      actors,
+      messages: this.#messages,
+      points: [...this.#points],
+      rare: [...this.#rare],
+      marks: [...this.#marks],
+      faults: [...this.#faults],
+      injectionPoints: kept.map((point) => ({ ...point, members: point.members.filter(isTarget) })),
+      clients: [...this.#clients],
+    };
+  }
+
+  /** Must be called with each event of the cluster. */
+  happened(event: { readonly type: string; readonly fault?: unknown; readonly targets?: readonly string[] }): void {
+    const { type, fault, targets = [] } = event;
+    if (type === 'killed' || type === 'paused') this.#down += 1;
+    if (type === 'restarted' || type === 'resumed') this.#down = Math.max(0, this.#down - 1);
+    if (type === 'faultBegan') this.#faults.add(faultLabel(fault as FaultName, targetType(targets[0] ?? 'master-0')));
+  }
+
+  /** A fault at a message or a mark outside of this time would never begin, and its run would only repeat this one. */
+  setFaultTime(isOpen: boolean): void {
+    this.#isFaultTime = isOpen;
+    if (isOpen) for (const earlier of [this.#marks, this.#injectionPoints]) earlier.clear();
+  }
+
+  /** Must be called with each mark. Two marks in a row are a coverage point: recoveries that overlap hide bugs. */
+  reached(mark: Mark): void {
+    this.#rare.add(mark);
+    if (this.#isFaultTime) this.#marks.add(mark);
+    this.#points.add(mix(this.#lastMark, fnv1a(mark)));
+    this.#lastMark = fnv1a(mark);
+  }
+
+  override sends(message: SentMessage, planned: Disturbance): Disturbance {
+    const { envelope, from, to, atMs } = message;
+    this.#messages = message.number;
+    const raft = raftMessageOf(envelope);
+    const kind = raft === null ? `${envelope[0]} ${bodyTypeOf(envelope)}` : kindOfRaft(raft);
+    if (raft?.type === 'append' && raft.term > this.#term) {
+      this.#term = raft.term;
+      this.#electedMs = atMs;
+    }
+    this.#noteRare(rareMessage(envelope, raft));
+    const isRecent = atMs - this.#electedMs < recentMs;
+    const sender = this.#actorAt(from);
+    const receiver = this.#actorAt(to);
+    const state = 2 * Math.min(this.#down, 2) + Number(isRecent);
+    this.#points.add(mix(mix(mix(mix(fnv1a(kind), sender.hash), receiver.hash), sender.input), state));
+    if (this.isOpen && this.#isFaultTime)
+      this.#noteInjectionPoint(message, sender, receiver, `${sender.part} ${kind} ${isRecent}`);
+    return super.sends(message, planned);
+  }
+
+  override handles(path: string, input: InputBody): void {
+    const body = 'body' in input ? (input.body as { readonly type?: string } | null) : null;
+    this.#actorAt(path).input = mix(fnv1a(input.type), fnv1a(String(body?.type)));
+    this.#noteRare(rareInput(input));
+  }
+
+  #actorAt(path: string): Actor {
+    const known = this.#actors.get(path);
+    if (known !== undefined) return known;
+    const member = memberOf(path);
+    const part = isSpawned(path) ? path.replace(/\d+$/, '') : path.slice(member.length + 1);
+    const actor = {
+      member,
+      canHaveFaults: isSpawned(path) || /^(master|node)-/.test(member),
+      part,
+      hash: fnv1a(part),
+      input: 0,
+    };
+    this.#actors.set(path, actor);
+    return actor;
+  }
+
+  #noteRare(rare: RareSituation | null): void {
+    if (rare !== null) this.#rare.add(rare);
+  }
+
+  /** Keeps some messages of each kind, all with the same probability. */
+  #noteInjectionPoint(message: SentMessage, sender: Actor, receiver: Actor, kindOfMessage: string): void {
+    const client = this.clientOf(message);
+    if (client !== undefined) this.#clients.add(client);
+    else if (!sender.canHaveFaults && !receiver.canHaveFaults) return;
+    const kind =
+      client === undefined && !isSpawned(message.from) ? kindOfMessage : `${kindOfMessage} ${kindOfRequest(message)}`;
+    const points = this.#injectionPoints.get(kind) ?? { seen: 0, kept: [] };
+    this.#injectionPoints.set(kind, points);
+    points.seen += 1;
+    const index = points.kept.length < keptMax ? points.kept.length : this.#random.integer(0, points.seen - 1);
+    if (index >= keptMax) return;
+    const ends = [sender, receiver].flatMap(({ member, canHaveFaults }) => (canHaveFaults ? [member] : []));
+    points.kept[index] = { number: message.number, kind, members: client === undefined ? ends : [client, ...ends] };
+  }
+}
+
+function kindOfRaft(raft: Message): string {
+  if (raft.type === 'append') return raft.entries.length > 0 ? 'append' : 'commit';
+  if (raft.type === 'appendReply') return raft.rejection === null ? 'appended' : 'refused append';
+  return 'granted' in raft ? `${raft.type} ${raft.granted}` : raft.type;
+}
+
+/** A client that is paused after a read does something else than one that is paused after a write. */
+function kindOfRequest({ envelope }: SentMessage): string {
+  const request = envelope[0] === operation.ask ? envelope[6].request : null;
+  const { type, verb } = (request ?? {}) as { readonly type?: string; readonly verb?: string };
+  return verb ?? type ?? '';
+}
+
+function mix(hash: number, value: number): number {
+  return Math.imul(hash ^ (hash >>> 15) ^ value, 0x01000193);
+}

@@ -1,0 +1,85 @@
+/** Draws how the cluster of a trial differs from the usual one: its profile, its masters, and its load balancer. */
+
+import type { Random } from '../../../base/random.ts';
+import type { FaultStep } from '../../../cluster/faults/core/plan.ts';
+import { type MasterGroup, mastersOf } from '../../../cluster/options/core/control-plane.ts';
+import { emulatedVersions } from '../../../kubernetes/kinds/features/features.ts';
+import type { Trial } from '../../engine/core/trial.ts';
+
+export interface DrawnCluster {
+  readonly options: Trial['options'] & { readonly masters: number };
+  /** The steps of a rolling upgrade, or none. */
+  readonly steps: readonly FaultStep[];
+}
+
+/** The chance of each difference. */
+const chance = 0.15;
+/** With the times of Kubernetes, a run would be over before its first failover. */
+const withoutShortcuts = {
+  profile: 'kubernetes',
+  timing: { heartbeatMs: 40, electionTimeoutMs: 200, roleLeaseSeconds: 2, nodeGraceMs: 20_000, evictionSeconds: 2 },
+};
+const controlPlanes: readonly (readonly MasterGroup[])[] = [
+  [{ count: 3, replicas: 'own' }],
+  [{ count: 2 }, { parts: ['store'] }],
+  [
+    { count: 3, parts: ['store'] },
+    { count: 2, parts: ['apiserver', 'controllers', 'scheduler'] },
+  ],
+];
+
+const tests: Readonly<Record<string, (options: Trial['options']) => boolean>> = {
+  'profile kubernetes': ({ profile }) => profile === 'kubernetes',
+  'a load balancer': ({ loadBalancer }) => loadBalancer !== undefined,
+  'stacked etcd': (options) => mastersOf(options).some(({ replicas }) => replicas === 'own'),
+  'masters with chosen parts': hasChosenParts,
+};
+
+/** The differences in the words of a report. */
+export const clusterLabels: readonly string[] = Object.keys(tests);
+
+export function labelsOfCluster(options: Trial['options']): readonly string[] {
+  return clusterLabels.filter((label) => tests[label]?.(options));
+}
+
+export function hasChosenParts(options: Parameters<typeof mastersOf>[0]): boolean {
+  return mastersOf(options).some(({ parts }) => parts !== undefined);
+}
+
+/** `size` holds unless a control plane is drawn. */
+export function drawCluster(size: DrawnCluster['options'], seconds: number, random: Random): DrawnCluster {
+  const controlPlane = random.pick(controlPlanes);
+  const loadBalancer = { intervalMs: random.pick([100, 500]), failures: random.integer(1, 3) };
+  const options = {
+    ...(random.chance(chance) ? { controlPlane, masters: mastersOf({ controlPlane }).length } : size),
+    ...(random.chance(chance) && { loadBalancer }),
+    ...(random.chance(chance) && withoutShortcuts),
+  };
+  if (!random.chance(chance)) return { options, steps: [] };
+  const [emulatedVersion = '', version = ''] = emulatedVersions.slice(random.integer(0, emulatedVersions.length - 2));
+  const steps = Array.from({ length: options.masters }, (_, index) => {
+    const at = `${Math.round(((index + random.fraction()) * seconds * 1_000) / options.masters)}ms`;
+    return { at, upgrade: `master-${index}`, version, for: '200ms' };
+  });
+  return { options: { ...options, emulatedVersion }, steps };
+}
+
+/**
+ * Returns the options with other timings and sizes. A short grace lets a node be lost and return within a run, and a
+ * late eviction keeps the pods that show how it has recovered.
+ */
+export function withDrawnTimings(options: Trial['options'], random: Random): Trial['options'] {
+  const timing = {
+    nodeGraceMs: random.pick([2_000, 2_000, 2_000, 4_000]),
+    evictionSeconds: random.pick([0, 1, 2, 300, 300]),
+    roleLeaseSeconds: random.pick([1, 2, 2]),
+    ...(random.chance(chance) && { electionTimeoutMs: random.pick([200, 400]) }),
+    ...(random.chance(chance) && { writeTimeoutMs: 1_000 }),
+  };
+  const store = {
+    ...(random.chance(0.3) && { snapshotEveryEntries: 25, catchUpEntries: random.pick([0, 1, 10]) }),
+    ...(random.chance(0.3) && { segmentBytesMax: 20_000 }),
+    ...(random.chance(0.3) && { leaseCheckpointMs: 700 }),
+  };
+  return { timing, ...options, store: { ...(options['store'] as object | undefined), ...store } };
+}

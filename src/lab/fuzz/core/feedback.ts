@@ -1,0 +1,26 @@
+/** What the generators of `fuzz` learn from a run. */
+
+import { type Mark } from '../../../base/marks.ts';
+import type { TrialGenerator } from '../../engine/core/generator.ts';
+import type { Trial } from '../../engine/core/trial.ts';
+import type { RecordedRequests } from '../../operators/core/crash-point.ts';
+import type { Coverage } from './coverage.ts';
+
+export interface Feedback extends Pick<Coverage, 'messages' | 'marks' | 'injectionPoints' | 'clients' | 'actors'> {
+  /** The number of coverage points that no earlier run had reached. */
+  readonly newPoints: number;
+  /** A failed run gets no further faults, because they would only hide its failure. */
+  readonly hasFailed: boolean;
+  /** The test has used more of the cluster than the store. */
+  readonly needsAllLayers?: boolean | undefined;
+  /** The requests and watches of a tested controller. Absent for workloads. */
+  readonly requests?: RecordedRequests | undefined;
+}
+
+export interface FuzzGenerator extends Required<TrialGenerator<Trial, Feedback>> {
+  next(): Trial;
+  /** What the trials should try, so that a report can say what they never did. */
+  readonly aims: readonly string[];
+  /** The marks of the components that the trials have. */
+  readonly marks?: readonly Mark[];
+}

@@ -1,0 +1,89 @@
+/** The state of `fuzz` between its runs: what they have reached and tried, and which trial comes next. */
+
+import type { TrialGenerator } from '../../engine/core/generator.ts';
+import type { Trial } from '../../engine/core/trial.ts';
+import { isUntested, undecidedOf } from '../../engine/core/violation.ts';
+import type { RecordedRequests } from '../../operators/core/crash-point.ts';
+import type { CrashRun } from '../../operators/core/crash-report.ts';
+import type { StressVerdict } from '../../stress/core/verdict.ts';
+import type { Coverage } from './coverage.ts';
+import { labelsOfCluster } from './draw-cluster.ts';
+import type { FuzzGenerator } from './feedback.ts';
+import type { RareSituation } from './rare-situations.ts';
+import { rareSituations } from './rare-situations.ts';
+import type { FuzzGaps } from './report.ts';
+import { sizeLabels } from './workload-generator.ts';
+
+/** The result of one run. A run that did not end has no coverage. */
+export interface FuzzResult {
+  readonly verdict: StressVerdict;
+  readonly needsAllLayers?: boolean;
+  readonly coverage?: Coverage;
+  readonly controller?: { readonly run: CrashRun; readonly requests: RecordedRequests };
+}
+
+/** A run that does not end counts as a very long one. */
+const endless: Coverage = {
+  messages: 1_000_000,
+  points: [],
+  rare: [],
+  faults: [],
+  injectionPoints: [],
+  clients: [],
+  actors: [],
+};
+
+export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
+  readonly points = new Set<number>();
+  readonly rare = new Set<RareSituation>();
+  readonly #generator: FuzzGenerator;
+  readonly #tried = new Set<string>();
+  /** Whether any run has tested each workload. */
+  readonly #isTested = new Map<string, boolean>();
+  readonly #warnings = new Set<string>();
+  readonly #profiles = new Set<string>();
+  #hasFaults = false;
+
+  constructor(generator: FuzzGenerator) {
+    this.#generator = generator;
+  }
+
+  next(): Trial {
+    return this.#generator.next();
+  }
+
+  learn(trial: Trial, { verdict, coverage = endless, controller, needsAllLayers }: FuzzResult): void {
+    const known = this.points.size;
+    for (const point of coverage.points) this.points.add(point);
+    for (const situation of coverage.rare) this.rare.add(situation);
+    for (const label of [...coverage.faults, ...sizeLabels(trial.options), ...labelsOfCluster(trial.options)])
+      this.#tried.add(label);
+    this.#hasFaults ||= coverage.faults.length > 0 || (controller?.run.isHit === true && trial.steps.length > 0);
+    if (verdict.profile !== undefined) this.#profiles.add(verdict.profile);
+    if (verdict.warning !== undefined) this.#warnings.add(verdict.warning);
+    for (const { workload } of verdict.workloads) {
+      const isTested = !verdict.findings.some((finding) => finding.about === workload && isUntested(finding));
+      this.#isTested.set(workload, isTested || this.#isTested.get(workload) === true);
+    }
+    const hasFailed = verdict.outcome === 'violated' || undecidedOf(verdict).length > 0;
+    const newPoints = this.points.size - known;
+    this.#generator.learn(trial, { ...coverage, newPoints, hasFailed, needsAllLayers, requests: controller?.requests });
+  }
+
+  /** Returns what the runs so far have left out. */
+  gaps(needsFaults = true): FuzzGaps {
+    const { aims, marks = [] } = this.#generator;
+    const untested = [...this.#isTested].flatMap(([workload, isTested]) => (isTested ? [] : [workload]));
+    return {
+      neverTried: aims.filter((aim) => !this.#tried.has(aim)),
+      neverReached:
+        aims.length === 0 ? [] : [...rareSituations, ...marks].filter((situation) => !this.rare.has(situation)),
+      profiles: [...this.#profiles],
+      warnings: [...this.#warnings],
+      doubts: [
+        ...(this.#hasFaults || !needsFaults ? [] : ['no fault happened']),
+        ...untested.map((workload) => `the workload ${workload} was not served in any run`),
+      ],
+    };
+  }
+}

@@ -1,0 +1,131 @@
+/** The result of `fuzz`, for programs and for people. */
+
+import type { FaultPlan, FaultStep } from '../../../cluster/faults/core/plan.ts';
+import { replayAdvice } from '../../engine/core/failure.ts';
+import { countText, profileNote } from '../../reports/core/format.ts';
+import { outcomeOf } from '../../reports/core/outcome.ts';
+import { excerptOf, type SourceLine } from '../../stress/core/source-line.ts';
+import type { RareSituation } from './rare-situations.ts';
+
+export interface FuzzFailure {
+  /** The violated or undecided claim, such as `cluster: nobody has two seats`. */
+  readonly claim: string;
+  /** The number of runs with this result. */
+  readonly runs: number;
+  /** The number of the first of them. */
+  readonly firstRun: number;
+  /** The smallest fault plan that still causes it. Null if it needs none. */
+  readonly placed: FaultPlan | null;
+  /** For a controller: the error of its check. The claim names its faults. For an undecided run: the reason. */
+  readonly wrong?: string;
+  /** What was wrong in the run with the smallest plan. */
+  readonly error: string;
+  /** The line of the user that has thrown the error, or has made the claim. */
+  readonly source?: SourceLine | undefined;
+  /** The messages that led to it, one line each. Empty unless it has a `source`, or something is stuck. */
+  readonly story: readonly string[];
+  /** The name of the test of Vitest that tries the file. Absent for a test in a module. */
+  readonly inline?: string;
+  /** The file for `replay`. */
+  readonly file: string;
+  readonly text: string;
+}
+
+export interface FuzzGaps {
+  /** The faults and the sizes of clusters that no run had. */
+  readonly neverTried: readonly string[];
+  readonly neverReached: readonly RareSituation[];
+  /** The timing profiles that the runs had. */
+  readonly profiles?: readonly string[];
+  /** The warnings of the verdicts. */
+  readonly warnings: readonly string[];
+  /** The reasons why the runs prove nothing, such as `no fault happened`. */
+  readonly doubts: readonly string[];
+}
+
+export interface FuzzReport extends FuzzGaps {
+  /** True if the outcome is `ok`. */
+  readonly ok: boolean;
+  /** `unknown`: nothing was violated, but runs were undecided, or there are doubts. */
+  readonly outcome: 'ok' | 'violated' | 'unknown';
+  readonly failures: readonly FuzzFailure[];
+  /** Runs in which nothing was violated, but something could not be decided. */
+  readonly undecided: readonly FuzzFailure[];
+  readonly runs: number;
+  /** The number of coverage points that the runs have reached. */
+  readonly situations: number;
+  readonly text: string;
+}
+
+export interface FuzzProgress {
+  readonly seconds: number;
+  readonly threads: number;
+  readonly runs: number;
+  /** The number of runs that were given up, because they did not end. */
+  readonly endless: number;
+  /** The number of coverage points that the runs have reached. */
+  readonly situations: number;
+  /** The time since the last run that reached a new one. */
+  readonly quietSeconds: number;
+  /** The rare situations that some run has reached. */
+  readonly rare: ReadonlySet<RareSituation>;
+  /** The number of different failures so far. */
+  readonly failures: number;
+}
+
+type Found = Omit<FuzzFailure, 'text'>;
+
+export function fuzzReport(
+  violated: readonly Found[],
+  unknown: readonly Found[],
+  progress: FuzzProgress,
+  gaps: FuzzGaps,
+): FuzzReport {
+  const failures = violated.map((found) => ({ ...found, text: violationText(found) }));
+  const undecided = unknown.map((found) => ({ ...found, text: foundText('UNDECIDED', found, found.wrong ?? '') }));
+  const doubts = failures.length > 0 ? [] : gaps.doubts;
+  const outcome = outcomeOf(failures, [...undecided, ...doubts]);
+  const listed = (head: string, all: readonly string[]): string[] =>
+    all.length === 0 ? [] : [`${head}: ${all.join('; ')}`];
+  const text = [
+    ...failures.map((each) => each.text),
+    progressText(progress),
+    ...listed('never tried', gaps.neverTried),
+    ...listed('never reached', gaps.neverReached),
+    ...(gaps.profiles?.length ? [profileNote(gaps.profiles)] : []),
+    ...gaps.warnings.map((warning) => `warning: ${warning}`),
+    ...doubts.map((doubt) => `UNDECIDED  ${doubt}`),
+    ...undecided.map((each) => each.text),
+    ...(outcome === 'ok' ? ['No failure.'] : []),
+  ].join('\n');
+  const { runs, situations } = progress;
+  return { ok: outcome === 'ok', outcome, failures, undecided, runs, situations, ...gaps, doubts, text };
+}
+
+export function progressText({ seconds, threads, runs, situations, quietSeconds }: FuzzProgress): string {
+  const reached = `${countText(situations, 'coverage point')}, the last new one ${Math.round(quietSeconds)} s ago`;
+  return `${Math.round(seconds)} s, ${countText(threads, 'thread')}: ${countText(runs, 'run')}, ${reached}`;
+}
+
+function violationText(found: Found): string {
+  const { placed, wrong, error, source } = found;
+  const plan = placed === null ? 'It needs no fault' : `Smallest plan: ${planText(placed)}`;
+  if (source === undefined) return foundText('VIOLATED', found, wrong === undefined ? plan : `In the end: ${wrong}`);
+  return [error, ...excerptOf(source), foundText('VIOLATED', found, wrong === undefined ? plan : '')].join('\n');
+}
+
+function foundText(head: string, { claim, runs, story, file, inline }: Found, cause: string): string {
+  const advice =
+    inline === undefined ? replayAdvice(file) : `Saved as ${file}, which this test tries first from now on.`;
+  return [`${head}  ${claim} (${countText(runs, 'run')}). ${cause}`.trimEnd(), ...story, advice].join('\n');
+}
+
+export function planText({ steps }: FaultPlan): string {
+  return steps.map(stepText).join(', then ');
+}
+
+/** Returns a step as words, such as `kill master-0 for 100ms after message 4709`. */
+function stepText({ message, at, when, times, ...fault }: FaultStep): string {
+  const time = when === undefined ? `at ${at ?? 0}` : `${at ?? 0} after ${when}, up to ${times ?? 1} times`;
+  return [...Object.entries(fault).flat(), message === undefined ? time : `after message ${message}`].join(' ');
+}

@@ -1,0 +1,117 @@
+/** Faults that can happen to one request or watch of a controller, and their text form. */
+import { FaultGrammar, ordinal } from '../../engine/core/fault-grammar.ts';
+
+/**
+ * The type of a fault.
+ * - `crashBefore`: the controller dies, and the request is not sent.
+ * - `crashAfter`: the request is done, but the controller dies before it gets the answer.
+ * - `refusal`: the request fails without an effect.
+ * - `conflict`: an update fails because another client changed the object first.
+ * - `lostAnswer`: the request is done, but the controller gets an error.
+ * - `staleRead`: a get or list that accepts cached data gets an older state.
+ * - `lateWatch`: changes reach the watch late, as from a slow API server.
+ */
+export type CrashType =
+  | 'crashBefore'
+  | 'crashAfter'
+  | 'refusal'
+  | 'conflict'
+  | 'lostAnswer'
+  | 'staleRead'
+  | 'lateWatch';
+
+export interface CrashPoint {
+  readonly type: CrashType;
+  /** The number of the request or watch in the run, from 1. */
+  readonly number: number;
+  /** For a stale read: the number of changes that are missing in the answer. */
+  readonly behind?: number;
+  /** For a crash: how long the controller is down. Default: `usualDownMs`. */
+  readonly downMs?: number;
+}
+
+/** The requests and watches of a controller in one run. */
+export interface RecordedRequests {
+  /** The verb of each request, such as `create`. */
+  readonly requests: readonly string[];
+  /** The number of changes that may be missing in the answer of each request. Absent if there are none. */
+  readonly behind?: readonly number[];
+  readonly watches: readonly string[];
+  /** The time of each request, and of each step: a write of the scenario. */
+  readonly times?: { readonly requests: readonly number[]; readonly steps: readonly number[] };
+}
+
+export const usualDownMs = 1_000;
+/** The number of longer downtimes that are tried at a request. */
+const downtimesMax = 2;
+
+// For a read, a crash after the request has the same effect on the cluster as a crash before it.
+const writes = /^(?!get$|list$)/;
+
+/** For each type: its text form, the verbs of the requests that it is tried at, and its line in a report. */
+export const crashKinds: Readonly<Record<CrashType, readonly [form: string, verbs: RegExp | null, told: string]>> = {
+  crashBefore: ['crash before request {number}', /./, 'crash: the request was not sent'],
+  crashAfter: ['crash after request {number}', writes, 'crash: the request was done, its answer never seen'],
+  refusal: ['refusal of request {number}', /./, 'refused without an effect'],
+  lostAnswer: ['lost answer to request {number}', writes, 'done, but the answer was a timeout'],
+  conflict: ['conflict at request {number}', /^update$/, 'refused, as if another client had changed the object'],
+  staleRead: ['stale answer to request {number} by {behind}', null, 'the answer is as things were before'],
+  lateWatch: ['late watch {number}', null, 'each change arrives a second late'],
+};
+
+/** Reads and writes texts such as `crash after request 3, then stale answer to request 5 by 1`. */
+export const crashGrammar = new FaultGrammar<CrashPoint>(
+  Object.entries(crashKinds).flatMap(([type, [form]]) =>
+    (isCrash(type) ? [`${form} for {downMs}ms`, form] : [form]).map((text) => [text, { type }] as const),
+  ),
+  { number: ordinal, behind: ordinal, downMs: { ...ordinal, example: '3000' } },
+);
+
+/** Returns every possible fault, in the order in which a run reaches them. */
+export function crashPoints({ requests, behind = [], watches, times }: RecordedRequests): readonly CrashPoint[] {
+  return [
+    ...watches.map((_, index): CrashPoint => ({ type: 'lateWatch', number: index + 1 })),
+    ...requests.flatMap((verb, index) => [
+      ...typesFor(verb).map((type): CrashPoint => ({ type, number: index + 1 })),
+      ...typesFor(verb)
+        .filter(isCrash)
+        .flatMap((type) =>
+          downtimesAt(index, times).map((downMs): CrashPoint => ({ type, number: index + 1, downMs })),
+        ),
+      ...Array.from({ length: behind[index] ?? 0 }, (_, changes): CrashPoint => {
+        return { type: 'staleRead', number: index + 1, behind: changes + 1 };
+      }),
+    ]),
+  ];
+}
+
+/**
+ * Returns the faults that can follow `points`. `asked` has the requests of a run with these faults, including the
+ * controller's next lives, and `before` those of a run without the last of them. Each combination is returned once. A
+ * late watch comes before a request.
+ */
+export function pointsAfter(
+  points: readonly CrashPoint[],
+  before: RecordedRequests,
+  asked: RecordedRequests,
+): readonly CrashPoint[] {
+  const last = points.at(-1);
+  const watch = last?.type === 'lateWatch' ? last.number : before.watches.length;
+  const request = points.findLast(({ type }) => type !== 'lateWatch')?.number ?? 0;
+  return crashPoints(asked).filter(({ type, number }) => number > (type === 'lateWatch' ? watch : request));
+}
+
+export function isCrash(type: string): boolean {
+  return type === 'crashBefore' || type === 'crashAfter';
+}
+
+/** Returns the downtimes with which a controller misses the next steps that it would see after a usual crash. */
+function downtimesAt(request: number, times: RecordedRequests['times']): readonly number[] {
+  const atMs = times?.requests[request] ?? 0;
+  const past = (times?.steps ?? []).map((stepMs) => Math.ceil((stepMs - atMs) / usualDownMs + 0.25) * usualDownMs);
+  return [...new Set(past)].filter((downMs) => downMs > usualDownMs).slice(0, downtimesMax);
+}
+
+function typesFor(verb: string): readonly CrashType[] {
+  return (Object.keys(crashKinds) as CrashType[]).filter((type) => crashKinds[type][1]?.test(verb));
+}

@@ -1,0 +1,142 @@
+/** The report about a controller or a program that was tested with faults, for programs and for people. */
+
+import { groupBy } from '../../common/core/collections.ts';
+import { countText } from '../../reports/core/format.ts';
+import { outcomeOf } from '../../reports/core/outcome.ts';
+import { excerptOf, type SourceLine } from '../../stress/core/source-line.ts';
+import { type CrashPoint, crashGrammar } from './crash-point.ts';
+
+/** One run of the scenario of a controller. */
+export interface CrashRun {
+  /** The first fault of the run, or null for the run without faults. */
+  readonly point: CrashPoint | null;
+  /** All faults of the run, in order. */
+  readonly points: readonly CrashPoint[];
+  /** Whether all faults of the run happened. */
+  readonly isHit: boolean;
+  /** The requests and the faults, one line each. */
+  readonly steps: readonly string[];
+  /** The error of the final check, or null. */
+  readonly wrong: string | null;
+  /** The line of the user that has thrown this error. */
+  readonly source?: SourceLine | undefined;
+}
+
+export interface CrashReport {
+  /** True if the outcome is `ok`. */
+  readonly ok: boolean;
+  /** `unknown` if there are doubts, but no failures. */
+  readonly outcome: 'ok' | 'violated' | 'unknown';
+  /** What was not decided, such as a search that a limit has cut short. One sentence each. */
+  readonly doubts: readonly string[];
+  /** The number of tested faults that happened, and the number of all tested faults. Pairs count as one. */
+  readonly hit: number;
+  readonly points: number;
+  /** The number of faults that were left out because of a limit. */
+  readonly omitted: number;
+  /** The failed runs, the shortest first. */
+  readonly failures: readonly CrashRun[];
+  readonly text: string;
+}
+
+/** What is known of some faults. */
+export interface Tested extends Pick<CrashRun, 'isHit' | 'steps' | 'source'> {
+  /** The faults as text, for `only`. Empty for a run without faults. */
+  readonly faults: string;
+  /** What is wrong in the end. */
+  readonly errors: readonly string[];
+  /** True if a run ended wrong, but not again when it was repeated. */
+  readonly isUnsteady?: boolean;
+}
+
+export interface Explored<Result extends Tested> {
+  /** The first failure among them is told in full. */
+  readonly results: readonly Result[];
+  readonly omitted: number;
+  /** Doubts that do not follow from the results. */
+  readonly doubts?: readonly string[];
+}
+
+const errorsMax = 8;
+
+/** `advice` tells how to repeat a failure. `details` are further lines of the text. */
+export function summaryOf<Result extends Tested>(
+  subject: 'controller' | 'program',
+  explored: Explored<Result>,
+  advice: (failure: Result) => string,
+  details: readonly string[],
+): Omit<CrashReport, 'failures'> {
+  const { results, omitted } = explored;
+  const failures = results.filter(({ errors, isUnsteady }) => errors.length > 0 && !isUnsteady);
+  const [first, ...others] = failures;
+  const unsteady = results.filter(({ isUnsteady }) => isUnsteady);
+  const faulty = results.filter(({ faults }) => faults !== '');
+  const hit = faulty.filter(({ isHit }) => isHit).length;
+  const points = faulty.length;
+  const doubts = [...(explored.doubts ?? [])];
+  const idle = points + omitted === 0 ? `the ${subject} changes no object in this scenario` : 'no fault happened';
+  if (hit + doubts.length + failures.length === 0) doubts.push(`Nothing was tested: ${idle}.`);
+  if (unsteady.length > 0) doubts.push('Undecided: a run failed, but not when it was repeated.');
+  if (omitted > 0) doubts.push(`The search was cut short, with ${countText(omitted, 'fault')} left to try.`);
+  const outcome = outcomeOf(failures, doubts);
+  const failure = first?.faults ? `does not survive: ${first.faults}` : 'fails even if nothing goes wrong:';
+  // If only one thing was tested, somebody wants to know how it went.
+  const shown = first ?? (points === 1 ? faulty[0] : undefined);
+  const unknown = doubts.map((doubt) => `UNKNOWN  ${doubt}`).join('\n');
+  const text = [
+    { ok: `The ${subject} survives.`, violated: `The ${subject} ${failure}`, unknown }[outcome],
+    ...(first?.source === undefined ? [] : [`  ${first.errors[0]}`, ...excerptOf(first.source)]),
+    ...indented(shown?.steps ?? []),
+    ...(first === undefined ? [] : [`In the end: ${atMost(errorsMax, first.errors).join('\n            ')}`]),
+    ...(first?.faults ? [advice(first)] : []),
+    ...section('It does not survive these either:', briefLines(others)),
+    ...section('These ended wrong once, but not again:', briefLines(unsteady)),
+    ...(first === undefined ? [] : (explored.doubts ?? [])),
+    ...details,
+    `${hit} of ${points} faults happened${omitted === 0 ? '' : `, ${omitted} were left out`}.`,
+  ].join('\n');
+  return { ok: outcome === 'ok', outcome, doubts, hit, points, omitted, text };
+}
+
+/** Returns a line for each fault. An error is told once. */
+function briefLines(results: readonly Tested[]): readonly string[] {
+  return [...groupBy(results, ({ errors }) => errors[0])].flatMap(([error, same]) =>
+    same.map(({ faults }, index) => `${faults}: ${index === 0 ? error : 'the same'}`),
+  );
+}
+
+/** Returns the first lines, and the number of the others. */
+export function atMost(count: number, lines: readonly string[]): readonly string[] {
+  return lines.length <= count ? lines : [...lines.slice(0, count), `and ${lines.length - count} more`];
+}
+
+export function crashReport(runs: readonly CrashRun[], seed: number, omitted = 0): CrashReport {
+  const numberOf = ({ points }: CrashRun, index: number): number => points.at(index)?.number ?? 0;
+  // Fewer faults come first, and then earlier ones.
+  const sorted = runs.toSorted(
+    (one, other) =>
+      one.points.length - other.points.length ||
+      numberOf(one, -1) - numberOf(other, -1) ||
+      numberOf(one, 0) - numberOf(other, 0),
+  );
+  const results = sorted.map(({ points, wrong, ...run }): Tested => {
+    return { faults: crashGrammar.text(points), errors: wrong === null ? [] : [wrong], ...run };
+  });
+  const advice = ({ faults }: Tested): string => `Again: ${callWith(faults)}`;
+  const summary = summaryOf('controller', { results, omitted }, advice, [`Seed ${seed}.`]);
+  return { ...summary, failures: sorted.filter(({ wrong }) => wrong !== null) };
+}
+
+/** Returns the call that repeats some faults. */
+export function callWith(faults: string): string {
+  return `exploreCrashes({ ..., only: '${faults}' })`;
+}
+
+/** Returns lines below a title, or nothing without lines. */
+export function section(title: string, lines: readonly string[]): readonly string[] {
+  return lines.length === 0 ? [] : [title, ...indented(lines)];
+}
+
+function indented(lines: readonly string[]): readonly string[] {
+  return lines.map((line) => `  ${line}`);
+}

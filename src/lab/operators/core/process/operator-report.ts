@@ -1,0 +1,148 @@
+/** What the report about a program has in addition to that about a controller: repetitions, failovers and exits. */
+
+import { countText, profileNote, secondsText, shortened } from '../../../reports/core/format.ts';
+import { atMost, type CrashReport, type Explored, section, summaryOf, type Tested } from '../crash-report.ts';
+import type { ProgramRecord } from './choose-faults.ts';
+import type { FailoverTimes, UnleasedWrite } from './election.ts';
+
+/** The runs with the same faults. */
+export interface ProgramFailure extends Pick<Tested, 'faults' | 'steps' | 'errors'> {
+  /** The same as `errors`. */
+  readonly wrong: readonly string[];
+  /** How many runs with these faults ended wrong, of how many. */
+  readonly failed: number;
+  readonly runs: number;
+  /** The last lines that the program has written. */
+  readonly output: readonly string[];
+}
+
+/** A run with two replicas. */
+export interface ProgramFailover extends Pick<Tested, 'faults'> {
+  /** One item for each fault that happened. */
+  readonly times: readonly FailoverTimes[];
+  /** The writes of replicas that did not hold the Lease. */
+  readonly writes: readonly UnleasedWrite[];
+}
+
+export interface ProgramReport extends Omit<CrashReport, 'failures'> {
+  /** The same as `hit`. */
+  readonly triggered: number;
+  /** The faults that the program does not survive, the most promising first. */
+  readonly failures: readonly ProgramFailure[];
+  /** Faults after which a run ended wrong, but not again when it was repeated. */
+  readonly unsteady: readonly ProgramFailure[];
+  /** Empty with one replica. */
+  readonly failovers: readonly ProgramFailover[];
+  /** When and how the program has ended by itself, one line each. A former leader that ends is not listed. */
+  readonly exits: readonly string[];
+  /** The requests that RBAC has refused, in the words of the API server. */
+  readonly forbidden: readonly string[];
+}
+
+/** The runs with the same faults, and the first of them that failed, or else the first of all. */
+export interface ProgramResult extends Omit<ProgramFailure, 'wrong'>, ProgramFailover, Tested {
+  readonly exits: readonly string[];
+  readonly record: ProgramRecord;
+  readonly forbidden: readonly string[];
+  /** What each error is about. Unlike its text, this is the same when the error happens again. */
+  readonly subjects: readonly string[];
+  readonly durationMs: number;
+}
+
+/** What the runs without faults have shown. */
+export interface Baseline extends Pick<ProgramResult, 'exits' | 'forbidden'> {
+  readonly warnings: readonly string[];
+  readonly profile?: string | undefined;
+}
+
+const writeTitles: Readonly<Record<UnleasedWrite['type'], string>> = {
+  late: 'begun after the deadline of the former leader',
+  beforeDeadline: 'begun before the former leader had to notice its loss (no failure)',
+  inFlight: 'already on the way when the Lease was lost (no failure)',
+  standby: 'begun by a replica that had not led',
+};
+const listedMax = 3;
+const linesMax = 10;
+const logWidth = 240;
+
+export function isUnsteady({ failed }: Pick<ProgramResult, 'failed'>): boolean {
+  return failed === 1;
+}
+
+/**
+ * Returns one result for runs with the same faults. Failures confirm each other only if the faults have happened, and
+ * if they have an error in common.
+ */
+export function combined(runs: readonly ProgramResult[]): ProgramResult | null {
+  const confirming = ({ subjects }: ProgramResult): number =>
+    runs.filter((run) => run.isHit && run.subjects.some((subject) => subjects.includes(subject))).length;
+  const failures = runs.filter(({ failed }) => failed > 0);
+  const confirmed = failures.find((run) => run.isHit && confirming(run) > 1);
+  const shown = confirmed ?? failures[0] ?? runs.at(-1);
+  if (shown === undefined) return null;
+  const durationMs = runs.reduce((sum, run) => sum + run.durationMs, 0);
+  return {
+    ...shown,
+    failed: confirmed === undefined ? shown.failed : confirming(shown),
+    runs: runs.length,
+    durationMs,
+  };
+}
+
+/** Returns the end of a program's output below a title. */
+export function logLines(output: readonly string[]): readonly string[] {
+  return section(
+    'The end of its log:',
+    output.slice(-linesMax).map((line) => shortened(line, logWidth)),
+  );
+}
+
+/** `advice` returns how to repeat a run with these faults. */
+export function programReport(
+  baseline: Baseline,
+  explored: Explored<ProgramResult>,
+  advice: (faults: string) => string,
+): ProgramReport {
+  const results = explored.results.map((result) => ({ isUnsteady: isUnsteady(result), ...result }));
+  const all = results.map(({ faults, steps, errors, failed, runs, output }) => {
+    return { faults, steps, errors, wrong: errors, failed, runs, output };
+  });
+  const failures = all.filter(({ failed }) => failed > 1);
+  const unsteady = all.filter(isUnsteady);
+  const failovers = results
+    .filter(({ times }) => times.length > 0)
+    .map(({ faults, times, writes }) => ({ faults, times, writes }));
+  const exits = [{ ...baseline, faults: 'without faults' }, ...results].flatMap(({ faults, exits: some }) =>
+    [...new Set(some)].map((exit) => `${faults}: ${exit}`),
+  );
+  const forbidden = [...new Set([baseline, ...results].flatMap((run) => run.forbidden))];
+  const missed = results.flatMap(({ isHit, faults }) => (isHit ? [] : [faults]));
+  const again = ({ faults, failed, runs, output }: ProgramResult): string =>
+    [...logLines(output), `This happened in ${failed} of ${runs} runs. Again: ${advice(faults)}`].join('\n');
+  const summary = summaryOf('program', { ...explored, results }, again, [
+    ...section('Failovers:', failovers.flatMap(failoverLines)),
+    ...section('The program ended by itself, and was started again:', atMost(linesMax, exits)),
+    ...section('RBAC has refused these requests:', atMost(linesMax, forbidden)),
+    ...section('These did not happen, because the program took another way:', atMost(linesMax, missed)),
+    ...baseline.warnings.map((warning) => `warning: ${warning}`),
+    profileNote([baseline.profile]),
+  ]);
+  return { ...summary, triggered: summary.hit, failures, unsteady, failovers, exits, forbidden };
+}
+
+function failoverLines({ faults, times, writes }: ProgramFailover): readonly string[] {
+  const durations = times.map(({ takeoverMs, firstWriteMs }) => {
+    const lease =
+      takeoverMs === null
+        ? 'the Lease stayed with its holder'
+        : `the other replica led after ${secondsText(takeoverMs)}`;
+    return firstWriteMs === null ? lease : `${lease}; first write after ${secondsText(firstWriteMs)}`;
+  });
+  const groups = Object.entries(writeTitles).flatMap(([type, title]) => {
+    const some = writes.filter((write) => write.type === type).map(({ request }) => request);
+    const listed = [...new Set(some)];
+    const requests = [...listed.slice(0, listedMax), ...(listed.length > listedMax ? ['...'] : [])].join(', ');
+    return some.length === 0 ? [] : [`${countText(some.length, 'write')} ${title}: ${requests}`];
+  });
+  return section(faults, [...durations, ...groups]);
+}

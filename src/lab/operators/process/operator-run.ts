@@ -1,0 +1,412 @@
+/** Runs a program through one scenario in a new cluster, with the faults of one run. */
+
+import { tap } from 'rxjs';
+import type { Cluster } from '../../../cluster/cluster.ts';
+import { ClusterOptionsError } from '../../../cluster/options/options.ts';
+import { readJson } from '../../../kubernetes/api/json/json-text.ts';
+import { type AnyObject, isBeingDeleted } from '../../../kubernetes/api/object-meta.ts';
+import type { Service } from '../../../kubernetes/kinds/service/types.ts';
+import { Deadline } from '../../../waiting/deadline.ts';
+import { waitUntil } from '../../../waiting/wait-until.ts';
+import { feedsCaughtUp, type KeyChange, keys$ } from '../../checks/invariants/feed.ts';
+import { errorText, secondsText } from '../../reports/core/format.ts';
+import { Activity } from '../core/process/activity.ts';
+import { subjectOf } from '../core/process/difference.ts';
+import { Election, type FailoverTimes } from '../core/process/election.ts';
+import { type Changes, ObjectHistory, type ObjectState, type StepRecord } from '../core/process/object-history.ts';
+import { type FailoverFault, type ProgramFault, programGrammar } from '../core/process/operator-fault.ts';
+import type { ProgramResult } from '../core/process/operator-report.ts';
+import { Trace } from '../core/process/trace.ts';
+import { beginFailover, type FinishFailover } from './failover.ts';
+import { type FaultAtRequest, ProgramGate } from './gate.ts';
+import { type Installed, install } from './install.ts';
+import { Pace, silence } from './pace.ts';
+import { ServiceRoutes } from './pod/service-routes.ts';
+import { Replica } from './replica.ts';
+import { type ProgramSetup, RunClock, type RunContext, startMs, throwIfEnded, until } from './run-context.ts';
+import { isDeletion, type ReadStep } from './scenario.ts';
+import { User } from './user.ts';
+
+/** The result, and what a reference is learnt from. */
+export interface RunResult {
+  readonly result: ProgramResult;
+  readonly changes: Changes;
+  readonly pausesMs: readonly number[];
+  readonly warnings: readonly string[];
+}
+
+/** An error, and what it is about. */
+type Problem = readonly [subject: string, text: string];
+type StaleFault = Extract<ProgramFault, { readonly after: number }>;
+
+const lookAgainMs = 250;
+const faultNotes = {
+  crashBefore: 'the program crashed: the request was not sent',
+  crashAfter: 'the program crashed: the request was done',
+  lostAnswer: 'the connection broke: the request was done, the program does not know',
+  refusal: 'the API server failed: the request had no effect',
+  throttling: 'the API server was overloaded: the request had no effect',
+  conflict: 'somebody else had changed the object: the request had no effect',
+} as const;
+
+export class ProgramRun {
+  readonly #context: RunContext;
+  readonly #faults: readonly ProgramFault[];
+  readonly #triggered = new Set<ProgramFault>();
+  readonly #gate: ProgramGate;
+  readonly #pace: Pace;
+  readonly #user: User;
+  readonly #routes: ServiceRoutes;
+  readonly #replicas: Replica[] = [];
+  readonly #times: FailoverTimes[] = [];
+  #failover: Promise<FinishFailover> | null = null;
+
+  constructor(setup: ProgramSetup, cluster: Cluster, faults: readonly ProgramFault[]) {
+    const records = {
+      trace: new Trace(),
+      history: new ObjectHistory(),
+      election: new Election(),
+      activity: new Activity(),
+    };
+    this.#context = { setup, cluster, clock: new RunClock(), warnings: new Set(), error: null, ...records };
+    this.#faults = faults;
+    this.#gate = new ProgramGate(this.#context, faults, (fault, replica) => this.#inject(fault, replica));
+    this.#pace = new Pace(this.#context, this.#gate, this.#replicas, faults);
+    this.#user = new User(this.#context, () => this.#endFaults(Infinity));
+    this.#routes = new ServiceRoutes(cluster.api, setup.installation, (socket, target) => {
+      const reachable = this.#replicas.filter(({ isCutOff, state }) => !isCutOff && state !== 'down');
+      const replica = reachable.find(({ number }) => number === records.election.leader) ?? reachable[0];
+      return replica === undefined ? socket.destroy() : replica.pod.pass(socket, target);
+    });
+  }
+
+  /**
+   * Resolves with what has happened. Rejects with ClusterOptionsError if the program cannot be run at all. `onStarted`
+   * is called when the program has begun to work. The program stays up until the result of that call has settled.
+   */
+  async run(onStarted: () => unknown): Promise<RunResult> {
+    const { cluster, clock, history, warnings } = this.#context;
+    const feed = keys$(cluster, '/registry/')
+      .pipe(tap((change) => this.#note(change)))
+      .subscribe({ error: (error: unknown) => this.#fail(error) });
+    let awaited: unknown;
+    const started = (): void => {
+      awaited = onStarted();
+    };
+    try {
+      const problems = await this.#play(await install(this.#context), started).catch((error: unknown): Problem[] => {
+        if (error instanceof ClusterOptionsError) throw error;
+        return [['the scenario', errorText(error)]];
+      });
+      const { pausesMs } = this.#pace;
+      return { result: this.#result(problems), changes: [...history.changes], pausesMs, warnings: [...warnings] };
+    } finally {
+      await Promise.allSettled([awaited]);
+      this.#fail(new Error('the run is over'));
+      feed.unsubscribe();
+      clock.stop();
+      await Promise.all([this.#user, this.#routes, ...this.#replicas].map(async (each) => each.close()));
+    }
+  }
+
+  #fail(error: unknown): void {
+    this.#context.error ??= error;
+  }
+
+  get #isHit(): boolean {
+    return this.#faults.every((fault) => this.#triggered.has(fault));
+  }
+
+  #result(found: readonly Problem[]): ProgramResult {
+    const { setup, clock, trace, election } = this.#context;
+    const { writes, conditionalWrites, reads, watched, forbidden } = this.#gate;
+    // A standby that works fails every failover. The runs without faults still have to show the usual objects.
+    const unleased = [...election.errors, ...(this.#faults.length > 0 ? election.standbyErrors : [])];
+    const problems = [...unleased.map((text): Problem => ['the election', text]), ...found];
+    return {
+      faults: programGrammar.text(this.#faults),
+      isHit: this.#isHit,
+      errors: problems.map(([, text]) => text),
+      subjects: problems.map(([subject]) => subject),
+      failed: Math.min(problems.length, 1),
+      runs: 1,
+      durationMs: clock.nowMs,
+      steps: trace.lines,
+      output: this.#replicas.flatMap(({ output }) => output),
+      times: this.#times,
+      writes: [...election.writes],
+      exits: this.#replicas.flatMap(({ exits }) => exits),
+      forbidden: [...forbidden.keys()],
+      record: {
+        writes,
+        conditionalWrites,
+        reads,
+        replicas: setup.replicas,
+        watched: [...watched],
+        steps: this.#steps(),
+      },
+    };
+  }
+
+  /**
+   * Plays the scenario until a step ends wrong, because the next one could hide the damage. Rejects if a step is
+   * refused, or if the program does not stay up or never gets its Lease.
+   */
+  async #play(installed: Installed, onStarted: () => void): Promise<readonly Problem[]> {
+    const { setup, election } = this.#context;
+    await this.#start(installed);
+    onStarted();
+    await this.#pace.rest();
+    await this.#finishFailover();
+    election.started();
+    for (const [index, step] of setup.scenario.entries()) {
+      await this.#step(index + 1, step);
+      if (setup.reference === null) this.#requireRights();
+      if (this.#isHit && !this.#pace.isHindered && this.#differences().length > 0) return this.#differences();
+    }
+    if (this.#endFaults(Infinity)) await this.#pace.rest();
+    if (this.#gate.writes.length === 0) this.#requireLease();
+    await this.#observeFormerLeader();
+    await this.#check();
+    return this.#differences();
+  }
+
+  async #start(installed: Installed): Promise<void> {
+    const { setup, cluster, history, election } = this.#context;
+    const gate = this.#gate;
+    await feedsCaughtUp(cluster);
+    history.step = 0;
+    for (let number = 1; number <= setup.replicas; number += 1)
+      this.#replicas.push(await Replica.start(this.#context, number, installed, (...call) => gate.take(...call)));
+    const hasBegun = (): boolean => gate.hasWorked && (setup.replicas === 1 || election.leader !== null);
+    if (await until(this.#context, hasBegun, startMs)) return;
+    if (this.#replicas.some((replica) => replica.isComputing) && (await until(this.#context, hasBegun, 4 * startMs)))
+      return;
+    this.#requireLease();
+    if (!gate.hasWorked)
+      throw new Error(`${silence}; it finds the cluster through KUBECONFIG, or {kubeconfig} in an argument`);
+    const remedy = 'turn on their leader election, as with --leader-elect';
+    throw new Error(`the replicas have not competed for a Lease in ${startMs / 1_000} s; ${remedy}`);
+  }
+
+  /** Until its first fault, each run is a control run. */
+  #noteNoise(): void {
+    const { reference, check } = this.#context.setup;
+    if (check === undefined && this.#triggered.size === 0 && !this.#pace.isHindered)
+      reference?.noise.add(this.#pace.differences);
+  }
+
+  #differences(): readonly Problem[] {
+    if (this.#context.setup.check !== undefined) return [];
+    return this.#pace.differences.map((difference) => [subjectOf(difference), difference.text]);
+  }
+
+  /** Repeats the user's check until it passes. Rejects with its error when the time of the program is over. */
+  async #check(): Promise<void> {
+    const { setup, cluster, clock } = this.#context;
+    let failure: unknown;
+    const passes = async (): Promise<boolean> => {
+      throwIfEnded(this.#context);
+      try {
+        await setup.check?.(cluster);
+        return true;
+      } catch (error) {
+        failure = error;
+        return false;
+      }
+    };
+    if (!(await waitUntil(new Deadline(clock, setup.settleMs), passes, () => lookAgainMs))) throw failure;
+  }
+
+  /** Throws if RBAC has refused a request during the scenario. Programs may try optional things when they start. */
+  #requireRights(): void {
+    const missing = [...this.#gate.forbidden].flatMap(([rule, isNeeded]) => (isNeeded ? [rule] : []));
+    if (missing.length > 0)
+      throw new Error(['an RBAC rule is missing, so requests are forbidden:', ...missing].join('\n  '));
+  }
+
+  /** Throws if the program has asked for leases, but holds none. */
+  #requireLease(): void {
+    const leases = this.#replicas.flatMap((replica) => [...replica.leases]);
+    if (leases.length === 0 || leases.some(([, isOwn]) => isOwn)) return;
+    const awaited = `the Lease ${[...new Map(leases).keys()].join(' and ')}`;
+    throw new Error(`the program waits for ${awaited}, and has not got it; give it a Lease that nobody else holds`);
+  }
+
+  async #step(step: number, content: ReadStep): Promise<void> {
+    const { clock, activity, trace, history, election } = this.#context;
+    const gate = this.#gate;
+    if (Array.isArray(content.action)) await this.#untilGone(content.action.filter((object) => !isDeletion(object)));
+    for (const fault of this.#faults) {
+      if (!('before' in fault && fault.before === step)) continue;
+      await this.#beginFailover(fault, this.#replicas[(election.leader ?? 0) - 1]);
+      await this.#finishFailover();
+    }
+    history.step = step;
+    activity.begin(clock.nowMs);
+    for (const fault of this.#faults) {
+      if (fault.type !== 'droppedEvents' || fault.from !== step) continue;
+      trace.note(`from now on, the program hears nothing of ${fault.resource}`);
+      gate.dropped.add(fault.resource);
+    }
+    // The writes of the leader wait for a former leader, which could otherwise find nothing left to do.
+    if (this.#isFormerLeaderSuspect()) gate.delayed = election.leader;
+    gate.update();
+    await this.#accompany(this.#user.act(content), !Array.isArray(content.action));
+    await this.#observeFormerLeader();
+    gate.delayed = null;
+    gate.update();
+    await this.#accompany(this.#user.waitFor(content), true);
+    await this.#pace.rest();
+    if (this.#endFaults(step)) await this.#pace.rest();
+    await this.#finishFailover();
+    this.#noteNoise();
+    for (const fault of this.#faults) if ('after' in fault && fault.after === step) await this.#restartStale(fault);
+  }
+
+  /** Waits for the user. If that can be a wait for the program, faults end when nothing else happens any more. */
+  async #accompany(work: Promise<void>, canWait: boolean): Promise<void> {
+    const { setup, clock, activity } = this.#context;
+    const timeoutMs = 3 * (setup.reference?.durationMs ?? Infinity) + 4 * startMs;
+    const deadline = new Deadline(clock, timeoutMs);
+    let isDone = false;
+    const done = (): void => {
+      isDone = true;
+    };
+    work.then(done, done);
+    while (!(await until(this.#context, () => isDone, lookAgainMs))) {
+      if (deadline.hasPassed) throw new Error(`the step has not ended in ${secondsText(timeoutMs, 0)}`);
+      if (!canWait || !this.#pace.isQuiet) continue;
+      this.#gate.delayed = null;
+      this.#gate.update();
+      this.#endFaults(Infinity);
+    }
+    await work;
+    activity.activeMs = clock.nowMs;
+  }
+
+  /**
+   * Waits for objects that are being deleted and that the next step creates again, as `kubectl delete` does. The
+   * program may be needed for the deletion, so its faults end.
+   */
+  async #untilGone(objects: readonly AnyObject[]): Promise<void> {
+    const { setup, trace, history } = this.#context;
+    const idOf = ({ kind, metadata }: AnyObject): string =>
+      [kind, metadata.namespace ?? setup.namespace, metadata.name].join();
+    const wanted = new Set(objects.map(idOf));
+    const remaining = (): readonly ObjectState[] =>
+      history.objects.filter(({ object }) => isBeingDeleted(object) && wanted.has(idOf(object)));
+    if (remaining().length === 0) return;
+    trace.note(`you wait until ${remaining().map(({ name }) => name)} is gone`);
+    this.#endFaults(Number.POSITIVE_INFINITY);
+    await until(this.#context, () => remaining().length === 0, startMs + setup.settleMs);
+    await this.#pace.rest();
+  }
+
+  async #inject(fault: FaultAtRequest, replica: Replica): Promise<void> {
+    if (fault.type === 'failover') return this.#beginFailover(fault, replica);
+    this.#triggered.add(fault);
+    this.#context.trace.note(faultNotes[fault.type]);
+    if (fault.type !== 'crashAfter' || fault.downUntil === null) this.#pace.disturb();
+    if (fault.type !== 'crashBefore' && fault.type !== 'crashAfter') return;
+    replica.crash();
+    if (fault.type !== 'crashAfter' || fault.downUntil === null) replica.restart();
+  }
+
+  /** Ends the faults that last until this step, and returns whether there were any. */
+  #endFaults(step: number): boolean {
+    const [replica] = this.#replicas;
+    let hasEnded = false;
+    for (const fault of this.#faults) {
+      if (fault.type === 'droppedEvents' && fault.to <= step && this.#gate.dropped.has(fault.resource)) {
+        this.#triggered.add(fault);
+        this.#context.trace.note(`the program hears of ${fault.resource} again, but not what it has missed`);
+        this.#gate.endDropping(fault.resource);
+        hasEnded = true;
+      } else if (fault.type === 'crashAfter' && (fault.downUntil ?? step + 1) <= step && replica?.state === 'down') {
+        replica.restart();
+        hasEnded = true;
+      }
+    }
+    if (hasEnded) this.#pace.disturb();
+    return hasEnded;
+  }
+
+  async #restartStale(fault: StaleFault): Promise<void> {
+    const { trace } = this.#context;
+    const gate = this.#gate;
+    const [replica] = this.#replicas;
+    gate.stale = this.#staleCacheOf(fault);
+    if (gate.stale === null) return;
+    this.#triggered.add(fault);
+    const { resource } = gate.stale;
+    trace.note(`the program crashed, and reaches an API server with an old cache${resource ? ` of ${resource}` : ''}`);
+    this.#pace.disturb();
+    replica?.crash();
+    replica?.restart();
+    await this.#pace.rest();
+    trace.note('the API server has caught up');
+    gate.stale = null;
+    gate.update();
+    this.#pace.disturb();
+    await this.#pace.rest();
+  }
+
+  /** Returns null if this run has not had the change that the fault names. */
+  #staleCacheOf(fault: StaleFault): ProgramGate['stale'] {
+    if (fault.type === 'staleResource') {
+      const { resource, after } = fault;
+      const first = this.#context.history.changes.find((each) => each.step === after && each.resource === resource);
+      return first === undefined ? null : { revision: first.revision - 1, resource };
+    }
+    const change = this.#steps()[fault.step]?.changes[fault.change - 1];
+    if (change === undefined) return null;
+    return { revision: change.revision, resource: fault.type === 'staleCache' ? change.resource : null };
+  }
+
+  /** Begins a fault, if the replica leads and no other failover is under way. */
+  async #beginFailover(fault: FailoverFault, replica: Replica | undefined): Promise<void> {
+    if (replica?.number !== this.#context.election.leader || this.#failover !== null) return;
+    this.#triggered.add(fault);
+    this.#failover = beginFailover(this.#context, this.#gate, fault, replica);
+    // `#finishFailover` throws the error.
+    await this.#failover.catch(() => {});
+  }
+
+  async #finishFailover(): Promise<void> {
+    while (this.#failover !== null) {
+      const finish = await this.#failover;
+      this.#times.push(await finish(() => this.#pace.rest()));
+      this.#failover = null;
+      this.#pace.disturb();
+      await this.#pace.rest();
+    }
+  }
+
+  /** Whether a process that has lost the Lease still runs, and has not been caught at a late write. */
+  #isFormerLeaderSuspect(): boolean {
+    const { election } = this.#context;
+    return election.errors.length === 0 && this.#replicas.some(({ number }) => election.deadlineMs(number) !== null);
+  }
+
+  /** Gives a former leader the time to write, also from a timer. */
+  async #observeFormerLeader(): Promise<void> {
+    await until(this.#context, () => !this.#isFormerLeaderSuspect(), this.#context.setup.settleMs);
+  }
+
+  #note({ key, value, previous, revision }: KeyChange): void {
+    const { clock, activity, history } = this.#context;
+    const read = (text: string | null) => (text === null ? null : (readJson(text) as unknown as AnyObject));
+    const change = history.take(key, revision, read(previous), read(value));
+    if (change === null) return;
+    activity.changed(change, clock.nowMs);
+    const { resource, former, object } = change;
+    if (resource === 'secrets' || resource === 'configmaps') for (const { pod } of this.#replicas) pod.updateVolumes();
+    if (resource === 'services' && object.apiVersion === 'v1' && former === null)
+      this.#routes.add(object as Service).catch((error: unknown) => this.#fail(error));
+  }
+
+  #steps(): readonly StepRecord[] {
+    return this.#context.history.steps((state) => this.#user.hasWritten(state));
+  }
+}

@@ -1,0 +1,130 @@
+/**
+ * Decides when a step is over. Without a reference, that is when workloads are ready and nothing has happened for all
+ * the time that the program may take. With one, it is when the objects are as they were there, or that time is over.
+ */
+
+import { allUnsettled, settlingResources } from '../../../kubernetes/kinds/unsettled.ts';
+import { feedsCaughtUp } from '../../checks/invariants/feed.ts';
+import { secondsText } from '../../reports/core/format.ts';
+import { type Difference, isLasting, subjectOf } from '../core/process/difference.ts';
+import type { ProgramFault } from '../core/process/operator-fault.ts';
+import type { ProgramGate } from './gate.ts';
+import type { Replica } from './replica.ts';
+import { type RunContext, startMs, until } from './run-context.ts';
+
+/** A step in which new things happen all the time ends this long after the program should be done. */
+const stepMs = 180_000;
+export const silence = `the program has asked its cluster for nothing in ${startMs / 1_000} s`;
+
+export class Pace {
+  /** As in `Reference`. */
+  readonly pausesMs: number[] = [];
+  readonly #context: RunContext;
+  readonly #gate: ProgramGate;
+  readonly #replicas: readonly Replica[];
+  readonly #faults: readonly ProgramFault[];
+  /** Descriptions of workloads that have not become ready in an earlier step. */
+  readonly #stuck = new Set<string>();
+  /** Since when the program can react to the last fault. */
+  #disturbedMs = -Infinity;
+  #compared: { readonly state: string; readonly differences: readonly Difference[] } | null = null;
+
+  constructor(context: RunContext, gate: ProgramGate, replicas: readonly Replica[], faults: readonly ProgramFault[]) {
+    this.#context = context;
+    this.#gate = gate;
+    this.#replicas = replicas;
+    this.#faults = faults;
+  }
+
+  /** How the objects differ from those after the same step without faults. */
+  get differences(): readonly Difference[] {
+    const { setup, history } = this.#context;
+    const state = `${history.step} ${history.changes.length}`;
+    if (this.#compared?.state !== state)
+      this.#compared = {
+        state,
+        differences: setup.reference?.compare(history.changes, history.step, this.#faults) ?? [],
+      };
+    return this.#compared.differences.filter((difference) => !setup.reference?.noise.covers(subjectOf(difference)));
+  }
+
+  /** Whether nothing has happened for longer than ever in this step without faults. */
+  get isQuiet(): boolean {
+    return this.#idleMs >= this.#context.setup.quietMs + this.#usualPauseMs;
+  }
+
+  /** Whether a fault keeps the program from the usual state, so that only the cluster has something to finish. */
+  get isHindered(): boolean {
+    return this.#gate.isHiding || this.#replicas.every(({ state }) => state === 'down');
+  }
+
+  /** Gives the program its whole time to react to a fault, even if the objects look right. */
+  disturb(): void {
+    const { clock, activity } = this.#context;
+    this.#disturbedMs = clock.nowMs;
+    activity.begin(clock.nowMs);
+  }
+
+  /** Resolves when the step is over. Rejects if the program does not come up. */
+  async rest(): Promise<void> {
+    const { setup, cluster, history, activity, warnings } = this.#context;
+    const timeoutMs = stepMs + setup.settleMs;
+    let isOver: boolean;
+    do {
+      isOver = await until(this.#context, () => this.#isOver(), timeoutMs);
+      // The silence can have been that of a slow cluster.
+      await feedsCaughtUp(cluster);
+    } while (isOver && !this.isQuiet);
+    if (!isOver) warnings.add(`step ${history.step} has not come to rest in ${secondsText(timeoutMs, 0)}`);
+    this.pausesMs[history.step] = activity.pauseMs;
+    if (setup.reference !== null) return;
+    const unready = this.#unready();
+    for (const text of unready) this.#stuck.add(text);
+    if (unready.length > 0) warnings.add(`after step ${history.step} without faults, ${unready[0]}`);
+  }
+
+  get #idleMs(): number {
+    return this.#context.clock.nowMs - this.#context.activity.activeMs;
+  }
+
+  get #usualPauseMs(): number {
+    return this.#context.setup.reference?.pausesMs[this.#context.history.step] ?? 0;
+  }
+
+  #isOver(): boolean {
+    const { setup, clock } = this.#context;
+    const isComputing = (): boolean => this.#replicas.some((replica) => replica.isComputing);
+    if (this.#replicas.some(({ state }) => state === 'starting')) {
+      if (this.#disturbedMs >= 0) this.#disturbedMs = clock.nowMs;
+      if (this.#idleMs > startMs && !isComputing()) throw new Error(`${silence} after a start`);
+      return false;
+    }
+    if (!this.isQuiet || clock.nowMs - this.#disturbedMs < setup.settleMs) return false;
+    const patienceMs = setup.quietMs + Math.max(setup.settleMs, 2 * this.#usualPauseMs);
+    if (this.#idleMs >= patienceMs + startMs) return true;
+    return this.#isDone(this.#idleMs >= patienceMs) && !this.#gate.isBusy && !isComputing();
+  }
+
+  #isDone(isTimeOver: boolean): boolean {
+    if (this.#context.setup.reference === null) return isTimeOver && this.#unready().length === 0;
+    if (isTimeOver) return true;
+    return this.isHindered ? this.#unready().length === 0 : this.differences.every(isLasting);
+  }
+
+  #unready(): readonly string[] {
+    // Objects from before the start of the program, such as its own pod, are not its work.
+    const { objects, changes } = this.#context.history;
+    const prepared = new Set(changes.flatMap(({ step, key }) => (step < 0 ? [key] : [])));
+    const work = objects.filter(({ key, isWritten }) => isWritten || !prepared.has(key));
+    return settlingResources
+      .flatMap((resource) => {
+        const some = work.filter((each) => each.resource === resource && !each.object.apiVersion.includes('.'));
+        return allUnsettled(
+          resource,
+          some.map(({ object }) => object),
+          Infinity,
+        );
+      })
+      .filter((text) => !this.#stuck.has(text));
+  }
+}

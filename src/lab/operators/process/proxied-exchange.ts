@@ -1,0 +1,94 @@
+/** A request of a program, which a proxy can forward to the cluster, answer itself, or leave without an answer. */
+
+import type { ClientRequest, IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http';
+import { errorResponse } from '../../../control-plane/apiserver/objects/calls/answer.ts';
+import { translateRequest } from '../../../control-plane/apiserver/requests/gateway/translate.ts';
+import type { StatusError } from '../../../kubernetes/api/status.ts';
+import { endToEndHeaders } from '../../../kubernetes/http/forwarding.ts';
+import type { ResourceRequest } from '../../../kubernetes/protocol/apiserver.ts';
+import { headersOf } from '../../../platform/io/http/incoming-request.ts';
+
+/** Opens the same request to the cluster, with this path and query, and with some other headers. */
+export type Forward = (request: IncomingMessage, target: string, changed: OutgoingHttpHeaders) => ClientRequest;
+
+export class ProxiedExchange {
+  /** The request as an API server reads it. Null if it is not for a resource, or if the server will refuse it. */
+  readonly asked: ResourceRequest | null;
+  readonly response: ServerResponse;
+  readonly #request: IncomingMessage;
+  readonly #body: Uint8Array;
+  readonly #forward: Forward;
+  /** The answer whose body flows to the program. */
+  #passed: IncomingMessage | null = null;
+
+  constructor(request: IncomingMessage, response: ServerResponse, body: Uint8Array, forward: Forward) {
+    const { method = 'GET', url: target = '/' } = request;
+    const read = translateRequest({ method, target, headers: headersOf(request), body, certificate: null });
+    this.asked = read.type !== 'refuse' && read.request.type === 'resource' ? read.request : null;
+    this.response = response;
+    this.#request = request;
+    this.#body = body;
+    this.#forward = forward;
+  }
+
+  /** Whether the program has closed its connection. */
+  get isAbandoned(): boolean {
+    return this.#request.socket.destroyed;
+  }
+
+  /** Sends the request to the cluster, with other parameters or headers if given. Resolves with the answer's head. */
+  send(parameters?: Readonly<Record<string, string>>, headers: OutgoingHttpHeaders = {}): Promise<IncomingMessage> {
+    const { method, url = '/' } = this.#request;
+    const target = parameters === undefined ? url : `${url.split('?')[0]}?${new URLSearchParams(parameters)}`;
+    const length = this.#body.length === 0 ? {} : { 'content-length': this.#body.length };
+    const upstream = this.#forward(this.#request, target, { ...length, ...headers });
+    // A program that has gone no longer needs its watches. A write that is on its way continues.
+    if (method === 'GET') this.response.once('close', () => upstream.destroy());
+    return new Promise((resolve, reject) => upstream.on('response', resolve).on('error', reject).end(this.#body));
+  }
+
+  /** Sends the request so that the answer is JSON, which clients that prefer protobuf accept, too. */
+  sendForJson(): Promise<IncomingMessage> {
+    const types = (this.#request.headers.accept ?? '').split(',').filter((type) => !/protobuf|cbor/.test(type));
+    return this.send(undefined, { accept: types.join() || 'application/json' });
+  }
+
+  /** Gives the program an answer as it arrives, or with a body that has been read. */
+  pass(answer: IncomingMessage, body?: Uint8Array): void {
+    this.response.writeHead(answer.statusCode ?? 502, endToEndHeaders(answer.rawHeaders));
+    if (body !== undefined) return void this.response.end(body);
+    // The client of a watch waits for the headers, and the first event may come much later.
+    this.response.flushHeaders();
+    this.#passed = answer.on('error', () => this.cut());
+    answer.pipe(this.response);
+  }
+
+  /** Holds back the body of a passed answer, or lets it flow again. */
+  hold(isHeld: boolean): void {
+    this.#passed?.unpipe(this.response);
+    if (!isHeld && !this.response.writableEnded) this.#passed?.pipe(this.response);
+  }
+
+  /** Breaks the connection. */
+  cut(): void {
+    this.#request.socket.destroy();
+  }
+}
+
+export function refuse(response: ServerResponse, error: StatusError): void {
+  const { status, contentType, bytes } = errorResponse(error);
+  response.writeHead(status, { 'content-type': contentType, 'content-length': bytes.length }).end(bytes);
+}
+
+/** Answers as kube-apiserver does if its queues are full: with plain text, and the time to wait. */
+export function throttle(response: ServerResponse): void {
+  const headers = { 'content-type': 'text/plain; charset=utf-8', 'retry-after': '1' };
+  response.writeHead(429, headers).end('Too many requests, please try again later.\n');
+}
+
+/** Answers a watch as kube-apiserver does if it cannot serve it: with 200, and the error as the only event. */
+export function failWatch(response: ServerResponse, { status }: StatusError): void {
+  response
+    .writeHead(200, { 'content-type': 'application/json' })
+    .end(`${JSON.stringify({ type: 'ERROR', object: status })}\n`);
+}

@@ -1,0 +1,163 @@
+/** One replica of a program in one run: its proxy, its starts, the crashes that the run plans, and its own exits. */
+
+import type { ChildProcess } from 'node:child_process';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isRunnable } from '../../../platform/system/runnable.ts';
+import { shortened } from '../../reports/core/format.ts';
+import type { Installed } from './install.ts';
+import { ProgramPod } from './pod/operator-pod.ts';
+import type { ProxiedExchange } from './proxied-exchange.ts';
+import { openProxy, type ProgramProxy } from './proxy.ts';
+import type { RunContext } from './run-context.ts';
+import { Workspace } from './workspace.ts';
+
+/** A program that ends by itself is started again after a pause, as in a cluster, but not for ever. */
+const pauseMs = 1_000;
+const exitsMax = 5;
+
+export class Replica {
+  /** From 1. */
+  readonly number: number;
+  /** `starting` until the program has asked its cluster for something. */
+  state: 'down' | 'starting' | 'working' = 'starting';
+  /** While true, its requests and watch events wait, and it stays down if it ends by itself. */
+  isCutOff = false;
+  /** How the program has ended by itself, unless it had lost its Lease. */
+  readonly exits: string[] = [];
+  /** The leases that it has asked for, as `namespace/name`, and whether it has written them. */
+  readonly leases = new Map<string, boolean>();
+  readonly pod: ProgramPod;
+  readonly #context: RunContext;
+  readonly #proxy: ProgramProxy;
+  readonly #workspace: Workspace;
+  #child: ChildProcess | null = null;
+  /** What is under way: a crash, or a start. */
+  #change: Promise<void> = Promise.resolve();
+  #exitCount = 0;
+
+  /** `take` answers its requests. If the program cannot be run, the run gets an error. */
+  static async start(
+    context: RunContext,
+    number: number,
+    { token, containers }: Installed,
+    take: (exchange: ProxiedExchange, replica: Replica) => Promise<void>,
+  ): Promise<Replica> {
+    const { cluster, setup } = context;
+    // With a single master, the balancer would only cost time.
+    const port = cluster.masters().length === 1 ? cluster.access.ports['master-0/gateway'] : undefined;
+    const url = port === undefined ? cluster.access.url : `https://127.0.0.1:${port}`;
+    const access = { ...cluster.access, url, token, namespace: setup.installation.namespace };
+    const proxy = await openProxy(access, setup.certificates, (exchange) => take(exchange, replica));
+    const workspace = await Workspace.open();
+    const pod = new ProgramPod(setup, number, workspace.folder, proxy, containers[number - 1] ?? null);
+    const replica: Replica = new Replica(context, number, proxy, workspace, pod);
+    return replica;
+  }
+
+  private constructor(context: RunContext, number: number, proxy: ProgramProxy, workspace: Workspace, pod: ProgramPod) {
+    this.number = number;
+    this.pod = pod;
+    this.#context = context;
+    this.#proxy = proxy;
+    this.#workspace = workspace;
+    this.#then(() => pod.open().then(() => this.#spawn()));
+  }
+
+  /** The last lines that the program has written, of all its lives. */
+  get output(): readonly string[] {
+    return this.#workspace.output;
+  }
+
+  /** Whether the program computes or waits for a CPU, so that its silence means nothing. */
+  get isComputing(): boolean {
+    return this.#child?.pid !== undefined && isRunnable(this.#child.pid);
+  }
+
+  /** Pauses or resumes the program with all its processes. Needs a POSIX system. */
+  signal(name: 'SIGSTOP' | 'SIGCONT'): void {
+    if (this.#child?.pid !== undefined) process.kill(-this.#child.pid, name);
+  }
+
+  /** Kills the program. It stays down until `restart`. */
+  crash(): void {
+    this.#noteEnd();
+    this.#then(() => this.#kill());
+  }
+
+  /** Starts the program if it is down. */
+  restart(delayMs = 0): void {
+    if (this.state !== 'down') return;
+    this.state = 'starting';
+    this.#then(async () => {
+      const { setup, election, trace } = this.#context;
+      await sleep(delayMs);
+      if (this.#context.error !== null) return;
+      if (setup.replicas === 1) await this.#deleteLeases();
+      // A last renewal of the former process can have arrived after its end.
+      election.ended(this.number);
+      trace.note(setup.replicas === 1 ? 'started again' : `replica ${this.number} started again`);
+      await this.#spawn();
+    });
+  }
+
+  /** The run must have its `error`, which prevents further starts. */
+  async close(): Promise<void> {
+    await this.#change;
+    await this.#kill();
+    this.#proxy.close();
+    this.pod.close();
+    await this.#workspace.close();
+  }
+
+  /** Resolves when the program runs. */
+  async #spawn(): Promise<void> {
+    const { activity, clock } = this.#context;
+    const child = await this.#workspace.start(await this.pod.command(), this.pod.variables());
+    activity.begin(clock.nowMs);
+    this.#child = child;
+    child.once('exit', (code) => {
+      if (this.#child === child) this.#exited(code === null ? 'by a signal' : `with exit code ${code}`);
+    });
+  }
+
+  /** Resolves when the program has ended with all its processes. */
+  async #kill(): Promise<void> {
+    this.#child = null;
+    await this.#workspace.kill();
+    this.#proxy.disconnect();
+  }
+
+  #exited(how: string): void {
+    const { setup, election, trace } = this.#context;
+    const reason = `${how}: ${shortened(this.output.at(-1) ?? '', 240)}`;
+    trace.note(`${setup.replicas === 1 ? 'the program' : `replica ${this.number}`} ended ${reason}`);
+    if (!this.isCutOff && election.deadlineMs(this.number) === null) this.exits.push(reason);
+    this.#child = null;
+    this.#noteEnd();
+    this.#exitCount += 1;
+    if (this.#exitCount === exitsMax)
+      this.#context.error ??= new Error(`the program ended ${exitsMax} times, the last time ${reason}`);
+    if (!this.isCutOff) this.restart(pauseMs);
+  }
+
+  #noteEnd(): void {
+    this.state = 'down';
+    // Requests that it has left behind must not pass for those of the next process.
+    this.#proxy.disconnect();
+    this.#context.election.ended(this.number);
+  }
+
+  /** The next process of a single replica would wait until they expire, and change nothing else. */
+  async #deleteLeases(): Promise<void> {
+    for (const [lease, isOwn] of this.leases) {
+      const [namespace = '', name = ''] = lease.split('/');
+      if (isOwn) await this.#context.cluster.api.delete(`lease/${name}`, { namespace }).catch(() => {});
+    }
+  }
+
+  #then(run: () => Promise<void>): void {
+    this.#change = this.#change.then(run).catch((error: unknown) => {
+      this.#context.error ??= error;
+    });
+  }
+}

@@ -1,0 +1,115 @@
+/** What the parts of one run of a program share. */
+
+import type { Cluster } from '../../../cluster/cluster.ts';
+import type { ClusterCertificates } from '../../../cluster/topology/identity.ts';
+import type { AnyObject } from '../../../kubernetes/api/object-meta.ts';
+import { Deadline, type WaitClock } from '../../../waiting/deadline.ts';
+import { waitUntil } from '../../../waiting/wait-until.ts';
+import type { Activity } from '../core/process/activity.ts';
+import type { Election } from '../core/process/election.ts';
+import type { Comparison } from '../core/process/end-state.ts';
+import type { Installation, TlsFiles } from '../core/process/installation.ts';
+import type { Noise } from '../core/process/noise.ts';
+import type { ObjectHistory } from '../core/process/object-history.ts';
+import type { NameMask } from '../core/process/random-names.ts';
+import type { Trace } from '../core/process/trace.ts';
+import type { ProgramCrashOptions } from '../options.ts';
+import type { ReadStep } from './scenario.ts';
+
+type Completed =
+  | 'program'
+  | 'replicas'
+  | 'cluster'
+  | 'quietMs'
+  | 'settleMs'
+  | 'namespace'
+  | 'isolate'
+  | 'ignore'
+  | 'jobs';
+
+/** The options of all runs, with their defaults, and with what the runs without faults have shown. */
+export interface ProgramSetup extends Required<Pick<ProgramCrashOptions, Completed>> {
+  readonly scenario: readonly ReadStep[];
+  readonly prepare: readonly AnyObject[] | ((cluster: Cluster) => unknown);
+  readonly manifests: readonly AnyObject[];
+  readonly installation: Installation;
+  readonly certificates: ClusterCertificates;
+  /** The certificate of the program's webhooks. */
+  readonly servingFiles: TlsFiles;
+  readonly check: ProgramCrashOptions['check'] | undefined;
+  /** Ends the run. Its result then says nothing. */
+  readonly signal: AbortSignal | undefined;
+  /** Null in the runs from which it is learnt. */
+  readonly reference: Reference | null;
+}
+
+/** How the scenario goes without faults. */
+export interface Reference {
+  readonly compare: Comparison;
+  /** Masks texts such as `secrets default/shop`. */
+  readonly maskTarget: NameMask;
+  /** For each step from 0: the longest time that nothing happened before an object changed, as for a requeue. */
+  readonly pausesMs: readonly number[];
+  readonly durationMs: number;
+  /** Grows during the search. */
+  readonly noise: Noise;
+}
+
+export interface RunContext {
+  readonly setup: ProgramSetup;
+  readonly cluster: Cluster;
+  readonly clock: RunClock;
+  readonly trace: Trace;
+  readonly history: ObjectHistory;
+  /** In the time of `clock`. */
+  readonly activity: Activity;
+  /** With a single replica, it never has a leader. */
+  readonly election: Election;
+  readonly warnings: Set<string>;
+  /** Why the run cannot go on, or null. */
+  error: unknown;
+}
+
+/** How long a program or a pod may take to start. */
+export const startMs = 30_000;
+const tickMs = 50;
+
+/** The time of a run. It stands still while this process is held up, because the program gets no answers then. */
+export class RunClock implements WaitClock {
+  nowMs = 0;
+  readonly #waiting: (() => void)[] = [];
+  readonly #timer = setInterval(() => {
+    this.nowMs += tickMs;
+    for (const wake of this.#waiting.splice(0)) wake();
+  }, tickMs);
+
+  monotonicMs(): number {
+    return this.nowMs;
+  }
+
+  async sleep(durationMs: number): Promise<void> {
+    for (let ticks = Math.ceil(durationMs / tickMs); ticks > 0; ticks -= 1) await this.tick();
+  }
+
+  tick(): Promise<void> {
+    return new Promise((resolve) => this.#waiting.push(resolve));
+  }
+
+  stop(): void {
+    clearInterval(this.#timer);
+  }
+}
+
+/** Resolves with true as soon as the condition holds, or with false after the time. Rejects if the run has ended. */
+export async function until(context: RunContext, condition: () => boolean, timeoutMs: number): Promise<boolean> {
+  const check = (): boolean => {
+    throwIfEnded(context);
+    return condition();
+  };
+  return (await waitUntil(new Deadline(context.clock, timeoutMs), check, () => tickMs)) !== null;
+}
+
+export function throwIfEnded({ error, setup }: RunContext): void {
+  if (error !== null) throw error;
+  setup.signal?.throwIfAborted();
+}

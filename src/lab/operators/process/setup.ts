@@ -1,0 +1,95 @@
+/** Completes the options for the test of a program, and reads its manifests. */
+
+import { availableParallelism, totalmem } from 'node:os';
+import { mastersOf } from '../../../cluster/options/core/control-plane.ts';
+import { type ClusterOptions, ClusterOptionsError } from '../../../cluster/options/options.ts';
+import type { AnyObject } from '../../../kubernetes/api/object-meta.ts';
+import { type Installation, installationOf, withCertificate } from '../core/process/installation.ts';
+import type { ProgramCrashOptions } from '../options.ts';
+import { readObjects } from './manifest-folders.ts';
+import { sandboxObstacle } from './pod/sandbox.ts';
+import type { ProgramSetup } from './run-context.ts';
+import { readScenario } from './scenario.ts';
+
+/** A run mostly waits. But one thread passes on the requests of all runs, and each cluster needs memory. */
+const jobsPerCpu = 8;
+const jobsMax = 32;
+const bytesPerJob = 768 * 1024 * 1024;
+
+/** Rejects with ClusterOptionsError, and like `readManifest`. */
+export async function setupOf(options: ProgramCrashOptions): Promise<ProgramSetup> {
+  const { program, replicas = 1, quietMs = 700, settleMs = 10_000, prepare = [], check, signal } = options;
+  const { namespace = 'default', ignore = [], jobs = defaultJobs(options) } = options;
+  if (program.length === 0) throw new ClusterOptionsError('program must name a program, and not be empty');
+  if (options.cluster?.simulated !== undefined)
+    throw new ClusterOptionsError('a program needs a cluster on threads: remove `simulated` from `cluster`');
+  const scenario = await readScenario(options.scenario);
+  const manifests = await readObjects(options.manifests ?? []);
+  const shipped = checkedInstallation(manifests, options);
+  const { makeCertificates, makeServingCertificate } = await import('../../../platform/data-directory/certificates.ts');
+  const certificates = await makeCertificates();
+  const { certificate, key } = await makeServingCertificate(certificates, 'localhost', '127.0.0.1', ...shipped.hosts);
+  const servingFiles = { 'tls.crt': certificate, 'tls.key': key, 'ca.crt': certificates.authority };
+  return {
+    program,
+    replicas,
+    quietMs,
+    settleMs,
+    check,
+    signal,
+    namespace,
+    ignore,
+    jobs,
+    scenario,
+    manifests,
+    certificates,
+    servingFiles,
+    prepare: typeof prepare === 'function' ? prepare : await readObjects(prepare),
+    installation: withCertificate(shipped, servingFiles),
+    isolate: isIsolated(options.isolate, shipped),
+    cluster: clusterOf(options, shipped),
+    reference: null,
+  };
+}
+
+function checkedInstallation(
+  objects: readonly AnyObject[],
+  { program, deployment, manifests = [] }: ProgramCrashOptions,
+): Installation {
+  if (manifests.length > 0 && objects.length === 0)
+    throw new ClusterOptionsError('the manifests have no objects; has the command that writes them failed?');
+  try {
+    return installationOf(objects, program[0] ?? '', deployment);
+  } catch (error) {
+    throw error instanceof RangeError ? new ClusterOptionsError(error.message) : error;
+  }
+}
+
+function isIsolated(wish: boolean | undefined, { operator }: Installation): boolean {
+  if (!(wish ?? operator !== null)) return false;
+  const obstacle = sandboxObstacle();
+  if (wish && obstacle !== null) throw new ClusterOptionsError(`the program cannot be isolated: ${obstacle}`);
+  return obstacle === null;
+}
+
+/**
+ * Each thread compiles its own code, so a short run is cheapest with few. On a busy machine, the cluster must not take
+ * a slow node or its only master for dead.
+ */
+function clusterOf({ replicas = 1, cluster = {} }: ProgramCrashOptions, { operator }: Installation): ClusterOptions {
+  const { masters = mastersOf(cluster, replicas === 1 ? 1 : 3).length, profile } = cluster;
+  const timing = { nodeGraceMs: 50_000, ...(masters === 1 && { roleLeaseSeconds: 60 }), ...cluster.timing };
+  // Real operators often spread three pods over nodes.
+  const nodes = operator === null ? {} : { nodes: 3, nodesPerThread: 3 };
+  return { threadsPerMaster: 1, ...nodes, ...cluster, masters, ...(profile === undefined && { timing }) };
+}
+
+function defaultJobs({ prepare, check, scenario, replicas, cluster }: ProgramCrashOptions): number {
+  // Functions can share variables between runs, and clusters cannot share these.
+  const hasFunctions = [prepare, check, ...scenario].some((each) => typeof each === 'function');
+  if (hasFunctions || (cluster?.port ?? cluster?.dataDirectory ?? cluster?.etcd) !== undefined) return 1;
+  // The deadlines of an election leave no time to wait for a CPU.
+  const forCpus = availableParallelism() * (replicas === 2 ? 1 : jobsPerCpu);
+  const memory = Math.min(totalmem(), process.constrainedMemory() || Infinity);
+  return Math.max(1, Math.min(forCpus, jobsMax, Math.floor(memory / bytesPerJob)));
+}

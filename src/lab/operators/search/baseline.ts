@@ -1,0 +1,113 @@
+/** The runs without faults: two show how the scenario goes, and a control run must then pass as any other run. */
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ClusterOptionsError } from '../../../cluster/options/options.ts';
+import { typedWord } from '../../../platform/system/user-shell.ts';
+import { atMost, section } from '../core/crash-report.ts';
+import { comparisonWith } from '../core/process/end-state.ts';
+import { Noise } from '../core/process/noise.ts';
+import { steadyPath } from '../core/process/object-history.ts';
+import { logLines, type ProgramResult } from '../core/process/operator-report.ts';
+import { learnNameMask } from '../core/process/random-names.ts';
+import type { RunResult } from '../process/operator-run.ts';
+import { sandboxObstacle } from '../process/pod/sandbox.ts';
+import type { ProgramSetup, Reference } from '../process/run-context.ts';
+import type { Runner } from './runner.ts';
+
+export interface Learnt {
+  readonly setup: ProgramSetup & { readonly reference: Reference };
+  readonly control: ProgramResult;
+  readonly warnings: readonly string[];
+}
+
+/** The two runs are this far apart, so that times in seconds differ between them. */
+const offsetMs = 1_500;
+const differencesMax = 10;
+const sequential =
+  'two runs at the same time have disturbed each other, so the search made one after the other. ' +
+  'If the program has fixed ports, use {port} in its arguments, or --isolate';
+
+/** Rejects with ClusterOptionsError if the program fails without faults. */
+export async function learn(runner: Runner, first: ProgramSetup): Promise<Learnt> {
+  const pair = first.jobs > 1 ? await sideBySide(runner, first) : null;
+  const one = checked(first, pair?.[0] ?? (await runner.once(first)));
+  // A check replaces the comparison, so nothing has to be learnt about random values.
+  const other = checked(first, pair?.[1] ?? (first.check === undefined ? await runner.once(first) : one));
+  const setup = { ...first, jobs: pair === null ? 1 : first.jobs, reference: referenceOf(one, other, first.ignore) };
+  const control = first.check === undefined ? await runner.once(setup) : one;
+  return {
+    setup,
+    control: control.result,
+    warnings: [...one.warnings, ...(setup.jobs < first.jobs ? [sequential] : [])],
+  };
+}
+
+/** Returns the doubts that a control run and the noise cast on the comparison. */
+export function controlDoubts({ errors }: ProgramResult, { differences }: Noise): readonly string[] {
+  const flags = [...differences.keys()]
+    .slice(0, differencesMax)
+    .map((pattern) => ` --ignore ${typedWord(pattern)}`)
+    .join('');
+  const texts = Array.from(differences.values(), ({ text }) => text.replace('if nothing goes wrong', 'in other runs'));
+  const lines = section(
+    'A control run without faults has ended differently:',
+    atMost(differencesMax, [...errors, ...texts]),
+  );
+  const advice = `If the program needs more time, raise --settle.${flags && ` If the differences mean nothing, add${flags}`}`;
+  return lines.length === 0 ? [] : [[...lines, advice].join('\n')];
+}
+
+/** Resolves with two runs that overlap, or with null if they may have disturbed each other. */
+async function sideBySide(runner: Runner, setup: ProgramSetup): Promise<readonly RunResult[] | null> {
+  const later: Promise<RunResult>[] = [];
+  const first = await runner.once(setup, () => {
+    later.push(sleep(offsetMs).then(() => runner.once(setup)));
+    return Promise.allSettled(later);
+  });
+  // If the program has not even started, there is no second run.
+  const both = [first, (await later[0]) ?? first];
+  const [one, other] = both.map(
+    ({ result }) => `${result.failed} ${result.exits.length} ${result.record.writes.length > 0}`,
+  );
+  return one === other || setup.signal?.aborted === true ? both : null;
+}
+
+function referenceOf(one: RunResult, other: RunResult, ignore: readonly string[]): Reference {
+  const targets = ({ changes }: RunResult): readonly string[] =>
+    changes.map((change) => `${change.resource} ${steadyPath(change)}`);
+  return {
+    compare: comparisonWith(one.changes, other.changes, ignore),
+    maskTarget: learnNameMask(targets(one), targets(other)),
+    pausesMs: one.pausesMs.map((pauseMs, step) => Math.max(pauseMs, other.pausesMs[step] ?? 0)),
+    noise: new Noise(),
+    durationMs: one.result.durationMs,
+  };
+}
+
+function checked(setup: ProgramSetup, run: RunResult): RunResult {
+  const {
+    errors: [error],
+    output,
+    exits,
+    forbidden,
+  } = run.result;
+  if (error === undefined || setup.signal?.aborted === true) return run;
+  const refused = section(
+    'RBAC has refused these requests:',
+    forbidden.filter((text) => !error.includes(text)),
+  );
+  const hasPodTrouble = !setup.isolate && (exits.length > 0 || error.includes('calling webhook'));
+  const lines = [error, ...refused, ...logLines(output), ...(hasPodTrouble ? podAdvice() : [])];
+  throw new ClusterOptionsError(`without any fault, the run already fails: ${lines.join('\n')}`);
+}
+
+function podAdvice(): readonly string[] {
+  const obstacle = sandboxObstacle();
+  return [
+    'In its arguments, {kubeconfig} becomes its kubeconfig, {port} a free port, {port:9443} a free port in place of that',
+    'port of its container, and {root} the folder with the files of its pod.',
+    obstacle === null
+      ? 'With --isolate, it has these files and ports where a pod has them.'
+      : `If it cannot be told these, run the test where --isolate works, as in a virtual machine: ${obstacle}.`,
+  ];
+}

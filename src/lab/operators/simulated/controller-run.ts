@@ -1,0 +1,232 @@
+/**
+ * Runs a controller through one scenario. Records its requests, crashes it at one point, and restarts it after a crash
+ * or a failure. Nothing has an effect after the end of a life of the controller: requests are not answered, and watches
+ * deliver nothing. Its code that still runs in this process is then as harmless as a killed process.
+ */
+
+import { AsyncResource } from 'node:async_hooks';
+import { Observable, Subscription } from 'rxjs';
+import { must } from '../../../base/assert.ts';
+import { currentCallSite } from '../../../cluster/actor-api/call-sites.ts';
+import type { ApiClient } from '../../../cluster/api/api-client.ts';
+import type { Cluster } from '../../../cluster/cluster.ts';
+import { errorResponse } from '../../../control-plane/apiserver/objects/calls/answer.ts';
+import { conflict, internalError, timeout } from '../../../kubernetes/api/status-errors.ts';
+import type { ApiRequest, ApiResponse } from '../../../kubernetes/protocol/apiserver.ts';
+import type { SubjectContext } from '../../engine/subject.ts';
+import { describeRequestTo } from '../../replay/core/messages/describe.ts';
+import { controllerPath } from '../../replay/core/places.ts';
+import { errorText } from '../../reports/core/format.ts';
+import { type ClientNodeConfig, clientNodeConfig } from '../../user-code/client-node/kube-config.ts';
+import { asTimerOwner } from '../../user-code/timers/timer-scope.ts';
+import { type CrashPoint, crashKinds, usualDownMs } from '../core/crash-point.ts';
+import { describeRequest, requestText } from '../core/process/injection-point.ts';
+import { StaleReads } from './stale-reads.ts';
+
+export interface ControllerContext {
+  /** The same client as `cluster.api`. */
+  readonly api: ApiClient;
+  /** @deprecated Use `clientNodeConfig({ api }, KubeConfig)`. */
+  readonly kubeConfig: <Config extends ClientNodeConfig>(KubeConfig: new () => Config) => Config;
+  /** Waits in the time of the cluster. */
+  readonly sleep: (durationMs: number) => Promise<void>;
+  /**
+   * Aborted when this life of the controller ends. Later requests have no effect. The controller should release
+   * everything else that it holds.
+   */
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Starts a controller. If the returned promise rejects, or any other rejected promise is not caught, the controller has
+ * failed and is restarted.
+ */
+export type Controller = (context: ControllerContext) => unknown;
+
+/** A controller that fails this often is not restarted any more. */
+const failuresMax = 10;
+/** The delay of a late watch. */
+const watchLagMs = 1_000;
+
+export class ControllerRun {
+  readonly steps: string[] = [];
+  readonly asked = {
+    requests: [] as string[],
+    behind: [] as number[],
+    watches: [] as string[],
+    times: { requests: [] as number[], steps: [] as number[] },
+  };
+  readonly #cluster: Cluster;
+  readonly #controller: Controller;
+  readonly #points: readonly CrashPoint[];
+  readonly #staleReads: StaleReads;
+  readonly #client: Cluster;
+  readonly #tell: SubjectContext['tell'];
+  readonly #scope = new AsyncResource('ControllerRun');
+  /** Is closed at the end of the present life. Null before the first one, and after the run. */
+  #life: Subscription | null = null;
+  #activeMs = 0;
+  #failures = 0;
+  #isDown = false;
+  #hits = 0;
+  /** The end of the last downtime that was longer than usual. */
+  #lateUntilMs = Number.NEGATIVE_INFINITY;
+  readonly #stopListening: () => void;
+
+  constructor(cluster: Cluster, controller: Controller, points: readonly CrashPoint[], tell: SubjectContext['tell']) {
+    this.#tell = tell;
+    this.#client = cluster.inspection.openClient({ name: 'controller' }).cluster;
+    this.#cluster = cluster;
+    this.#controller = controller;
+    this.#points = points;
+    this.#staleReads = new StaleReads(cluster, this.#client.api);
+    this.#stopListening = cluster.inspection.onAsk((to, body) => {
+      const isStep = describeRequestTo(to, body)?.parts[0]?.type === 'write';
+      if (isStep && cluster.inspection.senderOf(body.request as object) !== 'controller')
+        this.asked.times.steps.push(cluster.nowMs());
+      return () => {};
+    });
+  }
+
+  /** Whether all planned faults of the run have happened. */
+  get isHit(): boolean {
+    return this.#hits === this.#points.length;
+  }
+
+  /** The sum of the downtimes that the faults of the run name. */
+  get downtimeMs(): number {
+    return this.#points.reduce((sum, { downMs = 0 }) => sum + downMs, 0);
+  }
+
+  /** The time until the controller has had a second for its work after a long downtime, or 0. */
+  get lateMs(): number {
+    return Math.max(0, this.#lateUntilMs + usualDownMs - this.#cluster.nowMs());
+  }
+
+  /** How long the controller has run without a request. */
+  get quietMs(): number {
+    return this.#isDown ? 0 : this.#cluster.nowMs() - this.#activeMs;
+  }
+
+  start(): void {
+    this.#isDown = false;
+    this.#activeMs = this.#cluster.nowMs();
+    const life = new Subscription();
+    const ended = new AbortController();
+    const { signal } = ended;
+    life.add(() => ended.abort());
+    this.#life = life;
+    const ifAlive = <T>(promise: Promise<T>): Promise<T> => promise.then((value) => (life.closed ? never() : value));
+    const api = this.#client.api.behind({
+      call: (request, send) => (life.closed ? never() : ifAlive(this.#answer(request, send))),
+      watch: (resource, items$) => this.#watch(life, resource, items$),
+    });
+    const context: ControllerContext = {
+      api,
+      kubeConfig: (KubeConfig) => clientNodeConfig({ api }, KubeConfig),
+      sleep: (durationMs) => ifAlive(this.#cluster.sleep(durationMs)),
+      signal,
+    };
+    const onError = (error: unknown): void => (life.closed ? undefined : this.fail(error));
+    const owner = { whenRunning: () => this.#client.inspection.whenRunning(), onError, signal };
+    asTimerOwner(owner, async () => this.#controller(context)).catch(onError);
+  }
+
+  /** Takes an error that the controller did not catch. The error would have ended its process. */
+  fail(error: unknown): void {
+    if (this.#isDown || this.#life === null) return;
+    this.#failures += 1;
+    this.#note(`failed: ${errorText(error)}`);
+    if (this.#failures < failuresMax) return this.#startAgain();
+    this.#note(`left down after ${failuresMax} failures`);
+    this.#life.unsubscribe();
+  }
+
+  end(): void {
+    this.#life?.unsubscribe();
+    this.#life = null;
+    this.#staleReads.close();
+    this.#stopListening();
+  }
+
+  #startAgain(downMs = usualDownMs): void {
+    if (downMs > usualDownMs) this.#lateUntilMs = this.#cluster.nowMs() + downMs;
+    this.#life?.unsubscribe();
+    this.#isDown = true;
+    const start = (): void => {
+      if (this.#life === null) return;
+      this.#note('started again');
+      this.start();
+    };
+    // The next life has the clock of the test, too.
+    this.#cluster.inspection.clock.after(downMs, () => this.#scope.runInAsyncScope(start));
+  }
+
+  async #answer(request: ApiRequest, send: () => Promise<ApiResponse>): Promise<ApiResponse> {
+    if (request.type !== 'resource') return send();
+    this.#activeMs = this.#cluster.nowMs();
+    const number = this.asked.requests.push(request.verb);
+    this.asked.times.requests.push(this.#activeMs);
+    const text = requestText(describeRequest(request));
+    const revisions = this.#staleReads.revisionsFor(request);
+    this.asked.behind.push(revisions.length);
+    const line = currentCallSite();
+    const made = line === undefined ? '' : `  [${line}]`;
+    this.steps.push(`${String(number).padStart(3)}  ${text}${made}`);
+    const isHere = (point: CrashPoint): boolean =>
+      point.number === number && point.type !== 'lateWatch' && (point.behind ?? 0) <= revisions.length;
+    const { type, behind = 0, downMs } = this.#troubleAt(`request ${number} (${text}${made})`, isHere) ?? {};
+    if (type === 'staleRead') return this.#staleReads.answer(request, must(revisions.at(-behind), 'an old revision'));
+    if (type === 'conflict') return errorResponse(conflict(request, request.name));
+    if (type === 'refusal') return errorResponse(internalError('the lab refused this request'));
+    const response = type === 'crashBefore' ? never() : await send();
+    if (type === 'crashBefore' || type === 'crashAfter') this.#startAgain(downMs);
+    return type === 'lostAnswer' ? errorResponse(timeout('the lab lost the answer to this request')) : response;
+  }
+
+  #watch<Item extends { readonly type: string }>(life: Subscription, resource: string, items$: Observable<Item>) {
+    return new Observable<Item>((subscriber) => {
+      if (life.closed) return;
+      const number = this.asked.watches.push(resource);
+      this.steps.push(`     watch ${resource}`);
+      const isHere = (point: CrashPoint): boolean => point.type === 'lateWatch' && point.number === number;
+      const isLate = this.#troubleAt(`watch ${number} (${resource})`, isHere) !== null;
+      // The initial state is not delayed. It ends with the first bookmark, or for client-node, which lists first, with
+      // the head of the answer.
+      let isNews = false;
+      const pass = (run: () => void): void => {
+        if (isLate && isNews) this.#cluster.inspection.clock.after(watchLagMs, () => !life.closed && run());
+        else run();
+      };
+      const subscription = items$.subscribe({
+        next: (item) => {
+          pass(() => subscriber.next(item));
+          isNews ||= item.type === 'BOOKMARK' || item.type === 'head';
+        },
+        error: (error: unknown) => pass(() => subscriber.error(error)),
+        complete: () => pass(() => subscriber.complete()),
+      });
+      life.add(subscription);
+      return subscription;
+    });
+  }
+
+  #troubleAt(place: string, isHere: (point: CrashPoint) => boolean): CrashPoint | null {
+    const point = this.#points.find(isHere);
+    if (point === undefined) return null;
+    this.#hits += 1;
+    const [, , told] = crashKinds[point.type];
+    this.#note(told, `fault at ${place}: `);
+    return point;
+  }
+
+  /** `context` is for stories, which do not have a line for each request. */
+  #note(text: string, context = ''): void {
+    this.#tell(controllerPath, `${context}${text}`);
+    this.steps.push(`     ${text}`);
+  }
+}
+
+function never(): Promise<never> {
+  return new Promise(() => {});
+}

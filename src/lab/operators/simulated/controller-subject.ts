@@ -1,0 +1,85 @@
+/** A controller with its scenario as the subject of a trial. */
+
+import type { Cluster } from '../../../cluster/cluster.ts';
+import { poll } from '../../common/attempt.ts';
+import type { Trial } from '../../engine/core/trial.ts';
+import type { TrialSubject } from '../../engine/subject.ts';
+import { controllerPath } from '../../replay/core/places.ts';
+import { errorText } from '../../reports/core/format.ts';
+import { bareVerdict, type StressVerdict } from '../../stress/core/verdict.ts';
+import { WorkloadInvariant } from '../../stress/core/workload-invariant.ts';
+import { withTimers } from '../../user-code/timers/with-timers.ts';
+import { sourceOf } from '../../user-code/user-lines.ts';
+import { crashGrammar } from '../core/crash-point.ts';
+import type { CrashRun } from '../core/crash-report.ts';
+import { type CrashOptions, completeOptions } from '../options.ts';
+import { ControllerRun } from './controller-run.ts';
+import { whileTakingUncaught } from './uncaught.ts';
+
+type Ending = Pick<CrashRun, 'wrong' | 'source'> & { readonly isHit?: false };
+
+/** A controller without requests for this time is done. It is longer than the delay of a late watch. */
+const quietMs = 2_000;
+const checkAgainMs = 1_000;
+
+/** Rejects with ClusterOptionsError for invalid options, and with RangeError for an invalid fault. */
+export async function controllerSubject(trial: Trial): Promise<TrialSubject> {
+  const options = await completeOptions<CrashOptions>('controller', trial.module, trial.options);
+  const points = crashGrammar.faultsOf(trial);
+  const explore: TrialSubject['run'] = async (cluster, { faults, tell }) => {
+    const over = new AbortController();
+    const failing = faults === null ? null : cluster.faults.run(faults, { signal: over.signal });
+    // Its error is thrown after the run, and is not the controller's.
+    failing?.catch(() => {});
+    const controller = new ControllerRun(cluster, options.controller, points, tell);
+    await options.prepare?.(cluster);
+    await options.setup?.(cluster);
+    const play = (): Promise<Ending> => runScenario(options, cluster, controller);
+    const ending = await whileTakingUncaught((error) => controller.fail(error), play);
+    // Must come before the stop of the cluster, which the controller would notice.
+    controller.end();
+    const { asked: requests, isHit, steps } = controller;
+    const run: CrashRun = { point: points[0] ?? null, points, isHit, steps, ...ending };
+    const verdict = crashVerdict(run, trial.seed ?? 0, cluster.nowMs());
+    over.abort();
+    await failing;
+    return { verdict, controller: { run, requests } };
+  };
+  return {
+    cluster: { ...options.cluster, ...(options.bugs === undefined ? {} : { bugs: options.bugs }) },
+    run: (cluster, context) => withTimers(cluster, options.fakeTimers ?? false, () => explore(cluster, context)),
+  };
+}
+
+/** Runs the scenario and the check. A check that fails is repeated. */
+async function runScenario(options: CrashOptions, cluster: Cluster, controller: ControllerRun): Promise<Ending> {
+  const { scenario, check, settleMs = 10_000 } = options;
+  const endingOf = (run: (cluster: Cluster) => unknown): Promise<Ending> =>
+    Promise.resolve(cluster)
+      .then(run)
+      .then(
+        () => ({ wrong: null }),
+        (error: unknown) => ({ wrong: errorText(error), source: sourceOf(error) }),
+      );
+  controller.start();
+  const played = await endingOf(scenario);
+  // A scenario that needs the controller before its next step leaves no room for a long downtime.
+  if (played.wrong !== null && controller.lateMs > 0) return { wrong: null, isHit: false };
+  if (played.wrong !== null) return { ...played, wrong: `the scenario failed: ${played.wrong}` };
+  const deadlineMs = cluster.nowMs() + settleMs;
+  const look = async (): Promise<Ending> => {
+    while ((controller.quietMs < quietMs && cluster.nowMs() < deadlineMs) || controller.lateMs > 0)
+      // Rounds up to whole milliseconds. The clock has fractions, and a very short sleep would not advance it.
+      await cluster.sleep(Math.ceil(Math.max(quietMs - controller.quietMs, controller.lateMs)));
+    return endingOf(check);
+  };
+  return poll(cluster, look, ({ wrong }) => wrong === null, settleMs + controller.downtimeMs, checkAgainMs);
+}
+
+/** Returns one run in the form of a stress run, which `replay` can explain. `endMs` is the time of the last check. */
+function crashVerdict({ points, wrong, source }: CrashRun, seed: number, endMs: number): StressVerdict {
+  const claim = points.length === 0 ? 'it works if nothing goes wrong' : `it survives '${crashGrammar.text(points)}'`;
+  const invariant = new WorkloadInvariant('controller', claim, () => endMs);
+  invariant.note(wrong, { names: [controllerPath], source });
+  return bareVerdict([invariant.finding()], seed, endMs);
+}

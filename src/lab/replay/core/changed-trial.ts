@@ -1,0 +1,39 @@
+/** Adds changes to a trial that has run. */
+import { type MessageChange, messageOf } from '../../engine/core/message-change.ts';
+import { clusterFaults, type Trial, type TrialStep } from '../../engine/core/trial.ts';
+import type { RunMessage } from './run-message.ts';
+
+/** A change of a run: of a message, or a member that is killed. */
+export type RunChange =
+  | MessageChange
+  /** Kills a member when the message with the number `at` has been sent, for `forMs` (default: 1,000). */
+  | { readonly kill: { readonly member: string; readonly at: number; readonly forMs?: number } };
+
+const killMs = 1_000;
+
+/** Returns the number of the message at which a change takes effect. */
+export function placeOfChange(change: RunChange): number {
+  return 'kill' in change ? change.kill.at : messageOf(change);
+}
+
+/** `messages` are those of the run before the changes. */
+export function changedTrial(
+  trial: Trial,
+  changes: readonly RunChange[],
+  messages: readonly Pick<RunMessage, 'atMs'>[],
+): Trial {
+  const from = Math.min(...changes.map(placeOfChange));
+  // After the first change, messages have other numbers. So faults that come later keep their times.
+  const later = (clusterFaults(trial)?.steps ?? []).flatMap(({ message = 0 }) => {
+    const atMs = messages[message - 1]?.atMs;
+    return message <= from || atMs === undefined ? [] : [[message, atMs] as const];
+  });
+  const moments = [...new Map([...later, ...(trial.moments ?? [])])];
+  return { ...trial, steps: [...trial.steps, ...changes.map(stepOf)], moments };
+}
+
+function stepOf(change: RunChange): TrialStep {
+  if (!('kill' in change)) return change;
+  const { member, at, forMs = killMs } = change.kill;
+  return { message: at, kill: member, for: forMs };
+}

@@ -1,0 +1,64 @@
+/** The lines of a story: one for each message, event and remark. */
+
+import { durationText, secondsText } from '../../reports/core/format.ts';
+import { placeOf } from './places.ts';
+import type { Remark } from './remarks/remark.ts';
+import type { RunEvent, RunMessage } from './run-message.ts';
+import type { Subject } from './subject.ts';
+
+/** The cells of a line: number, time, sender, receiver and text. */
+export type Row = readonly [string, string, string, string, string];
+
+const partsShown = 2;
+
+export function seconds(ms: number): string {
+  return secondsText(ms, 4);
+}
+
+/** Returns what a message does, such as `put seat/91 = customer-398`. Parts about the subject are shown first. */
+export function messageText(message: RunMessage, subject: Pick<Subject, 'has'> | null): string {
+  const { type, parts, answers, watch, repeats } = message;
+  const known = parts.filter((part) => subject?.has(part));
+  const shown = (known.length > 0 ? known : parts).slice(0, partsShown);
+  const others = parts.length - shown.length;
+  const content = `${shown.map(({ text }) => text).join('; ')}${others > 0 ? ` (and ${others} more)` : ''}`;
+  const kind = answers !== undefined ? `${type} to ${answers}` : type === 'events' ? `watch ${watch}` : type;
+  const head = kind === type || content === '' ? kind : `${kind}:`;
+  const repetition = repeats === undefined ? '' : `(repeats ${repeats}, whose result is unknown)`;
+  return [head, content, repetition, faultText(message)].filter((text) => text !== '').join(' ');
+}
+
+function faultText({ fault, lateMs }: RunMessage): string {
+  if (lateMs !== undefined) return `(${durationText(lateMs)} late)`;
+  return fault === undefined ? '' : `(${fault})`;
+}
+
+/** Returns a few words on a message, such as `client > master-0/store: put seat/91`. `others` may have its question. */
+export function briefText(message: RunMessage, subject: Subject, others: readonly RunMessage[]): string {
+  const what = ({ type, parts, watch }: RunMessage): string => {
+    const { name = '', text = '' } = parts.find((part) => subject.has(part)) ?? parts[0] ?? {};
+    return `${watch === undefined ? type : 'watch event of'} ${name || text}`.trimEnd();
+  };
+  const question = others.find(({ number }) => number === message.answers);
+  const content = question === undefined ? what(message) : `${message.type} to ${what(question)}`;
+  return `${placeOf(message.from)} > ${placeOf(message.to)}: ${content}`;
+}
+
+export function rowOf(each: RunMessage | RunEvent, subject: Pick<Subject, 'has'>): Row {
+  const time = seconds(each.atMs);
+  if (!('number' in each)) return ['', time, each.about.split(', ').map(placeOf).join(', '), '', each.text];
+  const text = `${messageText(each, subject)}${each.line === undefined ? '' : `  [${each.line}]`}`;
+  return [String(each.number), time, placeOf(each.from), `> ${placeOf(each.to)}`, text];
+}
+
+export function remarkRow({ text }: Remark): Row {
+  return ['', '', '', '', `^ ${text}`];
+}
+
+/** Numbers and times are aligned to the right. */
+export function aligned(rows: readonly Row[]): readonly string[] {
+  const widths = [0, 1, 2, 3].map((column) => Math.max(0, ...rows.map((row) => row[column]?.length ?? 0)));
+  const padded = (cell: string, column: number): string =>
+    column < 2 ? cell.padStart(widths[column] ?? 0) : cell.padEnd(widths[column] ?? 0);
+  return rows.map((row) => ` ${row.map(padded).join('  ')}`.trimEnd());
+}

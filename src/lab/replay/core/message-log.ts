@@ -1,0 +1,219 @@
+/**
+ * Records all messages of a simulated run, each with the message that caused it. The receiver gets no number with a
+ * message, because that would change the run. So the log recognizes each message when it arrives.
+ */
+
+import type { MonotonicMs } from '../../../base/brand.ts';
+import type { ApiRequest, ApiResponse } from '../../../kubernetes/protocol/apiserver.ts';
+import { sendFailures } from '../../../runtime/actor/failure.ts';
+import type { InputBody } from '../../../runtime/actor/input.ts';
+import type { Body } from '../../../runtime/actor/protocol.ts';
+import type { OwnedEnvelope } from '../../../runtime/host/codec.ts';
+import { type Envelope, operation } from '../../../runtime/host/envelope.ts';
+import type { Disturbance } from '../../../runtime/host/faults.ts';
+import type { SentMessage } from '../../../runtime/host/inspector.ts';
+import { addTo } from '../../common/core/collections.ts';
+import { Recorder } from '../../engine/core/recorder.ts';
+import { expiries } from './expiries.ts';
+import { Lateness } from './lateness.ts';
+import { apiRequestIn, describe } from './messages/describe.ts';
+import { clientPath, isStore, pathOfTarget } from './places.ts';
+import { withMasterNames } from './replica-names.ts';
+import type { RunEvent, RunMessage } from './run-message.ts';
+
+/** The port by which the program acts on the cluster. */
+const programPort = 'code';
+
+/** Statuses with which an API server says that it has done nothing. */
+const notDone: ReadonlySet<number> = new Set([429, 503]);
+
+type Question = Pick<RunMessage, 'number' | 'from' | 'to' | 'names'> & { readonly body: Body };
+
+export class MessageLog extends Recorder {
+  readonly messages: RunMessage[] = [];
+  readonly delays = new Map<string, (readonly [atMs: number, delayMs: number])[]>();
+  readonly #events: RunEvent[] = [];
+  readonly #lateness = new Lateness();
+  /** The attempts at each write that may have taken effect. A client library sends the same object each time. */
+  readonly #attempts = new WeakMap<ApiRequest, readonly number[]>();
+  /** The numbers of messages that have not arrived, by their identity; see contentsOf. */
+  readonly #onTheirWay = new Map<string, number[]>();
+  readonly #numbers = new WeakMap<object, number>();
+  /** The last message that each actor has handled, also by the names in it. */
+  readonly #handled = new Map<string, number>();
+  /** The message that was the last input of each actor, if that was a message. */
+  readonly #handling = new Map<string, number | undefined>();
+  /** The watches, and the questions without an answer. */
+  readonly #asked = new Map<string, Question>();
+  /** The last term in which each store has led. */
+  readonly #terms = new Map<string, number>();
+
+  readonly #lineOf: (body: object) => string | undefined;
+
+  /** `lineOf` returns the line of the user that has sent a message. */
+  constructor(lineOf: (body: object) => string | undefined = () => undefined) {
+    super();
+    this.#lineOf = lineOf;
+  }
+
+  /** The faults, elections and expiries, in order. */
+  get events(): readonly RunEvent[] {
+    return [...this.#events, ...expiries(this.messages)].toSorted((one, other) => one.after - other.after);
+  }
+
+  /** Adds an event of the cluster. */
+  tell(atMs: number, about: string, text: string): void {
+    const handling = text.startsWith('failed') ? this.#handling.get(about) : undefined;
+    if (text === 'killed') this.#lateness.forget(about);
+    this.#events.push({
+      after: this.messages.length,
+      atMs,
+      about: about.split(', ').map(pathOfTarget).join(', '),
+      text: isStore(about) ? withMasterNames(text) : text,
+      ...(handling === undefined ? {} : { handling }),
+    });
+  }
+
+  override sends(message: SentMessage, planned: Disturbance): Disturbance {
+    const decided = super.sends(message, planned);
+    const { number, atMs, thread, peer, to, envelope } = message;
+    const question = this.#questionOf(message);
+    const { type, parts, reason, leadsTerm } = describe(message, question?.body ?? null);
+    if (question !== null && hadNoEffect(envelope)) this.#forgetAttempt(question);
+    const repeats = parts[0]?.type === 'write' ? this.#addAttempt(message) : undefined;
+    const client = this.clientOf(message);
+    const from = client === undefined ? message.from : clientPath(client);
+    const lateMs = this.#lateness.of(message, decided);
+    const isItem = envelope[0] === operation.item;
+    const own = parts.flatMap(({ name, related }) => (name === '' ? [] : [name, ...related]));
+    // An answer concerns what the question named.
+    const names = [...new Set(question === null || isItem ? own : [...question.names, ...own])];
+    const fault = decided.copies === 0 ? 'lost' : decided.delayMs > 0 ? 'late' : null;
+    const { identity, body } = contentsOf(thread, peer, envelope) ?? {};
+    const line = this.#lineOf(body as object);
+    this.messages.push({
+      number,
+      atMs,
+      from,
+      to: question?.from ?? to,
+      type,
+      names,
+      parts,
+      cause: this.#causeOf(message.from, names),
+      ...(question === null ? {} : isItem ? { watch: question.number } : { answers: question.number }),
+      ...(fault === null ? {} : { fault }),
+      ...(lateMs === 0 ? {} : { lateMs }),
+      ...(repeats === undefined ? {} : { repeats }),
+      ...(reason === undefined ? {} : { reason }),
+      ...(line === undefined ? {} : { line }),
+    });
+    if (envelope[0] === operation.ask || envelope[0] === operation.subscribe)
+      this.#asked.set(`${thread} ${envelope[0]} ${envelope[4]}`, { number, from, to, names, body: envelope[6] });
+    if (leadsTerm !== undefined && leadsTerm > (this.#terms.get(from) ?? 0)) {
+      this.#terms.set(from, leadsTerm);
+      this.#events.push({ after: number - 1, atMs, about: from, text: `leads the store in term ${leadsTerm}` });
+    }
+    if (identity !== undefined)
+      for (let copy = 0; copy < decided.copies; copy += 1) addTo(this.#onTheirWay, identity, number);
+    return decided;
+  }
+
+  override arrived(thread: string, peer: string, messages: readonly OwnedEnvelope[]): void {
+    for (const { envelope } of messages) {
+      const { identity = '', body } = contentsOf(peer, thread, envelope) ?? {};
+      const numbers = this.#onTheirWay.get(identity);
+      const number = numbers?.shift();
+      if (numbers?.length === 0) this.#onTheirWay.delete(identity);
+      if (number !== undefined && typeof body === 'object' && body !== null) this.#numbers.set(body, number);
+    }
+  }
+
+  override handles(path: string, input: InputBody): void {
+    // An event of a disk continues the work on an earlier message. Timers and the program begin something new.
+    if (input.type === 'timer' || (input.type === 'io' && input.port === programPort)) this.#handled.delete(path);
+    const body = 'body' in input ? (input.body as unknown) : null;
+    const number = typeof body === 'object' && body !== null ? this.#numbers.get(body) : undefined;
+    this.#handling.set(path, number);
+    if (number === undefined) return;
+    this.#handled.set(path, number);
+    for (const name of this.messages[number - 1]?.names ?? []) this.#handled.set(`${path} ${name}`, number);
+  }
+
+  override latencyMs(from: string, to: string, nowMs: MonotonicMs, drawnMs: number): number {
+    const delayMs = super.latencyMs(from, to, nowMs, drawnMs);
+    addTo(this.delays, `${from} ${to}`, [nowMs, delayMs]);
+    return delayMs;
+  }
+
+  override turnDelayMs(thread: string, nowMs: MonotonicMs, drawnMs: number): number {
+    const delayMs = super.turnDelayMs(thread, nowMs, drawnMs);
+    addTo(this.delays, thread, [nowMs, delayMs]);
+    return delayMs;
+  }
+
+  /** An actor can handle several messages in a turn. The one about the same key or object is the cause. */
+  #causeOf(from: string, names: readonly string[]): number {
+    for (const name of names) {
+      const number = this.#handled.get(`${from} ${name}`);
+      if (number !== undefined) return number;
+    }
+    return this.#handled.get(from) ?? 0;
+  }
+
+  /** Returns the question to which an answer or an item belongs, or null. */
+  #questionOf({ peer, envelope }: SentMessage): Question | null {
+    if (envelope[0] === operation.item) return this.#asked.get(`${peer} ${operation.subscribe} ${envelope[1]}`) ?? null;
+    if (envelope[0] !== operation.reply && envelope[0] !== operation.askFailed) return null;
+    const id = `${peer} ${operation.ask} ${envelope[1]}`;
+    const question = this.#asked.get(id) ?? null;
+    this.#asked.delete(id);
+    return question;
+  }
+
+  /** Takes a write. Returns the last earlier attempt at it that may have taken effect. */
+  #addAttempt({ number, envelope }: SentMessage): number | undefined {
+    const request = envelope[0] === operation.ask ? apiRequestIn(envelope[1], envelope[6]) : null;
+    if (request === null) return undefined;
+    const earlier = this.#attempts.get(request) ?? [];
+    this.#attempts.set(request, [...earlier, number]);
+    return earlier.at(-1);
+  }
+
+  #forgetAttempt({ number, to, body }: Question): void {
+    const request = apiRequestIn(to, body);
+    if (request !== null)
+      this.#attempts.set(request, this.#attempts.get(request)?.filter((each) => each !== number) ?? []);
+  }
+}
+
+function hadNoEffect(answer: Envelope): boolean {
+  if (answer[0] === operation.askFailed) return sendFailures[answer[2]].definite;
+  return answer[0] === operation.reply && notDone.has((answer[2] as ApiResponse | null)?.status ?? 0);
+}
+
+/** Returns a text that is the same when a message is sent and when it arrives. Null for messages between hosts. */
+function contentsOf(from: string, to: string, envelope: Envelope): { identity: string; body: unknown } | null {
+  const way = `${from} ${to} ${envelope[0]}`;
+  switch (envelope[0]) {
+    case operation.tell:
+      return { identity: `${way} ${envelope[1]} ${envelope[2]} ${fingerprintOf(envelope[4])}`, body: envelope[4] };
+    case operation.ask:
+    case operation.subscribe:
+      return { identity: `${way} ${envelope[4]}`, body: envelope[6] };
+    case operation.reply:
+      return { identity: `${way} ${envelope[1]}`, body: envelope[2] };
+    case operation.item:
+      return { identity: `${way} ${envelope[1]} ${envelope[2]}`, body: envelope[3] };
+    default:
+      return null;
+  }
+}
+
+/** Distinguishes messages that can be lost or overtake each other. */
+function fingerprintOf({ type, message }: Body): string {
+  const { message: inner } = (message ?? {}) as { readonly message?: Readonly<Record<string, unknown>> };
+  if (!inner) return type;
+  const { type: kind, term, index, previousIndex, commit, readContext, entries } = inner;
+  const count = Array.isArray(entries) ? entries.length : 0;
+  return `${type} ${[kind, term, index, previousIndex, commit, readContext, count].join(' ')}`;
+}

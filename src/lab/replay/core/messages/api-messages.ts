@@ -1,0 +1,171 @@
+/** Describes the requests to API servers, their answers, and the events of their watches. */
+
+import { utf8Text } from '../../../../base/bytes.ts';
+import type { ObjectMeta } from '../../../../kubernetes/api/object-meta.ts';
+import type {
+  ApiRequest,
+  ApiResponse,
+  ApiStreamItem,
+  ResourceRequest,
+} from '../../../../kubernetes/protocol/apiserver.ts';
+import { shortened } from '../../../reports/core/format.ts';
+import { type Action, type Description, described, mention, type Part, shortUid } from '../run-message.ts';
+
+/** The fields that are told of any object, list, Status or event. */
+export interface Document {
+  readonly metadata?: ObjectMeta;
+  readonly data?: unknown;
+  readonly spec?: { readonly replicas?: number };
+  readonly items?: readonly Document[];
+  readonly reason?: string;
+  readonly message?: string;
+  readonly type?: string;
+  readonly object?: Document;
+}
+
+const reasonMax = 300;
+const actions: Readonly<Record<string, Action>> = { ADDED: 'created', MODIFIED: 'changed', DELETED: 'deleted' };
+
+export function ofApiRequest(request: ApiRequest): Description {
+  if (request.type === 'nonResource') return described(`get ${request.path}`);
+  const { verb, subresource, parameters, body } = request;
+  const type = subresource === '' ? verb : `${verb} ${subresource} of`;
+  if (!isWrite(request)) {
+    const { labelSelector: selector = '' } = parameters;
+    const name = pathOf(request, {});
+    return described(type, [mention(name, selector === '' ? name : `${name} with ${selector}`, valuesIn(selector))]);
+  }
+  const text = body?.encoding === 'json' && verb !== 'delete' ? utf8Text(body.bytes) : '';
+  const object = documentOf(text);
+  const { name, revision: basedOn, related: holders } = aboutObject(request, object);
+  const content =
+    verb === 'patch' ? [isSecret(name) ? '' : shortened(text)] : subresource === '' ? contentOf(object, name) : [];
+  const told = listed(name, ...content, basedOn === 0 ? '' : `based on revision ${basedOn}`);
+  const reactsTo = Math.max(0, ...(request.because?.revisions ?? []));
+  const write = { type: 'write', isDeletion: verb === 'delete', basedOn, reactsTo, fences: [] } as const;
+  return described(type, [{ ...write, name, related: holders, holders, text: told }]);
+}
+
+export function ofApiResponse({ status, bytes }: ApiResponse, request: ApiRequest): Description {
+  if (request.type === 'nonResource') return described(`answer ${status}`);
+  const object = documentOf(utf8Text(bytes));
+  if (status === 404 && request.verb === 'get' && request.subresource === '' && isNewest(request)) {
+    const name = pathOf(request, {});
+    return described('answer', [{ type: 'read', revision: 0, name, related: [], text: `${name} does not exist` }]);
+  }
+  if (status >= 400) {
+    const { reason = 'error', message } = object;
+    const isTold = typeof message === 'string' && request.resource !== 'secrets';
+    return { ...described(`refusal (${status} ${reason})`), ...(isTold && { reason: shortened(message, reasonMax) }) };
+  }
+  return described('answer', isWrite(request) ? [partOfWrite(request, object)] : partsOfRead(request, object));
+}
+
+function partOfWrite(request: ResourceRequest, object: Document): Part {
+  const { verb, subresource, parameters } = request;
+  const about = aboutObject(request, object);
+  const { name, revision, related } = about;
+  // The answer to a deletion can be the last state of the object. The store's answer tells what was written.
+  if (revision === 0 || verb.startsWith('delete') || parameters.dryRun !== undefined)
+    return mention(name, 'done', related);
+  const action = verb === 'create' && subresource === '' ? 'created' : 'changed';
+  const text = listed(action === 'created' ? `created ${name}, ${uidOf(object)}` : 'written', `revision ${revision}`);
+  return { type: 'written', action, text, ...about };
+}
+
+function partsOfRead(request: ResourceRequest, answer: Document): readonly Part[] {
+  const partOf = (object: Document, content?: string): Part => {
+    const about = aboutObject(request, object);
+    const { name, revision, related } = about;
+    const text = listed(name, content ?? (listed(...contentOf(object, name)) || uidOf(object)), `revision ${revision}`);
+    return isNewest(request) && revision > 0 ? { type: 'read', text, ...about } : mention(name, text, related);
+  };
+  const objects = request.verb === 'list' ? answer.items : [answer];
+  // A list can also come as a table.
+  if (!Array.isArray(objects)) return [];
+  if (objects.length > 0) return objects.map((object: Document) => partOf(object));
+  return [{ ...partOf(answer, 'no objects'), related: valuesIn(request.parameters['labelSelector'] ?? '') }];
+}
+
+export function ofApiItem(item: ApiStreamItem, request: ApiRequest): Description {
+  if (item.type !== 'chunk' || request.type !== 'resource' || request.verb !== 'watch') return described('item');
+  const events = utf8Text(item.bytes).trimEnd().split('\n').map(documentOf);
+  const parts = events.flatMap(({ type = '', object = {} }): readonly Part[] => {
+    const action = actions[type];
+    const about = aboutObject(request, object);
+    if (action === undefined) return [];
+    const uid = action === 'changed' ? '' : uidOf(object);
+    const text = listed(`${type} ${about.name}`, uid, replicasOf(object), `revision ${about.revision}`);
+    return [{ type: 'event', action, text, ...about }];
+  });
+  return described(parts.length === 0 ? 'item' : 'events', parts);
+}
+
+/** Returns the path of an object, its revision or 0, its owners, and the uids. */
+function aboutObject(request: ResourceRequest, object: Document): Omit<Part, 'type' | 'text'> & { revision: number } {
+  const { resourceVersion, uid, ownerReferences } = object.metadata ?? {};
+  const owners = ownerReferences ?? [];
+  const uids = uid === undefined ? {} : { uids: { own: uid, owners: owners.map((owner) => owner.uid) } };
+  const related = owners.map(({ name }) => name);
+  return { name: pathOf(request, object), revision: Number(resourceVersion) || 0, related, ...uids };
+}
+
+/** Returns whether a read must get the newest state. */
+function isNewest({ parameters: { resourceVersion = '', continue: page = '' } }: ResourceRequest): boolean {
+  return resourceVersion === '' && page === '';
+}
+
+export function isWrite({ verb }: { readonly verb: string }): boolean {
+  return verb !== 'get' && verb !== 'list' && verb !== 'watch';
+}
+
+/** Returns the key of the object in the store, without its prefix. */
+function pathOf({ group, resource, namespace, name }: ResourceRequest, { metadata = {} }: Document): string {
+  const generated = metadata.generateName === undefined ? '' : `${metadata.generateName}*`;
+  const place = [namespace || (metadata.namespace ?? ''), name || (metadata.name ?? generated)];
+  return [group, resource, ...place].filter((part) => part !== '').join('/');
+}
+
+function isSecret(path: string): boolean {
+  return path.startsWith('secrets/');
+}
+
+function contentOf(object: Document, path: string): readonly string[] {
+  const { metadata, data } = object;
+  const owners = metadata?.ownerReferences ?? [];
+  return [
+    data === undefined || isSecret(path) ? '' : shortened(JSON.stringify(data)),
+    replicasOf(object),
+    ...owners.map(({ kind, name, uid }) => `owned by ${kind} ${name} with ${shortUid(uid)}`),
+    metadata?.deletionTimestamp === undefined ? '' : 'being deleted',
+  ];
+}
+
+function replicasOf({ spec }: Document): string {
+  return spec?.replicas === undefined ? '' : `${spec.replicas} replicas`;
+}
+
+function valuesIn(selector: string): readonly string[] {
+  return selector.match(/(?<==)[\w.-]+/g) ?? [];
+}
+
+function uidOf({ metadata }: Document): string {
+  return shortUid(metadata?.uid);
+}
+
+function listed(...texts: readonly string[]): string {
+  return texts.filter((text) => text !== '').join(', ');
+}
+
+/** Returns an empty document for anything but a JSON object with a valid list of owners. Clients can send anything. */
+export function documentOf(text: string): Document {
+  if (!text.startsWith('{')) return {};
+  try {
+    const document = JSON.parse(text) as Document;
+    const { metadata = {} } = document;
+    const owners: unknown = metadata?.ownerReferences ?? [];
+    return metadata !== null && Array.isArray(owners) && !owners.includes(null) ? document : {};
+  } catch {
+    return {};
+  }
+}

@@ -1,0 +1,94 @@
+/** Chooses the changes of single messages that may prevent a violation, and tells those that say most about it. */
+import { changesText, type MessageChange, messageOf } from '../../engine/core/message-change.ts';
+import { briefText } from './lines.ts';
+import { isProgram } from './places.ts';
+import type { Part, RunMessage } from './run-message.ts';
+import type { Subject } from './subject.ts';
+import type { Story } from './trace.ts';
+
+type Changes = readonly MessageChange[];
+type Told = Pick<Story, 'messages' | 'remarks'>;
+
+export interface Prevention {
+  /** Each of these prevents the violation. If there are several changes in one, they are needed together. */
+  readonly changes: readonly Changes[];
+  readonly runs: number;
+  /** Names up to three of the changes: those that most likely point at the cause. */
+  readonly text: string;
+}
+
+export interface Preventing {
+  readonly changes: Changes;
+  /** Whether the changed run has no other violation either. */
+  readonly isOk: boolean;
+}
+
+const lateMs = 100;
+const shownMax = 3;
+
+/** Returns the changes to try. The likeliest causes come first, because the number of runs is limited. */
+export function changesToTry(story: Told): readonly Changes[] {
+  return bySuspicion(story).flatMap((message): readonly Changes[] => {
+    const { number, from } = message;
+    // Without the requests of the program there would be no test.
+    if (isProgram(from)) return [[{ first: number }]];
+    const copies = story.messages.filter((other) => isCopy(other, message)).map((copy) => ({ lose: copy.number }));
+    // A write is lost only if no other master gets it.
+    const together = copies.length > 1 && copies[0]?.lose === number ? [copies] : [];
+    return [[{ lose: number }], ...together, [{ first: number }], [{ late: number, byMs: lateMs }]];
+  });
+}
+
+/** Sums up the changes that have prevented a violation. Those with which the whole test passes are told first. */
+export function preventionOf(found: readonly Preventing[], story: Told, subject: Subject, runs: number): Prevention {
+  if (found.length === 0)
+    return { changes: [], runs, text: `No change of a single message prevents it (${runs} runs).` };
+  const best = bySuspicion(story).flatMap((message) => {
+    const own = found.filter(({ changes }) => changes.map(messageOf)[0] === message.number);
+    const chosen = own.find(({ isOk }) => isOk) ?? own[0];
+    return chosen === undefined ? [] : [{ message, ...chosen }];
+  });
+  const shown = best.toSorted((one, other) => Number(other.isOk) - Number(one.isOk)).slice(0, shownMax);
+  const lines = shown.map(({ message, changes, isOk }) => {
+    const result = isOk ? 'It passes' : 'It fails in another way';
+    return `${result} if ${changesText(changes)} (${briefText(message, subject, story.messages)}).`;
+  });
+  if (found.length > shown.length)
+    lines.push(`${found.length} of ${runs} tried changes prevent this violation. Some may only shift the timing.`);
+  return { changes: withoutMore(found.map(({ changes }) => changes)), runs, text: lines.join('\n') };
+}
+
+/** Returns the messages of a story, the likeliest causes first: the notable ones, writes, and then the latest. */
+function bySuspicion({ messages, remarks }: Told): readonly RunMessage[] {
+  const marked = new Set(remarks.map(({ about }) => about));
+  const cited = new Set(remarks.flatMap(({ cites }) => cites));
+  for (const { number, answers, repeats } of messages) {
+    if (answers !== undefined && marked.has(number)) marked.add(answers);
+    if (answers !== undefined && cited.has(number)) cited.add(answers);
+    if (repeats !== undefined) cited.add(number).add(repeats);
+  }
+  // A client that gets no answer must guess, so the fate of such a write is notable.
+  const answered = new Set(messages.map(({ answers }) => answers));
+  for (const { number, from, parts } of messages) {
+    if (!isProgram(from) || parts[0]?.type !== 'write' || answered.has(number)) continue;
+    for (const other of messages) if (other.cause === number) cited.add(other.number);
+  }
+  const isOfWrite = ({ type }: Part): boolean => type === 'write' || type === 'entry' || type === 'written';
+  const rankOf = ({ number, parts }: RunMessage): number =>
+    marked.has(number) ? 0 : cited.has(number) ? 1 : parts.some(isOfWrite) ? 2 : 3;
+  return messages.toReversed().toSorted((one, other) => rankOf(one) - rankOf(other));
+}
+
+/** If it is enough to lose one message, a delay or the loss of others tells nothing new. */
+function withoutMore(found: readonly Changes[]): readonly Changes[] {
+  const singles = found.filter(({ length }) => length === 1).flat();
+  const lost = new Set(singles.filter((change) => 'lose' in change).map(messageOf));
+  const isMore = (changes: Changes): boolean => changes.length > 1 || changes.some((change) => 'late' in change);
+  return found.filter((changes) => !isMore(changes) || !changes.some((change) => lost.has(messageOf(change))));
+}
+
+/** Returns whether two messages tell different members the same at the same time. */
+function isCopy(one: RunMessage, other: RunMessage): boolean {
+  const isAlike = one.from === other.from && one.type === other.type && one.atMs === other.atMs;
+  return isAlike && one.names.join() === other.names.join();
+}

@@ -1,0 +1,187 @@
+/**
+ * Remarks about something that did not happen: the last write of the stuck object, what the part that owed
+ * the next step was told, and its last request with the answer. They only say what the messages show.
+ */
+
+import { countText, durationText } from '../../../reports/core/format.ts';
+import { lastSegment, wordsIn } from '../../../stress/core/names.ts';
+import type { Stuck } from '../../../stress/core/verdict.ts';
+import { isApiServer, isInner, isProgram, isStore, memberOf, placeOf } from '../places.ts';
+import type { Part, RunEvent, RunMessage } from '../run-message.ts';
+import { type Remark, type Said, said } from './remark.ts';
+
+/** The number of other objects whose last change is shown. */
+const othersMax = 3;
+
+/** Returns whether a part is about the object, one of its dependents, or another object that the violation names. */
+export function concerning({ object = '' }: Stuck, violation: string): (part: Part) => boolean {
+  const own = lastSegment(object);
+  const words = new Set(wordsIn(violation).filter((word) => word !== own));
+  return ({ name, related }) =>
+    name === object || (!isRoutine(name) && (related.includes(own) || words.has(lastSegment(name))));
+}
+
+export function stuckRemarks(
+  messages: readonly RunMessage[],
+  { object, debtor }: Stuck,
+  matters: (part: Part) => boolean,
+): readonly Remark[] {
+  const ofObject = { messages, matters: ({ name }: Part) => name === object };
+  const stored = [...said(ofObject, 'event'), ...said(ofObject, 'written')].filter(({ message }) =>
+    isStore(message.from),
+  );
+  const last = stored.toSorted((one, other) => one.revision - other.revision).at(-1);
+  const written = last === undefined ? [] : [lastWrite(messages, last)];
+  if (debtor === undefined) return [...written, ...laterRefusal(messages, ofObject.matters, written[0]?.about ?? 0)];
+  const events = said({ messages }, 'event').filter(({ message }) => message.to === debtor && message.fault !== 'lost');
+  return [
+    ...written,
+    ...(last === undefined ? [] : knowledge(events, last, debtor, messages)),
+    ...otherChanges(
+      events.filter((event) => event.name !== object && matters(event)),
+      messages,
+    ),
+    ...(last === undefined ? [] : freedRoom(events, last, debtor)),
+    ...lastRequest(messages, debtor, matters, object),
+  ];
+}
+
+/** Marks delayed messages that may never have arrived. */
+export function lostWithSender(messages: readonly RunMessage[], events: readonly RunEvent[]): readonly Remark[] {
+  return messages.flatMap(({ number, from, atMs, lateMs = 0 }) => {
+    const isMeanwhile = ({ about, text, after, atMs: killedMs }: RunEvent): boolean =>
+      text === 'killed' && [from, memberOf(from)].includes(about) && after >= number && killedMs < atMs + lateMs;
+    const text = 'Its sender is killed during this delay, so the message may never arrive.';
+    return events.some(isMeanwhile) ? [{ about: number, cites: [], text }] : [];
+  });
+}
+
+/** Prefers the answer to the client, whose request says who has written what. */
+function lastWrite(messages: readonly RunMessage[], { name, revision, message }: Said<'written' | 'event'>): Remark {
+  const isAnswer = ({ type, from, answers = 0, parts: [part] }: RunMessage): boolean =>
+    type === 'answer' &&
+    from === message.to &&
+    answers < message.number &&
+    messages[answers - 1]?.parts[0]?.type === 'write' &&
+    part?.name === name &&
+    (part.type !== 'written' || part.revision === revision);
+  const { number } = messages.slice(message.number).find(isAnswer) ?? message;
+  return { about: number, cites: [], text: `This is the last write of ${name}, revision ${revision}.` };
+}
+
+/** Tells whether a watch has sent the last write to the debtor. */
+function knowledge(
+  events: readonly Said<'event'>[],
+  { name, revision }: Said<'written' | 'event'>,
+  debtor: string,
+  messages: readonly RunMessage[],
+): readonly Remark[] {
+  const told = events.findLast((event) => event.name === name);
+  if (told === undefined) return [];
+  const { number, watch = 0 } = told.message;
+  const text =
+    told.revision >= revision
+      ? `${placeOf(debtor)} is sent that revision here.`
+      : `No watch sends ${placeOf(debtor)} a later revision of it than this one.`;
+  const resource = messages[watch - 1]?.parts[0]?.text;
+  const again = messages
+    .slice(number)
+    .findLast(({ from, type, parts }) => from === debtor && type === 'watch' && parts[0]?.text === resource);
+  const reopened = again && {
+    about: again.number,
+    cites: [],
+    text: 'It watches anew, and is not sent the object again.',
+  };
+  return [{ about: number, cites: [], text }, ...(reopened ? [reopened] : [])];
+}
+
+/** A pod without a node can be waiting for any other pod to go. */
+function freedRoom(events: readonly Said<'event'>[], last: Said<'written' | 'event'>, debtor: string): Remark[] {
+  const deletion = events.findLast(({ name, action }) => action === 'deleted' && name.startsWith('pods/'));
+  if (!debtor.endsWith('/scheduler') || deletion === undefined || deletion.revision <= last.revision) return [];
+  return [{ about: deletion.message.number, cites: [], text: 'This is the last deletion of a pod that it is sent.' }];
+}
+
+/** Leaves out the reports of kubelets about their nodes, which come every few seconds. */
+function otherChanges(all: readonly Said<'event'>[], messages: readonly RunMessage[]): readonly Remark[] {
+  const ofNodes = said({ messages, matters: ({ name }) => name.startsWith('nodes/') }, 'written');
+  const reports = new Set(
+    ofNodes.filter(({ message }) => message.to.endsWith('/kubelet')).map(({ revision }) => revision),
+  );
+  const events = all.filter(({ revision }) => !reports.has(revision));
+  const names = [...new Set(events.toReversed().map(({ name }) => name))].slice(0, othersMax);
+  return names.flatMap((name) => {
+    const message = events.findLast((event) => event.name === name)?.message;
+    return message === undefined
+      ? []
+      : {
+          about: message.number,
+          cites: [],
+          text: `This is the last change of ${name} that it is sent${name.startsWith('nodes/') ? ', apart from heartbeats' : ''}.`,
+        };
+  });
+}
+
+/** Without a request about the object, any other one shows until when the debtor has worked. */
+function lastRequest(
+  messages: readonly RunMessage[],
+  debtor: string,
+  matters: (part: Part) => boolean,
+  object?: string,
+): Remark[] {
+  const requests = messages.filter((message) => message.from === debtor && isRequest(message));
+  const isOwn = (part: Part): boolean => matters(part) && (part.name === object || !part.name.startsWith('nodes/'));
+  const own = requests.filter(({ parts }) => parts.some(isOwn));
+  const request = own.at(-1) ?? requests.findLast(({ parts }) => !parts.some(({ name }) => isRoutine(name)));
+  if (request === undefined) return [];
+  const answer = answerTo(request, messages);
+  const about = (answer ?? request).number;
+  const who = placeOf(debtor);
+  if (own.length === 0)
+    return [{ about, cites: [], text: `${who} has sent no request about it. This is its last request.` }];
+  const fate =
+    answer === undefined || answer.fault === 'lost'
+      ? 'got no answer'
+      : answer.type === 'answer'
+        ? 'succeeded'
+        : 'was refused';
+  const alike =
+    own.length -
+    1 -
+    own.findLastIndex((each) => each.type !== request.type || answerTo(each, messages)?.type !== answer?.type);
+  const repeated = alike > 1 && fate !== 'succeeded' ? `, ${countText(alike, 'time')} in a row` : '';
+  const reason = answer?.reason === undefined ? '' : ` (${answer.reason})`;
+  const silenceMs = (messages.at(-1)?.atMs ?? 0) - request.atMs;
+  // A back-off doubles each pause.
+  const isTrying = repeated !== '' && silenceMs < 3 * (request.atMs - (own.at(-2)?.atMs ?? 0));
+  const since = isTrying
+    ? 'It keeps trying, so the cause can be elsewhere'
+    : `No other followed in ${durationText(silenceMs)}`;
+  // A read can follow a write, to find out what has become of it.
+  const write = own.findLast(({ parts }) => parts[0]?.type === 'write') ?? request;
+  const text = `The last request of ${who} about it ${fate}${repeated}${reason}. ${since}.`;
+  return [{ about, cites: [(answerTo(write, messages) ?? write).number], text }];
+}
+
+/** If it is not known who owes the next write, a failed attempt at one is the best hint. */
+function laterRefusal(messages: readonly RunMessage[], matters: (part: Part) => boolean, after: number): Remark[] {
+  const isAttempt = (message: RunMessage): boolean =>
+    !isInner(message) &&
+    !isProgram(message.from) &&
+    message.parts.some((part) => part.type === 'write' && matters(part));
+  const attempt = messages.slice(after).findLast(isAttempt);
+  return attempt === undefined ? [] : lastRequest(messages, attempt.from, matters);
+}
+
+function isRequest({ to, type, answers, watch, parts }: RunMessage): boolean {
+  return isApiServer(to) && type !== 'watch' && answers === undefined && watch === undefined && parts.length > 0;
+}
+
+function answerTo({ number }: RunMessage, messages: readonly RunMessage[]): RunMessage | undefined {
+  return messages.find(({ answers }) => answers === number);
+}
+
+/** Events and heartbeats are written whatever is stuck. */
+function isRoutine(path: string): boolean {
+  return /^(events|coordination\.k8s\.io)[./]/.test(path);
+}

@@ -1,0 +1,56 @@
+/** Parts of the texts of several reports. */
+import { alignedColumns } from '../../../base/aligned-columns.ts';
+
+/** Returns `1 run` or `1,200 runs`. */
+export function countText(count: number, thing: string): string {
+  return `${count.toLocaleString('en')} ${thing}${count === 1 ? '' : 's'}`;
+}
+
+export function secondsText(durationMs: number, digits = 1): string {
+  return `${(durationMs / 1_000).toFixed(digits)} s`;
+}
+
+export type Column<Row> = readonly [title: string, cellOf: (row: Row) => string];
+/** The titles of the columns, and then the cells of each row. */
+export type Table = readonly (readonly string[])[];
+
+export function tableOf<Row>(rows: readonly Row[], columns: readonly Column<Row>[]): Table {
+  return [columns.map(([title]) => title), ...rows.map((row) => columns.map(([, cellOf]) => cellOf(row)))];
+}
+
+export function tableText([titles = [], ...rows]: Table): string {
+  return alignedColumns([titles.map((title) => title.toUpperCase()), ...rows]);
+}
+
+/** Returns a line of CSV for each row. Numbers have up to three decimals. */
+export function csvText(rows: readonly (readonly (string | number | null | undefined)[])[]): string {
+  const cellOf = (value: string | number | null | undefined): string =>
+    typeof value === 'number' ? String(Math.round(value * 1_000) / 1_000) : (value ?? '');
+  return rows.map((row) => `${row.map(cellOf).join(',')}\n`).join('');
+}
+
+export function csvQuoted(text: string): string {
+  return `"${text.replaceAll('"', '""')}"`;
+}
+
+/** Returns `850 ms` or `2.4 s`. */
+export function durationText(durationMs: number): string {
+  if (durationMs >= 1_000) return `${Number((durationMs / 1_000).toPrecision(3))} s`;
+  return `${durationMs >= 10 ? Math.round(durationMs) : Number(durationMs.toPrecision(2))} ms`;
+}
+
+export function shortened(text: string, lengthMax = 60): string {
+  return text.length > lengthMax ? `${text.slice(0, lengthMax)}...` : text;
+}
+
+export function errorText(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}
+
+/** Names the timing profiles of the clusters in a report. */
+export function profileNote(profiles: readonly (string | undefined)[]): string {
+  const names = [...new Set(profiles.map((profile) => profile ?? 'fast'))];
+  const named = `Profile${names.length > 1 ? 's' : ''}: ${names.join(', ')}.`;
+  if (!names.includes('fast')) return named;
+  return `${named} Real clusters are slower than fast, and return more errors. The profile kubernetes predicts them.`;
+}

@@ -1,0 +1,88 @@
+/** Collects the lanes of API servers, of the load balancer, of the elected roles and of workloads. */
+import type { KubernetesObject } from '../../../../kubernetes/api/kubernetes-object.ts';
+import { rounded } from '../statistics.ts';
+import { type Lane, type LaneState, laneTypes, type Outage } from './recording.ts';
+
+/** The picture has the workloads that changed most often, of the first ones that it has seen. */
+const workloadsShown = 4;
+const lanesMax = 200;
+
+export class LaneBuilder {
+  readonly #lanes = new Map<string, Omit<Lane, 'states'> & { states: LaneState[] }>();
+  #showsApiServers = false;
+
+  /** API servers need lanes only if those of their masters do not tell their states. */
+  showApiServers(): void {
+    this.#showsApiServers = true;
+  }
+
+  noteApiServer(master: string, atMs: number, outage: Outage | null, version: string | null): void {
+    this.#note('apiserver', `API of ${master}`, {
+      atMs,
+      look: outage ?? 'running',
+      text: outage ?? version ?? 'running',
+    });
+  }
+
+  /** `down` are the masters that the balancer does not use, of `count`. */
+  noteBalancer(atMs: number, down: readonly string[], count: number): void {
+    const short = `${count - down.length}/${count}`;
+    const text = down.length === 0 ? `uses all ${count}` : `without ${down.join(', ')}`;
+    this.#note('balancer', 'load balancer', { atMs, look: lookOf(count - down.length, count), text, short });
+  }
+
+  /** A holder with an outage keeps the others waiting until its lease ends. */
+  noteRole(role: string, atMs: number, holder: string | null, outage: Outage | null): void {
+    if (holder === null || outage === 'absent') return this.#note('role', role, { atMs, look: 'down', text: 'nobody' });
+    const text = outage === null ? holder : `${holder}, ${outage}`;
+    this.#note('role', role, { atMs, look: outage ?? 'leader', text, short: outage ?? holder.replace('master-', '') });
+  }
+
+  /** Takes a Deployment, a StatefulSet or a DaemonSet. The numbers are those that kubectl shows. */
+  noteWorkload(atMs: number, { kind, metadata, spec, status }: KubernetesObject, isDeleted: boolean): void {
+    const name = `pods of ${metadata.namespace === 'default' ? '' : `${metadata.namespace}/`}${metadata.name}`;
+    const ready = status?.readyReplicas ?? status?.numberReady ?? 0;
+    const wanted = spec?.replicas ?? status?.desiredNumberScheduled ?? 0;
+    const look = isDeleted ? 'absent' : lookOf(ready, wanted);
+    this.#note(
+      'workload',
+      name,
+      { atMs, look, text: `${ready} of ${wanted} ready`, short: String(ready) },
+      `${kind} ${name}`,
+    );
+  }
+
+  /** Keeps the states that `since` returns, and forgets the lanes of what is gone. */
+  trim(since: (states: readonly LaneState[]) => LaneState[]): void {
+    for (const [key, lane] of this.#lanes) {
+      lane.states = since(lane.states);
+      if (lane.states.every(({ look }) => look === 'absent')) this.#lanes.delete(key);
+    }
+  }
+
+  shown(): readonly Lane[] {
+    return laneTypes.flatMap((type) => {
+      const own = [...this.#lanes.values()].filter((lane) => lane.type === type);
+      if (type === 'apiserver' && !this.#showsApiServers) return [];
+      if (type === 'role') return own.toSorted((one, other) => one.name.localeCompare(other.name));
+      if (type !== 'workload') return own;
+      const busiest = own.toSorted((one, other) => other.states.length - one.states.length);
+      const shown = new Set(busiest.slice(0, workloadsShown));
+      return own.filter((lane) => shown.has(lane));
+    });
+  }
+
+  #note(type: Lane['type'], name: string, state: LaneState, key = name): void {
+    const isLeftOut = state.look === 'absent' || (type === 'workload' && this.#lanes.size >= lanesMax);
+    if (isLeftOut && !this.#lanes.has(key)) return;
+    const lane = this.#lanes.get(key) ?? { type, name, states: [] };
+    this.#lanes.set(key, lane);
+    const last = lane.states.at(-1);
+    if (last?.look !== state.look || last.text !== state.text)
+      lane.states.push({ ...state, atMs: rounded(state.atMs) });
+  }
+}
+
+function lookOf(working: number, wanted: number): LaneState['look'] {
+  return working >= wanted ? 'running' : working === 0 ? 'down' : 'degraded';
+}

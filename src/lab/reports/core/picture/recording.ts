@@ -1,0 +1,99 @@
+/** What the picture of a run shows, as plain data. All times are milliseconds since the recording began. */
+import { countUpTo } from '../../../common/core/collections.ts';
+
+/** The role of its replica. A master without a store is `running`. */
+export type MasterRole = 'leader' | 'follower' | 'candidate' | 'running' | 'paused' | 'down' | 'absent';
+
+/** What keeps a master or one of its parts from working. */
+export type Outage = Extract<MasterRole, 'paused' | 'down' | 'absent'>;
+
+/** The state of a master from a time on. The ends of its log are known in simulation and in the dashboard. */
+export interface MasterState {
+  readonly atMs: number;
+  readonly role: MasterRole;
+  readonly term: number;
+  readonly lastIndex?: number;
+  readonly commit?: number;
+}
+
+export interface ClientOperation {
+  readonly atMs: number;
+  readonly untilMs: number;
+  readonly text: string;
+  /** An unclear operation may have had an effect. */
+  readonly result: 'done' | 'failed' | 'unclear';
+}
+
+export interface FaultArea {
+  readonly atMs: number;
+  readonly untilMs: number;
+  readonly text: string;
+  /** The lanes that it covers. Empty for all. */
+  readonly members: readonly string[];
+}
+
+/** The directed links between masters from a time on, each as the numbers of its sender and receiver. */
+export interface LinkState {
+  readonly atMs: number;
+  readonly cut: readonly (readonly [number, number])[];
+  readonly disturbed: readonly (readonly [number, number])[];
+}
+
+/** A message between the stores of two masters. `carries` is 1 for entries or a snapshot, 2 for votes, else 0. */
+export type StoreMessage = readonly [atMs: number, from: number, to: number, carries: 0 | 1 | 2];
+
+export interface RecordedMaster {
+  readonly name: string;
+  /** Absent if the cluster has no sites. */
+  readonly site?: string;
+  readonly states: readonly MasterState[];
+}
+
+/** What a lane shows from a time on. `short` replaces the text in a narrow bar. */
+export interface LaneState {
+  readonly atMs: number;
+  readonly look: MasterRole | 'degraded';
+  readonly text: string;
+  readonly short?: string;
+}
+
+/** The kinds of lanes between those of masters and clients, in their order. */
+export const laneTypes = ['apiserver', 'balancer', 'role', 'workload'] as const;
+
+export interface Lane {
+  readonly type: (typeof laneTypes)[number];
+  readonly name: string;
+  readonly states: readonly LaneState[];
+}
+
+export interface Recording {
+  /** What was earlier is forgotten. Default: 0. */
+  readonly fromMs?: number;
+  readonly lastedMs: number;
+  readonly masters: readonly RecordedMaster[];
+  readonly lanes?: readonly Lane[];
+  readonly clients: readonly { readonly name: string; readonly operations: readonly ClientOperation[] }[];
+  readonly faults: readonly FaultArea[];
+  readonly links: readonly LinkState[];
+  readonly messages: readonly StoreMessage[];
+}
+
+/** Returns the state that holds at a time. */
+export function stateAt<State extends { readonly atMs: number }>(
+  states: readonly State[],
+  atMs: number,
+): State | undefined {
+  return states[countUpTo(states, atMs, (state) => state.atMs) - 1];
+}
+
+/** Returns the moment that a picture shows first: shortly before the end of the longest fault. */
+export function tellingMoment({ faults, lastedMs }: Recording): number {
+  const [longest] = faults.toSorted((one, other) => other.untilMs - other.atMs - (one.untilMs - one.atMs));
+  return longest === undefined ? lastedMs : longest.atMs + 0.9 * (longest.untilMs - longest.atMs);
+}
+
+/** Leaves out the lanes that only have the first read of a stress run, and the checks after its `seconds`. */
+export function withoutChecks(recording: Recording, seconds: number): Recording {
+  const isAtWork = ({ atMs }: ClientOperation): boolean => atMs > 0 && atMs < seconds * 1_000;
+  return { ...recording, clients: recording.clients.filter(({ operations }) => operations.some(isAtWork)) };
+}

@@ -1,0 +1,100 @@
+/** Records the events of a cluster, as text, as a picture, as a diagram, or for a trace viewer. */
+
+import { Subscription } from 'rxjs';
+import { type Check, numberFrom, options, trueOrFalse } from '../../base/argument-checks.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { eventFeed, type FeedEntry } from '../../cluster/reports/event-feed.ts';
+import { pictureOnPage, RunRecorder } from '../../dashboard/run-recorder.ts';
+import { operation } from '../../runtime/host/envelope.ts';
+import { checkArguments, runningCluster } from '../common/argument-checks.ts';
+import { htmlPage } from './core/html.ts';
+import { pictureSvg } from './core/picture/picture.ts';
+import { type TimelineEntry, timelineText } from './core/timeline/entry.ts';
+import { mermaidOf } from './core/timeline/mermaid.ts';
+import { perfettoOf } from './core/timeline/perfetto.ts';
+
+export interface TimelineOptions {
+  /** Also records every message between actors. This is costly: there are thousands a second. Default: false. */
+  readonly messages?: boolean;
+  /** The number of entries that are kept. The oldest are dropped first. Default: 100,000. */
+  readonly entriesMax?: number;
+}
+
+const operationNames = new Map<number, string>(Object.entries(operation).map(([name, code]) => [code, name]));
+
+const timelineOptions: Check = options({ messages: trueOrFalse, entriesMax: numberFrom(1) });
+
+export class Timeline implements Disposable {
+  readonly #cluster: Cluster;
+  readonly #subscription = new Subscription();
+  readonly #recorder: RunRecorder;
+  readonly #entriesMax: number;
+  #entries: TimelineEntry[] = [];
+
+  constructor(cluster: Cluster, options: TimelineOptions = {}) {
+    checkArguments({ cluster: [cluster, runningCluster], options: [options, timelineOptions] });
+    const { messages = false, entriesMax = 100_000 } = options;
+    this.#cluster = cluster;
+    this.#entriesMax = entriesMax;
+    this.#subscription.add(eventFeed(cluster).subscribe((happening) => this.#add(happening)));
+    this.#recorder = new RunRecorder(cluster.inspection);
+    this.#subscription.add(() => this.#recorder.close());
+    if (!messages) return;
+    const isSimulated = cluster.inspection.options.simulatedSeed !== null;
+    this.#subscription.add(
+      cluster.messages$.subscribe(({ from, to, operation: code, body, bytes }) => {
+        const text = [operationNames.get(code), body].filter(Boolean).join(' ');
+        this.#add({ type: 'message', about: from, to, text, bytes });
+        if (!isSimulated) this.#recorder.noteMessage(from, to);
+      }),
+    );
+  }
+
+  get entries(): readonly TimelineEntry[] {
+    return this.#entries;
+  }
+
+  /** Returns one line for each entry. */
+  toText(): string {
+    return timelineText(this.#entries);
+  }
+
+  /** Returns a page with the picture of the run, in which you can move through time. It needs no other file. */
+  toHtml(): string {
+    return htmlPage('The run of a cluster', pictureOnPage(this.#recorder.recording()));
+  }
+
+  /**
+   * Returns the picture as an SVG file, with the cluster at a moment, in milliseconds since the timeline began.
+   * Default: near the end of the longest fault.
+   */
+  toSvg(atMs?: number): string {
+    checkArguments({ atMs: [atMs ?? 0, numberFrom(0)] });
+    return pictureSvg(this.#recorder.recording(), atMs);
+  }
+
+  /** Returns a sequence diagram for a `mermaid` block in Markdown. */
+  toMermaid(): string {
+    return mermaidOf(this.#entries);
+  }
+
+  /** Returns a JSON file for ui.perfetto.dev. */
+  toPerfetto(): string {
+    return perfettoOf(this.#entries);
+  }
+
+  /** Ends the recording. The entries are kept. */
+  close(): void {
+    this.#subscription.unsubscribe();
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
+  #add(entry: FeedEntry): void {
+    // Drops half of the entries at once. Dropping them one by one would move all others each time.
+    if (this.#entries.length >= this.#entriesMax) this.#entries = this.#entries.slice(this.#entriesMax / 2);
+    this.#entries.push({ atMs: this.#cluster.nowMs(), ...entry });
+  }
+}

@@ -1,0 +1,64 @@
+/** The report of `score`: which of the known bugs the checks of `stress` notice. */
+
+import { alignedColumns } from '../../../base/aligned-columns.ts';
+import type { BugName } from '../../../base/bugs.ts';
+import { replayAdvice } from '../../engine/core/failure.ts';
+import { countText, profileNote } from '../../reports/core/format.ts';
+import { knownBugs } from './known-bugs.ts';
+
+/** The faults of `score` are made for the times of this profile. */
+export const scoreProfile = 'fast';
+
+/** The first violation that a bug has caused. */
+export interface Sighting {
+  readonly seed: number;
+  /** The workload whose claim was violated, or `cluster`. */
+  readonly by: string;
+  readonly claim: string;
+}
+
+export interface BugScore {
+  /** Null for the runs without a bug. */
+  readonly bug: BugName | null;
+  /** The number of seeds that were run. */
+  readonly seeds: number;
+  /** Null if no seed caused a violation. */
+  readonly seen: Sighting | null;
+}
+
+/** A violation in a cluster without a planted bug. */
+export interface ControlFailure {
+  readonly seen: Sighting;
+  /** The file for `again`. Null if the run did not end. */
+  readonly file: string | null;
+}
+
+export interface ScoreReport {
+  /** True if each bug was seen, and nothing without a bug. */
+  readonly ok: boolean;
+  readonly bugs: readonly BugScore[];
+  readonly failures: readonly ControlFailure[];
+  readonly text: string;
+}
+
+export function scoreReport(bugs: readonly BugScore[], failures: readonly ControlFailure[]): ScoreReport {
+  const rows = bugs.map(({ bug, seeds, seen }) => [
+    bug ?? 'none',
+    bug === null ? '' : knownBugs[bug].effect,
+    seen === null ? `nobody (${countText(seeds, 'seed')})` : seen.by,
+    seen === null ? '' : String(seen.seed),
+  ]);
+  const ok = bugs.every(({ bug, seen }) => (bug === null) === (seen === null));
+  const table = alignedColumns([['BUG', 'WHAT HAPPENS', 'SEEN BY', 'FIRST SEED'], ...rows]);
+  return {
+    ok,
+    bugs,
+    failures,
+    text: [table, profileNote([scoreProfile]), ...failures.flatMap(failureLines)].join('\n'),
+  };
+}
+
+function failureLines({ seen: { seed, by, claim }, file }: ControlFailure): readonly string[] {
+  const violated = `VIOLATED  ${by}: ${claim}, without a bug, at seed ${seed}`;
+  return file === null ? [violated] : [violated, replayAdvice(file)];
+}

@@ -1,0 +1,56 @@
+/** Counts the operations of one workload by their outcome, in total and for the last interval. */
+import { Latencies, type LatencySummary } from '../../reports/core/latencies.ts';
+
+/**
+ * The outcome of an operation.
+ * - `done`: acknowledged.
+ * - `conflict`: another client was faster.
+ * - `refused`: it certainly had no effect.
+ * - `unclear`: it may have had an effect.
+ * - `late`: the expected result did not come in time.
+ * - `failed`: an error that a client should never see.
+ * - `seen`: a change that reached a watcher, with its delay.
+ */
+export type OutcomeKind = 'done' | 'conflict' | 'refused' | 'unclear' | 'late' | 'failed' | 'seen';
+
+export type OutcomeFigures = Partial<Readonly<Record<OutcomeKind, LatencySummary>>>;
+
+/** The operations of a workload in the last half second. */
+export interface MeterReading {
+  /** Completed operations per second. */
+  readonly rate: number;
+  readonly outcomes: OutcomeFigures;
+}
+
+export class Meter {
+  readonly #all = new Map<OutcomeKind, Latencies>();
+  #recent = new Map<OutcomeKind, Latencies>();
+
+  add(kind: OutcomeKind, ms: number): void {
+    for (const latencies of [this.#all, this.#recent]) {
+      const known = latencies.get(kind) ?? new Latencies();
+      latencies.set(kind, known);
+      known.add(ms);
+    }
+  }
+
+  countOf(kind: OutcomeKind): number {
+    return this.#all.get(kind)?.count ?? 0;
+  }
+
+  total(elapsedMs: number): MeterReading {
+    return readingOf(this.#all, elapsedMs);
+  }
+
+  /** Returns the figures since the last call, which was `elapsedMs` ago, and starts again. */
+  takeRecent(elapsedMs: number): MeterReading {
+    const reading = readingOf(this.#recent, elapsedMs);
+    this.#recent = new Map();
+    return reading;
+  }
+}
+
+function readingOf(latencies: ReadonlyMap<OutcomeKind, Latencies>, elapsedMs: number): MeterReading {
+  const outcomes = Object.fromEntries([...latencies].map(([kind, each]) => [kind, each.summary()])) as OutcomeFigures;
+  return { rate: elapsedMs > 0 ? ((outcomes.done?.count ?? 0) * 1_000) / elapsedMs : 0, outcomes };
+}

@@ -1,0 +1,17 @@
+/** A line of the user's code, as reports show it. */
+import { shortened } from '../../reports/core/format.ts';
+
+export interface SourceLine {
+  /** Relative to the working directory. */
+  readonly file: string;
+  /** From 1. */
+  readonly line: number;
+  readonly code: string;
+}
+
+const codeMax = 160;
+
+/** Returns the lines that follow an error in a report. */
+export function excerptOf(source: SourceLine | undefined): readonly string[] {
+  return source === undefined ? [] : [`  at ${source.file}:${source.line}`, `  > ${shortened(source.code, codeMax)}`];
+}

@@ -1,0 +1,174 @@
+/**
+ * The result of a stress run: figures for each workload, and findings. Each finding is a claim that holds, is violated,
+ * or could not be decided.
+ */
+
+import type { FaultReport, InjectedFault } from '../../../cluster/faults/core/report.ts';
+import type { HistoryRecord } from '../../checks/core/linearizability/history.ts';
+import { profileNote, secondsText } from '../../reports/core/format.ts';
+import { outcomeOf } from '../../reports/core/outcome.ts';
+import type { MeterReading, OutcomeKind } from './meter.ts';
+import { excerptOf, type SourceLine } from './source-line.ts';
+
+export interface Finding {
+  /** The name of the workload, or `cluster`. */
+  readonly about: string;
+  /** The claim, such as `one holder at a time`. */
+  readonly claim: string;
+  readonly outcome: 'holds' | 'violated' | 'unknown';
+  /** The violations, or the reason why the claim could not be decided. */
+  readonly details: readonly string[];
+  /** The violations whose times are known, in order. */
+  readonly seen?: readonly Sight[];
+}
+
+export interface Sight {
+  /** In the time of the cluster. */
+  readonly atMs: number;
+  /** The keys, objects and values that the violation names. */
+  readonly names: readonly string[];
+  /** The number of the message that is wrong. Absent if the violation is not about one. */
+  readonly message?: number;
+  /** The line of the user that has thrown the error, or has made the claim. */
+  readonly source?: SourceLine | undefined;
+  /** Absent unless the violation is that something has not happened. */
+  readonly stuck?: Stuck;
+}
+
+export interface Stuck {
+  /** Such as `pods/default/web`. Absent if a member is stuck, and no object. */
+  readonly object?: string | undefined;
+  /** The path of the actor that owes the next step. Absent if that is not known. */
+  readonly debtor?: string | undefined;
+  /** Sentences on what else the cluster shows, such as the cause that `why` gives. */
+  readonly notes: readonly string[];
+}
+
+export interface WorkloadFigures extends MeterReading {
+  readonly workload: string;
+  readonly clients: number;
+}
+
+/** A master at which requests had to wait, because it ran only for a part of the time. */
+export interface SlowMaster {
+  readonly name: string;
+  /** How long requests waited on average, in the worst second. */
+  readonly waitMs: number;
+  /** True if it led the store at that time. Requests of all clients then wait for it. */
+  readonly isLeader: boolean;
+}
+
+export interface StressVerdict {
+  /** True if all claims hold. */
+  readonly ok: boolean;
+  /** `unknown` means that no claim is violated, but at least one could not be decided. */
+  readonly outcome: 'ok' | 'violated' | 'unknown';
+  /** The seed of the workloads' random choices. A simulated run with the same seed gives the same result. */
+  readonly seed: number;
+  /** The timing profile of the cluster. */
+  readonly profile?: string;
+  /** How long the clients worked, in the time of the cluster. */
+  readonly seconds: number;
+  readonly workloads: readonly WorkloadFigures[];
+  readonly findings: readonly Finding[];
+  /** Masters that were slow, but not dead. */
+  readonly slowMasters: readonly SlowMaster[];
+  /** The report of the fault plan, or the result of the fault function. */
+  readonly faults: unknown;
+  /** Operations on keys that are not linearizable or could not be decided. With `keepHistory`, all operations. */
+  readonly history: readonly HistoryRecord[];
+  /** A mistake of the test that makes its result doubtful, such as a timer in real time. Absent if there is none. */
+  readonly warning?: string;
+  /** The verdict as a text for people. */
+  readonly text: string;
+}
+
+const detailsShown = 5;
+const faultsShown = 20;
+
+/** Returns a finding that holds if there are no violations. */
+export function findingOf(about: string, claim: string, violations: readonly string[]): Finding {
+  return { about, claim, outcome: violations.length === 0 ? 'holds' : 'violated', details: violations };
+}
+
+export function unknownFinding(about: string, claim: string, reason: string): Finding {
+  return { about, claim, outcome: 'unknown', details: [reason] };
+}
+
+/** Completes the verdict from figures and findings. A violation takes precedence over an undecided claim. */
+export function verdictOf(run: Omit<StressVerdict, 'ok' | 'outcome' | 'text'>): StressVerdict {
+  const those = (outcome: Finding['outcome']) => run.findings.filter((finding) => finding.outcome === outcome);
+  const outcome = outcomeOf(those('violated'), those('unknown'));
+  return { ...run, ok: outcome === 'ok', outcome, text: textOf(run, outcome) };
+}
+
+/** Returns the verdict of a run without workloads, which has ended at this time. */
+export function bareVerdict(findings: readonly Finding[], seed: number, endMs: number): StressVerdict {
+  const nothing = { workloads: [], slowMasters: [], faults: undefined, history: [] };
+  return verdictOf({ seed, seconds: endMs / 1_000, findings, ...nothing });
+}
+
+export function withWarning(verdict: StressVerdict, warning: string): StressVerdict {
+  return withAdvice({ ...verdict, warning }, `warning: ${warning}`);
+}
+
+/** Adds what the user can do next. */
+export function withAdvice(verdict: StressVerdict, advice: string): StressVerdict {
+  return { ...verdict, text: `${verdict.text}\n${advice}` };
+}
+
+function textOf(run: Omit<StressVerdict, 'ok' | 'outcome' | 'text'>, outcome: StressVerdict['outcome']): string {
+  const head = `${outcome.toUpperCase()} after ${run.seconds.toFixed(1)} s, seed ${run.seed}`;
+  const findings = run.findings.flatMap(({ about, claim, outcome: each, details }) => [
+    `${(each === 'holds' ? each : each.toUpperCase()).padEnd(8)}  ${about}: ${claim}`,
+    ...details.slice(0, detailsShown).map((detail) => `            ${detail}`),
+    ...(details.length > detailsShown ? [`            and ${details.length - detailsShown} more`] : []),
+  ]);
+  return [
+    ...withFirstError(head, run.findings),
+    ...run.workloads.map(figuresText),
+    ...faultLines(run.faults),
+    ...run.slowMasters.map(slowText),
+    ...findings,
+    ...(run.profile === undefined ? [] : [profileNote([run.profile])]),
+  ].join('\n');
+}
+
+/** A report begins with the first error that has a line of the user. */
+function withFirstError(head: string, findings: readonly Finding[]): readonly string[] {
+  const sights = findings.flatMap(({ seen = [], details }) =>
+    seen.map((sight, index) => ({ text: details[index], ...sight })),
+  );
+  const [first] = sights.filter(({ source }) => source !== undefined).toSorted((one, other) => one.atMs - other.atMs);
+  return first === undefined ? [head] : [`${head}: ${first.text}`, ...excerptOf(first.source)];
+}
+
+/** Returns lines about the faults of a fault plan. The result of a user's own function is not printed. */
+function faultLines(report: unknown): readonly string[] {
+  const { faults, fromMs: startMs } = (report ?? {}) as Partial<FaultReport>;
+  if (!Array.isArray(faults) || startMs === undefined) return [];
+  const lines = (faults as readonly InjectedFault[]).map(({ fault, targets, fromMs, untilMs, prevented }) => {
+    const lasted = prevented === null ? `for ${secondsText(untilMs - fromMs)}` : `prevented: ${prevented}`;
+    return `${'fault'.padEnd(10)}${[fault, ...targets].join(' ')}, ${secondsText(fromMs - startMs)} after the start, ${lasted}`;
+  });
+  const rest = lines.length - faultsShown;
+  return [...lines.slice(0, faultsShown), ...(rest > 0 ? [`${' '.repeat(10)}and ${rest} more faults`] : [])];
+}
+
+function slowText({ name, waitMs, isLeader }: SlowMaster): string {
+  return `${'slow'.padEnd(10)}${name}${isLeader ? ', while it led the store' : ''}: requests waited ${ms(waitMs)} on average`;
+}
+
+/** Returns the figures of a workload as one line. */
+function figuresText({ workload, rate, outcomes }: Omit<WorkloadFigures, 'clients'>): string {
+  const { done, ...others } = outcomes;
+  const times = done === undefined ? '' : ` (p50 ${ms(done.p50Ms)}, p99 ${ms(done.p99Ms)}, max ${ms(done.maxMs)})`;
+  const rest = (Object.keys(others) as Exclude<OutcomeKind, 'done'>[]).map(
+    (kind) => `, ${others[kind]?.count ?? 0} ${kind}`,
+  );
+  return `${workload.padEnd(9)} ${done?.count ?? 0} done, ${rate.toFixed(1)} a second${times}${rest.join('')}`;
+}
+
+function ms(value: number): string {
+  return `${value.toFixed(value < 10 ? 1 : 0)} ms`;
+}

@@ -1,0 +1,97 @@
+/**
+ * Runs clients on a cluster while faults happen. When all faults have ended, compares the answers that the clients got
+ * with the state of the cluster. All times are in the time of the cluster, and all random numbers are seeded, so a
+ * simulated run can be repeated with its seed.
+ */
+
+import { writeFile } from 'node:fs/promises';
+import { Cluster } from '../../cluster/cluster.ts';
+import { type ClusterOptions, ClusterOptionsError, checkAgainstTable } from '../../cluster/options/options.ts';
+import { pictureOnPage, RunRecorder } from '../../dashboard/run-recorder.ts';
+import { prepareOutputFile } from '../../platform/io/output-file.ts';
+import { checkArguments } from '../common/argument-checks.ts';
+import { replayAdvice } from '../engine/core/failure.ts';
+import type { Trial } from '../engine/core/trial.ts';
+import { violationsOf } from '../engine/core/violation.ts';
+import { checkSavable, testOf, writeFailure } from '../engine/failure-file.ts';
+import { runTrial } from '../engine/run-trial.ts';
+import type { SubjectResult } from '../engine/subject.ts';
+import { escapeHtml, htmlPage } from '../reports/core/html.ts';
+import { withoutChecks } from '../reports/core/picture/recording.ts';
+import { type TestModule } from '../user-code/test-module.ts';
+import { type StressVerdict, withAdvice } from './core/verdict.ts';
+import { type StressOptions, stressOptions, testOptions } from './options.ts';
+import { StressRun } from './run.ts';
+import { clusterOptionsOf, completeTest, runWorkloads, type TestOptions } from './workloads-subject.ts';
+
+/**
+ * Runs a stress test on a running cluster. Resolves with a verdict, even if checks fail. Rejects for invalid options,
+ * or if the cluster cannot be used.
+ * @example console.log((await stress({ masters: 3, workloads: ['locks'], seconds: 5 })).text);
+ */
+export function stress(cluster: Cluster, options: StressOptions): Promise<StressVerdict>;
+/** Starts a cluster with any options of `Cluster.start`, runs the stress test, and stops the cluster. */
+export function stress(options: StressOptions & ClusterOptions): Promise<StressVerdict>;
+/** The same, with the options that a module exports by default. Other options replace them. */
+export function stress(options: TestModule & Partial<StressOptions> & ClusterOptions): Promise<StressVerdict>;
+export async function stress(
+  given: Cluster | (Partial<TestModule & StressOptions> & ClusterOptions),
+  options: StressOptions = { workloads: [] },
+): Promise<StressVerdict> {
+  if (given instanceof Cluster) {
+    checkArguments({ options: [options, stressOptions] });
+    if (options.failureFile !== undefined)
+      throw new ClusterOptionsError(
+        'failureFile needs a run from the start: leave out the cluster, and pass its options to stress',
+      );
+    const run = new StressRun(given, options);
+    const reported = await withReport(options.reportFile, (onCluster) => {
+      onCluster(given);
+      return runWorkloads(given, options, run);
+    });
+    return reported.verdict;
+  }
+  checkArguments({ options: [given, testOptions] });
+  const { module = null, ...own } = given;
+  const { failureFile } = given;
+  if (failureFile !== undefined && given.simulated === undefined && module === null)
+    throw new ClusterOptionsError(
+      'failureFile needs a simulated run, because only such a run can be repeated: add simulated: { seed: 1 }',
+    );
+  if (failureFile !== undefined) checkSavable(failureFile, given);
+  const complete = await completeTest(module, own);
+  const seed = checkAgainstTable(clusterOptionsOf(complete)).simulated?.seed ?? null;
+  const trial: Trial = { seed, subject: 'workloads', module: null, options: { ...complete }, steps: [] };
+  const { verdict, trace } = await withReport(complete.reportFile, (onCluster) => runTrial(trial, { onCluster }));
+  const [violation] = violationsOf(verdict);
+  if (violation === undefined || trace === null) return verdict;
+  if (failureFile !== undefined) {
+    const file = writeFailure(failureFile, { trial: { ...trial, ...testOf(given) }, trace, violation });
+    return withAdvice(verdict, replayAdvice(file));
+  }
+  return canShrink(complete) ? withAdvice(verdict, shrinkingAdvice) : verdict;
+}
+
+/** Writes a page with the picture and the verdict of a run, if a file is given. */
+async function withReport<Result extends SubjectResult>(
+  file: string | undefined,
+  run: (onCluster: (cluster: Cluster) => void) => Promise<Result>,
+): Promise<Result> {
+  if (file === undefined) return run(() => {});
+  prepareOutputFile(file);
+  const recorders: RunRecorder[] = [];
+  const result = await run((cluster) => recorders.push(new RunRecorder(cluster.inspection))).finally(() =>
+    recorders[0]?.close(),
+  );
+  const { outcome, text, seconds } = result.verdict;
+  const pictures = recorders.map((recorder) => pictureOnPage(withoutChecks(recorder.recording(), seconds)));
+  await writeFile(file, htmlPage(`Stress test: ${outcome}`, `${pictures.join('')}\n<pre>${escapeHtml(text)}</pre>`));
+  return result;
+}
+
+const shrinkingAdvice =
+  'shrink(plan, fails) of threemaster/lab finds the smallest fault plan that still does this: docs/reference/workloads.md';
+
+function canShrink({ faults }: TestOptions): boolean {
+  return typeof faults === 'object';
+}

@@ -1,0 +1,69 @@
+/** One HTTP request to a cluster and its answer, without a socket. The request is translated as in a gateway. */
+
+import { catchError, concat, concatMap, defer, EMPTY, from, type Observable, type Subscription, tap } from 'rxjs';
+import { concatBytes } from '../../../base/bytes.ts';
+import type { ApiClient } from '../../../cluster/api/api-client.ts';
+import { errorResponse } from '../../../control-plane/apiserver/objects/calls/answer.ts';
+import { responseHeaders } from '../../../control-plane/apiserver/requests/gateway/response-headers.ts';
+import { type Translation, translateRequest } from '../../../control-plane/apiserver/requests/gateway/translate.ts';
+import { StatusError } from '../../../kubernetes/api/status.ts';
+import { serviceUnavailable } from '../../../kubernetes/api/status-errors.ts';
+import type { ApiResponse, ApiStreamItem } from '../../../kubernetes/protocol/apiserver.ts';
+import type { HttpHeaders, HttpRequest } from '../../../runtime/ports/listener-port.ts';
+
+/** A request whose body may still be on its way. */
+export interface Question extends Pick<HttpRequest, 'method' | 'target' | 'headers'> {
+  readonly body: AsyncIterable<Uint8Array> | null;
+}
+
+/** Takes an answer: the head once, then the body, then the end. */
+export interface AnswerTaker {
+  readonly head: (status: number, headers: HttpHeaders) => void;
+  readonly write: (bytes: Uint8Array) => void;
+  readonly end: () => void;
+}
+
+const certificate = { user: 'kubernetes-admin', groups: ['system:masters'] };
+
+/** Sends a request to the API servers. After the end of the subscription, nothing more is delivered. */
+export function exchange(api: ApiClient, question: Question, answer: AnswerTaker): Subscription {
+  return from(bytesOf(question.body))
+    .pipe(concatMap((body) => answerTo(api, translateRequest({ ...question, body, certificate }))))
+    .subscribe({
+      next: (item) =>
+        item.type === 'head' ? answer.head(item.status, responseHeaders(item)) : answer.write(item.bytes),
+      complete: answer.end,
+    });
+}
+
+async function bytesOf(body: Question['body']): Promise<Uint8Array> {
+  const parts: Uint8Array[] = [];
+  for await (const part of body ?? []) parts.push(part);
+  return concatBytes(parts);
+}
+
+function answerTo(api: ApiClient, translation: Translation): Observable<ApiStreamItem> {
+  if (translation.type === 'refuse') return from(itemsOf(translation.response));
+  let hasBegun = false;
+  // Without an API server that answers, the client gets the status that a load balancer would send.
+  const unanswered = (error: unknown) =>
+    hasBegun
+      ? EMPTY
+      : itemsOf(errorResponse(error instanceof StatusError ? error : serviceUnavailable(String(error), 1)));
+  const items$ =
+    translation.type === 'open'
+      ? api.open(translation.request)
+      : from(api.send(translation.request)).pipe(concatMap(itemsOf));
+  const end$ = defer(() => unanswered('no API server is running'));
+  return concat(items$, end$).pipe(
+    tap(() => (hasBegun = true)),
+    catchError(unanswered),
+  );
+}
+
+function itemsOf({ bytes, ...head }: ApiResponse): readonly ApiStreamItem[] {
+  return [
+    { ...head, type: 'head' },
+    { type: 'chunk', bytes },
+  ];
+}

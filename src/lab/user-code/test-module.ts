@@ -1,0 +1,53 @@
+/** Options of a test that a module exports by default, because they contain functions. */
+
+import { resolve } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { ClusterOptionsError } from '../../cluster/options/options.ts';
+import { compileModule } from '../../platform/io/user-modules/compile.ts';
+import { instantiateModule } from '../../platform/io/user-modules/instantiate.ts';
+import { patchClock } from './timers/patch-clock.ts';
+
+export interface TestModule {
+  /** An ES module whose default export has the options: a path, or a `file:` URL. */
+  readonly module: string | URL;
+}
+
+/** How the options of one kind of test look. */
+export interface ModuleForm {
+  /** Each such test has one of these options. */
+  readonly needed: readonly string[];
+  readonly example: string;
+}
+
+export function pathOfModule(module: string | URL): string {
+  return module instanceof URL || module.startsWith('file:') ? fileURLToPath(module) : resolve(module);
+}
+
+/** Adds the options of a module to the given ones, which take precedence. Rejects with ClusterOptionsError. */
+export async function withModule<Options>(
+  module: string | URL | null | undefined,
+  { module: _module, ...own }: object & { readonly module?: unknown },
+  form: ModuleForm,
+): Promise<Options> {
+  return { ...(module ? await importOptions<object>(module, form) : {}), ...own } as Options;
+}
+
+/** Resolves with the default export of a new instance of the module. Rejects with ClusterOptionsError. */
+export async function importOptions<Options>(module: string | URL, { needed, example }: ModuleForm): Promise<Options> {
+  const path = pathOfModule(module);
+  let exported: { readonly default?: unknown };
+  // Libraries keep what they find when they are loaded: V1MicroTime of @kubernetes/client-node extends Date.
+  const restoreClock = patchClock();
+  try {
+    exported = await instantiateModule(await compileModule(pathToFileURL(path).href));
+  } catch (cause) {
+    throw new ClusterOptionsError(`${path} cannot be imported: ${(cause as Error).message}`);
+  } finally {
+    restoreClock();
+  }
+  const { default: options } = exported;
+  if (typeof options === 'object' && options !== null && needed.some((name) => name in options))
+    return options as Options;
+  const came = options === undefined ? 'has no default export' : 'exports something else by default';
+  throw new ClusterOptionsError(`${path} ${came}: it must export the options of a test, such as ${example}`);
+}
