@@ -49,8 +49,8 @@ async function measure(masters: number): Promise<{ readonly rate: number; readon
 function patch({ access: { url, token } }: Cluster, agent: Agent, data: object): Promise<number> {
   const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/merge-patch+json' };
   return new Promise((resolve, reject) => {
-    const sent = request(`${url}${path}`, { method: 'PATCH', agent, headers }, (answer) => {
-      answer.resume().on('end', () => resolve(answer.statusCode ?? 0));
+    const sent = request(`${url}${path}`, { method: 'PATCH', agent, headers }, (reply) => {
+      reply.resume().on('end', () => resolve(reply.statusCode ?? 0));
     });
     sent.on('error', reject).end(JSON.stringify({ data }));
   });

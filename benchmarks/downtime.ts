@@ -15,7 +15,7 @@ const clients = 8;
 const replicas = 4;
 /** How long requests continue after a change is complete. */
 const afterMs = 1_000;
-const answerTimeoutMs = 5_000;
+const replyTimeoutMs = 5_000;
 const web = { app: 'web' };
 
 export async function benchDowntime(): Promise<Figure[]> {
@@ -88,10 +88,10 @@ class Load {
 /** Sends one request. Returns the reason for a failure, or null. */
 function failureOf(at: { readonly host: string; readonly port: number }): Promise<string | null> {
   return new Promise((resolve) => {
-    const asked = request({ ...at, agent: false, timeout: answerTimeoutMs }, (answer) => {
-      answer.on('error', ({ message }) => resolve(`the answer breaks off (${message})`));
-      answer.on('end', () => resolve(answer.statusCode === 200 ? null : `status ${answer.statusCode}`));
-      answer.resume();
+    const asked = request({ ...at, agent: false, timeout: replyTimeoutMs }, (reply) => {
+      reply.on('error', ({ message }) => resolve(`the answer breaks off (${message})`));
+      reply.on('end', () => resolve(reply.statusCode === 200 ? null : `status ${reply.statusCode}`));
+      reply.resume();
     });
     asked.on('error', ({ message }) => resolve(message));
     asked.on('timeout', () => asked.destroy(new Error('no answer')));

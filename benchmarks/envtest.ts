@@ -74,7 +74,7 @@ async function runSuite(assets: string, folder: string, settings: ProgramSetting
       await delay(100);
   }
   const installedMs = performance.now();
-  for (let index = 0; index < objects; index += 1) await life(client, groups[index % definitions] ?? '', index);
+  for (let index = 0; index < objects; index += 1) await incarnation(client, groups[index % definitions] ?? '', index);
   const endMs = performance.now();
   return {
     start: startedMs - beganMs,
@@ -85,7 +85,7 @@ async function runSuite(assets: string, folder: string, settings: ProgramSetting
 }
 
 /** Creates, reads, changes, lists and deletes a custom object and a Deployment. */
-async function life(client: ApiClient, group: string, index: number): Promise<void> {
+async function incarnation(client: ApiClient, group: string, index: number): Promise<void> {
   const metadata = { name: `object-${index}`, labels: { app: 'web' } };
   const thing = { apiVersion: `${group}/v1`, kind: 'Thing', metadata, spec: { field0: index, field1: 1, field5: 5 } };
   const template = { metadata, spec: { containers: [{ name: 'web', image: 'web' }] } };

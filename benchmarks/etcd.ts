@@ -1,6 +1,7 @@
 /**
  * Compares the store, through the API of etcd, with a real etcd of three members. Both use TLS and get the same load in
- * turns, once with logs on the disk and once in memory. `npm run bench -- etcd`; it needs the programs etcd and etcdctl.
+ * turns, once with logs on the disk and once in memory. `npm run bench -- etcd`; it needs the programs etcd and
+ * etcdctl.
  */
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -149,16 +150,16 @@ function asItIs(bytes: Buffer): Buffer {
 /** Resolves with the number of answers. */
 async function run(clients: readonly Client[], load: Load, count: number, forMs: number): Promise<number> {
   const endMs = performance.now() + forMs;
-  let answers = 0;
+  let replies = 0;
   const work = async (_: unknown, worker: number): Promise<void> => {
     const client = clients[worker % clients.length] as Client;
     while (performance.now() < endMs) {
-      await call(client, load, answers + worker);
-      answers += 1;
+      await call(client, load, replies + worker);
+      replies += 1;
     }
   };
   await Promise.all(Array.from({ length: count }, work));
-  return answers;
+  return replies;
 }
 
 function call(client: Client, { method, message }: Load, index: number): Promise<void> {

@@ -106,7 +106,7 @@ function isReady({ url, token }: ApiAddress): Promise<boolean> {
   // The server has just signed its own certificate.
   const options = { rejectUnauthorized: false, headers: { authorization: `Bearer ${token}` } };
   return new Promise((resolve) => {
-    get(`${url}/readyz`, options, (answer) => resolve(answer.resume().statusCode === 200)).on('error', () =>
+    get(`${url}/readyz`, options, (response) => resolve(response.resume().statusCode === 200)).on('error', () =>
       resolve(false),
     );
   });

@@ -11,7 +11,7 @@ import { system } from '../src/platform/system/system.ts';
 import { type Figure, median } from './statistics.ts';
 
 const services = 200;
-const questions = 20_000;
+const requests = 20_000;
 /** The numbers of simultaneous questions. */
 const windows = [1, 64];
 const serverAddress = { name: 'kube-dns', namespace: 'kube-system' };
@@ -51,7 +51,7 @@ async function answersPerSecond(
   window: number,
 ): Promise<number> {
   const socket = createSocket('udp4');
-  const total = window === 1 ? questions / 10 : questions;
+  const total = window === 1 ? requests / 10 : requests;
   let sent = 0;
   let answered = 0;
   const ask = (): void => {

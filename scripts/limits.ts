@@ -8,7 +8,7 @@ import { faultPlanSchema } from '../src/cluster/faults/core/schema.ts';
 import { mastersMax } from '../src/cluster/options/core/control-plane.ts';
 import { nodesMax } from '../src/cluster/options/core/table.ts';
 import * as api from '../src/control-plane/apiserver/objects/limits.ts';
-import { webhookAnswerBytesMax } from '../src/control-plane/apiserver/objects/webhooks/limits.ts';
+import { webhookResponseBytesMax } from '../src/control-plane/apiserver/objects/webhooks/limits.ts';
 import * as images from '../src/node/images/limits.ts';
 import { podsPerNodeMax } from '../src/node/kubelet/limits.ts';
 import * as forwarding from '../src/platform/io/forwarding/limits.ts';
@@ -36,7 +36,7 @@ const limits = [
   ['events that wait for a slow watcher', count(api.watchQueueEventsMax), 'its watch ends'],
   ['size of these events', size(api.watchQueueBytesMax), 'its watch ends'],
   ['age of an Event', seconds(api.eventTtlSeconds * 1_000), 'it is deleted'],
-  ['answer of a webhook', size(webhookAnswerBytesMax), 'the call fails'],
+  ['answer of a webhook', size(webhookResponseBytesMax), 'the call fails'],
   ['connections to an address of a Service', count(forwarding.connectionsMax), 'further ones are closed'],
   ['time for an endpoint to accept a connection', seconds(forwarding.endpointConnectMs), 'the next one is tried'],
   ['silence of a half-closed connection', seconds(forwarding.halfOpenSilenceMs), 'it is reset'],

@@ -100,11 +100,11 @@ async function runOne({ scenario, trace }: Options, seed: number): Promise<boole
 
 async function runMany({ scenario, seeds, from, threads }: Options): Promise<boolean> {
   const startedMs = Date.now();
-  let toldMs = startedMs;
+  let reportedMs = startedMs;
   const onResult = (result: ScenarioResult, soFar: SeedSummary): void => {
     if (result.violations.length > 0) console.error(describeViolation(result));
-    if (Date.now() - toldMs < 5_000) return;
-    toldMs = Date.now();
+    if (Date.now() - reportedMs < 5_000) return;
+    reportedMs = Date.now();
     console.log(progressText(soFar, seeds, startedMs));
   };
   const failuresMax = Number.POSITIVE_INFINITY;

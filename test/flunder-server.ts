@@ -16,7 +16,7 @@ export async function startFlunderServer(cluster: Cluster, store: FlunderStore):
     ['tls.crt', 'tls.key'].map((name) => readFile(join(certificateDirectory, name), 'utf8')),
   );
   const server = createServer({ cert, key, requestCert: true, rejectUnauthorized: false }, (request, response) => {
-    void answer(store, request, response);
+    void reply(store, request, response);
   });
   server.listen({ host, port });
   await once(server, 'listening');
@@ -29,7 +29,7 @@ export function closeServer(server: Server | undefined): void {
   server?.close();
 }
 
-async function answer(store: FlunderStore, request: IncomingMessage, response: ServerResponse): Promise<void> {
+async function reply(store: FlunderStore, request: IncomingMessage, response: ServerResponse): Promise<void> {
   const text = Buffer.concat(await request.toArray()).toString('utf8');
   const { method = 'GET', url: target = '/', headers } = request;
   const body = text === '' ? null : JSON.parse(text);

@@ -44,7 +44,7 @@ interface ApiServerEvents {
 type ApiServerInput = Input<ApiServerProtocol, ApiServerEvents, ApiServerSettings>;
 
 /** The answer of a port to a question. */
-type AnswerInput = Exclude<ApiServerInput & { readonly type: 'io' }, { readonly port: 'extensions' | 'audit' }>;
+type PortReplyInput = Exclude<ApiServerInput & { readonly type: 'io' }, { readonly port: 'extensions' | 'audit' }>;
 
 export interface ApiServerState {
   readonly environment: RequestEnvironment;
@@ -166,11 +166,11 @@ function heard(state: ApiServerState, input: ApiServerInput & { readonly type: '
     if (isStreamEvent(event)) return state.requests.hear(event);
     return state.runner.signal(state.environment.extensions.client.take(event));
   }
-  return state.runner.signal(answerOf(state, input));
+  return state.runner.signal(responseOf(state, input));
 }
 
 /** Passes an event of a port to the part that sent the command. Returns the signal that the flow waits for. */
-function answerOf({ environment }: ApiServerState, input: AnswerInput): string {
+function responseOf({ environment }: ApiServerState, input: PortReplyInput): string {
   switch (input.port) {
     case 'documents':
       return environment.openapiDescriptions.take(input.event);

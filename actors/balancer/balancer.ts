@@ -10,7 +10,7 @@ import type { GatewayAddress, ListenFailure } from '../../src/kubernetes/protoco
 import type { Actor } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { eventsOf, ofType } from '../../src/runtime/actor/inputs.ts';
-import { answers } from '../../src/runtime/actor/serving.ts';
+import { replies } from '../../src/runtime/actor/serving.ts';
 import type { RelayEvent } from '../../src/runtime/ports/relay-port.ts';
 import { CheckedMasters } from './checked-masters.ts';
 import { ReadyMasters } from './ready-masters.ts';
@@ -35,7 +35,7 @@ export const balancerActor: Actor<BalancerArgs, BalancerProtocol, BalancerEvents
   );
   const listening$ = relayEvents$.pipe(mergeMap(listeningOf), shareReplay(1));
   const complaints$ = listening$.pipe(mergeMap((address) => ('failure' in address ? [complaint(address)] : [])));
-  const answered$ = answers(inputs$, 'address', () =>
+  const answered$ = replies(inputs$, 'address', () =>
     combineLatest([listening$, readyMasters.names$]).pipe(
       filter(([address, ready]) => 'failure' in address || ready.length > 0),
       map(([address, ready]) => ('failure' in address ? address : { ...address, ready })),

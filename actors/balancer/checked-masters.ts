@@ -14,8 +14,8 @@ import { RoundRobin } from '../../src/node/network/round-robin.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { Input } from '../../src/runtime/actor/input.ts';
-import { question } from '../../src/runtime/actor/messages.ts';
-import { answers } from '../../src/runtime/actor/serving.ts';
+import { askRequest } from '../../src/runtime/actor/messages.ts';
+import { replies } from '../../src/runtime/actor/serving.ts';
 import { relay } from './relay.ts';
 
 type Backend = Omit<Master, 'gateway'> & Partial<Master>;
@@ -62,8 +62,8 @@ export class CheckedMasters {
   /** Answers the library, whose requests need no socket. */
   answers$(inputs$: Observable<Input<BalancerProtocol>>): Observable<Effect> {
     return merge(
-      answers(inputs$, 'route', () => of({ master: this.#backends.next() })),
-      answers(inputs$, 'backends', () => of(this.#backends.up())),
+      replies(inputs$, 'route', () => of({ master: this.#backends.next() })),
+      replies(inputs$, 'backends', () => of(this.#backends.up())),
     );
   }
 
@@ -80,11 +80,11 @@ export class CheckedMasters {
 
   #check$({ name, gateway, apiServer }: Backend): Observable<boolean> {
     const { ask$ } = this.#context;
-    const isHealthy$ = ask$(question(apiServer, 'call', this.#request, this.#intervalMs)).pipe(
+    const isHealthy$ = ask$(askRequest(apiServer, 'call', this.#request, this.#intervalMs)).pipe(
       map(({ status }) => status === 200),
     );
     if (gateway === undefined) return isHealthy$;
-    return ask$(question(gateway, 'address', null, this.#intervalMs)).pipe(
+    return ask$(askRequest(gateway, 'address', null, this.#intervalMs)).pipe(
       mergeMap((address) => {
         if ('failure' in address) return of(false);
         this.#addresses.set(name, address);

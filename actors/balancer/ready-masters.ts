@@ -27,7 +27,7 @@ import type { GatewayAddress } from '../../src/kubernetes/protocol/gateway.ts';
 import { type BackendState, Backends } from '../../src/node/network/backends.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
-import { type Question, question } from '../../src/runtime/actor/messages.ts';
+import { type AskRequest, askRequest } from '../../src/runtime/actor/messages.ts';
 import type { RelayCommand } from '../../src/runtime/ports/relay-port.ts';
 import { relay } from './relay.ts';
 
@@ -38,7 +38,7 @@ const lostAfterMs = 4_000;
  * A new connection waits for a ready master for this time, and is then refused. A busy master is not ready for a moment
  * now and then. Shorter than the ten seconds after which Go clients give up a TLS handshake.
  */
-const joinPatienceMs = 8_000;
+const joinTimeoutMs = 8_000;
 
 /** If there was no new connection for `idleMs`, masters are checked once in `idleBeats` intervals. */
 const idleMs = 10_000;
@@ -79,8 +79,8 @@ export class ReadyMasters {
   join$(connection: number, end$: Observable<unknown>): Observable<Effect> {
     this.#joinedAtMs = this.#nowMs();
     const ready$ = this.#names$.pipe(filter((names) => names.length > 0));
-    const patience$ = timer(joinPatienceMs, this.#context.scheduler);
-    return merge(ready$, patience$, end$).pipe(
+    const timeout$ = timer(joinTimeoutMs, this.#context.scheduler);
+    return merge(ready$, timeout$, end$).pipe(
       take(1),
       map(() => relay(this.#join(connection))),
     );
@@ -107,8 +107,8 @@ export class ReadyMasters {
   /** Requests the address of the gateway, then checks repeatedly whether its API server is ready. */
   #probes$({ name, gateway, apiServer }: Master): Observable<Effect> {
     const timeoutMs = this.#probeMs * 4;
-    const address$ = this.#answer$(question(gateway, 'address', null, timeoutMs));
-    const readiness$ = this.#answer$(question(apiServer, 'readiness', null, timeoutMs));
+    const address$ = this.#reply$(askRequest(gateway, 'address', null, timeoutMs));
+    const readiness$ = this.#reply$(askRequest(apiServer, 'readiness', null, timeoutMs));
     const probed$ = (address: GatewayAddress): Observable<Effect> =>
       readiness$.pipe(
         tap((readiness) => {
@@ -146,7 +146,7 @@ export class ReadyMasters {
   }
 
   /** Emits null if there is no answer. */
-  #answer$<Reply>(asked: Question<Reply>): Observable<Reply | null> {
+  #reply$<Reply>(asked: AskRequest<Reply>): Observable<Reply | null> {
     return this.#context.ask$(asked).pipe(ifUnanswered(() => of(null)));
   }
 

@@ -29,8 +29,8 @@ export function issue$(
     askPort$<CertificateEvent>('certificates', (id) => ({ id, ...order, ...key }));
   if (authority.secret === undefined || authority.key !== '') return signed$({});
   return run$(() => client.call(secret, timeoutMs)).pipe(
-    map((answer) =>
-      answer.type === 'done' ? (answer.object as SecretObject).data?.[authoritySecret.field] : undefined,
+    map((response) =>
+      response.type === 'done' ? (response.object as SecretObject).data?.[authoritySecret.field] : undefined,
     ),
     mergeMap((sealed) =>
       sealed === undefined

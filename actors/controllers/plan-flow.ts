@@ -6,9 +6,9 @@
 
 import { must } from '../../src/base/assert.ts';
 import type { WriteFailure } from '../../src/control-plane/controllers/controller.ts';
-import { repeatTimeoutMs, writesAtOnceMax } from '../../src/control-plane/controllers/limits.ts';
+import { retryTimeoutMs, writesAtOnceMax } from '../../src/control-plane/controllers/limits.ts';
 import type { ApiCall, Plan } from '../../src/control-plane/controllers/plan.ts';
-import { type Answer, retryCreations } from '../../src/control-plane/controllers/retry-creations.ts';
+import { type Reply, retryCreations } from '../../src/control-plane/controllers/retry-creations.ts';
 import type { KubeObject } from '../../src/kubernetes/api/object-meta.ts';
 import type { Status } from '../../src/kubernetes/api/status.ts';
 import { isOfTerminatingNamespace } from '../../src/kubernetes/api/status-errors.ts';
@@ -93,9 +93,9 @@ function* send(group: readonly ApiCall[], writer: Writer): Flow<readonly Result[
   const first = yield* ask(group, writer);
   const again = group.filter((_write, index) => isUnsent(first[index]));
   const second = again.length === 0 ? [] : yield* ask(again, writer);
-  const answers = new Map(again.map((write, index) => [write, second[index]]));
-  const sent = group.map((write, index) => must(answers.get(write) ?? first[index], 'an answer per write'));
-  const settled = yield* retryCreations(group, sent, (writes) => ask(writes, writer, repeatTimeoutMs));
+  const responses = new Map(again.map((write, index) => [write, second[index]]));
+  const sent = group.map((write, index) => must(responses.get(write) ?? first[index], 'an answer per write'));
+  const settled = yield* retryCreations(group, sent, (writes) => ask(writes, writer, retryTimeoutMs));
   return group.map((write, index) => interpret(write, must(settled[index], 'an answer per write')));
 }
 
@@ -103,16 +103,16 @@ function* send(group: readonly ApiCall[], writer: Writer): Flow<readonly Result[
  * Sends writes in portions, each after the answers to the one before. So a large change leaves the API server and the
  * store time for the requests of others, such as renewals of leases.
  */
-function* ask(group: readonly ApiCall[], writer: Writer, timeoutMs: number = writeTimeoutMs): Flow<readonly Answer[]> {
-  const answers = new Map<ApiCall, Answer | undefined>();
+function* ask(group: readonly ApiCall[], writer: Writer, timeoutMs: number = writeTimeoutMs): Flow<readonly Reply[]> {
+  const responses = new Map<ApiCall, Reply | undefined>();
   for (let start = 0; start < group.length; start += writesAtOnceMax) {
     const sent = group.slice(start, start + writesAtOnceMax).filter((write) => writer.isOutdated?.(write) !== true);
     if (sent.length === 0) continue;
     const subjects = sent.map((write) => subjectOf(write, writer));
     const received = yield* writer.api.callAll(subjects, timeoutMs);
-    for (const [index, write] of sent.entries()) answers.set(write, received[index]);
+    for (const [index, write] of sent.entries()) responses.set(write, received[index]);
   }
-  return group.map((write) => answers.get(write) ?? { type: 'withheld' });
+  return group.map((write) => responses.get(write) ?? { type: 'withheld' });
 }
 
 /**
@@ -132,11 +132,11 @@ function subjectOf(write: ApiCall, { fence, because }: Writer): RequestSubject {
  * Interprets an answer. If an object cannot be created because its namespace is being deleted, it is not needed any
  * more, so this counts as success.
  */
-function interpret({ verb, accepts }: ApiCall, answer: Answer): Result {
-  if (answer.type === 'withheld') return answer;
-  if (answer.type === 'unanswered') return { type: 'refused', status: unanswered };
-  if (answer.type === 'done') return { type: 'accepted', object: answer.object };
-  const { status } = answer;
+function interpret({ verb, accepts }: ApiCall, response: Reply): Result {
+  if (response.type === 'withheld') return response;
+  if (response.type === 'unanswered') return { type: 'refused', status: unanswered };
+  if (response.type === 'done') return { type: 'accepted', object: response.object };
+  const { status } = response;
   if (isFenceRefusal(status)) return { type: 'fenceLost' };
   const isMoot =
     (status.code !== undefined && accepts.includes(status.code)) ||
@@ -146,8 +146,8 @@ function interpret({ verb, accepts }: ApiCall, answer: Answer): Result {
 
 type List = KubeObject & { readonly items?: readonly KubeObject[] };
 
-function isUnsent(answer: Answer | undefined): boolean {
-  return answer?.type === 'unanswered' && answer.definite;
+function isUnsent(response: Reply | undefined): boolean {
+  return response?.type === 'unanswered' && response.definite;
 }
 
 function contradicts({ uid, contradicts: proves }: ApiCall, object: KubeObject | null): boolean {

@@ -38,13 +38,13 @@ interface Planned {
 
 type Attempt = Planned | { readonly type: 'threw'; readonly error: unknown };
 
-type Learnt = Pick<ReconcileContext, 'answers' | 'certificate'>;
+type Learnt = Pick<ReconcileContext, 'responses' | 'certificate'>;
 
 /** The time limit of a read from the API. It is the same as for a write. */
 const readTimeoutMs = 5_000;
 /** If a key has failed this number of times in a row, a line is logged, and again each time the number doubles. */
 const failuresToReport = 8;
-const nothingLearnt$ = of<Learnt>({ answers: [], certificate: null });
+const nothingLearnt$ = of<Learnt>({ responses: [], certificate: null });
 const nothingToWrite$ = of<PlanEnd>({ type: 'done', requirements: [] });
 const nothingObserved$ = nothingToWrite$.pipe(map((end): Attempt => ({ type: 'planned', plan: nothingToDo, end })));
 
@@ -121,7 +121,7 @@ export class Reconciler {
     const order = controller.orders?.(observed, now().wallMs) ?? null;
     if (reads.length === 0 && order === null) return nothingLearnt$;
     return forkJoin({
-      answers: reads.length === 0 ? of([]) : run$(() => client.callAll(reads, readTimeoutMs)),
+      responses: reads.length === 0 ? of([]) : run$(() => client.callAll(reads, readTimeoutMs)),
       certificate: order === null ? of(null) : issue$(order, client, this.#context),
     });
   }

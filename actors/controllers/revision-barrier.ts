@@ -29,7 +29,7 @@ interface Barrier {
  * If the event of a write has not arrived after this time, the informer does not select the object, and the event will
  * not arrive.
  */
-const patienceMs = 10_000;
+const timeoutMs = 10_000;
 
 export class RevisionBarrier {
   readonly #cacheOf: (resource: string) => Informer | undefined;
@@ -50,7 +50,7 @@ export class RevisionBarrier {
   hold(key: string, requirements: readonly Requirement[], nowMs: MonotonicMs): void {
     const open = this.#open(requirements);
     if (open.length === 0) this.#holds.delete(key);
-    else this.#holds.set(key, { untilMs: (nowMs + patienceMs) as MonotonicMs, requirements: open, isWaiting: false });
+    else this.#holds.set(key, { untilMs: (nowMs + timeoutMs) as MonotonicMs, requirements: open, isWaiting: false });
   }
 
   /** Whether there are keys that may have to wait. */
@@ -114,9 +114,9 @@ function isVisible(requirement: Requirement, informer: Informer): boolean {
  */
 export function requirementsOf(write: ApiCall, object: unknown): readonly Requirement[] {
   const resource = resourceKey(write.resource);
-  const answer = object as (KubeObject & { readonly items?: readonly KubeObject[] }) | null;
+  const response = object as (KubeObject & { readonly items?: readonly KubeObject[] }) | null;
   if (write.verb === 'deletecollection') {
-    const items = answer?.items ?? [];
+    const items = response?.items ?? [];
     // A cache that has not even seen the creation of an object would count it as gone.
     const revision = items.reduce((newest, item) => Math.max(newest, revisionOf(item)), 0);
     const seen = revision > 0 ? [{ type: 'revision', resource, revision } as const] : [];
@@ -126,7 +126,7 @@ export function requirementsOf(write: ApiCall, object: unknown): readonly Requir
     const key = write.namespace === '' ? write.name : `${write.namespace}/${write.name}`;
     return [{ type: 'gone', resource, key, uid: write.uid }];
   }
-  const revision = answer === null ? 0 : revisionOf(answer);
+  const revision = response === null ? 0 : revisionOf(response);
   return revision > 0 ? [{ type: 'revision', resource, revision }] : [];
 }
 

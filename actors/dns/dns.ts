@@ -46,9 +46,9 @@ export const dnsActor: Actor<DnsArgs, AnyProtocol, { readonly names: NameServerE
     map((attempt) => complaint(attempt, args)),
   );
   const publishedPort$ = wellKnown$.pipe(map(({ type }) => (type === 'listening' ? wellKnownPort : port)));
-  const told$ = published$({ address: host, port$: publishedPort$, balancer: args.balancer }, api, context);
+  const reported$ = published$({ address: host, port$: publishedPort$, balancer: args.balancer }, api, context);
   const listens = (hasOwnAddress ? [wellKnownPort, port] : [port]).map(listen);
-  return merge(api.upkeep$, answered$, listensAgain$, complaints$, told$, stopsAtOnce(inputs$), of(listens));
+  return merge(api.upkeep$, answered$, listensAgain$, complaints$, reported$, stopsAtOnce(inputs$), of(listens));
 };
 
 function toPort(command: NameServerCommand): Effect {

@@ -56,8 +56,8 @@ export class Members {
       this.#readers.delete(event.call);
       if (event.type !== 'failed') return [...this.#note(endpoint, null), ...answered(call.read(event.bytes))];
       const moved = this.#failed(endpoint, event);
-      const mayRepeat = triesLeft > 1 && isMemberSuspect(event) && (isRepeatable || !event.isSent);
-      if (mayRepeat) return [...moved, ...this.ask(call, endMs, thenMs, answered, triesLeft - 1)];
+      const mayRetry = triesLeft > 1 && isMemberSuspect(event) && (isRepeatable || !event.isSent);
+      if (mayRetry) return [...moved, ...this.ask(call, endMs, thenMs, answered, triesLeft - 1)];
       return [...moved, ...answered({ type: 'failed', error: storeErrorOf(event) })];
     });
     return [grpc({ type: 'call', call: number, endpoint, method, bytes, timeoutMs })];

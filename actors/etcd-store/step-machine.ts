@@ -58,13 +58,13 @@ interface EtcdStoreEvents {
 }
 
 type EtcdStoreInput = Input<StoreProtocol, EtcdStoreEvents, EtcdStoreArgs>;
-type Answered = (reply: StoreReply) => readonly Effect[];
+type OnReply = (reply: StoreReply) => readonly Effect[];
 
 /** The keys of objects. */
 const objectsPrefix = '/registry/';
 /** The allocations of kube-apiserver, which are no objects. */
 const rangesPrefix = '/registry/ranges/';
-const toldKeysMax = 10;
+const reportedKeysMax = 10;
 const catchUpTimer = 'catch up';
 /** How long an event may be on its way before it counts as missing. */
 const catchUpMs = 50;
@@ -72,7 +72,7 @@ const catchUpKey = '/threemaster/revision';
 const lookTimer = 'look';
 const lookMs = 1_000;
 /** An answer must arrive before the asking actor gives up. */
-const answerShare = 0.9;
+const replyShare = 0.9;
 const leaseMax = Number.MAX_SAFE_INTEGER - 1;
 
 export const etcdStoreMachine: StepMachine<EtcdStoreArgs, EtcdStoreState, StoreProtocol, EtcdStoreEvents> = {
@@ -171,7 +171,7 @@ function followRevision(state: EtcdStoreState): readonly Effect[] {
 
 function tellUnreadable({ unreadable }: EtcdStoreState): readonly Effect[] {
   if (unreadable.length === 0) return [];
-  const keys = [...new Set(unreadable.splice(0))].slice(0, toldKeysMax);
+  const keys = [...new Set(unreadable.splice(0))].slice(0, reportedKeysMax);
   return [
     { type: 'log', level: 'warn', message: 'objects in the etcd cannot be read and are ignored', fields: { keys } },
   ];
@@ -182,7 +182,7 @@ function ask(
   request: StoreRequest,
   timeoutMs: number,
   nowMs: MonotonicMs,
-  answered: Answered,
+  answered: OnReply,
 ): readonly Effect[] {
   const { args, context, space, incoming, watches, members, peers } = state;
   const call = callOf(request, {
@@ -195,7 +195,7 @@ function ask(
     watchers: watches.size,
   });
   if ('code' in call) return answered({ type: 'failed', error: call });
-  const endMs = nowMs + Math.min(timeoutMs * answerShare, requestTimeoutMs);
+  const endMs = nowMs + Math.min(timeoutMs * replyShare, requestTimeoutMs);
   const known = state.revision;
   return members.ask(call, endMs, nowMs, (reply) => {
     if (reply.type === 'status') {

@@ -19,7 +19,7 @@ interface Stream {
   call: number | null;
   credit: number;
   /** The time of the last progress item. */
-  toldAtMs: MonotonicMs;
+  reportedAtMs: MonotonicMs;
 }
 
 export const reopenTimer = 'reopen';
@@ -54,7 +54,7 @@ export class WatchStreams {
     const range = this.#space.range(options.range);
     if (range === null) return [{ type: 'end', stream: id, reason: 'rejected' }];
     const watch = new EtcdWatch(options, range, this.#incoming);
-    const stream: Stream = { id, watch, progressMs, call: null, credit, toldAtMs: nowMs };
+    const stream: Stream = { id, watch, progressMs, call: null, credit, reportedAtMs: nowMs };
     this.#streams.set(id, stream);
     if (range === this.#space.everything) this.#whole.add(stream);
     return [this.#start(stream)];
@@ -91,10 +91,10 @@ export class WatchStreams {
   /** Sends progress items to the subscribers that have received nothing for their interval. */
   tellProgress(nowMs: MonotonicMs): readonly Effect[] {
     return [...this.#streams.values()].flatMap((stream) => {
-      const { progressMs, credit, watch, toldAtMs } = stream;
-      const isDue = progressMs > 0 && nowMs - toldAtMs >= progressMs;
+      const { progressMs, credit, watch, reportedAtMs } = stream;
+      const isDue = progressMs > 0 && nowMs - reportedAtMs >= progressMs;
       if (!isDue || credit === 0 || watch.hasEvents || watch.throughRevision === 0) return [];
-      stream.toldAtMs = nowMs;
+      stream.reportedAtMs = nowMs;
       return [this.#item(stream, { type: 'progress', revision: watch.throughRevision })];
     });
   }

@@ -7,7 +7,7 @@ import { type AuthStore, isRoot, userOf } from '../../src/store/etcd/auth/auth-s
 import { type BookChange, bookChanges } from '../../src/store/etcd/auth/changes.ts';
 import { authenticateRequest, authenticateResponse } from '../../src/store/etcd/auth/messages.ts';
 import { isPermitted, type Need } from '../../src/store/etcd/auth/permission.ts';
-import { bookQuestions, mayManage } from '../../src/store/etcd/auth/questions.ts';
+import { bookRequests, mayManage } from '../../src/store/etcd/auth/queries.ts';
 import { tokenOf, userOfToken } from '../../src/store/etcd/auth/token.ts';
 import { tryDecode } from '../../src/store/etcd/codec.ts';
 import { type EtcdFailure, failures } from '../../src/store/etcd/failure.ts';
@@ -33,7 +33,7 @@ const authenticateMethod = '/etcdserverpb.Auth/Authenticate';
 export const authMethods: readonly string[] = [
   authenticateMethod,
   ...Object.keys(bookChanges),
-  ...Object.keys(bookQuestions),
+  ...Object.keys(bookRequests),
 ];
 
 export class AccessControl {
@@ -76,8 +76,8 @@ export class AccessControl {
         const reader = book.isEnabled ? this.#userOf(book, visitor) : null;
         if (reader !== null && typeof reader !== 'string') return [finish(call, reader)];
         try {
-          const question = bookQuestions[method];
-          if (question !== undefined) return [finish(call, question(bytes, book, reader, this.#header()))];
+          const query = bookRequests[method];
+          if (query !== undefined) return [finish(call, query(bytes, book, reader, this.#header()))];
           if (!mayManage(book, reader)) return [finish(call, failures.permissionDenied)];
           return this.#change(call, bookChanges[method]?.(bytes));
         } catch {

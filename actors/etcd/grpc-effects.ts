@@ -8,7 +8,7 @@ export function grpc(command: GrpcCommand): Effect {
 }
 
 /** Ends a call with its answer or with an error. */
-export function finish(call: number, answer: Uint8Array | EtcdFailure): Effect {
-  if (answer instanceof Uint8Array) return grpc({ type: 'end', call, bytes: answer });
-  return grpc({ type: 'fail', call, code: answer.code, message: answer.message });
+export function finish(call: number, reply: Uint8Array | EtcdFailure): Effect {
+  if (reply instanceof Uint8Array) return grpc({ type: 'end', call, bytes: reply });
+  return grpc({ type: 'fail', call, code: reply.code, message: reply.message });
 }

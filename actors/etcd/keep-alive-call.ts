@@ -24,10 +24,10 @@ export class KeepAliveCall implements StreamCall {
     if (request === null) return [finish(this.#call, failures.malformed)];
     this.#unanswered += 1;
     return [
-      this.#store.carryOut(keepAliveCall(request.id), (answer) => {
+      this.#store.carryOut(keepAliveCall(request.id), (reply) => {
         this.#unanswered -= 1;
-        if (!(answer instanceof Uint8Array)) return [finish(this.#call, answer)];
-        return [grpc({ type: 'write', call: this.#call, bytes: answer }), ...this.#endIfDone()];
+        if (!(reply instanceof Uint8Array)) return [finish(this.#call, reply)];
+        return [grpc({ type: 'write', call: this.#call, bytes: reply }), ...this.#endIfDone()];
       }),
     ];
   }

@@ -2,15 +2,10 @@
 
 import type { MembershipProtocol } from '../../src/kubernetes/protocol/membership.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
-import { question } from '../../src/runtime/actor/messages.ts';
+import { askRequest } from '../../src/runtime/actor/messages.ts';
 import type { ActorRef } from '../../src/runtime/actor/protocol.ts';
 import { failures } from '../../src/store/etcd/failure.ts';
-import {
-  changeAnswer,
-  changeComplaint,
-  readMemberChange,
-  refusalFailure,
-} from '../../src/store/etcd/member-changes.ts';
+import { changeComplaint, changeReply, readMemberChange, refusalFailure } from '../../src/store/etcd/member-changes.ts';
 import type { ReplicaId } from '../../src/store/raft/message.ts';
 import type { MemberChange } from '../../src/store/replica/member-change.ts';
 import type { StoreStatus } from '../../src/store/replica/store-request.ts';
@@ -57,7 +52,7 @@ export class MemberCalls {
     const { memberId } = this.#store.identity;
     const ended = [...this.#waiting].map(([call, { change, before }]) => {
       const isOwnRemoval = change.type === 'remove' && change.replica === memberId;
-      return finish(call, isOwnRemoval ? this.#answer(change, change.replica, before) : failures.stopped);
+      return finish(call, isOwnRemoval ? this.#reply(change, change.replica, before) : failures.stopped);
     });
     this.#waiting.clear();
     return ended;
@@ -65,15 +60,15 @@ export class MemberCalls {
 
   #request(call: number, change: MemberChange, before: StoreStatus): Effect {
     this.#waiting.set(call, { change, before });
-    return this.#store.exchanges.ask(question(this.#masters, 'changeMember', change, changeTimeoutMs), (outcome) => {
+    return this.#store.exchanges.ask(askRequest(this.#masters, 'changeMember', change, changeTimeoutMs), (outcome) => {
       if (!this.#waiting.delete(call)) return [];
       if (outcome.type === 'failed') return [finish(call, failures.timedOut)];
       const { reply } = outcome;
-      return [finish(call, 'reason' in reply ? refusalFailure(reply) : this.#answer(change, reply.replica, before))];
+      return [finish(call, 'reason' in reply ? refusalFailure(reply) : this.#reply(change, reply.replica, before))];
     });
   }
 
-  #answer(change: MemberChange, replica: ReplicaId, before: StoreStatus): Uint8Array {
-    return changeAnswer(change, replica, before, this.#store.identity);
+  #reply(change: MemberChange, replica: ReplicaId, before: StoreStatus): Uint8Array {
+    return changeReply(change, replica, before, this.#store.identity);
   }
 }

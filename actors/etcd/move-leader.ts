@@ -55,8 +55,8 @@ export class LeaderMoves {
     ];
   }
 
-  #end(answer: (target: ReplicaId) => Uint8Array | EtcdFailure): readonly Effect[] {
-    const ended = [...this.#waiting].map(([call, target]) => finish(call, answer(target)));
+  #end(respond: (target: ReplicaId) => Uint8Array | EtcdFailure): readonly Effect[] {
+    const ended = [...this.#waiting].map(([call, target]) => finish(call, respond(target)));
     this.#waiting.clear();
     return ended;
   }

@@ -17,7 +17,7 @@ export class ObserveCall implements StreamCall {
   readonly #check: StreamCheck;
   #subscription: number | null = null;
   /** The revision of the leader's key that was sent last. */
-  #toldRevision = 0;
+  #reportedRevision = 0;
 
   constructor(call: number, store: StoreAccess, check: StreamCheck) {
     this.#call = call;
@@ -66,8 +66,8 @@ export class ObserveCall implements StreamCall {
       if (reply.type !== 'range') return [finish(this.#call, reply.type === 'failure' ? reply : failures.stopped)];
       const leader = oldestOf(reply.keyValues);
       const more: Effect = { type: 'credit', id: subscription, messages: 1 };
-      if (leader === undefined || leader.modRevision === this.#toldRevision) return [more];
-      this.#toldRevision = leader.modRevision;
+      if (leader === undefined || leader.modRevision === this.#reportedRevision) return [more];
+      this.#reportedRevision = leader.modRevision;
       const header = headerOf(this.#store.identity, reply.revision);
       const bytes = leaderResponse.encode({ header, keyValue: leader });
       return [more, grpc({ type: 'write', call: this.#call, bytes })];

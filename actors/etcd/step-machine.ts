@@ -205,7 +205,7 @@ function called(state: EtcdState, event: CalledEvent, visitor: Visitor): readonl
     if (method === moveLeaderMethod) return state.moves.called(call, bytes);
     if (read === null) return state.members.called(call, method, bytes);
     if ('join' in read) return state.contenders.called(call, read);
-    return [state.store.carryOut(read, (answer) => [finish(call, answer)])];
+    return [state.store.carryOut(read, (response) => [finish(call, response)])];
   });
 }
 

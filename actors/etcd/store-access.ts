@@ -8,7 +8,7 @@ import type { StoreLeadership, StoreProtocol, StoreRef } from '../../src/kuberne
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { Exchanges, type StreamReader, type SubscribeEffect } from '../../src/runtime/actor/exchanges.ts';
 import type { SendFailureCode } from '../../src/runtime/actor/failure.ts';
-import { question, subscription } from '../../src/runtime/actor/messages.ts';
+import { askRequest, subscription } from '../../src/runtime/actor/messages.ts';
 import type { ItemOf, RequestOf } from '../../src/runtime/actor/protocol.ts';
 import { type EtcdFailure, failureOf, failures } from '../../src/store/etcd/failure.ts';
 import { headerOf, type Identity } from '../../src/store/etcd/header.ts';
@@ -110,7 +110,7 @@ export class StoreAccess {
     answered: (reply: StoreReply | EtcdFailure) => readonly Effect[],
     repeatsLeft = repeatsMax,
   ): Effect {
-    return this.exchanges.ask(question(this.#store, 'request', request, requestTimeoutMs), (outcome) => {
+    return this.exchanges.ask(askRequest(this.#store, 'request', request, requestTimeoutMs), (outcome) => {
       if (outcome.type === 'failed') return answered(unansweredFailure(outcome.failure.code));
       const { reply } = outcome;
       if ('revision' in reply) this.hearOf(reply.revision);
@@ -122,11 +122,11 @@ export class StoreAccess {
   }
 
   /** Carries out a call. `answered` receives the bytes of the answer or an error. */
-  carryOut(call: StoreCall, answered: (answer: Uint8Array | EtcdFailure) => readonly Effect[]): Effect {
+  carryOut(call: StoreCall, answered: (response: Uint8Array | EtcdFailure) => readonly Effect[]): Effect {
     return this.ask(call.request, (reply) => {
       if (reply.type !== 'failure') {
-        const answer = call.answer(reply, this.identity);
-        return 'request' in answer ? [this.carryOut(answer, answered)] : answered(answer);
+        const response = call.answer(reply, this.identity);
+        return 'request' in response ? [this.carryOut(response, answered)] : answered(response);
       }
       return answered(call.rescue?.(reply, headerOf(this.identity, this.#revision)) ?? reply);
     });

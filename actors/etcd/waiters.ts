@@ -99,9 +99,9 @@ export class Waiters {
     return [{ type: 'unsubscribe', id: subscription }];
   }
 
-  #end(contender: Contender, answer: Uint8Array | EtcdFailure): readonly Effect[] {
+  #end(contender: Contender, response: Uint8Array | EtcdFailure): readonly Effect[] {
     this.#waiting.delete(contender.call);
-    return [...this.#unwatch(contender), finish(contender.call, answer)];
+    return [...this.#unwatch(contender), finish(contender.call, response)];
   }
 }
 

@@ -8,7 +8,7 @@ import { reads } from '../../src/store/etcd/auth/permission.ts';
 import { type Draft, tryDecode } from '../../src/store/etcd/codec.ts';
 import { failures } from '../../src/store/etcd/failure.ts';
 import { headerOf } from '../../src/store/etcd/header.ts';
-import { eventsAnswer, noWatch, watchOptionsOf } from '../../src/store/etcd/watch.ts';
+import { eventsReply, noWatch, watchOptionsOf } from '../../src/store/etcd/watch.ts';
 import {
   type WatchCreateRequest,
   type WatchResponse,
@@ -132,7 +132,7 @@ export class WatchCall implements StreamCall {
         const { events, fragment, throughRevision } = item;
         // A fragment may end inside a revision, which is then not complete.
         const revision = Math.max(throughRevision, events.at(-1)?.keyValue.modRevision ?? 0) as Revision;
-        return [this.#write({ watchId, fragment, events: eventsAnswer(events) }, revision, watch)];
+        return [this.#write({ watchId, fragment, events: eventsReply(events) }, revision, watch)];
       }
       case 'progress':
         return [this.#write({ watchId }, item.revision, watch)];

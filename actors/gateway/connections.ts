@@ -7,7 +7,7 @@
  */
 
 import { ownBytes, utf8Text } from '../../src/base/bytes.ts';
-import { errorResponse } from '../../src/control-plane/apiserver/objects/calls/answer.ts';
+import { errorResponse } from '../../src/control-plane/apiserver/objects/calls/handler-result.ts';
 import { translateUpgrade } from '../../src/control-plane/apiserver/requests/gateway/translate.ts';
 import { translateForward } from '../../src/control-plane/apiserver/requests/gateway/translate-forward.ts';
 import { serviceUnavailable } from '../../src/kubernetes/api/status-errors.ts';
@@ -24,7 +24,7 @@ import type {
 import { sessionChunkBytesMax, sessionInputTimeoutMs } from '../../src/kubernetes/protocol/session.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { Exchanges } from '../../src/runtime/actor/exchanges.ts';
-import { question, subscription, tell } from '../../src/runtime/actor/messages.ts';
+import { askRequest, subscription, tell } from '../../src/runtime/actor/messages.ts';
 import type { HttpRequest } from '../../src/runtime/ports/listener-port.ts';
 import { http, respond } from './listener-effects.ts';
 import { PassedUpgrades } from './passed-upgrades.ts';
@@ -298,7 +298,7 @@ export class Connections {
     if (next === undefined || session.asking !== 0 || !session.isAccepted) return [];
     const request = { sessionId: session.sessionId, ...next };
     const asking = this.#exchanges.ask(
-      question(this.#apiServer, 'sendInput', request, sessionInputTimeoutMs),
+      askRequest(this.#apiServer, 'sendInput', request, sessionInputTimeoutMs),
       (outcome) => this.#answered(session, outcome.type === 'reply' && outcome.reply.type === 'done'),
     );
     session.asking = asking.id;

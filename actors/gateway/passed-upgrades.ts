@@ -3,7 +3,7 @@
  * that server, and the listener connects to it.
  */
 
-import { errorResponse } from '../../src/control-plane/apiserver/objects/calls/answer.ts';
+import { errorResponse } from '../../src/control-plane/apiserver/objects/calls/handler-result.ts';
 import { serviceUnavailable } from '../../src/kubernetes/api/status-errors.ts';
 import type { ApiServerRef, ApiSessionItem, ResourceRequest } from '../../src/kubernetes/protocol/apiserver.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';

@@ -3,12 +3,12 @@
  * They are cancelled when the client disconnects.
  */
 
-import { errorResponse } from '../../src/control-plane/apiserver/objects/calls/answer.ts';
+import { errorResponse } from '../../src/control-plane/apiserver/objects/calls/handler-result.ts';
 import { responseHeaders } from '../../src/control-plane/apiserver/requests/gateway/response-headers.ts';
 import { translateRequest } from '../../src/control-plane/apiserver/requests/gateway/translate.ts';
 import { serviceUnavailable, timeout } from '../../src/kubernetes/api/status-errors.ts';
 import { isRead } from '../../src/kubernetes/client/retry.ts';
-import { asYaml } from '../../src/kubernetes/http/yaml-answer.ts';
+import { asYaml } from '../../src/kubernetes/http/yaml-response.ts';
 import {
   type ApiRequest,
   type ApiResponse,
@@ -20,14 +20,14 @@ import {
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { Exchanges, SubscribeEffect } from '../../src/runtime/actor/exchanges.ts';
 import type { AskOutcome } from '../../src/runtime/actor/flow.ts';
-import { question, subscription } from '../../src/runtime/actor/messages.ts';
+import { askRequest, subscription } from '../../src/runtime/actor/messages.ts';
 import type { HttpRequest } from '../../src/runtime/ports/listener-port.ts';
 import { http, respond } from './listener-effects.ts';
 
 /** The number of chunks that may be sent to a client before it has read the first one. */
 const streamCredit = 16;
 /** The time in which the API server can still answer that a request has reached its time limit. */
-const answerGraceMs = 1_000;
+const responseGraceMs = 1_000;
 
 export class Requests {
   readonly #apiServer: ApiServerRef;
@@ -79,8 +79,8 @@ export class Requests {
   }
 
   #ask(exchange: number, request: ApiRequest, isYaml: boolean): readonly Effect[] {
-    const timeoutMs = (isRead(request) ? apiReadTimeoutMs : apiCallTimeoutMs) + answerGraceMs;
-    const asked = question(this.#apiServer, 'call', request, timeoutMs);
+    const timeoutMs = (isRead(request) ? apiReadTimeoutMs : apiCallTimeoutMs) + responseGraceMs;
+    const asked = askRequest(this.#apiServer, 'call', request, timeoutMs);
     const asking = this.#exchanges.ask(asked, (outcome) => {
       this.#asks.delete(exchange);
       const response = responseOf(outcome, isRead(request));

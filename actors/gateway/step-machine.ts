@@ -2,7 +2,7 @@
  * The gateway actor. It serves HTTPS for one master: it passes requests on to the API server and returns the answers.
  */
 
-import { errorResponse } from '../../src/control-plane/apiserver/objects/calls/answer.ts';
+import { errorResponse } from '../../src/control-plane/apiserver/objects/calls/handler-result.ts';
 import { bodyBytesMax } from '../../src/control-plane/apiserver/objects/limits.ts';
 import type { StatusError } from '../../src/kubernetes/api/status.ts';
 import { requestEntityTooLarge, serviceUnavailable } from '../../src/kubernetes/api/status-errors.ts';
@@ -78,11 +78,11 @@ function onListener(state: GatewayState, event: ListenerEvent): readonly Effect[
   const { requests, connections } = state;
   switch (event.type) {
     case 'listening':
-      return answerAddress(state, { host: event.host, port: event.port });
+      return responseAddress(state, { host: event.host, port: event.port });
     case 'failed':
       return [
         { type: 'log', level: 'error', message: 'the gateway cannot listen', fields: { error: event.message } },
-        ...answerAddress(state, { failure: event.message }),
+        ...responseAddress(state, { failure: event.message }),
       ];
     case 'request':
       return requests.open(event.exchange, event.request);
@@ -106,7 +106,7 @@ function onListener(state: GatewayState, event: ListenerEvent): readonly Effect[
 }
 
 /** Answers the waiting requests for the gateway's address. */
-function answerAddress(state: GatewayState, address: GatewayAddress | ListenFailure): readonly Effect[] {
+function responseAddress(state: GatewayState, address: GatewayAddress | ListenFailure): readonly Effect[] {
   state.address = address;
   return state.waiting.splice(0).map((request) => ({ type: 'reply', request, body: address }));
 }

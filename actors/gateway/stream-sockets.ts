@@ -1,7 +1,7 @@
 /** Sends watches and logs over WebSockets. The connection is upgraded when the API server has started to answer. */
 
 import { ownBytes } from '../../src/base/bytes.ts';
-import { errorResponse } from '../../src/control-plane/apiserver/objects/calls/answer.ts';
+import { errorResponse } from '../../src/control-plane/apiserver/objects/calls/handler-result.ts';
 import { serviceUnavailable } from '../../src/kubernetes/api/status-errors.ts';
 import type { StreamUpgrade } from '../../src/kubernetes/http/upgrade.ts';
 import type { ApiServerRef, ApiStreamItem, ResourceRequest } from '../../src/kubernetes/protocol/apiserver.ts';

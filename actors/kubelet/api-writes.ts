@@ -45,7 +45,7 @@ export class ApiWrites {
   token$({ id, request }: NumberedTokenRequest): Observable<unknown> {
     const { run$, now } = this.#context;
     return run$(() => requestToken(this.#api, request, this.#retryMs)).pipe(
-      tap((answer) => this.#kubelet.answered(id, answer, now())),
+      tap((reply) => this.#kubelet.answered(id, reply, now())),
     );
   }
 

@@ -9,11 +9,11 @@ import { defaultNodeCapacity, type NodeDescription, ownLabels } from '../../src/
 import { staticPodsOf } from '../../src/node/kubelet/node/static-pods.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
-import { Answers } from './answers.ts';
 import { ApiChanges } from './api-changes.ts';
 import { ApiWrites } from './api-writes.ts';
 import { PodEvents } from './pod-events.ts';
 import { Relays } from './relays.ts';
+import { Replies } from './replies.ts';
 import { RuntimeConnection } from './runtime-connection.ts';
 import { StagePlayer } from './stage-player.ts';
 
@@ -27,7 +27,7 @@ export interface KubeletParts {
   readonly events: PodEvents;
   readonly stages: StagePlayer;
   readonly relays: Relays;
-  readonly answers: Answers;
+  readonly answers: Replies;
   /** Log lines about errors in the manifests of static pods. */
   readonly complaints: readonly Effect[];
 }
@@ -67,7 +67,7 @@ export function makeParts(context: StreamContext<KubeletArgs>): KubeletParts {
     events,
     stages,
     relays: new Relays(args.runtime, kubelet, stages.pods, context),
-    answers: new Answers(kubelet, node, context),
+    answers: new Replies(kubelet, node, context),
     complaints: complaints.map((complaint) => {
       return { type: 'log', level: 'warn', message: 'a static pod is left out', fields: { complaint } };
     }),

@@ -24,7 +24,7 @@ import { type StreamContext } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { Input } from '../../src/runtime/actor/input.ts';
 import { stopsAtOnce, tells } from '../../src/runtime/actor/inputs.ts';
-import { answers, publishes } from '../../src/runtime/actor/serving.ts';
+import { publishes, replies } from '../../src/runtime/actor/serving.ts';
 import { type KubeletParts, makeParts } from './kubelet-parts.ts';
 import { NodeRegistration } from './node-registration.ts';
 
@@ -96,9 +96,9 @@ function served$(
     silently(tells(inputs$, 'shutDown').pipe(tap((plan) => kubelet.shutDown(plan, now())))),
     publishes(inputs$, 'logs', (subscription) => relays.logs$(subscription)),
     publishes(inputs$, 'session', (subscription) => relays.session$(subscription)),
-    answers(inputs$, 'sendInput', (input) => relays.input$(input)),
+    replies(inputs$, 'sendInput', (input) => relays.input$(input)),
     tells(inputs$, 'resizeSession').pipe(mergeMap((size) => relays.resize(size))),
-    answers(inputs$, 'summary', (_request, timeoutMs) => node.usage$(timeoutMs)),
-    answers(inputs$, 'page', (page, timeoutMs) => node.page$(page, timeoutMs)),
+    replies(inputs$, 'summary', (_request, timeoutMs) => node.usage$(timeoutMs)),
+    replies(inputs$, 'page', (page, timeoutMs) => node.page$(page, timeoutMs)),
   );
 }

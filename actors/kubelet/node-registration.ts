@@ -52,7 +52,7 @@ export class NodeRegistration {
     );
     // The node waits a moment for its runtime. If it registers without it, it is tainted, and several writes are
     // necessary until it is Ready.
-    const patience$ = timer(apiRetryMs, scheduler).pipe(
+    const timeout$ = timer(apiRetryMs, scheduler).pipe(
       tap(() => {
         if (!runtime.health.isReachable) this.reportStatus();
       }),
@@ -64,7 +64,7 @@ export class NodeRegistration {
       this.#tasks.running$,
       run$(() => this.#heartbeats()),
       reachability$,
-      patience$,
+      timeout$,
       refreshes$,
     );
   }

@@ -98,7 +98,7 @@ function asked(state: NodeRuntimeState, input: RuntimeAskInput): readonly Effect
     case 'list':
     case 'listImages':
     case 'stats':
-      return [...effectsOf(state, state.simulated.advance(input)), ...answerForNode(state, input)];
+      return [...effectsOf(state, state.simulated.advance(input)), ...responseForNode(state, input)];
     case 'runPodSandbox':
       return runSandbox(state, input, body.request.config);
     case 'version':
@@ -119,7 +119,7 @@ function asked(state: NodeRuntimeState, input: RuntimeAskInput): readonly Effect
 }
 
 /** Answers a request about all containers or images of the node. */
-function answerForNode(state: NodeRuntimeState, { request, body, ...stamp }: RuntimeAskInput): readonly Effect[] {
+function responseForNode(state: NodeRuntimeState, { request, body, ...stamp }: RuntimeAskInput): readonly Effect[] {
   const { simulated, programs } = state;
   switch (body.type) {
     case 'list': {

@@ -24,7 +24,7 @@ import type { StagedPods } from '../../src/node/kubelet/stages/staged-pods.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { StreamEndedError } from '../../src/runtime/actor/failure.ts';
-import { question, subscription, tell } from '../../src/runtime/actor/messages.ts';
+import { askRequest, subscription, tell } from '../../src/runtime/actor/messages.ts';
 import type { Subscription } from '../../src/runtime/actor/serving.ts';
 
 const unanswered: RuntimeFailure = {
@@ -81,7 +81,7 @@ export class Relays {
   input$(request: SessionInput): Observable<SessionInputOutcome> {
     if (!this.#sessions.has(request.sessionId)) return of(noSession(request.sessionId));
     return this.#context
-      .ask$(question(this.#runtime, 'sendInput', request, sessionInputTimeoutMs))
+      .ask$(askRequest(this.#runtime, 'sendInput', request, sessionInputTimeoutMs))
       .pipe(ifUnanswered(() => of(unanswered)));
   }
 

@@ -26,7 +26,7 @@ import type { Kubelet } from '../../src/node/kubelet/kubelet.ts';
 import type { RuntimeHealth } from '../../src/node/kubelet/node/node-object.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 import { StreamEndedError } from '../../src/runtime/actor/failure.ts';
-import { question, subscription } from '../../src/runtime/actor/messages.ts';
+import { askRequest, subscription } from '../../src/runtime/actor/messages.ts';
 
 const unknownRuntime: RuntimeHealth = { name: 'threemaster', version: '0.0.0', isReachable: false };
 /** The number of changes that the runtime may send in advance. */
@@ -79,8 +79,8 @@ export class RuntimeConnection {
 
   /** Sends the request of a pod to the runtime, and passes the answer to the pod. */
   call$({ id, type, request, timeoutMs }: NumberedCall): Observable<unknown> {
-    return this.#context.ask$(question(this.path, type, request, timeoutMs)).pipe(
-      tap((answer) => this.#kubelet.answered(id, answer, this.#context.now())),
+    return this.#context.ask$(askRequest(this.path, type, request, timeoutMs)).pipe(
+      tap((reply) => this.#kubelet.answered(id, reply, this.#context.now())),
       ifUnanswered(() => {
         this.#kubelet.unanswered(id, this.#context.now());
         return EMPTY;
@@ -94,7 +94,7 @@ export class RuntimeConnection {
       tap((container) => this.#kubelet.containerChanged(container, now())),
     );
     const ended$ = throwError(() => new StreamEndedError(this.path, 'completed'));
-    const named$ = ask$(question(this.path, 'version', null, runtimeCallTimeoutMs)).pipe(
+    const named$ = ask$(askRequest(this.path, 'version', null, runtimeCallTimeoutMs)).pipe(
       tap((named) => {
         this.#kubelet.runtimeNamed(named.name);
         this.#health$.next({ ...named, isReachable: true });
@@ -103,7 +103,7 @@ export class RuntimeConnection {
       repeat({ delay: () => (this.health.obstacle === undefined ? EMPTY : timer(toolsCheckMs, scheduler)) }),
     );
     const listed$ = this.#listIsDue.next$.pipe(
-      switchMap(() => ask$(question(this.path, 'list', null, runtimeCallTimeoutMs))),
+      switchMap(() => ask$(askRequest(this.path, 'list', null, runtimeCallTimeoutMs))),
       tap(({ sandboxes, containers }) => this.#kubelet.listed(sandboxes, containers, now())),
       repeat(),
     );

@@ -70,11 +70,11 @@ export function machineProxy(
   const serviceAt = finderOf(watch, ofMachine, place);
   const silent$ = watch.states$.pipe(mergeMap((states) => states.flatMap(silentAddresses)));
   const listeners$ = listen$({ inputs$, routes$, checks$: EMPTY, silent$, place, serviceAt }, api, context);
-  return nodes === null || !place.hasAddresses ? listeners$ : merge(listeners$, toldNodes$(inputs$, watch, nodes));
+  return nodes === null || !place.hasAddresses ? listeners$ : merge(listeners$, reportedNodes$(inputs$, watch, nodes));
 }
 
 /** Tells nodes whether there are node ports: all nodes when this changes, and each new node. */
-function toldNodes$(
+function reportedNodes$(
   inputs$: Observable<ProxyInput>,
   watch: ServiceWatch,
   { nodes, changes$ }: KnownNodes,
@@ -97,16 +97,16 @@ function toldNodes$(
     filter(({ type }) => type === 'added'),
     map(({ object }) => proxyOf(nameOf(object))),
   );
-  const toldAll$ = exist$.pipe(
+  const reportedAll$ = exist$.pipe(
     switchMap((exist) => {
       const known = Array.from(nodes.indexer.values(), (node) => tell(proxyOf(nameOf(node)), 'nodePorts', { exist }));
       return exist ? merge(of(known), added$.pipe(map((path) => tell(path, 'nodePorts', { exist })))) : of(known);
     }),
   );
-  const toldOne$ = tells(inputs$, 'proxyStarts').pipe(
+  const reportedOne$ = tells(inputs$, 'proxyStarts').pipe(
     withLatestFrom(exist$),
     filter(([, exist]) => exist),
     map(([{ path }, exist]) => tell(path, 'nodePorts', { exist })),
   );
-  return merge(toldAll$, toldOne$);
+  return merge(reportedAll$, reportedOne$);
 }

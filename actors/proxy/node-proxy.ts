@@ -39,7 +39,7 @@ import { memberOf } from '../../src/runtime/actor/address.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { tells } from '../../src/runtime/actor/inputs.ts';
 import { tell } from '../../src/runtime/actor/messages.ts';
-import { answers } from '../../src/runtime/actor/serving.ts';
+import { replies } from '../../src/runtime/actor/serving.ts';
 import { type ConnectionLimits, noTunnels, type RouteChanges } from '../../src/runtime/ports/routes.ts';
 import { tunnels$ } from './distant-pods.ts';
 import { watchNodes } from './known-nodes.ts';
@@ -115,14 +115,14 @@ function programs$(
     .routes$((state) => podRoutes(state, place))
     .pipe(map((changes) => plainChanges(changes, place)));
   // Programs can connect only after their limits and the tunnels are known.
-  const told$ = around$.pipe(
+  const reported$ = around$.pipe(
     mergeMap((around, index) => {
       const change: RouteChanges = { isWhole: false, set: [], removed: [], ...around };
       return index === 0 ? merge(of(change), changes$) : of(change);
     }),
   );
   return tells(inputs$, 'programStarts').pipe(
-    switchMap(() => told$),
+    switchMap(() => reported$),
     map((changes) => tell(runtime, 'setRoutes', changes)),
   );
 }
@@ -145,7 +145,7 @@ function asked$(
     switchMap(() => known$),
     ignoreElements(),
   );
-  const answered$ = answers(inputs$, 'connect', (request) =>
+  const answered$ = replies(inputs$, 'connect', (request) =>
     known$.pipe(
       map(([limits]) => {
         const choice = chooseConnection(request, table, (key) => watch.state(key), now().monotonicMs);

@@ -19,7 +19,7 @@ interface Stream {
   credit: number;
   isReady: boolean;
   /** The time of the last item for this subscriber. */
-  toldAtMs: MonotonicMs;
+  reportedAtMs: MonotonicMs;
 }
 
 /** The maximum number of events in one item. Items are limited, so that a heartbeat waits for one item at most. */
@@ -53,7 +53,7 @@ export class WatchStreams {
     const isRefused = (requiresLeader && this.#isLeaderless) || watchProblem(options) !== null;
     if (isRefused) return [{ type: 'end', stream: id, reason: 'rejected' }];
     const watcher = this.#replica.watch(options);
-    const stream: Stream = { id, watcher, progressMs, requiresLeader, credit, isReady: false, toldAtMs: nowMs };
+    const stream: Stream = { id, watcher, progressMs, requiresLeader, credit, isReady: false, reportedAtMs: nowMs };
     this.#streams.set(id, stream);
     this.#byWatcher.set(watcher, stream);
     if (progressMs > 0) this.#progressAtMs = Math.min(this.#progressAtMs, nowMs + progressMs);
@@ -106,10 +106,10 @@ export class WatchStreams {
     this.#progressAtMs = Number.POSITIVE_INFINITY;
     for (const stream of this.#streams.values()) {
       if (stream.progressMs === 0) continue;
-      const isDue = stream.credit > 0 && nowMs - stream.toldAtMs >= stream.progressMs;
+      const isDue = stream.credit > 0 && nowMs - stream.reportedAtMs >= stream.progressMs;
       const revision = isDue ? this.#replica.watchProgress(stream.watcher) : null;
       if (revision !== null) effects.push(this.#item(stream, { type: 'progress', revision }, nowMs));
-      this.#progressAtMs = Math.min(this.#progressAtMs, stream.toldAtMs + stream.progressMs);
+      this.#progressAtMs = Math.min(this.#progressAtMs, stream.reportedAtMs + stream.progressMs);
     }
     return effects;
   }
@@ -135,7 +135,7 @@ export class WatchStreams {
 
   #item(stream: Stream, body: WatchItem, nowMs: MonotonicMs): Effect {
     stream.credit -= 1;
-    stream.toldAtMs = nowMs;
+    stream.reportedAtMs = nowMs;
     return { type: 'emit', stream: stream.id, body };
   }
 }

@@ -30,11 +30,13 @@ try {
   install();
   for (const name of positionals.length > 0 ? positionals : [...pages, 'examples']) {
     const startedMs = performance.now();
-    const faults = name === 'examples' ? runExamples() : runPage(name);
-    if (faults === null) continue;
+    const problems = name === 'examples' ? runExamples() : runPage(name);
+    if (problems === null) continue;
     const seconds = ((performance.now() - startedMs) / 1_000).toFixed(0);
-    process.stdout.write([`${faults.length === 0 ? 'ok' : 'FAILED'} ${name}, ${seconds} s`, ...faults, ''].join('\n'));
-    if (faults.length > 0) process.exitCode = 1;
+    process.stdout.write(
+      [`${problems.length === 0 ? 'ok' : 'FAILED'} ${name}, ${seconds} s`, ...problems, ''].join('\n'),
+    );
+    if (problems.length > 0) process.exitCode = 1;
   }
 } finally {
   rmSync(project, { recursive: true, force: true });
@@ -63,9 +65,9 @@ function runPage(page: string): readonly string[] | null {
   const script = chosen.map(
     (block) => `${block.marks.get('before') ?? ''}\n{\n${commandsOf(block)}} > '${outputOf(block)}'`,
   );
-  const faults = runScript(folder, script.join('\n'));
+  const problems = runScript(folder, script.join('\n'));
   const last = chosen.map(outputOf).findLast((file) => existsSync(file));
-  if (faults.length > 0) return [last === undefined ? '' : readFileSync(last, 'utf8'), ...faults];
+  if (problems.length > 0) return [last === undefined ? '' : readFileSync(last, 'utf8'), ...problems];
   for (const { code, offset } of blocks.filter(({ marks }) => marks.has('output')).toReversed()) {
     const commands = blocks.findLast((block) => block.language === 'sh' && block.offset < offset);
     if (commands === undefined || !chosen.includes(commands)) continue;
@@ -73,10 +75,10 @@ function runPage(page: string): readonly string[] | null {
     const shown = values.record ? recordedOutput(code, printed) : code;
     text = text.slice(0, offset) + shown + text.slice(offset + code.length);
     if (!showsOutput(shown, printed))
-      faults.push(`The page shows:\n${shown}But this was printed (see --record):\n${printed}`);
+      problems.push(`The page shows:\n${shown}But this was printed (see --record):\n${printed}`);
   }
   if (values.record) writeFileSync(page, text);
-  return faults;
+  return problems;
 }
 
 function runExamples(): readonly string[] {

@@ -87,8 +87,8 @@ export function secret(check: Check): Check {
 
 /** Accepts what actors can send to each other. */
 export const plainData: Check = (value) => {
-  const fault = faultIn(value, 0);
-  return fault === null ? null : { at: '', expected: 'plain data', value: fault };
+  const violation = problemIn(value, 0);
+  return violation === null ? null : { at: '', expected: 'plain data', value: violation };
 };
 
 export function object(expected = 'an object'): Check {
@@ -179,15 +179,15 @@ export function expectation(check: Check): string {
 }
 
 /** Returns the part of a value that cannot be encoded, or null. */
-function faultIn(value: unknown, level: number): unknown {
+function problemIn(value: unknown, level: number): unknown {
   if (typeof value === 'symbol') return value;
   if (typeof value === 'bigint') return BigInt.asIntN(64, value) === value ? null : value;
   if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return null;
   // A circular object has no end.
   if (level === levelsMax) return value;
   for (const inner of value instanceof Map || value instanceof Set ? value : Object.values(value)) {
-    const fault = faultIn(inner, level + 1);
-    if (fault !== null) return fault;
+    const violation = problemIn(inner, level + 1);
+    if (violation !== null) return violation;
   }
   return null;
 }

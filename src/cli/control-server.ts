@@ -39,7 +39,7 @@ export interface ControlHooks {
 export async function serveControl(cluster: Cluster, hooks: ControlHooks): Promise<ControlServer> {
   const token = randomBytes(24).toString('base64url');
   const server = createServer((request, response) => {
-    void answer(cluster, token, request, response, hooks);
+    void respond(cluster, token, request, response, hooks);
   });
   server.listen(0, listenHost);
   await once(server, 'listening');
@@ -54,7 +54,7 @@ export async function serveControl(cluster: Cluster, hooks: ControlHooks): Promi
   };
 }
 
-async function answer(
+async function respond(
   cluster: Cluster,
   token: string,
   request: IncomingMessage,

@@ -35,7 +35,7 @@ export interface CommandContext {
 export type Running = NonNullable<ClusterRecord['running']>;
 
 /** The timeout for an answer of the cluster. */
-const answerTimeoutMs = 30_000;
+const responseTimeoutMs = 30_000;
 /** The timeout for adding and removing masters. A join can take 30 s, and waits for earlier ones. */
 const changeTimeoutMs = 90_000;
 const stopTimeoutMs = 15_000;
@@ -132,17 +132,17 @@ export async function control(
     return 0;
   }
   if (summary.state !== 'running' || record.running === null) throw new CommandError(absenceReport(summary, typed));
-  const answer = (await send(name, record.running, command)) as Answer;
+  const reply = (await send(name, record.running, command)) as Reply;
   if (command.type === 'stop') await awaitEnd(name, record.running.process);
   const isLost =
     summary.dataDirectory === null && record.options.etcd === undefined && record.options.joined === undefined;
   if (command.type === 'stop' && isLost) terminal.warn(lostNote);
-  if (command.type === 'saveSnapshot' && answer.survivor !== undefined) {
+  if (command.type === 'saveSnapshot' && reply.survivor !== undefined) {
     terminal.warn(
-      `no majority of the masters answers: these are the data of ${answer.survivor}, and the last writes can be missing`,
+      `no majority of the masters answers: these are the data of ${reply.survivor}, and the last writes can be missing`,
     );
   }
-  printResult(terminal, output, doneText(name, command, answer), { name, ok: true, command, ...answer });
+  printResult(terminal, output, doneText(name, command, reply), { name, ok: true, command, ...reply });
   return 0;
 }
 
@@ -243,7 +243,7 @@ export async function post(
 }
 
 function timeoutMsOf({ type }: ControlCommand): number {
-  return type.endsWith('Master') || type === 'recover' ? changeTimeoutMs : answerTimeoutMs;
+  return type.endsWith('Master') || type === 'recover' ? changeTimeoutMs : responseTimeoutMs;
 }
 
 async function awaitEnd(name: string, identity: ProcessIdentity): Promise<void> {
@@ -251,7 +251,7 @@ async function awaitEnd(name: string, identity: ProcessIdentity): Promise<void> 
   throw new CommandError(`cluster ${name} did not end within ${stopTimeoutMs / 1000} s`);
 }
 
-interface Answer {
+interface Reply {
   /** The name of the new master or node. */
   readonly member?: string;
   /** The URL and the certificate of the dashboard. */
@@ -272,7 +272,7 @@ function joinCommand(url = '', token = ''): string {
   return `threemaster join --server ${url} --token ${bearer} ${trust}`;
 }
 
-function doneText(name: string, command: Order, { member: added = '', url, fingerprint, token, keys }: Answer): string {
+function doneText(name: string, command: Order, { member: added = '', url, fingerprint, token, keys }: Reply): string {
   switch (command.type) {
     case 'kill':
       return `killed ${command.member}`;

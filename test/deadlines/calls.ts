@@ -8,7 +8,7 @@ import { isAbsent, putKey } from '../../src/index.ts';
 import { mustFindResource } from '../../src/kubernetes/client/find-kind.ts';
 import { builtInRegistry } from '../../src/kubernetes/kinds/registry.ts';
 import { builtInInvariants, watchInvariants } from '../../src/lab/index.ts';
-import { answers, configMap, fails, type Row, resolves, timeoutMs } from './run.ts';
+import { configMap, fails, type Row, replies, resolves, timeoutMs } from './run.ts';
 
 const listing = buildRequest('list', mustFindResource(builtInRegistry(), 'configmaps'), {}, {});
 const stoppedText = /the cluster has been stopped/;
@@ -77,7 +77,7 @@ export const rows: Readonly<Record<string, Row>> = {
   'ApiClient.scale': api()(({ cluster }, options) => cluster.api.scale('deployment/scaled', 0, options)),
   'ApiClient.evict': api()(({ cluster }, options) => cluster.api.evict('pod/evicted', options), {
     // The outcome is indeterminate, and an eviction must not be retried.
-    noMajority: answers(504),
+    noMajority: replies(504),
   }),
   'ApiClient.apply': api()(({ cluster }, options) => cluster.api.apply(configMap('applied'), options)),
   'Cluster.apply': api()(({ cluster }, options) => cluster.apply(configMap('applied-too'), options)),

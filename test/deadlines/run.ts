@@ -14,7 +14,7 @@ type Outcome =
 export const resolves = (withinMs = 1_500): Outcome => ({ type: 'resolves', withinMs });
 export const fails = (name: string, atMs: number, message: RegExp): Outcome => ({ type: 'fails', name, atMs, message });
 /** An API server ends the call before its deadline, with this status. */
-export const answers = (status: number): Outcome => ({ type: 'answers', status });
+export const replies = (status: number): Outcome => ({ type: 'answers', status });
 
 type Given = Awaited<ReturnType<typeof prepare>> & Record<string, never>;
 

@@ -87,7 +87,10 @@ async function caseGenerator(): Promise<(seed: number) => Case> {
   return (caseSeed) => new Random(caseSeed, 'area').pick(generators)(new Random(caseSeed));
 }
 
-/** Prints the first finding of each signature. The real server's admission has caches that lag, so it must show again, alone. */
+/**
+ * Prints the first finding of each signature. The real server's admission has caches that lag, so it must show again,
+ * alone.
+ */
 async function report(seed: number, { requests, difference }: Finding): Promise<void> {
   const wanted = signature(difference);
   let smallest = counts.has(wanted) ? undefined : await comparison.find(requests, wanted);
@@ -108,8 +111,8 @@ async function report(seed: number, { requests, difference }: Finding): Promise<
   const { place, real, ours, responses } = smallest.difference;
   const shown = options.tries === 0 ? smallest.effective : smallest.requests;
   console.log(`seed ${seed}: ${place}\n  real: ${JSON.stringify(real)}\n  ours: ${JSON.stringify(ours)}`);
-  const answers = [responses.real, responses.ours].map(summary);
-  if (place !== 'code' && place !== '.message') console.log(`  answers: ${answers.join('\n       and ')}`);
+  const replies = [responses.real, responses.ours].map(summary);
+  if (place !== 'code' && place !== '.message') console.log(`  answers: ${replies.join('\n       and ')}`);
   if (smallest.before !== undefined) console.log(`  the object before: ${JSON.stringify(smallest.before)}`);
   console.log(`${shown.map(describeRequest).join('\n')}\n`);
 }

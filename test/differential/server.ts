@@ -148,7 +148,7 @@ export class Server implements AsyncDisposable {
         const read = isWatch
           ? readEvents(incoming, isLast)
           : readText(incoming).then((all) => parsed(all, contentType));
-        read.then((answer) => resolve({ code, contentType, warnings, body: answer }), reject);
+        read.then((response) => resolve({ code, contentType, warnings, body: response }), reject);
       });
       sent.on('timeout', () => sent.destroy(new Error(`no answer within ${requestTimeoutMs} ms`)));
       sent.on('error', (cause: NodeJS.ErrnoException) => {

@@ -75,7 +75,7 @@ webhooks:
 const webhooks = `${definition}---${configuration('Mutating', 'fill')}---${configuration('Validating', 'check')}`;
 
 /** The webhook server, by path: takes the request of a review and returns the response. */
-const answers: Readonly<Record<string, (request: Tree) => Tree>> = {
+const replies: Readonly<Record<string, (request: Tree) => Tree>> = {
   '/convert': ({ desiredAPIVersion, objects }) => ({
     result: { status: 'Success' },
     convertedObjects: objects.map((object: Tree) => converted(object, desiredAPIVersion)),
@@ -100,7 +100,7 @@ function converted(object: Tree, apiVersion: string): Tree {
 }
 
 function reviewed(path: string, { apiVersion, kind, request }: Tree): Tree {
-  return { apiVersion, kind, response: { uid: request.uid, ...answers[path]?.(request) } };
+  return { apiVersion, kind, response: { uid: request.uid, ...replies[path]?.(request) } };
 }
 
 async function run(context: OperatorContext): Promise<void> {
@@ -123,7 +123,7 @@ export const backups: Operator = {
   run,
   async install(cluster, isReal) {
     if (!isReal) {
-      const ends = Object.keys(answers).map((path) =>
+      const ends = Object.keys(replies).map((path) =>
         cluster.webhooks.handle(origin + path, (review) => reviewed(path, review)),
       );
       await cluster.apply(server);

@@ -84,9 +84,9 @@ function first<Key, Value>(map: ReadonlyMap<Key, Value>): [Key, Value] | undefin
 }
 
 /** Resolves with the answer, or with undefined if the server refuses with `code`. */
-export async function unless<T>(code: number, answer: Promise<T>): Promise<T | undefined> {
+export async function unless<T>(code: number, reply: Promise<T>): Promise<T | undefined> {
   try {
-    return await answer;
+    return await reply;
   } catch (error) {
     if ((error as { readonly code?: number }).code === code) return undefined;
     throw error;

@@ -49,16 +49,16 @@ function campaignOf(host: RaftHost, granted: readonly number[], refused: readonl
   host.node.campaign();
   host.settle();
   const { term: current } = host.node.status();
-  const answer = (from: number, type: 'preVoteReply' | 'voteReply', yes: boolean): void => {
+  const respond = (from: number, type: 'preVoteReply' | 'voteReply', yes: boolean): void => {
     const value = type === 'preVoteReply' && !yes ? current : current + 1;
     const known = { commit: at(1), commitTerm: term(1) };
     host.node.step({ type, from: id(from), to: id(1), term: term(value), granted: yes, ...known });
     host.settle();
   };
   const voters = host.membership.voters.filter((voter) => voter !== 1);
-  for (const voter of voters) if (host.node.status().role === 'preCandidate') answer(voter, 'preVoteReply', true);
-  for (const voter of granted) answer(voter, 'voteReply', true);
-  for (const voter of refused) answer(voter, 'voteReply', false);
+  for (const voter of voters) if (host.node.status().role === 'preCandidate') respond(voter, 'preVoteReply', true);
+  for (const voter of granted) respond(voter, 'voteReply', true);
+  for (const voter of refused) respond(voter, 'voteReply', false);
 }
 
 describe('§5.1 terms', () => {
@@ -150,10 +150,10 @@ describe('§5.2 leader election', () => {
     host.node.step(vote(3, 5, 1, 1));
     host.node.step(vote(2, 5, 1, 1));
     host.settle();
-    const answers = said.flatMap((message) =>
+    const replies = said.flatMap((message) =>
       message.type === 'voteReply' ? [`${message.to} ${message.granted}`] : [],
     );
-    expect(answers.sort()).toEqual(['2 true', '2 true', '3 false']);
+    expect(replies.sort()).toEqual(['2 true', '2 true', '3 false']);
   });
 
   test.each(['append', 'heartbeat'] as const)(

@@ -41,13 +41,13 @@ function brokenLinks({ path: page, text }: TextFile): string[] {
 
 fileRule('links between the pages lead somewhere', {
   files: pages,
-  faults: brokenLinks,
+  problems: brokenLinks,
   bad: ['README.md', '# A b\n[](#b)', '[](none.md)', '[](README.md#none)'],
 });
 
 fileRule('files that the pages name are there', {
   files: pages,
-  faults: ({ text }) =>
+  problems: ({ text }) =>
     matches(text, /`((?:src|actors|test|scripts|benchmarks|examples)\/[\w./-]+)`/g).filter(
       (path) => !path.includes('NAME') && !existsSync(path),
     ),
@@ -56,14 +56,14 @@ fileRule('files that the pages name are there', {
 
 fileRule('actors/README.md has a row for each actor', {
   files: /^actors\/README\.md$/,
-  faults: ({ text }) =>
+  problems: ({ text }) =>
     readdirSync('actors').filter((name) => existsSync(`actors/${name}/main.ts`) && !text.includes(`\n| \`${name}\``)),
   bad: ['actors/README.md', '\n| `store` |'],
 });
 
 fileRule('docs/internals/architecture.md names each folder of src/', {
   files: /^docs\/internals\/architecture\.md$/,
-  faults: ({ text }) => readdirSync('src').filter((name) => !name.includes('.') && !text.includes(`\`src/${name}`)),
+  problems: ({ text }) => readdirSync('src').filter((name) => !name.includes('.') && !text.includes(`\`src/${name}`)),
   bad: ['docs/internals/architecture.md', '`src/base`'],
 });
 
@@ -72,7 +72,7 @@ rule('docs/internals/dependencies.md has each package', {
     const { dependencies, devDependencies } = JSON.parse(repositoryText('package.json'));
     return Object.keys({ ...dependencies, ...devDependencies }).filter((name) => !name.startsWith('@types/'));
   },
-  faults: (name) =>
+  problems: (name) =>
     repositoryText('docs/internals/dependencies.md').includes(`**${name.replace('@biomejs/', '')}`) ? [] : [name],
   bad: ['left-pad'],
 });
@@ -86,7 +86,7 @@ rule('test/requirements.md names a test that there is, or a page with figures, f
     repositoryText('test/requirements.md')
       .split(/\n(?=- |## )/)
       .filter((item) => /^- (?!\[[^\]]+\]\(#)/.test(item)),
-  faults(requirement) {
+  problems(requirement) {
     const named = [...requirement.matchAll(/`(\S+\.ts)` "([^"]{7,})"/g)];
     const isShown = named.every(([, file = '', title = '']) => hasTest(file, title));
     return (named.length === 0 ? requirement.includes('/performance.md)') : isShown) ? [] : [requirement];
@@ -96,6 +96,6 @@ rule('test/requirements.md names a test that there is, or a page with figures, f
 
 rule('docs/reference/differences.md names tests that there are', {
   inputs: () => matches(repositoryText('docs/reference/differences.md'), /[\w./-]+\.test\.ts/g),
-  faults: (file) => (hasTest(file, '') ? [] : [file]),
+  problems: (file) => (hasTest(file, '') ? [] : [file]),
   bad: ['unit/none.test.ts'],
 });

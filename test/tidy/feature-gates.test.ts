@@ -4,6 +4,6 @@ import { matches, readFiles, rule } from './rule.ts';
 
 rule('every gate that a rule asks for is listed in effective-gates.ts', {
   inputs: () => readFiles(/^(src|actors)\/.*\.ts$/).flatMap(({ text }) => matches(text, /isEnabled\('([A-Z]\w+)'\)/g)),
-  faults: (gate) => (effectiveGates().has(gate) ? [] : [gate]),
+  problems: (gate) => (effectiveGates().has(gate) ? [] : [gate]),
   bad: ['NoSuchGate'],
 });

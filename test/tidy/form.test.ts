@@ -16,7 +16,7 @@ const columnsMax = 120;
 
 fileRule('a file is one noun: no source file is longer than the limit', {
   files: { test: (path) => written.test(path) && path !== facade },
-  faults({ text }) {
+  problems({ text }) {
     const lines = text.split('\n').length - 1;
     return lines > linesMax ? [`${lines} lines`] : [];
   },
@@ -42,7 +42,7 @@ function longLines(text: string): string[] {
 
 fileRule('lines end at column 120, unless a string or a regular expression makes them longer', {
   files: written,
-  faults: ({ text }) => longLines(text),
+  problems: ({ text }) => longLines(text),
   bad: [
     example,
     `// ${"it's ".repeat(24)}`,
@@ -83,7 +83,7 @@ const longBody = (indent: string): string => `${indent}  go();\n`.repeat(functio
 
 fileRule('no function is longer than the limit', {
   files: written,
-  faults: ({ text }) => longFunctions(text),
+  problems: ({ text }) => longFunctions(text),
   bad: [
     example,
     `export function* go(): void {\n${longBody('')}}`,
@@ -109,13 +109,13 @@ function packedDeclarations({ path, text }: TextFile): string[] {
 
 fileRule('each variable has a declaration of its own', {
   files: /^(src|actors|scripts|benchmarks)\/.*\.ts$/,
-  faults: packedDeclarations,
+  problems: packedDeclarations,
   bad: [example, 'const [a, b] = [1, 2];', 'let [a = 0, b] = [\n  go(),\n  [...all],\n] as const;'],
 });
 
 fileRule('the thread entry of a role is thin', {
   files: /^actors\/[\w-]+\/main\.ts$/,
-  faults({ text }) {
+  problems({ text }) {
     const lines = matches(code(text), /\S.*/g).length;
     return lines > entryLinesMax ? [`${lines} lines`] : [];
   },
@@ -124,7 +124,7 @@ fileRule('the thread entry of a role is thin', {
 
 fileRule('nothing unfinished is marked in the sources', {
   files: written,
-  faults: ({ text }) => matches(text, /\b(?:TODO|FIXME|XXX|HACK)\b/g),
+  problems: ({ text }) => matches(text, /\b(?:TODO|FIXME|XXX|HACK)\b/g),
   bad: [example, '// TODO: go on', '/** FIXME */'],
 });
 
@@ -134,20 +134,20 @@ const statement =
 
 fileRule('no code is commented out', {
   files: /^(src|actors|test|scripts|benchmarks)\/.*\.ts$/,
-  faults: ({ text }) => matches(text, statement),
+  problems: ({ text }) => matches(text, statement),
   bad: [example, '  // go(1);', '// const a = 1;', '// if (a) {', '// this.#count += 1;', '/* return a; */'],
 });
 
 fileRule('tests and benchmarks read nothing from outside of the repository', {
   files: /^(test|benchmarks)\/.*\.ts$/,
-  faults: ({ text }) => matches(text, /\b(?:resolve|existsSync|readFileSync|readdirSync)\(['`]\.\.\/.*/g),
+  problems: ({ text }) => matches(text, /\b(?:resolve|existsSync|readFileSync|readdirSync)\(['`]\.\.\/.*/g),
   bad: ['test/new.test.ts', `const folder = resolve(${"'../inputs'"});`],
 });
 
 fileRule('waits and retries use src/waiting and src/base/backoff.ts', {
   // Stand-ins imitate the retries of other programs.
   files: /^(src|actors)\/(?!waiting\/|programs\/|base\/backoff).*\.ts$/,
-  faults: ({ text }) =>
+  problems: ({ text }) =>
     matches(
       code(text),
       /\bconst \w*[pP]ollMs\b(?<!standbyPollMs)|\w*Ms \* 2 \*\*|(?:while \(|for \().*(?:performance\.now\(\)|monotonicMs\(\)) [<>]=? \w*[eE]ndMs/g,

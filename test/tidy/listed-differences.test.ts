@@ -11,7 +11,7 @@ function pageWith(rows: readonly string[]): string {
 
 fileRule('docs/reference/differences.md agrees with the listed differences', {
   files: /^docs\/reference\/differences\.md$/,
-  faults({ text }) {
+  problems({ text }) {
     const [, section = ''] = text.split(heading);
     const rows = matches(section, /^\| (.+?) +\|/gm).slice(2);
     return [...topics, ...rows].filter((topic) => !topics.includes(topic) || !rows.includes(topic));

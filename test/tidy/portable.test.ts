@@ -22,6 +22,6 @@ function nodeImports(entryPoints: string[]): string[] {
 
 rule('a simulated cluster reaches no module of Node.js', {
   inputs: () => [['src/cluster/cluster.ts', 'src/platform/web/web-platform.ts', 'actors/entries/simulation.ts']],
-  faults: nodeImports,
+  problems: nodeImports,
   bad: [['actors/entries/store.ts']],
 });

@@ -11,7 +11,7 @@ let present: ReadonlySet<string> | undefined;
 describe.runIf(has('compilerApi'))('the public surface', () => {
   rule('no export, member, command, flag or variable has disappeared', {
     inputs: recordedSurface,
-    faults(line) {
+    problems(line) {
       present ??= new Set(publicSurface('reachable'));
       return present.has(line) ? [] : [line];
     },
@@ -20,7 +20,7 @@ describe.runIf(has('compilerApi'))('the public surface', () => {
 
   rule('each call that returns a Promise has a row in test/deadlines/calls.ts', {
     inputs: asynchronousCalls,
-    faults(call) {
+    problems(call) {
       const isExempt = Object.values(exemptions).some((pattern) => pattern.test(call));
       return isExempt || call in rows || call in rowsOnThreads ? [] : [call];
     },

@@ -78,7 +78,7 @@ function judgeFloors(file: string, specifier: string): string | undefined {
 
 rule('every arrow of rooms.json points to a lower layer', {
   inputs: () => Object.entries(rooms),
-  faults: ([room, { layer, may }]) =>
+  problems: ([room, { layer, may }]) =>
     may.filter((other) => (rooms[other]?.layer ?? layer) >= layer).map((other) => `${room} -> ${other}`),
   bad: [
     ['src/new', { layer: 1, may: ['src/cluster'] }],
@@ -88,7 +88,7 @@ rule('every arrow of rooms.json points to a lower layer', {
 
 rule('the rooms and floors of rooms.json are there', {
   inputs: () => Object.entries(rooms),
-  faults: ([room, { floors = [] }]) =>
+  problems: ([room, { floors = [] }]) =>
     ['', ...floors].map((floor) => posix.join(baseOf(room), floor)).filter((path) => !existsSync(path)),
   bad: [
     ['src/none', { layer: 1, may: [] }],
@@ -100,7 +100,7 @@ const compiledAsPure = (JSON.parse(readFileSync('src/tsconfig.json', 'utf8')) as
 
 rule('src/tsconfig.json compiles the pure rooms and no others, and these import only pure rooms', {
   inputs: () => Object.entries(rooms),
-  faults([room, { pure = false, node = false, may }]) {
+  problems([room, { pure = false, node = false, may }]) {
     const isCompiled = compiledAsPure.some((folder) => `${room}/`.startsWith(`src/${folder}/`));
     const reachesOut = node || may.some((other) => rooms[other]?.pure !== true);
     return pure !== isCompiled || (pure && reachesOut) ? [room] : [];
@@ -114,7 +114,7 @@ rule('src/tsconfig.json compiles the pure rooms and no others, and these import 
 
 fileRule('files import only what their room may', {
   files: sources,
-  faults({ path, text }) {
+  problems({ path, text }) {
     const room = roomOf(path);
     if (room === undefined) return ['it is in no room'];
     return importsOf(text).flatMap((specifier) => judgeImport(path, room, specifier) ?? []);
@@ -130,7 +130,7 @@ fileRule('files import only what their room may', {
 
 fileRule('src/ never imports actors/', {
   files: /^src\/.*\.ts$/,
-  faults: ({ path, text }) =>
+  problems: ({ path, text }) =>
     importsOf(text).filter((name) => posix.join(posix.dirname(path), name).startsWith('actors/')),
   bad: [
     'src/cluster/new.ts',
@@ -141,7 +141,7 @@ fileRule('src/ never imports actors/', {
 
 fileRule('imports inside of a room lead down its floors', {
   files: sources,
-  faults: ({ path, text }) => importsOf(text).flatMap((specifier) => judgeFloors(path, specifier) ?? []),
+  problems: ({ path, text }) => importsOf(text).flatMap((specifier) => judgeFloors(path, specifier) ?? []),
   bad: ['src/platform/io/http/new.ts', "import { a } from '../linux/new.ts';"],
 });
 
@@ -181,20 +181,20 @@ const clocks = ['Date.now()', 'performance.now()', 'new Date()', 'Math.random()'
 
 fileRule('cores reach the world only through ports', {
   files: cores,
-  faults: (file) => banned(file, [...timeAndChance, ...inputAndOutput]),
+  problems: (file) => banned(file, [...timeAndChance, ...inputAndOutput]),
   bad: ['src/lab/fuzz/core/new.ts', ...clocks, 'await go();', 'console.log(1);', 'process.exit();'],
 });
 
 fileRule('actors that the simulation runs reach time and chance only through their inputs', {
   files: { test: (path) => /^(actors|src\/cluster\/actor-api)\//.test(path) && sources.test(path) },
-  faults: (file) => banned(file, timeAndChance),
+  problems: (file) => banned(file, timeAndChance),
   bad: ['actors/etcd-store/new.ts', ...clocks],
 });
 
 fileRule('only rooms with node use the globals of Node.js', {
   // The compiler checks the cores.
   files: { test: (path) => sources.test(path) && !cores.test(path) && rooms[roomOf(path) ?? '']?.node !== true },
-  faults: (file) =>
+  problems: (file) =>
     banned(file, [{ pattern: /(?<![\w#.])(process\.|Buffer\b|setImmediate\b)/, instead: 'the platform' }]),
   bad: ['src/cluster/new.ts', 'process.cwd();', 'Buffer.from(text);', 'setImmediate(go);'],
 });
@@ -233,7 +233,7 @@ function globalVariables(text: string): string[] {
 
 fileRule('cores have no global variables besides the known caches', {
   files: cores,
-  faults: ({ path, text }) => globalVariables(code(text)).filter((name) => !knownGlobals.has(`${path} ${name}`)),
+  problems: ({ path, text }) => globalVariables(code(text)).filter((name) => !knownGlobals.has(`${path} ${name}`)),
   bad: [
     'src/base/new.ts',
     'let count = 0;',
@@ -245,7 +245,7 @@ fileRule('cores have no global variables besides the known caches', {
 
 fileRule('the asap, async and animationFrame schedulers of RxJS are used nowhere', {
   files: sources,
-  faults: ({ text }) => matches(code(text), /\b(?:asap|async|animationFrame)Scheduler\b/g),
+  problems: ({ text }) => matches(code(text), /\b(?:asap|async|animationFrame)Scheduler\b/g),
   bad: ['actors/store/new.ts', 'timer(1, asyncScheduler)'],
 });
 
@@ -254,6 +254,6 @@ const topLevel =
 
 rule('the top level holds only what the design names', {
   inputs: () => readdirSync('.'),
-  faults: (name) => (topLevel.test(name) ? [] : [name]),
+  problems: (name) => (topLevel.test(name) ? [] : [name]),
   bad: ['notes.md'],
 });

@@ -1,4 +1,6 @@
-/** Makes tests of rules. Such a test cannot pass by doing nothing: it needs inputs, and must refuse its bad examples. */
+/**
+ * Makes tests of rules. Such a test cannot pass by doing nothing: it needs inputs, and must refuse its bad examples.
+ */
 import { readdirSync, statSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { repositoryText } from '../../scripts/repository-text.ts';
@@ -12,39 +14,39 @@ export interface TextFile {
 interface Rule<Input> {
   readonly inputs: () => readonly Input[];
   /** Returns how an input breaks the rule. */
-  readonly faults: (input: Input) => readonly string[];
+  readonly problems: (input: Input) => readonly string[];
   readonly bad: readonly [Input, ...Input[]];
 }
 
-export function rule<Input>(title: string, { inputs, faults, bad }: Rule<Input>): void {
+export function rule<Input>(title: string, { inputs, problems, bad }: Rule<Input>): void {
   test(title, () => {
-    for (const example of bad) expect(faults(example), `accepted: ${JSON.stringify(example)}`).not.toEqual([]);
+    for (const example of bad) expect(problems(example), `accepted: ${JSON.stringify(example)}`).not.toEqual([]);
     const all = inputs();
     expect(all.length, 'the number of inputs').toBeGreaterThan(0);
-    expect(all.flatMap((input) => faults(input))).toEqual([]);
+    expect(all.flatMap((input) => problems(input))).toEqual([]);
   });
 }
 
 interface FileRule {
   /** Matches the paths of the files that the rule is for. */
   readonly files: Pick<RegExp, 'test'>;
-  readonly faults: (file: TextFile) => readonly string[];
+  readonly problems: (file: TextFile) => readonly string[];
   /** A path, and texts that such a file must not have. */
   readonly bad: readonly [string, string, ...string[]];
 }
 
-export function fileRule(title: string, { files, faults, bad: [path, first, ...others] }: FileRule): void {
+export function fileRule(title: string, { files, problems, bad: [path, first, ...others] }: FileRule): void {
   const checked = (file: TextFile) =>
-    files.test(file.path) ? faults(file).map((text) => `${file.path}: ${text}`) : [];
+    files.test(file.path) ? problems(file).map((text) => `${file.path}: ${text}`) : [];
   const bad = [{ path, text: first }, ...others.map((text) => ({ path, text }))] as const;
-  rule(title, { inputs: () => readFiles(files), faults: checked, bad });
+  rule(title, { inputs: () => readFiles(files), problems: checked, bad });
 }
 
 /** `made` returns the paths of files with the texts that a script makes for them. */
 export function generatedRule(title: string, made: () => readonly (readonly [string, string])[]): void {
   rule(title, {
     inputs: made,
-    faults: ([path, text]) => (repositoryText(path) === text ? [] : [path]),
+    problems: ([path, text]) => (repositoryText(path) === text ? [] : [path]),
     bad: [['README.md', 'another text']],
   });
 }

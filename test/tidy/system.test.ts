@@ -1,7 +1,7 @@
 /** Only src/platform/system/system.ts asks which operating system this is. All other files ask for a capability. */
 import { fileRule, matches } from './rule.ts';
 
-const questions = [
+const requests = [
   /\bprocess(?:\.platform\b|\[['"]platform['"]\])/g,
   /\{[^{}]*\bplatform\b[^{}]*\} (?:= process\b|from 'node:process')/g,
   /\{[^{}]*\b(?:platform|type(?! \w))\b[^{}]*\} from 'node:os'/g,
@@ -12,7 +12,7 @@ const questions = [
 fileRule('only one file asks which system this is', {
   files:
     /^(?!src\/platform\/system\/system\.ts$|test\/tidy\/system\.test\.ts$)(actors|benchmarks|scripts|src|test)\/.*\.(ts|mjs)$/,
-  faults: ({ text }) => questions.flatMap((question) => matches(text, question)),
+  problems: ({ text }) => requests.flatMap((request) => matches(text, request)),
   bad: [
     'src/platform/io/new.ts',
     "if (process.platform === 'win32') return;",

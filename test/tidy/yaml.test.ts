@@ -3,6 +3,6 @@ import { fileRule, matches } from './rule.ts';
 
 fileRule('all YAML goes through the one reader', {
   files: /^(?!src\/kubernetes\/api\/yaml\/)(actors|src)\/.*\.ts$/,
-  faults: ({ text }) => matches(text, /(?:from |import\()'(?:js-)?yaml'/g),
+  problems: ({ text }) => matches(text, /(?:from |import\()'(?:js-)?yaml'/g),
   bad: ['src/cli/new.ts', "import { parse } from 'yaml';", "await import('yaml');"],
 });

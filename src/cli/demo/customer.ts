@@ -14,7 +14,7 @@ export interface Purchases {
 const products = ['apple', 'bread', 'cheese'];
 /** The pause between two purchases. */
 const pauseMs = 5;
-const patienceMs = 10_000;
+const maxWaitMs = 10_000;
 
 export class Customer {
   readonly #shop: string;
@@ -48,7 +48,7 @@ export class Customer {
 
 /** Resolves when all parts of the shop answer. Proxies learn of a pod a moment after it has become ready. */
 export async function untilOpen(shop: string): Promise<void> {
-  const deadline = new Deadline(realTime, patienceMs);
+  const deadline = new Deadline(realTime, maxWaitMs);
   for (const path of ['/prices', '/sold']) {
     let failure: string | null = null;
     const isOpen = await waitUntil(deadline, async () => {
@@ -66,7 +66,7 @@ async function failureOf(method: string, url: URL): Promise<string | null> {
       method,
       // With a kept connection, all purchases would go to the same pod.
       headers: { connection: 'close' },
-      signal: AbortSignal.timeout(patienceMs),
+      signal: AbortSignal.timeout(maxWaitMs),
     });
     const text = await response.text();
     return response.ok ? null : `${response.status} ${text.trim()}`;

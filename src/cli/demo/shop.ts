@@ -30,7 +30,7 @@ export const namespace = 'shop';
 /** The number of frontend pods after the shop was scaled. */
 export const replicasAfter = 3;
 /** Images from docker.io can take minutes. */
-const patienceMs = { worker: 60_000, containers: 900_000 } as const;
+const maxWaitMs = { worker: 60_000, containers: 900_000 } as const;
 /** The reasons of events that tell why a pod does not start. */
 const troubles: ReadonlySet<string> = new Set(['Failed', 'BackOff', 'FailedCreatePodSandBox', 'FailedMount']);
 
@@ -43,7 +43,7 @@ export async function startShop(cluster: Cluster, { manifest, runtime, print }: 
     applied.filter(({ object }) => object.kind === kind).map(({ object }) => object.metadata.name ?? '');
   const deployments = namesOf('Deployment');
   const sets = namesOf('StatefulSet');
-  const patience = { namespace, timeoutMs: patienceMs[runtime] };
+  const patience = { namespace, timeoutMs: maxWaitMs[runtime] };
   const telling = tellTroubles(cluster, print);
   try {
     await Promise.all([

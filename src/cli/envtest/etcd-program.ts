@@ -3,7 +3,7 @@
 import { etcdFlags } from './core/flag-tables.ts';
 import { ineffectiveEtcdFlags } from './core/ineffective-flags.ts';
 import { readFlags } from './core/read-flags.ts';
-import { answerAt, clientUrlsOf } from './etcd-answers.ts';
+import { clientUrlsOf, responseAt } from './etcd-responses.ts';
 import { openCluster } from './launch.ts';
 import { socketName } from './sockets.ts';
 
@@ -23,7 +23,7 @@ export async function runEtcd(given: readonly string[], place: EtcdAddress): Pro
   if (flags.type === 'help') return;
   const cluster = openCluster(place.program, place.key);
   const path = cluster.then(({ pid }) => `${place.folder}/${socketName(pid)}`);
-  answerAt(clientUrlsOf(flags.values), path, (problem) => leave(`etcd: ${problem}\n`, 1));
+  responseAt(clientUrlsOf(flags.values), path, (problem) => leave(`etcd: ${problem}\n`, 1));
   const { channel } = await cluster.catch((error: Error) => leave(`etcd: ${error.message}\n`, 1));
   channel.send({ type: 'hold', ineffective: ineffectiveEtcdFlags(flags.values) });
   await channel.closed;

@@ -9,7 +9,7 @@ import type { FromCluster, ToCluster } from './messages.ts';
 import { socketName } from './sockets.ts';
 
 /** A waiting process can still be loading its code, beside a compiler. A new one would take longer. */
-const answerMs = 3_000;
+const responseMs = 3_000;
 const connectTimeoutMs = 20_000;
 
 /**
@@ -29,7 +29,7 @@ export function isStandbyWanted(): boolean {
 
 /** Returns a connection with a cluster that belongs to the caller: one that was started in advance, or a new one. */
 export async function openCluster(program: string, key: string): Promise<Taken<FromCluster, ToCluster>> {
-  const taken = isStandbyWanted() ? await take<FromCluster, ToCluster>('.', key, {}, answerMs) : null;
+  const taken = isStandbyWanted() ? await take<FromCluster, ToCluster>('.', key, {}, responseMs) : null;
   if (taken !== null) return taken;
   const pid = launch(program, 'taken');
   const deadline = new Deadline(realTime, connectTimeoutMs);

@@ -6,15 +6,15 @@ import { Deadline, realTime } from '../../waiting/deadline.ts';
 import { waitUntil } from '../../waiting/wait-until.ts';
 import { connectIn } from '../waiting/channel.ts';
 import { readServerFlags, type ServerRequest } from './core/server-request.ts';
-import { bare, socketPath } from './etcd-answers.ts';
 import { type EtcdAddress, leave } from './etcd-program.ts';
+import { bare, socketPath } from './etcd-responses.ts';
 import { openCluster } from './launch.ts';
 import type { ClusterChannel, ToCluster } from './messages.ts';
 import { type FromCluster } from './messages.ts';
 import { withPaths } from './server-paths.ts';
 
 const askTimeoutMs = 20_000;
-const etcdPatienceMs = 60_000;
+const etcdTimeoutMs = 60_000;
 
 /** Runs until it gets a signal. `typedIn` is the folder to which relative paths refer. */
 export async function runServer(given: readonly string[], place: EtcdAddress, typedIn: string): Promise<void> {
@@ -65,23 +65,23 @@ async function clusterOf(
  * cluster, or null for a real etcd.
  */
 async function awaitEtcd(servers: readonly string[], beforeWaiting: () => Promise<unknown>): Promise<string | null> {
-  const deadline = new Deadline(realTime, etcdPatienceMs);
-  const firstAnswer = async (): Promise<string | null> => {
+  const deadline = new Deadline(realTime, etcdTimeoutMs);
+  const firstResponse = async (): Promise<string | null> => {
     for (const url of servers) {
-      const answer = await askForSocket(url);
-      if (answer !== null) return answer;
+      const respond = await askForSocket(url);
+      if (respond !== null) return respond;
     }
     return null;
   };
-  const answer = (await firstAnswer()) ?? (await beforeWaiting().then(() => waitUntil(deadline, firstAnswer)));
-  if (answer !== null) return /^HTTP\/1\.1 200 [\s\S]*?\r\n\r\n(\/.+)$/.exec(answer)?.[1] ?? null;
-  throw new Error(`no etcd listens at ${servers.join(', ')} after ${etcdPatienceMs / 1000} s; start etcd, too`);
+  const respond = (await firstResponse()) ?? (await beforeWaiting().then(() => waitUntil(deadline, firstResponse)));
+  if (respond !== null) return /^HTTP\/1\.1 200 [\s\S]*?\r\n\r\n(\/.+)$/.exec(respond)?.[1] ?? null;
+  throw new Error(`no etcd listens at ${servers.join(', ')} after ${etcdTimeoutMs / 1000} s; start etcd, too`);
 }
 
 /** Asks an etcd for the socket of its cluster. Resolves with what it answers, or with null if nothing listens. */
 function askForSocket(url: string): Promise<string | null> {
   const { hostname, port, protocol } = new URL(url);
-  return new Promise((answer) => {
+  return new Promise((respond) => {
     let text: string | null = null;
     const socket = connect(Number(port || (protocol === 'http:' ? 80 : 443)), bare(hostname), () => {
       text = '';
@@ -94,6 +94,6 @@ function askForSocket(url: string): Promise<string | null> {
       text += String(part);
     });
     socket.on('error', () => {});
-    socket.on('close', () => answer(text));
+    socket.on('close', () => respond(text));
   });
 }

@@ -23,7 +23,7 @@ export async function startWebhook({
 }: ClusterCertificates): Promise<WarmUpWebhook> {
   const server = createServer({ cert, key: serverKey }, (request, response) => {
     json(request)
-      .then((review) => response.setHeader('content-type', 'application/json').end(answerTo(review as Review)))
+      .then((review) => response.setHeader('content-type', 'application/json').end(responseTo(review as Review)))
       .catch(() => response.destroy());
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -31,7 +31,7 @@ export async function startWebhook({
   return { clientConfig: { url, caBundle: btoa(authority) }, close: () => server.close().closeAllConnections() };
 }
 
-function answerTo({ request: { uid, desiredAPIVersion: apiVersion, objects }, ...type }: Review): string {
+function responseTo({ request: { uid, desiredAPIVersion: apiVersion, objects }, ...type }: Review): string {
   const convertedObjects = objects?.map((object) => ({ ...object, apiVersion }));
   const outcome = objects === undefined ? { allowed: true } : { convertedObjects, result: { status: 'Success' } };
   return JSON.stringify({ ...type, response: { uid, ...outcome } });

@@ -23,7 +23,7 @@ import { startWebhook } from './warm-up-webhook.ts';
 
 /** Each batch has a CRD of its own, and about 120 requests. V8 has optimized most of their code after these batches. */
 export const batches = 20;
-const livesPerBatch = 6;
+const incarnationsPerBatch = 6;
 /** Sends one batch, unless `signal` is aborted first. Rejects if a request fails. */
 export async function sendBatch(cluster: Cluster, batch: number, signal: AbortSignal): Promise<void> {
   const { url, authority, token } = cluster.access;
@@ -32,8 +32,8 @@ export async function sendBatch(cluster: Cluster, batch: number, signal: AbortSi
   const send = async (request: WarmUpRequest, tolerated = request.refusal): Promise<boolean> => {
     if (signal.aborted) return true;
     const stream = open(session, token, request);
-    const [[{ ':status': status }], answer] = await Promise.all([once(stream, 'response'), text(stream)]);
-    if (status >= 300 && status !== tolerated) throw new Error(`${request.method} ${request.path}: ${answer}`);
+    const [[{ ':status': status }], response] = await Promise.all([once(stream, 'response'), text(stream)]);
+    if (status >= 300 && status !== tolerated) throw new Error(`${request.method} ${request.path}: ${response}`);
     return status < 300;
   };
   try {
@@ -43,7 +43,7 @@ export async function sendBatch(cluster: Cluster, batch: number, signal: AbortSi
       const events = open(session, token, { method: 'GET', path });
       events.on('error', () => {}).resume();
     }
-    for (let index = 0; index < livesPerBatch; index += 1) {
+    for (let index = 0; index < incarnationsPerBatch; index += 1) {
       for (const request of lives(batch, index)) await send(request);
       await Promise.all(cleanUp(batch).map((request) => send(request)));
     }

@@ -3,9 +3,9 @@
 import { buffer } from 'node:stream/consumers';
 import { manifestText } from '../../cluster/options/manifest.ts';
 import type { Failure } from '../../lab/engine/core/failure.ts';
-import { programGrammar } from '../../lab/operators/core/process/operator-fault.ts';
+import { operatorGrammar } from '../../lab/operators/core/process/operator-fault.ts';
 import type { CrashProgress, ProgramCrashOptions } from '../../lab/operators/options.ts';
-import { exploreProgram, replayProgram } from '../../lab/operators/search/explore-operator.ts';
+import { exploreOperator, replayProgram } from '../../lab/operators/search/explore-operator.ts';
 import { typedWord } from '../../platform/system/user-shell.ts';
 import { CommandError } from '../command-error.ts';
 import type { OperatorRequest, StepArgument } from '../core/lab-operator.ts';
@@ -23,7 +23,7 @@ export async function testOperator(request: OperatorRequest, terminal: Terminal)
   if (request.only !== null) checkFaults(request.only);
   const options = { ...(await optionsOf(request)), signal: interruption(), onProgress: showingProgress(terminal) };
   terminal.progress('three runs without faults');
-  const report = await exploreProgram(options, (faults) => commandFor(request, faults)).finally(() =>
+  const report = await exploreOperator(options, (faults) => commandFor(request, faults)).finally(() =>
     terminal.progress(''),
   );
   terminal.print(report.text);
@@ -101,7 +101,7 @@ function interruption(): AbortSignal {
 
 function checkFaults(only: string): void {
   try {
-    programGrammar.parse(only);
+    operatorGrammar.parse(only);
   } catch (error) {
     throw new CommandError(`--only: ${(error as Error).message}`);
   }

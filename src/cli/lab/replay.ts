@@ -25,7 +25,7 @@ export async function runReplay(request: ReplayRequest, terminal: Terminal): Pro
   else if (!original.isSame) terminal.print('It still fails with the saved faults.');
   if (changes.length > 0) terminal.print(`${original.compare(run).text}\n`);
   const isUsual = changes.length === 0 && about === null && until === null;
-  if (!isUsual || run.search === null || run.violation !== null) terminal.print(storyAsked(run, request));
+  if (!isUsual || run.search === null || run.violation !== null) terminal.print(requestedTrace(run, request));
   if (html !== null) {
     await writeFile(html, run.toHtml());
     terminal.warn(`wrote ${html}`);
@@ -34,7 +34,7 @@ export async function runReplay(request: ReplayRequest, terminal: Terminal): Pro
   return run.outcome === 'ok' ? 0 : 1;
 }
 
-function storyAsked(run: Run, { about, until }: ReplayRequest): string {
+function requestedTrace(run: Run, { about, until }: ReplayRequest): string {
   if (about !== null) return run.about(about, until ?? undefined).text;
   return (until === null ? run.before(run.violation) : run.until(until)).text;
 }

@@ -8,7 +8,7 @@ import type { Call, ToCommand } from './messages.ts';
 import { Relay } from './relay.ts';
 
 /** The process listens only when it is warm, and then answers within milliseconds. */
-const answerMs = 500;
+const responseMs = 500;
 
 /** Resolves with the exit code of the command, or with null if no waiting process has run it. */
 export async function handOver(): Promise<number | null> {
@@ -25,5 +25,5 @@ export async function handOver(): Promise<number | null> {
 async function takeWaiting(): Promise<Taken<ToCommand, never> | null> {
   const folder = folderInUse();
   const call: Call = { argv: process.argv, folder: process.cwd(), variables: process.env };
-  return folder === null ? null : take(folder, ownFingerprint(), call, answerMs);
+  return folder === null ? null : take(folder, ownFingerprint(), call, responseMs);
 }

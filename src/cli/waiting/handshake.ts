@@ -22,13 +22,13 @@ export interface Taken<Incoming, Outgoing> {
 
 /**
  * Takes the process that waits in a folder with this key. Resolves with null if there is none, if it refuses, or if it
- * does not answer within `answerMs`, for example because it is stopped.
+ * does not answer within `responseMs`, for example because it is stopped.
  */
 export async function take<Incoming, Outgoing>(
   folder: string,
   key: string,
   request: object,
-  answerMs: number,
+  responseMs: number,
 ): Promise<Taken<Incoming, Outgoing> | null> {
   const pidFile = livingPidFilesIn(folder).find((each) => each.key === key);
   const channel = pidFile === undefined ? null : await connectIn(folder, socketOf(pidFile));
@@ -37,11 +37,11 @@ export async function take<Incoming, Outgoing>(
     channel.socket.destroy();
     // Otherwise the next caller would wait for it, too.
     stopWaiting(folder, pidFile);
-  }, answerMs);
+  }, responseMs);
   channel.send(request);
-  const answer = await channel.next();
+  const response = await channel.next();
   clearTimeout(impatience);
-  if (answer === null) return null;
+  if (response === null) return null;
   channel.send('confirmed');
   return { channel: channel as Channel<Incoming, Outgoing>, pid: pidFile.process.pid };
 }

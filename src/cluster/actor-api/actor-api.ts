@@ -174,10 +174,10 @@ export class ActorApi {
     const subject = { ...rest, fence, resource: info, namespace: info.isNamespaced ? namespace : '' };
     const { run$, now } = this.#context;
     return run$(() => this.#connection().client.send(subject, () => now().monotonicMs)).pipe(
-      map((answer) => {
-        if (answer.type === 'done') return answer.object as T;
-        if (fence !== null && isFenceRefusal(answer.status)) this.#guard.refused(fence);
-        throw statusErrorOf(answer.status);
+      map((reply) => {
+        if (reply.type === 'done') return reply.object as T;
+        if (fence !== null && isFenceRefusal(reply.status)) this.#guard.refused(fence);
+        throw statusErrorOf(reply.status);
       }),
     );
   }
@@ -220,9 +220,9 @@ export class ActorApi {
   #discovered$(): Observable<KindRegistry> {
     const { run$, now } = this.#context;
     return run$(() => this.#connection().client.sendRequest(discoveryRequest, () => now().monotonicMs)).pipe(
-      map((answer) => {
-        if (answer.type === 'refused') throw statusErrorOf(answer.status);
-        return discoveredKinds(answer.object as DiscoveryDocument);
+      map((reply) => {
+        if (reply.type === 'refused') throw statusErrorOf(reply.status);
+        return discoveredKinds(reply.object as DiscoveryDocument);
       }),
       tap((kinds) => {
         this.#kinds = kinds;

@@ -2,14 +2,14 @@
 import { defer, firstValueFrom, map, type Observable, timer } from 'rxjs';
 import { number, requireArgument } from '../../base/argument-checks.ts';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
-import type { Question } from '../../runtime/actor/messages.ts';
+import type { AskRequest } from '../../runtime/actor/messages.ts';
 import { streamedValues$ } from './behaviour.ts';
 import { markCallSite, traced } from './call-sites.ts';
 import type { CustomActorContext, CustomEffect } from './custom-actor.ts';
 import { type AskOptions, askTimeoutMs } from './define-actor.ts';
 import type { Inbox } from './inbox.ts';
 import type { ActorLocks } from './locks.ts';
-import { checkQuestion } from './messages.ts';
+import { checkRequest } from './messages.ts';
 import { decodePayload, encodePayload } from './payloads.ts';
 
 /** `emit` takes the effects of calls that return none. */
@@ -20,8 +20,8 @@ export function contextFor(
   emit: (effect: CustomEffect) => void,
 ): CustomActorContext {
   const { args, self, random, scheduler, now } = context;
-  const ask$ = <Reply>(question: Question<Reply>): Observable<Reply> =>
-    traced(() => defer(() => reply$(context, question)));
+  const ask$ = <Reply>(query: AskRequest<Reply>): Observable<Reply> =>
+    traced(() => defer(() => reply$(context, query)));
   const actor = (to: string): object => ({
     tell: (type: string, message: unknown) => emit(tell(to, type, message)),
     ask: (type: string, request: unknown, { timeoutMs = askTimeoutMs }: AskOptions = {}) =>
@@ -46,8 +46,8 @@ export function contextFor(
     ask$,
     tell,
     tells$: (type) => inbox.tells$(type),
-    answers$: (type, answer) =>
-      inbox.answers$(type, (request) => streamedValues$(answer(request)), 'fail') as Observable<CustomEffect>,
+    answers$: (type, respond) =>
+      inbox.answers$(type, (request) => streamedValues$(respond(request)), 'fail') as Observable<CustomEffect>,
   };
 }
 
@@ -55,9 +55,9 @@ function tell(to: string, type: string, message: unknown): CustomEffect {
   return { type: 'send', to, body: traced(() => markCallSite({ type, message })) };
 }
 
-function reply$<Reply>({ ask$ }: StreamContext, question: Question<Reply>): Observable<Reply> {
-  checkQuestion(question);
-  const { type, request } = question.body;
+function reply$<Reply>({ ask$ }: StreamContext, query: AskRequest<Reply>): Observable<Reply> {
+  checkRequest(query);
+  const { type, request } = query.body;
   const body = markCallSite({ type, request: encodePayload(request) });
-  return ask$({ ...question, body }).pipe(map((reply) => decodePayload(reply) as Reply));
+  return ask$({ ...query, body }).pipe(map((reply) => decodePayload(reply) as Reply));
 }

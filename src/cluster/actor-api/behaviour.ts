@@ -26,8 +26,8 @@ export function behave$(behaviour: ActorBehaviour, inbox: Inbox): Observable<Eff
   const handled = Object.entries(tells).map(([type, handle]) =>
     inbox.tells$(type).pipe(mergeMap((message) => values$(handle.call(tells, message)))),
   );
-  const answered = Object.entries(asks).map(([type, answer]) =>
-    inbox.answers$(type, (request) => values$(answer.call(asks, request)).pipe(throwIfEmpty()), 'refuse'),
+  const answered = Object.entries(asks).map(([type, reply]) =>
+    inbox.answers$(type, (request) => values$(reply.call(asks, request)).pipe(throwIfEmpty()), 'refuse'),
   );
   const work$ = defer(() => values$(behaviour.run?.()));
   return merge(...answered, merge(...handled, work$).pipe(ignoreElements()));

@@ -62,6 +62,6 @@ export interface CustomActorContext<Args = unknown>
    */
   readonly answers$: <Request, Reply>(
     type: string,
-    answer: (request: Request) => ObservableInput<Reply> | Reply,
+    reply: (request: Request) => ObservableInput<Reply> | Reply,
   ) => Observable<CustomEffect>;
 }

@@ -48,9 +48,9 @@ export type PayloadOf<Handler, Options = never> = Handler extends (...payload: i
     : [payload: Payload[0], options?: Options]
   : never;
 
-export type AnswerOf<Handler> = Handler extends (payload: never) => infer Answer ? FirstValue<Awaited<Answer>> : never;
+export type AnswerOf<Handler> = Handler extends (payload: never) => infer Reply ? FirstValue<Awaited<Reply>> : never;
 
-export type FirstValue<Answer> = Answer extends Observable<infer Value> ? Value : Answer;
+export type FirstValue<Reply> = Reply extends Observable<infer Value> ? Value : Reply;
 
 /** The messages to an actor. `Actor` is the type of its definition or of its behaviour. */
 export interface ActorMessages<Actor> {

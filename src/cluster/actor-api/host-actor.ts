@@ -57,7 +57,7 @@ export const hostActor: Actor<CustomArgs, AnyProtocol, { readonly modules: Modul
       if (typeof actor === 'function') return of(from(actor(customContext)).pipe(map(outgoing)));
       return values$(actor.start(customContext)).pipe(map((behaviour) => behave$(behaviour, inbox)));
     }),
-    mergeMap((life$) => merge(life$, inbox.release$)),
+    mergeMap((incarnation$) => merge(incarnation$, inbox.release$)),
   );
   // Others can take over at once if the actor gives up its locks and leaderships before it ends.
   const stopped$ = holds.released$.pipe(map((): Effect => ({ type: 'stop' })));

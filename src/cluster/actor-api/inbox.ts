@@ -5,7 +5,7 @@ import type { Effect } from '../../runtime/actor/effect.ts';
 import type { Input } from '../../runtime/actor/input.ts';
 import { tells } from '../../runtime/actor/inputs.ts';
 import { mailboxInputsMax } from '../../runtime/actor/limits.ts';
-import { answers } from '../../runtime/actor/serving.ts';
+import { replies } from '../../runtime/actor/serving.ts';
 import { Source } from '../../runtime/actor/source.ts';
 import { decodePayload, encodePayload } from './payloads.ts';
 
@@ -45,11 +45,11 @@ export class Inbox {
 
   answers$(
     type: string,
-    answer: (request: never) => Observable<unknown>,
+    respond: (request: never) => Observable<unknown>,
     onError: 'fail' | 'refuse',
   ): Observable<Effect> {
     const reply$ = (request: unknown): Observable<unknown> =>
-      defer(() => answer(decodePayload(request) as never)).pipe(
+      defer(() => respond(decodePayload(request) as never)).pipe(
         map((reply) => {
           requireArgument(`the answer to ${type}`, plainData, reply);
           return encodePayload(reply);
@@ -57,7 +57,7 @@ export class Inbox {
       );
     return defer(() => {
       this.#answered.push(type);
-      return answers(this.#received$, type, reply$, onError);
+      return replies(this.#received$, type, reply$, onError);
     }).pipe(finalize(() => this.#answered.splice(this.#answered.indexOf(type), 1)));
   }
 }

@@ -12,14 +12,14 @@ import {
   text,
 } from '../../base/argument-checks.ts';
 import { anyRequest } from '../../kubernetes/protocol/request-check.ts';
-import type { Question } from '../../runtime/actor/messages.ts';
+import type { AskRequest } from '../../runtime/actor/messages.ts';
 import type { Body } from '../../runtime/actor/protocol.ts';
 import { requestProblem } from '../../store/replica/request-shape.ts';
 import type { StoreRequest } from '../../store/replica/store-request.ts';
 import type { CustomEffect } from './custom-actor.ts';
 
 const actorName = text('the name of an actor');
-const question = fields({
+const query = fields({
   to: actorName,
   body: fields({ type: text(), request: plainData }, 'an object with type and request'),
   timeoutMs: number,
@@ -28,8 +28,8 @@ const message = fields({ to: actorName, body: fields({ type: text(), message: pl
 const checks: Readonly<Record<CustomEffect['type'], Check>> = { send: message, reply: plainData, log: plainData };
 
 /** Throws an ArgumentError if the question cannot be asked. */
-export function checkQuestion(asked: Question): void {
-  const problem = question(asked);
+export function checkRequest(asked: AskRequest): void {
+  const problem = query(asked);
   if (problem !== null) throw new ArgumentError(describeProblem('the question of ask$', problem));
   const { to, body } = asked;
   if (!to.includes('/')) return;

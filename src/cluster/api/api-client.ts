@@ -27,7 +27,7 @@ import type { KubernetesObject, NewObject, TypedObject } from '../../kubernetes/
 import { StatusError } from '../../kubernetes/api/status.ts';
 import { badRequest, isConflict, serviceUnavailable } from '../../kubernetes/api/status-errors.ts';
 import { newUid } from '../../kubernetes/api/uid.ts';
-import { Attempts, answerOf, awaitedBy, isOutage, retryDelayMs } from '../../kubernetes/client/attempts.ts';
+import { Attempts, awaitedBy, isOutage, replyOf, retryDelayMs } from '../../kubernetes/client/attempts.ts';
 import { type DiscoveryDocument, discoveryRequest } from '../../kubernetes/client/discovered-kinds.ts';
 import {
   findKindOf,
@@ -383,7 +383,7 @@ export class ApiClient {
   async requestOnce(request: ApiRequest, timeoutMs: number): Promise<KubernetesObject> {
     const to = this.#server();
     if (to === undefined) throw serviceUnavailable('no API server is running');
-    return objectIn(answerOf(await this.#fabric.drive(this.#bridge.ask(to, { type: 'call', request }, timeoutMs))));
+    return objectIn(replyOf(await this.#fabric.drive(this.#bridge.ask(to, { type: 'call', request }, timeoutMs))));
   }
 
   #deadlineOf({ timeoutMs }: CallOptions): Deadline | null {
@@ -404,8 +404,8 @@ export class ApiClient {
       const timeoutMs = attempts.timeoutMs(this.#fabric.monotonicMs());
       const body = { type: 'call', request: attempts.request } as const;
       const outcome = to === undefined ? noServer : await this.#bridge.ask(to, body, timeoutMs);
-      const answer = attempts.take(to ?? '', outcome, this.#fabric.monotonicMs());
-      if (answer !== null) return answer;
+      const reply = attempts.take(to ?? '', outcome, this.#fabric.monotonicMs());
+      if (reply !== null) return reply;
       await this.#fabric.sleep(attempts.pauseMs);
     }
   }

@@ -204,8 +204,8 @@ export class StoreClient {
     let silences = 0;
     const attempt = async (remainingMs: number): Promise<StoreReply> => {
       const to = this.#target(options);
-      const patienceMs = backoffMs(silences, attemptTimeoutMs, Infinity);
-      const outcome = await this.#ask(to, request, isRead(request) ? Math.min(remainingMs, patienceMs) : remainingMs);
+      const maxWaitMs = backoffMs(silences, attemptTimeoutMs, Infinity);
+      const outcome = await this.#ask(to, request, isRead(request) ? Math.min(remainingMs, maxWaitMs) : remainingMs);
       if (outcome.type === 'reply' && outcome.reply.type !== 'failed') return outcome.reply;
       const error = errorOf(to, request, outcome);
       if (error.code === 'deadlineExceeded') silences += 1;

@@ -24,7 +24,7 @@ export interface WaitOptions extends Reference {
 export type WaitCondition<T = KubernetesObject> = string | ((object: T) => boolean);
 
 const waitTimeoutMs = 60_000;
-const noAnswer = 'no API server has answered';
+const noReply = 'no API server has answered';
 
 /** Resolves with the object when the condition is met. Rejects with WaitTimeoutError. */
 export async function waitForObject(
@@ -40,7 +40,7 @@ export async function waitForObject(
   const holds = isNamed ? (object: KubernetesObject) => hasCondition(object, condition) : condition;
   const what = `${reference} to ${isNamed ? `be ${condition}` : 'meet the condition'}`;
   let last: KubernetesObject | undefined;
-  let absence: string | undefined = noAnswer;
+  let absence: string | undefined = noReply;
   const matches$ = api.watch(reference.slice(0, slash), { ...options, name: reference.slice(slash + 1) }).pipe(
     filter(({ type, object }) => {
       const exists = type === 'ADDED' || type === 'MODIFIED';
@@ -104,7 +104,7 @@ async function waitWhileObstructed(
   { timeoutMs = waitTimeoutMs }: WaitOptions,
   find: (deadline: Deadline) => Promise<Obstacle | null>,
 ): Promise<void> {
-  let obstacle: Obstacle = { why: noAnswer };
+  let obstacle: Obstacle = { why: noReply };
   const isClear = await waitUntil(new Deadline(fabric, timeoutMs), async (remainingMs) => {
     try {
       const found = await find(new Deadline(fabric, remainingMs));
@@ -113,7 +113,7 @@ async function waitWhileObstructed(
     } catch (error: unknown) {
       if (bridge.isClosed) throw serviceUnavailable(stoppedText(what));
       if (!isOutage(error)) throw error;
-      if (!obstacle.why.endsWith(noAnswer)) obstacle = { ...obstacle, why: `${obstacle.why}; since then, ${noAnswer}` };
+      if (!obstacle.why.endsWith(noReply)) obstacle = { ...obstacle, why: `${obstacle.why}; since then, ${noReply}` };
       return false;
     }
   });

@@ -16,9 +16,9 @@ export async function explain(api: ApiClient, clock: WaitClock, reference: strin
   const { sinceMs } = options;
   const since = sinceMs === undefined ? {} : { sinceSeconds: String(Math.max(1, Math.ceil(sinceMs / 1_000))) };
   const parameters = { output: 'json', ...since };
-  const answer = await api.request(
+  const reply = await api.request(
     buildRequest('get', info, options, { name, subresource: 'why', parameters }),
     remainderOf(deadline),
   );
-  return answer as unknown as Why;
+  return reply as unknown as Why;
 }

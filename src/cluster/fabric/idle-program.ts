@@ -22,7 +22,7 @@ const quietMs = 20;
  * After this time, a program counts as idle even if it has other work. The work may not end by itself: it can be a
  * timeout around the awaited Observable, or a server.
  */
-const patienceMs = 1_000;
+const maxWaitMs = 1_000;
 
 export class IdleProgram {
   readonly #options: IdleProgramOptions;
@@ -56,14 +56,14 @@ export class IdleProgram {
     this.#halt();
     if (this.#subscriptions === 0 || this.#options.isCalling()) return;
     this.#known = activeResources(this.#options.environment);
-    this.#lookIn(patienceMs);
+    this.#lookIn(maxWaitMs);
   }
 
   /** Must be called when the program has reacted to a reply or an item. */
   reacted(): void {
     if (!this.isWaiting || !this.#isWorking()) return;
     this.#halt();
-    this.#lookIn(patienceMs);
+    this.#lookIn(maxWaitMs);
   }
 
   #lookIn(leftMs: number): void {

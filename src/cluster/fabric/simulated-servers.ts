@@ -27,7 +27,7 @@ export interface ServersWorld {
 /** The methods of src/runtime/sim/outside.ts that are used here. */
 export interface ServersOutside {
   perform(act: (world: ServersWorld, outside: ServersOutside) => void): void;
-  ask<T>(answer: () => T): T;
+  ask<T>(reply: () => T): T;
 }
 
 export function emptyServersWorld(): ServersWorld {
@@ -80,13 +80,13 @@ function answered(
   request: ForwardedRequest,
 ): ForwardedAnswer | null {
   let watch: WatchFeed | undefined;
-  const answer = outside.ask(() => {
+  const reply = outside.ask(() => {
     const given = extension(request);
     if (given === null || !('watch' in given)) return copyOf(given) as ForwardedAnswer | null;
     watch = given.watch;
     return 'watch';
   });
-  if (answer !== 'watch') return answer;
+  if (reply !== 'watch') return reply;
   return {
     watch: (send) => {
       const number = world.watches.push(send) - 1;

@@ -35,15 +35,15 @@ export class SimulatedUserCode {
   /** Returns a role whose actors can use Promises. */
   around(role: Role): Role {
     const start: Role['start'] = (args, context) => {
-      const life = role.start(args, { ...context, wake: () => this.#results.push(() => context.wake?.()) });
+      const incarnation = role.start(args, { ...context, wake: () => this.#results.push(() => context.wake?.()) });
       return {
         get wantsTurnEnds() {
-          return life.wantsTurnEnds;
+          return incarnation.wantsTurnEnds;
         },
-        endTurn: (stamp) => life.endTurn(stamp),
+        endTurn: (stamp) => incarnation.endTurn(stamp),
         feed: (input) => {
           this.#hasRun = true;
-          return life.feed(input);
+          return incarnation.feed(input);
         },
       };
     };

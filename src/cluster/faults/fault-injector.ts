@@ -4,7 +4,7 @@
 
 import { InvariantError } from '../../base/assert.ts';
 import type { Random } from '../../base/random.ts';
-import { errorResponse } from '../../control-plane/apiserver/objects/calls/answer.ts';
+import { errorResponse } from '../../control-plane/apiserver/objects/calls/handler-result.ts';
 import { internalError } from '../../kubernetes/api/status-errors.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
 import type { FaultRule } from '../../runtime/host/faults.ts';

@@ -72,11 +72,11 @@ export class FaultRun {
   #busy = 0;
   /** The number of faults that are just being injected or healed. */
   #changing = 0;
-  #cancelPatience: () => void = () => {};
+  #cancelTimeout: () => void = () => {};
   /** The end of the present time for events. */
-  #patienceEndsMs = 0;
+  #deadlineMs = 0;
   /** When this run continued that of the original, and the end of the time for events there. */
-  readonly #takenOver: { readonly atMs: number; readonly patienceEndsMs: number } | null = null;
+  readonly #takenOver: { readonly atMs: number; readonly deadlineMs: number } | null = null;
 
   /** `former` is the run that this one continues in a fork of its cluster. */
   constructor(sources: FaultRunSources, former: FaultRun | null = null) {
@@ -86,7 +86,7 @@ export class FaultRun {
     if (former === null) return;
     this.#takenOver = {
       atMs: sources.fabric.trueMs(),
-      patienceEndsMs: former.#busy === 0 ? former.#patienceEndsMs : 0,
+      deadlineMs: former.#busy === 0 ? former.#deadlineMs : 0,
     };
     this.#faults.push(...former.#faults);
     this.#count = former.#count;
@@ -120,7 +120,7 @@ export class FaultRun {
     for (const step of plan.steps) this.#steps.push(this.#runStep(step));
     this.#setBusy(-1);
     await Promise.all(this.#steps);
-    this.#cancelPatience();
+    this.#cancelTimeout();
     const faults = this.#faults.toSorted((left, right) => left.fromMs - right.fromMs || left.step - right.step);
     return { seed: plan.seed, fromMs: this.#startedMs, untilMs: fabric.trueMs(), isAborted: this.#isAborted, faults };
   }
@@ -301,9 +301,9 @@ export class FaultRun {
   #note(
     { index: step, fault }: PlannedStep,
     number: number,
-    told: Pick<InjectedFault, 'targets' | 'fromMs' | 'prevented'>,
+    reported: Pick<InjectedFault, 'targets' | 'fromMs' | 'prevented'>,
   ): void {
-    const ended = { step, fault, untilMs: this.#sources.fabric.trueMs(), ...told };
+    const ended = { step, fault, untilMs: this.#sources.fabric.trueMs(), ...reported };
     this.#faults.push(ended);
     this.#sources.onFault({ number, ...ended });
   }
@@ -320,12 +320,12 @@ export class FaultRun {
   #setBusy(change: 1 | -1): void {
     const { fabric, plan } = this.#sources;
     this.#busy += change;
-    this.#cancelPatience();
+    this.#cancelTimeout();
     if (this.#busy > 0 || this.#isAborted) return;
     const nowMs = fabric.trueMs();
-    const endsMs = this.#takenOver?.atMs === nowMs ? this.#takenOver.patienceEndsMs : 0;
-    this.#patienceEndsMs = endsMs > 0 ? endsMs : nowMs + plan.patienceMs;
-    const name = `patience until ${this.#patienceEndsMs}`;
-    this.#cancelPatience = this.#waits.begin(name, this.#patienceEndsMs, () => this.#over$.next());
+    const endsMs = this.#takenOver?.atMs === nowMs ? this.#takenOver.deadlineMs : 0;
+    this.#deadlineMs = endsMs > 0 ? endsMs : nowMs + plan.maxWaitMs;
+    const name = `patience until ${this.#deadlineMs}`;
+    this.#cancelTimeout = this.#waits.begin(name, this.#deadlineMs, () => this.#over$.next());
   }
 }

@@ -46,12 +46,12 @@ export async function forkCluster(
   }
   const { simulatedSeed } = options;
   return fabric.whileStill(() => {
-    checkIsAtRest(original);
+    checkIsIdle(original);
     return copy(original, fabric, simulatedSeed, seed ?? fabric.universe.seed, inspector);
   });
 }
 
-function checkIsAtRest({ isStopping, masters, faultPlans }: RunningCluster): void {
+function checkIsIdle({ isStopping, masters, faultPlans }: RunningCluster): void {
   if (isStopping) throw new ForkError('stopped', 'the cluster has been stopped: fork it before');
   const busy = masters.isChanging
     ? 'a master joins or leaves'

@@ -43,11 +43,11 @@ export class Listeners {
 
   /**
    * Waits for the listeners of these masters, for those at the paths in `others`, and for the balancer. Rejects if one
-   * cannot listen, or takes `patienceMs` longer than the normal time limit.
+   * cannot listen, or takes `maxWaitMs` longer than the normal time limit.
    */
-  async openAll(masters: readonly string[], others: readonly ListenerRef[], patienceMs = 0): Promise<void> {
+  async openAll(masters: readonly string[], others: readonly ListenerRef[], maxWaitMs = 0): Promise<void> {
     const paths = [...masters.flatMap(this.#pathsOf), ...others, balancerPath];
-    for (const path of paths) await this.#learn(path, listenTimeoutMs + patienceMs);
+    for (const path of paths) await this.#learn(path, listenTimeoutMs + maxWaitMs);
     await this.#keep();
     await this.#reconfigureAt(paths);
   }

@@ -14,13 +14,13 @@ export class ReplayProgress {
   readonly #fabric: Fabric;
   readonly #progress: (text: string) => void;
   readonly #readBytes = new Map<string, number>();
-  #toldAtMs: number;
+  #reportedAtMs: number;
   #progressAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(fabric: Fabric, progress: (text: string) => void) {
     this.#fabric = fabric;
     this.#progress = progress;
-    this.#toldAtMs = fabric.monotonicMs();
+    this.#reportedAtMs = fabric.monotonicMs();
   }
 
   /** Returns when a store last made progress, in the cluster's time. */
@@ -33,8 +33,8 @@ export class ReplayProgress {
     if (!isStoreReport(entry, replayingMessage)) return false;
     this.#readBytes.set(memberOf(entry.actor), entry.fields.readBytes);
     this.#progressAtMs = this.#fabric.monotonicMs();
-    if (this.#progressAtMs - this.#toldAtMs < tellEveryMs) return true;
-    this.#toldAtMs = this.#progressAtMs;
+    if (this.#progressAtMs - this.#reportedAtMs < tellEveryMs) return true;
+    this.#reportedAtMs = this.#progressAtMs;
     const parts = [...this.#readBytes].map(([master, bytes]) => `${Math.round(bytes / 1e6)} MB by ${master}`);
     this.#progress(`reading the logs of the store: ${parts.toSorted().join(', ')}`);
     return true;

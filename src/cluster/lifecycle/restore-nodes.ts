@@ -34,7 +34,7 @@ export async function restoreNodes(cluster: RunningCluster, folder: DataFolder, 
   const { options, launcher, fabric, roster } = cluster.parts;
   await status.untilLeader();
   const hasData = folder.isExisting || options.etcd !== null;
-  const timeoutMs = storeTimeoutMs + (await status.patienceMs());
+  const timeoutMs = storeTimeoutMs + (await status.maxWaitMs());
   const isServing = async (): Promise<boolean> =>
     (await Promise.all(roster.withPart('apiserver').map((master) => status.isServing(master)))).includes(true);
   const untilServing = (): Promise<unknown> => waitUntil(new Deadline(fabric, timeoutMs), isServing);

@@ -14,7 +14,7 @@ interface BalancerSources {
   readonly faults: Faults;
 }
 
-const answerTimeoutMs = 1_000;
+const replyTimeoutMs = 1_000;
 
 /** Resolves with one of the ready `servers` that gets no connections, unless a fault can be the reason. */
 export async function unusedByBalancer(
@@ -23,7 +23,7 @@ export async function unusedByBalancer(
 ): Promise<string | undefined> {
   if (balancerChecks(options) === null || faults.rules().length > 0 || !faults.isRunning(balancerPath))
     return undefined;
-  const outcome = await fabric.drive(bridge.ask(balancerPath, { type: 'backends', request: null }, answerTimeoutMs));
+  const outcome = await fabric.drive(bridge.ask(balancerPath, { type: 'backends', request: null }, replyTimeoutMs));
   const used = outcome.type === 'reply' ? outcome.reply : [];
   return [...servers].map(memberOf).find((master) => !used.includes(master) && faults.isRunning(`${master}/api`));
 }

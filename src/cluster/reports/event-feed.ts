@@ -33,13 +33,13 @@ export function eventFeed({ events$, leadership$, logs$ }: FeedSources): Observa
 
 function fromLog({ actor, level, message, fields }: LogEntry): Observable<FeedEntry> {
   if (level === 'debug') return EMPTY;
-  const told = Object.keys(fields).length === 0 ? '' : ` ${JSON.stringify(fields)}`;
-  return of({ type: 'log', about: actor, level, text: `${level}: ${message}${told}` });
+  const description = Object.keys(fields).length === 0 ? '' : ` ${JSON.stringify(fields)}`;
+  return of({ type: 'log', about: actor, level, text: `${level}: ${message}${description}` });
 }
 
 function fromEvent(event: ClusterEvent): Observable<FeedEntry> {
-  const told = describeEvent(event);
-  return told === null ? EMPTY : of({ type: 'event', ...told });
+  const description = describeEvent(event);
+  return description === null ? EMPTY : of({ type: 'event', ...description });
 }
 
 /** Returns null for events that are not worth reading: actors that start and end normally. */

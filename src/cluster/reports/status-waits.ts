@@ -11,7 +11,7 @@ import { WaitTimeoutError } from '../api/wait-timeout-error.ts';
 interface Reader {
   leader(): Promise<string | null>;
   missing(): Promise<string | null>;
-  patienceMs(): Promise<number>;
+  maxWaitMs(): Promise<number>;
 }
 
 /** See StatusSources. */
@@ -61,7 +61,7 @@ export async function waitForReady(reader: Reader, sources: Sources, progress: (
     if (bridge.isClosed) throw serviceUnavailable(stoppedText(what));
     if (!hasHadLeader && (await reader.leader()) !== null) {
       hasHadLeader = true;
-      timeoutMs += await reader.patienceMs();
+      timeoutMs += await reader.maxWaitMs();
       deadline.extendTo(beganMs + timeoutMs);
     }
     if (progressAtMs() > beganMs) deadline.extendTo(progressAtMs() + Math.max(timeoutMs, recoveryTimeoutMs));

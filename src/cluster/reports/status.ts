@@ -90,10 +90,10 @@ interface Observation {
 /** The members that serve the programs of this machine. */
 const machineMembers = [balancerPath, registryPath, memberOf(nameServerPath)];
 /** A part that does not answer within this time counts as not ready. */
-const answerTimeoutMs = 1_000;
-const storeAnswerTimeoutMs = 300;
+const replyTimeoutMs = 1_000;
+const storeReplyTimeoutMs = 300;
 /** Additional time for each answer, because the threads of a large cluster take longer turns. */
-const answerTimeoutMsPerNode = 1;
+const replyTimeoutMsPerNode = 1;
 /** Additional time for API servers, which have to read a large store, too. */
 const readyTimeoutMsPerMegabyte = 200;
 
@@ -103,7 +103,7 @@ export class StatusReader {
 
   constructor(sources: StatusSources) {
     this.#sources = sources;
-    this.#extraMs = answerTimeoutMsPerNode * sources.options.nodes;
+    this.#extraMs = replyTimeoutMsPerNode * sources.options.nodes;
   }
 
   /** Returns a reader that looks only at masters, because thousands of nodes take long to read. */
@@ -116,7 +116,7 @@ export class StatusReader {
     const { replicas, faults, store } = this.#sources;
     const running = replicas().filter((master) => faults.isRunning(storePath(master)));
     const statuses = running.map(async (name) => {
-      const options = { replica: storePath(name), timeoutMs: storeAnswerTimeoutMs + this.#extraMs };
+      const options = { replica: storePath(name), timeoutMs: storeReplyTimeoutMs + this.#extraMs };
       const reply = await store.request({ type: 'status' }, 'status', options).catch(() => null);
       return reply === null ? [] : [{ ...reply.status, name }];
     });
@@ -185,7 +185,7 @@ export class StatusReader {
   /**
    * Resolves with how much longer than an empty cluster this one may take until it serves, by the size of its store.
    */
-  async patienceMs(): Promise<number> {
+  async maxWaitMs(): Promise<number> {
     const bytes = (await this.leading())?.bytes ?? 0;
     return Math.round((bytes / 1e6) * readyTimeoutMsPerMegabyte) + balancerDelayMs(this.#sources.options);
   }
@@ -284,7 +284,7 @@ export class StatusReader {
   #look({ needsStore = false } = {}): Observation {
     const { store } = this.#sources;
     const holderOf = async (key: string): Promise<string | null> => {
-      const held = await store.get(key, { timeoutMs: answerTimeoutMs + this.#extraMs }).catch(() => undefined);
+      const held = await store.get(key, { timeoutMs: replyTimeoutMs + this.#extraMs }).catch(() => undefined);
       return held === undefined ? null : textOf(held);
     };
     return {
@@ -339,7 +339,7 @@ export class StatusReader {
 
   /** Resolves with why no etcd answers, as the end of a sentence. The text is empty if the reason is not known. */
   async #etcdProblem(): Promise<string> {
-    const asked = this.#sources.store.request({ type: 'status' }, 'status', { timeoutMs: answerTimeoutMs });
+    const asked = this.#sources.store.request({ type: 'status' }, 'status', { timeoutMs: replyTimeoutMs });
     return asked.then(
       () => '',
       ({ message }: Error) => `: ${message}`,
@@ -362,7 +362,7 @@ export class StatusReader {
   async #isReady(path: ApiServerRef, needsStore = false): Promise<boolean> {
     const { bridge, fabric } = this.#sources;
     const outcome = await fabric.drive(
-      bridge.ask(path, { type: 'readiness', request: null }, answerTimeoutMs + this.#extraMs),
+      bridge.ask(path, { type: 'readiness', request: null }, replyTimeoutMs + this.#extraMs),
     );
     if (outcome.type !== 'reply' || !outcome.reply.isReady) return false;
     // Nobody waits for an API server to find the store while the user disturbs the network.
@@ -380,7 +380,7 @@ export class StatusReader {
   #listNodes(): Promise<KubernetesObject[] | null> {
     const { api, fabric } = this.#sources;
     const answered = api.list('nodes').catch(() => null);
-    return withinTime(fabric, answered, answerTimeoutMs + this.#extraMs, null);
+    return withinTime(fabric, answered, replyTimeoutMs + this.#extraMs, null);
   }
 }
 
@@ -393,8 +393,8 @@ function storeTrouble(stores: readonly StoreMemberStatus[]): string | null {
 }
 
 /** Returns a function that calls `ask` once, and always returns that promise. */
-function once<Answer>(ask: () => Promise<Answer>): () => Promise<Answer> {
-  let asked: Promise<Answer> | undefined;
+function once<Reply>(ask: () => Promise<Reply>): () => Promise<Reply> {
+  let asked: Promise<Reply> | undefined;
   return () => {
     asked ??= ask();
     return asked;

@@ -88,9 +88,9 @@ export function linksBetween(designs: readonly ThreadDesign[], ownThread: string
 
 function areLinked(left: string, right: string): boolean {
   const lefts = kindsOf[left] ?? [left];
-  const rights = kindsOf[right] ?? [right];
+  const permissions = kindsOf[right] ?? [right];
   const isPair = (one: string, other: string): boolean =>
-    (lefts.includes(one) && rights.includes(other)) || (lefts.includes(other) && rights.includes(one));
+    (lefts.includes(one) && permissions.includes(other)) || (lefts.includes(other) && permissions.includes(one));
   return linkedKinds.some(([one, other]) => isPair(one, other));
 }
 

@@ -16,7 +16,7 @@ import type { GroupVersionResource } from '../../kubernetes/api/group-version.ts
 import type { IndexFunction } from '../../kubernetes/api/object-index.ts';
 import type { KubeObject } from '../../kubernetes/api/object-meta.ts';
 import type { Status } from '../../kubernetes/api/status.ts';
-import type { ApiAnswer, RequestSubject } from '../../kubernetes/client/api-client.ts';
+import type { ApiOutcome, RequestSubject } from '../../kubernetes/client/api-client.ts';
 import type { CertificateOrder, IssuedCertificate } from '../../runtime/ports/certificate-port.ts';
 import type { ApiCall, Plan } from './plan.ts';
 
@@ -102,7 +102,7 @@ export interface ReconcileContext<Memory = unknown> {
    */
   readonly memory: Memory;
   /** Answers to the requests of `reads`, in their order. */
-  readonly answers: readonly ApiAnswer[];
+  readonly responses: readonly ApiOutcome[];
   /** The certificate that `orders` asked for, if it was issued. */
   readonly certificate: IssuedCertificate | null;
 }

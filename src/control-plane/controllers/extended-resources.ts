@@ -4,7 +4,7 @@
  */
 import { apiVersionOf, type GroupVersion } from '../../kubernetes/api/group-version.ts';
 import type { KubeObject } from '../../kubernetes/api/object-meta.ts';
-import type { ApiAnswer, RequestSubject } from '../../kubernetes/client/api-client.ts';
+import type { ApiOutcome, RequestSubject } from '../../kubernetes/client/api-client.ts';
 import type { ApiService } from '../../kubernetes/kinds/apiservice/strategy.ts';
 import { isConditionTrue } from '../../kubernetes/kinds/condition.ts';
 import type { Cache, Watched } from './controller.ts';
@@ -66,12 +66,12 @@ export function discoveryRead({ group, version }: GroupVersion): RequestSubject 
 }
 
 /** Reads the answer to `discoveryRead`. */
-export function discoveryIn({ group, version }: GroupVersion, answer: ApiAnswer | undefined): Discovery {
-  if (answer?.type === 'done') {
-    const { resources = [] } = answer.object as { readonly resources?: readonly ListedResource[] };
+export function discoveryIn({ group, version }: GroupVersion, response: ApiOutcome | undefined): Discovery {
+  if (response?.type === 'done') {
+    const { resources = [] } = response.object as { readonly resources?: readonly ListedResource[] };
     return { type: 'known', resources: resources.flatMap((listed) => extendedResource({ group, version }, listed)) };
   }
-  const status = answer?.type === 'refused' ? answer.status : undefined;
+  const status = response?.type === 'refused' ? response.status : undefined;
   if (status?.code === 404) return { type: 'known', resources: [] };
   return { type: 'failed', message: status?.message ?? `no answer for ${apiVersionOf({ group, version })}` };
 }

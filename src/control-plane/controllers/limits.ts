@@ -13,8 +13,8 @@ export const slowStartBatch = 1;
  * How often a creation is sent again if its outcome is unknown, the pause before each attempt, and the timeout of each.
  */
 export const repeatsMax = 10;
-export const repeatPauseMs = 250;
-export const repeatTimeoutMs = 1_000;
+export const retryPauseMs = 250;
+export const retryTimeoutMs = 1_000;
 
 /** Endpoints in one slice; the upstream default. */
 export const endpointsPerSlice = 100;
@@ -54,7 +54,7 @@ export const missedTimesMax = 100;
 export const quotaLoweringDelayMs = 1_000;
 
 /** How long it may take until a pod whose eviction was granted is being deleted; the upstream value. */
-export const evictionPatienceMs = 120_000;
+export const evictionTimeoutMs = 120_000;
 
 /** The time between two discoveries of an extension API server; that of the upstream garbage collector. */
 export const extensionLookMs = 30_000;

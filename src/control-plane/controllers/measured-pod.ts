@@ -17,7 +17,7 @@ function measuredPart({ apiVersion, kind, metadata, spec, status }: Pod): Pod {
       : defined({ phase: status.phase, conditions: status.conditions, startTime: status.startTime });
   return {
     ...defined({ apiVersion, kind }),
-    metadata: withoutOwnersOfFields(metadata),
+    metadata: withoutManagedFields(metadata),
     spec: defined({
       containers: containers.map(resourcesAlone),
       initContainers: initContainers?.map(resourcesAlone),
@@ -38,7 +38,7 @@ function resourcesAlone({ name, resources, restartPolicy }: Container): Containe
   return defined({ name, resources, restartPolicy }) as Container;
 }
 
-function withoutOwnersOfFields(metadata: ObjectMeta): ObjectMeta {
+function withoutManagedFields(metadata: ObjectMeta): ObjectMeta {
   const kept: Mutable<ObjectMeta> = { ...metadata };
   delete kept.managedFields;
   return kept;

@@ -15,73 +15,74 @@ import { assert } from '../../base/assert.ts';
 import { mark } from '../../base/marks.ts';
 import { controllerOf, type KubeObject, nameOf } from '../../kubernetes/api/object-meta.ts';
 import { isOutcomeUnknown } from '../../kubernetes/api/store-failures.ts';
-import type { ApiAnswer } from '../../kubernetes/client/api-client.ts';
+import type { ApiOutcome } from '../../kubernetes/client/api-client.ts';
 import { isFenceRefusal } from '../../kubernetes/protocol/fence-refusal.ts';
 import { type Flow, sleep } from '../../runtime/actor/flow.ts';
-import { repeatPauseMs, repeatsMax } from './limits.ts';
+import { repeatsMax, retryPauseMs } from './limits.ts';
 import type { ApiCall } from './plan.ts';
 
 /** `withheld`: the write was not sent, because it is outdated. */
-export type Answer = ApiAnswer | { readonly type: 'withheld' };
+export type Reply = ApiOutcome | { readonly type: 'withheld' };
 
 /** Sends writes at once with little patience, and returns an answer for each. */
-export type Sender = (writes: readonly ApiCall[]) => Flow<readonly Answer[]>;
+export type Sender = (writes: readonly ApiCall[]) => Flow<readonly Reply[]>;
 
 /** Returns an answer for each write. If the first answer left the outcome unknown, it is the answer of the retries. */
 export function* retryCreations(
   writes: readonly ApiCall[],
-  first: readonly Answer[],
+  first: readonly Reply[],
   send: Sender,
-): Flow<readonly Answer[]> {
-  const repeated = writes.filter((write, index) => isUnknown(write, first[index] as Answer));
+): Flow<readonly Reply[]> {
+  const repeated = writes.filter((write, index) => isUnknown(write, first[index] as Reply));
   if (repeated.length === 0) return first;
   mark('creationInDoubt');
-  const answers = new Map(writes.map((write, index) => [write, first[index] as Answer]));
-  yield* repeat(repeated, answers, send);
-  const refused = repeated.filter((write) => isRefusal(answers.get(write) as Answer));
-  const questions = refused.map(questionFor);
-  const firstFound = questions.length === 0 ? [] : yield* send(questions);
-  const found = new Map(questions.map((question, index) => [question, firstFound[index] as Answer]));
-  yield* repeat(questions, found, send);
+  const responses = new Map(writes.map((write, index) => [write, first[index] as Reply]));
+  yield* repeat(repeated, responses, send);
+  const refused = repeated.filter((write) => isRefusal(responses.get(write) as Reply));
+  const requests = refused.map(requestFor);
+  const firstFound = requests.length === 0 ? [] : yield* send(requests);
+  const found = new Map(requests.map((request, index) => [request, firstFound[index] as Reply]));
+  yield* repeat(requests, found, send);
   for (const [index, write] of refused.entries()) {
-    const answer = found.get(questions[index] as ApiCall);
-    if (answer?.type === 'done' && haveSameOwner(answer.object, write.body as KubeObject)) answers.set(write, answer);
+    const response = found.get(requests[index] as ApiCall);
+    if (response?.type === 'done' && haveSameOwner(response.object, write.body as KubeObject))
+      responses.set(write, response);
   }
-  return writes.map((write) => answers.get(write) as Answer);
+  return writes.map((write) => responses.get(write) as Reply);
 }
 
 /** Sends the calls again whose answers tell nothing, and replaces these answers. */
-function* repeat(calls: readonly ApiCall[], answers: Map<ApiCall, Answer>, send: Sender): Flow<void> {
+function* repeat(calls: readonly ApiCall[], responses: Map<ApiCall, Reply>, send: Sender): Flow<void> {
   for (let attempt = 0; attempt < repeatsMax; attempt += 1) {
-    const open = calls.filter((call) => tellsNothing(answers.get(call) as Answer));
+    const open = calls.filter((call) => tellsNothing(responses.get(call) as Reply));
     if (open.length === 0) return;
-    yield* sleep(repeatPauseMs);
+    yield* sleep(retryPauseMs);
     const next = yield* send(open);
-    assert(next.length === open.length, 'each call has an answer', { calls: open.length, answers: next.length });
-    for (const [index, call] of open.entries()) answers.set(call, next[index] as Answer);
+    assert(next.length === open.length, 'each call has an answer', { calls: open.length, responses: next.length });
+    for (const [index, call] of open.entries()) responses.set(call, next[index] as Reply);
   }
 }
 
 /** A creation whose name the API server chooses cannot be repeated: it would create a second object. */
-function isUnknown({ verb, body }: ApiCall, answer: Answer): boolean {
+function isUnknown({ verb, body }: ApiCall, response: Reply): boolean {
   if (verb !== 'create' || nameOf(body as KubeObject) === '') return false;
-  return tellsNothing(answer) && !(answer.type === 'unanswered' && answer.definite);
+  return tellsNothing(response) && !(response.type === 'unanswered' && response.definite);
 }
 
 /**
  * Tells whether the outcome is still unknown. Even a retry that certainly had no effect says nothing about the first
  * attempt.
  */
-function tellsNothing(answer: Answer): boolean {
-  return answer.type === 'unanswered' || (answer.type === 'refused' && isOutcomeUnknown(answer.status));
+function tellsNothing(response: Reply): boolean {
+  return response.type === 'unanswered' || (response.type === 'refused' && isOutcomeUnknown(response.status));
 }
 
-function isRefusal(answer: Answer): boolean {
-  if (answer.type === 'withheld') return true;
-  return answer.type === 'refused' && !tellsNothing(answer) && !isFenceRefusal(answer.status);
+function isRefusal(response: Reply): boolean {
+  if (response.type === 'withheld') return true;
+  return response.type === 'refused' && !tellsNothing(response) && !isFenceRefusal(response.status);
 }
 
-function questionFor(write: ApiCall): ApiCall {
+function requestFor(write: ApiCall): ApiCall {
   return { ...write, verb: 'get', name: nameOf(write.body as KubeObject), body: null };
 }
 

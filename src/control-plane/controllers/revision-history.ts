@@ -36,7 +36,7 @@ export interface RevisionHistory {
    * The revision of the present template, which may still have to be created by `writes`. Null if another object has
    * its name; then `collisionCount` is higher by one.
    */
-  readonly present: ControllerRevision | null;
+  readonly updateRevision: ControllerRevision | null;
   /** All other revisions, ascending. */
   readonly others: readonly ControllerRevision[];
   readonly writes: readonly ApiCall[];
@@ -59,25 +59,25 @@ export function revisionHistory(
   const next = (sorted.at(-1)?.revision ?? 0) + 1;
   if (found !== undefined) {
     const others = sorted.filter((revision) => revision !== found);
-    if (found === sorted.at(-1)) return { present: found, others, writes: [], collisionCount };
-    const present = { ...found, revision: next };
-    return { present, others, writes: [update(controllerRevisionResource, present)], collisionCount };
+    if (found === sorted.at(-1)) return { updateRevision: found, others, writes: [], collisionCount };
+    const updateRevision = { ...found, revision: next };
+    return { updateRevision, others, writes: [update(controllerRevisionResource, updateRevision)], collisionCount };
   }
   const made = newRevision(source, data, next);
   if (isNameTaken(nameOf(made))) {
-    return { present: null, others: sorted, writes: [], collisionCount: collisionCount + 1 };
+    return { updateRevision: null, others: sorted, writes: [], collisionCount: collisionCount + 1 };
   }
-  return { present: made, others: sorted, writes: [create(controllerRevisionResource, made)], collisionCount };
+  return { updateRevision: made, others: sorted, writes: [create(controllerRevisionResource, made)], collisionCount };
 }
 
 /** Returns the deletions of the oldest unused revisions beyond `limit`. */
 export function prunedRevisions(
-  { present, others }: RevisionHistory,
+  { updateRevision, others }: RevisionHistory,
   isUsed: (revision: ControllerRevision) => boolean,
   limit: number,
 ): readonly ApiCall[] {
-  const isKept = present === null || !others.includes(present);
-  assert(isKept, 'the present revision is never pruned', { name: present?.metadata.name });
+  const isKept = updateRevision === null || !others.includes(updateRevision);
+  assert(isKept, 'the present revision is never pruned', { name: updateRevision?.metadata.name });
   const unused = others.filter((revision) => !isUsed(revision) && !isBeingDeleted(revision));
   return unused
     .slice(0, Math.max(0, unused.length - limit))

@@ -56,7 +56,7 @@ export interface QueuePlugins {
  * An item of the active heap. It is a value of its own, so that its position in the heap stays valid when the entry
  * changes.
  */
-interface Turn extends QueueItem {
+interface QueueEntry extends QueueItem {
   readonly entry: Entry;
 }
 
@@ -65,7 +65,7 @@ export class SchedulingQueue {
   readonly #pluginsOf: (pod: PodInfo) => QueuePlugins;
   readonly #entries = new Map<string, Entry>();
   /** Also contains outdated turns. A turn counts only if its entry is active with the same order. */
-  readonly #active: Heap<Turn>;
+  readonly #active: Heap<QueueEntry>;
   readonly #backoff = new TimerQueue<Entry>();
   readonly #unschedulable = new Set<Entry>();
   readonly #gated = new Set<Entry>();

@@ -56,11 +56,11 @@ export function scoringRequestsOf(pod: Pod): Amounts {
  */
 function requestsOfContainer({ status }: Pod, { name, resources }: Container): Map<string, number> {
   const asked = amountsOf(resources?.requests);
-  const told = statusesOf(status).find((each) => each.name === name);
-  if (told?.resources === undefined) return asked;
+  const reported = statusesOf(status).find((each) => each.name === name);
+  if (reported?.resources === undefined) return asked;
   const amounts = isInfeasible(status) ? new Map<string, number>() : asked;
-  raise(amounts, amountsOf(told.allocatedResources));
-  raise(amounts, amountsOf(told.resources.requests));
+  raise(amounts, amountsOf(reported.allocatedResources));
+  raise(amounts, amountsOf(reported.resources.requests));
   return amounts;
 }
 
@@ -72,11 +72,11 @@ export function hasWhatItAsks({ spec, status }: Pod): boolean {
   const statuses = statusesOf(status);
   if (statuses.length === 0) return true;
   return [...spec.containers, ...(spec.initContainers ?? [])].every(({ name, resources }) => {
-    const told = statuses.find((each) => each.name === name);
+    const reported = statuses.find((each) => each.name === name);
     const asked = resources?.requests ?? {};
-    if (told?.resources === undefined) return true;
-    const { requests = {} } = told.resources;
-    return equalJson(requests, asked) && equalJson(told.allocatedResources ?? {}, asked);
+    if (reported?.resources === undefined) return true;
+    const { requests = {} } = reported.resources;
+    return equalJson(requests, asked) && equalJson(reported.allocatedResources ?? {}, asked);
   });
 }
 

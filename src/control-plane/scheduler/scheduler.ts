@@ -308,9 +308,9 @@ export class Scheduler {
    */
   #followNomination(info: PodInfo, former: PodInfo | undefined, nowMs: MonotonicMs): void {
     const { nominations } = this.snapshot;
-    const told = info.pod.status?.nominatedNodeName ?? '';
-    const toldBefore = former?.pod.status?.nominatedNodeName ?? '';
-    const nodeName = told === toldBefore ? (nominations.nodeNameOf(info.uid) ?? '') : told;
+    const reported = info.pod.status?.nominatedNodeName ?? '';
+    const reportedBefore = former?.pod.status?.nominatedNodeName ?? '';
+    const nodeName = reported === reportedBefore ? (nominations.nodeNameOf(info.uid) ?? '') : reported;
     this.#endNomination(info.uid, nowMs, nodeName);
     if (nodeName !== '') nominations.set(info, nodeName);
   }

@@ -9,7 +9,7 @@ import type { GroupVersionResource } from '../../kubernetes/api/group-version.ts
 import { nameOf, namespaceOf, uidOf } from '../../kubernetes/api/object-meta.ts';
 import type { Status } from '../../kubernetes/api/status.ts';
 import { isOutcomeUnknown } from '../../kubernetes/api/store-failures.ts';
-import type { ApiAnswer, ApiServerClient, RequestSubject } from '../../kubernetes/client/api-client.ts';
+import type { ApiOutcome, ApiServerClient, RequestSubject } from '../../kubernetes/client/api-client.ts';
 import type { Binding } from '../../kubernetes/kinds/binding/types.ts';
 import { findCondition } from '../../kubernetes/kinds/condition.ts';
 import type { EventWrite } from '../../kubernetes/kinds/event/event-recorder.ts';
@@ -44,11 +44,11 @@ export function* bindPod(writer: Writer, pod: Pod, nodeName: string): Flow<BindO
   };
   const binding = { ...subjectOf(pod), ...proofOf(writer), subresource: 'binding', body };
   for (let attempt = 1; attempt <= attemptsMax; attempt += 1) {
-    const answer = yield* api.call({ ...binding, verb: 'create' }, writeTimeoutMs);
-    if (answer.type === 'done') return { type: 'bound' };
-    if (answer.type === 'refused' && !isOutcomeUnknown(answer.status))
-      return yield* interpretRefusal(api, answer.status, pod, nodeName);
-    const isInDoubt = answer.type === 'refused' || !answer.definite;
+    const response = yield* api.call({ ...binding, verb: 'create' }, writeTimeoutMs);
+    if (response.type === 'done') return { type: 'bound' };
+    if (response.type === 'refused' && !isOutcomeUnknown(response.status))
+      return yield* interpretRefusal(api, response.status, pod, nodeName);
+    const isInDoubt = response.type === 'refused' || !response.definite;
     if (isInDoubt && (yield* lookUp(api, pod, nodeName)).type === 'bound') return { type: 'bound' };
     yield* sleep(retryMs * attempt);
   }
@@ -72,9 +72,9 @@ export interface RejectionReport {
 export function* reportRejection(writer: Writer, pod: Pod, report: RejectionReport, wallMs: WallMs): Flow<boolean> {
   const { reason, message, nominatedNodeName } = report;
   const known = findCondition(pod.status?.conditions, 'PodScheduled');
-  const isTold = known?.status === 'False' && known.reason === reason && known.message === message;
+  const isReported = known?.status === 'False' && known.reason === reason && known.message === message;
   const isNominated = nominatedNodeName === undefined || nominatedNodeName === (pod.status?.nominatedNodeName ?? '');
-  if (isTold && isNominated) return true;
+  if (isReported && isNominated) return true;
   const now = timestampSeconds(wallMs);
   const isSame = known?.status === 'False' && known.lastTransitionTime !== undefined;
   const condition = {
@@ -86,8 +86,8 @@ export function* reportRejection(writer: Writer, pod: Pod, report: RejectionRepo
     lastTransitionTime: isSame ? known.lastTransitionTime : now,
   };
   const status = { conditions: [condition], ...nominationPatch(isNominated, nominatedNodeName) };
-  const answer = yield* patchStatus(writer, pod, status);
-  return answer.type === 'done' || (answer.type === 'refused' && (answer.status.code ?? 0) < 500);
+  const response = yield* patchStatus(writer, pod, status);
+  return response.type === 'done' || (response.type === 'refused' && (response.status.code ?? 0) < 500);
 }
 
 /** Removes the nomination of a pod from its status, even if the nomination is still being written. */
@@ -130,7 +130,7 @@ export function* recordEvent({ api, fence }: Writer, write: EventWrite): Flow<vo
 }
 
 /** Changes fields of a pod's status. */
-export function* patchStatus(writer: Writer, pod: Pod, status: object): Flow<ApiAnswer> {
+export function* patchStatus(writer: Writer, pod: Pod, status: object): Flow<ApiOutcome> {
   const body = { metadata: { uid: uidOf(pod) }, status };
   const subject = { ...subjectOf(pod), ...proofOf(writer), subresource: 'status', body };
   return yield* persist(() => writer.api.call({ ...subject, verb: 'patch', patch: 'strategic' }, writeTimeoutMs));
@@ -159,10 +159,10 @@ function hasGone(status: Status): boolean {
  * Repeats a request a few times while there is no answer. Only for writes that may be repeated. Returns the last
  * answer.
  */
-export function* persist(ask: () => Flow<ApiAnswer>): Flow<ApiAnswer> {
+export function* persist(ask: () => Flow<ApiOutcome>): Flow<ApiOutcome> {
   for (let attempt = 1; ; attempt += 1) {
-    const answer = yield* ask();
-    if (answer.type !== 'unanswered' || attempt >= attemptsMax) return answer;
+    const response = yield* ask();
+    if (response.type !== 'unanswered' || attempt >= attemptsMax) return response;
     yield* sleep(retryMs * attempt);
   }
 }
@@ -178,13 +178,13 @@ function* interpretRefusal(api: ApiServerClient, status: Status, pod: Pod, nodeN
 
 function* lookUp(api: ApiServerClient, pod: Pod, nodeName: string): Flow<BindOutcome> {
   for (let attempt = 1; attempt <= attemptsMax; attempt += 1) {
-    const answer = yield* api.call({ ...subjectOf(pod), verb: 'get' }, writeTimeoutMs);
-    if (answer.type === 'done') {
-      const found = answer.object as Pod;
+    const response = yield* api.call({ ...subjectOf(pod), verb: 'get' }, writeTimeoutMs);
+    if (response.type === 'done') {
+      const found = response.object as Pod;
       const isBound = uidOf(found) === uidOf(pod) && found.spec.nodeName === nodeName;
       return isBound ? { type: 'bound' } : { type: 'failed', message: 'the binding was not taken' };
     }
-    if (answer.type === 'refused') return { type: 'failed', message: answer.status.message ?? '' };
+    if (response.type === 'refused') return { type: 'failed', message: response.status.message ?? '' };
     yield* sleep(retryMs * attempt);
   }
   return { type: 'failed', message: 'nobody knows whether the binding was taken' };

@@ -22,7 +22,7 @@ export interface KnownObject extends ObjectPlace {
 }
 
 /** An Event of Kubernetes about an object. */
-export interface Told {
+export interface ObjectEvent {
   readonly type: string;
   readonly reason: string;
   readonly message: string;
@@ -64,7 +64,7 @@ export interface Evidence {
   /** Returns the objects that name this one as an owner, the newest first. */
   ownedBy(owner: KnownObject): readonly KnownObject[];
   /** Returns the events about an object, in the order in which they began. */
-  eventsAbout(place: ObjectPlace & { readonly kind: string }): readonly Told[];
+  eventsAbout(place: ObjectPlace & { readonly kind: string }): readonly ObjectEvent[];
   /** Returns the write that led to a revision, if it is remembered. */
   writeAt(revision: number): RememberedWrite | undefined;
   /** Returns when a revision was written; null if that was too long ago. */

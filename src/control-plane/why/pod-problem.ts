@@ -2,7 +2,7 @@
 import type { Condition } from '../../kubernetes/kinds/condition.ts';
 import { findCondition } from '../../kubernetes/kinds/condition.ts';
 import type { ContainerStatus, Pod } from '../../kubernetes/kinds/pod/types.ts';
-import type { Evidence, KnownObject, Told } from './evidence.ts';
+import type { Evidence, KnownObject, ObjectEvent } from './evidence.ts';
 import { duration, sentence, trimmed, withoutAsides } from './wording.ts';
 
 /** What is wrong, and the object at which the search continues; null if this is the cause. */
@@ -107,7 +107,7 @@ function containerProblem(evidence: Evidence, known: KnownObject, pod: Pod): Pod
 }
 
 /** A pod that is ready again has no problem, but its restarts have a cause. */
-function restartProblem(events: readonly Told[], containers: readonly ContainerStatus[]): PodProblem | null {
+function restartProblem(events: readonly ObjectEvent[], containers: readonly ContainerStatus[]): PodProblem | null {
   const restarted = containers.find(({ restartCount }) => restartCount > 0);
   if (restarted === undefined) return null;
   const times = restarted.restartCount === 1 ? 'once' : `${restarted.restartCount} times`;
@@ -116,7 +116,7 @@ function restartProblem(events: readonly Told[], containers: readonly ContainerS
 }
 
 /** Returns the failed probe after which the kubelet killed a container. */
-function killingProbe(events: readonly Told[], container: string): string | null {
+function killingProbe(events: readonly ObjectEvent[], container: string): string | null {
   const killed = events.findLast(
     ({ reason, message }) => reason === 'Killing' && message.includes(container) && message.includes('probe'),
   );

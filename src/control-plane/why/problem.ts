@@ -218,8 +218,8 @@ function deletionFinding(evidence: Evidence, known: KnownObject): Finding {
     if (node !== undefined && findCondition(conditionsOf(node), 'Ready')?.status !== 'True') {
       return { text: `its deletion waits${since} for its kubelet`, next: node };
     }
-    const told = findCondition(conditionsOf(known), 'DisruptionTarget');
-    if (told?.status === 'True') return end(textOf(told));
+    const reported = findCondition(conditionsOf(known), 'DisruptionTarget');
+    if (reported?.status === 'True') return end(textOf(reported));
     return end(`its deletion waits${since} until its containers have ended`);
   }
   const remaining = conditionsOf(known).filter(({ type, status }) => badIfTrue.test(type) && status === 'True');

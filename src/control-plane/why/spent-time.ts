@@ -1,7 +1,7 @@
 /** Divides the time until an object was ready into the parts that it was spent on. The parts add up to the whole. */
 import { parseTimestamp } from '../../base/time.ts';
 import { findCondition } from '../../kubernetes/kinds/condition.ts';
-import type { Evidence, KnownObject, Told } from './evidence.ts';
+import type { Evidence, KnownObject, ObjectEvent } from './evidence.ts';
 import { isSamePlace } from './evidence.ts';
 import { conditionsOf } from './pod-problem.ts';
 import { eventTime, type Step } from './steps.ts';
@@ -14,7 +14,7 @@ export interface SpentTime {
   readonly parts: readonly { readonly what: string; readonly ms: number }[];
 }
 
-interface Turn {
+interface Milestone {
   readonly atMs: number;
   /** What the time after this moment is spent on. */
   readonly what: string;
@@ -68,30 +68,30 @@ function readyAt(evidence: Evidence, pod: KnownObject): number | null {
   return Math.max(createdMs, parseTimestamp(ready.lastTransitionTime ?? '') ?? 0);
 }
 
-function turnsOfPod(evidence: Evidence, pod: KnownObject): readonly Turn[] {
-  const turns: Turn[] = [];
+function turnsOfPod(evidence: Evidence, pod: KnownObject): readonly Milestone[] {
+  const turns: Milestone[] = [];
   const add = (revision: number, wallMs: number | null, what: string): void => {
     const atMs = evidence.timeOf(revision) ?? wallMs;
     if (atMs !== null) turns.push({ atMs, what });
   };
-  const turn = (told: Told, what: string) => turns.push({ atMs: eventTime(evidence, pod, told), what });
+  const turn = (reported: ObjectEvent, what: string) => turns.push({ atMs: eventTime(evidence, pod, reported), what });
   add(pod.createRevision, parseTimestamp(pod.object.metadata.creationTimestamp ?? '') ?? null, 'no node');
   const bound = evidence.writes.find(
     (write) => isSamePlace(write, pod) && write.subresource === 'binding' && write.revision > pod.createRevision,
   );
   if (bound !== undefined) add(bound.revision, bound.wallMs, 'starting');
-  for (const told of evidence.eventsAbout(pod)) {
-    const { reason, message } = told;
-    if (reason === 'Scheduled' && bound === undefined) turn(told, 'starting');
-    if (reason === 'Pulling' || (reason === 'Failed' && message.includes('image'))) turn(told, 'image');
-    if (reason === 'Pulled') turn(told, 'starting');
-    if (reason === 'Started') turn(told, 'not ready after its start');
+  for (const reported of evidence.eventsAbout(pod)) {
+    const { reason, message } = reported;
+    if (reason === 'Scheduled' && bound === undefined) turn(reported, 'starting');
+    if (reason === 'Pulling' || (reason === 'Failed' && message.includes('image'))) turn(reported, 'image');
+    if (reason === 'Pulled') turn(reported, 'starting');
+    if (reason === 'Started') turn(reported, 'not ready after its start');
   }
   return turns;
 }
 
 /** Without a pod, the time before each step was spent on waiting for it. */
-function turnsOfSteps(steps: readonly Step[]): readonly Turn[] {
+function turnsOfSteps(steps: readonly Step[]): readonly Milestone[] {
   return steps.map(({ wallMs }, index) => {
     const next = steps[index + 1];
     if (next === undefined) return { atMs: wallMs, what: 'since the last step' };
@@ -100,7 +100,7 @@ function turnsOfSteps(steps: readonly Step[]): readonly Turn[] {
   });
 }
 
-function partsOf(turns: readonly Turn[], startMs: number, endMs: number): SpentTime['parts'] {
+function partsOf(turns: readonly Milestone[], startMs: number, endMs: number): SpentTime['parts'] {
   const spent = new Map<string, number>();
   const sorted = [{ atMs: startMs, what: 'controllers' }, ...turns].sort((left, right) => left.atMs - right.atMs);
   for (const [index, { atMs, what }] of sorted.entries()) {

@@ -5,7 +5,14 @@
 import { parseTimestamp } from '../../base/time.ts';
 import { ownerReferencesOf } from '../../kubernetes/api/object-meta.ts';
 import type { RememberedWrite } from '../../kubernetes/protocol/apiserver.ts';
-import { type Evidence, isSamePlace, type KnownObject, type ObjectPlace, referenceOf, type Told } from './evidence.ts';
+import {
+  type Evidence,
+  isSamePlace,
+  type KnownObject,
+  type ObjectEvent,
+  type ObjectPlace,
+  referenceOf,
+} from './evidence.ts';
 import { indirectCausesMax } from './limits.ts';
 import { actionOf, reporterOf, sentence, withoutAsides, writerOf } from './wording.ts';
 
@@ -52,19 +59,19 @@ export function stepsOf(evidence: Evidence, place: ObjectPlace, objects: readonl
   for (const known of objects) {
     const isKnown = own.some((write) => write.action === 'created' && isSamePlace(write, known));
     if (!isKnown) steps.push(lostStep(evidence, known));
-    for (const told of summed(evidence.eventsAbout(known))) steps.push(stepOfEvent(evidence, known, told));
+    for (const reported of summed(evidence.eventsAbout(known))) steps.push(stepOfEvent(evidence, known, reported));
   }
   return steps.sort((left, right) => left.wallMs - right.wallMs);
 }
 
 /** Combines events that differ only in names and numbers, such as the attempts to create one pod after another. */
-function summed(events: readonly Told[]): readonly Told[] {
-  const found = new Map<string, Told>();
-  for (const told of events) {
-    if (repeated.has(told.reason)) continue;
-    const key = `${told.reporter} ${told.reason} ${told.message.replace(/"[^"]*"|\d+/g, '')}`;
+function summed(events: readonly ObjectEvent[]): readonly ObjectEvent[] {
+  const found = new Map<string, ObjectEvent>();
+  for (const reported of events) {
+    if (repeated.has(reported.reason)) continue;
+    const key = `${reported.reporter} ${reported.reason} ${reported.message.replace(/"[^"]*"|\d+/g, '')}`;
     const former = found.get(key);
-    found.set(key, former === undefined ? told : { ...former, count: former.count + told.count });
+    found.set(key, former === undefined ? reported : { ...former, count: former.count + reported.count });
   }
   return [...found.values()];
 }
@@ -150,12 +157,12 @@ function lostStep(evidence: Evidence, known: KnownObject): Step {
   };
 }
 
-function stepOfEvent(evidence: Evidence, known: KnownObject, told: Told): Step {
-  const { reason, message, reporter, host, count } = told;
+function stepOfEvent(evidence: Evidence, known: KnownObject, reported: ObjectEvent): Step {
+  const { reason, message, reporter, host, count } = reported;
   const said = sentence(withoutAsides(message));
   const text = reason === 'FailedScheduling' ? `found no node: ${said}` : said;
   return {
-    wallMs: eventTime(evidence, known, told),
+    wallMs: eventTime(evidence, known, reported),
     who: reporterOf(reporter, host),
     what: count > 1 ? `${text} (${count} times)` : text,
     object: referenceOf(known),
@@ -169,7 +176,7 @@ function stepOfEvent(evidence: Evidence, known: KnownObject, told: Told): Step {
  * Returns when an event began. Components record events some time after they have happened, and their clocks can be
  * wrong, so the time lies between the creation of the object and the arrival of the event.
  */
-export function eventTime(evidence: Evidence, known: KnownObject, { firstRevision, firstWallMs }: Told): number {
+export function eventTime(evidence: Evidence, known: KnownObject, { firstRevision, firstWallMs }: ObjectEvent): number {
   const arrivedMs = evidence.timeOf(firstRevision);
   const createdMs = evidence.timeOf(known.createRevision) ?? 0;
   return Math.max(createdMs, Math.min(firstWallMs ?? Number.POSITIVE_INFINITY, arrivedMs ?? firstWallMs ?? 0));

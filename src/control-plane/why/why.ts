@@ -102,8 +102,8 @@ function lastWord({ writes, asker }: Evidence, place: ObjectPlace): string | nul
   if (last === undefined) return null;
   const who = writerOf(last, asker);
   if (last.action === 'refused') return `${who} ${actionOf(last)}`;
-  const told = writes.findLast((write) => isSamePlace(write, place) && reasonIn(write) !== null);
-  const reason = told === undefined ? null : reasonIn(told);
+  const reported = writes.findLast((write) => isSamePlace(write, place) && reasonIn(write) !== null);
+  const reason = reported === undefined ? null : reasonIn(reported);
   const why = reason === null ? '' : ` (${reason})`;
   const asked = writes.findLast((write) => isSamePlace(write, place) && asksForDeletion(write));
   if (last.action !== 'deleted' || asked === undefined) return `${who} ${actionOf(last)}${why}`;

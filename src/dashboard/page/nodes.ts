@@ -24,12 +24,12 @@ function open(name: string): void {
 
 const list = new KeyedList<NodeView>(byId('node-list'), (name) => {
   const state = element('span', { class: 'light' }, name);
-  const told = element('small');
+  const reported = element('small');
   return {
-    root: element('li', {}, element('button', { type: 'button', click: () => open(name) }, state, told)),
+    root: element('li', {}, element('button', { type: 'button', click: () => open(name) }, state, reported)),
     show: ({ ready, trouble, pods }) => {
       state.className = `light ${ready ? 'good' : 'bad'}`;
-      setText(told, ready ? `${pods.ready} of ${pods.count} pods` : trouble);
+      setText(reported, ready ? `${pods.ready} of ${pods.count} pods` : trouble);
     },
   };
 });

@@ -9,8 +9,8 @@ export function addHappenings(added: readonly TimelineRow[], isFirst: boolean): 
   const list = byId('timeline');
   list.prepend(...added.map(lineOf).toReversed());
   while (list.children.length > rowsMax) list.lastElementChild?.remove();
-  const told = added.findLast(({ type }) => type === 'leader');
-  if (told !== undefined && !isFirst) say(`${told.about} ${told.text}`);
+  const reported = added.findLast(({ type }) => type === 'leader');
+  if (reported !== undefined && !isFirst) say(`${reported.about} ${reported.text}`);
 }
 
 /** Removes all events. After a lost connection, the server sends them again. */

@@ -22,7 +22,7 @@ export function parseBody(bytes: Uint8Array, encoding: Exclude<BodyEncoding, 'pr
 }
 
 /** Joins the messages about duplicate keys into one, as Go's parser does. */
-export function repeatedKeysText(repeated: readonly string[]): string {
+export function duplicateKeysText(repeated: readonly string[]): string {
   return `error converting YAML to JSON: yaml: unmarshal errors:\n  ${repeated.join('\n  ')}`;
 }
 

@@ -88,7 +88,7 @@ export function notSupported(field: string, value: unknown, supported: readonly 
   return make('FieldValueNotSupported', field, detail, shown(value));
 }
 
-export function internalFault(field: string, detail: string): FieldError {
+export function internalFieldError(field: string, detail: string): FieldError {
   return make('InternalError', field, detail);
 }
 

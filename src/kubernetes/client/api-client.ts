@@ -9,7 +9,7 @@ import { utf8Text } from '../../base/bytes.ts';
 import { FailoverList } from '../../base/failover-list.ts';
 import { transientUtf8 } from '../../base/transient-bytes.ts';
 import { type AskOutcome, askAll, type Flow, outcomeOf, sleep } from '../../runtime/actor/flow.ts';
-import { type AskStep, question } from '../../runtime/actor/messages.ts';
+import { type AskStep, askRequest } from '../../runtime/actor/messages.ts';
 import type { GroupVersionResource } from '../api/group-version.ts';
 import { readForPrograms } from '../api/json/json-for-programs.ts';
 import { textOfData } from '../api/json/plain-data.ts';
@@ -54,7 +54,7 @@ export interface RequestSubject {
   readonly because?: WriteCause;
 }
 
-export type ApiAnswer =
+export type ApiOutcome =
   /** `revision` is the resourceVersion of the object; 0 if it has none. */
   | { readonly type: 'done'; readonly object: KubeObject; readonly revision: number }
   /** The API server has answered with a Status. */
@@ -63,7 +63,7 @@ export type ApiAnswer =
   | { readonly type: 'unanswered'; readonly definite: boolean };
 
 /** The answer of a server. */
-export type ServerAnswer = Exclude<ApiAnswer, { readonly type: 'unanswered' }>;
+export type ServerReply = Exclude<ApiOutcome, { readonly type: 'unanswered' }>;
 
 export class ApiServerClient {
   readonly #identity: ApiIdentity;
@@ -94,9 +94,9 @@ export class ApiServerClient {
    * Sends a request once. If the server does not answer, or cannot reach a majority of the store, the next call uses
    * another server.
    */
-  *call(subject: RequestSubject, timeoutMs: number): Flow<ApiAnswer> {
+  *call(subject: RequestSubject, timeoutMs: number): Flow<ApiOutcome> {
     const { server } = this;
-    const step = this.#question(server, subject, timeoutMs);
+    const step = this.#query(server, subject, timeoutMs);
     const outcome = outcomeOf(step, yield step);
     return this.#read(server, subject.subresource, outcome);
   }
@@ -104,43 +104,43 @@ export class ApiServerClient {
   /**
    * Sends a request to one server after another until one answers, by the rules of src/kubernetes/client/attempts.ts.
    */
-  send(subject: RequestSubject, nowMs: () => number): Flow<ServerAnswer> {
+  send(subject: RequestSubject, nowMs: () => number): Flow<ServerReply> {
     return this.sendRequest(this.#request(subject), nowMs);
   }
 
   /** Like `send`, for a complete request. */
-  *sendRequest(request: ApiRequest, nowMs: () => number): Flow<ServerAnswer> {
+  *sendRequest(request: ApiRequest, nowMs: () => number): Flow<ServerReply> {
     const attempts = new Attempts(request, this.#servers, nowMs());
     for (;;) {
       const { server } = this;
       const timeoutMs = attempts.timeoutMs(nowMs());
-      const step = question(server, 'call', attempts.request, timeoutMs);
-      const answer = attempts.take(server, outcomeOf(step, yield step), nowMs());
-      if (answer !== null) return answerOf(answer);
+      const step = askRequest(server, 'call', attempts.request, timeoutMs);
+      const response = attempts.take(server, outcomeOf(step, yield step), nowMs());
+      if (response !== null) return responseOf(response);
       yield* sleep(attempts.pauseMs);
     }
   }
 
   /** Sends several requests to one server at once, like `call`. The answers are in the order of the requests. */
-  *callAll(subjects: readonly RequestSubject[], timeoutMs: number): Flow<readonly ApiAnswer[]> {
+  *callAll(subjects: readonly RequestSubject[], timeoutMs: number): Flow<readonly ApiOutcome[]> {
     const { server } = this;
-    const questions = subjects.map((subject) => this.#question(server, subject, timeoutMs));
-    const outcomes = yield* askAll(questions);
+    const requests = subjects.map((subject) => this.#query(server, subject, timeoutMs));
+    const outcomes = yield* askAll(requests);
     return outcomes.map((outcome, index) => this.#read(server, subjects[index]?.subresource, outcome));
   }
 
-  #read(server: ApiServerRef, subresource: string | undefined, outcome: AskOutcome<ApiResponse>): ApiAnswer {
+  #read(server: ApiServerRef, subresource: string | undefined, outcome: AskOutcome<ApiResponse>): ApiOutcome {
     const end = attemptEnd(subresource ?? '', outcome);
     if (end !== 'answered' || outcome.type === 'failed') {
       this.leave(server);
       return { type: 'unanswered', definite: end === 'notDone' };
     }
-    return answerOf(outcome.reply);
+    return responseOf(outcome.reply);
   }
 
-  #question(server: ApiServerRef, subject: RequestSubject, timeoutMs: number): AskStep<ApiResponse> {
+  #query(server: ApiServerRef, subject: RequestSubject, timeoutMs: number): AskStep<ApiResponse> {
     const request = this.#request(subject);
-    return question(server, 'call', request, timeoutMs);
+    return askRequest(server, 'call', request, timeoutMs);
   }
 
   #request(subject: RequestSubject): ResourceRequest {
@@ -166,7 +166,7 @@ export class ApiServerClient {
   }
 }
 
-function answerOf({ status, bytes }: ApiResponse): ServerAnswer {
+function responseOf({ status, bytes }: ApiResponse): ServerReply {
   const text = utf8Text(bytes);
   return status >= 400 ? { type: 'refused', status: JSON.parse(text) as Status } : new Done(text);
 }

@@ -69,7 +69,7 @@ export class Attempts {
   take(server: string, outcome: AskOutcome<ApiResponse>, nowMs: number): ApiResponse | null {
     const request = this.#request;
     const end = attemptEnd(request.type === 'resource' ? request.subresource : '', outcome);
-    const answer = answerOf(outcome);
+    const answer = replyOf(outcome);
     if (end !== 'answered') this.#servers.next(server);
     if (end === 'answered') return this.#read(answer);
     if (end !== 'notDone' && !isRead(request)) this.#unknown ??= answer;
@@ -137,7 +137,7 @@ function mayBeOwnDoing({ status }: ApiResponse): boolean {
 }
 
 /** Returns the response, or an error response that tells whether the request may have had an effect. */
-export function answerOf(outcome: AskOutcome<ApiResponse>): ApiResponse {
+export function replyOf(outcome: AskOutcome<ApiResponse>): ApiResponse {
   if (outcome.type === 'reply') return outcome.reply;
   const { code, definite } = outcome.failure;
   return responseOf(

@@ -2,7 +2,7 @@
 import { type Flow, sleep } from '../../runtime/actor/flow.ts';
 import type { GroupVersionResource } from '../api/group-version.ts';
 import type { EventWrite } from '../kinds/event/event-recorder.ts';
-import type { ApiAnswer, ApiServerClient } from './api-client.ts';
+import type { ApiOutcome, ApiServerClient } from './api-client.ts';
 
 const events: GroupVersionResource = { group: '', version: 'v1', resource: 'events' };
 const attemptTimeoutMs = 5_000;
@@ -17,14 +17,14 @@ export function* recordEvents(api: ApiServerClient, next: () => EventWrite | und
     const write = next();
     if (write === undefined) return;
     for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
-      const answer = yield* record(api, write);
-      if (answer.type !== 'unanswered') break;
+      const response = yield* record(api, write);
+      if (response.type !== 'unanswered') break;
       yield* sleep(retryMs);
     }
   }
 }
 
-function* record(api: ApiServerClient, write: EventWrite): Flow<ApiAnswer> {
+function* record(api: ApiServerClient, write: EventWrite): Flow<ApiOutcome> {
   const place = { resource: events, namespace: write.namespace };
   if (write.type === 'create')
     return yield* api.call({ verb: 'create', body: write.event, ...place }, attemptTimeoutMs);

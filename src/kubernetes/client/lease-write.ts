@@ -3,7 +3,7 @@ import type { Flow } from '../../runtime/actor/flow.ts';
 import type { GroupVersionResource } from '../api/group-version.ts';
 import type { Lease } from '../kinds/lease/strategy.ts';
 import type { Fence } from '../protocol/apiserver.ts';
-import type { ApiAnswer, ApiServerClient } from './api-client.ts';
+import type { ApiOutcome, ApiServerClient } from './api-client.ts';
 
 export const leases: GroupVersionResource = { group: 'coordination.k8s.io', version: 'v1', resource: 'leases' };
 
@@ -13,7 +13,7 @@ export function* writeLease(
   lease: Lease,
   timeoutMs: number,
   fence: Fence | null = null,
-): Flow<ApiAnswer> {
+): Flow<ApiOutcome> {
   const { name = '', namespace = '' } = lease.metadata;
   const place = { resource: leases, namespace, name, fence };
   const patched = yield* api.call({ verb: 'patch', patch: 'merge', body: lease, ...place }, timeoutMs);

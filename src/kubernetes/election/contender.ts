@@ -48,7 +48,7 @@ import { type Granted, LeaseHolder } from './lease-holder.ts';
 import { renewUntilLost$ } from './lease-renewal.ts';
 import { deadLeaseRetryMs, electionAskTimeoutMs, electionRetryMs, hedgedAskTimeoutMs, queueLookMs } from './limits.ts';
 import { leaseEnded, type RenewalContext } from './renewal.ts';
-import type { StoreAnswer } from './store-requests.ts';
+import type { StoreResponse } from './store-requests.ts';
 
 /** An actor has all of this. A program builds it from its connection to the cluster. */
 export type ContenderContext = RenewalContext & Pick<StreamContext, 'stream$'>;
@@ -134,12 +134,12 @@ export class Contender {
   /** Enters the contest again and again, and emits how the wait has ended. */
   #wait$(lease: LeaseId): Observable<Exclude<Standing, { type: 'waiting' }> | Extract<HoldEvent, { type: 'lost' }>> {
     return this.#request$({ type: 'transaction', transaction: this.#contest.enter(lease) }).pipe(
-      mergeMap((answer) => {
-        if (answer.type !== 'transaction') return of({ type: 'lost', reason: leaseEnded } as const);
-        const standing = this.#contest.read(lease, answer);
+      mergeMap((reply) => {
+        if (reply.type !== 'transaction') return of({ type: 'lost', reason: leaseEnded } as const);
+        const standing = this.#contest.read(lease, reply);
         if (standing.type !== 'waiting') return of(standing);
         this.#holder.shorten();
-        return this.#deletion$(standing.key, answer.revision);
+        return this.#deletion$(standing.key, reply.revision);
       }),
       repeat(),
       take(1),
@@ -164,7 +164,7 @@ export class Contender {
   }
 
   /** Emits the reply to an idempotent request, or the failure that says that its lease has ended. */
-  #request$(request: StoreRequest): Observable<StoreAnswer> {
+  #request$(request: StoreRequest): Observable<StoreResponse> {
     return this.#hedged$(() => conclusive(this.#holder.send(request, hedgedAskTimeoutMs)));
   }
 
@@ -200,7 +200,7 @@ export class Contender {
 }
 
 /** Returns null for a failure that a retry can overcome. */
-function* conclusive(sending: Flow<StoreAnswer>): Flow<StoreAnswer | null> {
-  const answer = yield* sending;
-  return answer.type === 'failed' && answer.code !== 'leaseNotFound' ? null : answer;
+function* conclusive(sending: Flow<StoreResponse>): Flow<StoreResponse | null> {
+  const reply = yield* sending;
+  return reply.type === 'failed' && reply.code !== 'leaseNotFound' ? null : reply;
 }

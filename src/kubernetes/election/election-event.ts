@@ -2,7 +2,7 @@
 
 import type { StreamContext } from '../../runtime/actor/actor.ts';
 import { type Flow, sleep } from '../../runtime/actor/flow.ts';
-import type { ApiAnswer, ApiServerClient, RequestSubject } from '../client/api-client.ts';
+import type { ApiOutcome, ApiServerClient, RequestSubject } from '../client/api-client.ts';
 import { leases } from '../client/lease-write.ts';
 import { EventRecorder } from '../kinds/event/event-recorder.ts';
 
@@ -19,7 +19,7 @@ export function* recordElection(
   { now, random }: Pick<StreamContext, 'now' | 'random'>,
 ): Flow<void> {
   const { wallMs } = now();
-  const lease = yield* insist(api, { verb: 'get', resource: leases, namespace, name: leaseName });
+  const lease = yield* createWithRetries(api, { verb: 'get', resource: leases, namespace, name: leaseName });
   if (lease?.type !== 'done') return;
   const write = new EventRecorder({ component: leaseName, host: '' }, random).record(
     {
@@ -31,14 +31,15 @@ export function* recordElection(
     },
     wallMs,
   );
-  if (write?.type === 'create') yield* insist(api, { verb: 'create', resource: events, namespace, body: write.event });
+  if (write?.type === 'create')
+    yield* createWithRetries(api, { verb: 'create', resource: events, namespace, body: write.event });
 }
 
 /** The first leader may not have created its Lease yet. A conflict means that an earlier attempt has succeeded. */
-function* insist(api: ApiServerClient, subject: RequestSubject): Flow<ApiAnswer | null> {
+function* createWithRetries(api: ApiServerClient, subject: RequestSubject): Flow<ApiOutcome | null> {
   for (const pauseMs of pausesMs) {
-    const answer = yield* api.call(subject, timeoutMs);
-    if (answer.type === 'done' || (answer.type === 'refused' && answer.status.code === 409)) return answer;
+    const reply = yield* api.call(subject, timeoutMs);
+    if (reply.type === 'done' || (reply.type === 'refused' && reply.status.code === 409)) return reply;
     yield* sleep(pauseMs);
   }
   return null;

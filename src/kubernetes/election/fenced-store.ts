@@ -11,7 +11,7 @@ import type { Revision } from '../../store/mvcc/key-value.ts';
 import { type OperationResult, putOperation, type Transaction } from '../../store/mvcc/transaction.ts';
 import { type Fence, readWhileHeld, whileHeld } from '../../store/replica/recipes/election.ts';
 import { electionAskTimeoutMs, electionRetryMs, heldWriteTimeoutMsMax, heldWriteTriesMax } from './limits.ts';
-import type { StoreAnswer, StoreRequests } from './store-requests.ts';
+import type { StoreRequests, StoreResponse } from './store-requests.ts';
 
 /** A write that did not succeed. `lockLost`: the lock or the leadership is lost, and nothing was written. */
 class HeldWriteError extends Error {
@@ -73,21 +73,21 @@ export class FencedStore {
   *#transact(inner: Partial<Transaction>, isRepeatable: boolean): Flow<HeldResult> {
     const transaction = whileHeld(this.#fence, inner);
     for (let tries = 1; ; tries += 1) {
-      const answer = yield* this.#store.send(
+      const reply = yield* this.#store.send(
         { type: 'transaction', transaction },
         heldWriteTimeoutMs(tries, isRepeatable),
       );
-      if (answer.type !== 'failed') return this.#resultOf(answer);
-      const { code, definite } = answer;
+      if (reply.type !== 'failed') return this.#resultOf(reply);
+      const { code, definite } = reply;
       if ((!definite && !isRepeatable) || tries === heldWriteTriesMax)
         throw new HeldWriteError(code, definite, `the store did not answer: ${code}`);
       yield* sleep(electionRetryMs);
     }
   }
 
-  #resultOf(answer: StoreAnswer): HeldResult {
-    const result = answer.type === 'transaction' ? readWhileHeld(answer) : null;
-    if (answer.type === 'transaction' && result !== null) return { revision: answer.revision, ...result };
+  #resultOf(reply: StoreResponse): HeldResult {
+    const result = reply.type === 'transaction' ? readWhileHeld(reply) : null;
+    if (reply.type === 'transaction' && result !== null) return { revision: reply.revision, ...result };
     throw new HeldWriteError('lockLost', true, `${this.#fence.key} is not held any more: nothing was written`);
   }
 }

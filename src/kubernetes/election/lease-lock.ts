@@ -7,7 +7,7 @@ import { timestampMicros } from '../../base/time.ts';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
 import { type Flow, sleep } from '../../runtime/actor/flow.ts';
 import { equalJson } from '../api/json/json.ts';
-import type { ApiAnswer, ApiServerClient } from '../client/api-client.ts';
+import type { ApiOutcome, ApiServerClient } from '../client/api-client.ts';
 import { leases } from '../client/lease-write.ts';
 import type { Lease } from '../kinds/lease/strategy.ts';
 
@@ -90,8 +90,8 @@ export class LeaseLock {
   /** Returns whether the present version is known now. */
   *#read(endMs?: number): Flow<boolean> {
     const { client, name } = this.#options;
-    const answer = yield* client.call({ verb: 'get', resource: leases, namespace, name }, this.#timeoutMs(endMs));
-    if (answer.type !== 'refused' || answer.status.code !== 404) return this.#observe(answer);
+    const reply = yield* client.call({ verb: 'get', resource: leases, namespace, name }, this.#timeoutMs(endMs));
+    if (reply.type !== 'refused' || reply.status.code !== 404) return this.#observe(reply);
     this.#lease = null;
     return true;
   }
@@ -104,9 +104,9 @@ export class LeaseLock {
     return this.#observe(yield* client.call({ ...how, resource: leases, namespace, body }, this.#timeoutMs(endMs)));
   }
 
-  #observe(answer: ApiAnswer): boolean {
-    if (answer.type !== 'done') return false;
-    const lease = answer.object as Lease;
+  #observe(reply: ApiOutcome): boolean {
+    if (reply.type !== 'done') return false;
+    const lease = reply.object as Lease;
     if (!equalJson(lease.spec, this.#lease?.spec)) this.#observedAtMs = this.#nowMs();
     this.#lease = lease;
     return true;

@@ -53,10 +53,10 @@ function* readTransitions(
   api: ApiServerClient,
   timeoutMs: number,
 ): Flow<number | null> {
-  const answer = yield* api.call({ verb: 'get', resource: leases, namespace, name }, timeoutMs);
-  if (answer.type === 'refused' && answer.status.code === 404) return 0;
-  if (answer.type !== 'done') return null;
-  const { spec } = answer.object as Lease;
+  const reply = yield* api.call({ verb: 'get', resource: leases, namespace, name }, timeoutMs);
+  if (reply.type === 'refused' && reply.status.code === 404) return 0;
+  if (reply.type !== 'done') return null;
+  const { spec } = reply.object as Lease;
   return (spec?.leaseTransitions ?? 0) + (spec?.holderIdentity === holder ? 0 : 1);
 }
 

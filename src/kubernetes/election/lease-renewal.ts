@@ -31,14 +31,14 @@ export function renewUntilLost$(
   return defer(() => {
     const lease$ = new BehaviorSubject(granted);
     const change$ = new Subject<'lengthen' | 'shorten'>();
-    let quickAnswers = 0;
+    let quickReplies = 0;
     const onKept = (tookMs: number): void => {
       onRenewed(tookMs);
       const { lifetimeMs } = lease$.value;
       const isSlow = tookMs > lifetimeMs / renewalsPerLease;
-      quickAnswers = isSlow ? 0 : quickAnswers + 1;
+      quickReplies = isSlow ? 0 : quickReplies + 1;
       if (isSlow && lifetimeMs < candidate.longestMs) change$.next('lengthen');
-      else if (quickAnswers >= calmRenewals && lifetimeMs > candidate.usualMs) change$.next('shorten');
+      else if (quickReplies >= calmRenewals && lifetimeMs > candidate.usualMs) change$.next('shorten');
     };
     const ended$ = lease$.pipe(
       switchMap((lease) => leaseEnd$(lease, candidate, context, { fence, onRenewed: onKept })),

@@ -7,7 +7,7 @@
 
 import { memberOf } from '../../runtime/actor/address.ts';
 import { askAll, type Flow } from '../../runtime/actor/flow.ts';
-import { question } from '../../runtime/actor/messages.ts';
+import { askRequest } from '../../runtime/actor/messages.ts';
 import type { StoreRef } from '../protocol/store.ts';
 import { electionAskTimeoutMs, linkProbes } from './limits.ts';
 
@@ -16,13 +16,13 @@ export function* areLinksLossy(self: string, replicas: readonly StoreRef[]): Flo
   const others = replicas.filter((replica) => memberOf(replica) !== memberOf(self));
   // With a single link, nobody can tell which end is to blame.
   if (others.length < 2) return false;
-  const probe = (replica: StoreRef) => question(replica, 'request', { type: 'status' }, electionAskTimeoutMs);
+  const probe = (replica: StoreRef) => askRequest(replica, 'request', { type: 'status' }, electionAskTimeoutMs);
   const outcomes = yield* askAll(others.flatMap((replica) => Array.from({ length: linkProbes }, () => probe(replica))));
   const links = others.map((_, index) => {
     const own = outcomes.slice(index * linkProbes, (index + 1) * linkProbes);
-    const lastAnswer = own.findLastIndex(({ type }) => type === 'reply');
+    const lastReply = own.findLastIndex(({ type }) => type === 'reply');
     const firstLoss = own.findIndex((each) => each.type === 'failed' && each.failure.code === 'deadlineExceeded');
-    return lastAnswer === -1 ? 'silent' : firstLoss !== -1 && firstLoss < lastAnswer ? 'lossy' : 'sound';
+    return lastReply === -1 ? 'silent' : firstLoss !== -1 && firstLoss < lastReply ? 'lossy' : 'sound';
   });
   return !links.includes('sound') && links.filter((link) => link === 'lossy').length >= 2;
 }

@@ -110,10 +110,10 @@ class Renewal {
     return this.#context
       .run$(() => this.#candidate.send(request, this.#safeMs))
       .pipe(
-        mergeMap((answer) => {
-          if (answer.type === 'failed' && answer.code === 'leaseNotFound') return of(leaseEnded);
+        mergeMap((reply) => {
+          if (reply.type === 'failed' && reply.code === 'leaseNotFound') return of(leaseEnded);
           if (this.#silent === replica) this.#silent = null;
-          if (answer.type === 'leaseKept') {
+          if (reply.type === 'leaseKept') {
             const safeUntilMs = sentMs + this.#safeMs;
             if (safeUntilMs > this.#safeUntilMs$.value) this.#safeUntilMs$.next(safeUntilMs);
             this.#onKept(this.#nowMs() - sentMs);

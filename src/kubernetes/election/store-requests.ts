@@ -5,7 +5,7 @@ import type { StoreReply, StoreRequest } from '../../store/replica/store-request
 import type { StoreRef } from '../protocol/store.ts';
 import { electionAskTimeoutMs, electionRetryMs } from './limits.ts';
 
-export type StoreAnswer =
+export type StoreResponse =
   | Exclude<StoreReply, { type: 'failed' }>
   /** `definite`: the request had no effect. */
   | { readonly type: 'failed'; readonly code: string; readonly definite: boolean };
@@ -26,7 +26,7 @@ export class StoreRequests {
     if (this.#misses >= this.replicas.members.length) yield* sleep(electionRetryMs);
   }
 
-  *send(request: StoreRequest, timeoutMs: number = electionAskTimeoutMs): Flow<StoreAnswer> {
+  *send(request: StoreRequest, timeoutMs: number = electionAskTimeoutMs): Flow<StoreResponse> {
     const replica = this.replicas.current;
     const outcome = yield* ask(replica, 'request', request, timeoutMs);
     const failure = outcome.type === 'failed' ? outcome.failure : failureIn(outcome.reply);

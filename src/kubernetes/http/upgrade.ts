@@ -61,9 +61,9 @@ export function chooseUpgrade(headers: Readonly<Record<string, string>>, subreso
   if (chosen === undefined) {
     throw badRequest(`unable to upgrade: none of the protocols is supported; supported: ${supported.join(', ')}`);
   }
-  const answer = { connection: 'Upgrade', upgrade: 'SPDY/3.1', 'x-stream-protocol-version': chosen };
+  const response = { connection: 'Upgrade', upgrade: 'SPDY/3.1', 'x-stream-protocol-version': chosen };
   const wire = isForward ? new SpdyForwardWire() : new SpdyCommandWire(versionOf(chosen), streamsOf(query));
-  return { handshake: { to: 'bytes', headers: answer }, wire };
+  return { handshake: { to: 'bytes', headers: response }, wire };
 }
 
 /**

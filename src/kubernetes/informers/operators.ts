@@ -16,7 +16,7 @@ import {
 } from 'rxjs';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
 import { AskFailedError, StreamEndedError } from '../../runtime/actor/failure.ts';
-import { question } from '../../runtime/actor/messages.ts';
+import { askRequest } from '../../runtime/actor/messages.ts';
 import type { BalancerRef } from '../protocol/balancer.ts';
 
 /**
@@ -91,5 +91,5 @@ const retryMs = 1_000;
 
 /** Emits once when the cluster's address is served. `balancer` is the path of the balancer. */
 export function whenServing$(balancer: BalancerRef, { ask$, scheduler }: StreamContext): Observable<unknown> {
-  return ask$(question(balancer, 'address', null, readyTimeoutMs)).pipe(retryAfter(retryMs, scheduler));
+  return ask$(askRequest(balancer, 'address', null, readyTimeoutMs)).pipe(retryAfter(retryMs, scheduler));
 }

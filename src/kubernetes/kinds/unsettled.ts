@@ -19,19 +19,19 @@ type Check<T extends KubeObject> = (object: T) => string | null;
 /** The checks by resource. Workloads come before their pods. */
 const checks = {
   deployments: ({ spec, status = {} }: Deployment) =>
-    countFault(spec.replicas ?? 1, {
+    countProblem(spec.replicas ?? 1, {
       there: status.replicas,
       updated: status.updatedReplicas,
       available: status.availableReplicas,
     }),
   statefulsets: ({ spec, status }: StatefulSet) =>
-    countFault(spec.replicas ?? 1, {
+    countProblem(spec.replicas ?? 1, {
       there: status?.replicas,
       updated: status?.updatedReplicas,
       ready: status?.readyReplicas,
     }),
   daemonsets: ({ status }: DaemonSet) =>
-    countFault(status?.desiredNumberScheduled ?? 0, {
+    countProblem(status?.desiredNumberScheduled ?? 0, {
       updated: status?.updatedNumberScheduled,
       ready: status?.numberReady,
     }),
@@ -40,7 +40,7 @@ const checks = {
     return isOver || spec.suspend === true ? null : 'has not ended';
   },
   replicasets: ({ spec, status }: ReplicaSet) =>
-    countFault(spec.replicas ?? 1, { there: status?.replicas, ready: status?.readyReplicas }),
+    countProblem(spec.replicas ?? 1, { there: status?.replicas, ready: status?.readyReplicas }),
   pods: ({ status }: Pod) => {
     const hasEnded = isTerminalPhase(status?.phase);
     return hasEnded || isConditionTrue(status?.conditions, 'Ready') ? null : 'is not ready';
@@ -64,14 +64,14 @@ export function allUnsettled(
   const check = checks[resource] as Check<KubeObject>;
   const found: string[] = [];
   for (const object of objects) {
-    const fault = isBeingDeleted(object) ? 'is being deleted' : (observationFault(object) ?? check(object));
-    if (fault !== null) found.push(`${resource}/${nameOf(object)} in ${namespaceOf(object)} ${fault}`);
+    const problem = isBeingDeleted(object) ? 'is being deleted' : (observationProblem(object) ?? check(object));
+    if (problem !== null) found.push(`${resource}/${nameOf(object)} in ${namespaceOf(object)} ${problem}`);
     if (found.length === countMax) break;
   }
   return found;
 }
 
-function observationFault(object: KubeObject): string | null {
+function observationProblem(object: KubeObject): string | null {
   const { observedGeneration } =
     (object as { readonly status?: { readonly observedGeneration?: number } }).status ?? {};
   // Objects without a controller have no observedGeneration.
@@ -79,8 +79,8 @@ function observationFault(object: KubeObject): string | null {
   return isNoticed ? null : 'has changed, and its controller has not looked yet';
 }
 
-function countFault(wanted: number, counts: Readonly<Record<string, number | undefined>>): string | null {
+function countProblem(wanted: number, counts: Readonly<Record<string, number | undefined>>): string | null {
   const isAsAsked = Object.values(counts).every((count = 0) => count === wanted);
-  const told = Object.entries(counts).map(([name, count = 0]) => `${count} ${name}`);
-  return isAsAsked ? null : `wants ${wanted} and has ${told.join(', ')}`;
+  const description = Object.entries(counts).map(([name, count = 0]) => `${count} ${name}`);
+  return isAsAsked ? null : `wants ${wanted} and has ${description.join(', ')}`;
 }

@@ -12,7 +12,7 @@ import type { WallMs } from '../../base/brand.ts';
 import type { ResolverSettings } from '../../node/names/resolver-file.ts';
 import { type ActorRef, actorAt, type Protocol } from '../../runtime/actor/protocol.ts';
 import type {
-  ContainerRights,
+  ContainerPrivileges,
   Mount,
   MountedImage,
   PodNamespaces,
@@ -25,7 +25,7 @@ import type {
 import type { RouteChanges } from '../../runtime/ports/routes.ts';
 
 export type {
-  ContainerRights,
+  ContainerPrivileges,
   Mount,
   MountedImage,
   PodNamespaces,
@@ -116,7 +116,7 @@ export interface ContainerConfig {
   /** Absent for 0. Only Linux containers use it. */
   readonly cpuRequestMillis?: number;
   /** Absent for the defaults. Only Linux containers use it. */
-  readonly rights?: ContainerRights;
+  readonly rights?: ContainerPrivileges;
   /**
    * The volumes of the pod that the container mounts. Each must exist before the container is created; see `setVolume`.
    * An image that is a volume must be on the node.

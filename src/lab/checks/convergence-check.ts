@@ -20,11 +20,17 @@ import { lastSegment, namesInText } from '../stress/core/names.ts';
 import { type Finding, type Stuck, unknownFinding } from '../stress/core/verdict.ts';
 import { WorkloadInvariant } from '../stress/core/workload-invariant.ts';
 import { ClusterState } from './core/cluster-state.ts';
-import { canJudgeObjects, convergenceClaims, type Debt, Debts, objectDebts } from './core/convergence.ts';
+import {
+  canJudgeObjects,
+  convergenceClaims,
+  type PendingWork,
+  PendingWorkTracker,
+  pendingObjectWork,
+} from './core/convergence.ts';
 import { type Core, findCore } from './core/core.ts';
-import { containerFaults } from './core/pod-rules.ts';
-import { keyOf, prefixOf, StoredObjects, versionsFault, versionsOf, viewOf } from './core/view.ts';
-import { explainDebt } from './explain-debt.ts';
+import { containerProblems } from './core/pod-rules.ts';
+import { keyOf, prefixOf, StoredObjects, versionsOf, versionsProblem, viewOf } from './core/view.ts';
+import { explainPendingWork } from './explain-pending-work.ts';
 import type { ModelCheck } from './model-check.ts';
 import { readAt } from './stored-state.ts';
 
@@ -35,7 +41,7 @@ export interface ConvergenceSources {
   /** Objects up to this revision existed before the run. */
   readonly startRevision: number;
   /** The time for a step of the cluster, in addition to its own timeouts. */
-  readonly patienceMs: number;
+  readonly maxWaitMs: number;
   readonly isOver: () => boolean;
 }
 
@@ -48,7 +54,7 @@ const coreWithinMs = 5_000;
 const suspiciousMs = 15_000;
 /** The number of debts of each claim about which the cluster is asked. */
 const explainedMax = 3;
-const answerWithinMs = 2_000;
+const replyWithinMs = 2_000;
 /** Only the leader can answer that this lease does not exist. */
 const absentLease = Number.MAX_SAFE_INTEGER as LeaseId;
 /** Watch caches are compared for these resources, and for those that have changed. */
@@ -60,7 +66,7 @@ export class ConvergenceCheck {
   readonly #objects: StoredObjects;
   readonly #servers = new Map<string, ApiClient>();
   /** The claims that a look has tested. */
-  readonly #tested = new Set<Debt['claim']>();
+  readonly #tested = new Set<PendingWork['claim']>();
 
   constructor(sources: ConvergenceSources) {
     this.#sources = sources;
@@ -72,8 +78,8 @@ export class ConvergenceCheck {
   async findings(duringFaults: boolean): Promise<readonly Finding[]> {
     const cluster = this.#cluster;
     const { timing } = cluster.inspection.options;
-    const patienceMs = this.#sources.patienceMs + timing.nodeGraceMs + 4 * timing.jobBackoffMs;
-    let debts = new Debts();
+    const maxWaitMs = this.#sources.maxWaitMs + timing.nodeGraceMs + 4 * timing.jobBackoffMs;
+    let pending = new PendingWorkTracker();
     let startMs = cluster.nowMs();
     let fewest = Number.POSITIVE_INFINITY;
     let former = '';
@@ -82,17 +88,17 @@ export class ConvergenceCheck {
       const hasCore = core.masters.length > 0;
       if (duringFaults ? core.isWhole || (!hasCore && cluster.nowMs() - firstMs > coreWithinMs) : !hasCore) return [];
       const shape = JSON.stringify([core.masters, [...core.nodes]]);
-      if (shape !== former) debts = new Debts();
-      const found = hasCore ? await this.#look(core, debts.isBusy, cluster.nowMs() - startMs > suspiciousMs) : [];
-      debts.take(found, cluster.nowMs());
-      if (hasCore && debts.areSettled) break;
+      if (shape !== former) pending = new PendingWorkTracker();
+      const found = hasCore ? await this.#look(core, pending.isBusy, cluster.nowMs() - startMs > suspiciousMs) : [];
+      pending.take(found, cluster.nowMs());
+      if (hasCore && pending.areSettled) break;
       // The cluster gets the whole time again after each change of its faults, and while it works off a backlog.
       if (shape !== former || found.length < fewest) [startMs, fewest, former] = [cluster.nowMs(), found.length, shape];
       const waitedMs = cluster.nowMs() - startMs;
-      if (waitedMs >= patienceMs) break;
+      if (waitedMs >= maxWaitMs) break;
       await cluster.sleep(Math.max(pauseMinMs, waitedMs * pauseShare));
     }
-    const lasting = this.#sources.isOver() ? [] : debts.since(cluster.nowMs() - patienceMs / 2);
+    const lasting = this.#sources.isOver() ? [] : pending.since(cluster.nowMs() - maxWaitMs / 2);
     const findings = await this.#judge(lasting, duringFaults);
     return findings.filter(({ outcome }) => !duringFaults || outcome === 'violated');
   }
@@ -106,39 +112,39 @@ export class ConvergenceCheck {
     if (named === undefined) return null;
     const object = this.#objects.of(named);
     // The names of dependents begin with that of their owner.
-    const debts = await this.#look(coreOf(this.#cluster), false, false);
-    const own = debts.find(({ key = '' }) => `${lastSegment(key)}-`.startsWith(`${nameOf(object)}-`));
-    const stuck = await explainDebt(this.#cluster, own ?? { key: named.key, object, text: violation }, []);
+    const pending = await this.#look(coreOf(this.#cluster), false, false);
+    const own = pending.find(({ key = '' }) => `${lastSegment(key)}-`.startsWith(`${nameOf(object)}-`));
+    const stuck = await explainPendingWork(this.#cluster, own ?? { key: named.key, object, text: violation }, []);
     return own === undefined ? stuck : { ...stuck, notes: [`${own.text}.`, ...stuck.notes] };
   }
 
-  async #judge(lasting: readonly Debt[], duringFaults: boolean): Promise<readonly Finding[]> {
+  async #judge(lasting: readonly PendingWork[], duringFaults: boolean): Promise<readonly Finding[]> {
     const cluster = this.#cluster;
     const { etcd } = cluster.inspection.options;
     const atMs = cluster.nowMs();
-    const explained = new Map<Debt, { readonly stuck: Stuck }>();
+    const explained = new Map<PendingWork, { readonly stuck: Stuck }>();
     for (const own of groupBy(lasting, ({ claim }) => claim).values())
-      for (const debt of own.slice(0, explainedMax))
-        explained.set(debt, { stuck: await explainDebt(cluster, debt, lasting) });
+      for (const work of own.slice(0, explainedMax))
+        explained.set(work, { stuck: await explainPendingWork(cluster, work, lasting) });
     return Object.entries(convergenceClaims).flatMap(([name, text]) => {
       const claim = new WorkloadInvariant('cluster', text, () => atMs);
-      const own = lasting.filter((debt) => debt.claim === name);
+      const own = lasting.filter((work) => work.claim === name);
       if (etcd !== null && name === 'progress' && own[0]) return [unknownFinding('cluster', text, own[0].text)];
-      for (const debt of own)
-        claim.note(duringFaults ? `${debt.text}, while faults of a minority last` : debt.text, explained.get(debt));
-      return own.length > 0 || this.#tested.has(name as Debt['claim']) ? [claim.finding()] : [];
+      for (const work of own)
+        claim.note(duringFaults ? `${work.text}, while faults of a minority last` : work.text, explained.get(work));
+      return own.length > 0 || this.#tested.has(name as PendingWork['claim']) ? [claim.finding()] : [];
     });
   }
 
   /** Asks the members only when the objects are in order or will never be, because that takes many messages. */
-  async #look(core: Core, isBusy: boolean, isSuspicious: boolean): Promise<readonly Debt[]> {
+  async #look(core: Core, isBusy: boolean, isSuspicious: boolean): Promise<readonly PendingWork[]> {
     const { model, startRevision } = this.#sources;
     this.#tested.add('progress');
     const read = await attempt(async () => {
       const revision = model?.log.revision ?? (await this.#cluster.store.revision());
       return { revision: revision as Revision, keyValues: await this.#read(everyKey, revision) };
     });
-    if (read.type !== 'done') return [debt('progress', 'the store does not answer', read.error.message)];
+    if (read.type !== 'done') return [work('progress', 'the store does not answer', read.error.message)];
     const { revision, keyValues } = read.value;
     const stored = keyValues.filter(({ key }) => key.startsWith('/registry/'));
     const state = this.#stateOf(stored, core);
@@ -147,7 +153,7 @@ export class ConvergenceCheck {
       .map((each) => uidOf(this.#objects.of(each)));
     const isJudged = canJudgeObjects(state) && !(await this.#isFull());
     const keys = new Map(stored.map((each) => [this.#objects.of(each), each.key]));
-    const debts = (isJudged ? objectDebts(state, new Set(older)) : []).map((each) => ({
+    const pending = (isJudged ? pendingObjectWork(state, new Set(older)) : []).map((each) => ({
       key: each.object && keys.get(each.object),
       ...each,
     }));
@@ -156,14 +162,16 @@ export class ConvergenceCheck {
       this.#tested.add('workloads').add('deletions');
     const live = [...core.nodes.keys()].filter((node) => core.nodes.get(node) === 'live');
     const members = new Set([...core.masters, ...live]);
-    if (debts.length > 0 && !isBusy) return [...debts, ...(isSuspicious ? this.#informerDebts(members) : [])];
+    if (pending.length > 0 && !isBusy) return [...pending, ...(isSuspicious ? this.#pendingInformerWork(members) : [])];
     this.#tested.add('leases').add('caches');
     const found = await Promise.all([
-      ...this.#withPart(core, 'apiserver').map((master) => this.#masterDebts(master, stored)),
-      ...(isJudged && state.facts.components.has('kubelet') ? live : []).map((node) => this.#nodeDebts(node, state)),
-      this.#storeDebts(core, keyValues, revision),
+      ...this.#withPart(core, 'apiserver').map((master) => this.#pendingMasterWork(master, stored)),
+      ...(isJudged && state.facts.components.has('kubelet') ? live : []).map((node) =>
+        this.#pendingNodeWork(node, state),
+      ),
+      this.#pendingStoreWork(core, keyValues, revision),
     ]);
-    return [...debts, ...found.flat(), ...this.#informerDebts(members)];
+    return [...pending, ...found.flat(), ...this.#pendingInformerWork(members)];
   }
 
   /** A master may have left since the core was found. */
@@ -194,7 +202,7 @@ export class ConvergenceCheck {
   }
 
   /** The API server answers with the present state, which is that of the store. */
-  async #masterDebts(master: string, stored: readonly KeyValue[]): Promise<readonly Debt[]> {
+  async #pendingMasterWork(master: string, stored: readonly KeyValue[]): Promise<readonly PendingWork[]> {
     const api = this.#servers.get(master) ?? this.#cluster.apiOf(master);
     this.#servers.set(master, api);
     const changed = stored.filter(({ modRevision }) => modRevision > this.#sources.startRevision);
@@ -207,24 +215,24 @@ export class ConvergenceCheck {
         const read = await attempt(async () => {
           const list = await api.request(buildRequest('list', info, { namespace: '' }, { output: 'leanMetadata' }));
           const wanted = await this.#read(prefixRange(prefixOf(info)), Number(list.metadata.resourceVersion));
-          return versionsFault(versionsOf(prefixOf(info), list['items'] as readonly KubeObject[]), wanted);
+          return versionsProblem(versionsOf(prefixOf(info), list['items'] as readonly KubeObject[]), wanted);
         });
         if (read.type !== 'done')
-          return [debt('progress', `${master} does not list ${info.resource}`, read.error.message)];
-        return read.value === null ? [] : [debt('caches', `the cache of ${info.resource} at ${master}`, read.value)];
+          return [work('progress', `${master} does not list ${info.resource}`, read.error.message)];
+        return read.value === null ? [] : [work('caches', `the cache of ${info.resource} at ${master}`, read.value)];
       });
     return (await Promise.all(compared)).flat();
   }
 
-  async #nodeDebts(node: string, state: ClusterState): Promise<readonly Debt[]> {
+  async #pendingNodeWork(node: string, state: ClusterState): Promise<readonly PendingWork[]> {
     const { actors, clock } = this.#cluster.inspection;
-    const outcome = await clock.drive(actors.ask(runtimeOf(node), { type: 'list', request: null }, answerWithinMs));
-    if (outcome.type !== 'reply') return [debt('pods', `the runtime of ${node} does not answer`, outcome.failure.code)];
+    const outcome = await clock.drive(actors.ask(runtimeOf(node), { type: 'list', request: null }, replyWithinMs));
+    if (outcome.type !== 'reply') return [work('pods', `the runtime of ${node} does not answer`, outcome.failure.code)];
     const changes = this.#sources.model?.log.between(0, Infinity, '/registry/pods/') ?? [];
     const deleted = changes.flatMap(({ type, previous }) =>
       type === 'delete' && previous ? [this.#objects.of(previous) as Pod] : [],
     );
-    const faults = containerFaults(node, outcome.reply.containers, state, deleted);
+    const faults = containerProblems(node, outcome.reply.containers, state, deleted);
     return Array.from(faults, ([id, text]) => {
       const object = state.withUid(id) ?? deleted.find((pod) => uidOf(pod) === id);
       return { claim: 'pods', id, text, object, key: object && keyOf('/registry/pods/', object), component: 'kubelet' };
@@ -232,12 +240,16 @@ export class ConvergenceCheck {
   }
 
   /** Each replica commits a write that changes nothing, passes on a renewal, and has the same keys and leases. */
-  async #storeDebts(core: Core, keyValues: readonly KeyValue[], revision: Revision): Promise<readonly Debt[]> {
+  async #pendingStoreWork(
+    core: Core,
+    keyValues: readonly KeyValue[],
+    revision: Revision,
+  ): Promise<readonly PendingWork[]> {
     const { store } = this.#cluster;
     const hasReplicas = this.#cluster.inspection.options.etcd === null;
     const digests = new Set<string>();
     const asked = this.#withPart(core, 'store').map(async (master) => {
-      const options = { replica: storePath(master), timeoutMs: answerWithinMs };
+      const options = { replica: storePath(master), timeoutMs: replyWithinMs };
       const read = await attempt(async () => {
         const nothing = { type: 'deleteRange', range: singleKey('\0no such key'), previous: false } as const;
         await store.transaction({ compares: [], success: [nothing], failure: [] }, options);
@@ -247,16 +259,16 @@ export class ConvergenceCheck {
         if (hasReplicas) digests.add((await store.request({ type: 'hash', revision }, 'hash', options)).digest);
         return new Set((await store.request({ type: 'leaseList' }, 'leases', options)).ids);
       });
-      if (read.type !== 'done') return [debt('progress', `${options.replica} does not serve`, read.error.message)];
+      if (read.type !== 'done') return [work('progress', `${options.replica} does not serve`, read.error.message)];
       const stray = keyValues.filter(({ lease }) => lease !== 0 && !read.value.has(lease));
-      return stray.map(({ key, lease }) => debt('leases', key, `its lease ${lease} is gone at ${master}`));
+      return stray.map(({ key, lease }) => work('leases', key, `its lease ${lease} is gone at ${master}`));
     });
-    const debts = (await Promise.all(asked)).flat();
-    return digests.size > 1 ? [...debts, debt('caches', 'the replicas differ', `at revision ${revision}`)] : debts;
+    const pending = (await Promise.all(asked)).flat();
+    return digests.size > 1 ? [...pending, work('caches', 'the replicas differ', `at revision ${revision}`)] : pending;
   }
 
   /** An informer has the objects of the store, and has told its subscriber of them. Only a simulation shows them. */
-  #informerDebts(members: ReadonlySet<string>): readonly Debt[] {
+  #pendingInformerWork(members: ReadonlySet<string>): readonly PendingWork[] {
     const { model } = this.#sources;
     if (model === null) return [];
     return model.informers().flatMap(({ path, informer, told }) => {
@@ -264,10 +276,10 @@ export class ConvergenceCheck {
       const view = isDue ? viewOf(model.log, model.objects, informer.selection) : null;
       if (view === null) return [];
       const stored = view.at(model.log.revision);
-      const faultOf = (objects: Iterable<KubeObject>): string | null =>
-        versionsFault(versionsOf(view.prefix, objects), stored);
-      const cached = faultOf(informer.indexer.values());
-      const known = faultOf(told.values());
+      const problemOf = (objects: Iterable<KubeObject>): string | null =>
+        versionsProblem(versionsOf(view.prefix, objects), stored);
+      const cached = problemOf(informer.indexer.values());
+      const known = problemOf(told.values());
       const text = `${cached === null ? 'the subscriber of ' : ''}an informer of ${path} ${cached ?? known}`;
       return known === null && cached === null
         ? []
@@ -301,7 +313,7 @@ function coreOf(cluster: Cluster): Core {
   });
 }
 
-function debt(claim: Debt['claim'], id: string, detail: string): Debt {
+function work(claim: PendingWork['claim'], id: string, detail: string): PendingWork {
   return { claim, id, key: keyIn(detail), text: `${id}: ${detail}` };
 }
 

@@ -30,7 +30,7 @@ import { DeletionAudit } from './core/deletion-audit.ts';
 import { RaftModel } from './core/raft-model.ts';
 import { ReplicaStates } from './core/replica-states.ts';
 import { StoreLedger } from './core/store-ledger.ts';
-import { compactionFault, ReplicaFollower, storeReplyFault, storeWatchJudge } from './core/store-model.ts';
+import { compactionProblem, ReplicaFollower, storeReplyProblem, storeWatchJudge } from './core/store-model.ts';
 import { StoredObjects } from './core/view.ts';
 
 /** An open question or watch. `judge` returns what is wrong with an answer or an item, or null. */
@@ -66,7 +66,7 @@ export class ModelCheck {
   readonly #replicas = new ReplicaFollower(this.log, (change) => {
     this.#note('the store', this.#ledger.committed(change, this.#universe.nowMs));
     const unwanted = this.deletions.committed(change);
-    if (unwanted !== null) this.#claims.deletions.note(unwanted, { names: storyNames(unwanted) });
+    if (unwanted !== null) this.#claims.deletions.note(unwanted, { names: traceNames(unwanted) });
     this.#changes$.next(change);
   });
   /** Once a clock has run too fast, leases can end early. */
@@ -171,10 +171,10 @@ export class ModelCheck {
       this.#note(from, exchange.judge(body as never, thread), `; its client is ${exchange.client}`);
   }
 
-  #note(culprit: string, fault: string | null, rest = ''): void {
-    if (fault === null) return;
-    this.#claims.agreement.note(`${culprit} ${fault}${rest}`, {
-      names: storyNames(fault),
+  #note(culprit: string, problem: string | null, rest = ''): void {
+    if (problem === null) return;
+    this.#claims.agreement.note(`${culprit} ${problem}${rest}`, {
+      names: traceNames(problem),
       message: this.#universe.messages.last,
     });
   }
@@ -185,14 +185,14 @@ export class ModelCheck {
     if (type === 'watch') return { judge: storeWatchJudge(log, (request as WatchRequest).options, isNew) };
     if (type !== 'request') return null;
     const settle = this.#ledger.asked(request as StoreRequest, this.#universe.nowMs);
-    const leaderFault = this.#confirmsReads && needsLeader(request as StoreRequest) ? this.#raft.asked() : null;
+    const leaderProblem = this.#confirmsReads && needsLeader(request as StoreRequest) ? this.#raft.asked() : null;
     const judge = (reply: StoreReply, thread: string): string | null => {
-      const fault = settle(reply) ?? storeReplyFault(log, request as StoreRequest, reply, known);
+      const problem = settle(reply) ?? storeReplyProblem(log, request as StoreRequest, reply, known);
       const [replica] = this.#exposed<Replica>(thread, server, 'replica');
-      if (fault !== null || replica === undefined) return fault;
+      if (problem !== null || replica === undefined) return problem;
       if (reply.type === 'failed')
-        return compactionFault(request as StoreRequest, reply, replica.keyspace.compactRevision);
-      return leaderFault?.(replica.status()) ?? null;
+        return compactionProblem(request as StoreRequest, reply, replica.keyspace.compactRevision);
+      return leaderProblem?.(replica.status()) ?? null;
     };
     return { judge, judgeLoss: () => settle(null) };
   }
@@ -204,7 +204,7 @@ export class ModelCheck {
     const settle = this.deletions.asked(asked);
     const judgeReply = (response: ApiResponse): string | null => {
       if (response.status < 300 || response.status === 404) settle?.();
-      return this.#api.replyFault(asked, response, known);
+      return this.#api.replyProblem(asked, response, known);
     };
     if (body.type === 'call') return { judge: judgeReply };
     if (asked.verb !== 'watch') return null;
@@ -214,7 +214,7 @@ export class ModelCheck {
       if (item.type === 'head') isRefused = item.status !== 200;
       if (item.type === 'head' || isRefused) return null;
       const faults = parseWatchEvents(item.bytes, this.#universe.memo).map(judgeEvent);
-      return faults.find((fault) => fault !== null) ?? null;
+      return faults.find((problem) => problem !== null) ?? null;
     };
     return { judge };
   }
@@ -225,8 +225,8 @@ function needsLeader(request: StoreRequest): boolean {
 }
 
 /** Stories name an object by its resource, namespace and name. */
-function storyNames(fault: string): readonly string[] {
-  return namesInText(fault.replace(/\/registry\/(apps\/|batch\/|policy\/|\w+\.[\w.]+\/)?/g, ''));
+function traceNames(problem: string): readonly string[] {
+  return namesInText(problem.replace(/\/registry\/(apps\/|batch\/|policy\/|\w+\.[\w.]+\/)?/g, ''));
 }
 
 function writesObjects({ type, request }: Body): boolean {

@@ -64,8 +64,8 @@ export function hadNoEffect({ type }: Attempt<unknown>): boolean {
 }
 
 /** Resolves with null if the object of a request does not exist. */
-export function unlessAbsent<T>(answer: Promise<T>): Promise<T | null> {
-  return answer.catch((error: unknown) => (isNotFound(error) ? null : Promise.reject(error)));
+export function unlessAbsent<T>(reply: Promise<T>): Promise<T | null> {
+  return reply.catch((error: unknown) => (isNotFound(error) ? null : Promise.reject(error)));
 }
 
 /** Makes several attempts at the same moment. Resolves with the results of those that succeed within a time. */

@@ -68,7 +68,7 @@ export async function measureRound(
     const ended = phase.then(() => cluster.nowMs() - faultAtMs);
     return withinTime<number | null>(clock, ended, limitMs, null);
   };
-  const create = (object: NewObject) => insist(cluster, survivors('apiserver'), over.signal, object);
+  const create = (object: NewObject) => createWithRetries(cluster, survivors('apiserver'), over.signal, object);
   const untilPod = (object: NewObject, needsNode: boolean): Promise<unknown> => {
     const isBound = new ReplaySubject<boolean>();
     watching.add(podChanges(cluster, survivors('store')[0] ?? '', object.metadata?.name ?? '').subscribe(isBound));
@@ -108,14 +108,14 @@ async function inject(cluster: Cluster, fault: FailoverFault, victim: string): P
 }
 
 /** Tries one of the masters after another until the object exists, or until the signal is aborted. */
-async function insist(
+async function createWithRetries(
   cluster: Cluster,
   masters: readonly string[],
   signal: AbortSignal,
   object: NewObject,
 ): Promise<void> {
   const { options, clock } = cluster.inspection;
-  const patienceMs = (options.timing.tickMs * options.timing.raft.electionTicks) / attemptsPerElection;
+  const maxWaitMs = (options.timing.tickMs * options.timing.raft.electionTicks) / attemptsPerElection;
   const created$ = new ReplaySubject<true>();
   const tryAt = async (master: string): Promise<false> => {
     const { type } = await attempt(() => createOnce(cluster.apiOf(master), object, limitMs));
@@ -126,7 +126,7 @@ async function insist(
   };
   for (let turn = 0; !signal.aborted; turn += 1) {
     const isCreated = Promise.race([firstValueFrom(created$), tryAt(masters[turn % masters.length] as string)]);
-    if (await withinTime<boolean>(clock, isCreated, patienceMs, false)) return;
+    if (await withinTime<boolean>(clock, isCreated, maxWaitMs, false)) return;
   }
 }
 

@@ -73,8 +73,8 @@ async function runRecorded({ trial, record, delays }: TrialTask): Promise<Record
     cluster.inspection.events$.subscribe((event) => {
       coverage?.happened(event);
       if (event.type === 'actorStarted' && isSpawned(event.path)) actors.add(event.path);
-      const told = describeEvent(event);
-      if (told !== null) log?.tell(cluster.nowMs(), told.about, told.text);
+      const description = describeEvent(event);
+      if (description !== null) log?.tell(cluster.nowMs(), description.about, description.text);
     });
   };
   const result = await runTrial(trial, {

@@ -7,7 +7,7 @@ import { writeFailure } from '../engine/failure-file.ts';
 import type { TrialRunner } from '../engine/recorded-trial.ts';
 import { type FailedTrial, reduceTrial } from '../engine/reduce.ts';
 import type { TrialResult } from '../engine/run-trial.ts';
-import { storyOf } from '../replay/core/trace.ts';
+import { traceOf } from '../replay/core/trace.ts';
 import type { FuzzFailure } from './core/report.ts';
 
 export interface FailurePlace extends Pick<Trial, 'inline'> {
@@ -76,10 +76,10 @@ export class Findings {
     const runner = this.#runner;
     const reduced = await reduceTrial(failed, (trial) => runner.run({ trial, record: 'coverage' }), this.#signal);
     const { source, stuck } = reduced.violation;
-    const isTold = (source ?? stuck) !== undefined && this.#signal?.aborted !== true;
-    const { log } = isTold ? await runner.run({ trial: reduced.trial, record: 'messages' }) : {};
+    const isReported = (source ?? stuck) !== undefined && this.#signal?.aborted !== true;
+    const { log } = isReported ? await runner.run({ trial: reduced.trial, record: 'messages' }) : {};
     if (log === undefined) return [reduced, []];
-    const { lines } = storyOf(log, reduced.violation);
+    const { lines } = traceOf(log, reduced.violation);
     return [reduced, stuck === undefined ? lines : [reduced.violation.text, ...lines]];
   }
 }

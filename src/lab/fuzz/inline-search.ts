@@ -5,7 +5,7 @@ import { Random } from '../../base/random.ts';
 import { violationsOf } from '../engine/core/violation.ts';
 import { readFailure } from '../engine/failure-file.ts';
 import { recordTrial, type TrialRunner } from '../engine/recorded-trial.ts';
-import { storyOf } from '../replay/core/trace.ts';
+import { traceOf } from '../replay/core/trace.ts';
 import { fuzzWith } from './fuzz.ts';
 import { searchAgain } from './search-again.ts';
 import { generatorOf, type LabTest } from './setups.ts';
@@ -61,6 +61,6 @@ async function trySaved(file: string, runner: TrialRunner): Promise<string | nul
   if (again?.failing === null) return again.result.outcome === 'ok' ? null : `${file}: ${again.result.text}`;
   const { verdict, log } = await runner.run({ trial: again?.failing ?? failure, record: 'messages' });
   const [violation] = violationsOf(verdict);
-  const story = violation && log ? storyOf(log, violation).text : 'A run failed, but not when it was repeated.';
-  return `${story}\nThe saved failure ${file} still fails.`;
+  const trace = violation && log ? traceOf(log, violation).text : 'A run failed, but not when it was repeated.';
+  return `${trace}\nThe saved failure ${file} still fails.`;
 }

@@ -69,7 +69,7 @@ const builtIn: readonly (TestOptions & Pick<Setup, 'share'>)[] = [
   { ...oneMaster, seconds: 1.5, workloads: paced(['conformance']) },
 ];
 
-const huntModule: ModuleForm = {
+const fuzzModule: ModuleForm = {
   needed: ['workloads', 'controller', 'setup'],
   example: '{ masters: 3, workloads: [buy] } or { controller, scenario, check }',
 };
@@ -96,7 +96,7 @@ export async function generatorFor(
 
 /** Rejects with ClusterOptionsError for an unusable module. */
 export function importTest(module: string): Promise<LabTest> {
-  return importOptions(module, huntModule);
+  return importOptions(module, fuzzModule);
 }
 
 /** Returns the generator for a test of the user. Each trial has the module and the options of `base`. */

@@ -25,7 +25,7 @@ import {
   type ProgramCrashOptions,
   type ProgramModuleOptions,
 } from './options.ts';
-import { exploreProgram } from './search/explore-operator.ts';
+import { exploreOperator } from './search/explore-operator.ts';
 
 /**
  * Resolves with the report. Rejects with ClusterOptionsError for invalid options of the cluster, and with RangeError
@@ -40,7 +40,7 @@ export async function exploreCrashes(
   options: CrashOptions | CrashModuleOptions | ProgramCrashOptions | ProgramModuleOptions,
 ): Promise<CrashReport | ProgramReport> {
   checkArguments({ options: [options, fields({ module: optional(pathOrUrl) })] });
-  return 'program' in options ? exploreProgram(options) : withCallSites(() => exploreController(options));
+  return 'program' in options ? exploreOperator(options) : withCallSites(() => exploreController(options));
 }
 
 type Points = readonly CrashPoint[];

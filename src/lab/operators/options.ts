@@ -160,7 +160,7 @@ const controllerChecks = exactFields({ controller: callback, scenario: callback,
   pairsMax: wholeNumber(1, 1_000_000),
 } satisfies Fields<Omit<CrashOptions, 'controller' | 'scenario' | 'check'>>);
 
-const programChecks = exactFields(
+const operatorChecks = exactFields(
   { program: listOf(text(), 'a list with a program and its arguments'), scenario: listOf(anything, 'a list of steps') },
   {
     ...sharedFields,
@@ -186,7 +186,7 @@ const programChecks = exactFields(
 
 const forms = {
   controller: { checks: controllerChecks, needed: ['controller'], example: '{ controller, scenario, check }' },
-  program: { checks: programChecks, needed: ['scenario', 'prepare', 'check'], example: '{ scenario, check }' },
+  program: { checks: operatorChecks, needed: ['scenario', 'prepare', 'check'], example: '{ scenario, check }' },
 };
 
 /** Adds the options of the module, if there is one, and checks all. Rejects with ClusterOptionsError. */

@@ -31,11 +31,11 @@ import { clusterAt } from './cluster-at.ts';
 import { changedTrial, placeOfChange, type RunChange } from './core/changed-trial.ts';
 import { type Comparison, comparisonOf } from './core/comparison.ts';
 import { type FoundMoment, findMoment } from './core/moment.ts';
-import { storyHtml } from './core/page.ts';
+import { traceHtml } from './core/page.ts';
 import { changesToTry, type Preventing, type Prevention, preventionOf } from './core/preventions.ts';
 import type { RunMessage } from './core/run-message.ts';
 import { Subject } from './core/subject.ts';
-import { type Story, storyAbout, storyOf, storyUntil } from './core/trace.ts';
+import { type Trace, traceAbout, traceOf, traceUntil } from './core/trace.ts';
 
 export interface PreventionOptions {
   /** The largest number of runs. Default: 40. */
@@ -132,8 +132,8 @@ export class Run implements Disposable {
   }
 
   /** Returns the messages that led to a violation, and the faults and elections between them. */
-  before(violation: RunViolation | null): Story {
-    if (violation !== null) return storyOf(this.#log, violation);
+  before(violation: RunViolation | null): Trace {
+    if (violation !== null) return traceOf(this.#log, violation);
     return { messages: [], events: [], remarks: [], lines: [], text: this.#withoutViolation() };
   }
 
@@ -141,18 +141,18 @@ export class Run implements Disposable {
    * Returns the messages that led to a moment; see `at`. They are about the key or object of the moment, or else about
    * those of the violation. Throws ClusterOptionsError if the run has no such moment.
    */
-  until(moment: string): Story {
+  until(moment: string): Trace {
     const found = this.#find(moment);
-    return storyUntil(this.#log, found, found.names.length > 0 ? found.names : (this.violation?.names ?? []));
+    return traceUntil(this.#log, found, found.names.length > 0 ? found.names : (this.violation?.names ?? []));
   }
 
   /**
    * Returns all messages about a key, an object or a value, and the faults and elections between them. With `until`,
    * only those up to this moment.
    */
-  about(name: string, until?: string): Story {
+  about(name: string, until?: string): Trace {
     checkArguments({ name: [name, text('a key, an object or a value')] });
-    return storyAbout(this.#log, name, until === undefined ? undefined : this.#find(until).number);
+    return traceAbout(this.#log, name, until === undefined ? undefined : this.#find(until).number);
   }
 
   /**
@@ -172,7 +172,7 @@ export class Run implements Disposable {
     const story = this.before(this.violation);
     const endMs = story.messages.at(-1)?.atMs;
     const picture = pictureOnPage(recording, endMs === undefined ? undefined : Math.max(0, endMs - recordedFromMs));
-    return htmlPage(title, `${picture}\n${storyHtml(this.#log, story)}`);
+    return htmlPage(title, `${picture}\n${traceHtml(this.#log, story)}`);
   }
 
   /**

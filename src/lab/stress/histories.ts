@@ -66,7 +66,7 @@ export class Histories {
   }
 
   /** Runs a call and records it. Rejects like the call. */
-  async record<Answer extends KeyAnswer>(client: string, call: KeyCall, run: () => Promise<Answer>): Promise<Answer> {
+  async record<Reply extends KeyAnswer>(client: string, call: KeyCall, run: () => Promise<Reply>): Promise<Reply> {
     const { startMs } = this.#options;
     const call_ns = Math.floor((this.#nowMs() - startMs) * nanosecondsPerMs);
     const outcome = await attempt(run);
@@ -125,14 +125,14 @@ export class Histories {
   }
 }
 
-function resultOf({ op }: KeyCall, answer: KeyAnswer): Pick<HistoryRecord, 'value' | 'ok'> {
-  if (op === 'get') return { value: valueOf(answer) };
-  if (typeof answer === 'boolean') return { ok: answer };
-  if (typeof answer === 'object' && answer !== null && 'succeeded' in answer) return { ok: answer.succeeded };
+function resultOf({ op }: KeyCall, reply: KeyAnswer): Pick<HistoryRecord, 'value' | 'ok'> {
+  if (op === 'get') return { value: valueOf(reply) };
+  if (typeof reply === 'boolean') return { ok: reply };
+  if (typeof reply === 'object' && reply !== null && 'succeeded' in reply) return { ok: reply.succeeded };
   return op === 'delete' ? {} : { ok: true };
 }
 
-function valueOf(answer: KeyAnswer): string | null {
-  if (answer === null || answer === undefined) return null;
-  return typeof answer === 'object' && 'modRevision' in answer ? textOf(answer) : String(answer);
+function valueOf(reply: KeyAnswer): string | null {
+  if (reply === null || reply === undefined) return null;
+  return typeof reply === 'object' && 'modRevision' in reply ? textOf(reply) : String(reply);
 }

@@ -40,16 +40,16 @@ export class HistoryInvariants {
   async judge(): Promise<void> {
     await this.#workload.catchUp();
     const nodes = this.#workload.cluster.nodes();
-    const faults = this.#workload.faults;
+    const problems = this.#workload.faults;
     const { nodeGraceMs, evictionSeconds } = this.#workload.cluster.inspection.options.timing;
     // With less time, a kubelet may not find a working API server before its pods are evicted.
     const isPatient = nodeGraceMs + evictionSeconds * 1_000 >= failoverMs;
     // On real threads, a change arrives some time after its commit.
-    const hasTrueTimes = this.#workload.isSimulated && faults?.every(({ fault }) => fault !== 'driftClock');
+    const hasTrueTimes = this.#workload.isSimulated && problems?.every(({ fault }) => fault !== 'driftClock');
     const spared = {
-      untouched: untouchedNodes(isPatient ? nodes : [], faults),
-      unbroken: unbrokenNodes(nodes, faults),
-      punctual: punctualNodes(nodes, faults),
+      untouched: untouchedNodes(isPatient ? nodes : [], problems),
+      unbroken: unbrokenNodes(nodes, problems),
+      punctual: punctualNodes(nodes, problems),
       timed: new Set(hasTrueTimes ? nodes : []),
     };
     for (const [invariant, { text, node, ifNodeIs }] of this.#suspected.values())

@@ -37,7 +37,7 @@ import { WorkloadInvariant } from './core/workload-invariant.ts';
 import { runFaults } from './faults.ts';
 import { type CheckedWorkload, checkOptions, type StressOptions } from './options.ts';
 import { SlowMasters } from './slow-masters.ts';
-import { patienceMs, Workload } from './workload.ts';
+import { maxWaitMs, Workload } from './workload.ts';
 
 const secondsDefault = 10;
 const progressMs = 500;
@@ -173,7 +173,7 @@ export class StressRun {
   /** Repeats the user's check of the final state until it passes. */
   async #check(): Promise<void> {
     const cluster = this.#cluster;
-    const { check, settleMs = patienceMs } = this.#options;
+    const { check, settleMs = maxWaitMs } = this.#options;
     if (check === undefined || this.#hasEnded) return;
     const invariant = new WorkloadInvariant('check', 'the final state is right', () => cluster.nowMs());
     const look = () => this.#inTime(attempt(async () => check(cluster)));
@@ -189,7 +189,7 @@ export class StressRun {
       cluster: this.#cluster,
       model: this.#model?.failure === null ? this.#model : null,
       startRevision: this.#startRevision,
-      patienceMs: patienceMs + this.#durationMs,
+      maxWaitMs: maxWaitMs + this.#durationMs,
       isOver: () => this.#hasEnded,
     });
   }
@@ -346,7 +346,7 @@ export class StressRun {
 
   /** Resolves with null if the promise takes too long. */
   #inTime<T>(promise: Promise<T>): Promise<T | null> {
-    return withinTime<T | null>(this.#cluster.inspection.clock, promise, patienceMs, null);
+    return withinTime<T | null>(this.#cluster.inspection.clock, promise, maxWaitMs, null);
   }
 }
 

@@ -22,7 +22,7 @@ import { WorkloadInvariant } from './core/workload-invariant.ts';
 import { Histories, type HistoryOptions } from './histories.ts';
 
 /** How long the final reads and the final state may take. A minute is enough for nodes that are restarted. */
-export const patienceMs = 60_000;
+export const maxWaitMs = 60_000;
 /** The object is gone or has changed, its version is too old, a budget forbids it, or nobody can serve. */
 const expectedCodes: ReadonlySet<number> = new Set([404, 409, 410, 429, 503]);
 
@@ -118,29 +118,29 @@ export abstract class Workload {
   }
 
   /** Makes a claim about the final state, which may take some time to hold. It is undecided without an answer. */
-  async eventually(claim: string, faultOf: () => Promise<string | null>, withinMs = patienceMs): Promise<void> {
+  async eventually(claim: string, problemOf: () => Promise<string | null>, withinMs = maxWaitMs): Promise<void> {
     const invariant = this.invariant(claim);
     const look = async (): Promise<string | null> => {
-      const found = await this.read(faultOf);
+      const found = await this.read(problemOf);
       if (found === null) invariant.doubt = 'the cluster does not answer';
       return found?.value ?? null;
     };
-    const fault = await this.settle(look, withinMs);
-    const hasWaited = fault !== null && withinMs > 0 && !this.subscriptions.closed;
-    const stuck = hasWaited ? await this.#context.explain(fault) : null;
-    if (stuck === null) invariant.conclude(fault);
-    else invariant.note(fault, { stuck });
+    const problem = await this.settle(look, withinMs);
+    const hasWaited = problem !== null && withinMs > 0 && !this.subscriptions.closed;
+    const stuck = hasWaited ? await this.#context.explain(problem) : null;
+    if (stuck === null) invariant.conclude(problem);
+    else invariant.note(problem, { stuck });
   }
 
   /** Waits until there is no fault, by default for up to a minute. Resolves with the last fault, or null. */
-  settle(faultOf: () => Promise<string | null> | string | null, withinMs = patienceMs): Promise<string | null> {
-    return poll(this.cluster, faultOf, (fault) => fault === null || this.subscriptions.closed, withinMs);
+  settle(problemOf: () => Promise<string | null> | string | null, withinMs = maxWaitMs): Promise<string | null> {
+    return poll(this.cluster, problemOf, (problem) => problem === null || this.subscriptions.closed, withinMs);
   }
 
   /** Reads the final state, with repeated attempts for a minute. Null if the cluster did not answer. */
   async read<T>(run: () => Promise<T>): Promise<{ readonly value: T } | null> {
     const isOver = ({ type }: Attempt<T>): boolean => type === 'done' || type === 'failed' || this.subscriptions.closed;
-    const outcome = await poll(this.cluster, () => attempt(run), isOver, patienceMs);
+    const outcome = await poll(this.cluster, () => attempt(run), isOver, maxWaitMs);
     if (outcome.type === 'failed') throw outcome.error;
     return outcome.type === 'done' ? outcome : null;
   }

@@ -6,7 +6,7 @@ import { isDigest } from './digest.ts';
 import { parseObject } from './manifest.ts';
 import { isMediaType } from './media-types.ts';
 import { isTag } from './reference.ts';
-import { type RegistryReply, refusal } from './registry-answer.ts';
+import { type RegistryReply, refusal } from './registry-response.ts';
 import type { Repository } from './repository.ts';
 
 export interface PushedManifest {

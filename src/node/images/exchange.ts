@@ -29,7 +29,7 @@ export interface NoResponse {
   readonly message: string;
 }
 
-export type RegistryAnswer = RegistryResponse | NoResponse;
+export type RegistryReply = RegistryResponse | NoResponse;
 
 /** The credentials for a registry, and the last authorization that it has accepted. It changes with each challenge. */
 export interface RegistrySession {
@@ -62,10 +62,10 @@ export function* authorized<S extends Step, A extends { readonly type: string }>
   ask: (request: RegistryRequest) => S,
 ): Generator<S, A, A> {
   if (originOf(step.request.url) !== session.origin) return yield step;
-  let answer = yield withAuthorization(step, session.authorization);
-  if (!isRefusal(answer)) return answer;
+  let response = yield withAuthorization(step, session.authorization);
+  if (!isRefusal(response)) return response;
   const { url } = step.request;
-  const offers = parseChallenges(answer.headers['www-authenticate'] ?? '', session.scope);
+  const offers = parseChallenges(response.headers['www-authenticate'] ?? '', session.scope);
   const candidates = offers
     .filter((challenge) => challenge.type !== 'bearer' || !isDowngrade(url, challenge.url))
     .flatMap((challenge) => {
@@ -75,12 +75,12 @@ export function* authorized<S extends Step, A extends { readonly type: string }>
   for (const { challenge, credential } of candidates) {
     const authorization: string | null = yield* authorizationOf<S, A>(challenge, credential, ask);
     if (authorization === null) continue;
-    answer = yield withAuthorization(step, authorization);
-    if (isRefusal(answer)) continue;
+    response = yield withAuthorization(step, authorization);
+    if (isRefusal(response)) continue;
     session.authorization = authorization;
-    return answer;
+    return response;
   }
-  return answer;
+  return response;
 }
 
 function withAuthorization<S extends Step>(step: S, authorization: string | null): S {
@@ -89,12 +89,12 @@ function withAuthorization<S extends Step>(step: S, authorization: string | null
   return { ...step, request: { ...request, headers: { ...request.headers, authorization } } };
 }
 
-function isResponse(answer: { readonly type: string }): answer is RegistryResponse {
-  return answer.type === 'response';
+function isResponse(response: { readonly type: string }): response is RegistryResponse {
+  return response.type === 'response';
 }
 
-function isRefusal(answer: { readonly type: string }): answer is RegistryResponse {
-  return isResponse(answer) && (answer.status === 401 || answer.status === 403);
+function isRefusal(response: { readonly type: string }): response is RegistryResponse {
+  return isResponse(response) && (response.status === 401 || response.status === 403);
 }
 
 /**
@@ -116,15 +116,15 @@ function* authorizationOf<S extends Step, A extends { readonly type: string }>(
 ): Generator<S, string | null, A> {
   if (challenge.type === 'basic') return credential === null ? null : basicHeader(credential);
   const headers: Record<string, string> = credential === null ? {} : { authorization: basicHeader(credential) };
-  const answer = yield ask({ method: 'GET', url: challenge.url, headers });
-  if (!isResponse(answer) || answer.status !== 200) return null;
-  const { token, access_token: accessToken } = parseObject(answer.body) ?? {};
+  const response = yield ask({ method: 'GET', url: challenge.url, headers });
+  if (!isResponse(response) || response.status !== 200) return null;
+  const { token, access_token: accessToken } = parseObject(response.body) ?? {};
   const found = typeof token === 'string' && token !== '' ? token : accessToken;
   return typeof found === 'string' && found !== '' ? `Bearer ${found}` : null;
 }
 
 /** Describes the response of a registry for users, with its own error message if there is one. */
-export function answerText(registry: string, { status, body }: RegistryResponse): string {
+export function responseText(registry: string, { status, body }: RegistryResponse): string {
   const { errors } = parseObject(body) ?? {};
   const [first] = Array.isArray(errors) ? (errors as { code?: unknown; message?: unknown }[]) : [];
   const words = [first?.code, first?.message].filter((word) => typeof word === 'string' && word !== '').join(': ');

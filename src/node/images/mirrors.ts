@@ -1,6 +1,6 @@
 /** Mirrors: registries from which images are pulled before their own registry is asked. */
 import type { Credential } from './challenge.ts';
-import { type PullAnswer, type PullOutcome, type PullStep, pullImage } from './pull-flow.ts';
+import { type PullOutcome, type PullResponse, type PullStep, pullImage } from './pull-flow.ts';
 import { type ImageReference, imageIdOf, parseReference, registryHostOf } from './reference.ts';
 
 /** The mirror of each registry, as HOST[:PORT] and perhaps a path. */
@@ -49,7 +49,7 @@ export function* pullFromSources(
   own: ImageSource,
   mirrors: readonly ImageSource[],
   architecture: string | null,
-): Generator<PullStep, PullOutcome, PullAnswer> {
+): Generator<PullStep, PullOutcome, PullResponse> {
   const problems: string[] = [];
   for (const { reference, credentials } of mirrors) {
     const outcome = yield* pullImage(reference, credentials, architecture);

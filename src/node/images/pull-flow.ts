@@ -5,13 +5,13 @@
  */
 import type { Credential } from './challenge.ts';
 import {
-  answerText,
   authorized,
   type NoResponse,
-  type RegistryAnswer,
+  type RegistryReply,
   type RegistryRequest,
   type RegistryResponse,
   type RegistrySession,
+  responseText,
   sessionOf,
 } from './exchange.ts';
 import { indexDepthMax, indexEntriesMax, manifestBytesMax } from './limits.ts';
@@ -44,7 +44,7 @@ export type PullStep =
       readonly diffId: string;
     };
 
-export type PullAnswer = RegistryAnswer | { readonly type: 'stored' };
+export type PullResponse = RegistryReply | { readonly type: 'stored' };
 
 export interface PulledImage {
   readonly type: 'pulled';
@@ -59,7 +59,7 @@ export interface PulledImage {
 
 export type PullOutcome = PulledImage | NoResponse;
 
-type PullFlow<Result> = Generator<PullStep, Result, PullAnswer>;
+type PullFlow<Result> = Generator<PullStep, Result, PullResponse>;
 
 interface Pull {
   readonly reference: ImageReference;
@@ -111,19 +111,19 @@ type FoundManifest =
 function* findManifest(pull: Pull, name: string, depth: number): PullFlow<FoundManifest> {
   const { reference, base } = pull;
   const headers = { accept: manifestTypes.join(', ') };
-  const answer = yield* ask(pull, { method: 'GET', url: `${base}/manifests/${name}`, headers });
-  if (answer.type === 'failed') return answer;
-  if (answer.status !== 200) return failed(refusalText(reference, name, answer));
-  const expected = name.includes(':') ? name : (answer.headers['docker-content-digest'] ?? answer.digest);
-  if (expected !== answer.digest) {
-    return failed(`the manifest of ${name} is ${answer.digest}, which is not the digest ${expected}`);
+  const response = yield* ask(pull, { method: 'GET', url: `${base}/manifests/${name}`, headers });
+  if (response.type === 'failed') return response;
+  if (response.status !== 200) return failed(refusalText(reference, name, response));
+  const expected = name.includes(':') ? name : (response.headers['docker-content-digest'] ?? response.digest);
+  if (expected !== response.digest) {
+    return failed(`the manifest of ${name} is ${response.digest}, which is not the digest ${expected}`);
   }
-  const manifest = parseManifest(answer.body, answer.headers['content-type'] ?? '');
+  const manifest = parseManifest(response.body, response.headers['content-type'] ?? '');
   if (manifest.type === 'complaint') return complained(manifest);
-  if (manifest.type === 'image') return { type: 'found', manifest, digest: answer.digest };
+  if (manifest.type === 'image') return { type: 'found', manifest, digest: response.digest };
   if (depth >= indexDepthMax) return failed('the index leads to more and more indexes');
   const inner = yield* findInIndex(pull, manifest, depth + 1);
-  return inner.type === 'found' ? { ...inner, digest: answer.digest } : inner;
+  return inner.type === 'found' ? { ...inner, digest: response.digest } : inner;
 }
 
 function* findInIndex(pull: Pull, index: ImageIndex, depth: number): PullFlow<FoundManifest> {
@@ -143,11 +143,11 @@ function* findInIndex(pull: Pull, index: ImageIndex, depth: number): PullFlow<Fo
   return failed(`no image for linux/${architecture} in the index`);
 }
 
-function refusalText({ registry, repository }: ImageReference, name: string, answer: RegistryResponse): string {
-  const text = answerText(registry, answer);
-  if (answer.status === 404)
+function refusalText({ registry, repository }: ImageReference, name: string, response: RegistryResponse): string {
+  const text = responseText(registry, response);
+  if (response.status === 404)
     return `${registry}/${repository}${name.includes(':') ? '@' : ':'}${name}: not found: ${text}`;
-  return answer.status === 401 || answer.status === 403 ? `authorization failed: ${text}` : text;
+  return response.status === 401 || response.status === 403 ? `authorization failed: ${text}` : text;
 }
 
 function* fetchConfig(
@@ -155,17 +155,17 @@ function* fetchConfig(
   { config }: ImageManifest,
 ): PullFlow<{ readonly type: 'config'; readonly config: ImageConfig } | NoResponse> {
   if (config.sizeBytes > manifestBytesMax) return failed(`the configuration has more than ${manifestBytesMax} bytes`);
-  const answer = yield* askForConfig(pull, { config });
-  if (answer.type === 'failed') return answer;
-  if (answer.status !== 200) return failed(answerText(pull.reference.registry, answer));
-  if (answer.digest !== config.digest) {
-    return failed(`the configuration is ${answer.digest}, which is not the digest ${config.digest}`);
+  const response = yield* askForConfig(pull, { config });
+  if (response.type === 'failed') return response;
+  if (response.status !== 200) return failed(responseText(pull.reference.registry, response));
+  if (response.digest !== config.digest) {
+    return failed(`the configuration is ${response.digest}, which is not the digest ${config.digest}`);
   }
-  const parsed = parseConfig(answer.body);
+  const parsed = parseConfig(response.body);
   return 'type' in parsed ? complained(parsed) : { type: 'config', config: parsed };
 }
 
-function askForConfig(pull: Pull, { config }: Pick<ImageManifest, 'config'>): PullFlow<RegistryAnswer> {
+function askForConfig(pull: Pull, { config }: Pick<ImageManifest, 'config'>): PullFlow<RegistryReply> {
   return ask(pull, { method: 'GET', url: `${pull.base}/blobs/${config.digest}`, headers: {} });
 }
 
@@ -173,14 +173,14 @@ function askForConfig(pull: Pull, { config }: Pick<ImageManifest, 'config'>): Pu
 function* fetchLayer(pull: Pull, layer: LayerDescriptor, diffId: string): PullFlow<NoResponse | null> {
   const request: RegistryRequest = { method: 'GET', url: `${pull.base}/blobs/${layer.digest}`, headers: {} };
   const step: PullStep = { type: 'layer', request, layer, diffId };
-  const answer = yield* authorized<PullStep, PullAnswer>(pull.session, step, asStep);
-  if (answer.type === 'stored') return null;
-  return answer.type === 'failed' ? answer : failed(answerText(pull.reference.registry, answer));
+  const response = yield* authorized<PullStep, PullResponse>(pull.session, step, asStep);
+  if (response.type === 'stored') return null;
+  return response.type === 'failed' ? response : failed(responseText(pull.reference.registry, response));
 }
 
-function* ask({ session }: Pull, request: RegistryRequest): PullFlow<RegistryAnswer> {
-  const answer = yield* authorized<PullStep, PullAnswer>(session, asStep(request), asStep);
-  return answer.type === 'stored' ? failed('no answer') : answer;
+function* ask({ session }: Pull, request: RegistryRequest): PullFlow<RegistryReply> {
+  const response = yield* authorized<PullStep, PullResponse>(session, asStep(request), asStep);
+  return response.type === 'stored' ? failed('no answer') : response;
 }
 
 function asStep(request: RegistryRequest): PullStep {

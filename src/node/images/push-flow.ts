@@ -5,15 +5,15 @@
 import { utf8 } from '../../base/bytes.ts';
 import type { Credential } from './challenge.ts';
 import {
-  answerText,
   authorized,
   isDowngrade,
   locationOf,
   type NoResponse,
-  type RegistryAnswer,
+  type RegistryReply,
   type RegistryRequest,
   type RegistryResponse,
   type RegistrySession,
+  responseText,
   sessionOf,
 } from './exchange.ts';
 import type { ImageConfig } from './manifest.ts';
@@ -37,7 +37,7 @@ interface PushStep {
   readonly request: RegistryRequest;
 }
 
-type PushFlow<Result> = Generator<PushStep, Result, RegistryAnswer>;
+type PushFlow<Result> = Generator<PushStep, Result, RegistryReply>;
 
 export type PushOutcome = { readonly type: 'pushed'; readonly imageId: string } | NoResponse;
 
@@ -107,25 +107,25 @@ export function* pushImage(
   const { registry, repository } = reference;
   const base = `${registryUrl(registry)}${repository}`;
   const session = sessionOf(credentials, `repository:${repository}:pull,push`, base);
-  const refuse = (answer: RegistryAnswer): NoResponse =>
-    answer.type === 'failed' ? answer : { type: 'failed', message: answerText(registry, answer) };
+  const refuse = (response: RegistryReply): NoResponse =>
+    response.type === 'failed' ? response : { type: 'failed', message: responseText(registry, response) };
   for (const blob of [...image.layers, image.config]) {
-    const answer = yield* pushBlob(session, base, blob);
-    if (!isDone(answer)) return refuse(answer);
+    const response = yield* pushBlob(session, base, blob);
+    if (!isDone(response)) return refuse(response);
   }
-  const answer = yield* ask(session, {
+  const response = yield* ask(session, {
     method: 'PUT',
     url: `${base}/manifests/${manifestNameOf(reference)}`,
     headers: { 'content-type': manifestType },
     body: manifestBytes(image),
   });
-  if (!isDone(answer)) return refuse(answer);
-  const digest = answer.headers['docker-content-digest'] ?? reference.digest;
+  if (!isDone(response)) return refuse(response);
+  const digest = response.headers['docker-content-digest'] ?? reference.digest;
   if (digest === null) return { type: 'failed', message: `${registry} did not say what it stored` };
   return { type: 'pushed', imageId: imageIdOf(reference, digest) };
 }
 
-function* pushBlob(session: RegistrySession, base: string, { digest, bytes }: Blob): PushFlow<RegistryAnswer> {
+function* pushBlob(session: RegistrySession, base: string, { digest, bytes }: Blob): PushFlow<RegistryReply> {
   const known = yield* ask(session, { method: 'HEAD', url: `${base}/blobs/${digest}`, headers: {} });
   if (known.type === 'failed' || known.status === 200) return known;
   const start = `${base}/blobs/uploads/`;
@@ -141,10 +141,10 @@ function* pushBlob(session: RegistrySession, base: string, { digest, bytes }: Bl
   });
 }
 
-function ask(session: RegistrySession, request: RegistryRequest): PushFlow<RegistryAnswer> {
-  return authorized<PushStep, RegistryAnswer>(session, { request }, (other) => ({ request: other }));
+function ask(session: RegistrySession, request: RegistryRequest): PushFlow<RegistryReply> {
+  return authorized<PushStep, RegistryReply>(session, { request }, (other) => ({ request: other }));
 }
 
-function isDone(answer: RegistryAnswer): answer is RegistryResponse {
-  return answer.type === 'response' && answer.status >= 200 && answer.status < 300;
+function isDone(response: RegistryReply): response is RegistryResponse {
+  return response.type === 'response' && response.status >= 200 && response.status < 300;
 }

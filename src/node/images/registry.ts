@@ -21,7 +21,7 @@ import {
   uploadsMax,
 } from './limits.ts';
 import { isRepository } from './reference.ts';
-import { bare, json, type RegistryReply, refusal } from './registry-answer.ts';
+import { bare, json, type RegistryReply, refusal } from './registry-response.ts';
 import { documentNameOf, Repository, readRepository } from './repository.ts';
 import { parseTarget, type RegistryRoute } from './route.ts';
 import { chunkStart, type Upload, Uploads } from './uploads.ts';
@@ -131,13 +131,13 @@ export class Registry {
   #request(exchange: number, { method, target, headers }: BlobRequest): Commands {
     const { route, query } = parseTarget(target);
     const context: Exchange = { exchange, method, target, headers, query };
-    if (!isOwnName(headers['host'] ?? '')) return answer(context, { ...refusal('DENIED', foreignName), status: 421 });
+    if (!isOwnName(headers['host'] ?? '')) return respond(context, { ...refusal('DENIED', foreignName), status: 421 });
     if (!this.#isOpen(method, route) && !this.#isAuthorized(headers['authorization'] ?? '')) {
-      return answer(context, refusal('UNAUTHORIZED', '', { 'www-authenticate': 'Basic realm="threemaster"' }));
+      return respond(context, refusal('UNAUTHORIZED', '', { 'www-authenticate': 'Basic realm="threemaster"' }));
     }
-    if (route === null) return answer(context, { ...refusal('NAME_UNKNOWN'), status: 404 });
-    if ('repository' in route && !isRepository(route.repository)) return answer(context, refusal('NAME_INVALID'));
-    return this.#route(context, route) ?? answer(context, refusal('UNSUPPORTED'));
+    if (route === null) return respond(context, { ...refusal('NAME_UNKNOWN'), status: 404 });
+    if ('repository' in route && !isRepository(route.repository)) return respond(context, refusal('NAME_INVALID'));
+    return this.#route(context, route) ?? respond(context, refusal('UNSUPPORTED'));
   }
 
   /**
@@ -167,7 +167,7 @@ export class Registry {
     const isRead = method === 'GET' || method === 'HEAD';
     switch (route.type) {
       case 'base':
-        return isRead ? answer(context, json({})) : null;
+        return isRead ? respond(context, json({})) : null;
       case 'catalog':
         return isRead ? this.#page(context, 'repositories', {}, [...this.#repositories.keys()]) : null;
       case 'tags':
@@ -190,14 +190,14 @@ export class Registry {
 
   #tags(context: Exchange, name: string): Commands {
     const repository = this.#repositories.get(name);
-    if (repository === undefined) return answer(context, refusal('NAME_UNKNOWN'));
+    if (repository === undefined) return respond(context, refusal('NAME_UNKNOWN'));
     return this.#page(context, 'tags', { name }, [...repository.tags.keys()]);
   }
 
   #page(context: Exchange, field: string, rest: object, names: string[]): Commands {
     const { query } = context;
     const asked = Number(query.get('n') ?? pageNamesMax);
-    if (!Number.isSafeInteger(asked) || asked < 0) return answer(context, { ...refusal('UNSUPPORTED'), status: 400 });
+    if (!Number.isSafeInteger(asked) || asked < 0) return respond(context, { ...refusal('UNSUPPORTED'), status: 400 });
     const count = Math.min(asked, pageNamesMax);
     const last = query.get('last') ?? '';
     const left = names.sort().filter((name) => name > last);
@@ -208,7 +208,7 @@ export class Registry {
       left.length > count && end !== undefined
         ? { link: `<${path}?n=${count}&last=${encodeURIComponent(end)}>; rel="next"` }
         : undefined;
-    return answer(context, json({ ...rest, [field]: page }, more));
+    return respond(context, json({ ...rest, [field]: page }, more));
   }
 
   // --- Manifests -----------------------------------------------------------------------------------------------------
@@ -217,25 +217,29 @@ export class Registry {
     const repository = this.#repositories.get(name);
     const digest = repository?.find(reference) ?? null;
     const manifest = digest === null ? undefined : repository?.manifests.get(digest);
-    if (digest === null || manifest === undefined) return answer(context, refusal('MANIFEST_UNKNOWN', { reference }));
+    if (digest === null || manifest === undefined) return respond(context, refusal('MANIFEST_UNKNOWN', { reference }));
     return this.#send(context, digest, manifest.sizeBytes, manifest.mediaType);
   }
 
   #putManifest(context: Exchange, { repository: name, reference }: RouteOf<'manifest'>): Commands {
     return this.#takeBody(context, { type: 'takeBody', bytesMax: manifestBytesMax }, (event) => {
-      if (event.type !== 'body') return answer(context, refusal('SIZE_INVALID', `more than ${manifestBytesMax} bytes`));
+      if (event.type !== 'body')
+        return respond(context, refusal('SIZE_INVALID', `more than ${manifestBytesMax} bytes`));
       const { bytes, digest } = event;
       const repository = this.#repositories.get(name) ?? new Repository(name);
       const contentType = context.headers['content-type'] ?? '';
       const verdict = acceptManifest({ reference, contentType, bytes, digest }, repository);
-      if ('status' in verdict) return answer(context, verdict);
+      if ('status' in verdict) return respond(context, verdict);
       const { manifests, tags } = repository;
       const isNewTag = reference !== digest && !tags.has(reference);
       if ((manifests.size >= manifestsMax && !manifests.has(digest)) || (isNewTag && tags.size >= tagsMax)) {
-        return answer(context, refusal('DENIED', `the repository is full: ${manifestsMax} manifests, ${tagsMax} tags`));
+        return respond(
+          context,
+          refusal('DENIED', `the repository is full: ${manifestsMax} manifests, ${tagsMax} tags`),
+        );
       }
       return this.#storeContent(digest, { type: 'putBlob', hex: hexOf(digest), bytes }, (completion) => {
-        if (completion.type === 'failed') return answer(context, refusal('UNKNOWN', completion.message));
+        if (completion.type === 'failed') return respond(context, refusal('UNKNOWN', completion.message));
         // In the meantime, another request may have created the repository.
         const kept = this.#repositories.get(name) ?? repository;
         kept.manifests.set(digest, { mediaType: verdict.mediaType, sizeBytes: bytes.length });
@@ -249,7 +253,7 @@ export class Registry {
   #deleteManifest(context: Exchange, { repository: name, reference }: RouteOf<'manifest'>): Commands {
     const repository = this.#repositories.get(name);
     if (repository === undefined || !repository.remove(reference)) {
-      return answer(context, refusal('MANIFEST_UNKNOWN', { reference }));
+      return respond(context, refusal('MANIFEST_UNKNOWN', { reference }));
     }
     return [...this.#saveRepository(context, repository, reference, bare(202)), ...this.#deleteUnlisted(reference)];
   }
@@ -257,16 +261,16 @@ export class Registry {
   // --- Blobs ---------------------------------------------------------------------------------------------------------
 
   #readBlob(context: Exchange, { repository: name, digest }: RouteOf<'blob'>): Commands {
-    if (!isDigest(digest)) return answer(context, refusal('DIGEST_INVALID', `${digest} is no digest of SHA-256`));
+    if (!isDigest(digest)) return respond(context, refusal('DIGEST_INVALID', `${digest} is no digest of SHA-256`));
     const sizeBytes = this.#repositories.get(name)?.blobs.get(digest);
-    if (sizeBytes === undefined) return answer(context, refusal('BLOB_UNKNOWN', { digest }));
+    if (sizeBytes === undefined) return respond(context, refusal('BLOB_UNKNOWN', { digest }));
     return this.#send(context, digest, sizeBytes, 'application/octet-stream');
   }
 
   #deleteBlob(context: Exchange, { repository: name, digest }: RouteOf<'blob'>): Commands {
     const repository = this.#repositories.get(name);
     if (repository === undefined || !repository.blobs.delete(digest)) {
-      return answer(context, refusal('BLOB_UNKNOWN', { digest }));
+      return respond(context, refusal('BLOB_UNKNOWN', { digest }));
     }
     return [...this.#saveRepository(context, repository, digest, bare(202)), ...this.#deleteUnlisted(digest)];
   }
@@ -276,10 +280,10 @@ export class Registry {
     const headers = { ...apiHeader, 'content-type': mediaType, 'docker-content-digest': digest, etag: `"${digest}"` };
     const whole = { start: 0, length: sizeBytes };
     if (method === 'HEAD') {
-      return answer(context, bare(200, { ...headers, 'content-length': String(sizeBytes), 'accept-ranges': 'bytes' }));
+      return respond(context, bare(200, { ...headers, 'content-length': String(sizeBytes), 'accept-ranges': 'bytes' }));
     }
     const range = rangeOf(context.headers['range'], sizeBytes);
-    if (range === 'unsatisfiable') return answer(context, bare(416, { 'content-range': `bytes */${sizeBytes}` }));
+    if (range === 'unsatisfiable') return respond(context, bare(416, { 'content-range': `bytes */${sizeBytes}` }));
     const { start, length } = range ?? whole;
     const part: Record<string, string> =
       range === null ? {} : { 'content-range': `bytes ${start}-${start + length - 1}/${sizeBytes}` };
@@ -300,7 +304,7 @@ export class Registry {
 
   #openUpload(context: Exchange, name: string): Commands {
     if ((this.#repositories.get(name)?.blobs.size ?? 0) >= blobsMax) {
-      return answer(context, refusal('DENIED', `the repository is full: ${blobsMax} blobs`));
+      return respond(context, refusal('DENIED', `the repository is full: ${blobsMax} blobs`));
     }
     const { query } = context;
     const mount = query.get('mount');
@@ -309,11 +313,11 @@ export class Registry {
       if (sizeBytes !== undefined) return this.#addBlob(context, name, mount, sizeBytes);
     }
     const opened = this.#uploads.open(name);
-    if (opened === null) return answer(context, refusal('TOOMANYREQUESTS', `${uploadsMax} uploads are being written`));
+    if (opened === null) return respond(context, refusal('TOOMANYREQUESTS', `${uploadsMax} uploads are being written`));
     const { upload, dropped } = opened;
     const removed = dropped.map((each): BlobServerCommand => ({ type: 'removeUpload', upload: each }));
     const digest = query.get('digest');
-    if (digest === undefined || mount !== undefined) return [...removed, ...answer(context, progress(202, upload))];
+    if (digest === undefined || mount !== undefined) return [...removed, ...respond(context, progress(202, upload))];
     return [...removed, ...this.#append(context, upload, () => this.#seal(context, upload, digest))];
   }
 
@@ -321,21 +325,21 @@ export class Registry {
     const { method, query } = context;
     if (!['GET', 'PATCH', 'PUT', 'DELETE'].includes(method)) return null;
     const upload = this.#uploads.find(repository, id);
-    if (upload === undefined) return answer(context, refusal('BLOB_UPLOAD_UNKNOWN'));
-    if (method === 'GET') return answer(context, progress(204, upload));
-    if (upload.exchange !== null) return answer(context, outOfTurn(upload, 'another request writes to it'));
+    if (upload === undefined) return respond(context, refusal('BLOB_UPLOAD_UNKNOWN'));
+    if (method === 'GET') return respond(context, progress(204, upload));
+    if (upload.exchange !== null) return respond(context, outOfTurn(upload, 'another request writes to it'));
     if (method === 'DELETE') {
       this.#uploads.close(upload);
-      return [{ type: 'removeUpload', upload: upload.id }, ...answer(context, bare(204))];
+      return [{ type: 'removeUpload', upload: upload.id }, ...respond(context, bare(204))];
     }
     const start = chunkStart(context.headers['content-range'], context.headers['content-length']);
-    if (start === 'malformed') return answer(context, outOfTurn(upload, 'Content-Range is malformed'));
+    if (start === 'malformed') return respond(context, outOfTurn(upload, 'Content-Range is malformed'));
     if (start !== null && start !== upload.sizeBytes) {
-      return answer(context, outOfTurn(upload, `the next byte is ${upload.sizeBytes}`));
+      return respond(context, outOfTurn(upload, `the next byte is ${upload.sizeBytes}`));
     }
-    if (method === 'PATCH') return this.#append(context, upload, () => answer(context, progress(202, upload)));
+    if (method === 'PATCH') return this.#append(context, upload, () => respond(context, progress(202, upload)));
     const digest = query.get('digest') ?? '';
-    if (!isDigest(digest)) return answer(context, refusal('DIGEST_INVALID', `${digest} is no digest of SHA-256`));
+    if (!isDigest(digest)) return respond(context, refusal('DIGEST_INVALID', `${digest} is no digest of SHA-256`));
     return this.#append(context, upload, () => this.#seal(context, upload, digest));
   }
 
@@ -345,10 +349,10 @@ export class Registry {
     return this.#takeBody(context, { type: 'appendBody', upload: upload.id, bytesMax }, (event) => {
       upload.exchange = null;
       if (event.type === 'tooLarge') {
-        return answer(context, refusal('SIZE_INVALID', `a blob has at most ${layerBytesMax} bytes`));
+        return respond(context, refusal('SIZE_INVALID', `a blob has at most ${layerBytesMax} bytes`));
       }
       if (event.type !== 'appended') {
-        return answer(context, refusal('UNKNOWN', event.type === 'bodyFailed' ? event.message : ''));
+        return respond(context, refusal('UNKNOWN', event.type === 'bodyFailed' ? event.message : ''));
       }
       upload.sizeBytes = event.sizeBytes;
       return then();
@@ -359,12 +363,12 @@ export class Registry {
     this.#uploads.close(upload);
     if (!isDigest(digest)) {
       const removed: BlobServerCommand = { type: 'removeUpload', upload: upload.id };
-      return [removed, ...answer(context, refusal('DIGEST_INVALID', `${digest} is no digest of SHA-256`))];
+      return [removed, ...respond(context, refusal('DIGEST_INVALID', `${digest} is no digest of SHA-256`))];
     }
     return this.#storeContent(digest, { type: 'seal', upload: upload.id, digest }, (completion) => {
-      if (completion.type === 'failed') return answer(context, refusal('UNKNOWN', completion.message));
+      if (completion.type === 'failed') return respond(context, refusal('UNKNOWN', completion.message));
       if (completion.type === 'sealed' && !completion.isMatch) {
-        return answer(context, refusal('DIGEST_INVALID', { digest }));
+        return respond(context, refusal('DIGEST_INVALID', { digest }));
       }
       return this.#addBlob(context, upload.repository, digest, upload.sizeBytes);
     });
@@ -386,13 +390,13 @@ export class Registry {
    */
   #saveRepository(context: Exchange, repository: Repository, digest: string, reply: RegistryReply): Commands {
     if (!this.#repositories.has(repository.name) && this.#repositories.size >= repositoriesMax) {
-      const refused = answer(context, refusal('DENIED', `there are ${repositoriesMax} repositories already`));
+      const refused = respond(context, refusal('DENIED', `there are ${repositoriesMax} repositories already`));
       return [...refused, ...this.#deleteUnlisted(digest)];
     }
     this.#repositories.set(repository.name, repository);
     const name = documentNameOf(repository.name);
     return this.#complete({ type: 'putDocument', name, bytes: repository.document() }, (completion) =>
-      answer(context, completion.type === 'failed' ? refusal('UNKNOWN', completion.message) : reply),
+      respond(context, completion.type === 'failed' ? refusal('UNKNOWN', completion.message) : reply),
     );
   }
 
@@ -437,7 +441,7 @@ function isOwnName(host: string): boolean {
   return name === '' || name === 'localhost' || /^[\d.]+$/.test(name) || /^\[[0-9a-f:.]+\]$/.test(name);
 }
 
-function answer({ exchange }: Exchange, { status, headers, body }: RegistryReply): Commands {
+function respond({ exchange }: Exchange, { status, headers, body }: RegistryReply): Commands {
   return [{ type: 'respond', exchange, status, headers: { ...apiHeader, ...headers }, body }];
 }
 

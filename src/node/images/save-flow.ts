@@ -5,7 +5,7 @@
  */
 import { utf8 } from '../../base/bytes.ts';
 import { hexOf, isDigest } from './digest.ts';
-import { answerText, authorized, type NoResponse, type RegistryAnswer, type RegistryRequest } from './exchange.ts';
+import { authorized, type NoResponse, type RegistryReply, type RegistryRequest, responseText } from './exchange.ts';
 import { indexDepthMax } from './limits.ts';
 import { chooseManifest, type ImageManifest, linuxManifests, parseManifest, parseObject } from './manifest.ts';
 import { indexType, manifestTypes } from './media-types.ts';
@@ -26,9 +26,9 @@ export type SaveStep =
     }
   | { readonly type: 'file'; readonly path: string; readonly bytes: Uint8Array };
 
-export type SaveAnswer = RegistryAnswer | { readonly type: 'stored' };
+export type SaveResponse = RegistryReply | { readonly type: 'stored' };
 
-type SaveFlow<Result> = Generator<SaveStep, Result, SaveAnswer>;
+type SaveFlow<Result> = Generator<SaveStep, Result, SaveResponse>;
 
 export interface SavedImage {
   readonly type: 'saved';
@@ -87,20 +87,20 @@ export function* saveImage(
 function* saveManifest(save: Save, name: string, depth: number): SaveFlow<Saved | NoResponse> {
   const headers = { accept: manifestTypes.join(', ') };
   const { place, base, architecture } = save;
-  const answer = yield* ask(place, {
+  const response = yield* ask(place, {
     type: 'request',
     request: { method: 'GET', url: `${base}/manifests/${name}`, headers },
   });
-  if (answer.type === 'stored') return failed('no answer');
-  if (answer.type === 'failed') return answer;
-  if (answer.status === 404) {
+  if (response.type === 'stored') return failed('no answer');
+  if (response.type === 'failed') return response;
+  if (response.status === 404) {
     const image = base.slice(place.url.length) + (name.includes(':') ? '@' : ':') + name;
     return failed(`${place.registry} has no image ${image}: \`threemaster image list\` shows those of the cluster`);
   }
-  if (answer.status !== 200) return failed(answerText(place.registry, answer));
-  const { digest, body } = answer;
+  if (response.status !== 200) return failed(responseText(place.registry, response));
+  const { digest, body } = response;
   if (name.includes(':') && name !== digest) return failed(`the manifest of ${name} is ${digest}`);
-  const mediaType = answer.headers['content-type'] ?? '';
+  const mediaType = response.headers['content-type'] ?? '';
   const parsed = parseManifest(body, mediaType);
   let image = parsed.type === 'image' ? parsed : null;
   if (parsed.type === 'index') {
@@ -130,9 +130,9 @@ function* saveBlobs({ place, base, written }: Save, manifest: Uint8Array): SaveF
     }
     if (written.has(digest)) continue;
     const request: RegistryRequest = { method: 'GET', url: `${base}/blobs/${digest}`, headers: {} };
-    const answer = yield* ask(place, { type: 'blob', request, path: pathOf(digest), digest, sizeBytes });
-    if (answer.type === 'failed') return answer;
-    if (answer.type === 'response') return failed(answerText(place.registry, answer));
+    const response = yield* ask(place, { type: 'blob', request, path: pathOf(digest), digest, sizeBytes });
+    if (response.type === 'failed') return response;
+    if (response.type === 'response') return failed(responseText(place.registry, response));
     written.add(digest);
   }
   return null;
@@ -140,8 +140,8 @@ function* saveBlobs({ place, base, written }: Save, manifest: Uint8Array): SaveF
 
 type AskStep = Extract<SaveStep, { readonly request: RegistryRequest }>;
 
-function ask({ session }: RegistryPlace, step: AskStep): Generator<AskStep, SaveAnswer, SaveAnswer> {
-  return authorized<AskStep, SaveAnswer>(session, step, (request) => ({ type: 'request', request }));
+function ask({ session }: RegistryPlace, step: AskStep): Generator<AskStep, SaveResponse, SaveResponse> {
+  return authorized<AskStep, SaveResponse>(session, step, (request) => ({ type: 'request', request }));
 }
 
 function pathOf(digest: string): string {

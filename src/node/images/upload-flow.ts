@@ -5,15 +5,15 @@
  */
 import type { ArchivedManifest, ImageName } from './archived-images.ts';
 import {
-  answerText,
   authorized,
   isDowngrade,
   locationOf,
   type NoResponse,
-  type RegistryAnswer,
+  type RegistryReply,
   type RegistryRequest,
   type RegistryResponse,
   type RegistrySession,
+  responseText,
 } from './exchange.ts';
 import { parseObject } from './manifest.ts';
 import { manifestTypes } from './media-types.ts';
@@ -25,9 +25,9 @@ export type UploadStep =
   /** Asks for the next part of the blob. The answer is empty at the end. */
   | { readonly type: 'read' };
 
-export type UploadAnswer = RegistryAnswer | { readonly type: 'part'; readonly bytes: Uint8Array };
+export type UploadResponse = RegistryReply | { readonly type: 'part'; readonly bytes: Uint8Array };
 
-type Flow<Step, Result> = Generator<Step, Result, UploadAnswer>;
+type Flow<Step, Result> = Generator<Step, Result, UploadResponse>;
 
 /** A registry with the URL of its API, which ends in `/v2/`. */
 export interface RegistryPlace {
@@ -82,9 +82,9 @@ export function* uploadManifests(
   let stored = '';
   for (const { digest, mediaType, bytes } of manifests) {
     const url = `${place.url}${repository}/manifests/${digest ?? tag}`;
-    const answer = yield* ask(place, { method: 'PUT', url, headers: { 'content-type': mediaType }, body: bytes });
-    if (!isDone(answer)) return refused(place, answer);
-    stored = answer.headers['docker-content-digest'] ?? '';
+    const response = yield* ask(place, { method: 'PUT', url, headers: { 'content-type': mediaType }, body: bytes });
+    if (!isDone(response)) return refused(place, response);
+    stored = response.headers['docker-content-digest'] ?? '';
   }
   return { type: 'stored', digest: stored };
 }
@@ -122,11 +122,11 @@ function* listNames(
 ): Flow<RequestStep, readonly string[] | NoResponse> {
   const names: string[] = [];
   for (let url: string | null = first; url !== null; ) {
-    const answer: RegistryAnswer = yield* ask(place, { method: 'GET', url, headers: {} });
-    if (!isDone(answer)) return refused(place, answer);
-    const { [field]: page } = parseObject(answer.body) ?? {};
+    const response: RegistryReply = yield* ask(place, { method: 'GET', url, headers: {} });
+    if (!isDone(response)) return refused(place, response);
+    const { [field]: page } = parseObject(response.body) ?? {};
     names.push(...(Array.isArray(page) ? (page as unknown[]).map(String) : []));
-    const next: string | undefined = /<([^>]+)>;\s*rel="?next"?/.exec(answer.headers['link'] ?? '')?.[1];
+    const next: string | undefined = /<([^>]+)>;\s*rel="?next"?/.exec(response.headers['link'] ?? '')?.[1];
     url = next === undefined ? null : locationOf(url, next);
   }
   return names;
@@ -140,9 +140,9 @@ function* measure(
   reference: string,
 ): Flow<RequestStep, Measured | NoResponse> {
   const url = `${place.url}${repository}/manifests/${reference}`;
-  const answer = yield* ask(place, { method: 'GET', url, headers: { accept: manifestTypes.join(', ') } });
-  if (!isDone(answer)) return refused(place, answer);
-  const { config, layers = [], manifests = [] } = parseObject(answer.body) ?? {};
+  const response = yield* ask(place, { method: 'GET', url, headers: { accept: manifestTypes.join(', ') } });
+  if (!isDone(response)) return refused(place, response);
+  const { config, layers = [], manifests = [] } = parseObject(response.body) ?? {};
   let sizeBytes = 0;
   for (const part of [config, ...(layers as unknown[])]) sizeBytes += Number((part as Sized | undefined)?.size ?? 0);
   for (const each of manifests as Sized[]) {
@@ -150,7 +150,7 @@ function* measure(
     if (inner.type === 'failed') return inner;
     sizeBytes += inner.sizeBytes;
   }
-  return { type: 'measured', digest: answer.digest, sizeBytes };
+  return { type: 'measured', digest: response.digest, sizeBytes };
 }
 
 interface Sized {
@@ -158,18 +158,18 @@ interface Sized {
   readonly size: number;
 }
 
-function* ask({ session }: RegistryPlace, request: RegistryRequest): Flow<RequestStep, RegistryAnswer> {
+function* ask({ session }: RegistryPlace, request: RegistryRequest): Flow<RequestStep, RegistryReply> {
   const asStep = (each: RegistryRequest): RequestStep => ({ type: 'request', request: each });
-  const answer = yield* authorized<RequestStep, UploadAnswer>(session, asStep(request), asStep);
-  return answer.type === 'part' ? failed('no answer') : answer;
+  const response = yield* authorized<RequestStep, UploadResponse>(session, asStep(request), asStep);
+  return response.type === 'part' ? failed('no answer') : response;
 }
 
-function isDone(answer: RegistryAnswer): answer is RegistryResponse {
-  return answer.type === 'response' && answer.status >= 200 && answer.status < 300;
+function isDone(response: RegistryReply): response is RegistryResponse {
+  return response.type === 'response' && response.status >= 200 && response.status < 300;
 }
 
-function refused({ registry }: RegistryPlace, answer: RegistryAnswer): NoResponse {
-  return answer.type === 'failed' ? answer : failed(answerText(registry, answer));
+function refused({ registry }: RegistryPlace, response: RegistryReply): NoResponse {
+  return response.type === 'failed' ? response : failed(responseText(registry, response));
 }
 
 function failed(message: string): NoResponse {

@@ -346,12 +346,12 @@ export class Kubelet {
   }
 
   /** Takes the answer to a call of `takeWork`, to the runtime or for a token. */
-  answered(id: number, answer: unknown, moment: ClockReading): void {
+  answered(id: number, reply: unknown, moment: ClockReading): void {
     const call = this.#calls.finish(id);
     if (call === undefined) return;
     const turn = this.#turnAt(moment);
-    if (this.#pods.has(call.uid)) this.#withPod(call.uid, turn, () => call.onAnswer(answer, turn));
-    else call.onAnswer(answer, turn);
+    if (this.#pods.has(call.uid)) this.#withPod(call.uid, turn, () => call.onReply(reply, turn));
+    else call.onReply(reply, turn);
     this.#syncPod(call.uid, turn);
   }
 

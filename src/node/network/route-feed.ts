@@ -18,8 +18,8 @@ export class RouteFeed<State extends { readonly key: string }> {
   readonly #keys = new Map<string, readonly string[]>();
   /** The routes of all Services that claim an address, by Service. The first one has the address. */
   readonly #claims = new Map<string, Map<string, ServiceRoute>>();
-  readonly #told = new Map<string, ServiceRoute>();
-  #hasTold = false;
+  readonly #reported = new Map<string, ServiceRoute>();
+  #hasReported = false;
 
   constructor(routesOf: (state: State) => readonly ServiceRoute[]) {
     this.#routesOf = routesOf;
@@ -35,19 +35,19 @@ export class RouteFeed<State extends { readonly key: string }> {
     const removed: string[] = [];
     for (const key of touched) {
       const route: ServiceRoute | undefined = this.#claims.get(key)?.values().next().value;
-      const told = this.#told.get(key);
+      const told = this.#reported.get(key);
       if (route === undefined) {
-        if (this.#told.delete(key)) removed.push(key);
+        if (this.#reported.delete(key)) removed.push(key);
       } else if (!equalJson(told, route)) {
-        this.#told.set(key, route);
+        this.#reported.set(key, route);
         set.push(route);
       }
     }
     const claimed = this.#claims.size;
-    const told = this.#told.size;
+    const told = this.#reported.size;
     assert(claimed === told, 'each address that a Service claims has one route', { claimed, told });
-    const isWhole = !this.#hasTold;
-    this.#hasTold = true;
+    const isWhole = !this.#hasReported;
+    this.#hasReported = true;
     return set.length + removed.length === 0 && !isWhole ? null : { isWhole, set, removed };
   }
 

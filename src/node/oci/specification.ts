@@ -2,7 +2,7 @@
  * Makes the OCI runtime specification of a container, which runc reads from `config.json`. Models
  * opencontainers/runtime-spec config.md and config-linux.md, and the defaults of containerd for Kubernetes.
  */
-import type { ContainerRights } from '../../runtime/ports/programs-port.ts';
+import type { ContainerPrivileges } from '../../runtime/ports/programs-port.ts';
 import { capabilitiesOf } from './capabilities.ts';
 import { type ContainerLimits, type Counted, type Resources, resourcesOf } from './resources.ts';
 import { defaultSeccomp, type Seccomp } from './seccomp.ts';
@@ -14,7 +14,7 @@ export interface ProcessPlan {
   readonly workingDirectory: string;
   readonly user: ProcessUser;
   readonly tty: boolean;
-  readonly rights: ContainerRights;
+  readonly rights: ContainerPrivileges;
   /** The capabilities that the machine can give. */
   readonly capabilities: readonly string[];
 }
@@ -180,7 +180,7 @@ export function specificationOf(plan: ContainerPlan): Specification {
 
 /** As in Kubernetes, system calls of privileged containers are not refused. */
 function seccompOf(
-  { seccomp, isPrivileged = false }: ContainerRights,
+  { seccomp, isPrivileged = false }: ContainerPrivileges,
   { seccomp: named, architecture }: SecurityPlan,
   capabilities: readonly string[],
 ): { readonly seccomp?: Seccomp } {

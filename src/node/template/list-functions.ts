@@ -30,7 +30,7 @@ export const listFunctions: TemplateFunctions = {
       call,
     ),
   reverse: taking(1, 1, (call) => listAt(call, 0).toReversed()),
-  uniq: taking(1, 1, (call) => withoutRepetitions(listAt(call, 0))),
+  uniq: taking(1, 1, (call) => withoutDuplicates(listAt(call, 0))),
   compact: taking(1, 1, (call) => listAt(call, 0).filter(isTrue)),
   has: taking(2, 2, (call) => {
     const wanted = keyOf(call.args[0]);
@@ -71,7 +71,7 @@ function ownEntry(map: { readonly [name: string]: Json }, name: string): Value {
   return Object.hasOwn(map, name) ? map[name] : undefined;
 }
 
-function withoutRepetitions(list: readonly Json[]): readonly Json[] {
+function withoutDuplicates(list: readonly Json[]): readonly Json[] {
   return [...new Map(list.map((item) => [stableText(item), item])).values()];
 }
 

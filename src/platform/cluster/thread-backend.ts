@@ -117,7 +117,7 @@ async function serve(cluster: RunningCluster, folder: DataFolder): Promise<void>
   const identity = must(cluster.parts.identity, 'a cluster on threads has an identity');
   await cluster.status.untilLeader();
   const others = options.registry === null ? [] : [registryPath];
-  await listeners.openAll(roster.members(), others, await cluster.status.patienceMs());
+  await listeners.openAll(roster.members(), others, await cluster.status.maxWaitMs());
   const endpoints = (): string[] =>
     roster.withPart('store').map((name) => `https://${listenHost}:${identity.ports[etcdPath(name)]}`);
   const etcd = options.serveEtcd ? await openEtcdAccess(folder.path, identity, endpoints) : null;

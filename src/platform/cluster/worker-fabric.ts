@@ -38,7 +38,7 @@ const inspectTimeoutMs = 500;
  * A thread that needs longer than this for a link, new arguments or a fault gets them later, in the order of its
  * messages. The actor of a user may never yield, and must not keep the rest of the cluster from going on.
  */
-const patienceMs = 1_000;
+const maxWaitMs = 1_000;
 
 /**
  * Memory for the young generation of a thread's heap. By default, V8 takes 48 MB for it under load and never returns
@@ -150,7 +150,7 @@ export class WorkerFabric implements Fabric {
       { thread: this.#thread(right.thread), paths: right.paths },
     );
     if (!this.#standsStill(left.thread) && !this.#standsStill(right.thread)) {
-      return withinTime(this, opened, patienceMs, undefined);
+      return withinTime(this, opened, maxWaitMs, undefined);
     }
     void opened.catch(() => {});
   }
@@ -279,7 +279,7 @@ export class WorkerFabric implements Fabric {
   /** Calls a thread. A paused thread handles the call first when it resumes. */
   async #notify(thread: string, use: (control: ThreadControl) => void | Promise<void>): Promise<void> {
     const called = this.#thread(thread).call(use);
-    if (!this.#standsStill(thread)) return withinTime(this, called, patienceMs, undefined);
+    if (!this.#standsStill(thread)) return withinTime(this, called, maxWaitMs, undefined);
     void called.catch(() => {});
   }
 
@@ -293,7 +293,7 @@ export class WorkerFabric implements Fabric {
     await withinTime(
       this,
       answered.then(() => {}),
-      patienceMs,
+      maxWaitMs,
       undefined,
     );
   }

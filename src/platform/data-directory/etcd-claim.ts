@@ -131,27 +131,27 @@ export class EtcdClaim {
     const failures: string[] = [];
     for (const endpoint of this.#etcd.endpoints) {
       this.#endpoint = endpoint;
-      const answer = await this.#call('Maintenance/Status', new Uint8Array(0));
-      if (answer.type === 'failed') {
-        failures.push(`${endpoint} (${connectionProblem(answer.message)})`);
+      const reply = await this.#call('Maintenance/Status', new Uint8Array(0));
+      if (reply.type === 'failed') {
+        failures.push(`${endpoint} (${connectionProblem(reply.message)})`);
         continue;
       }
-      const problem = unsuitability(statusResponse.decode(answer.bytes));
+      const problem = unsuitability(statusResponse.decode(reply.bytes));
       if (problem !== null) throw this.#error(`cannot be used: ${problem}`);
       return;
     }
     throw new ClusterOptionsError(`no etcd answers at ${failures.join(', ')}`);
   }
 
-  async #ask<Request, Answer>(
+  async #ask<Request, Reply>(
     method: string,
     type: MessageType<Request>,
     request: Draft<Request>,
-    answerType: MessageType<Answer>,
-  ): Promise<Answer> {
-    const answer = await this.#call(method, type.encode(request));
-    if (answer.type === 'failed') throw this.#error(refusalText(this.#etcd.prefix, answer.message));
-    return answerType.decode(answer.bytes);
+    replyType: MessageType<Reply>,
+  ): Promise<Reply> {
+    const reply = await this.#call(method, type.encode(request));
+    if (reply.type === 'failed') throw this.#error(refusalText(this.#etcd.prefix, reply.message));
+    return replyType.decode(reply.bytes);
   }
 
   #error(text: string): ClusterOptionsError {

@@ -68,11 +68,11 @@ export class EtcdHold {
       if (other === null) return true;
       const holder = JSON.parse(utf8Text(other.value)) as Holder;
       const isHere = isOnThisMachine(holder);
-      const isTold = text !== '';
+      const isReported = text !== '';
       text = `the cluster with the prefix ${this.#etcd.prefix} runs in process ${holder.process.pid} on ${holder.host}`;
       if (isHere && isProcessRunning(holder.process)) throw refusal();
       if (isHere) await this.#ask({ type: 'leaseRevoke', id: other.lease });
-      else if (!isTold) progress(`${text}, or ran there until a moment ago: waiting for up to ${waitMs / 1_000} s`);
+      else if (!isReported) progress(`${text}, or ran there until a moment ago: waiting for up to ${waitMs / 1_000} s`);
       return false;
     });
     if (!isTaken) throw refusal();

@@ -31,7 +31,7 @@ export function openTokenCrypto(
     { algorithm: own, key: createPublicKey(privateKey) },
     ...acceptedKeys.map(({ algorithm, publicKey }) => ({ algorithm, key: createPublicKey(publicKey) })),
   ];
-  const answer = (command: CryptoCommand): CryptoEvent => {
+  const reply = (command: CryptoCommand): CryptoEvent => {
     const { id, bytes } = command;
     if (command.type === 'sign') {
       return { type: 'signed', id, signature: sign(hashes[own], bytes, { key: privateKey, dsaEncoding }) };
@@ -42,5 +42,5 @@ export function openTokenCrypto(
     );
     return { type: 'verified', id, isValid };
   };
-  return { handle: (command) => emit(answer(command)), close: () => {} };
+  return { handle: (command) => emit(reply(command)), close: () => {} };
 }

@@ -47,15 +47,15 @@ function redirected(asked: FetchOptions, status: number, isSameOrigin: boolean):
 
 async function sendDirectly(url: URL, { method = 'GET', headers, body, signal }: FetchOptions): Promise<Response> {
   const request = url.protocol === 'https:' ? (await import('node:https')).request : httpRequest;
-  const answer = await new Promise<IncomingMessage>((resolve, reject) => {
+  const reply = await new Promise<IncomingMessage>((resolve, reject) => {
     // The global agent is the one that uses the proxy.
     const sent = request(url, { method, headers, agent: false, signal: signal ?? undefined }, resolve);
     sent.on('error', (error) => reject(signal?.aborted === true ? signal.reason : error));
     sent.end(body);
   });
-  const { statusCode: status = 500, headersDistinct } = answer;
+  const { statusCode: status = 500, headersDistinct } = reply;
   const all = Object.entries(headersDistinct).map(([name, values = []]): [string, string] => [name, values.join(', ')]);
   const isEmpty = method === 'HEAD' || withoutBody.has(status);
-  if (isEmpty) answer.resume();
-  return new Response(isEmpty ? null : (Readable.toWeb(answer) as ReadableStream), { status, headers: all });
+  if (isEmpty) reply.resume();
+  return new Response(isEmpty ? null : (Readable.toWeb(reply) as ReadableStream), { status, headers: all });
 }

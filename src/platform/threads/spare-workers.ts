@@ -7,7 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { type ResourceLimits, SHARE_ENV, Worker } from 'node:worker_threads';
 import { type Remote, releaseProxy, transfer, wrap } from 'comlink';
 import nodeEndpoint from 'comlink/dist/esm/node-adapter.mjs';
-import type { ThreadBirth, ThreadLife, WorkerControl } from './thread-control.ts';
+import type { ThreadAssignment, ThreadBirth, WorkerControl } from './thread-control.ts';
 
 export interface WorkerShape {
   /** The bundle in `#workers/` that the thread runs. */
@@ -62,15 +62,15 @@ export function releaseWorkers(): void {
 }
 
 /** Returns a spare worker or a new one, which works for the cluster that `life` describes. */
-export function employWorker(shape: WorkerShape, life: ThreadLife): ControlledWorker {
+export function employWorker(shape: WorkerShape, assignment: ThreadAssignment): ControlledWorker {
   const fingerprint = fingerprintOf(shape);
   const alike = spares.filter((candidate) => candidate.fingerprint === fingerprint);
-  const spare = alike.find(({ thread }) => thread === life.thread) ?? alike[0];
-  if (spare === undefined) return newWorker(shape, life, fingerprint);
+  const spare = alike.find(({ thread }) => thread === assignment.thread) ?? alike[0];
+  if (spare === undefined) return newWorker(shape, assignment, fingerprint);
   spare.remove();
   spare.worker.ref();
   // If the worker ends now, each later call fails, too.
-  spare.control.begin(transfer(life, [life.reports as never])).catch(() => {});
+  spare.control.begin(transfer(assignment, [assignment.reports as never])).catch(() => {});
   return { worker: spare.worker, control: spare.control, fingerprint };
 }
 
@@ -97,12 +97,16 @@ export function keepWorker(kept: ControlledWorker, entry: string, thread: string
   return true;
 }
 
-function newWorker({ entry, resourceLimits }: WorkerShape, life: ThreadLife, fingerprint: string): ControlledWorker {
-  const workerData: ThreadBirth = { bundle: entry, life };
+function newWorker(
+  { entry, resourceLimits }: WorkerShape,
+  assignment: ThreadAssignment,
+  fingerprint: string,
+): ControlledWorker {
+  const workerData: ThreadBirth = { bundle: entry, assignment };
   const worker = new Worker(pathToFileURL(require.resolve('#workers/worker-entry')), {
-    name: life.thread,
+    name: assignment.thread,
     workerData,
-    transferList: [life.reports],
+    transferList: [assignment.reports],
     resourceLimits,
     ...(sharesEnvironment ? { env: SHARE_ENV } : {}),
   });

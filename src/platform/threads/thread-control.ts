@@ -45,7 +45,7 @@ export interface ClockShare {
 }
 
 /** What a worker thread needs to know of the cluster that it works for. */
-export interface ThreadLife {
+export interface ThreadAssignment {
   readonly thread: string;
   readonly clusterSeed: number;
   /** The known bugs that this cluster has. Only the bundles with the laboratory's bugs know them. */
@@ -62,13 +62,13 @@ export interface ThreadLife {
 export interface ThreadBirth {
   /** The name of the bundle that the thread runs. It is in the same folder as the entry point. */
   readonly bundle: string;
-  readonly life: ThreadLife;
+  readonly assignment: ThreadAssignment;
 }
 
 /** The control of a worker thread. It can work for several clusters, one after the other. */
 export interface WorkerControl extends ThreadControl {
   /** Begins to work for another cluster. */
-  begin(life: ThreadLife): void | Promise<void>;
+  begin(assignment: ThreadAssignment): void | Promise<void>;
   /** Ends all actors. Returns whether nothing of them is left, so that the thread can work for another cluster. */
   finish(): Promise<boolean>;
 }

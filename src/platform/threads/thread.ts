@@ -83,8 +83,8 @@ export class WorkerThread implements Thread {
     this.#state = new Int32Array(state);
     const { port1: reports, port2 } = new MessageChannel();
     const clock = options.clock ?? { memory: processClockMemory(), thread: 0 };
-    const life = { thread, clusterSeed, bugs, state, clock, podPorts: podPorts?.memory ?? null, reports: port2 };
-    this.#employed = employWorker({ entry, resourceLimits }, life);
+    const assignment = { thread, clusterSeed, bugs, state, clock, podPorts: podPorts?.memory ?? null, reports: port2 };
+    this.#employed = employWorker({ entry, resourceLimits }, assignment);
     const { threadId } = this.#employed.worker;
     reports.on('message', (events: readonly ThreadEvent[]) => {
       for (const event of events) options.onEvent(event);

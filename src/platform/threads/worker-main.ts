@@ -12,15 +12,15 @@ import type { Role } from '../../runtime/actor/role.ts';
 import type { ThreadEvent } from '../../runtime/host/thread-event.ts';
 import { mapPodPorts } from '../system/port-mapping.ts';
 import { PortTable } from '../system/port-table.ts';
-import { isAtRest } from './at-rest.ts';
-import type { ThreadBirth, ThreadLife, WorkerControl } from './thread-control.ts';
+import { isIdle } from './is-idle.ts';
+import type { ThreadAssignment, ThreadBirth, WorkerControl } from './thread-control.ts';
 import { ThreadWorld } from './thread-world.ts';
 
 /** Runs a host that can start actors of these `roles`, until the thread is terminated. */
 export function runWorker(roles: readonly Role[]): void {
-  const { life } = workerData as ThreadBirth;
-  let world: ThreadWorld | null = worldOf(life, roles);
-  const lives: Pick<WorkerControl, 'begin' | 'finish'> = {
+  const { assignment } = workerData as ThreadBirth;
+  let world: ThreadWorld | null = worldOf(assignment, roles);
+  const incarnations: Pick<WorkerControl, 'begin' | 'finish'> = {
     begin: (next) => {
       world = worldOf(next, roles);
     },
@@ -28,10 +28,10 @@ export function runWorker(roles: readonly Role[]): void {
       world?.end();
       // Nothing else refers to the world, so its memory is free.
       world = null;
-      return isAtRest();
+      return isIdle();
     },
   };
-  const control = new Proxy(lives, {
+  const control = new Proxy(incarnations, {
     get: (own, name) => Reflect.get(own, name) ?? Reflect.get(world?.control() ?? own, name),
   });
   const creator = must(parentPort, 'runWorker runs in a worker thread');
@@ -39,8 +39,8 @@ export function runWorker(roles: readonly Role[]): void {
   expose(control, nodeEndpoint(creator));
 }
 
-function worldOf(life: ThreadLife, roles: readonly Role[]): ThreadWorld {
-  const { thread, clusterSeed, bugs, state, clock, podPorts, reports } = life;
+function worldOf(assignment: ThreadAssignment, roles: readonly Role[]): ThreadWorld {
+  const { thread, clusterSeed, bugs, state, clock, podPorts, reports } = assignment;
   if (podPorts !== null) mapPodPorts(new PortTable(podPorts));
   switchBugs(bugs);
   let waiting: ThreadEvent[] = [];

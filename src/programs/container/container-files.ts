@@ -35,48 +35,48 @@ export class ContainerFiles {
   }
 
   readFile(path: string): Promise<Uint8Array> {
-    return told(path, files.readFile(this.#read(path)));
+    return reported(path, files.readFile(this.#read(path)));
   }
 
   readText(path: string): Promise<string> {
-    return told(path, files.readFile(this.#read(path), 'utf8'));
+    return reported(path, files.readFile(this.#read(path), 'utf8'));
   }
 
   async writeFile(path: string, content: string | Uint8Array): Promise<void> {
-    await told(path, files.writeFile(this.#write(path), content));
+    await reported(path, files.writeFile(this.#write(path), content));
   }
 
   async appendFile(path: string, content: string | Uint8Array): Promise<void> {
-    await told(path, files.appendFile(this.#write(path), content));
+    await reported(path, files.appendFile(this.#write(path), content));
   }
 
   /** Opens a file: `r` to read, `w` to write a new file, `a` to append. The caller has to close it. */
   open(path: string, flags: 'r' | 'w' | 'a'): Promise<files.FileHandle> {
-    return told(path, files.open(flags === 'r' ? this.#read(path) : this.#write(path), flags));
+    return reported(path, files.open(flags === 'r' ? this.#read(path) : this.#write(path), flags));
   }
 
   async readdir(path: string): Promise<readonly string[]> {
-    return (await told(path, files.readdir(this.#read(path)))).map(nameInContainer);
+    return (await reported(path, files.readdir(this.#read(path)))).map(nameInContainer);
   }
 
   async entries(path: string): Promise<readonly Dirent[]> {
-    const entries = await told(path, files.readdir(this.#read(path), { withFileTypes: true }));
+    const entries = await reported(path, files.readdir(this.#read(path), { withFileTypes: true }));
     return entries.map((entry) => Object.assign(entry, { name: nameInContainer(entry.name) }));
   }
 
   stat(path: string): Promise<Stats> {
-    return told(path, files.stat(this.#read(path)));
+    return reported(path, files.stat(this.#read(path)));
   }
 
   /** Returns the type of the file system as a number, as statfs does. */
   async fileSystemType(path: string): Promise<number> {
     const { host, isInMemory } = this.#paths.find(this.#folder, path);
-    const { type } = await told(path, files.statfs(host));
+    const { type } = await reported(path, files.statfs(host));
     return isInMemory ? tmpfsType : type;
   }
 
   lstat(path: string): Promise<Stats> {
-    return told(path, files.lstat(this.#paths.find(this.#folder, path, false).host));
+    return reported(path, files.lstat(this.#paths.find(this.#folder, path, false).host));
   }
 
   exists(path: string): boolean {
@@ -88,17 +88,17 @@ export class ContainerFiles {
   }
 
   async mkdir(path: string, options: { readonly recursive?: boolean } = {}): Promise<void> {
-    await told(path, files.mkdir(this.#write(path), { recursive: options.recursive === true }));
+    await reported(path, files.mkdir(this.#write(path), { recursive: options.recursive === true }));
   }
 
   async remove(path: string, options: { readonly recursive?: boolean; readonly force?: boolean } = {}): Promise<void> {
     const place = this.#writable(path, this.#paths.find(this.#folder, path, false));
     const { recursive = false, force = false } = options;
-    await told(path, files.rm(place.host, { recursive, force }));
+    await reported(path, files.rm(place.host, { recursive, force }));
   }
 
   async removeFolder(path: string): Promise<void> {
-    await told(path, files.rmdir(this.#write(path)));
+    await reported(path, files.rmdir(this.#write(path)));
   }
 
   async rename(from: string, to: string): Promise<void> {
@@ -114,26 +114,26 @@ export class ContainerFiles {
   }
 
   async copy(from: string, to: string): Promise<void> {
-    await told(from, files.cp(this.#read(from), this.#write(to), { recursive: true, verbatimSymlinks: true }));
+    await reported(from, files.cp(this.#read(from), this.#write(to), { recursive: true, verbatimSymlinks: true }));
   }
 
   async symlink(target: string, path: string): Promise<void> {
     const place = this.#writable(path, this.#paths.find(this.#folder, path, false));
     mustHaveLinks();
-    await told(path, files.symlink(target, place.host));
+    await reported(path, files.symlink(target, place.host));
   }
 
   readlink(path: string): Promise<string> {
-    return told(path, files.readlink(this.#paths.find(this.#folder, path, false).host));
+    return reported(path, files.readlink(this.#paths.find(this.#folder, path, false).host));
   }
 
   async chmod(path: string, mode: number): Promise<void> {
-    await told(path, files.chmod(this.#write(path), mode));
+    await reported(path, files.chmod(this.#write(path), mode));
   }
 
   async touch(path: string): Promise<void> {
     const host = this.#write(path);
-    const file = await told(path, files.open(host, 'a'));
+    const file = await reported(path, files.open(host, 'a'));
     const now = Date.now() / 1_000;
     await file.utimes(now, now);
     await file.close();
@@ -154,7 +154,7 @@ export class ContainerFiles {
 }
 
 /** Replaces the machine's paths in errors with those of the container. */
-async function told<T>(path: string, work: Promise<T>): Promise<T> {
+async function reported<T>(path: string, work: Promise<T>): Promise<T> {
   try {
     return await work;
   } catch (error) {

@@ -47,7 +47,7 @@ export interface Waiting {
 export class Input {
   readonly #waiting: Waiting[] = [];
   #wake: (() => void) | null = null;
-  #told: (() => void) | null = null;
+  #reported: (() => void) | null = null;
   #hasEnded: boolean;
   /** Keeps the thread alive while the program waits for input. */
   readonly hold: (isWaiting: boolean) => void;
@@ -60,7 +60,7 @@ export class Input {
   push(waiting: Waiting): void {
     this.#waiting.push(waiting);
     this.#wake?.();
-    this.#told?.();
+    this.#reported?.();
   }
 
   /** True if `take` returns something. */
@@ -69,8 +69,8 @@ export class Input {
   }
 
   /** Sets the function that is called when input arrives. */
-  onArrival(told: () => void): void {
-    this.#told = told;
+  onArrival(reported: () => void): void {
+    this.#reported = reported;
   }
 
   /** Returns the next input, null at the end, or undefined if nothing has arrived yet. */

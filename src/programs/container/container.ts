@@ -132,9 +132,9 @@ export class Container {
     this.#lastMemory += 1;
     const id = this.#lastMemory;
     this.#port.ref();
-    const answer = new Promise<SharedArrayBuffer | null>((resolve) => this.#memory.set(id, resolve));
+    const reply = new Promise<SharedArrayBuffer | null>((resolve) => this.#memory.set(id, resolve));
     this.#tell({ type: 'wantMemory', id, key, bytes });
-    const buffer = await answer;
+    const buffer = await reply;
     this.#port.unref();
     if (buffer === null) throw new Error(`no shared memory "${key}" of ${bytes} bytes`);
     return buffer;

@@ -14,7 +14,7 @@ import { noTunnels, type Route, type RouteChanges, type SocketAddress, tunnelTo 
 type Endpoints = readonly SocketAddress[];
 
 /** How long a connection waits for an answer of the node. */
-const answerMs = 2_000;
+const replyMs = 2_000;
 
 export class ServiceRoutes {
   readonly #table = new RouteTable(new Random(randomInt(2 ** 32)));
@@ -32,7 +32,7 @@ export class ServiceRoutes {
   #areRoutesKnown = false;
   /** If there are NetworkPolicies, the node first has to evaluate them for a new pod. */
   #areLimitsKnown = true;
-  #lastQuestion = 0;
+  #lastRequest = 0;
 
   constructor(birth: Pick<ContainerBirth, 'address' | 'hasOwnNetwork' | 'routes'>, port: MessagePort) {
     const { address, hasOwnNetwork, routes } = birth;
@@ -90,7 +90,7 @@ export class ServiceRoutes {
         else take(endpoints);
       });
     }
-    const id = this.#nextQuestion();
+    const id = this.#nextRequest();
     this.#port.postMessage({ type: 'wantEndpoints', id, route: key } satisfies FromContainer);
     return this.#wait(id, (endpoints) =>
       take(endpoints ?? this.#table.choose(key, this.#address, performance.now()) ?? []),
@@ -114,36 +114,36 @@ export class ServiceRoutes {
 
   /** Passes on an address of this machine for one connection to a pod of another machine; null if it is refused. */
   reach(pod: SocketAddress, take: (address: SocketAddress | null) => void): void {
-    const id = this.#nextQuestion();
+    const id = this.#nextRequest();
     this.#port.postMessage({ type: 'wantPod', id, pod } satisfies FromContainer);
     this.#wait(id, (endpoints) => take(endpoints?.[0] ?? null));
   }
 
-  #nextQuestion(): number {
-    this.#lastQuestion += 1;
-    return this.#lastQuestion;
+  #nextRequest(): number {
+    this.#lastRequest += 1;
+    return this.#lastRequest;
   }
 
   /**
    * Calls `go` with the answer, or with undefined after the time limit. The timer keeps the thread alive until then.
    */
-  #wait(question: number, go: (endpoints: Endpoints | undefined) => void): void {
-    const timer = setTimeout(() => this.#answered(question, undefined), answerMs);
-    const waiting = this.#waiting.get(question) ?? [];
-    this.#waiting.set(question, waiting);
+  #wait(request: number, go: (endpoints: Endpoints | undefined) => void): void {
+    const timer = setTimeout(() => this.#answered(request, undefined), replyMs);
+    const waiting = this.#waiting.get(request) ?? [];
+    this.#waiting.set(request, waiting);
     waiting.push((endpoints) => {
       clearTimeout(timer);
       go(endpoints);
     });
   }
 
-  #answered(question: number, endpoints: Endpoints | undefined): void {
-    if (question === 0) {
+  #answered(request: number, endpoints: Endpoints | undefined): void {
+    if (request === 0) {
       this.#areRoutesKnown = true;
       this.#areLimitsKnown = true;
     }
-    const waiting = this.#waiting.get(question) ?? [];
-    this.#waiting.delete(question);
+    const waiting = this.#waiting.get(request) ?? [];
+    this.#waiting.delete(request);
     for (const go of waiting) go(endpoints);
   }
 

@@ -54,41 +54,41 @@ export class ShellFiles implements Files {
   }
 
   open(path: string, flags: 'r' | 'w' | 'a'): OpenFile {
-    const file = told(path, () => openSync(flags === 'r' ? this.#place(path).host : this.#writable(path), flags));
+    const file = reported(path, () => openSync(flags === 'r' ? this.#place(path).host : this.#writable(path), flags));
     return {
       read: (bytesMax) => {
         const bytes = new Uint8Array(bytesMax);
-        const count = told(path, () => readSync(file, bytes));
+        const count = reported(path, () => readSync(file, bytes));
         return count === 0 ? null : bytes.subarray(0, count);
       },
       write: (bytes) => {
-        for (let at = 0; at < bytes.length; ) at += told(path, () => writeSync(file, bytes, at));
+        for (let at = 0; at < bytes.length; ) at += reported(path, () => writeSync(file, bytes, at));
       },
       close: () => closeSync(file),
     };
   }
 
   names(path: string): readonly string[] {
-    return told(path, () => readdirSync(this.#place(path).host)).map(nameInContainer);
+    return reported(path, () => readdirSync(this.#place(path).host)).map(nameInContainer);
   }
 
   stat(path: string): FileStats {
-    return statsOf(told(path, () => statSync(this.#place(path).host)));
+    return statsOf(reported(path, () => statSync(this.#place(path).host)));
   }
 
   lstat(path: string): FileStats {
-    return statsOf(told(path, () => lstatSync(this.#place(path, false).host)));
+    return statsOf(reported(path, () => lstatSync(this.#place(path, false).host)));
   }
 
   mkdir(path: string, { recursive }: { readonly recursive: boolean }): void {
     // An existing folder is not created again, because its parent may be read-only.
     const isThere = recursive && statSync(this.#place(path).host, { throwIfNoEntry: false })?.isDirectory() === true;
-    if (!isThere) told(path, () => mkdirSync(this.#writable(path), { recursive }));
+    if (!isThere) reported(path, () => mkdirSync(this.#writable(path), { recursive }));
   }
 
   remove(path: string, { recursive, force }: { readonly recursive: boolean; readonly force: boolean }): void {
     try {
-      told(path, () => rmSync(this.#writable(path, false), { recursive, force }));
+      reported(path, () => rmSync(this.#writable(path, false), { recursive, force }));
     } catch (error) {
       // For a path below a file, the error code depends on the version of Node.js. `rm -f` treats it as missing.
       if (!force || !(error instanceof FileError) || error.code !== 'ENOTDIR') throw error;
@@ -96,13 +96,13 @@ export class ShellFiles implements Files {
   }
 
   removeFolder(path: string): void {
-    told(path, () => rmdirSync(this.#writable(path, false)));
+    reported(path, () => rmdirSync(this.#writable(path, false)));
   }
 
   rename(from: string, to: string): void {
     const source = this.#writable(from, false);
     const target = this.#writable(to, false);
-    told(from, () => {
+    reported(from, () => {
       try {
         renameSync(source, target);
       } catch (error) {
@@ -116,32 +116,32 @@ export class ShellFiles implements Files {
   copy(from: string, to: string): void {
     const source = this.#place(from).host;
     const target = this.#writable(to);
-    told(from, () => cpSync(source, target, { recursive: true, verbatimSymlinks: true }));
+    reported(from, () => cpSync(source, target, { recursive: true, verbatimSymlinks: true }));
   }
 
   symlink(target: string, path: string): void {
-    told(path, mustHaveLinks);
-    told(path, () => symlinkSync(target, this.#writable(path, false)));
+    reported(path, mustHaveLinks);
+    reported(path, () => symlinkSync(target, this.#writable(path, false)));
   }
 
   readlink(path: string): string {
-    return told(path, () => readlinkSync(this.#place(path, false).host));
+    return reported(path, () => readlinkSync(this.#place(path, false).host));
   }
 
   chmod(path: string, mode: number): void {
-    told(path, () => chmodSync(this.#writable(path), mode));
+    reported(path, () => chmodSync(this.#writable(path), mode));
   }
 
   touch(path: string, modifiedAtMs = Date.now()): void {
     const host = this.#writable(path);
-    told(path, () => {
+    reported(path, () => {
       if (!existsSync(host)) closeSync(openSync(host, 'a'));
       utimesSync(host, Date.now() / 1_000, modifiedAtMs / 1_000);
     });
   }
 
   #place(path: string, follow = true): ResolvedPath {
-    return told(path, () => this.#paths.find(this.folder, path, follow));
+    return reported(path, () => this.#paths.find(this.folder, path, follow));
   }
 
   #writable(path: string, follow = true): string {
@@ -157,7 +157,7 @@ function statsOf(stats: Stats): FileStats {
 }
 
 /** Replaces the machine's paths in errors with those of the container. */
-function told<Result>(path: string, work: () => Result): Result {
+function reported<Result>(path: string, work: () => Result): Result {
   try {
     return work();
   } catch (error) {

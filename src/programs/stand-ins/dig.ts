@@ -55,33 +55,33 @@ export const dig: AsyncTool = async (call) => {
   const asked = read(call.args);
   const { type, isSearching, isShort, shown } = asked;
   const name = (asked.isReversed ? reverseNameOf(asked.name) : null) ?? asked.name;
-  const questions = await questionsOf(call.container, await addressOfServer(asked.server));
+  const requests = await questionsOf(call.container, await addressOfServer(asked.server));
   const startMs = Date.now();
-  const found = await questions.find(name, type, isSearching);
+  const found = await requests.find(name, type, isSearching);
   if (found.type === 'missing' && found.code === 'TIMEOUT') return print(call, timedOut, 9);
   if (isShort) {
     const lines = found.type === 'missing' ? [] : [...found.aliases.map((alias) => `${alias}.`), ...found.records];
     return print(call, lines.map((line) => `${line}\n`).join(''), 0);
   }
   const whole = `${(found.type === 'found' ? found.name : name).replace(/\.$/, '')}.`;
-  const answer = found.type === 'found' ? recordLines(found, whole, type) : [];
+  const response = found.type === 'found' ? recordLines(found, whole, type) : [];
   const hasComments = shown.has('comments');
   const text = [
     shown.has('cmd') ? `\n; <<>> DiG 9.18 <<>> ${call.args.join(' ')}\n;; global options: +cmd\n` : '',
-    hasComments ? headOf(found, answer.length) : '',
+    hasComments ? headOf(found, response.length) : '',
     shown.has('question') ? section('QUESTION', hasComments, [columns([`;${whole}`, '', 'IN', type])]) : '',
-    shown.has('answer') && answer.length > 0 ? section('ANSWER', hasComments, answer) : '',
+    shown.has('answer') && response.length > 0 ? section('ANSWER', hasComments, response) : '',
     shown.has('stats')
-      ? `;; Query time: ${Date.now() - startMs} msec\n;; SERVER: ${questions.server}#53(${questions.server})\n;; WHEN: ${new Date().toUTCString()}\n\n`
+      ? `;; Query time: ${Date.now() - startMs} msec\n;; SERVER: ${requests.server}#53(${requests.server})\n;; WHEN: ${new Date().toUTCString()}\n\n`
       : '',
   ];
   return print(call, text.join(''), 0);
 };
 
-function headOf(found: FoundNames | NoNames, answers: number): string {
+function headOf(found: FoundNames | NoNames, responses: number): string {
   const status = found.type === 'found' || found.code === 'NODATA' ? 'NOERROR' : found.code;
   const id = Math.floor(Math.random() * 65_536);
-  return `;; Got answer:\n;; ->>HEADER<<- opcode: QUERY, status: ${status}, id: ${id}\n;; flags: qr rd ra; QUERY: 1, ANSWER: ${answers}, AUTHORITY: 0, ADDITIONAL: 0\n\n`;
+  return `;; Got answer:\n;; ->>HEADER<<- opcode: QUERY, status: ${status}, id: ${id}\n;; flags: qr rd ra; QUERY: 1, ANSWER: ${responses}, AUTHORITY: 0, ADDITIONAL: 0\n\n`;
 }
 
 function section(name: string, hasComments: boolean, lines: readonly string[]): string {

@@ -1,6 +1,6 @@
 /** `threemaster/echo`: responds to each request with its content as JSON. Option: `--port` (default: $PORT or 8080). */
 import type { Container } from '../container/container.ts';
-import { answer, bodyOf, endPolitely, option, serve } from './http-serving.ts';
+import { bodyOf, endPolitely, option, respond, serve } from './http-serving.ts';
 
 export async function echoServer(container: Container): Promise<void> {
   const port = Number(option(container.args, 'port') ?? container.env['PORT'] ?? 8_080);
@@ -15,7 +15,7 @@ export async function echoServer(container: Container): Promise<void> {
       body,
       hostname: container.hostname,
     };
-    answer(response, 200, `${JSON.stringify(seen, null, 2)}\n`, 'application/json');
+    respond(response, 200, `${JSON.stringify(seen, null, 2)}\n`, 'application/json');
   });
   endPolitely(container, [server]);
   container.stdout.write(`listening on ${container.address}:${port}\n`);

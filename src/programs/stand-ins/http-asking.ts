@@ -9,7 +9,7 @@ import { timerDelayMs } from '../../base/timer-limit.ts';
 import { isMapped } from '../../platform/system/port-mapping.ts';
 import type { Container } from '../container/container.ts';
 
-export interface Question {
+export interface Query {
   readonly method?: string;
   readonly headers?: Readonly<Record<string, string | readonly string[]>>;
   readonly body?: string | Uint8Array;
@@ -18,7 +18,7 @@ export interface Question {
   readonly ca?: string;
 }
 
-export interface Answer {
+export interface Reply {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
   readonly body: Buffer;
@@ -52,8 +52,8 @@ export function targetOf(container: Container, url: URL): RequestOptions {
 }
 
 /** Sends a request and resolves when the headers of the response have arrived. */
-function open(container: Container, url: URL, question: Question = {}): Promise<IncomingMessage> {
-  const { method = 'GET', headers = {}, body, timeoutMs, ca } = question;
+function open(container: Container, url: URL, query: Query = {}): Promise<IncomingMessage> {
+  const { method = 'GET', headers = {}, body, timeoutMs, ca } = query;
   const isSecure = url.protocol === 'https:';
   return new Promise((resolve, reject) => {
     const request = (isSecure ? httpsRequest : httpRequest)(
@@ -79,8 +79,8 @@ export function lengthOf(body: string | Uint8Array | null | undefined): Readonly
 }
 
 /** Sends a request and resolves with the complete response. */
-export async function ask(container: Container, url: URL, question?: Question): Promise<Answer> {
-  const response = await open(container, url, question);
+export async function ask(container: Container, url: URL, query?: Query): Promise<Reply> {
+  const response = await open(container, url, query);
   return { status: response.statusCode ?? 0, headers: response.headers, body: await buffer(response) };
 }
 

@@ -28,7 +28,7 @@ export async function serve(
   const listener = (request: IncomingMessage, response: ServerResponse): void => {
     Promise.resolve()
       .then(() => handler(request, urlOf(request), response))
-      .catch((error: Error) => answer(response, 500, `${error.message}\n`));
+      .catch((error: Error) => respond(response, 500, `${error.message}\n`));
   };
   const server = identity === undefined ? createServer(listener) : createSecureServer(identity, listener);
   await container.listen(server, port);
@@ -93,7 +93,7 @@ function close(server: Closing): void {
   }
 }
 
-export function answer(
+export function respond(
   response: ServerResponse,
   status: number,
   body: string | Uint8Array,

@@ -5,7 +5,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { optionTable, readOptions } from '../shell/options.ts';
 import type { AsyncCall, AsyncTool } from './async-tool.ts';
-import { answer, serve, serveUntilEnd } from './http-serving.ts';
+import { respond, serve, serveUntilEnd } from './http-serving.ts';
 import { Log } from './log.ts';
 import { escaped, findFile, listFolder, pathOf, sendFile } from './static-files.ts';
 import { commonLine } from './web-log.ts';
@@ -90,7 +90,7 @@ async function send(
 ): Promise<number> {
   if (site.server !== '') response.setHeader('Server', site.server);
   const say = (status: number, body: string): number => {
-    answer(response, status, request.method === 'HEAD' ? '' : body, 'text/html; charset=iso-8859-1');
+    respond(response, status, request.method === 'HEAD' ? '' : body, 'text/html; charset=iso-8859-1');
     return Buffer.byteLength(body);
   };
   const refuse = (status: number): number => {

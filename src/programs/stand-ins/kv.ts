@@ -5,7 +5,7 @@
  */
 import { posix } from 'node:path';
 import type { Container } from '../container/container.ts';
-import { answer, bodyOf, endPolitely, option, serve } from './http-serving.ts';
+import { bodyOf, endPolitely, option, respond, serve } from './http-serving.ts';
 
 export async function keyValueStore(container: Container): Promise<void> {
   const { args, fs } = container;
@@ -18,11 +18,11 @@ export async function keyValueStore(container: Container): Promise<void> {
   const server = await serve(container, port, async (request, url, response) => {
     if (url.pathname === '/keys') {
       const names = (await fs.readdir(folder)).filter((name) => !name.startsWith('.')).map(decodeURIComponent);
-      return answer(response, 200, `${JSON.stringify(names.toSorted())}\n`, 'application/json');
+      return respond(response, 200, `${JSON.stringify(names.toSorted())}\n`, 'application/json');
     }
     const name = /^\/keys\/([^/]+)$/.exec(url.pathname)?.[1];
     if (name === undefined)
-      return answer(
+      return respond(
         response,
         url.pathname === '/healthz' ? 200 : 404,
         url.pathname === '/healthz' ? 'ok\n' : 'not found\n',
@@ -33,8 +33,8 @@ export async function keyValueStore(container: Container): Promise<void> {
       case 'GET': {
         const value = await fs.readFile(path).catch(() => null);
         return value === null
-          ? answer(response, 404, 'not found\n')
-          : answer(response, 200, value, 'application/octet-stream');
+          ? respond(response, 404, 'not found\n')
+          : respond(response, 200, value, 'application/octet-stream');
       }
       case 'PUT': {
         const value = await bodyOf(request);
@@ -43,13 +43,13 @@ export async function keyValueStore(container: Container): Promise<void> {
           await fs.rename(draft, path);
         });
         await last;
-        return answer(response, 200, 'ok\n');
+        return respond(response, 200, 'ok\n');
       }
       case 'DELETE':
         await fs.remove(path, { force: true });
-        return answer(response, 200, 'ok\n');
+        return respond(response, 200, 'ok\n');
       default:
-        return answer(response, 405, 'GET, PUT and DELETE only\n');
+        return respond(response, 405, 'GET, PUT and DELETE only\n');
     }
   });
   endPolitely(container, [server]);

@@ -33,7 +33,7 @@ export async function load(container: Container): Promise<number> {
   container.onSignal(() => (state.isStopped = true));
   let tally: Tally = { good: 0, bad: 0, latenciesMs: [] };
   let failures = 0;
-  let toldMs = performance.now();
+  let reportedMs = performance.now();
   const tell = (): void => {
     stdout.write(`${describe(tally)}\n`);
     failures += tally.bad;
@@ -54,8 +54,8 @@ export async function load(container: Container): Promise<number> {
         else own.bad += 1;
       });
     }
-    if (beganMs - toldMs < 1_000) continue;
-    toldMs = beganMs;
+    if (beganMs - reportedMs < 1_000) continue;
+    reportedMs = beganMs;
     tell();
   }
   for (const lastMs = performance.now() + timeoutMs; state.underWay > 0 && performance.now() < lastMs; ) await delay(5);

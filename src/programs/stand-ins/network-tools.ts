@@ -38,7 +38,7 @@ export async function fetchUrl(
   redirects = 0,
 ): Promise<IncomingMessage> {
   const url = new URL(/^https?:\/\//.test(asked.url) ? asked.url : `http://${asked.url}`);
-  const response = await answerOf(container, url, asked);
+  const response = await responseOf(container, url, asked);
   const { location } = response.headers;
   const isRedirect = [301, 302, 303, 307, 308].includes(response.statusCode ?? 0) && location !== undefined;
   if (!isRedirect || !asked.followsRedirects || redirects >= redirectsMax) return response;
@@ -50,7 +50,7 @@ export async function fetchUrl(
  * Sends one request. In the network of the host, `localhost` means the machine first, and then the address of the node,
  * at which the programs of such pods listen.
  */
-async function answerOf(container: Container, url: URL, asked: Fetch): Promise<IncomingMessage> {
+async function responseOf(container: Container, url: URL, asked: Fetch): Promise<IncomingMessage> {
   const address = asked.addresses?.get(`${url.hostname}:${url.port || (url.protocol === 'https:' ? 443 : 80)}`);
   if (address !== undefined || container.hasOwnNetwork || !loopbackNames.has(url.hostname)) {
     return send(container, url, asked, address);

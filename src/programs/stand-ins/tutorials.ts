@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import { setImmediate as turn } from 'node:timers/promises';
 import type { tutorialImages } from '../../runtime/ports/built-in-images.ts';
 import type { Container, ContainerMain } from '../container/container.ts';
-import { answer, bodyOf, endPolitely, type Handler, serve } from './http-serving.ts';
+import { bodyOf, endPolitely, type Handler, respond, serve } from './http-serving.ts';
 
 function server(usualPort: number, handlerOf: (container: Container) => Handler): ContainerMain {
   return async (container) => {
@@ -16,7 +16,7 @@ function server(usualPort: number, handlerOf: (container: Container) => Handler)
 function helloApp(version: string): ContainerMain {
   return server(8_080, ({ hostname, stdout }) => (_request, url, response) => {
     stdout.write(`Serving request: ${url.pathname}\n`);
-    answer(response, 200, `Hello, world!\nVersion: ${version}\nHostname: ${hostname}\n`);
+    respond(response, 200, `Hello, world!\nVersion: ${version}\nHostname: ${hostname}\n`);
   });
 }
 
@@ -30,7 +30,7 @@ const workingHandler: Handler = async (_request, _url, response) => {
     sum += Math.sqrt(sum);
     if (done % sumsPerTurn === 0) await turn();
   }
-  answer(response, 200, 'OK!');
+  respond(response, 200, 'OK!');
 };
 
 async function described(request: IncomingMessage, url: URL, hostname: string): Promise<string> {
@@ -65,12 +65,12 @@ ${body === '' ? '\t-no body in request-' : body}
 export const tutorials: Readonly<Record<(typeof tutorialImages)[number], ContainerMain>> = {
   'hello-app': helloApp('1.0.0'),
   'hello-app-2': helloApp('2.0.0'),
-  'node-hello': server(8_080, () => (_request, _url, response) => answer(response, 200, 'Hello Kubernetes!')),
+  'node-hello': server(8_080, () => (_request, _url, response) => respond(response, 200, 'Hello Kubernetes!')),
   'hpa-example': server(80, () => workingHandler),
   echoserver: server(
     8_080,
     ({ hostname }) =>
       async (request, url, response) =>
-        answer(response, 200, await described(request, url, hostname)),
+        respond(response, 200, await described(request, url, hostname)),
   ),
 };

@@ -4,7 +4,7 @@
  */
 import { posix } from 'node:path';
 import type { Container } from '../container/container.ts';
-import { answer, endPolitely, option, serve } from './http-serving.ts';
+import { endPolitely, option, respond, serve } from './http-serving.ts';
 import { contentTypes, findFile, pathOf, sendFile } from './static-files.ts';
 
 const indexes = ['index.html'];
@@ -19,13 +19,13 @@ export async function web(container: Container): Promise<void> {
     const path = pathOf(url);
     const asked = await findFile(fs, root, path, indexes);
     const found = asked.type === 'unfinished' ? await findFile(fs, root, `${path}/`, indexes) : asked;
-    if (method !== 'GET' && method !== 'HEAD') answer(response, 405, '405 Method Not Allowed\n');
+    if (method !== 'GET' && method !== 'HEAD') respond(response, 405, '405 Method Not Allowed\n');
     else if (found.type === 'file') {
       const type = contentTypes[posix.extname(found.path)] ?? '';
       if (type.startsWith('text/')) response.setHeader('Content-Type', `${type}; charset=utf-8`);
       await sendFile(fs, found, request, response);
-    } else if (path === '/') answer(response, 200, welcome(container), 'text/html; charset=utf-8');
-    else answer(response, 404, '404 Not Found\n');
+    } else if (path === '/') respond(response, 200, welcome(container), 'text/html; charset=utf-8');
+    else respond(response, 404, '404 Not Found\n');
     stdout.write(`${request.socket.remoteAddress ?? '-'} "${method} ${url.pathname}" ${response.statusCode}\n`);
   });
   endPolitely(container, [server]);

@@ -71,7 +71,7 @@ export interface StepMachine<Args, State, P extends Protocol = AnyProtocol, Even
  * One life of an actor, for its host. Each call is a step. It returns the effects of the step, or throws the error of
  * the actor.
  */
-export interface ActorLife {
+export interface ActorIncarnation {
   /** True if `endTurn` must be called after each turn in which the actor had input. */
   readonly wantsTurnEnds: boolean;
   feed(input: Input): readonly Effect[];

@@ -6,7 +6,7 @@ import type { Effect } from './effect.ts';
 import { type StreamEndReason, sendFailures } from './failure.ts';
 import type { AskOutcome } from './flow.ts';
 import type { InputBody } from './input.ts';
-import type { Question, StreamRequest } from './messages.ts';
+import type { AskRequest, StreamRequest } from './messages.ts';
 
 export interface StreamReader<Item = unknown> {
   item(item: Item): readonly Effect[];
@@ -29,7 +29,7 @@ export class Exchanges {
 
   /** Returns the effect that asks the question. The outcome is passed to `onEnd`. */
   ask<Reply>(
-    { to, body, timeoutMs }: Question<Reply>,
+    { to, body, timeoutMs }: AskRequest<Reply>,
     onEnd: (outcome: AskOutcome<Reply>) => readonly Effect[],
   ): AskEffect {
     // The receiver answers as its protocol says, which has given the question its type.

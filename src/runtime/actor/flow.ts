@@ -6,7 +6,7 @@
 
 import { pollIntervalMs } from '../../base/poll-interval.ts';
 import type { SendFailure } from './failure.ts';
-import { type AskStep, question } from './messages.ts';
+import { type AskStep, askRequest } from './messages.ts';
 import type { ActorRef, Protocol, ReplyOf, RequestOf } from './protocol.ts';
 
 /** The things that a flow can wait for: an answer, several answers, a duration, or a signal of its own actor. */
@@ -29,7 +29,7 @@ export function* ask<P extends Protocol, Type extends keyof P['asks'] & string>(
   request: RequestOf<P['asks'][Type]>,
   timeoutMs: number,
 ): Flow<AskOutcome<ReplyOf<P['asks'][Type]>>> {
-  const step = question(to, type, request, timeoutMs);
+  const step = askRequest(to, type, request, timeoutMs);
   return outcomeOf(step, yield step);
 }
 

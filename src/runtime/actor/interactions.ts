@@ -11,7 +11,7 @@ import { AskFailedError, StreamEndedError } from './failure.ts';
 import type { Flow } from './flow.ts';
 import { FlowRunner } from './flow-runner.ts';
 import type { Input } from './input.ts';
-import type { Question, StreamRequest } from './messages.ts';
+import type { AskRequest, StreamRequest } from './messages.ts';
 
 /** The state of a watched actor. */
 export type Watched = Extract<Input, { type: 'watched' }>;
@@ -58,10 +58,10 @@ export class Interactions {
    * Asks another actor. Emits the reply and completes, or fails with an AskFailedError. Unsubscribing cancels the
    * question.
    */
-  readonly ask$ = <Reply>(question: Question<Reply>): Observable<Reply> =>
+  readonly ask$ = <Reply>(request: AskRequest<Reply>): Observable<Reply> =>
     this.#link((subscriber) => {
-      const asking = this.#exchanges.ask(question, (outcome) => {
-        if (outcome.type === 'failed') subscriber.error(new AskFailedError(question.to, outcome.failure));
+      const asking = this.#exchanges.ask(request, (outcome) => {
+        if (outcome.type === 'failed') subscriber.error(new AskFailedError(request.to, outcome.failure));
         else {
           subscriber.next(outcome.reply);
           subscriber.complete();
@@ -193,7 +193,7 @@ export class Interactions {
       case 'timer':
         return this.#flowGoesOn(input);
       case 'watched':
-        return this.#lifeChanged(input);
+        return this.#incarnationChanged(input);
       case 'io':
         return this.#portAnswered(input.port, input.event as Partial<Numbered> | null);
       default:
@@ -214,7 +214,7 @@ export class Interactions {
     return effects !== null;
   }
 
-  #lifeChanged(input: Watched): boolean {
+  #incarnationChanged(input: Watched): boolean {
     const watch = this.#watches.get(input.path);
     if (watch === undefined) return false;
     watch.last = input;

@@ -9,7 +9,7 @@ import type { ActorRef, Body, ItemOf, Protocol, ReplyOf, RequestOf } from './pro
 declare const answered: unique symbol;
 
 /** A question to another actor. */
-export interface Question<Reply = unknown> {
+export interface AskRequest<Reply = unknown> {
   readonly to: string;
   readonly body: Body;
   readonly timeoutMs: number;
@@ -18,7 +18,7 @@ export interface Question<Reply = unknown> {
 }
 
 /** A question as the step of a flow. */
-export interface AskStep<Reply = unknown> extends Question<Reply> {
+export interface AskStep<Reply = unknown> extends AskRequest<Reply> {
   readonly type: 'ask';
 }
 
@@ -32,7 +32,7 @@ export interface StreamRequest<Item = unknown> {
   readonly [answered]?: Item;
 }
 
-export function question<P extends Protocol, Type extends keyof P['asks'] & string>(
+export function askRequest<P extends Protocol, Type extends keyof P['asks'] & string>(
   to: ActorRef<P>,
   type: Type,
   request: RequestOf<P['asks'][Type]>,

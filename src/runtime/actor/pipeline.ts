@@ -6,7 +6,7 @@
 import { Observable } from 'rxjs';
 import { assert } from '../../base/assert.ts';
 import { routeMarks } from '../../base/marks.ts';
-import type { ActorContext, ActorLife, AnyActor, StreamContext } from './actor.ts';
+import type { ActorContext, ActorIncarnation, AnyActor, StreamContext } from './actor.ts';
 import { ActorScheduler } from './actor-scheduler.ts';
 import type { Effect } from './effect.ts';
 import type { ClockReading, Input } from './input.ts';
@@ -15,7 +15,7 @@ import { Source } from './source.ts';
 
 const nothing: readonly Effect[] = [];
 
-export class Pipeline implements ActorLife {
+export class Pipeline implements ActorIncarnation {
   readonly #inputs = new Source<Input>();
   readonly #turnEnds = new Source<ClockReading>();
   readonly #newArgs = new Source<unknown>();

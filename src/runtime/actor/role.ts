@@ -1,15 +1,15 @@
-import type { Actor, ActorContext, ActorLife, AnyActor, StepMachine } from './actor.ts';
+import type { Actor, ActorContext, ActorIncarnation, AnyActor, StepMachine } from './actor.ts';
 import type { AnyEvents, PortEvents } from './input.ts';
 import { Pipeline } from './pipeline.ts';
 import type { OpenPort } from './port.ts';
 import type { AnyProtocol, Protocol } from './protocol.ts';
-import { StepMachineLife } from './step-machine.ts';
+import { StepMachineIncarnation } from './step-machine.ts';
 
 /** A type of actor that a host can start by name, with the ports that it uses. */
 export interface Role {
   readonly name: string;
   /** Starts a life of the actor. Throws to refuse the start. */
-  readonly start: (args: unknown, context: ActorContext) => ActorLife;
+  readonly start: (args: unknown, context: ActorContext) => ActorIncarnation;
   readonly ports?: Readonly<Record<string, OpenPort>>;
 }
 
@@ -36,6 +36,6 @@ export function defineRole<
     'actor' in parts
       ? (args, context) => new Pipeline(parts.actor as AnyActor, args, context)
       : (args, context) =>
-          new StepMachineLife(parts.machine as unknown as StepMachine<unknown, unknown>, args, context);
+          new StepMachineIncarnation(parts.machine as unknown as StepMachine<unknown, unknown>, args, context);
   return { name, start, ...(ports === undefined ? {} : { ports }) };
 }

@@ -36,13 +36,13 @@ export interface Subscription<Request> {
 }
 
 /**
- * Answers each ask of one type with the first value that `answer` returns. With `onError: 'refuse'`, an error of the
+ * Answers each ask of one type with the first value that `respond` returns. With `onError: 'refuse'`, an error of the
  * answer fails only its ask.
  */
-export function answers<P extends Protocol, Type extends keyof P['asks'] & string>(
+export function replies<P extends Protocol, Type extends keyof P['asks'] & string>(
   inputs$: Observable<Input<P>>,
   type: Type,
-  answer: (request: RequestOf<P['asks'][Type]>, timeoutMs: number) => Observable<ReplyOf<P['asks'][Type]>>,
+  respond: (request: RequestOf<P['asks'][Type]>, timeoutMs: number) => Observable<ReplyOf<P['asks'][Type]>>,
   onError: 'fail' | 'refuse' = 'fail',
 ): Observable<Effect> {
   const pending = new Map<RequestId, Subject<void>>();
@@ -57,7 +57,7 @@ export function answers<P extends Protocol, Type extends keyof P['asks'] & strin
     mergeMap(({ request, body, timeoutMs }) => {
       const left$ = new Subject<void>();
       pending.set(request, left$);
-      return answer(body.request as RequestOf<P['asks'][Type]>, timeoutMs).pipe(
+      return respond(body.request as RequestOf<P['asks'][Type]>, timeoutMs).pipe(
         take(1),
         map((reply): Effect => ({ type: 'reply', request, body: reply })),
         catchError((error: unknown) => {

@@ -4,11 +4,11 @@
  */
 
 import { routeMarks } from '../../base/marks.ts';
-import type { ActorContext, ActorLife, StepMachine } from './actor.ts';
+import type { ActorContext, ActorIncarnation, StepMachine } from './actor.ts';
 import type { Effect } from './effect.ts';
 import type { ClockReading, Input } from './input.ts';
 
-export class StepMachineLife implements ActorLife {
+export class StepMachineIncarnation implements ActorIncarnation {
   readonly wantsTurnEnds: boolean;
   readonly #machine: StepMachine<unknown, unknown>;
   readonly #state: unknown;

@@ -2,7 +2,7 @@
 
 import { RingBuffer } from '../../base/ring-buffer.ts';
 import type { CancelTimer } from '../../base/timer-queue.ts';
-import type { ActorContext, ActorLife } from '../actor/actor.ts';
+import type { ActorContext, ActorIncarnation } from '../actor/actor.ts';
 import type { Address } from '../actor/address.ts';
 import type { LogLevel } from '../actor/effect.ts';
 import { logEntriesKept } from '../actor/limits.ts';
@@ -57,7 +57,7 @@ export class Cell {
   readonly children = new Set<string>();
   readonly log = new RingBuffer<LogEntry>(logEntriesKept);
   /** Null until the actor has started. */
-  life: ActorLife | null = null;
+  incarnation: ActorIncarnation | null = null;
   status: 'running' | 'suspended' | 'ended' = 'running';
   isRunnable = false;
   isTouched = false;

@@ -4,7 +4,7 @@
  */
 import { Packr, Unpackr } from 'msgpackr';
 import { must } from '../../base/assert.ts';
-import { type Envelope, operation, type RepeatedItem } from './envelope.ts';
+import { type DuplicateItem, type Envelope, operation } from './envelope.ts';
 
 const packer = new Packr({ useRecords: false });
 const unpacker = new Unpackr({ useRecords: false });
@@ -18,12 +18,12 @@ export interface OwnedEnvelope {
 }
 
 interface Received {
-  readonly envelope: Envelope | RepeatedItem;
+  readonly envelope: Envelope | DuplicateItem;
   readonly length: number;
 }
 
 /** Encodes one envelope. The result may share a larger buffer, so copy it before a transfer. */
-export function encodeEnvelope(envelope: Envelope | RepeatedItem): Uint8Array {
+export function encodeEnvelope(envelope: Envelope | DuplicateItem): Uint8Array {
   return packer.pack(envelope);
 }
 
@@ -35,15 +35,15 @@ export function encodedLength(value: unknown): number {
 /** Decodes a batch of envelopes. Byte arrays in the result are views of `batch`. Throws on malformed input. */
 export function decodeBatch(batch: Uint8Array): OwnedEnvelope[] {
   const received: Received[] = [];
-  let hasRepeatedItems = false;
+  let hasDuplicateItems = false;
   // The decoder keeps its position in module state. So the callback only collects envelopes, and must not decode
   // anything.
   unpacker.unpackMultiple(batch, (value: unknown, start?: number, end?: number) => {
     const envelope = value as Received['envelope'];
-    hasRepeatedItems ||= envelope[0] === operation.repeatedItem;
+    hasDuplicateItems ||= envelope[0] === operation.repeatedItem;
     received.push({ envelope, length: (end ?? batch.length) - (start ?? 0) });
   });
-  return hasRepeatedItems ? withBodies(batch, received) : (received as OwnedEnvelope[]);
+  return hasDuplicateItems ? withBodies(batch, received) : (received as OwnedEnvelope[]);
 }
 
 /** Gives each repeated item a body of its own. Only the byte arrays in these bodies are views of the same bytes. */

@@ -74,7 +74,7 @@ export type Envelope =
   | readonly [op: Operation['consumed'], messages: number, bytes: number];
 
 /** An item with the same body as the item before it in the batch. The decoder replaces it by a complete item. */
-export type RepeatedItem = readonly [op: Operation['repeatedItem'], id: number, sequence: number];
+export type DuplicateItem = readonly [op: Operation['repeatedItem'], id: number, sequence: number];
 
 /** Returns the type of the message in an envelope. Returns an empty string if it has none. */
 export function bodyTypeOf(envelope: Envelope): string {

@@ -83,7 +83,7 @@ export class Host implements Kernel {
   readonly #clock: HostClock;
   readonly #faults: FaultPlane;
   readonly #disks: FaultyDisks;
-  readonly #life: Lifecycle;
+  readonly #incarnation: Lifecycle;
   readonly #tables: EffectTables;
   readonly #dispatch: Dispatch;
   readonly #timers = new TimerQueue<() => void>();
@@ -119,7 +119,7 @@ export class Host implements Kernel {
     const streams = new StreamTable(this);
     const watches = new WatchTable(this);
     const { clusterSeed, roles, world, memo = new Memo() } = options;
-    this.#life = new Lifecycle({
+    this.#incarnation = new Lifecycle({
       kernel: this,
       clusterSeed,
       roles,
@@ -155,49 +155,49 @@ export class Host implements Kernel {
   /** Starts an actor. Throws the error of its `init`, or InvariantError if the path is taken or the role is unknown. */
   start(spec: ActorSpec): void {
     this.#refreshStamp();
-    this.#life.start(spec);
+    this.#incarnation.start(spec);
     this.#world.wake();
   }
 
   /** Asks an actor to stop. Ends it by force after a grace period. Ignores unknown paths. */
   stop(path: string): void {
     this.#refreshStamp();
-    this.#life.stop(path);
+    this.#incarnation.stop(path);
     this.#world.wake();
   }
 
   /** Replaces the arguments of an actor, for this life and later ones. Ignores unknown paths. */
   reconfigure(path: string, args: unknown): void {
     this.#refreshStamp();
-    this.#life.reconfigure(path, args);
+    this.#incarnation.reconfigure(path, args);
     this.#world.wake();
   }
 
   /** Ends an actor at once, without a `stop` input. Ignores unknown paths. */
   kill(path: string): void {
-    const cell = this.#life.cellAt(path);
+    const cell = this.#incarnation.cellAt(path);
     if (cell === undefined) return;
     this.#refreshStamp();
-    this.#life.end(cell, 'killed');
+    this.#incarnation.end(cell, 'killed');
     this.#world.wake();
   }
 
   /** Ends all actors at once. */
   endAll(): void {
     this.#refreshStamp();
-    for (const cell of this.#life.cells()) this.#life.end(cell, 'killed');
+    for (const cell of this.#incarnation.cells()) this.#incarnation.end(cell, 'killed');
   }
 
   /** Pauses an actor and its children. Their inputs wait. */
   suspend(path: string): void {
-    const cell = this.#life.cellAt(path);
+    const cell = this.#incarnation.cellAt(path);
     if (cell === undefined) return;
     cell.status = 'suspended';
     for (const child of cell.children) this.suspend(child);
   }
 
   resume(path: string): void {
-    const cell = this.#life.cellAt(path);
+    const cell = this.#incarnation.cellAt(path);
     if (cell?.status !== 'suspended') return;
     cell.status = 'running';
     if (cell.mailbox.length > 0) this.#runnable.add(cell);
@@ -245,7 +245,7 @@ export class Host implements Kernel {
     this.#clusterSeed = seed;
     this.#faults.divert(seed);
     this.#disks.divert(seed);
-    this.#life.divert(seed);
+    this.#incarnation.divert(seed);
   }
 
   setFaults(rules: readonly FaultRule[]): void {
@@ -288,7 +288,7 @@ export class Host implements Kernel {
   inspect(): HostReport {
     return {
       thread: this.thread,
-      actors: Array.from(this.#life.cells(), ({ self, status, mailbox, inputs }) => ({
+      actors: Array.from(this.#incarnation.cells(), ({ self, status, mailbox, inputs }) => ({
         ...self,
         status,
         waiting: mailbox.length,
@@ -304,11 +304,11 @@ export class Host implements Kernel {
   // -------------------------------------------------------------------
 
   cellAt(path: string): Cell | undefined {
-    return this.#life.cellAt(path);
+    return this.#incarnation.cellAt(path);
   }
 
   routeOf(path: string): string | undefined {
-    return this.#life.cellAt(path) !== undefined ? this.thread : this.transport.routeOf(path);
+    return this.#incarnation.cellAt(path) !== undefined ? this.thread : this.transport.routeOf(path);
   }
 
   deliver(cell: Cell, input: InputBody, arrival?: Arrival): void {
@@ -359,7 +359,7 @@ export class Host implements Kernel {
   }
 
   end(cell: Cell, reason: EndReason): void {
-    this.#life.end(cell, reason);
+    this.#incarnation.end(cell, reason);
   }
 
   // --- Inside
@@ -401,7 +401,7 @@ export class Host implements Kernel {
   #step(cell: Cell, input: InputBody): void {
     cell.inputs += 1;
     this.#inspector?.handles?.(cell.self.path, input);
-    const life = must(cell.life, 'an actor that has started');
+    const incarnation = must(cell.incarnation, 'an actor that has started');
     if (input.type === 'timer') {
       if (cell.timers.get(input.key)?.hasFired !== true) return;
       cell.timers.delete(input.key);
@@ -410,12 +410,12 @@ export class Host implements Kernel {
       // The host owns the input, so it sets the time in place. A copy for each input would cost as much as a small
       // step.
       const stamped = stampInPlace(input, this.#stamp);
-      this.#perform(cell, life.feed(stamped));
+      this.#perform(cell, incarnation.feed(stamped));
     } catch (error) {
-      this.#life.fail(cell, 'step', input.type, error);
+      this.#incarnation.fail(cell, 'step', input.type, error);
       return;
     }
-    if (cell.isTouched || !life.wantsTurnEnds) return;
+    if (cell.isTouched || !incarnation.wantsTurnEnds) return;
     cell.isTouched = true;
     this.#touched.push(cell);
   }
@@ -428,9 +428,9 @@ export class Host implements Kernel {
       cell.isTouched = false;
       if (cell.status !== 'running') continue;
       try {
-        this.#perform(cell, cell.life?.endTurn(this.#stamp) ?? []);
+        this.#perform(cell, cell.incarnation?.endTurn(this.#stamp) ?? []);
       } catch (error) {
-        this.#life.fail(cell, 'flush', 'flush', error);
+        this.#incarnation.fail(cell, 'flush', 'flush', error);
       }
     }
   }

@@ -154,7 +154,7 @@ export class Lifecycle {
     };
     const cell = new Cell(spec, role, context, faults);
     if (spec.parent !== undefined && this.#cells.get(spec.parent)?.status === 'suspended') cell.status = 'suspended';
-    cell.life = role.start(spec.args, context);
+    cell.incarnation = role.start(spec.args, context);
     this.#cells.set(path, cell);
     for (const [port, open] of Object.entries(role.ports ?? {})) {
       let isOpen = true;

@@ -173,11 +173,11 @@ export class WatchTable {
       if (silentMs < livenessPingMs) continue;
       this.#kernel.send(peer, this.#kernel.thread, peer, [operation.ping]);
     }
-    this.#repeatUnanswered(nowMs);
+    this.#retryUnanswered(nowMs);
     this.#pingLater();
   }
 
-  #repeatUnanswered(nowMs: MonotonicMs): void {
+  #retryUnanswered(nowMs: MonotonicMs): void {
     for (const [path, interest] of this.#interests) {
       const { peer, askedAtMs } = interest;
       if (peer !== null && askedAtMs !== null && nowMs - askedAtMs >= livenessPingMs)

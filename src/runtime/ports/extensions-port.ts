@@ -49,7 +49,7 @@ export type ExtensionCommand =
   | { readonly type: 'abandon'; readonly id: number };
 
 /** `headers` have lower-case names, without the headers of the connection. */
-export type ExtensionAnswer = {
+export type ExtensionResponse = {
   readonly type: 'answered';
   readonly id: number;
   readonly status: number;
@@ -65,12 +65,12 @@ export type ExtensionFailure = {
 };
 
 export type ExtensionStreamEvent =
-  | (Omit<ExtensionAnswer, 'type' | 'bytes'> & { readonly type: 'begun' })
+  | (Omit<ExtensionResponse, 'type' | 'bytes'> & { readonly type: 'begun' })
   | { readonly type: 'piece'; readonly id: number; readonly bytes: Uint8Array }
   | { readonly type: 'ended'; readonly id: number }
   | (Omit<ExtensionFailure, 'type'> & { readonly type: 'unreached' });
 
-export type ExtensionEvent = ExtensionAnswer | ExtensionFailure | ExtensionStreamEvent;
+export type ExtensionEvent = ExtensionResponse | ExtensionFailure | ExtensionStreamEvent;
 
 export function isStreamEvent(event: ExtensionEvent): event is ExtensionStreamEvent {
   return event.type !== 'answered' && event.type !== 'failed';

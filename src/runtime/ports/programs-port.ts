@@ -12,7 +12,7 @@ import type { TunnelCredentials } from './tunnel-port.ts';
 export type ProgramType = 'worker' | 'process' | 'containers';
 
 /** The rights of a Linux container, from the security contexts of the container and its pod. */
-export interface ContainerRights {
+export interface ContainerPrivileges {
   readonly uid?: number;
   readonly gid?: number;
   readonly additionalGids?: readonly number[];
@@ -105,7 +105,7 @@ export interface ProgramLimits extends Partial<ProcessorLimits> {
 interface LinuxSpec extends ProcessorLimits {
   /** The sandbox that `makeSandbox` has created. */
   readonly sandbox: string;
-  readonly rights: ContainerRights;
+  readonly rights: ContainerPrivileges;
 }
 
 export type ProgramSpec = MachineProgramSpec | ContainerProgramSpec;

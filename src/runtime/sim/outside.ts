@@ -29,13 +29,13 @@ export interface History<World, Task = unknown> {
   readonly steps: number;
   readonly trace: string;
   /** The answers of code outside, in order. */
-  readonly answers: readonly Answer[];
+  readonly answers: readonly Reply[];
   readonly lastWait: number;
   /** The tasks of open waits, by number. */
   readonly waits: ReadonlyMap<number, Task>;
 }
 
-type Answer =
+type Reply =
   | { readonly type: 'returned'; readonly value: unknown }
   | { readonly type: 'threw'; readonly error: unknown };
 
@@ -53,7 +53,7 @@ export class Outside<World, Task = unknown> {
   #acts: RecordedAct<World, Task>[] | null = [];
   /** The number of calls of another universe that were repeated here. Null if no universe is repeated any more. */
   #followed: number | null = null;
-  #answers: Answer[] = [];
+  #replies: Reply[] = [];
   /** The number of answers of another universe that were repeated here. */
   #repeated = 0;
   #moment = 0;
@@ -84,10 +84,10 @@ export class Outside<World, Task = unknown> {
   }
 
   /** Asks code outside for a value. A repetition uses the recorded answer instead. */
-  ask<T>(answer: () => T): T {
+  ask<T>(reply: () => T): T {
     this.called();
-    const given = this.#followed === null ? answerOf(answer) : this.#answers[this.#repeated];
-    if (this.#followed === null) this.#remember(given as Answer);
+    const given = this.#followed === null ? replyOf(reply) : this.#replies[this.#repeated];
+    if (this.#followed === null) this.#remember(given as Reply);
     else this.#repeated += 1;
     if (given?.type === 'returned') return given.value as T;
     throw given === undefined ? new Error('nobody was asked this before') : given.error;
@@ -115,7 +115,7 @@ export class Outside<World, Task = unknown> {
   /** Stops recording, because this universe will not be repeated. */
   forget(): void {
     this.#acts = null;
-    this.#answers = [];
+    this.#replies = [];
   }
 
   /** Returns the record for a repetition in another universe, or null if there were too many calls. */
@@ -127,7 +127,7 @@ export class Outside<World, Task = unknown> {
       acts: this.#acts,
       moment: this.#moment,
       ...this.#state(),
-      answers: this.#answers,
+      answers: this.#replies,
       lastWait: this.#lastWait,
       waits,
     };
@@ -140,7 +140,7 @@ export class Outside<World, Task = unknown> {
   *follow(history: History<World, Task>, run: (task: Task) => void): Generator<void, boolean> {
     assert(this.#moment === 0, 'a universe follows from its beginning', { moment: this.#moment });
     this.#acts = [...history.acts];
-    this.#answers = [...history.answers];
+    this.#replies = [...history.answers];
     this.#followed = 0;
     this.#actAgain();
     while (this.#moment < history.moment) {
@@ -155,14 +155,14 @@ export class Outside<World, Task = unknown> {
     return isComplete && steps === history.steps && trace === history.trace;
   }
 
-  #remember(answer: Answer): void {
+  #remember(reply: Reply): void {
     if (this.#acts === null) return;
-    this.#answers.push(answer);
+    this.#replies.push(reply);
     this.#forgetTooMuch();
   }
 
   #forgetTooMuch(): void {
-    if (this.#acts !== null && this.#acts.length + this.#answers.length > journalActsMax) this.forget();
+    if (this.#acts !== null && this.#acts.length + this.#replies.length > journalActsMax) this.forget();
   }
 
   #state(): { readonly steps: number; readonly trace: string } {
@@ -194,9 +194,9 @@ export class Outside<World, Task = unknown> {
   }
 }
 
-function answerOf(answer: () => unknown): Answer {
+function replyOf(reply: () => unknown): Reply {
   try {
-    return { type: 'returned', value: answer() };
+    return { type: 'returned', value: reply() };
   } catch (error) {
     return { type: 'threw', error };
   }

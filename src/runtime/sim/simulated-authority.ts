@@ -14,10 +14,10 @@ const nobody: CertificateSubject = {
 };
 
 export function openSimulatedAuthority(emit: (event: CertificateEvent) => void): Port<CertificateCommand> {
-  return { handle: (command) => emit(answer(command)), close: () => {} };
+  return { handle: (command) => emit(reply(command)), close: () => {} };
 }
 
-function answer({ id, ...order }: CertificateCommand): CertificateEvent {
+function reply({ id, ...order }: CertificateCommand): CertificateEvent {
   const [, body = ''] = /-----\n([\s\S]*)\n-----/.exec(order.request) ?? [];
   if (!body.startsWith('{')) return { id, type: 'unreadable', message: 'this is not a simulated signing request' };
   const subject = { ...nobody, ...(JSON.parse(body) as Partial<CertificateSubject>) };

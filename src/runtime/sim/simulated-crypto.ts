@@ -18,12 +18,12 @@ export function openSimulatedCrypto(
 ): Port<CryptoCommand> {
   const key = utf8(tokenKey.privateKey);
   return {
-    handle: (command) => emit(answer(key, command)),
+    handle: (command) => emit(reply(key, command)),
     close: () => {},
   };
 }
 
-function answer(key: Uint8Array, command: CryptoCommand): CryptoEvent {
+function reply(key: Uint8Array, command: CryptoCommand): CryptoEvent {
   const signature = checksum(key, command.bytes);
   if (command.type === 'sign') return { type: 'signed', id: command.id, signature };
   return { type: 'verified', id: command.id, isValid: equalBytes(signature, command.signature) };

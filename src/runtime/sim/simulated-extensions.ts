@@ -6,7 +6,12 @@
 
 import { utf8, utf8Text } from '../../base/bytes.ts';
 import type { OpenPort } from '../actor/port.ts';
-import type { ExtensionAnswer, ExtensionCommand, ExtensionEvent, ExtensionRequest } from '../ports/extensions-port.ts';
+import type {
+  ExtensionCommand,
+  ExtensionEvent,
+  ExtensionRequest,
+  ExtensionResponse,
+} from '../ports/extensions-port.ts';
 import { deadlineMessage } from '../ports/webhooks-port.ts';
 import type { WebhookTime } from './simulated-webhooks.ts';
 
@@ -47,11 +52,11 @@ export function openSimulatedExtensions(extensions: SimulatedExtensions, time: W
           return;
         }
         const { id, timeoutMs, isStreamed } = command;
-        const answer = answerOf(extensions, command);
+        const response = responseOf(extensions, command);
         const failure = isStreamed ? 'unreached' : 'failed';
-        if (answer === null) return later({ type: failure, id, message: deadlineMessage }, timeoutMs);
-        if (typeof answer === 'string') return later({ type: failure, id, message: answer });
-        if (!('watch' in answer)) return isStreamed ? pieces(answer, later) : later(answer);
+        if (response === null) return later({ type: failure, id, message: deadlineMessage }, timeoutMs);
+        if (typeof response === 'string') return later({ type: failure, id, message: response });
+        if (!('watch' in response)) return isStreamed ? pieces(response, later) : later(response);
         if (!isStreamed)
           return later({
             type: 'failed',
@@ -63,7 +68,7 @@ export function openSimulatedExtensions(extensions: SimulatedExtensions, time: W
         later({ type: 'begun', id, status: 200, headers: json }, delayMs);
         const send = (event: unknown): void =>
           later({ type: 'piece', id, bytes: utf8(`${JSON.stringify(event)}\n`) }, delayMs);
-        ends.set(id, answer.watch(send));
+        ends.set(id, response.watch(send));
       },
       close() {
         for (const end of ends.values()) end();
@@ -75,7 +80,7 @@ export function openSimulatedExtensions(extensions: SimulatedExtensions, time: W
 const json = { 'content-type': 'application/json' };
 
 function pieces(
-  { type: _type, bytes, ...head }: ExtensionAnswer,
+  { type: _type, bytes, ...head }: ExtensionResponse,
   later: (event: ExtensionEvent, ms: number) => void,
 ): void {
   const { id } = head;
@@ -87,16 +92,24 @@ function pieces(
 type Watch = Extract<ForwardedAnswer, { readonly watch: unknown }>;
 
 /** Returns a text if the connection is refused. */
-function answerOf(extensions: SimulatedExtensions, request: ExtensionRequest): ExtensionAnswer | Watch | string | null {
+function responseOf(
+  extensions: SimulatedExtensions,
+  request: ExtensionRequest,
+): ExtensionResponse | Watch | string | null {
   const { id, origin, method, target, headers, body } = request;
   const extension = extensions.get(origin);
   if (extension === undefined) return `dial tcp ${origin.slice('https://'.length)}: connect: connection refused`;
   const answered = { type: 'answered', id } as const;
   try {
     const sent = body.length === 0 ? null : JSON.parse(utf8Text(body));
-    const answer = extension({ method, target, headers, body: sent });
-    if (answer === null || 'watch' in answer) return answer;
-    return { ...answered, status: answer.status ?? 200, headers: json, bytes: utf8(JSON.stringify(answer.body) ?? '') };
+    const response = extension({ method, target, headers, body: sent });
+    if (response === null || 'watch' in response) return response;
+    return {
+      ...answered,
+      status: response.status ?? 200,
+      headers: json,
+      bytes: utf8(JSON.stringify(response.body) ?? ''),
+    };
   } catch (error) {
     // The same answer as from a server whose handler throws.
     return { ...answered, status: 500, headers: { 'content-type': 'text/plain' }, bytes: utf8(String(error)) };

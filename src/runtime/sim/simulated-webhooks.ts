@@ -32,7 +32,7 @@ export interface WebhookTime {
 export function openSimulatedWebhooks(webhooks: SimulatedWebhooks, time: WebhookTime): OpenPort<WebhookEvent> {
   return (emit) => ({
     handle(asked: WebhookCommand) {
-      const event = answerOf(webhooks, asked);
+      const event = responseOf(webhooks, asked);
       const delayMs = event === null ? asked.timeoutMs : 2 * time.latencyMs();
       const failed: WebhookEvent = { type: 'failed', id: asked.id, message: deadlineMessage };
       time.schedule(delayMs, () => emit(event ?? failed));
@@ -41,7 +41,7 @@ export function openSimulatedWebhooks(webhooks: SimulatedWebhooks, time: Webhook
   });
 }
 
-function answerOf(webhooks: SimulatedWebhooks, { id, url, body }: WebhookCommand): WebhookEvent | null {
+function responseOf(webhooks: SimulatedWebhooks, { id, url, body }: WebhookCommand): WebhookEvent | null {
   const [place = ''] = url.split('?');
   const webhook = webhooks.get(place);
   const { host } = /^https:\/\/(?<host>[^/]*)/.exec(place)?.groups ?? {};

@@ -15,7 +15,7 @@ import {
   transactionRequest,
   transactionResponse,
 } from './messages.ts';
-import { checkRange, queryOf, rangeAnswer, revisionOf } from './range.ts';
+import { checkRange, queryOf, rangeReply, revisionOf } from './range.ts';
 import { type CallReader, storeCall } from './store-call.ts';
 import {
   checkDeleteRange,
@@ -23,8 +23,8 @@ import {
   checkTransaction,
   deleteRangeOf,
   putOf,
-  transactionAnswer,
   transactionOf,
+  transactionReply,
 } from './transaction.ts';
 
 export const keyCalls: Readonly<Record<string, CallReader>> = {
@@ -33,7 +33,7 @@ export const keyCalls: Readonly<Record<string, CallReader>> = {
     const request: StoreRequest = { type: 'range', query: queryOf(asked), serializable: asked.serializable };
     const call = storeCall(request, 'range', rangeResponse, (reply, identity) => ({
       header: headerOf(identity, reply.revision),
-      ...rangeAnswer(asked, reply),
+      ...rangeReply(asked, reply),
     }));
     return checkRange(asked) ?? call;
   },
@@ -61,7 +61,7 @@ export const keyCalls: Readonly<Record<string, CallReader>> = {
     const request: StoreRequest = { type: 'transaction', transaction: transactionOf(asked) };
     return storeCall(request, 'transaction', transactionResponse, (reply, identity) => ({
       header: headerOf(identity, reply.revision),
-      ...transactionAnswer(asked, reply, reply.revision),
+      ...transactionReply(asked, reply, reply.revision),
     }));
   },
   '/etcdserverpb.KV/Compact': (bytes) => {

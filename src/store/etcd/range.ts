@@ -38,7 +38,7 @@ export function checkRange({ key, sortOrder, sortTarget }: RangeRequest): EtcdFa
   return isKnown ? null : failures.invalidSortOption;
 }
 
-/** Returns the query for the store. `rangeAnswer` applies the remaining options to its result. */
+/** Returns the query for the store. `rangeReply` applies the remaining options to its result. */
 export function queryOf(request: RangeRequest): RangeQuery {
   const isByKey = isStoresOrder(request) && !hasRevisionLimits(request);
   return rangeQuery(keyRangeOf(request), {
@@ -50,7 +50,7 @@ export function queryOf(request: RangeRequest): RangeQuery {
 }
 
 /** Returns the answer without its header. `result` is the result of the query. */
-export function rangeAnswer(request: RangeRequest, { keyValues, count, more }: RangeResult): Draft<RangeResponse> {
+export function rangeReply(request: RangeRequest, { keyValues, count, more }: RangeResult): Draft<RangeResponse> {
   if (isStoresOrder(request) && !hasRevisionLimits(request)) return { keyValues, count, more };
   const kept = hasRevisionLimits(request) ? keyValues.filter((each) => isWithin(request, each)) : [...keyValues];
   const order = orders[request.sortTarget] as Order;

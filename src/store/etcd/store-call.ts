@@ -21,11 +21,11 @@ export type CallReader = (bytes: Uint8Array) => StoreCall | EtcdFailure;
 type ReplyOf<Type extends StoreReply['type']> = Extract<StoreReply, { readonly type: Type }>;
 
 /** Creates a call that expects this type of reply. */
-export function storeCall<Type extends StoreReply['type'], Answer>(
+export function storeCall<Type extends StoreReply['type'], Reply>(
   request: StoreRequest,
   _expected: Type,
-  type: MessageType<Answer>,
-  answer: (reply: ReplyOf<Type>, identity: Identity) => Draft<Answer>,
+  type: MessageType<Reply>,
+  respond: (reply: ReplyOf<Type>, identity: Identity) => Draft<Reply>,
 ): StoreCall {
-  return { request, answer: (reply, identity) => type.encode(answer(reply as ReplyOf<Type>, identity)) };
+  return { request, answer: (reply, identity) => type.encode(respond(reply as ReplyOf<Type>, identity)) };
 }

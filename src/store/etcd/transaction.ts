@@ -26,7 +26,7 @@ import type {
   TransactionRequest,
   TransactionResponse,
 } from './messages.ts';
-import { checkRange, keyRangeOf, queryOf, rangeAnswer } from './range.ts';
+import { checkRange, keyRangeOf, queryOf, rangeReply } from './range.ts';
 
 /** The operators, by the number of `result`. */
 const operators: readonly CompareOperator[] = ['=', '>', '<', '!='];
@@ -82,14 +82,14 @@ export function deleteRangeOf(request: DeleteRangeRequest): Operation {
 }
 
 /** Returns the answer without its header to a request that was carried out at `revision`. */
-export function transactionAnswer(
+export function transactionReply(
   { success, failure }: TransactionRequest,
   { succeeded, results }: { readonly succeeded: boolean; readonly results: readonly OperationResult[] },
   revision: Revision,
 ): Draft<TransactionResponse> {
   const operations = succeeded ? success : failure;
   const responses = results.map((result, index) =>
-    operationAnswer(must(operations[index], 'a result has its operation'), result, revision),
+    operationReply(must(operations[index], 'a result has its operation'), result, revision),
   );
   return { succeeded, responses };
 }
@@ -101,7 +101,7 @@ function operationOf({ range, put, deleteRange, transaction }: RequestOperation)
   return { type: 'transaction', transaction: transactionOf(must(transaction, 'a checked operation does something')) };
 }
 
-function operationAnswer(
+function operationReply(
   operation: RequestOperation,
   result: OperationResult,
   revision: Revision,
@@ -113,10 +113,10 @@ function operationAnswer(
     case 'deleteRange':
       return { deleteRange: { header, deleted: result.deleted, previous: result.previous } };
     case 'range':
-      return { range: { header, ...rangeAnswer(must(operation.range, 'a range was asked for'), result.range) } };
+      return { range: { header, ...rangeReply(must(operation.range, 'a range was asked for'), result.range) } };
     case 'transaction': {
       const asked = must(operation.transaction, 'a transaction was asked for');
-      return { transaction: { header: {}, ...transactionAnswer(asked, result, revision) } };
+      return { transaction: { header: {}, ...transactionReply(asked, result, revision) } };
     }
   }
 }

@@ -30,6 +30,6 @@ function watchedRange({ key, rangeEnd }: WatchCreateRequest): KeyRange {
   return keyRangeOf({ key: key === '' ? '\0' : key, rangeEnd: rangeEnd === '' ? null : rangeEnd });
 }
 
-export function eventsAnswer(events: readonly Event[]): NonNullable<Draft<WatchResponse>['events']> {
+export function eventsReply(events: readonly Event[]): NonNullable<Draft<WatchResponse>['events']> {
   return events.map(({ type, keyValue, previous }) => ({ type: type === 'put' ? 0 : 1, keyValue, previous }));
 }

@@ -45,7 +45,7 @@ export function awaitLeader(state: RaftState, isWaiting: boolean): void {
  * Returns after how many ticks of silence a follower campaigns. `usual`: in a busy group. Nobody has to wait longer
  * than that for a new leader.
  */
-export function followerPatience({ timing, tick, askedTick, electionElapsed }: RaftState, usual: number): number {
+export function followerTimeout({ timing, tick, askedTick, electionElapsed }: RaftState, usual: number): number {
   const longest = usual * idleFactor(timing);
   if (askedTick === null) return longest;
   // The leader of a busy group would have sent its last heartbeat up to this time before the first request.

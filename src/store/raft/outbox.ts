@@ -6,7 +6,7 @@
 import { assert } from '../../base/assert.ts';
 import type { LogIndex, Message, ReadContext } from './message.ts';
 
-export interface ReadAnswer {
+export interface ReadReply {
   readonly context: ReadContext;
   readonly index: LogIndex;
 }
@@ -14,7 +14,7 @@ export interface ReadAnswer {
 export class Outbox {
   #messages: Message[] = [];
   #messagesAfterPersist: Message[] = [];
-  #reads: ReadAnswer[] = [];
+  #reads: ReadReply[] = [];
 
   send(message: Message): void {
     assert(message.to !== message.from && message.to > 0, 'receiver of a message', {
@@ -58,7 +58,7 @@ export class Outbox {
   take(): {
     readonly messages: readonly Message[];
     readonly messagesAfterPersist: readonly Message[];
-    readonly reads: readonly ReadAnswer[];
+    readonly reads: readonly ReadReply[];
   } {
     const taken = { messages: this.#messages, messagesAfterPersist: this.#messagesAfterPersist, reads: this.#reads };
     this.#messages = [];

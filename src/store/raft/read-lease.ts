@@ -13,13 +13,13 @@ import { settingsOf } from './timing.ts';
 export const firstElectionTerm = 2;
 
 /** Returns the present time in ticks, including those that are not counted yet. */
-export function presentTick({ tick, clockTick }: RaftState): number {
+export function currentTick({ tick, clockTick }: RaftState): number {
   return Math.max(tick, clockTick);
 }
 
 export function grantLease(state: RaftState, leader: ReplicaId): void {
   state.leaseHolder = leader;
-  state.leaseGrantedTick = presentTick(state);
+  state.leaseGrantedTick = currentTick(state);
 }
 
 /**
@@ -30,5 +30,5 @@ export function mayHaveGrantedLease(state: RaftState): boolean {
   if (settingsOf(state).readMode !== 'lease') return false;
   const { electionTicks } = state.timing;
   if (state.tick < electionTicks && state.term >= firstElectionTerm) return true;
-  return state.leaseHolder !== noReplica && presentTick(state) - state.leaseGrantedTick < electionTicks;
+  return state.leaseHolder !== noReplica && currentTick(state) - state.leaseGrantedTick < electionTicks;
 }

@@ -9,7 +9,7 @@ import { hasBug } from '../../base/bugs.ts';
 import type { LogIndex, ReadContext, ReplicaId } from './message.ts';
 import { noReplica } from './message.ts';
 import { quorumInfinity, quorumValue } from './quorum.ts';
-import { presentTick } from './read-lease.ts';
+import { currentTick } from './read-lease.ts';
 import { beginRound, hasCommittedInTerm } from './replication.ts';
 import type { RaftState } from './state.ts';
 import { settingsOf } from './timing.ts';
@@ -18,7 +18,7 @@ import { settingsOf } from './timing.ts';
 export function requestRead(state: RaftState, id: number): void {
   if (state.role === 'leader') return collectRead(state, { replica: state.id, id });
   if (state.leader === noReplica || state.forwardedReads.length >= state.limits.pendingReadsMax) return;
-  BUG: if (hasBug('stale-follower')) return answerReads(state, [{ replica: state.id, id }], state.log.committed);
+  BUG: if (hasBug('stale-follower')) return serveReads(state, [{ replica: state.id, id }], state.log.committed);
   state.forwardedReads.push(id);
 }
 
@@ -40,7 +40,7 @@ export function isReadBatchDue(state: RaftState): boolean {
 export function serveReadBatch(state: RaftState): void {
   assert(isReadBatchDue(state), 'reads before their time', { role: state.role, committed: state.log.committed });
   if (confirmedRound(state) >= quorumInfinity || (settingsOf(state).readMode === 'lease' && isLeaseValid(state))) {
-    return answerReads(state, state.rounds.takeBatch(), state.log.committed);
+    return serveReads(state, state.rounds.takeBatch(), state.log.committed);
   }
   beginRound(state);
   state.rounds.bindBatch(state.log.committed);
@@ -50,7 +50,7 @@ export function serveReadBatch(state: RaftState): void {
 export function confirmReads(state: RaftState): void {
   assert(state.role === 'leader', 'only a leader confirms reads', { role: state.role });
   const round = Math.min(confirmedRound(state), state.rounds.latest);
-  for (const pending of state.rounds.confirm(round)) answerReads(state, pending.contexts, pending.index);
+  for (const pending of state.rounds.confirm(round)) serveReads(state, pending.contexts, pending.index);
 }
 
 /**
@@ -62,7 +62,7 @@ function isLeaseValid(state: RaftState): boolean {
   if (confirmedRound(state) >= quorumInfinity) return true;
   const { confirmedTick } = state.rounds;
   const leaseTicks = state.timing.electionTicks - state.limits.leaseMarginTicks;
-  return confirmedTick !== null && presentTick(state) - confirmedTick < leaseTicks;
+  return confirmedTick !== null && currentTick(state) - confirmedTick < leaseTicks;
 }
 
 /** Returns whether a quorum has answered the heartbeats of the latest round. */
@@ -77,7 +77,7 @@ function confirmedRound(state: RaftState): number {
   );
 }
 
-function answerReads(state: RaftState, contexts: readonly ReadContext[], index: LogIndex): void {
+function serveReads(state: RaftState, contexts: readonly ReadContext[], index: LogIndex): void {
   const remote = new Map<ReplicaId, ReadContext[]>();
   const own: ReadContext[] = [];
   for (const context of contexts) {

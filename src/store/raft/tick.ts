@@ -6,7 +6,7 @@
 import { assert } from '../../base/assert.ts';
 import { hasShortcut } from '../../base/shortcuts.ts';
 import { isPromotable, maybeCampaign } from './election.ts';
-import { countAwaited, followerPatience, idleFactor, isPressed, pressIfUnanswered, ticksToPressure } from './idling.ts';
+import { countAwaited, followerTimeout, idleFactor, isPressed, pressIfUnanswered, ticksToPressure } from './idling.ts';
 import { noReplica } from './message.ts';
 import { quorumValue } from './quorum.ts';
 import { beat } from './replication.ts';
@@ -53,11 +53,11 @@ function electionWait(state: RaftState): number {
   }
   if (electionTimeout < timing.electionTicks) return electionTimeout;
   if (leader === noReplica) return electionTimeout + additionalWait(state);
-  if (!hasShortcut(timing, 'orderedElection')) return followerPatience(state, electionTimeout + additionalWait(state));
+  if (!hasShortcut(timing, 'orderedElection')) return followerTimeout(state, electionTimeout + additionalWait(state));
   // All followers have heard the leader at about the same time. In a fixed order, the first one need not wait for a
   // random time. But the others must not regard the leader as alive when it asks for their votes.
   const inOrder = timing.electionTicks + hearingSkewTicks + ticksBehindOthers(state, leader);
-  return followerPatience(state, inOrder + additionalWait(state));
+  return followerTimeout(state, inOrder + additionalWait(state));
 }
 
 /** Returns the time between the heartbeats of a leader. */

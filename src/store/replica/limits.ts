@@ -72,7 +72,7 @@ export const catchUpBytes = 8 * 1024 * 1024;
 export const snapshotWindowChunks = 16;
 
 /** The times without an acknowledgement after which chunks are first repeated, and their transfer is given up. */
-export const snapshotRepeatMs = 100;
+export const snapshotRetryMs = 100;
 export const snapshotStallMs = 2_000;
 
 /**

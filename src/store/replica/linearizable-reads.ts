@@ -100,7 +100,7 @@ export class LinearizableReads {
     for (const read of this.#local.length === 0 ? reads : reads.concat(this.#local.takeServable(applied))) {
       if (read.type === 'request') {
         this.#options.effects.reply(read.handle, readReply(this.#options.mvcc, read.request, isLeader));
-      } else this.#answer(read, nowMs);
+      } else this.#reply(read, nowMs);
     }
   }
 
@@ -125,7 +125,7 @@ export class LinearizableReads {
     for (const handle of this.#asks.expire(nowMs)) effects.fail(handle, late);
   }
 
-  #answer({ from, id, ask }: Read & { readonly type: 'ask' }, nowMs: MonotonicMs): void {
+  #reply({ from, id, ask }: Read & { readonly type: 'ask' }, nowMs: MonotonicMs): void {
     const { id: self, effects, lessor } = this.#options;
     const reply = lessor.answer(ask, nowMs);
     if (reply === null) return;

@@ -8,7 +8,7 @@ import type { MonotonicMs } from '../../base/brand.ts';
 import { mark } from '../../base/marks.ts';
 import type { Message, ReplicaId } from '../raft/message.ts';
 import { firstAskNumber } from './ask-numbers.ts';
-import { snapshotRepeatMs, snapshotStallMs, snapshotWindowChunks } from './limits.ts';
+import { snapshotRetryMs, snapshotStallMs, snapshotWindowChunks } from './limits.ts';
 import type { PeerMessage } from './peer-message.ts';
 import { type StateExport, StateImport } from './state-snapshot.ts';
 
@@ -26,7 +26,7 @@ export class OutgoingSnapshot {
   #received = 0;
   /** Null until the time is first looked at. */
   #progressAtMs: MonotonicMs | null = null;
-  #repeatAfterMs = snapshotRepeatMs;
+  #retryAfterMs = snapshotRetryMs;
 
   constructor(message: SnapshotMessage, transfer: number, source: StateExport) {
     this.to = message.to;
@@ -58,8 +58,8 @@ export class OutgoingSnapshot {
   /** Returns the chunks to send again. The pauses double, because the receiver may only be slow. */
   takeOverdue(nowMs: MonotonicMs): readonly Chunk[] {
     const waitedMs = this.#waitedMs(nowMs);
-    if (waitedMs < this.#repeatAfterMs) return [];
-    this.#repeatAfterMs = 2 * waitedMs;
+    if (waitedMs < this.#retryAfterMs) return [];
+    this.#retryAfterMs = 2 * waitedMs;
     return [...this.#unacknowledged];
   }
 
@@ -70,7 +70,7 @@ export class OutgoingSnapshot {
       this.#unacknowledged.splice(0, count);
       this.#received = received;
       this.#progressAtMs = nowMs;
-      this.#repeatAfterMs = snapshotRepeatMs;
+      this.#retryAfterMs = snapshotRetryMs;
     }
     return this.#next === null && this.#unacknowledged.length === 0;
   }

@@ -51,32 +51,32 @@ export async function writes(client: Client, master: string, forMs: number): Pro
   return Promise.all(sent);
 }
 
-export function medianMs(answers: readonly Timed[]): number {
-  const times = answers.map(({ tookMs }) => tookMs);
+export function medianMs(responses: readonly Timed[]): number {
+  const times = responses.map(({ tookMs }) => tookMs);
   return quantile(times, 0.5);
 }
 
-export function errorsOf(answers: readonly Timed[]): readonly string[] {
-  return [...new Set(answers.filter((answer) => !isSuccess(answer)).map(kindOf))];
+export function errorsOf(responses: readonly Timed[]): readonly string[] {
+  return [...new Set(responses.filter((response) => !isSuccess(response)).map(kindOf))];
 }
 
 /** Describes what a fault did to `writes`. */
-export function outageOf(answers: readonly Timed[]): Findings {
-  const failed = answers.filter((answer) => !isSuccess(answer));
-  const successes = answers.filter(isSuccess).map(({ sentMs, tookMs }) => sentMs + tookMs);
-  const times = [answers[0]?.sentMs ?? 0, ...successes, answers.at(-1)?.sentMs ?? 0].sort((a, b) => a - b);
+export function outageOf(responses: readonly Timed[]): Findings {
+  const failed = responses.filter((response) => !isSuccess(response));
+  const successes = responses.filter(isSuccess).map(({ sentMs, tookMs }) => sentMs + tookMs);
+  const times = [responses[0]?.sentMs ?? 0, ...successes, responses.at(-1)?.sentMs ?? 0].sort((a, b) => a - b);
   return {
     'gap in writes, ms': Math.max(...times.map((time, index) => time - (times[index - 1] ?? time))),
     'failed writes': failed.length,
-    errors: errorsOf(answers),
+    errors: errorsOf(responses),
     ...(failed.length === 0 ? {} : { 'time of a failed write, ms': medianMs(failed) }),
   };
 }
 
 /** Sends one request, and describes its answer. */
 export async function answerTo(client: Client, master: string, row: string, call: Call): Promise<Findings> {
-  const answer = await send(client, master, call);
-  return { [row]: [kindOf(answer)], [`${row}, s`]: Math.round(answer.tookMs / 1_000) };
+  const response = await send(client, master, call);
+  return { [row]: [kindOf(response)], [`${row}, s`]: Math.round(response.tookMs / 1_000) };
 }
 
 /** Opens a watch of new changes. The returned function closes it, and tells what became of it. */

@@ -181,7 +181,7 @@ export class RealPrograms implements ControlPlane {
     const { isRunning, log } = this.#program(`${master}/${role}`);
     if (role !== 'store') return isRunning && /successfully acquired lease/i.test(log);
     const asked = fetch(`${this.#at(master).etcdUrl}/v3/maintenance/status`, { method: 'POST', body: '{}' });
-    const status: Tree = await asked.then((answer) => answer.json()).catch(() => ({}));
+    const status: Tree = await asked.then((response) => response.json()).catch(() => ({}));
     return status.leader !== undefined && status.leader === status.header.member_id;
   }
 

@@ -105,12 +105,12 @@ function leaderFault(name: string, fault: Fault): Scenario {
 async function slowWrites(plane: ControlPlane): Promise<Findings> {
   const leader = await plane.leaderOf('store');
   await plane.slowDisk(leader, 100);
-  const answers = [];
-  while (answers.length < 20) {
-    answers.push(await send(plane, besides(plane, leader), write));
+  const responses = [];
+  while (responses.length < 20) {
+    responses.push(await send(plane, besides(plane, leader), write));
     await plane.sleep(100);
   }
-  return { 'time of a write, ms': medianMs(answers), errors: errorsOf(answers) };
+  return { 'time of a write, ms': medianMs(responses), errors: errorsOf(responses) };
 }
 
 function roleFault(name: string, fault: 'kill' | 'pause' | 'restartGracefully'): Scenario {
@@ -189,21 +189,21 @@ async function pausedFollower(plane: ControlPlane): Promise<Findings> {
 async function fillStore(plane: ControlPlane): Promise<Findings> {
   const master = 'master-0';
   const metadata = { name: 'large' };
-  let answer = await send(plane, master, { ...write, body: { metadata } });
+  let response = await send(plane, master, { ...write, body: { metadata } });
   let updates = 0;
   const update = () => {
     const body = { metadata, data: { text: String(updates).padEnd(200_000, 'x') } };
     return send(plane, master, { method: 'PUT', target: `${configMaps}/large`, body });
   };
-  for (; isSuccess(answer) && updates < 200; updates += 1) {
+  for (; isSuccess(response) && updates < 200; updates += 1) {
     await plane.sleep(100);
-    answer = await update();
+    response = await update();
   }
   await plane.sleep(25_000);
   const lease = { ...write, target: '/apis/coordination.k8s.io/v1/namespaces/default/leases' };
   return {
     'updates until it is full': updates,
-    errors: [kindOf(answer)],
+    errors: [kindOf(response)],
     'an update 25 s later': [kindOf(await update())],
     'a new Lease': [kindOf(await send(plane, master, lease))],
     'a deletion': [kindOf(await send(plane, master, { method: 'DELETE', target: `${configMaps}/large` }))],

@@ -29,9 +29,9 @@ export class EtcdClient {
     const deadline = Date.now() + timeoutMs;
     const write = (draft: Draft<Request>): Buffer => Buffer.from(type.encode(draft));
     return new Promise((resolve, reject) => {
-      this.#client.makeUnaryRequest(pathOf(method), write, response.decode, message, { deadline }, (error, answer) => {
-        if (answer === undefined) reject(error);
-        else resolve(answer);
+      this.#client.makeUnaryRequest(pathOf(method), write, response.decode, message, { deadline }, (error, reply) => {
+        if (reply === undefined) reject(error);
+        else resolve(reply);
       });
     });
   }

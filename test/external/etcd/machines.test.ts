@@ -278,8 +278,8 @@ describe.skipIf(!hasMachines)('a cluster of several machines', () => {
     await ask('/api/v1/namespaces/default/configmaps', 0, nameOfServer);
     await ask(pods, 0, clientOf(silent));
     const datagrams = silent.replace('9000', '9001');
-    const answer = `silent ${datagrams} 6`;
-    const log = [silent, datagrams, 'hostname'.length, answer, answer].join('\n');
+    const response = `silent ${datagrams} 6`;
+    const log = [silent, datagrams, 'hostname'.length, response, response].join('\n');
     await expect.poll(() => ask(`${pods}/client/log`).catch(String), patience).toBe(log);
 
     // Only one of the two endpoints accepts connections.
@@ -302,16 +302,16 @@ describe.skipIf(!hasMachines)('a cluster of several machines', () => {
   test('lets pods reach those in the network of another node, and other programs through a Service', async () => {
     await ask('/api/v1/namespaces/default/pods', 0, quietOn('node-1000', 'host', [{ containerPort: 9_000 }], true));
     const host = await addressOf('host');
-    const answer = JSON.stringify({ responses: ['node-1000'] });
-    await expect.poll(() => dial(`${host}:9000`), patience).toBe(answer);
-    expect(await dial(`${host}:9001`, 'udp')).toBe(answer);
+    const response = JSON.stringify({ responses: ['node-1000'] });
+    await expect.poll(() => dial(`${host}:9000`), patience).toBe(response);
+    expect(await dial(`${host}:9001`, 'udp')).toBe(response);
     for (const [path, object] of Object.entries(serviceFor('agent', [host]))) await ask(path, 0, object);
     const services = await list('namespaces/default/services');
     const { clusterIP = '', ports = [] } = services.find(({ metadata }) => metadata.name === 'agent')?.spec ?? {};
     const visit = (place: string): Promise<string> => network.fetch(0, `http://${place}/hostname`).catch(String);
     await expect.poll(() => visit(clusterIP), patience).toBe('node-1000');
     const nodePort = ports[0]?.nodePort;
-    await expect.poll(() => dial(`${host}:${nodePort}`), patience).toBe(answer);
+    await expect.poll(() => dial(`${host}:${nodePort}`), patience).toBe(response);
     const ownNode = host.replace(/\d+\.\d+$/, '0.1');
     await expect.poll(() => visit(`${ownNode}:${nodePort}`), patience).toBe('node-1000');
   });

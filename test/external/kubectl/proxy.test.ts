@@ -158,15 +158,15 @@ describe.skipIf(binaries.length === 0).each(binaries.length === 0 ? [none] : bin
   test('methods, statuses, headers and redirects pass through', async () => {
     for (const method of ['GET', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS']) {
       const body = method === 'GET' ? null : 'text';
-      const answer = await fetch(`${base}${pods}/web/proxy/x?status=418`, {
+      const response = await fetch(`${base}${pods}/web/proxy/x?status=418`, {
         method,
         body,
         headers: { 'x-own': 'yes' },
       });
-      expect(answer.status).toBe(418);
-      expect(answer.headers.getSetCookie()).toEqual(['a=1', 'b=2']);
-      expect(answer.headers.get('constructor')).toBe('own');
-      expect(await answer.json()).toMatchObject({ method, url: '/x?status=418', headers: { 'x-own': 'yes' } });
+      expect(response.status).toBe(418);
+      expect(response.headers.getSetCookie()).toEqual(['a=1', 'b=2']);
+      expect(response.headers.get('constructor')).toBe('own');
+      expect(await response.json()).toMatchObject({ method, url: '/x?status=418', headers: { 'x-own': 'yes' } });
     }
     const head = await fetch(`${base}${pods}/web/proxy/`, { method: 'HEAD' });
     expect([head.status, head.headers.get('content-type'), await head.text()]).toEqual([200, 'application/json', '']);
@@ -179,15 +179,15 @@ describe.skipIf(binaries.length === 0).each(binaries.length === 0 ? [none] : bin
   test('a large body goes both ways, byte for byte', async () => {
     const body = randomBytes(5 * 1024 * 1024);
     for (const path of [`${pods}/web/proxy/copy`, `${services}/web:80/proxy/copy`]) {
-      const answer = await fetch(base + path, { method: 'POST', body });
-      expect(Buffer.from(await answer.arrayBuffer()).equals(body)).toBe(true);
+      const response = await fetch(base + path, { method: 'POST', body });
+      expect(Buffer.from(await response.arrayBuffer()).equals(body)).toBe(true);
     }
   });
 
   test('many requests at once get each their own answer', async () => {
     const numbers = Array.from({ length: 50 }, (_, index) => index);
-    const answers = await Promise.all(numbers.map((number) => fetch(`${base}${services}/web:80/proxy/${number}`)));
-    const urls = await Promise.all(answers.map(async (answer) => ((await answer.json()) as { url: string }).url));
+    const responses = await Promise.all(numbers.map((number) => fetch(`${base}${services}/web:80/proxy/${number}`)));
+    const urls = await Promise.all(responses.map(async (response) => ((await response.json()) as { url: string }).url));
     expect(urls).toEqual(numbers.map((number) => `/${number}`));
   });
 
@@ -195,13 +195,13 @@ describe.skipIf(binaries.length === 0).each(binaries.length === 0 ? [none] : bin
     await cluster.apply(podNamed('victim'));
     await cluster.waitFor('pod/victim', 'Ready');
     const ended = new Promise<string>((resolve) => {
-      request(`${base}${pods}/victim/proxy/forever`, (answer) => {
-        answer.once('data', () => {
+      request(`${base}${pods}/victim/proxy/forever`, (response) => {
+        response.once('data', () => {
           void kubectl.ok('delete pod victim --grace-period=0 --force');
         });
-        answer.on('data', () => {});
-        answer.on('end', () => resolve(`complete, ${answer.statusCode}`));
-        answer.on('error', () => resolve('broken off'));
+        response.on('data', () => {});
+        response.on('end', () => resolve(`complete, ${response.statusCode}`));
+        response.on('error', () => resolve('broken off'));
       })
         .on('error', () => resolve('no answer'))
         .end();
@@ -214,7 +214,7 @@ describe.skipIf(binaries.length === 0).each(binaries.length === 0 ? [none] : bin
     const written = async (): Promise<number> =>
       (await (await fetch(`${base}${pods}/web/proxy/written`)).json()) as number;
     const asked = request(`${base}${pods}/web/proxy/forever`).end();
-    const answer = await new Promise<IncomingMessage>((resolve) => asked.once('response', resolve));
+    const response = await new Promise<IncomingMessage>((resolve) => asked.once('response', resolve));
     let before = -1;
     const growth = async (): Promise<number> => {
       const now = await written();
@@ -224,7 +224,7 @@ describe.skipIf(binaries.length === 0).each(binaries.length === 0 ? [none] : bin
     };
     await expect.poll(growth, { timeout: 20_000, interval: 100 }).toBe(0);
     expect(before).toBeLessThan(64 * 1024 * 1024);
-    answer.resume();
+    response.resume();
     await expect.poll(written, { timeout: 20_000 }).toBeGreaterThan(before);
     asked.destroy();
     await expect.poll(written, { timeout: 20_000 }).toBe(-1);
@@ -233,12 +233,12 @@ describe.skipIf(binaries.length === 0).each(binaries.length === 0 ? [none] : bin
   test('a connection that the pod upgrades carries whatever both sides say', async () => {
     const headers = { connection: 'Upgrade', upgrade: 'echo' };
     const asked = request(`${base}${pods}/web/proxy/echo`, { headers }).end();
-    const [answer, socket] = await new Promise<[IncomingMessage, Duplex]>((resolve, reject) => {
+    const [response, socket] = await new Promise<[IncomingMessage, Duplex]>((resolve, reject) => {
       asked.once('upgrade', (head, stream) => resolve([head, stream]));
       asked.once('error', reject);
     });
-    expect([answer.statusCode, answer.headers['upgrade']]).toEqual([101, 'echo']);
-    expect(answer.headers).toHaveProperty('constructor', 'own');
+    expect([response.statusCode, response.headers['upgrade']]).toEqual([101, 'echo']);
+    expect(response.headers).toHaveProperty('constructor', 'own');
     const sent = randomBytes(300_000);
     const echoed: Buffer[] = [];
     socket.write(sent);

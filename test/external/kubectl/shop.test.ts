@@ -56,8 +56,8 @@ test.skipIf(skipped !== null)(
     const buy = async (): Promise<number> => {
       const headers = { connection: 'close' };
       const signal = AbortSignal.timeout(5_000);
-      const answer = await fetch(`${shop}/buy?product=bread`, { method: 'POST', headers, signal }).catch(() => null);
-      return answer?.status ?? 0;
+      const response = await fetch(`${shop}/buy?product=bread`, { method: 'POST', headers, signal }).catch(() => null);
+      return response?.status ?? 0;
     };
     const sold = async (): Promise<number> => Number(await (await fetch(`${shop}/sold`)).text());
     const before = await sold();
@@ -71,9 +71,9 @@ test.skipIf(skipped !== null)(
       .toMatch('NotReady');
     // Until each proxy has heard of the dead node, some requests still go to its pods.
     const buyMany = async (): Promise<readonly number[]> => {
-      const answers: number[] = [];
-      for (let count = 0; count < 30; count += 1) answers.push(await buy());
-      return answers.filter((status) => status !== 200);
+      const responses: number[] = [];
+      for (let count = 0; count < 30; count += 1) responses.push(await buy());
+      return responses.filter((status) => status !== 200);
     };
     await expect.poll(buyMany, { timeout: 60_000 }).toEqual([]);
     expect(await sold()).toBeGreaterThanOrEqual(before + 30);

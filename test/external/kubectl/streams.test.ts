@@ -231,10 +231,10 @@ describe.skipIf(binaries.length === 0).each(binaries.length === 0 ? [none] : bin
     for (const target of ['pod/web', 'service/web']) {
       const child = kubectl.start(`port-forward ${target} :80`);
       const port = Number(/127\.0\.0\.1:(\d+)/.exec(await printed(child, 'Forwarding from 127'))?.[1]);
-      const answers = await Promise.all(['/a', '/b', '/c'].map((path) => get(port, path)));
-      for (const [index, answer] of answers.entries()) {
-        expect(answer).toContain('HTTP/1.1 200 OK');
-        expect(answer).toContain(`simulated container main of pod default/web: GET /${'abc'[index]}\n`);
+      const responses = await Promise.all(['/a', '/b', '/c'].map((path) => get(port, path)));
+      for (const [index, response] of responses.entries()) {
+        expect(response).toContain('HTTP/1.1 200 OK');
+        expect(response).toContain(`simulated container main of pod default/web: GET /${'abc'[index]}\n`);
       }
       child.kill();
     }

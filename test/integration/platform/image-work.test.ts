@@ -64,10 +64,10 @@ async function laidOut(...layers: readonly ImageLayer[]): Promise<string> {
   return join(folder, 'root');
 }
 
-type Told = Partial<HeaderData> & { readonly body?: string };
+type ObjectEvent = Partial<HeaderData> & { readonly body?: string };
 
 /** An archive of entries as they are told, sensible or not. */
-function archive(...entries: readonly Told[]): Buffer {
+function archive(...entries: readonly ObjectEvent[]): Buffer {
   const blocks = entries.flatMap(({ body = '', ...data }) => {
     const block = Buffer.alloc(512);
     const header = new Header({
@@ -129,7 +129,7 @@ test('a container may change its files, and those of the layer stay', async () =
 });
 
 describe('what would lead out is refused, and leaves nothing', () => {
-  test.each<[string, Told]>([
+  test.each<[string, ObjectEvent]>([
     ['a path that goes up', { path: '../escaped', body: 'x' }],
     ['a path through the root', { path: 'a/../../escaped', body: 'x' }],
     ['a link up', { path: 'l', type: 'SymbolicLink', linkpath: '../../' }],

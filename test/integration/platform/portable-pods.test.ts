@@ -27,8 +27,8 @@ test('the files of a volume are replaced, and a file can become a folder', async
   const { sandboxId, config } = await node.sandbox();
   const set = async (...paths: string[]): Promise<void> => {
     const files = paths.map((path) => ({ path, bytes: utf8(`${path} of ${paths.length}\n`), mode: 0o400 }));
-    const answer = await node.ask('setVolume', { podUid: config.uid, name: 'v', content: { type: 'files', files } });
-    expect(answer).toEqual({ type: 'done' });
+    const reply = await node.ask('setVolume', { podUid: config.uid, name: 'v', content: { type: 'files', files } });
+    expect(reply).toEqual({ type: 'done' });
   };
   await set('aux', 'gone', 'sub');
   const mounts = [{ volume: 'v', containerPath: '/v', subPath: '', isReadOnly: true }];

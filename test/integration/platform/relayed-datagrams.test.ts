@@ -57,9 +57,9 @@ function send(socket: Socket, text: string, ...to: readonly [port: number, host:
 test('a socket exchanges datagrams with several pods, and sees their addresses', async () => {
   const socket = await bound();
   for (const { host, port } of [other, { host: other.host, port: 8_125 }]) {
-    const answer = next(socket);
+    const reply = next(socket);
     expect(await send(socket, 'hello', port, host)).toBe(5);
-    expect(await answer).toBe(`${host}:${port} to ${host}: hello`);
+    expect(await reply).toBe(`${host}:${port} to ${host}: hello`);
   }
 });
 
@@ -68,9 +68,9 @@ test('a connected socket hears only its pod', async () => {
   socket.connect(pod.port, pod.host);
   await once(socket, 'connect');
   expect(socket.remoteAddress()).toMatchObject({ address: pod.host, port: pod.port });
-  const answer = next(socket);
+  const reply = next(socket);
   expect(await send(socket, 'hello')).toBe(5);
-  expect(await answer).toBe(`${pod.host}:${pod.port} to ${pod.host}: hello`);
+  expect(await reply).toBe(`${pod.host}:${pod.port} to ${pod.host}: hello`);
   socket.disconnect();
   const later = next(socket);
   await send(socket, 'bye', pod.port, pod.host);

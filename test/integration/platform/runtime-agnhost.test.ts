@@ -93,7 +93,7 @@ describe('netexec', () => {
     const { containerId, address, hostname } = await serve({ args: ['netexec'], env }, 'Started UDP server');
     const url = `http://${address}:8080`;
     const at = `/dial?host=${address}`;
-    const answers: readonly (readonly [path: string, answer: string])[] = [
+    const replies: readonly (readonly [path: string, reply: string])[] = [
       ['/hostname', `${hostname} 200`],
       ['/serverport', '8080 200'],
       ['/healthz', ' 200'],
@@ -112,8 +112,8 @@ describe('netexec', () => {
       ],
       [`${at}&port=9`, 'request parameter not specified. <nil>\n 400'],
     ];
-    const asked = answers.map(([path]) => `curl -s -w ' %{http_code}' '${url}${path}'; echo '@'`).join('\n');
-    expect((await sh(asked)).split('@\n')).toEqual([...answers.map(([, answer]) => answer), '']);
+    const asked = replies.map(([path]) => `curl -s -w ' %{http_code}' '${url}${path}'; echo '@'`).join('\n');
+    expect((await sh(asked)).split('@\n')).toEqual([...replies.map(([, reply]) => reply), '']);
     const form =
       '--b\\r\\nContent-Disposition: form-data; name="file"; filename="f"\\r\\n\\r\\ncontent\\r\\n--b--\\r\\n';
     const more = `curl -s ${url}/; echo; curl -s ${url}/clientip; echo; curl -sL '${url}/redirect?location=/echo%3Fmsg=foobar'; echo

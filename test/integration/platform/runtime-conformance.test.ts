@@ -87,9 +87,9 @@ describe.each(handlers)('the runtime %s', (handler) => {
   test('a command in a container has its own output and code', async () => {
     const { containerId } = await node.run({ command: sleeps });
     const command = ['sh', '-c', 'echo inside; exit 4'];
-    const answer = await node.ask('execSync', { containerId, command, timeoutMs: 10_000 });
-    expect(answer).toMatchObject({ type: 'done', exitCode: 4 });
-    expect(utf8Text((answer as { stdout: Uint8Array }).stdout)).toBe('inside\n');
+    const reply = await node.ask('execSync', { containerId, command, timeoutMs: 10_000 });
+    expect(reply).toMatchObject({ type: 'done', exitCode: 4 });
+    expect(utf8Text((reply as { stdout: Uint8Array }).stdout)).toBe('inside\n');
     const late = await node.ask('execSync', { containerId, command: ['sleep', '60'], timeoutMs: 50 });
     expect(late).toMatchObject({ code: 'timedOut', message: 'command "sleep 60" timed out' });
     await node.ask('stopContainer', { containerId, graceMs: 0 });

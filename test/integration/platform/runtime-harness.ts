@@ -137,16 +137,16 @@ export class RuntimeHarness implements AsyncDisposable {
     rest: Partial<SandboxConfig> = {},
   ): Promise<{ readonly sandboxId: string; readonly config: SandboxConfig }> {
     const config = this.sandboxConfig(rest);
-    const answer = await this.ask('runPodSandbox', { config });
-    if (answer.type === 'failed') throw new Error(answer.message);
-    return { sandboxId: answer.sandboxId, config };
+    const reply = await this.ask('runPodSandbox', { config });
+    if (reply.type === 'failed') throw new Error(reply.message);
+    return { sandboxId: reply.sandboxId, config };
   }
 
   /** Makes a container in a sandbox; returns its id. */
   async create(sandboxId: string, config: ContainerConfig): Promise<string> {
-    const answer = await this.ask('createContainer', { sandboxId, config });
-    if (answer.type === 'failed') throw new Error(answer.message);
-    return answer.containerId;
+    const reply = await this.ask('createContainer', { sandboxId, config });
+    if (reply.type === 'failed') throw new Error(reply.message);
+    return reply.containerId;
   }
 
   /** Makes and starts a container in a sandbox of its own. */
@@ -160,9 +160,9 @@ export class RuntimeHarness implements AsyncDisposable {
 
   /** Runs a script in a container; returns what it wrote. */
   async sh(containerId: string, script: string): Promise<string> {
-    const answer = await this.ask('execSync', { containerId, command: ['sh', '-c', script], timeoutMs: 15_000 });
-    if (answer.type === 'failed') throw new Error(answer.message);
-    return utf8Text(answer.stdout) + utf8Text(answer.stderr);
+    const reply = await this.ask('execSync', { containerId, command: ['sh', '-c', script], timeoutMs: 15_000 });
+    if (reply.type === 'failed') throw new Error(reply.message);
+    return utf8Text(reply.stdout) + utf8Text(reply.stderr);
   }
 
   async container(containerId: string): Promise<RuntimeContainer | undefined> {

@@ -29,9 +29,9 @@ describe.each(has('shell') ? (['worker', 'process'] as const) : (['worker'] as c
 
   /** Runs a command in a container and returns what it wrote. */
   async function output(containerId: string, script: string): Promise<string> {
-    const answer = await node.ask('execSync', { containerId, command: sh(script), timeoutMs: 10_000 });
-    if (answer.type === 'failed') throw new Error(answer.message);
-    return utf8Text(answer.stdout) + utf8Text(answer.stderr);
+    const reply = await node.ask('execSync', { containerId, command: sh(script), timeoutMs: 10_000 });
+    if (reply.type === 'failed') throw new Error(reply.message);
+    return utf8Text(reply.stdout) + utf8Text(reply.stderr);
   }
 
   async function setVolume(podUid: string, name: string, content: VolumeContent): Promise<void> {
@@ -60,8 +60,8 @@ describe.each(has('shell') ? (['worker', 'process'] as const) : (['worker'] as c
   test('a program that is not there cannot be started', async () => {
     const { sandboxId } = await node.sandbox();
     const containerId = await node.create(sandboxId, containerConfig({ command: ['no-such-program'] }));
-    const answer = await node.ask('startContainer', { containerId });
-    expect(answer).toEqual({
+    const reply = await node.ask('startContainer', { containerId });
+    expect(reply).toEqual({
       type: 'failed',
       code: 'startFailed',
       message: 'exec: "no-such-program": executable file not found in $PATH',

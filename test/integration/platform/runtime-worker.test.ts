@@ -41,9 +41,9 @@ function module(name: string, text: string): string {
 }
 
 async function output(containerId: string, script: string): Promise<string> {
-  const answer = await node.ask('execSync', { containerId, command: ['sh', '-c', script], timeoutMs: 10_000 });
-  if (answer.type === 'failed') throw new Error(answer.message);
-  return utf8Text(answer.stdout) + utf8Text(answer.stderr);
+  const reply = await node.ask('execSync', { containerId, command: ['sh', '-c', script], timeoutMs: 10_000 });
+  if (reply.type === 'failed') throw new Error(reply.message);
+  return utf8Text(reply.stdout) + utf8Text(reply.stderr);
 }
 
 /** Starts two containers in one pod. */
@@ -92,9 +92,9 @@ describe('images', () => {
 
   test('any other image cannot be pulled, and the message says which there are', async () => {
     const { config: sandbox } = await node.sandbox();
-    const answer = await node.ask('pullImage', { image: 'postgres:16', sandbox });
-    expect(answer).toMatchObject({ type: 'failed', code: 'pullFailed' });
-    const { message } = answer as { message: string };
+    const reply = await node.ask('pullImage', { image: 'postgres:16', sandbox });
+    expect(reply).toMatchObject({ type: 'failed', code: 'pullFailed' });
+    const { message } = reply as { message: string };
     for (const name of ['postgres:16', 'threemaster/shell', 'mapped', 'file:']) expect(message).toContain(name);
     const missing = await node.ask('pullImage', { image: 'file:///nowhere/module.mjs', sandbox });
     expect(missing).toMatchObject({ message: expect.stringContaining('no module at') });
@@ -296,8 +296,8 @@ describe('a pod', () => {
         expect(await reach(one, port)).toBe('answers');
         const others = otherAddresses();
         expect(others).toContain('127.0.0.1');
-        const answers = await Promise.all(others.map((address) => reach(address, port)));
-        expect(answers).toEqual(others.map(() => 'ECONNREFUSED'));
+        const replies = await Promise.all(others.map((address) => reach(address, port)));
+        expect(replies).toEqual(others.map(() => 'ECONNREFUSED'));
       },
     );
 

@@ -176,17 +176,17 @@ test.runIf(has('loopbackNetwork'))(
     const client = createSocket('udp4');
     open.push({ handle: () => {}, close: () => client.close() });
     const pods = await Promise.all(['127.0.0.9', '127.0.0.2', '127.0.0.3'].map(echoAt));
-    const answers = new Set<string>();
+    const replies = new Set<string>();
     const areThere = new Promise<void>((resolve) =>
       client.on('message', (bytes) => {
-        const { pod, bytes: answer } = readRelayedDatagram(bytes) ?? { pod: null, bytes: [] };
-        answers.add(`${pod?.host}:${pod?.port} ${answer}`);
-        if (answers.size === 2) resolve();
+        const { pod, bytes: reply } = readRelayedDatagram(bytes) ?? { pod: null, bytes: [] };
+        replies.add(`${pod?.host}:${pod?.port} ${reply}`);
+        if (replies.size === 2) resolve();
       }),
     );
     for (const pod of pods) client.send([relayHeader(pod), Buffer.from(pod.host)], relay.port, relay.host);
     await areThere;
     // The first one is a pod of this machine.
-    expect([...answers].sort()).toEqual(pods.slice(1).map((pod) => `${pod.host}:${pod.port} ${pod.host}`));
+    expect([...replies].sort()).toEqual(pods.slice(1).map((pod) => `${pod.host}:${pod.port} ${pod.host}`));
   },
 );

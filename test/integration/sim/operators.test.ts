@@ -13,14 +13,14 @@ import type { Operator } from '../../operators/work.ts';
 async function run(operator: Operator, seed: number): Promise<string | null> {
   await using cluster = await Cluster.start({ simulated: { seed }, masters: 3, nodes: 1 });
   const end = await operator.install(cluster, false);
-  const life = new AbortController();
+  const incarnation = new AbortController();
   const running = operator.run({
     kubeConfig: (KubeConfig) => kubeConfigFor(cluster, KubeConfig),
     sleep: (durationMs) => cluster.sleep(durationMs),
-    signal: life.signal,
+    signal: incarnation.signal,
   });
   await operator.trial(cluster, async () => (await cluster.leader()).kill());
-  life.abort();
+  incarnation.abort();
   await running;
   end();
   return cluster.traceHash();

@@ -65,10 +65,10 @@ async function write(client: Client, known: Map<string, Known>, prefix: string):
     for (const [step, value] of steps.entries()) {
       object.attempted = value ?? 'deleted';
       const body = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name }, data: { value } };
-      const answer = await (value === null
+      const reply = await (value === null
         ? client.call('DELETE', `${path}/${name}`)
         : client.call(step === 0 ? 'POST' : 'PUT', step === 0 ? path : `${path}/${name}`, body));
-      if (answer.status >= 300) throw new Error(`${name}: ${answer.status} ${answer.text}`);
+      if (reply.status >= 300) throw new Error(`${name}: ${reply.status} ${reply.text}`);
       object.acknowledged = object.attempted;
     }
   }

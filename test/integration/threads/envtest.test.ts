@@ -37,12 +37,12 @@ test.runIf(has('shell'))(
     await using environment = await TestEnvironment.start(programs, { 'event-ttl': '1h' });
     expect(environment.stderr).toBe('kube-apiserver: warning: without effect in threemaster: --event-ttl\n');
     const client = connect(environment.etcdUrl);
-    const [answer] = (await once(
+    const [reply] = (await once(
       client.request({ ':method': 'POST', ':path': '/etcdserverpb.KV/Range' }),
       'response',
     )) as [Record<string, string>];
     client.close();
-    expect(decodeURI(answer['grpc-message'] ?? '')).toContain('this etcd of threemaster has no data');
+    expect(decodeURI(reply['grpc-message'] ?? '')).toContain('this etcd of threemaster has no data');
     expect(await environment.names('/api/v1/services')).toEqual(['kubernetes']);
     expect(await environment.names('/api/v1/serviceaccounts')).toEqual([]);
     expect(await environment.names('/api/v1/nodes')).toEqual([]);

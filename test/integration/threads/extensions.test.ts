@@ -164,21 +164,21 @@ test('whatever the server answers, the client gets a Status for it', async () =>
   cluster = await Cluster.start({ masters: 1, nodes: 0 });
   const config = configOf(cluster);
   const installed = await cluster.extensions.install(registration);
-  const answers: readonly (readonly [number, object, string])[] = [
+  const responses: readonly (readonly [number, object, string])[] = [
     [999, {}, 'error trying to reach service: malformed HTTP status code "999"'],
     [302, { location: '/' }, 'the backend attempted to redirect this request, which is not permitted'],
   ];
-  let answer = answers[0];
+  let respond = responses[0];
   await serve(installed, ({ url = '' }, response) => {
     if (url === path) return send(response, 200, discovery);
-    response.writeHead(answer?.[0] ?? 500, { ...answer?.[1], 'proxy-connection': 'x' });
+    response.writeHead(respond?.[0] ?? 500, { ...respond?.[1], 'proxy-connection': 'x' });
     return response.end();
   });
   await cluster.waitFor(`apiservice/${version}.${group}`, 'Available');
   const session = connect(config.getCurrentCluster()?.server ?? '', { rejectUnauthorized: false });
   const authorization = `Bearer ${config.getCurrentUser()?.token}`;
-  for (const each of answers) {
-    answer = each;
+  for (const each of responses) {
+    respond = each;
     for (const query of ['', '?watch=true']) {
       const request = session.request({ ':path': `${path}/flunders${query}`, authorization });
       const { message } = JSON.parse(Buffer.concat(await request.toArray()).toString('utf8')) as Tree;

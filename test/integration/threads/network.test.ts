@@ -56,11 +56,11 @@ const ingress = {
 
 function ask(open, options) {
   return new Promise((resolve, reject) => {
-    const asked = open({ agent: false, headers: { host: 'shop.example' }, ...options }, (answer) => {
-      const { fingerprint256: shown } = answer.socket.getPeerCertificate?.() ?? {};
+    const asked = open({ agent: false, headers: { host: 'shop.example' }, ...options }, (reply) => {
+      const { fingerprint256: shown } = reply.socket.getPeerCertificate?.() ?? {};
       const parts = [];
-      answer.on('data', (part) => parts.push(part));
-      answer.on('end', () => resolve({ status: answer.statusCode, text: Buffer.concat(parts).toString(), shown }));
+      reply.on('data', (part) => parts.push(part));
+      reply.on('end', () => resolve({ status: reply.statusCode, text: Buffer.concat(parts).toString(), shown }));
     });
     asked.on('error', reject);
     asked.end();
@@ -87,8 +87,8 @@ test('host and path choose the Service, and the certificate of the Secret is sho
 
   const until = async (path, name) => {
     for (;;) {
-      const answer = await ask(httpRequest, { host, port: plain, path });
-      if (answer.status === 200 || answer.status !== 503) return expect(answer.text).toContain(name);
+      const reply = await ask(httpRequest, { host, port: plain, path });
+      if (reply.status === 200 || reply.status !== 503) return expect(reply.text).toContain(name);
     }
   };
   await until('/', 'front');
@@ -96,14 +96,14 @@ test('host and path choose the Service, and the certificate of the Secret is sho
   expect(await ask(httpRequest, { host, port: plain, headers: { host: 'other.example' } })).toMatchObject({
     status: 404,
   });
-  const answer = await ask(httpsRequest, {
+  const reply = await ask(httpsRequest, {
     host,
     port: secure,
     servername: 'shop.example',
     ca: certificate,
     rejectUnauthorized: false,
   });
-  expect([answer.status, answer.shown]).toEqual([200, new X509Certificate(certificate).fingerprint256]);
+  expect([reply.status, reply.shown]).toEqual([200, new X509Certificate(certificate).fingerprint256]);
 });
 
 test('a pod that a policy guards takes connections of those alone that it names, and hears of it at once', async () => {

@@ -10,13 +10,13 @@ import { sites } from '../../operators/sites.ts';
 
 let cluster: Cluster | undefined;
 let end = (): void => {};
-let life = new AbortController();
+let incarnation = new AbortController();
 
 afterEach(async () => {
-  life.abort();
+  incarnation.abort();
   end();
   await cluster?.stop();
-  [cluster, end, life] = [undefined, () => {}, new AbortController()];
+  [cluster, end, incarnation] = [undefined, () => {}, new AbortController()];
 });
 
 test.each([sites, backups, flunderNotes])('an operator $name outlives the master that leads', async (operator) => {
@@ -30,7 +30,7 @@ test.each([sites, backups, flunderNotes])('an operator $name outlives the master
       return config;
     },
     sleep: (durationMs) => new Promise((resolve) => setTimeout(resolve, durationMs)),
-    signal: life.signal,
+    signal: incarnation.signal,
   });
   await operator.trial(started, async () => (await started.leader()).kill());
 });

@@ -278,8 +278,8 @@ test('any client of registries can push in pieces, and a piece that was cut shor
   await cluster.kill('registry');
   await cluster.restart('registry');
   const length = async (): Promise<string | null> => {
-    const answer = await fetch(`${registry}/v2/big/blobs/${digest}`, { method: 'HEAD' }).catch(() => null);
-    return answer?.headers.get('content-length') ?? null;
+    const reply = await fetch(`${registry}/v2/big/blobs/${digest}`, { method: 'HEAD' }).catch(() => null);
+    return reply?.headers.get('content-length') ?? null;
   };
   await expect.poll(length, { timeout: 10_000 }).toBe('3000000');
 });
@@ -299,7 +299,7 @@ describe('a registry that is not to be trusted', () => {
         layers: [{ mediaType: `${type}.layer.v1.tar`, digest: digestOf(layer), size: layer.length }],
       }),
     );
-    const answer = (request: IncomingMessage, response: ServerResponse): void => {
+    const reply = (request: IncomingMessage, response: ServerResponse): void => {
       const { url = '' } = request;
       const isLayer = url.endsWith(digestOf(layer));
       response.setHeader(
@@ -309,7 +309,7 @@ describe('a registry that is not to be trusted', () => {
       if (isLayer) response.end(Buffer.alloc(1_024, 1));
       else response.end(url.includes('/manifests/') ? manifest : config);
     };
-    const listening = createServer(answer).listen(0, '127.0.0.1');
+    const listening = createServer(reply).listen(0, '127.0.0.1');
     await once(listening, 'listening');
     const { port } = listening.address() as AddressInfo;
     return { host: `127.0.0.1:${port}`, close: () => listening.close() };

@@ -153,15 +153,15 @@ test('a program in a pod reaches Services by every form of connect and send, and
   await cluster.waitFor('pod/client', (object) => (object.status as { phase?: string }).phase === 'Succeeded');
   const { status } = (await cluster.api.get('pod/client')) as unknown as Pod;
   const told = status?.containerStatuses?.[0]?.state?.terminated?.message ?? '';
-  const answers = JSON.parse(told) as Record<string, string[]>;
+  const replies = JSON.parse(told) as Record<string, string[]>;
   const names = expect.stringMatching(/^(one|two|three)$/);
-  expect(answers).toMatchObject({ forms: [names, names, names, names], datagrams: [names, names] });
-  expect(new Set(answers['forms']).size).toBe(3);
-  expect(new Set(answers['sticky']).size).toBe(1);
-  expect(answers['empty']).toBe(`connect ECONNREFUSED ${empty}:80`);
-  expect(answers['limited']).toEqual([`connect ECONNREFUSED ${limited}:80`, 'ECONNREFUSED', names]);
-  expect(answers['guarded']).toBe('ECONNREFUSED');
-  expect(answers['remote']).toMatch(has('loopbackNetwork') ? /^127\.\d+\.\d+\.\d+:8080$/ : /^10\.244\.\d+\.\d+:8080$/);
+  expect(replies).toMatchObject({ forms: [names, names, names, names], datagrams: [names, names] });
+  expect(new Set(replies['forms']).size).toBe(3);
+  expect(new Set(replies['sticky']).size).toBe(1);
+  expect(replies['empty']).toBe(`connect ECONNREFUSED ${empty}:80`);
+  expect(replies['limited']).toEqual([`connect ECONNREFUSED ${limited}:80`, 'ECONNREFUSED', names]);
+  expect(replies['guarded']).toBe('ECONNREFUSED');
+  expect(replies['remote']).toMatch(has('loopbackNetwork') ? /^127\.\d+\.\d+\.\d+:8080$/ : /^10\.244\.\d+\.\d+:8080$/);
 });
 
 test.runIf(has('loopbackNetwork'))(
@@ -169,8 +169,8 @@ test.runIf(has('loopbackNetwork'))(
   async () => {
     const { clusterIP = '', ports = [] } = (await expose('outer', { type: 'NodePort' })).spec;
     await expect.poll(() => ask(clusterIP, 80)).toMatch(/^(one|two|three)$/);
-    const answers = [await ask(clusterIP, 80), await ask(clusterIP, 80), await ask(clusterIP, 80)];
-    expect(answers.toSorted()).toEqual(['one', 'three', 'two']);
+    const replies = [await ask(clusterIP, 80), await ask(clusterIP, 80), await ask(clusterIP, 80)];
+    expect(replies.toSorted()).toEqual(['one', 'three', 'two']);
     const nodes = (await cluster.api.list('nodes')) as unknown as { status: { addresses: { address: string }[] } }[];
     for (const { status } of nodes) {
       const address = status.addresses[0]?.address ?? '';

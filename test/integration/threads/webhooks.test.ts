@@ -30,12 +30,12 @@ async function serve({ certificateDirectory, host, port }: InstalledWebhooks, ha
   const [cert, key] = await Promise.all(
     ['tls.crt', 'tls.key'].map((name) => readFile(join(certificateDirectory, name), 'utf8')),
   );
-  server = createServer({ cert, key }, (request, response) => void answer(request, response, handler));
+  server = createServer({ cert, key }, (request, response) => void respond(request, response, handler));
   server.listen({ host, port });
   await once(server, 'listening');
 }
 
-async function answer(request: IncomingMessage, response: ServerResponse, handler: Handler): Promise<void> {
+async function respond(request: IncomingMessage, response: ServerResponse, handler: Handler): Promise<void> {
   const review = JSON.parse(Buffer.concat(await request.toArray()).toString('utf8')) as Tree;
   const fields = await handler(review, request.url ?? '');
   if (fields === null) return;

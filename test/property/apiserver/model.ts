@@ -62,7 +62,7 @@ export function identity({ metadata }: Tree): string {
 }
 
 export function listed(harness: Harness, { namespace, parameters }: Selector, more: Record<string, string> = {}): Tree {
-  const answer = harness.list(`core/v1/${namespace}/configmaps`, { parameters: { ...parameters, ...more } });
-  if (answer.status !== 200) throw new Error(JSON.stringify(answer.body));
-  return answer.body;
+  const response = harness.list(`core/v1/${namespace}/configmaps`, { parameters: { ...parameters, ...more } });
+  if (response.status !== 200) throw new Error(JSON.stringify(response.body));
+  return response.body;
 }

@@ -40,7 +40,7 @@ const challenge = fc.constantFrom(
   'Bearer realm="http://a",scope=',
   '',
 );
-const answer = fc.oneof(
+const response = fc.oneof(
   fc.record({
     type: fc.constant('response' as const),
     status: fc.constantFrom(200, 200, 200, 200, 401, 403, 404, 500),
@@ -52,14 +52,14 @@ const answer = fc.oneof(
 
 test('whatever a registry answers, a pull comes to an end', () => {
   fc.assert(
-    fc.property(fc.array(answer, { maxLength: 40 }), (answers) => {
+    fc.property(fc.array(response, { maxLength: 40 }), (responses) => {
       const flow = pullImage(parseReference('127.0.0.1:5000/a') as ImageReference, [{ username: 'u', password: 'p' }]);
       const fetched: string[] = [];
       let next = flow.next();
       let asked = 0;
       for (; next.done !== true; asked += 1) {
         expect(asked).toBeLessThan(1_000);
-        const given = answers[asked] ?? { type: 'failed' as const, message: 'nothing more' };
+        const given = responses[asked] ?? { type: 'failed' as const, message: 'nothing more' };
         if (next.value.type === 'layer' && given.type === 'response' && given.status === 200) {
           fetched.push(next.value.layer.digest);
           next = flow.next({ type: 'stored' });

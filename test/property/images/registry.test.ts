@@ -47,10 +47,10 @@ test('any requests have one answer each, and a restart changes nothing of what w
       let place = '/v2/a/blobs/uploads/none';
       for (const { method, target: asked, headers, body } of requests) {
         const type = { 'content-type': 'application/json' };
-        const answer = registry.send(method, asked.replace('*', place), { ...headers, ...type } as never, body);
-        expect(answer.status).toBeGreaterThanOrEqual(200);
-        expect(answer.status).toBeLessThan(500);
-        place = answer.headers['location'] ?? place;
+        const response = registry.send(method, asked.replace('*', place), { ...headers, ...type } as never, body);
+        expect(response.status).toBeGreaterThanOrEqual(200);
+        expect(response.status).toBeLessThan(500);
+        place = response.headers['location'] ?? place;
       }
       const listed = (): object[] => {
         const { repositories } = JSON.parse(utf8Text(registry.send('GET', '/v2/_catalog').body)) as {

@@ -31,13 +31,13 @@ type Step =
   | { readonly type: 'restart' };
 
 const which = fc.double({ min: 0, max: 0.999, noNaN: true });
-const answer: fc.Arbitrary<Step> = fc.record({
+const reply: fc.Arbitrary<Step> = fc.record({
   type: fc.constant('answer' as const),
   which,
   how: fc.constantFrom('done' as const, 'done' as const, 'done' as const, 'failed' as const, 'unreachable' as const),
 });
 const step: fc.Arbitrary<Step> = fc.oneof(
-  { weight: 100, arbitrary: answer },
+  { weight: 100, arbitrary: reply },
   {
     weight: 30,
     arbitrary: fc.record({ type: fc.constant('exit' as const), which, exitCode: fc.constantFrom(0, 0, 1, 137) }),
@@ -104,7 +104,7 @@ class World {
     const turn = this.#turn();
     switch (step.type) {
       case 'answer':
-        this.#answer(step, turn);
+        this.#reply(step, turn);
         break;
       case 'exit':
         this.#exit(step, turn);
@@ -161,13 +161,13 @@ class World {
     this.#advance(turn);
   }
 
-  #answer({ which: share, how }: Extract<Step, { type: 'answer' }>, turn: Turn): void {
+  #reply({ which: share, how }: Extract<Step, { type: 'answer' }>, turn: Turn): void {
     const call = pick(this.#calls, share);
     if (call === undefined) return;
     this.#calls = this.#calls.filter((each) => each !== call);
-    if (how === 'done') call.onAnswer(this.#carryOut(call), turn);
-    else if (how === 'failed') call.onAnswer({ type: 'failed', code: 'startFailed', message: 'no' }, turn);
-    else call.onAnswer({ type: 'unreachable' }, turn);
+    if (how === 'done') call.onReply(this.#carryOut(call), turn);
+    else if (how === 'failed') call.onReply({ type: 'failed', code: 'startFailed', message: 'no' }, turn);
+    else call.onReply({ type: 'unreachable' }, turn);
   }
 
   #carryOut({ type, request }: RuntimeCall): unknown {

@@ -5,8 +5,8 @@ import { comparisonWith } from '../../../src/lab/operators/core/process/end-stat
 import { ObjectHistory, objectsAfter } from '../../../src/lab/operators/core/process/object-history.ts';
 import {
   failoverActions,
-  type ProgramFault,
-  programGrammar,
+  type OperatorFault,
+  operatorGrammar,
 } from '../../../src/lab/operators/core/process/operator-fault.ts';
 
 const step = fc.nat(20);
@@ -24,7 +24,7 @@ const point = fc.record({
   time: fc.integer({ min: 1, max: 99 }),
 });
 const failover = { type: fc.constant('failover' as const), action: fc.constantFrom(...failoverActions) };
-const fault: fc.Arbitrary<ProgramFault> = fc.oneof(
+const fault: fc.Arbitrary<OperatorFault> = fc.oneof(
   fc.record({ ...failover, point }),
   fc.record({ ...failover, before: step }),
   fc.record({
@@ -44,7 +44,7 @@ const fault: fc.Arbitrary<ProgramFault> = fc.oneof(
 
 test('the text of faults leads to the same faults', () => {
   const property = fc.property(fc.array(fault, { minLength: 1, maxLength: 3 }), (faults) => {
-    expect(programGrammar.parse(programGrammar.text(faults))).toEqual(faults);
+    expect(operatorGrammar.parse(operatorGrammar.text(faults))).toEqual(faults);
   });
   fc.assert(property, { seed: 1 });
 });

@@ -62,13 +62,13 @@ test('without the option, the verdict says where the test uses the real time', a
 });
 
 test('a crash ends the timers of a controller', async () => {
-  const lives: number[] = [];
+  const incarnations: number[] = [];
   const report = await exploreCrashes({
     cluster: { nodes: 0, controllers: [] },
     fakeTimers: true,
     controller: async ({ api }) => {
-      const life = lives.push(0) - 1;
-      setInterval(() => (lives[life] += 1), 500);
+      const incarnation = incarnations.push(0) - 1;
+      setInterval(() => (incarnations[incarnation] += 1), 500);
       await api.list('configmaps');
     },
     scenario: () => sleep(3_000),
@@ -76,6 +76,6 @@ test('a crash ends the timers of a controller', async () => {
     only: 'crash before request 1',
   });
   expect(report.ok).toBe(true);
-  expect(lives[0]).toBe(0);
-  expect(lives[1]).toBeGreaterThanOrEqual(3);
+  expect(incarnations[0]).toBe(0);
+  expect(incarnations[1]).toBeGreaterThanOrEqual(3);
 });

@@ -68,7 +68,7 @@ test('deadlines are those of the virtual clock', async () => {
     'each question is answered': leadsTo(
       changes$,
       ({ value }) => value?.startsWith('question') ?? false,
-      ({ value }, { value: question }) => value === question?.replace('question', 'answer'),
+      ({ value }, { value: request }) => value === request?.replace('question', 'answer'),
       { within: '10s' },
     ),
   });

@@ -20,10 +20,10 @@ export class KeepAlives {
     if (term > this.#newest.term) this.#newest = { term, sinceMs: nowMs };
   }
 
-  /** Takes an input of a replica; `life`: the same object for all of one life. */
-  take(life: object, input: Input<StoreProtocol>, nowMs: number): void {
-    const asked = this.#asked.get(life) ?? new Map<string, number>();
-    this.#asked.set(life, asked);
+  /** Takes an input of a replica; `incarnation`: the same object for all of one life. */
+  take(incarnation: object, input: Input<StoreProtocol>, nowMs: number): void {
+    const asked = this.#asked.get(incarnation) ?? new Map<string, number>();
+    this.#asked.set(incarnation, asked);
     if (input.type === 'ask' && input.body.request.type === 'leaseKeepAlive') {
       asked.set(`request ${input.request}`, nowMs);
     } else if (input.type === 'tell' && input.body.message.type === 'leaderAsk') {
@@ -33,12 +33,12 @@ export class KeepAlives {
   }
 
   /** Returns what is wrong with the answers of a replica in this state. */
-  check(life: object, { id, role, term }: StoreStatus, effects: readonly Effect[]): string[] {
+  check(incarnation: object, { id, role, term }: StoreStatus, effects: readonly Effect[]): string[] {
     const { term: newestTerm, sinceMs } = this.#newest;
     if (role !== 'leader' || term >= newestTerm) return [];
     return effects
       .flatMap((effect) => keptBy(effect) ?? [])
-      .filter((question) => (this.#asked.get(life)?.get(question) ?? 0) > sinceMs)
+      .filter((request) => (this.#asked.get(incarnation)?.get(request) ?? 0) > sinceMs)
       .map(() => `replica ${id} keeps a lease as the leader of term ${term}, although term ${newestTerm} has another`);
   }
 }

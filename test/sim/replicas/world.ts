@@ -50,7 +50,7 @@ export class StoreWorld {
   readonly #tap: Tap;
   readonly #evidence: Evidence;
   readonly #trace: Trace;
-  readonly #lives = new Map<string, number>();
+  readonly #incarnations = new Map<string, number>();
   /** Called when a replica ended by itself, because its disk failed. */
   onGivenUp: (id: number) => void = () => {};
   /** Replicas with a changed byte in their logs or with an older folder, and how that is undone. */
@@ -228,8 +228,8 @@ export class StoreWorld {
   }
 
   #startActor(path: string, role: string, args: unknown): void {
-    const incarnation = (this.#lives.get(path) ?? 0) + 1;
-    this.#lives.set(path, incarnation);
+    const incarnation = (this.#incarnations.get(path) ?? 0) + 1;
+    this.#incarnations.set(path, incarnation);
     this.universe.thread(path)?.host.start({ path, role, args, incarnation });
   }
 

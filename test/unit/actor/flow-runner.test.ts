@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import type { Effect } from '../../../src/runtime/actor/effect.ts';
 import { ask, askAll, type Flow, sleep, waitFor } from '../../../src/runtime/actor/flow.ts';
 import { type FlowEnd, FlowRunner } from '../../../src/runtime/actor/flow-runner.ts';
-import { question } from '../../../src/runtime/actor/messages.ts';
+import { askRequest } from '../../../src/runtime/actor/messages.ts';
 import { actorAt, type Protocol } from '../../../src/runtime/actor/protocol.ts';
 
 interface Calculator extends Protocol {
@@ -24,7 +24,7 @@ function* addUp(numbers: readonly number[]): Flow<number> {
 }
 
 function* addUpAtOnce(numbers: readonly number[]): Flow<number> {
-  const questions = numbers.map((number) => question(calculator, 'double', number, 100));
+  const questions = numbers.map((number) => askRequest(calculator, 'double', number, 100));
   const outcomes = yield* askAll(questions);
   return outcomes.reduce((sum, outcome) => sum + (outcome.type === 'reply' ? outcome.reply : 0), 0);
 }
@@ -40,8 +40,8 @@ function* napThenWait(trace: string[]): Flow<void> {
   }
 }
 
-/** Runs a flow whose asks are answered by `answer`; returns how it ended. */
-function runToEnd<Result>(flow: Flow<Result>, answer: (request: number) => number | null): FlowEnd<Result> {
+/** Runs a flow whose asks are answered by `respond`; returns how it ended. */
+function runToEnd<Result>(flow: Flow<Result>, respond: (request: number) => number | null): FlowEnd<Result> {
   const runner = new FlowRunner();
   let end: FlowEnd<Result> | undefined;
   const onEnd = (reached: FlowEnd<Result>): readonly Effect[] => {
@@ -51,7 +51,7 @@ function runToEnd<Result>(flow: Flow<Result>, answer: (request: number) => numbe
   const pending = [...runner.start(flow, 1_000, onEnd).effects];
   for (let effect = pending.shift(); effect !== undefined; effect = pending.shift()) {
     if (effect.type !== 'ask') continue;
-    const reply = answer(effect.body.request as number);
+    const reply = respond(effect.body.request as number);
     const failure = { code: 'peerFailed', definite: false } as const;
     const input =
       reply === null ? { type: 'askFailed', id: effect.id, failure } : { type: 'reply', id: effect.id, body: reply };

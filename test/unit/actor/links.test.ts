@@ -24,7 +24,7 @@ import { AskFailedError, StreamEndedError } from '../../../src/runtime/actor/fai
 import { sleep } from '../../../src/runtime/actor/flow.ts';
 import { ofType } from '../../../src/runtime/actor/inputs.ts';
 import { defineRole } from '../../../src/runtime/actor/role.ts';
-import { answers, publishes } from '../../../src/runtime/actor/serving.ts';
+import { publishes, replies } from '../../../src/runtime/actor/serving.ts';
 import type { ActorFault } from '../../../src/runtime/host/host-world.ts';
 import { Universe } from '../../../src/runtime/sim/universe.ts';
 
@@ -58,8 +58,8 @@ function run(client: (context: StreamContext) => Observable<unknown>): Pair {
   };
   const numbers: Actor = (inputs$) =>
     merge(
-      answers<CountProtocol, 'double'>(inputs$, 'double', (number) => of(2 * number)),
-      answers<CountProtocol, 'never'>(inputs$, 'never', () => NEVER.pipe(finalize(() => pair.seen.push('left')))),
+      replies<CountProtocol, 'double'>(inputs$, 'double', (number) => of(2 * number)),
+      replies<CountProtocol, 'never'>(inputs$, 'never', () => NEVER.pipe(finalize(() => pair.seen.push('left')))),
       publishes<CountProtocol, 'count'>(inputs$, 'count', ({ request, credit, more$ }) => {
         if (request < 0) return throwError(() => new StreamEndedError(server, 'rejected'));
         let next = 0;

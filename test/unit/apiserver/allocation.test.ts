@@ -11,12 +11,12 @@ function service(name: string, spec: object): Tree {
 
 test('an address and a port outside of the pools are refused', () => {
   const harness = new Harness();
-  const answer = harness.create(
+  const response = harness.create(
     services,
     service('a', { clusterIP: '10.0.0.1', type: 'NodePort', ports: [{ port: 1, nodePort: 80 }] }),
   );
-  expect(answer.body).toMatchObject({ code: 422, reason: 'Invalid' });
-  expect(answer.body.message).toContain(
+  expect(response.body).toMatchObject({ code: 422, reason: 'Invalid' });
+  expect(response.body.message).toContain(
     'spec.clusterIPs: Invalid value: ["10.0.0.1"]: failed to allocate IP 10.0.0.1: the provided network does not match the current range',
   );
   const port = harness.create(services, service('a', { type: 'NodePort', ports: [{ port: 1, nodePort: 80 }] }));

@@ -363,9 +363,9 @@ describe('refusals', () => {
     ['what is no object', '[]', {}, 400, 'error decoding YAML: json: cannot unmarshal'],
   ])('%s', (_case, body, parameters, code, message) => {
     const harness = new Harness();
-    const answer = apply(harness, one, body, 'me', { parameters });
-    expect(answer.body).toMatchObject({ kind: 'Status', status: 'Failure', code });
-    expect(answer.body.message.slice(0, message.length)).toBe(message);
+    const response = apply(harness, one, body, 'me', { parameters });
+    expect(response.body).toMatchObject({ kind: 'Status', status: 'Failure', code });
+    expect(response.body.message.slice(0, message.length)).toBe(message);
   });
 
   test('items of a list that cannot be told apart', () => {
@@ -423,11 +423,11 @@ test('two appliers that create at once both get their way', () => {
     const body = map({ [fieldManager]: '1' });
     return { fieldManager, body, to: harness.apiPaths[index] as string };
   });
-  const answers = asks.map(({ fieldManager, body, to }) => {
+  const responses = asks.map(({ fieldManager, body, to }) => {
     const ask: Ask = { encoding: 'yaml', patch: 'apply', body, parameters: { fieldManager } };
     return harness.begin(resourceRequest('patch', one, ask), to);
   });
-  const statuses = answers.map((id) => harness.finish(id).status).sort();
+  const statuses = responses.map((id) => harness.finish(id).status).sort();
   expect(statuses).toEqual([200, 201]);
   expect(harness.get(one).body.data).toEqual({ me: '1', you: '1' });
 });

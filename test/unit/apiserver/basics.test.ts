@@ -80,7 +80,7 @@ test('a client is warned of what he may not have meant, once and with the answer
 test('answers in JSON end a line', () => {
   const harness = new Harness();
   const path = 'core/v1/default/configmaps';
-  const answers = [
+  const responses = [
     harness.create(path, configMap('one')),
     harness.get(`${path}/one`),
     harness.list(path),
@@ -90,8 +90,8 @@ test('answers in JSON end a line', () => {
     harness.delete(`${path}/one`),
     harness.path('/apis'),
   ];
-  const ends = answers.map(({ response }) => utf8Text(response.bytes).slice(-2));
-  expect(ends).toEqual(answers.map(() => '}\n'));
+  const ends = responses.map(({ response }) => utf8Text(response.bytes).slice(-2));
+  expect(ends).toEqual(responses.map(() => '}\n'));
   expect(utf8Text(harness.path('/version').response.bytes)).toMatch(/\}$/);
 });
 

@@ -15,12 +15,12 @@ beforeEach(() => {
 function define(spec: object, more: object = { subresources: { status: {} } }): Answer {
   const schema = { openAPIV3Schema: { type: 'object', properties: { spec, status: { type: 'object' } } } };
   const versions = ['v1', 'v2'].map((name) => ({ name, served: true, storage: name === 'v1', schema, ...more }));
-  const answer = harness.create('apiextensions.k8s.io/v1/-/customresourcedefinitions', {
+  const response = harness.create('apiextensions.k8s.io/v1/-/customresourcedefinitions', {
     metadata: { name: 'kites.example.com' },
     spec: { group: 'example.com', scope: 'Namespaced', names: { plural: 'kites', kind: 'Kite' }, versions },
   });
   harness.settle(200);
-  return answer;
+  return response;
 }
 
 const listOf = (type: string, items: object): object => ({

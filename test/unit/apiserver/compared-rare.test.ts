@@ -48,8 +48,8 @@ test('a node port is refused at the first port that would share it', () => {
     { name: 'a', port: 80 },
     { name: 'b', port: 80, protocol: 'UDP', nodePort: 3 },
   ];
-  const answer = harness.create(services, { ...named, spec: { type: 'NodePort', ports } });
-  expect(fieldsOf(answer)).toEqual(['spec.ports[0].nodePort']);
+  const response = harness.create(services, { ...named, spec: { type: 'NodePort', ports } });
+  expect(fieldsOf(response)).toEqual(['spec.ports[0].nodePort']);
 });
 
 test('the port for health checks cannot be a node port of the same Service', () => {
@@ -123,8 +123,8 @@ test('a wrong name of the Service of a StatefulSet is reported only for a new on
 test('a fraction of an extended resource is one error', () => {
   harness.create('core/v1/-/nodes', { ...named, status: { capacity: { cpu: '1' } } });
   const status = { capacity: { 'example.com/gpu': '0.5' } };
-  const answer = harness.patch('core/v1/-/nodes/a/status', 'merge', { status });
-  expect(fieldsOf(answer)).toEqual(['status.capacity.example.com/gpu']);
+  const response = harness.patch('core/v1/-/nodes/a/status', 'merge', { status });
+  expect(fieldsOf(response)).toEqual(['status.capacity.example.com/gpu']);
 });
 
 test('a review tells that it has understood a part of a selector', () => {
@@ -177,8 +177,8 @@ test('a field of a scalar is a missing key', () => {
 
 test('the length of the name of an iSCSI interface is also checked in a surplus source', () => {
   const volumes = [{ name: 'a', emptyDir: {}, iscsi: { targetPortal: 'x'.repeat(64), initiatorName: 'a' } }];
-  const answer = harness.create(pods, { ...named, spec: { containers, volumes } });
-  expect(fieldsOf(answer)).toEqual(['spec.volumes[0].name', 'spec.volumes[0].iscsi']);
+  const response = harness.create(pods, { ...named, spec: { containers, volumes } });
+  expect(fieldsOf(response)).toEqual(['spec.volumes[0].name', 'spec.volumes[0].iscsi']);
 });
 
 test('a scalar differs from a mistyped one on the right side of a comparison', () => {
@@ -193,8 +193,8 @@ test('a scalar differs from a mistyped one on the right side of a comparison', (
 test('a resize that adds a container is also refused for its labels', () => {
   harness.create(pods, { ...named, spec: { containers } });
   const spec = { containers: [...containers, { name: 'other', image: 'web:1' }] };
-  const answer = harness.patch(`${pods}/a/resize`, 'merge', { metadata: { labels: { app: 'not valid' } }, spec });
-  expect(fieldsOf(answer)).toEqual(['metadata.labels', 'spec.containers']);
+  const response = harness.patch(`${pods}/a/resize`, 'merge', { metadata: { labels: { app: 'not valid' } }, spec });
+  expect(fieldsOf(response)).toEqual(['metadata.labels', 'spec.containers']);
 });
 
 test('the limits of swap, of the id of a node, of the error of an attachment and of the name of an image', () => {

@@ -45,12 +45,12 @@ test('rules convert between durations and integers, and name an optional index',
 test('topologies are equal if they only differ in a repeated key', () => {
   const zone = { key: 'zone', values: ['a'] };
   const allowedTopologies = [{ matchLabelExpressions: [zone, zone] }, { matchLabelExpressions: [zone] }];
-  const answer = harness.create('storage.k8s.io/v1/-/storageclasses', {
+  const response = harness.create('storage.k8s.io/v1/-/storageclasses', {
     ...named,
     provisioner: 'a',
     allowedTopologies,
   });
-  expect(fieldsOf(answer)).toContain('allowedTopologies[1].matchLabelExpressions');
+  expect(fieldsOf(response)).toContain('allowedTopologies[1].matchLabelExpressions');
 });
 
 test('an apply replaces items with equal keys', () => {
@@ -205,15 +205,15 @@ test('an apply in another version that changes no value does not convert the obj
 
 test('an absent selector does not match a label with an empty key', () => {
   const template = { metadata: { labels: { '': 'a' } }, spec: { containers } };
-  const answer = harness.create('apps/v1/default/daemonsets', { ...named, spec: { template } });
-  expect(fieldsOf(answer)).toContain('spec.template.metadata.labels');
+  const response = harness.create('apps/v1/default/daemonsets', { ...named, spec: { template } });
+  expect(fieldsOf(response)).toContain('spec.template.metadata.labels');
 });
 
 test('a strategic patch needs no merge keys for an empty list', () => {
   const path = 'storage.k8s.io/v1/-/csinodes';
   harness.create(path, { ...named, spec: { drivers: [] } });
-  const answer = harness.patch(`${path}/a`, 'strategic', { spec: { drivers: [{ nodeID: 'a' }] } });
-  expect(fieldsOf(answer)).toContain('spec.drivers[0].name');
+  const response = harness.patch(`${path}/a`, 'strategic', { spec: { drivers: [{ nodeID: 'a' }] } });
+  expect(fieldsOf(response)).toContain('spec.drivers[0].name');
 });
 
 test.each([
@@ -257,13 +257,13 @@ test('equal ownerReferences are stored once, with a warning', () => {
   const distinct = [owner, { ...owner, controller: true }];
   const body = { metadata: { name: 'a', ownerReferences: [...distinct, owner] } };
   const warned = { parameters: { fieldValidation: 'Warn' } };
-  const answers = [
+  const responses = [
     harness.create(path, body, warned),
     harness.update(`${path}/a`, body, warned),
     harness.patch(`${path}/a`, 'merge', body, warned),
   ];
-  expect(answers.map((answer) => answer.body.metadata.ownerReferences)).toEqual([distinct, distinct, distinct]);
-  expect(answers.map(({ warnings }) => warnings.map((text) => text.replace(/;.*;/, ';')))).toEqual([
+  expect(responses.map((response) => response.body.metadata.ownerReferences)).toEqual([distinct, distinct, distinct]);
+  expect(responses.map(({ warnings }) => warnings.map((text) => text.replace(/;.*;/, ';')))).toEqual([
     ['.metadata.ownerReferences contains duplicate entries; duplicate UID(s) observed: u'],
     ['.metadata.ownerReferences contains duplicate entries; duplicate UID(s) observed: u'],
     [

@@ -96,8 +96,8 @@ test('the manifest of a pod can be sent again without its priority', () => {
 
 test('a resize with other containers reports their faults, too', () => {
   harness.create(pods, { ...named, spec: { containers } });
-  const answer = harness.patch(`${pods}/a/resize`, 'merge', { spec: { containers: [{ name: 'other' }] } });
-  expect(fieldsOf(answer)).toEqual(['spec.containers[0].image', 'spec.containers[0].name']);
+  const response = harness.patch(`${pods}/a/resize`, 'merge', { spec: { containers: [{ name: 'other' }] } });
+  expect(fieldsOf(response)).toEqual(['spec.containers[0].image', 'spec.containers[0].name']);
 });
 
 test('the user of a container is validated', () => {

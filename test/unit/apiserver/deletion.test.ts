@@ -122,8 +122,8 @@ test('a collection is deleted as far as it is selected', () => {
   for (const name of ['a', 'b', 'c'])
     harness.create(maps, configMap(name, {}, { team: name === 'b' ? 'red' : 'blue' }));
   const parameters = { labelSelector: 'team=blue' };
-  const answer = harness.call({ ...request('deletecollection'), parameters });
-  expect(answer.body.items.map((item: { metadata: { name: string } }) => item.metadata.name)).toEqual(['a', 'c']);
+  const response = harness.call({ ...request('deletecollection'), parameters });
+  expect(response.body.items.map((item: { metadata: { name: string } }) => item.metadata.name)).toEqual(['a', 'c']);
   expect(harness.list(maps).body.items).toHaveLength(1);
 });
 

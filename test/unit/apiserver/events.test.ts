@@ -41,8 +41,8 @@ test('the newer form has to say who acted and how', () => {
     expect(message).toContain(complaint);
   }
   const silent = { metadata: { name: 'e' }, eventTime: event.eventTime, regarding, type: 'Normal' };
-  const answer = harness.create(served, { ...silent, deprecatedCount: 2 });
-  expect([...new Set(answer.body.details.causes.map(({ field }: Tree) => field))]).toEqual([
+  const response = harness.create(served, { ...silent, deprecatedCount: 2 });
+  expect([...new Set(response.body.details.causes.map(({ field }: Tree) => field))]).toEqual([
     'reportingController',
     'reportingInstance',
     'action',

@@ -98,11 +98,11 @@ test.each([
 ])('creating an object from YAML with a field that stands twice: $mode', ({ mode, want }) => {
   const text = 'kind: ConfigMap\napiVersion: v1\nmetadata: {name: one}\ndata:\n  a: b\n  a: c\n';
   const parameters = { fieldValidation: mode };
-  const answer = new Harness().create('core/v1/default/configmaps', text, {
+  const response = new Harness().create('core/v1/default/configmaps', text, {
     encoding: 'yaml',
     credentials,
     parameters,
   });
-  const { status, body, warnings = [] } = answer;
+  const { status, body, warnings = [] } = response;
   expect({ code: status, message: body.message, warnings: [...warnings], data: body['data'] }).toMatchObject(want);
 });

@@ -5,7 +5,7 @@
  */
 import { expect, test } from 'vitest';
 import { utf8 } from '../../../src/base/bytes.ts';
-import { repeatsIn } from '../../../src/base/repeats.ts';
+import { duplicatesIn } from '../../../src/base/repeats.ts';
 import { rulesNotHeld } from '../../../src/control-plane/apiserver/access/rbac/escalation.ts';
 import { parseBody } from '../../../src/kubernetes/api/body.ts';
 import { applyJsonPatch } from '../../../src/kubernetes/api/patch/json-patch.ts';
@@ -90,5 +90,5 @@ test('a role whose lists multiply is compared as a whole', () => {
 });
 
 test('items that stand twice are found by their positions', () => {
-  expect([...repeatsIn(['a', 'b', 'a', 'a', 'c', 'b'])]).toEqual([2, 3, 5]);
+  expect([...duplicatesIn(['a', 'b', 'a', 'a', 'c', 'b'])]).toEqual([2, 3, 5]);
 });

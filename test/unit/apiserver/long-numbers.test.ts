@@ -60,8 +60,8 @@ function mark(spec: string, name = 'm'): string {
   return `{"apiVersion":"example.com/v1","kind":"Mark","metadata":{"name":"${name}"},"spec":${spec}}`;
 }
 
-function textOf(answer: Answer): string {
-  return utf8Text(answer.response.bytes);
+function textOf(response: Answer): string {
+  return utf8Text(response.response.bytes);
 }
 
 describe('a custom resource', () => {

@@ -47,7 +47,7 @@ function step(store: MemoryStore, state: State, input: Input<StoreProtocol>, pol
     case 'timer':
       return [{ type: 'timer', key: 'poll', afterMs: pollMs }];
     case 'ask':
-      return answer(store, input.request, input.body.request);
+      return respond(store, input.request, input.body.request);
     case 'subscribed': {
       if (input.body.type !== 'watch') return [];
       const watcher = store.mvcc.watches.watch(input.body.request.options);
@@ -62,7 +62,7 @@ function step(store: MemoryStore, state: State, input: Input<StoreProtocol>, pol
   }
 }
 
-function answer(store: MemoryStore, request: number, asked: StoreRequest): readonly Effect[] {
+function respond(store: MemoryStore, request: number, asked: StoreRequest): readonly Effect[] {
   store.requests += 1;
   const mishap = asked.type === 'readRevision' ? undefined : store.mishaps.shift();
   const reply = (body: StoreReply): readonly Effect[] => [{ type: 'reply', request, body }];

@@ -19,12 +19,12 @@ interface Stage {
   asked: number;
 }
 
-function stage(answer: (uids: Record<string, string>) => UsageSummary | null = summaryOf): Stage {
+function stage(respond: (uids: Record<string, string>) => UsageSummary | null = summaryOf): Stage {
   const uids: Record<string, string> = {};
   const harness = new Harness({
     usage: () => {
       made.asked += 1;
-      return answer(uids);
+      return respond(uids);
     },
   });
   const made: Stage = { harness, uids, asked: 0 };

@@ -42,9 +42,9 @@ test.each([
   ['a limit below its request', base, { limits: { cpu: '50m' } }, 'must be less than or equal to cpu limit'],
   ['from nothing', {}, { requests: { cpu: '1' } }, 'Pod QOS Class may not change'],
 ])('a resize that changes %s is refused', (_what, before, after, message) => {
-  const answer = resize(withPod(before), after);
-  expect([answer.code, answer.reason]).toEqual([422, 'Invalid']);
-  expect(answer.message).toContain(message);
+  const response = resize(withPod(before), after);
+  expect([response.code, response.reason]).toEqual([422, 'Invalid']);
+  expect(response.message).toContain(message);
 });
 
 test('sidecars are resized, init containers that end are not; containers stay in their order', () => {

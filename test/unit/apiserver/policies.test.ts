@@ -293,7 +293,7 @@ describe('who writes policies', () => {
     harness.update(`${rights}/-/clusterroles/r`, { metadata: { name: 'r' }, rules: own });
     harness.settle();
     const roles = `${rights}/default/roles`;
-    for (const answer of [
+    for (const response of [
       harness.create(roles, { metadata: { name: 'app' }, rules }, pol),
       harness.update(`${roles}/app`, { metadata: { name: 'app' }, rules }, pol),
       harness.patch(
@@ -303,7 +303,7 @@ describe('who writes policies', () => {
         { ...pol, parameters: { fieldManager: 'm' } },
       ),
     ]) {
-      expect(answer.body.message).toContain(
+      expect(response.body.message).toContain(
         'is attempting to grant RBAC permissions not currently held:\n{APIGroups:[""], Resources:["secrets"], Verbs:["get"]}',
       );
     }

@@ -406,11 +406,11 @@ const rows: readonly Row[] = [
 ];
 
 test.each(rows)('$name gets $code $reason', ({ verb, path, ask, code, reason, message }) => {
-  const answer = harness.call(resourceRequest(verb, path, ask));
-  expect(answer.status).toBe(code);
-  expect(answer.body).toMatchObject({ kind: 'Status', apiVersion: 'v1', status: 'Failure', code, reason });
-  if (typeof message === 'string') expect(answer.body.message).toBe(message);
-  else expect(answer.body.message).toMatch(message);
+  const response = harness.call(resourceRequest(verb, path, ask));
+  expect(response.status).toBe(code);
+  expect(response.body).toMatchObject({ kind: 'Status', apiVersion: 'v1', status: 'Failure', code, reason });
+  if (typeof message === 'string') expect(response.body.message).toBe(message);
+  else expect(response.body.message).toMatch(message);
 });
 
 test('no refusal has changed anything', () => {

@@ -53,10 +53,10 @@ test.each([
   const bound = { status: { phase: 'Bound', capacity: { storage: '1Gi' } } };
   expect(harness.patch(`${claims}/${name}/status`, 'merge', bound).status).toBe(200);
   const more = { spec: { resources: { requests: { storage: '2Gi' } } } };
-  const answer = harness.patch(`${claims}/${name}`, 'merge', more);
-  expect(answer.status).toBe(status);
+  const response = harness.patch(`${claims}/${name}`, 'merge', more);
+  expect(response.status).toBe(status);
   if (status === 200) return;
-  expect(answer.body.message).toBe(
+  expect(response.body.message).toBe(
     `persistentvolumeclaims "${name}" is forbidden: only dynamically provisioned pvc can be resized and ` +
       'the storageclass that provisions the pvc must support resize',
   );

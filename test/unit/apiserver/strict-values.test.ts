@@ -16,9 +16,9 @@ test.each([
   ['2031-05-06T07:08:09.101112131+02:00', '"131+02:00" as "Z07:00"'],
 ])('a time with microseconds has six digits for them, unlike %s', (renewTime, problem) => {
   const harness = new Harness();
-  const answer = harness.create(leases, { metadata: { name: 'a' }, spec: { renewTime } }, client);
-  expect(answer.status).toBe(400);
-  expect(answer.body.message).toContain(
+  const response = harness.create(leases, { metadata: { name: 'a' }, spec: { renewTime } }, client);
+  expect(response.status).toBe(400);
+  expect(response.body.message).toContain(
     `parsing time "${renewTime}" as "2006-01-02T15:04:05.000000Z07:00": cannot parse ${problem}`,
   );
 });
@@ -35,20 +35,20 @@ test.each([
   ['2031-02-29T07:08:09Z', ': day out of range'],
   ['2031-05-06T24:00:00Z', ': hour out of range'],
 ])('%j is no time', (firstTimestamp, problem) => {
-  const answer = new Harness().create('core/v1/default/events', { metadata: { name: 'a' }, firstTimestamp }, client);
-  expect(answer.body.message).toContain(`parsing time "${firstTimestamp}"${problem}`);
+  const response = new Harness().create('core/v1/default/events', { metadata: { name: 'a' }, firstTimestamp }, client);
+  expect(response.body.message).toContain(`parsing time "${firstTimestamp}"${problem}`);
 });
 
 test.each(['4.0', '4e0', '4.5', '40E-1'])('%s is no integer', (replicas) => {
   const harness = new Harness();
   const spec = JSON.stringify({ selector: { matchLabels: { a: 'b' } }, template }).slice(1);
-  const answer = harness.create(
+  const response = harness.create(
     deployments,
     `{"metadata":{"name":"a"},"spec":{"replicas":${replicas},${spec}}`,
     client,
   );
-  expect(answer.status).toBe(400);
-  expect(answer.body.message).toContain(
+  expect(response.status).toBe(400);
+  expect(response.body.message).toContain(
     `json: cannot unmarshal number ${replicas} into Go struct field DeploymentSpec.spec.replicas of type int32`,
   );
 });

@@ -23,10 +23,10 @@ test('patches of one object take turns', () => {
   const harness = shared();
   const before = harness.store.requests;
   const calls = Array.from({ length: clients }, (_, client) => harness.begin(patchBy(client)));
-  const answers = calls.map((call) => harness.finish(call));
-  expect(answers.map(({ status }) => status)).toEqual(calls.map(() => 200));
+  const responses = calls.map((call) => harness.finish(call));
+  expect(responses.map(({ status }) => status)).toEqual(calls.map(() => 200));
   expect(Object.keys(harness.get(path).body.data)).toHaveLength(clients);
-  expect(new Set(answers.map(({ body }) => (body as Tree).metadata.resourceVersion)).size).toBe(clients);
+  expect(new Set(responses.map(({ body }) => (body as Tree).metadata.resourceVersion)).size).toBe(clients);
   // One transaction each, and the read at the end.
   expect(harness.store.requests - before).toBe(clients + 1);
 });

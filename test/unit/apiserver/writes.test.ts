@@ -141,8 +141,8 @@ test('a write whose outcome nobody knows is answered with 504 and not repeated',
   const harness = new Harness();
   harness.store.mishaps.push('unknown');
   const { revision } = harness.store.mvcc;
-  const answer = harness.create(maps, configMap('one'));
-  expect(answer.body).toMatchObject({ code: 504, reason: 'Timeout' });
+  const response = harness.create(maps, configMap('one'));
+  expect(response.body).toMatchObject({ code: 504, reason: 'Timeout' });
   expect(harness.store.mvcc.revision).toBe(revision);
   harness.store.mishaps.push('lostReply');
   expect(harness.create(maps, configMap('two')).body).toMatchObject({ code: 504, reason: 'Timeout' });
@@ -172,12 +172,12 @@ test('a fenced write commits only while the election holds', () => {
     failure: [],
   });
   put();
-  for (const answer of [
+  for (const response of [
     harness.create(maps, configMap('two'), { fence }),
     harness.patch(`${maps}/one`, 'merge', { data: { a: '1' } }, { fence }),
     harness.delete(`${maps}/one`, { fence }),
   ]) {
-    expect(answer.body).toMatchObject({
+    expect(response.body).toMatchObject({
       code: 409,
       reason: 'Conflict',
       details: { causes: [{ reason: fenceLostReason, field: key }] },
@@ -408,14 +408,14 @@ test('a uid that a client sends must be that of the object', () => {
   harness.create(maps, configMap('one'));
   harness.create('apps/v1/default/deployments', deployment);
   const scale = { ...named('web'), spec: { replicas: 2 } };
-  const answers = [
+  const responses = [
     harness.update(`${maps}/one`, named('one')),
     harness.patch(`${maps}/one`, 'merge', { metadata: { uid: 'x' } }),
     harness.update('coordination.k8s.io/v1/default/leases/new', named('new')),
     harness.update('apps/v1/default/deployments/web/scale', scale),
   ];
-  expect(answers.map(({ status }) => status)).toEqual([409, 422, 409, 409]);
-  expect(answers[1]?.body.message).toContain('metadata.uid: Invalid value: "x": field is immutable');
+  expect(responses.map(({ status }) => status)).toEqual([409, 422, 409, 409]);
+  expect(responses[1]?.body.message).toContain('metadata.uid: Invalid value: "x": field is immutable');
 });
 
 test('a subresource refuses an object of another name or namespace', () => {

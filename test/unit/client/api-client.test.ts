@@ -4,11 +4,11 @@
  */
 import { expect, test } from 'vitest';
 import { utf8 } from '../../../src/base/bytes.ts';
-import { type ApiAnswer, ApiServerClient } from '../../../src/kubernetes/client/api-client.ts';
+import { type ApiOutcome, ApiServerClient } from '../../../src/kubernetes/client/api-client.ts';
 
 const pods = { group: '', version: 'v1', resource: 'pods' };
 
-function answerTo(status: number, text: string): ApiAnswer {
+function answerTo(status: number, text: string): ApiOutcome {
   const credentials = { type: 'component', user: 'system:node:node-0', groups: [] } as const;
   const client = new ApiServerClient({ servers: ['master-0/apiserver'], credentials, userAgent: 'test' });
   const flow = client.call({ verb: 'get', resource: pods, name: 'web' }, 1_000);
@@ -37,9 +37,9 @@ const revisions: readonly (readonly [string, string, number])[] = [
   ],
 ];
 test.each(revisions)('the revision of an answer: %s', (_where, text, revision) => {
-  const answer = answerTo(200, text);
-  expect(answer).toMatchObject({ type: 'done', revision });
-  expect(answer.type === 'done' && answer.object).toEqual(JSON.parse(text));
+  const response = answerTo(200, text);
+  expect(response).toMatchObject({ type: 'done', revision });
+  expect(response.type === 'done' && response.object).toEqual(JSON.parse(text));
 });
 
 test('an error is a refusal, and what a server says of itself no answer', () => {

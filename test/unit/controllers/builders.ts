@@ -27,7 +27,7 @@ export const context = (extra: Partial<ReconcileContext> = {}): ReconcileContext
     random: new Random(1),
     failure: null,
     memory: null,
-    answers: [],
+    responses: [],
     certificate: null,
     ...extra,
   }) as ReconcileContext<never>;

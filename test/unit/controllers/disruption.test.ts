@@ -6,7 +6,7 @@ import type { Plan } from '../../../src/control-plane/controllers/plan.ts';
 import { controllerReference } from '../../../src/kubernetes/api/object-meta.ts';
 import type { StatusError } from '../../../src/kubernetes/api/status.ts';
 import { notFound, notServed } from '../../../src/kubernetes/api/status-errors.ts';
-import type { ApiAnswer } from '../../../src/kubernetes/client/api-client.ts';
+import type { ApiOutcome } from '../../../src/kubernetes/client/api-client.ts';
 import type { Pod } from '../../../src/kubernetes/kinds/pod/types.ts';
 import type {
   PodDisruptionBudget,
@@ -50,12 +50,12 @@ const definition = {
   status: { conditions: [{ type: 'Established', status: 'True' }] },
 };
 
-function scaleOf(uid: string, replicas: number): ApiAnswer {
+function scaleOf(uid: string, replicas: number): ApiOutcome {
   const object = { apiVersion: 'autoscaling/v1', kind: 'Scale', metadata: { name: 'o', uid }, spec: { replicas } };
   return { type: 'done', object, revision: 1 };
 }
 
-function refused(error: StatusError): ApiAnswer {
+function refused(error: StatusError): ApiOutcome {
   return { type: 'refused', status: error.status };
 }
 
@@ -133,14 +133,14 @@ test('a ReplicaSet that the cache does not show is asked for its scale', () => {
   expect(read).toMatchObject({ resource: { resource: 'replicasets' }, subresource: 'scale', name: 'o' });
 });
 
-test.each<[string, ApiAnswer, object]>([
+test.each<[string, ApiOutcome, object]>([
   ['says it', scaleOf('o', 5), { expectedPods: 5, desiredHealthy: 4, conditions: [{ reason: 'InsufficientPods' }] }],
   ['is a fraction', scaleOf('o', 5.5), { expectedPods: 5, desiredHealthy: 4 }],
   ['is another one by now', scaleOf('other', 5), syncFailed('found no controllers for pod "x"')],
   ['is gone', refused(notFound({ group, resource: 'webs' }, 'o')), syncFailed('found no controllers for pod "x"')],
   ['has none', refused(notServed()), syncFailed('webs.example.com does not implement the scale subresource')],
   ['is not told', { type: 'unanswered', definite: true }, syncFailed('the API server did not answer')],
-])('the scale of a custom resource %s', (_name, answer, expected) => {
+])('the scale of a custom resource %s', (_name, response, expected) => {
   const owner = { apiVersion: `${group}/v1`, kind: 'Web', metadata: { name: 'o', uid: 'o' } };
   const pods = ['x', 'y'].map((name) => pod(name, { owner, isReady: true }));
   const subject = budget({ maxUnavailable: 1 });
@@ -151,7 +151,7 @@ test.each<[string, ApiAnswer, object]>([
     { verb: 'get', resource, subresource: 'scale', namespace: 'default', name: 'o' },
   ]);
   expect(disruptionController.reads?.({ ...observed, budget: budget({ minAvailable: 1 }) }, context())).toEqual([]);
-  const plan = disruptionController.reconcile(observed, { ...context(), answers: [answer] });
+  const plan = disruptionController.reconcile(observed, { ...context(), responses: [response] });
   expect(status(plan)).toMatchObject(expected);
   expect(plan.requeueAfterMs).toBe('expectedPods' in expected ? undefined : 5_001);
 });

@@ -9,7 +9,7 @@ import { create, plan } from '../../../src/control-plane/controllers/plan.ts';
 import { podResource } from '../../../src/control-plane/controllers/resources.ts';
 import { controllerReference, type KubeObject } from '../../../src/kubernetes/api/object-meta.ts';
 import type { Status } from '../../../src/kubernetes/api/status.ts';
-import type { ApiAnswer, RequestSubject } from '../../../src/kubernetes/client/api-client.ts';
+import type { ApiOutcome, RequestSubject } from '../../../src/kubernetes/client/api-client.ts';
 import { sleep } from '../../../src/runtime/actor/flow.ts';
 import { replicaSet } from './builders.ts';
 
@@ -18,12 +18,12 @@ const scaled = replicaSet(0, {}, { generation: 2 });
 const podOf = (name: string): KubeObject => ({
   metadata: { name, namespace: 'default', resourceVersion: '7', ownerReferences: [controllerReference(owner)] },
 });
-const lost: ApiAnswer = { type: 'unanswered', definite: false };
-const missing: ApiAnswer = { type: 'refused', status: { code: 404 } as Status };
-const done: ApiAnswer = { type: 'done', object: podOf('first'), revision: 7 };
+const lost: ApiOutcome = { type: 'unanswered', definite: false };
+const missing: ApiOutcome = { type: 'refused', status: { code: 404 } as Status };
+const done: ApiOutcome = { type: 'done', object: podOf('first'), revision: 7 };
 
 /** The cache shows `later` from the first request on. */
-function run(later: KubeObject | undefined, answers: ApiAnswer[]) {
+function run(later: KubeObject | undefined, responses: ApiOutcome[]) {
   const sets = new Map<string, KubeObject | undefined>([['default/web', owner]]);
   const both = plan([[create(podResource, podOf('first'))], [create(podResource, podOf('second'))]]);
   const sent: string[] = [];
@@ -32,7 +32,7 @@ function run(later: KubeObject | undefined, answers: ApiAnswer[]) {
       sent.push(...subjects.map(({ verb, name, body }) => `${verb} ${name || (body as KubeObject).metadata.name}`));
       sets.set('default/web', later);
       yield* sleep(1);
-      return [answers.shift() ?? done];
+      return [responses.shift() ?? done];
     },
   };
   const isOutdated = outdatedCreations(both, { pods: new Map(), sets } as never);

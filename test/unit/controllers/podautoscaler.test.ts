@@ -11,7 +11,7 @@ import { reconcileAutoscaler } from '../../../src/control-plane/controllers/poda
 import type { PodMetric } from '../../../src/control-plane/controllers/podautoscaler/replicas.ts';
 import * as replicas from '../../../src/control-plane/controllers/podautoscaler/replicas.ts';
 import type { KubeObject } from '../../../src/kubernetes/api/object-meta.ts';
-import type { ApiAnswer } from '../../../src/kubernetes/client/api-client.ts';
+import type { ApiOutcome } from '../../../src/kubernetes/client/api-client.ts';
 import type {
   HorizontalPodAutoscaler,
   MetricSpec,
@@ -207,15 +207,15 @@ describe('one look', () => {
     },
   });
   const controller = podAutoscalerController(timing);
-  const done = (object: object): ApiAnswer => ({ type: 'done', object: object as KubeObject, revision: 0 });
-  const refused = (message: string): ApiAnswer => ({ type: 'refused', status: { message, code: 404 } as never });
-  const scaleOf = (replicas: number): ApiAnswer =>
+  const done = (object: object): ApiOutcome => ({ type: 'done', object: object as KubeObject, revision: 0 });
+  const refused = (message: string): ApiOutcome => ({ type: 'refused', status: { message, code: 404 } as never });
+  const scaleOf = (replicas: number): ApiOutcome =>
     done({
       metadata: { name: 'web', namespace: 'default', resourceVersion: '7' },
       spec: { replicas },
       status: { replicas, selector: 'app=web' },
     });
-  const usageOf = (values: Readonly<Record<string, string>>): ApiAnswer =>
+  const usageOf = (values: Readonly<Record<string, string>>): ApiOutcome =>
     done({
       items: Object.entries(values).map(([name, amount]) => ({
         metadata: { name },
@@ -228,14 +228,14 @@ describe('one look', () => {
   function look(
     own: HorizontalPodAutoscaler,
     pods: readonly Pod[],
-    answers: readonly ApiAnswer[],
+    responses: readonly ApiOutcome[],
     memory = new AutoscalerMemory(),
   ): Plan {
     const caches = cachesOf(controller, { autoscalers: [own], pods, definitions: [] });
     const observed = controller.observe('default/web', caches);
     if (observed === null) throw new Error('nothing observed');
-    expect(controller.reads?.(observed, nowMs as WallMs)).toHaveLength(answers.length);
-    return reconcileAutoscaler(observed, context({ memory: memory as never, answers }) as never, timing);
+    expect(controller.reads?.(observed, nowMs as WallMs)).toHaveLength(responses.length);
+    return reconcileAutoscaler(observed, context({ memory: memory as never, responses }) as never, timing);
   }
 
   const conditionsOf = (made: Plan): Record<string, string> => {
@@ -269,7 +269,7 @@ describe('one look', () => {
     expect(made.requeueAfterMs).toBe(timing.syncMs);
   });
 
-  test.each<[string, readonly ApiAnswer[], Record<string, string>, readonly string[]]>([
+  test.each<[string, readonly ApiOutcome[], Record<string, string>, readonly string[]]>([
     ['no scale', [refused('gone'), usageOf({})], { AbleToScale: 'False FailedGetScale' }, ['FailedGetScale']],
     [
       'a target that is switched off',
@@ -289,8 +289,8 @@ describe('one look', () => {
       { AbleToScale: 'True SucceededRescale' },
       ['SuccessfulRescale'],
     ],
-  ])('%s', (_name, answers, conditions, reasons) => {
-    const made = look(autoscaler(), [running('a')], answers);
+  ])('%s', (_name, responses, conditions, reasons) => {
+    const made = look(autoscaler(), [running('a')], responses);
     expect(conditionsOf(made)).toEqual(conditions);
     expect(reasonsOf(made)).toEqual(reasons);
   });
@@ -320,7 +320,7 @@ describe('one look', () => {
         external: { metric: { name: 'queue' }, target: { type: 'AverageValue', averageValue: '30' } },
       },
     ];
-    const value = (name: string, amount: string): ApiAnswer =>
+    const value = (name: string, amount: string): ApiOutcome =>
       done({ items: [{ describedObject: { name }, metricName: name, value: amount }] });
     const made = look(
       autoscaler(metrics),

@@ -8,14 +8,14 @@ import { podResource } from '../../../src/control-plane/controllers/resources.ts
 import { retryCreations } from '../../../src/control-plane/controllers/retry-creations.ts';
 import type { KubeObject } from '../../../src/kubernetes/api/object-meta.ts';
 import type { Status } from '../../../src/kubernetes/api/status.ts';
-import type { ApiAnswer } from '../../../src/kubernetes/client/api-client.ts';
+import type { ApiOutcome } from '../../../src/kubernetes/client/api-client.ts';
 import { sleep } from '../../../src/runtime/actor/flow.ts';
 
-const lost: ApiAnswer = { type: 'unanswered', definite: false };
+const lost: ApiOutcome = { type: 'unanswered', definite: false };
 const timedOut = refused(504, 'Timeout');
 const alreadyThere = refused(409, 'AlreadyExists');
 
-function refused(code: number, reason: string): ApiAnswer {
+function refused(code: number, reason: string): ApiOutcome {
   return { type: 'refused', status: { kind: 'Status', status: 'Failure', code, reason } as Status };
 }
 
@@ -25,75 +25,75 @@ function podOf(owner: string, name = 'web-x7k2p'): KubeObject {
 }
 
 /** Runs to the end with the answers that each attempt gets, and tells what was sent. */
-function settle(writes: readonly ApiCall[], first: readonly ApiAnswer[], script: readonly (readonly ApiAnswer[])[]) {
+function settle(writes: readonly ApiCall[], first: readonly ApiOutcome[], script: readonly (readonly ApiOutcome[])[]) {
   const sent: string[] = [];
   let turn = 0;
   const flow = retryCreations(writes, first, function* (asked) {
     sent.push(asked.map(({ verb, name, body }) => `${verb} ${name || (body as KubeObject).metadata.name}`).join(', '));
-    const answers = script[Math.min(turn, script.length - 1)] ?? [];
+    const responses = script[Math.min(turn, script.length - 1)] ?? [];
     turn += 1;
     yield* sleep(1);
-    return answers;
+    return responses;
   });
   for (let step = flow.next(); ; step = flow.next()) {
-    if (step.done === true) return { answers: step.value, sent };
+    if (step.done === true) return { responses: step.value, sent };
     expect(step.value.type).toBe('sleep');
   }
 }
 
 const pod = create(podResource, podOf('set-1'));
-const done: ApiAnswer = { type: 'done', object: podOf('set-1'), revision: 7 };
+const done: ApiOutcome = { type: 'done', object: podOf('set-1'), revision: 7 };
 
 test('what is known is left as it is', () => {
-  for (const answer of [done, alreadyThere, refused(403, 'Forbidden')]) {
-    expect(settle([pod], [answer], [])).toEqual({ answers: [answer], sent: [] });
+  for (const response of [done, alreadyThere, refused(403, 'Forbidden')]) {
+    expect(settle([pod], [response], [])).toEqual({ responses: [response], sent: [] });
   }
   const change = patch(podResource, podOf('set-1'), {});
-  expect(settle([change], [lost], [])).toEqual({ answers: [lost], sent: [] });
+  expect(settle([change], [lost], [])).toEqual({ responses: [lost], sent: [] });
 });
 
 test('a creation that did not happen is made good', () => {
   expect(settle([pod], [lost], [[timedOut], [done]])).toEqual({
-    answers: [done],
+    responses: [done],
     sent: ['create web-x7k2p', 'create web-x7k2p'],
   });
 });
 
 test('that a repetition had no effect says nothing of what was sent before', () => {
-  const nobodyThere: ApiAnswer = { type: 'unanswered', definite: true };
-  expect(settle([pod], [lost], [[nobodyThere], [alreadyThere], [done]]).answers).toEqual([done]);
+  const nobodyThere: ApiOutcome = { type: 'unanswered', definite: true };
+  expect(settle([pod], [lost], [[nobodyThere], [alreadyThere], [done]]).responses).toEqual([done]);
   // What was never sent is for whoever sends it.
-  expect(settle([pod], [nobodyThere], [])).toEqual({ answers: [nobodyThere], sent: [] });
+  expect(settle([pod], [nobodyThere], [])).toEqual({ responses: [nobodyThere], sent: [] });
 });
 
 test('one that took the last room of a quota is found behind the refusal of its repetition', () => {
   const full = refused(403, 'Forbidden');
-  expect(settle([pod], [lost], [[full], [done]]).answers).toEqual([done]);
-  expect(settle([pod], [lost], [[full], [refused(404, 'NotFound')]]).answers).toEqual([full]);
+  expect(settle([pod], [lost], [[full], [done]]).responses).toEqual([done]);
+  expect(settle([pod], [lost], [[full], [refused(404, 'NotFound')]]).responses).toEqual([full]);
 });
 
 test('one that happened is found, with the revision that its answer would have told', () => {
-  const { answers, sent } = settle([pod], [timedOut], [[alreadyThere], [done]]);
-  expect(answers).toEqual([done]);
+  const { responses, sent } = settle([pod], [timedOut], [[alreadyThere], [done]]);
+  expect(responses).toEqual([done]);
   expect(sent).toEqual(['create web-x7k2p', 'get web-x7k2p']);
 });
 
 test('the question for an object that exists is repeated, too', () => {
-  const { answers, sent } = settle([pod], [lost], [[alreadyThere], [lost], [timedOut], [done]]);
-  expect(answers).toEqual([done]);
+  const { responses, sent } = settle([pod], [lost], [[alreadyThere], [lost], [timedOut], [done]]);
+  expect(responses).toEqual([done]);
   expect(sent).toEqual(['create web-x7k2p', 'get web-x7k2p', 'get web-x7k2p', 'get web-x7k2p']);
 });
 
 test("another owner's object of that name, and one that is gone again, are a conflict", () => {
-  const foreign: ApiAnswer = { type: 'done', object: podOf('set-2'), revision: 7 };
-  expect(settle([pod], [lost], [[alreadyThere], [foreign]]).answers).toEqual([alreadyThere]);
-  expect(settle([pod], [lost], [[alreadyThere], [refused(404, 'NotFound')]]).answers).toEqual([alreadyThere]);
+  const foreign: ApiOutcome = { type: 'done', object: podOf('set-2'), revision: 7 };
+  expect(settle([pod], [lost], [[alreadyThere], [foreign]]).responses).toEqual([alreadyThere]);
+  expect(settle([pod], [lost], [[alreadyThere], [refused(404, 'NotFound')]]).responses).toEqual([alreadyThere]);
 });
 
 test('only those of a group that are unknown are sent again, and not for ever', () => {
   const other = create(podResource, podOf('set-1', 'web-other'));
-  const { answers, sent } = settle([other, pod], [done, lost], [[timedOut]]);
-  expect(answers).toEqual([done, timedOut]);
+  const { responses, sent } = settle([other, pod], [done, lost], [[timedOut]]);
+  expect(responses).toEqual([done, timedOut]);
   expect(sent.length).toBeGreaterThan(5);
   expect(new Set(sent)).toEqual(new Set(['create web-x7k2p']));
 });

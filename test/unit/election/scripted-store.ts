@@ -42,11 +42,11 @@ export class ScriptedStore {
     if (input.type === 'ask') {
       const { request } = input.body as unknown as { request: StoreRequest };
       if (request.type === 'leaseRevoke') yield* this.#end(request.id);
-      yield { type: 'reply', request: input.request, body: this.#answer(request, input.monotonicMs) };
+      yield { type: 'reply', request: input.request, body: this.#reply(request, input.monotonicMs) };
     }
   }
 
-  #answer(request: StoreRequest, nowMs: number): StoreReply {
+  #reply(request: StoreRequest, nowMs: number): StoreReply {
     const { mvcc } = this;
     if (request.type === 'leaseGrant') {
       this.#lastLease += 1;

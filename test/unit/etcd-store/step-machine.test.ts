@@ -141,15 +141,15 @@ test('an etcd without space says so in the status of the store', () => {
 
 test('an etcd that goes back to an older snapshot is noticed', () => {
   const talk = new Conversation();
-  const answer = (revision: number): void => {
+  const reply = (revision: number): void => {
     talk.ask(readRevision);
     talk.happen({ type: 'answered', call: talk.last.call, bytes: rangeResponse.encode({ header: { revision } }) });
   };
-  answer(90);
-  answer(90);
+  reply(90);
+  reply(90);
   expect(talk.logged).toEqual([]);
-  answer(40);
-  answer(41);
+  reply(40);
+  reply(41);
   const trouble = 'the etcd has gone back from revision 90 to 40, as after the restore of an older snapshot';
   expect(talk.logged).toEqual([expect.stringContaining(trouble)]);
   talk.ask({ type: 'status' });
@@ -198,8 +198,8 @@ test('who follows all keys learns of a revision that has no event for the cluste
   // Its event arrives before the answer, so that is enough.
   const event = { keyValue: { key: '/registry.threemaster/revision', modRevision: 10, version: 1 } };
   talk.happen({ type: 'received', call, bytes: watchResponse.encode({ header: { revision: 10 }, events: [event] }) });
-  const answer = transactionResponse.encode({ header: { revision: 10 }, succeeded: true });
-  talk.happen({ type: 'answered', call: talk.last.call, bytes: answer });
+  const reply = transactionResponse.encode({ header: { revision: 10 }, succeeded: true });
+  talk.happen({ type: 'answered', call: talk.last.call, bytes: reply });
   expect(talk.items.at(-1)).toMatchObject({ throughRevision: 10 });
   expect(talk.timers).toEqual(['catch up']);
 });

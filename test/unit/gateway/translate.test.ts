@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { utf8, utf8Text } from '../../../src/base/bytes.ts';
 import { translateRequest } from '../../../src/control-plane/apiserver/requests/gateway/translate.ts';
-import { asYaml } from '../../../src/kubernetes/http/yaml-answer.ts';
+import { asYaml } from '../../../src/kubernetes/http/yaml-response.ts';
 import type { HttpRequest } from '../../../src/runtime/ports/listener-port.ts';
 
 const jane = { user: 'jane', groups: ['dev'] };
@@ -67,8 +67,8 @@ test.each([
 test('an answer is in YAML for who takes nothing else', () => {
   expect(translated({ headers: { accept: 'application/yaml' } })).toMatchObject({ type: 'call', isYaml: true });
   expect(translated({ headers: { accept: 'application/json, application/yaml' } })).toMatchObject({ isYaml: false });
-  const answer = { contentType: 'application/json', bytes: utf8('{"kind":"Pod","metadata":{"name":"a"}}') };
-  const yaml = asYaml(answer);
+  const response = { contentType: 'application/json', bytes: utf8('{"kind":"Pod","metadata":{"name":"a"}}') };
+  const yaml = asYaml(response);
   expect([yaml.contentType, utf8Text(yaml.bytes)]).toEqual(['application/yaml', 'kind: Pod\nmetadata:\n  name: a\n']);
   const text = { contentType: 'text/plain', bytes: utf8('ok') };
   expect(asYaml(text)).toBe(text);

@@ -194,9 +194,9 @@ test('an archive goes to a registry in parts, and comes back', () => {
   while (next.done !== true) {
     const step = next.value;
     if (step.type === 'file') saved[step.path] = utf8Text(step.bytes);
-    const answer = step.type === 'file' ? null : registry.answer(step.request);
-    if (step.type === 'blob' && answer?.type === 'response') saved[step.path] = utf8Text(answer.body);
-    next = saving.next(step.type === 'request' && answer !== null ? answer : { type: 'stored' });
+    const response = step.type === 'file' ? null : registry.answer(step.request);
+    if (step.type === 'blob' && response?.type === 'response') saved[step.path] = utf8Text(response.body);
+    next = saving.next(step.type === 'request' && response !== null ? response : { type: 'stored' });
   }
   expect(next.value).toMatchObject({ type: 'saved', name: 'me/web:2' });
   expect(found(saved)).toEqual([images[1]]);

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { concatBytes, emptyBytes, utf8, utf8Text } from '../../../src/base/bytes.ts';
 import { Random } from '../../../src/base/random.ts';
-import type { RegistryAnswer, RegistryRequest } from '../../../src/node/images/exchange.ts';
+import type { RegistryReply, RegistryRequest } from '../../../src/node/images/exchange.ts';
 import { Registry, type RegistrySettings } from '../../../src/node/images/registry.ts';
 import type { BlobServerCommand, BlobServerEvent } from '../../../src/runtime/ports/blob-server-port.ts';
 
@@ -27,7 +27,7 @@ export class MemoryRegistry {
   readonly #bodies = new Map<number, Uint8Array>();
   /** Whether bodies come to their ends. */
   areBodiesWhole = true;
-  readonly #answers = new Map<number, Answer[]>();
+  readonly #responses = new Map<number, Answer[]>();
   #lastExchange = 0;
 
   constructor(settings: RegistrySettings = { users: {} }, folder: Folder = { blobs: new Map(), documents: new Map() }) {
@@ -43,11 +43,12 @@ export class MemoryRegistry {
   /** Sends a request and returns its one answer. */
   send(method: string, target: string, headers: Record<string, string> = {}, body: Uint8Array | string = ''): Answer {
     const exchange = this.begin(method, target, headers, body);
-    const answers = this.#answers.get(exchange) ?? [];
+    const responses = this.#responses.get(exchange) ?? [];
     this.#handle({ type: 'closed', exchange });
-    const [answer] = answers;
-    if (answer === undefined || answers.length > 1) throw new Error(`${method} ${target}: ${answers.length} answers`);
-    return answer;
+    const [respond] = responses;
+    if (respond === undefined || responses.length > 1)
+      throw new Error(`${method} ${target}: ${responses.length} answers`);
+    return respond;
   }
 
   /** Sends a request whose client may go. */
@@ -60,9 +61,9 @@ export class MemoryRegistry {
   }
 
   /** Answers a flow of src/node/images. */
-  answer({ method, url, headers, body }: RegistryRequest): RegistryAnswer {
-    const answer = this.send(method, url.replace(/^https?:\/\/[^/]+/, ''), { ...headers }, body ?? '');
-    return { type: 'response', ...answer, digest: digestOf(answer.body) };
+  answer({ method, url, headers, body }: RegistryRequest): RegistryReply {
+    const respond = this.send(method, url.replace(/^https?:\/\/[^/]+/, ''), { ...headers }, body ?? '');
+    return { type: 'response', ...respond, digest: digestOf(respond.body) };
   }
 
   #handle(event: BlobServerEvent): void {
@@ -117,7 +118,7 @@ export class MemoryRegistry {
   }
 
   #respond(exchange: number, { status, headers, body }: Answer): void {
-    this.#answers.set(exchange, [...(this.#answers.get(exchange) ?? []), { status, headers, body }]);
+    this.#responses.set(exchange, [...(this.#responses.get(exchange) ?? []), { status, headers, body }]);
   }
 }
 

@@ -1,12 +1,12 @@
 /** Pulls and pushes as flows: with the registry itself, and with responses of a faulty registry. */
 import { describe, expect, test } from 'vitest';
 import { emptyBytes, utf8 } from '../../../src/base/bytes.ts';
-import type { RegistryAnswer, RegistryRequest } from '../../../src/node/images/exchange.ts';
+import type { RegistryReply, RegistryRequest } from '../../../src/node/images/exchange.ts';
 import { locationOf } from '../../../src/node/images/exchange.ts';
 import { manifestBytesMax } from '../../../src/node/images/limits.ts';
 import { type ImageConfig, type ImageIndex, linuxManifests, parseManifest } from '../../../src/node/images/manifest.ts';
 import { indexType, manifestType } from '../../../src/node/images/media-types.ts';
-import { type PullAnswer, type PullOutcome, pullImage } from '../../../src/node/images/pull-flow.ts';
+import { type PullOutcome, type PullResponse, pullImage } from '../../../src/node/images/pull-flow.ts';
 import { configBytes, manifestBytes, type PushOutcome, pushImage } from '../../../src/node/images/push-flow.ts';
 import { type ImageReference, parseReference } from '../../../src/node/images/reference.ts';
 import { digestOf, MemoryRegistry } from './memory-registry.ts';
@@ -27,18 +27,18 @@ const config: ImageConfig = {
 };
 const image = { config: { digest: digestOf(configBytes(config)), bytes: configBytes(config) }, layers: [layer] };
 
-type Answering = (request: RegistryRequest) => RegistryAnswer;
+type Answering = (request: RegistryRequest) => RegistryReply;
 
-function push(answer: Answering, credentials = [alice], reference = app): PushOutcome {
+function push(reply: Answering, credentials = [alice], reference = app): PushOutcome {
   const flow = pushImage(reference, image, credentials);
   let next = flow.next();
-  while (next.done !== true) next = flow.next(answer(next.value.request));
+  while (next.done !== true) next = flow.next(reply(next.value.request));
   return next.value;
 }
 
 /** Layers are taken as they come, if the answer is good. */
 function pull(
-  answer: Answering,
+  reply: Answering,
   credentials = [alice],
   reference = app,
   architecture: string | null = null,
@@ -48,7 +48,7 @@ function pull(
   let next = flow.next();
   while (next.done !== true) {
     const step = next.value;
-    let answered: PullAnswer = answer(step.request);
+    let answered: PullResponse = reply(step.request);
     if (step.type === 'layer' && answered.type === 'response' && answered.status === 200) {
       fetched.push(`${step.layer.digest} ${step.diffId} ${step.layer.compression}`);
       answered = { type: 'stored' };
@@ -58,7 +58,7 @@ function pull(
   return { ...next.value, fetched };
 }
 
-function respond(status: number, text = '', headers: Record<string, string> = {}): RegistryAnswer {
+function respond(status: number, text = '', headers: Record<string, string> = {}): RegistryReply {
   const body = text === '' ? emptyBytes : utf8(text);
   return { type: 'response', status, headers, body, digest: digestOf(body) };
 }
@@ -66,11 +66,11 @@ function respond(status: number, text = '', headers: Record<string, string> = {}
 describe('with a registry', () => {
   test('what was pushed is what is pulled', () => {
     const registry = new MemoryRegistry();
-    const answer: Answering = (request) => registry.answer(request);
-    const pushed = push(answer);
+    const reply: Answering = (request) => registry.answer(request);
+    const pushed = push(reply);
     const digest = digestOf(manifestBytes(image));
     expect(pushed).toEqual({ type: 'pushed', imageId: `127.0.0.1:5000/app@${digest}` });
-    expect(push(answer)).toEqual(pushed);
+    expect(push(reply)).toEqual(pushed);
     const expected = {
       type: 'pulled',
       imageId: `127.0.0.1:5000/app@${digest}`,
@@ -79,9 +79,9 @@ describe('with a registry', () => {
       sizeBytes: layer.bytes.length + image.config.bytes.length,
       fetched: [`${layer.digest} ${config.diffIds[0]} gzip`],
     };
-    expect(pull(answer)).toEqual(expected);
-    expect(pull(answer, [], named(`127.0.0.1:5000/app@${digest}`))).toEqual(expected);
-    expect(pull(answer, [], named('127.0.0.1:5000/app:v2'))).toMatchObject({
+    expect(pull(reply)).toEqual(expected);
+    expect(pull(reply, [], named(`127.0.0.1:5000/app@${digest}`))).toEqual(expected);
+    expect(pull(reply, [], named('127.0.0.1:5000/app:v2'))).toMatchObject({
       message:
         '127.0.0.1:5000/app:v2: not found: 127.0.0.1:5000 answered 404 MANIFEST_UNKNOWN: manifest unknown to registry',
     });
@@ -89,12 +89,12 @@ describe('with a registry', () => {
 
   test('a password is shown to who asks for it, the right one of several', () => {
     const registry = new MemoryRegistry({ users: { alice: 'a' } });
-    const answer: Answering = (request) => registry.answer(request);
-    expect(push(answer, [mallory])).toMatchObject({ type: 'failed', message: expect.stringContaining('401') });
-    expect(push(answer, [mallory, alice]).type).toBe('pushed');
-    expect(pull(answer, [mallory, alice]).type).toBe('pulled');
+    const reply: Answering = (request) => registry.answer(request);
+    expect(push(reply, [mallory])).toMatchObject({ type: 'failed', message: expect.stringContaining('401') });
+    expect(push(reply, [mallory, alice]).type).toBe('pushed');
+    expect(pull(reply, [mallory, alice]).type).toBe('pulled');
     for (const credentials of [[], [mallory]]) {
-      expect(pull(answer, credentials)).toMatchObject({
+      expect(pull(reply, credentials)).toMatchObject({
         type: 'failed',
         message: expect.stringMatching(/^authorization failed: .* 401 UNAUTHORIZED: authentication required$/),
       });
@@ -177,13 +177,13 @@ describe('an index', () => {
     const blobs = new Map(
       images.flatMap((each) => [each.manifest, each.bytes]).map((bytes) => [digestOf(bytes), bytes]),
     );
-    const answer: Answering = ({ url }) => {
+    const reply: Answering = ({ url }) => {
       const name = url.replace(/.*\//, '');
       const body = name === 'v1' ? utf8(index) : blobs.get(name);
       if (body === undefined) return respond(200);
       return { type: 'response', status: 200, headers: {}, body, digest: digestOf(body) };
     };
-    return pull(answer, [], app, architecture);
+    return pull(reply, [], app, architecture);
   };
 
   test.each([
@@ -219,7 +219,7 @@ describe('an answer that is not as it must be', () => {
       ...rest,
     });
 
-  test.each<[string, RegistryAnswer, string]>([
+  test.each<[string, RegistryReply, string]>([
     ['no answer', { type: 'failed', message: 'connect ECONNREFUSED' }, 'ECONNREFUSED'],
     ['an error', respond(500, '<html>'), '127.0.0.1:5000 answered 500'],
     [
@@ -242,15 +242,15 @@ describe('an answer that is not as it must be', () => {
     ],
     ['an unknown challenge', respond(401, '', { 'www-authenticate': 'Negotiate' }), 'answered 401'],
     ['a refusal', respond(403), 'authorization failed'],
-  ])('%s', (_name, answer, message) => {
-    expect(pull(() => answer)).toMatchObject({ type: 'failed', message: expect.stringContaining(message) });
+  ])('%s', (_name, reply, message) => {
+    expect(pull(() => reply)).toMatchObject({ type: 'failed', message: expect.stringContaining(message) });
   });
 
   test('an index that leads to itself for ever is left', () => {
-    const index = (): RegistryAnswer => {
+    const index = (): RegistryReply => {
       const digest = digestOf(utf8('any'));
       const text = JSON.stringify({ schemaVersion: 2, manifests: [{ mediaType: indexType, digest, size: 1 }] });
-      return { ...(respond(200, text, { 'content-type': indexType }) as object), digest } as RegistryAnswer;
+      return { ...(respond(200, text, { 'content-type': indexType }) as object), digest } as RegistryReply;
     };
     expect(pull(index)).toMatchObject({ type: 'failed', message: 'the index leads to more and more indexes' });
   });
@@ -261,8 +261,8 @@ describe('an answer that is not as it must be', () => {
     const lie = (part: string): string => {
       const outcome = pull(
         (request) => {
-          const answer = registry.answer(request);
-          return request.url.includes(part) ? { ...answer, digest: digestOf(utf8('lie')) } : answer;
+          const reply = registry.answer(request);
+          return request.url.includes(part) ? { ...reply, digest: digestOf(utf8('lie')) } : reply;
         },
         [],
         named(`127.0.0.1:5000/app@${digestOf(manifestBytes(image))}`),
@@ -304,7 +304,7 @@ describe('a registry that sends uploads elsewhere', () => {
   /** Pushes to reg.io; returns what each PUT of a blob was shown, with its place. */
   function pushedTo(location: string): { readonly outcome: PushOutcome; readonly shown: string[] } {
     const shown: string[] = [];
-    const answer: Answering = ({ method, url, headers }) => {
+    const reply: Answering = ({ method, url, headers }) => {
       if (method === 'PUT' && !url.includes('/manifests/')) {
         shown.push(`${url.replace(/\?.*/, '')} ${headers['authorization']}`);
         return /^https:\/\/reg\.io(?::443)?\//i.test(url)
@@ -315,7 +315,7 @@ describe('a registry that sends uploads elsewhere', () => {
       if (method === 'HEAD') return respond(404);
       return method === 'POST' ? respond(202, '', { location }) : respond(201, '', { 'docker-content-digest': 'd' });
     };
-    return { outcome: push(answer, [alice], named('reg.io/app')), shown };
+    return { outcome: push(reply, [alice], named('reg.io/app')), shown };
   }
 
   test('is shown the password at its own address alone', () => {

@@ -35,8 +35,8 @@ function pushManifest(name: string, reference: string, text: string, type = mani
 }
 
 test('it says what it is', () => {
-  const answer = registry.send('GET', '/v2/');
-  expect(answer).toMatchObject({ status: 200, headers: { 'docker-distribution-api-version': 'registry/2.0' } });
+  const response = registry.send('GET', '/v2/');
+  expect(response).toMatchObject({ status: 200, headers: { 'docker-distribution-api-version': 'registry/2.0' } });
 });
 
 describe('a blob', () => {
@@ -59,8 +59,8 @@ describe('a blob', () => {
 
   test('is pushed with the request that opens the upload', () => {
     const digest = digestOf(utf8('hello'));
-    const answer = registry.send('POST', `/v2/a/blobs/uploads/?digest=${encodeURIComponent(digest)}`, {}, 'hello');
-    expect([answer.status, answer.headers['location']]).toEqual([201, `/v2/a/blobs/${digest}`]);
+    const response = registry.send('POST', `/v2/a/blobs/uploads/?digest=${encodeURIComponent(digest)}`, {}, 'hello');
+    expect([response.status, response.headers['location']]).toEqual([201, `/v2/a/blobs/${digest}`]);
     expect(registry.send('HEAD', `/v2/a/blobs/${digest}`).status).toBe(200);
   });
 
@@ -345,6 +345,6 @@ test.each([
   ['POST', '/v2/a/blobs/uploads/x', 405, 'UNSUPPORTED'],
   ['GET', '/v2/a/blobs/uploads/', 405, 'UNSUPPORTED'],
 ])('%s %s is refused', (method, target, status, code) => {
-  const answer = registry.send(method, target);
-  expect([answer.status, codesOf(answer)]).toEqual([status, [code]]);
+  const response = registry.send(method, target);
+  expect([response.status, codesOf(response)]).toEqual([status, [code]]);
 });

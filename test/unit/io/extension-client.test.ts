@@ -21,8 +21,8 @@ afterEach(() => {
   for (const close of closing.splice(0)) close();
 });
 
-async function serve(answer: RequestListener): Promise<number> {
-  const server = createServer({ ...identity, requestCert: true, rejectUnauthorized: false }, answer);
+async function serve(reply: RequestListener): Promise<number> {
+  const server = createServer({ ...identity, requestCert: true, rejectUnauthorized: false }, reply);
   server.listen({ host: '127.0.0.1', port: 0 });
   await once(server, 'listening');
   closing.push(() => {

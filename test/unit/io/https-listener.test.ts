@@ -30,7 +30,7 @@ test.each(['/api/v1/pods', '/api/v1/namespaces/a/pods/web/proxy/'])(
     await listening;
     const agent = new Agent({ keepAlive: true, rejectUnauthorized: false });
     const asked = request({ host, port, path, agent }).end();
-    const answered = once(asked, 'response').then(([answer]) => text(answer));
+    const answered = once(asked, 'response').then(([response]) => text(response));
     const { exchange } = (await untilOneOf('request', 'forward')) as { readonly exchange: number };
     const drained = untilOneOf('drained');
     listener.handle({ type: 'drain' });
@@ -46,7 +46,7 @@ test('a page of a pod that has not changed comes without a body, whatever encodi
   const port = await freePort();
   const prefix = '/api/v1/namespaces/a/pods/web/proxy';
   const agent = new Agent({ rejectUnauthorized: false });
-  const answer = 'HTTP/1.1 304 Not Modified\r\ncontent-type: text/html\r\ncontent-encoding: gzip\r\n\r\n';
+  const response = 'HTTP/1.1 304 Not Modified\r\ncontent-type: text/html\r\ncontent-encoding: gzip\r\n\r\n';
   const status = await new Promise((resolve, reject) => {
     const listener = openHttpsListener((event) => {
       const { type, exchange } = event as { readonly type: string; readonly exchange: number };
@@ -60,7 +60,7 @@ test('a page of a pod that has not changed comes without a body, whatever encodi
         const handshake = { to: 'port', isSecure: false, target: '/', prefix, headers: { host } };
         listener.handle({ type: 'switch', exchange, ...handshake });
         listener.handle({ type: 'receive', exchange, messages: 9 });
-      } else if (type === 'received') listener.handle({ type: 'write', exchange, bytes: utf8(answer) });
+      } else if (type === 'received') listener.handle({ type: 'write', exchange, bytes: utf8(response) });
     });
     listener.handle({ type: 'listen', host, port, certificate, key, authority: certificate, bodyBytesMax: 1_000 });
   });
@@ -107,12 +107,12 @@ test('a large answer over HTTP/1.1 arrives whole, and its connection stays open 
   await once(listening, 'listening');
   const agent = new Agent({ keepAlive: true, maxSockets: 1, rejectUnauthorized: false });
   const read = async (method: string): Promise<Buffer> => {
-    const [answer] = await once(request({ host, port, method, agent }).end(), 'response');
-    expect(answer.headers['keep-alive']).toBe('timeout=90');
-    return buffer(answer);
+    const [response] = await once(request({ host, port, method, agent }).end(), 'response');
+    expect(response.headers['keep-alive']).toBe('timeout=90');
+    return buffer(response);
   };
-  const answers = await Promise.all(['GET', 'HEAD', 'GET'].map(read));
+  const responses = await Promise.all(['GET', 'HEAD', 'GET'].map(read));
   agent.destroy();
   listener.close();
-  expect(answers.map((answer) => answer.equals(body) || answer.length)).toEqual([true, 0, true]);
+  expect(responses.map((response) => response.equals(body) || response.length)).toEqual([true, 0, true]);
 });

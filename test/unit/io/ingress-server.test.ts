@@ -39,11 +39,11 @@ function ingress(decide) {
 
 function ask(port, options = {}, body = '') {
   return new Promise((resolve, reject) => {
-    const asked = request({ host: '127.0.0.1', port, agent: false, ...options }, (answer) => {
+    const asked = request({ host: '127.0.0.1', port, agent: false, ...options }, (reply) => {
       const parts = [];
-      answer.on('data', (part) => parts.push(part));
-      answer.on('end', () => resolve({ status: answer.statusCode, headers: answer.headers, text: parts.join('') }));
-      answer.on('error', reject);
+      reply.on('data', (part) => parts.push(part));
+      reply.on('end', () => resolve({ status: reply.statusCode, headers: reply.headers, text: parts.join('') }));
+      reply.on('error', reject);
     });
     asked.on('error', reject);
     asked.end(body);
@@ -54,10 +54,10 @@ const forwardTo = (port) => (event) =>
   event.type === 'requested' ? { type: 'forward', exchange: event.exchange, host: '127.0.0.1', port } : undefined;
 
 test('a request reaches the backend with its body and who asked, and the answer comes back', async () => {
-  const port = await backend((asked, answer) => {
-    answer.writeHead(201, { 'x-own': 'yes', connection: 'close' });
-    answer.write(`${asked.method} ${asked.url} ${asked.headers.host} ${asked.headers['x-forwarded-for']} `);
-    asked.pipe(answer);
+  const port = await backend((asked, reply) => {
+    reply.writeHead(201, { 'x-own': 'yes', connection: 'close' });
+    reply.write(`${asked.method} ${asked.url} ${asked.headers.host} ${asked.headers['x-forwarded-for']} `);
+    asked.pipe(reply);
   });
   const { status, headers, text } = await ask(
     await ingress(forwardTo(port)),
@@ -69,7 +69,7 @@ test('a request reaches the backend with its body and who asked, and the answer 
 });
 
 test('a backend that refuses costs the client nothing when there is another', async () => {
-  const port = await backend((asked, answer) => asked.pipe(answer));
+  const port = await backend((asked, reply) => asked.pipe(reply));
   const closed = await freePort();
   const unreached = [];
   const address = await ingress((event) => {
@@ -84,9 +84,9 @@ test('a backend that refuses costs the client nothing when there is another', as
 });
 
 test('an answer that breaks off breaks off for the client', async () => {
-  const port = await backend((_asked, answer) => {
-    answer.writeHead(200, { 'content-length': 100 });
-    answer.write('part', () => answer.destroy());
+  const port = await backend((_asked, reply) => {
+    reply.writeHead(200, { 'content-length': 100 });
+    reply.write('part', () => reply.destroy());
   });
   await expect(ask(await ingress(forwardTo(port)))).rejects.toThrow();
 });
@@ -145,10 +145,10 @@ async function converse(port, texts) {
 test.each(['h2c', 'HTTP/2.0, h2c', 'TLS/1.2'])(
   'each request of a connection is judged by itself when clients offer %s',
   async (offered) => {
-    const port = await backend(async (asked, answer) => {
+    const port = await backend(async (asked, reply) => {
       const body = Buffer.concat(await asked.toArray());
       const text = `${asked.method} ${asked.url} ${body} ${asked.headers.upgrade}`;
-      answer.writeHead(200, { 'content-length': text.length }).end(text);
+      reply.writeHead(200, { 'content-length': text.length }).end(text);
     });
     const paths = [];
     const address = await ingress((event) => {
@@ -168,7 +168,7 @@ test.each(['h2c', 'HTTP/2.0, h2c', 'TLS/1.2'])(
 );
 
 test('an upgrade that the backend refuses is answered in its words', async () => {
-  const port = await backend((asked, answer) => answer.writeHead(403).end(`not to ${asked.url}`));
+  const port = await backend((asked, reply) => reply.writeHead(403).end(`not to ${asked.url}`));
   const socket = connect(await ingress(forwardTo(port)), '127.0.0.1');
   socket.write('GET /chat HTTP/1.1\r\nhost: x\r\nconnection: Upgrade\r\nupgrade: websocket, h2c\r\n\r\n');
   const said = Buffer.concat(await socket.toArray()).toString();
@@ -178,7 +178,7 @@ test('an upgrade that the backend refuses is answered in its words', async () =>
 test.each(['POST', 'PUT', 'PATCH', 'DELETE', 'GET', 'OPTIONS'])(
   'a body of unknown length arrives with the method %s',
   async (method) => {
-    const port = await backend((asked, answer) => asked.pipe(answer));
+    const port = await backend((asked, reply) => asked.pipe(reply));
     const options = { method, headers: { 'transfer-encoding': 'chunked' } };
     expect(await ask(await ingress(forwardTo(port)), options, 'hello')).toMatchObject({ status: 200, text: 'hello' });
   },

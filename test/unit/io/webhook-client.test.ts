@@ -30,8 +30,8 @@ async function listen(server: Server): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-function serve(answer: RequestListener): Promise<number> {
-  return listen(createServer(identity, answer));
+function serve(reply: RequestListener): Promise<number> {
+  return listen(createServer(identity, reply));
 }
 
 class Client {
@@ -92,8 +92,8 @@ test('a Service is asked by its name, at the first endpoint that answers', async
   const free = await listen(createHttpServer());
   closing.pop()?.();
   const endpoints = [free, port].map((each) => ({ host: '127.0.0.1', port: each, isPod: true }));
-  const answer = await new Client().ask('https://hook.default.svc:443/path', { endpoints });
-  expect(answer).toMatch(/^200 POST \/path hook\.default\.svc {"a":1} \d+$/);
+  const reply = await new Client().ask('https://hook.default.svc:443/path', { endpoints });
+  expect(reply).toMatch(/^200 POST \/path hook\.default\.svc {"a":1} \d+$/);
 });
 
 test('certificates are checked', async () => {

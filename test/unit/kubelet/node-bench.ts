@@ -199,7 +199,7 @@ export class NodeBench {
     this.#lastRequest += 1;
     const step = this.runtime.handle(this.#lastRequest, request, this.#moment.monotonicMs, this.#moment.wallMs);
     this.#told(step);
-    return step.answers.find((answer) => answer.request === this.#lastRequest)?.body;
+    return step.answers.find((reply) => reply.request === this.#lastRequest)?.body;
   }
 
   // Time and faults ---------------------------------------------------------------------------------------------
@@ -284,8 +284,8 @@ export class NodeBench {
 
   #issueToken(id: number): void {
     this.#lastToken += 1;
-    const answer = { type: 'issued', token: `token-${this.#lastToken}`, lifetimeMs: this.tokenLifetimeMs };
-    this.kubelet.answered(id, answer, this.#moment);
+    const reply = { type: 'issued', token: `token-${this.#lastToken}`, lifetimeMs: this.tokenLifetimeMs };
+    this.kubelet.answered(id, reply, this.#moment);
   }
 
   #write(uid: string): void {

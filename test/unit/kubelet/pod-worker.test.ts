@@ -573,8 +573,8 @@ test.each(ends)(
 test('a runtime makes no container without the sandbox of a pod', () => {
   const bench = new NodeBench();
   const config = { name: 'main', image: 'app', mounts: [] } as never;
-  const answer = bench.ask({ type: 'createContainer', request: { sandboxId: 'none', config } });
-  expect(answer).toMatchObject({ type: 'failed', code: 'notFound' });
+  const reply = bench.ask({ type: 'createContainer', request: { sandboxId: 'none', config } });
+  expect(reply).toMatchObject({ type: 'failed', code: 'notFound' });
 });
 test('a pod waits until its RuntimeClass is known, an event reports when there is none, and the pod gets its handler when it is created', () => {
   const bench = new NodeBench();

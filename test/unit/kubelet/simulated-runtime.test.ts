@@ -97,8 +97,8 @@ test.each([
   [['cat'], {}],
   [['nginx', '-g', 'daemon off;'], {}],
   [[], {}],
-])('the command %j lives as people expect', (words, life) => {
-  expect({ ...dryRun(words, [{ name: 'NAME', value: 'x' }]), unknown: undefined }).toEqual(life);
+])('the command %j lives as people expect', (words, incarnation) => {
+  expect({ ...dryRun(words, [{ name: 'NAME', value: 'x' }]), unknown: undefined }).toEqual(incarnation);
 });
 
 test.each([

@@ -12,7 +12,7 @@ import { changesToTry, preventionOf } from '../../../src/lab/replay/core/prevent
 import { withMasterNames } from '../../../src/lab/replay/core/replica-names.ts';
 import { mention, type RunMessage } from '../../../src/lab/replay/core/run-message.ts';
 import { Subject } from '../../../src/lab/replay/core/subject.ts';
-import { storyOf } from '../../../src/lab/replay/core/trace.ts';
+import { traceOf } from '../../../src/lab/replay/core/trace.ts';
 import { findingOf } from '../../../src/lab/stress/core/verdict.ts';
 
 const plain: Trial = { seed: 1, subject: 'workloads', module: null, options: {}, steps: [] };
@@ -43,7 +43,7 @@ test('a story has the messages about the violation, and says who got no answer',
     { after: 3, atMs: 3, about: 'node-0', text: 'paused' },
   ];
   const violation = { claim: 'cluster: one seat', text: 'ann has two', atMs: 5.5, names: ['seat/2', 'ann'] };
-  expect(storyOf({ messages, events }, violation).text.split('\n')).toEqual([
+  expect(traceOf({ messages, events }, violation).text.split('\n')).toEqual([
     'VIOLATED  cluster: one seat, at 0.0055 s: ann has two',
     expect.stringContaining('Messages by number and time'),
     ' 1  0.0010 s  client          > master-0/store  put seat/1 = ann',
@@ -140,7 +140,7 @@ test('without names, a story is the chain of causes', () => {
   ];
   const caused = chain.map((each) => (each.number === 3 ? { ...each, cause: 1 } : each));
   const violation = { claim: 'it ends', text: 'it does not', atMs: null, names: [] };
-  const story = storyOf({ messages: caused, events: [] }, violation);
+  const story = traceOf({ messages: caused, events: [] }, violation);
   expect(story.messages.map(({ number }) => number)).toEqual([1, 3]);
 });
 

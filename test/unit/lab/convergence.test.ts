@@ -1,7 +1,7 @@
 /** Tests rules of convergence with small states: each finds what is left undone, and spares what cannot be done. */
 import { expect, test } from 'vitest';
 import { ClusterState } from '../../../src/lab/checks/core/cluster-state.ts';
-import { Debts, objectDebts } from '../../../src/lab/checks/core/convergence.ts';
+import { PendingWorkTracker, pendingObjectWork } from '../../../src/lab/checks/core/convergence.ts';
 
 function object(apiVersion: string, kind: string, name: string, spec: object, status: object = {}): object {
   const namespace = ['Pod', 'Job', 'CronJob', 'Service'].includes(kind) ? 'default' : undefined;
@@ -16,10 +16,10 @@ const pod = (name: string, spec: object): object =>
 const job = (spec: object, status: object): object =>
   object('batch/v1', 'Job', 'work', { template: { spec: {} }, ...spec }, status);
 
-function debtsOf(component: string, ...objects: readonly object[]): string {
+function pendingWorkOf(component: string, ...objects: readonly object[]): string {
   const nodes = new Map(['n1', 'n2'].map((name) => [name, 'live'] as const));
   const facts = { components: new Set([component]), nodes, hasSimulatedContainers: true, wallMs: 10_000 };
-  return objectDebts(new ClusterState(objects as never, facts), new Set())
+  return pendingObjectWork(new ClusterState(objects as never, facts), new Set())
     .map(({ text }) => text)
     .join();
 }
@@ -32,10 +32,10 @@ test('a pod must be bound as soon as its affinity and its spread allow a node', 
     topologySpreadConstraints: [{ maxSkew: 1, whenUnsatisfiable: 'DoNotSchedule', ...term }],
   });
   const first = pod('a1', { nodeName: 'n1' });
-  expect(debtsOf('scheduler', node('n1'), near)).toBe('');
-  expect(debtsOf('scheduler', node('n1'), near, first)).toContain('although n1 can run it');
-  expect(debtsOf('scheduler', node('n1'), node('n2', { unschedulable: true }), first, spread)).toBe('');
-  expect(debtsOf('scheduler', node('n1'), node('n2'), first, spread)).toContain('although n2 can run it');
+  expect(pendingWorkOf('scheduler', node('n1'), near)).toBe('');
+  expect(pendingWorkOf('scheduler', node('n1'), near, first)).toContain('although n1 can run it');
+  expect(pendingWorkOf('scheduler', node('n1'), node('n2', { unschedulable: true }), first, spread)).toBe('');
+  expect(pendingWorkOf('scheduler', node('n1'), node('n2'), first, spread)).toContain('although n2 can run it');
 });
 
 test('a pod must preempt others, but not while it waits for its victims on another node', () => {
@@ -44,34 +44,43 @@ test('a pod must preempt others, but not while it waits for its victims on anoth
   const leaving = { ...victim, metadata: { ...victim.metadata, deletionTimestamp: '1970-01-01T00:00:01Z' } };
   const preemptor = { ...pod('c', { priority: 1 }), status: { ...unscheduled, nominatedNodeName: 'dead' } };
   const others = [small('n1'), small('dead'), pod('b', { nodeName: 'n1' }), preemptor];
-  expect(debtsOf('scheduler', ...others, victim)).toContain('although n1 can run it');
-  expect(debtsOf('scheduler', ...others, leaving)).toBe('');
-  expect(debtsOf('scheduler', ...others, leaving, small('n2'))).toContain('although n2 can run it');
+  expect(pendingWorkOf('scheduler', ...others, victim)).toContain('although n1 can run it');
+  expect(pendingWorkOf('scheduler', ...others, leaving)).toBe('');
+  expect(pendingWorkOf('scheduler', ...others, leaving, small('n2'))).toContain('although n2 can run it');
 });
 
 test('a pod must leave a node that has a taint or is gone', () => {
   const tainted = node('n1', { taints: [{ key: 'own', effect: 'NoExecute' }] });
   const tolerant = pod('b', { nodeName: 'n1', tolerations: [{ operator: 'Exists' }] });
   const plain = pod('a', { nodeName: 'n1' });
-  expect(debtsOf('node-controller', tainted, plain, tolerant)).toBe('Pod default/a stays in spite of the taint own');
-  expect(debtsOf('pod-garbage-collector', tainted, plain)).toBe('');
-  expect(debtsOf('pod-garbage-collector', plain)).toBe('Pod default/a outlives its node n1');
+  expect(pendingWorkOf('node-controller', tainted, plain, tolerant)).toBe(
+    'Pod default/a stays in spite of the taint own',
+  );
+  expect(pendingWorkOf('pod-garbage-collector', tainted, plain)).toBe('');
+  expect(pendingWorkOf('pod-garbage-collector', plain)).toBe('Pod default/a outlives its node n1');
 });
 
 test('a finished Job must go after a short time to live', () => {
   const complete = { conditions: [{ type: 'Complete', status: 'True' }] };
-  const debts = (ttlSecondsAfterFinished: number): string =>
-    debtsOf('ttl-after-finished-controller', job({ ttlSecondsAfterFinished }, complete));
-  expect([debts(1), debts(600)]).toEqual(['Job default/work outlives its time to live', '']);
+  const pending = (ttlSecondsAfterFinished: number): string =>
+    pendingWorkOf('ttl-after-finished-controller', job({ ttlSecondsAfterFinished }, complete));
+  expect([pending(1), pending(600)]).toEqual(['Job default/work outlives its time to live', '']);
 });
 
 test('a CronJob with a short schedule must start Jobs, and must forget those that are gone', () => {
-  const debts = (spec: object, status?: object): string =>
-    debtsOf('cronjob-controller', object('batch/v1', 'CronJob', 'tick', { schedule: '@every 2s', ...spec }, status));
+  const pending = (spec: object, status?: object): string =>
+    pendingWorkOf(
+      'cronjob-controller',
+      object('batch/v1', 'CronJob', 'tick', { schedule: '@every 2s', ...spec }, status),
+    );
   const [old, recent] = [1, 9].map((second) => ({ lastScheduleTime: `1970-01-01T00:00:0${second}Z` }));
-  expect(debts({}, old)).toBe('CronJob default/tick starts no Job');
-  expect([debts({}, recent), debts({ suspend: true }, old), debts({ schedule: '@daily' }, old)]).toEqual(['', '', '']);
-  expect(debts({}, { ...recent, active: [{ name: 'tick-0', uid: 'gone' }] })).toContain('counts tick-0 as active');
+  expect(pending({}, old)).toBe('CronJob default/tick starts no Job');
+  expect([pending({}, recent), pending({ suspend: true }, old), pending({ schedule: '@daily' }, old)]).toEqual([
+    '',
+    '',
+    '',
+  ]);
+  expect(pending({}, { ...recent, active: [{ name: 'tick-0', uid: 'gone' }] })).toContain('counts tick-0 as active');
 });
 
 test('a disk must leave a node on which no pod uses it', () => {
@@ -79,19 +88,19 @@ test('a disk must leave a node on which no pod uses it', () => {
   const spec = { nodeName: 'n1', source: { persistentVolumeName: 'disk' } };
   const attachment = object('storage.k8s.io/v1', 'VolumeAttachment', 'at', spec);
   const user = pod('a', { nodeName: 'n1', volumes: [{ name: 'v', persistentVolumeClaim: { claimName: 'data' } }] });
-  expect(debtsOf('attachdetach-controller', volume, attachment, user)).toBe('');
-  expect(debtsOf('attachdetach-controller', volume, attachment)).toContain('where no pod uses it');
+  expect(pendingWorkOf('attachdetach-controller', volume, attachment, user)).toBe('');
+  expect(pendingWorkOf('attachdetach-controller', volume, attachment)).toContain('where no pod uses it');
 });
 
 /** Looks once a second. Returns the number of the look after which the debts are settled, or -1. */
 function settledAt(idsAt: (look: number, isBusy: boolean) => readonly unknown[]): number {
-  const debts = new Debts();
+  const pending = new PendingWorkTracker();
   return Array.from({ length: 100 }).findIndex((_, look) => {
-    debts.take(
-      idsAt(look, debts.isBusy).map((id) => ({ claim: 'pods', id: String(id), text: '' })),
+    pending.take(
+      idsAt(look, pending.isBusy).map((id) => ({ claim: 'pods', id: String(id), text: '' })),
       look * 1_000,
     );
-    return debts.areSettled;
+    return pending.areSettled;
   });
 }
 

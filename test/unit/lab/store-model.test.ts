@@ -5,7 +5,7 @@ import { CommittedLog } from '../../../src/lab/checks/core/committed-log.ts';
 import { RaftModel } from '../../../src/lab/checks/core/raft-model.ts';
 import { ReplicaStates } from '../../../src/lab/checks/core/replica-states.ts';
 import { StoreLedger } from '../../../src/lab/checks/core/store-ledger.ts';
-import { storeReplyFault, storeWatchJudge } from '../../../src/lab/checks/core/store-model.ts';
+import { storeReplyProblem, storeWatchJudge } from '../../../src/lab/checks/core/store-model.ts';
 import type { Event } from '../../../src/store/mvcc/event.ts';
 import { everyKey, singleKey } from '../../../src/store/mvcc/key-range.ts';
 import { Mvcc } from '../../../src/store/mvcc/mvcc.ts';
@@ -30,16 +30,16 @@ const write = (key: string, text: string): StoreRequest => transaction(putOperat
 
 test('a lost, a misplaced and an antedated write are found', () => {
   const reply = { type: 'transaction', revision: 2, succeeded: true, results: [{ type: 'put' }] } as never;
-  expect(storeReplyFault(log, write('a', 'x'), reply, 1)).toBeNull();
-  expect(storeReplyFault(log, write('a', 'lost'), reply, 1)).toContain('which the log does not have');
-  expect(storeReplyFault(log, write('b', 'x'), reply, 1)).toContain('which the log does not have');
-  expect(storeReplyFault(log, write('a', 'x'), reply, 2)).toContain('committed before the request');
+  expect(storeReplyProblem(log, write('a', 'x'), reply, 1)).toBeNull();
+  expect(storeReplyProblem(log, write('a', 'lost'), reply, 1)).toContain('which the log does not have');
+  expect(storeReplyProblem(log, write('b', 'x'), reply, 1)).toContain('which the log does not have');
+  expect(storeReplyProblem(log, write('a', 'x'), reply, 2)).toContain('committed before the request');
 });
 
 test('a wrong former state and a wrong count of deleted keys are found', () => {
   const faultOf = (operation: object, result: object): string | null => {
     const reply = { type: 'transaction', revision: 4, succeeded: true, results: [result] } as never;
-    return storeReplyFault(log, transaction(operation), reply, 3);
+    return storeReplyProblem(log, transaction(operation), reply, 3);
   };
   const replace = putOperation('a', utf8('z'), { previous: true });
   expect(faultOf(replace, { type: 'put', previous: changes[0].keyValue })).toBeNull();
@@ -51,7 +51,7 @@ test('a wrong former state and a wrong count of deleted keys are found', () => {
 test('a stale and a wrong read are found', () => {
   const request = { type: 'range', query: rangeQuery(singleKey('a')), serializable: false } as const;
   const read = (revision: number, { keyValue }: Event, known: number): string | null =>
-    storeReplyFault(
+    storeReplyProblem(
       log,
       request,
       { type: 'range', revision, keyValues: [keyValue], count: 1, more: false } as never,

@@ -11,7 +11,7 @@ import type { GatewayProtocol } from '../../../src/kubernetes/protocol/gateway.t
 import type { Actor } from '../../../src/runtime/actor/actor.ts';
 import type { OpenPort } from '../../../src/runtime/actor/port.ts';
 import { defineRole } from '../../../src/runtime/actor/role.ts';
-import { answers } from '../../../src/runtime/actor/serving.ts';
+import { replies } from '../../../src/runtime/actor/serving.ts';
 import type { RelayCommand, RelayEvent } from '../../../src/runtime/ports/relay-port.ts';
 import { Universe } from '../../../src/runtime/sim/universe.ts';
 
@@ -73,12 +73,12 @@ class Balanced {
     const state: Master = { isReady: true, isAtLeader: false, hasStore: true };
     this.masters.set(name, state);
     const gateway: Actor = (inputs$) =>
-      answers<GatewayProtocol, 'address'>(inputs$, 'address', () => of({ host: name, port: 1 }));
+      replies<GatewayProtocol, 'address'>(inputs$, 'address', () => of({ host: name, port: 1 }));
     const readiness$ = (): Observable<never> => {
       this.checks += 1;
       return of({ ...state }) as unknown as Observable<never>;
     };
-    const apiserver: Actor = (inputs$) => answers<ApiServerProtocol, 'readiness'>(inputs$, 'readiness', readiness$);
+    const apiserver: Actor = (inputs$) => replies<ApiServerProtocol, 'readiness'>(inputs$, 'readiness', readiness$);
     const roles = [
       defineRole({ name: 'gateway', actor: gateway }),
       defineRole({ name: 'apiserver', actor: apiserver }),

@@ -196,10 +196,10 @@ test('the refused parts of the rules are found, and tried again when they change
     checks += 1;
     return !part.routes.some(({ port }) => port === 2) && !part.pods.some(({ link }) => link === 'tm7');
   };
-  const found = (answer: (part: PacketRulesInput) => boolean): number => {
+  const found = (reply: (part: PacketRulesInput) => boolean): number => {
     const search = refused.find(input);
     let next = search.next();
-    while (next.done !== true) next = search.next(answer(next.value));
+    while (next.done !== true) next = search.next(reply(next.value));
     return next.value;
   };
   expect(found(isAccepted)).toBe(2);

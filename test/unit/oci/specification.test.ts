@@ -4,11 +4,11 @@ import { findAppArmor } from '../../../src/node/oci/apparmor.ts';
 import { capabilitiesIn } from '../../../src/node/oci/capabilities.ts';
 import { parseSeccomp, type Seccomp } from '../../../src/node/oci/seccomp.ts';
 import { type ContainerPlan, specificationOf } from '../../../src/node/oci/specification.ts';
-import type { ContainerRights } from '../../../src/runtime/ports/programs-port.ts';
+import type { ContainerPrivileges } from '../../../src/runtime/ports/programs-port.ts';
 
 const capabilities = capabilitiesIn('CapInh:\t0000000000000000\nCapBnd:\t000001ffffffffff\n', 'CapBnd');
 
-function plan(rights: ContainerRights = {}, rest: Partial<ContainerPlan> = {}): ContainerPlan {
+function plan(rights: ContainerPrivileges = {}, rest: Partial<ContainerPlan> = {}): ContainerPlan {
   return {
     process: {
       argv: ['sh'],
@@ -116,7 +116,7 @@ describe('rights', () => {
     expect(mounts.find(({ destination }) => destination === '/sys')?.options).toContain('rw');
   });
 
-  test.each<[string, ContainerRights, string[]]>([
+  test.each<[string, ContainerPrivileges, string[]]>([
     ['all are dropped', { droppedCapabilities: ['ALL'] }, []],
     ['one is left', { droppedCapabilities: ['ALL'], addedCapabilities: ['NET_ADMIN'] }, ['CAP_NET_ADMIN']],
     [
@@ -150,7 +150,7 @@ describe('rights', () => {
 });
 
 describe('security profiles', () => {
-  const seccompOf = (rights: ContainerRights, seccomp: Seccomp | null = null) => {
+  const seccompOf = (rights: ContainerPrivileges, seccomp: Seccomp | null = null) => {
     const security = { seccomp, appArmor: null, architecture: 'amd64' };
     return specificationOf(plan(rights, { security })).linux.seccomp as
       | { readonly syscalls: readonly { readonly names: readonly string[] }[] }
@@ -164,7 +164,7 @@ describe('security profiles', () => {
   });
 
   test('the default profile refuses what the container has no capability for', () => {
-    const refused = (rights: ContainerRights) => seccompOf(rights)?.syscalls.flatMap(({ names }) => names);
+    const refused = (rights: ContainerPrivileges) => seccompOf(rights)?.syscalls.flatMap(({ names }) => names);
     expect(refused(byDefault)).toEqual(expect.arrayContaining(['mount', 'unshare', 'clone3', 'reboot', 'keyctl']));
     const ofAdmin = refused({ ...byDefault, addedCapabilities: ['SYS_ADMIN'] });
     expect(ofAdmin).toEqual(expect.arrayContaining(['reboot', 'keyctl']));

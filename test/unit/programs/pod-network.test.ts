@@ -134,7 +134,7 @@ describe.runIf(has('loopbackNetwork'))('a thread that is confined', () => {
     }
     expect(server.listenerCount('listening')).toBe(1);
     await once(holder.close(), 'close');
-    for (let life = 0; life < 2; life += 1) {
+    for (let incarnation = 0; incarnation < 2; incarnation += 1) {
       await once(server.listen(port), 'listening');
       expect([server.listenerCount('listening'), server.listenerCount('close')]).toEqual([0, 1]);
       // Only by what was noted is this the pod.

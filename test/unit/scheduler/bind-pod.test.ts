@@ -13,10 +13,10 @@ test.each([
   ['a binding that is still on its way', [lost, unbound, refused(409), bound], 'create get create get', 'bound'],
   ['a timeout', [refused(504), unbound, { type: 'done' }], 'create get create', 'bound'],
   ['a refusal', [refused(403)], 'create', 'failed'],
-])('%s', (_name, answers, requests, outcome) => {
+])('%s', (_name, responses, requests, outcome) => {
   const verbs = [];
   const call = ({ verb }) => ({
-    [Symbol.iterator]: () => ({ next: () => ({ done: true, value: answers[verbs.push(verb) - 1] }) }),
+    [Symbol.iterator]: () => ({ next: () => ({ done: true, value: responses[verbs.push(verb) - 1] }) }),
   });
   const flow = bindPod({ api: { call } }, pod, 'node-0');
   let step = flow.next();

@@ -313,10 +313,10 @@ describe('from choice to binding', () => {
     now: () => ({ wallMs: 0 }),
   } as unknown as Parameters<typeof bindingOf>[2];
 
-  function step(flow: Generator<unknown, unknown, unknown>, answer?: object, status = 200): unknown {
-    const reply = answer === undefined ? undefined : new TextEncoder().encode(JSON.stringify(answer));
+  function step(flow: Generator<unknown, unknown, unknown>, response?: object, status = 200): unknown {
+    const reply = response === undefined ? undefined : new TextEncoder().encode(JSON.stringify(response));
     const { value, done } = flow.next(
-      answer === undefined ? undefined : { type: 'reply', reply: { status, bytes: reply } },
+      response === undefined ? undefined : { type: 'reply', reply: { status, bytes: reply } },
     );
     if (done === true) return value;
     const asked = value as { type: string; durationMs?: number; body?: { request: Record<string, unknown> } };

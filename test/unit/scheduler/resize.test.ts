@@ -6,13 +6,13 @@ import { expect, test } from 'vitest';
 import { podInfoOf } from '../../../src/control-plane/scheduler/pod-info.ts';
 import type { Pod } from '../../../src/kubernetes/kinds/pod/types.ts';
 
-interface Told {
+interface ObjectEvent {
   readonly allocated?: string;
   readonly given?: string;
   readonly pending?: string;
 }
 
-function podWith(asked: string, { allocated, given, pending }: Told = {}): Pod {
+function podWith(asked: string, { allocated, given, pending }: ObjectEvent = {}): Pod {
   const told = {
     name: 'main',
     ...(allocated === undefined ? {} : { allocatedResources: { cpu: allocated } }),

@@ -269,10 +269,10 @@ describe('from choice to binding', () => {
   const writer = { api, fence: { key: 'k', createRevision: 1 } } as unknown as Parameters<typeof bindingOf>[2];
 
   /** What the flow asks for next: the body of a request, or how long it sleeps. */
-  function step(flow: Generator<unknown, unknown, unknown>, answer?: object): unknown {
-    const reply = answer === undefined ? undefined : new TextEncoder().encode(JSON.stringify(answer));
+  function step(flow: Generator<unknown, unknown, unknown>, response?: object): unknown {
+    const reply = response === undefined ? undefined : new TextEncoder().encode(JSON.stringify(response));
     const outcome = { type: 'reply', reply: { status: 200, bytes: reply } };
-    const { value, done } = flow.next(answer === undefined ? undefined : outcome);
+    const { value, done } = flow.next(response === undefined ? undefined : outcome);
     if (done === true) return value;
     const asked = value as { type: string; durationMs?: number; body?: { request: Record<string, unknown> } };
     if (asked.type === 'sleep') return `sleep ${asked.durationMs}`;

@@ -23,7 +23,7 @@ import { contentsOf, unpack } from '../../fixtures/data-directories/directories.
 const timing = { electionTicks: 30, heartbeatTicks: 5 };
 
 /** Answers what only reads. */
-function answer(folder: string, command: DiskCommand): DiskEvent {
+function respond(folder: string, command: DiskCommand): DiskEvent {
   const { id } = command;
   if (command.type === 'list') return { type: 'listed', id, files: readdirSync(folder) };
   if (command.type !== 'read') return { type: 'done', id };
@@ -46,7 +46,7 @@ function recover(folder: string, id: ReplicaId, clusterId: string): ReplicaStart
   };
   const replay = new Replay(args);
   let step: ReplayStep = replay.begin();
-  while (step.type === 'reading') step = replay.take(answer(folder, step.command));
+  while (step.type === 'reading') step = replay.take(respond(folder, step.command));
   if (step.type === 'refused') throw new Error(step.reason);
   expect(step.cut).toBeNull();
   return step.start;

@@ -29,7 +29,7 @@ const context = {
   watchers: 0,
 };
 
-function answer(mvcc: Mvcc, request: StoreRequest): StoreReply {
+function respond(mvcc: Mvcc, request: StoreRequest): StoreReply {
   if (request.type !== 'transaction') return readReply(mvcc, request as Parameters<typeof readReply>[1], false);
   const result = mvcc.transact(request.transaction);
   return outcomeReply({ result, revision: mvcc.revision });
@@ -40,7 +40,7 @@ function answerThroughEtcd(mvcc: Mvcc, request: StoreRequest): StoreReply {
   if ('code' in call) return { type: 'failed', error: call };
   const read = readCall(call.method, call.bytes);
   if (!('request' in read)) throw new Error('message' in read ? read.message : 'it has to wait');
-  const reply = answer(mvcc, read.request);
+  const reply = respond(mvcc, read.request);
   const bytes = read.answer(reply, { clusterId: 1, memberId: 1, raftTerm: 1, members: [] });
   if (!(bytes instanceof Uint8Array)) throw new Error('the etcd answers at once');
   // A clone has plain bytes where the codec returns Buffers.
@@ -87,7 +87,7 @@ test('each request has the same reply as from the own store', () => {
     query(prefixRange('lock/')),
   ];
   const [own, outside] = [new Mvcc(), new Mvcc()];
-  for (const request of conversation) expect(answerThroughEtcd(outside, request)).toEqual(answer(own, request));
+  for (const request of conversation) expect(answerThroughEtcd(outside, request)).toEqual(respond(own, request));
   expect(own.revision).toBe(5);
 });
 

@@ -41,9 +41,9 @@ class Store {
         ? outcomeReply({ result: this.#mvcc.transact(call.request.transaction), revision: this.#mvcc.revision })
         : readReply(this.#mvcc, call.request as Parameters<typeof readReply>[1], true);
     if (reply.type === 'failed') return reply.error.code;
-    const answer = call.answer(reply, identity);
-    if (answer instanceof Uint8Array) return responseType.decode(answer);
-    return 'message' in answer ? answer.message : 'more is asked';
+    const response = call.answer(reply, identity);
+    if (response instanceof Uint8Array) return responseType.decode(response);
+    return 'message' in response ? response.message : 'more is asked';
   }
 
   put(request: Draft<Parameters<typeof putRequest.write>[1]>): unknown {
@@ -51,10 +51,10 @@ class Store {
   }
 
   range(request: Parameters<typeof rangeRequest.encode>[0]): string {
-    const answer = this.call('Range', rangeRequest, rangeResponse, request);
-    if (typeof answer === 'string') return answer;
-    const shown = answer.keyValues.map(({ key, value }) => `${key}=${utf8Text(value)}`).join(' ');
-    return `${shown}${answer.more ? ' ...' : ''} of ${answer.count}`;
+    const response = this.call('Range', rangeRequest, rangeResponse, request);
+    if (typeof response === 'string') return response;
+    const shown = response.keyValues.map(({ key, value }) => `${key}=${utf8Text(value)}`).join(' ');
+    return `${shown}${response.more ? ' ...' : ''} of ${response.count}`;
   }
 }
 
@@ -95,9 +95,9 @@ test.each([
 });
 
 test('an answer names the cluster, the member, the revision and the term', () => {
-  const answer = written().call('Put', putRequest, putResponse, { key: 'a', previous: true });
-  expect(answer).toMatchObject({ header: { clusterId: 7, memberId: 1, revision: 6, raftTerm: 3 } });
-  expect(answer).toMatchObject({ previous: { key: 'a', createRevision: 2, modRevision: 5, version: 2 } });
+  const response = written().call('Put', putRequest, putResponse, { key: 'a', previous: true });
+  expect(response).toMatchObject({ header: { clusterId: 7, memberId: 1, revision: 6, raftTerm: 3 } });
+  expect(response).toMatchObject({ previous: { key: 'a', createRevision: 2, modRevision: 5, version: 2 } });
 });
 
 test('a put keeps the value, or refuses one that is given all the same', () => {
@@ -109,18 +109,18 @@ test('a put keeps the value, or refuses one that is given all the same', () => {
 });
 
 test('a deletion counts what it deleted, and returns it if asked', () => {
-  const answer = written().call('DeleteRange', deleteRangeRequest, deleteRangeResponse, {
+  const response = written().call('DeleteRange', deleteRangeRequest, deleteRangeResponse, {
     key: 'b',
     rangeEnd: 'z',
     previous: true,
   });
-  expect(answer).toMatchObject({ deleted: 2, previous: [{ key: 'b' }, { key: 'c' }] });
+  expect(response).toMatchObject({ deleted: 2, previous: [{ key: 'b' }, { key: 'c' }] });
 });
 
 const holds = (compare: Partial<CompareRequest>): unknown => {
   const request = { compares: [{ key: 'a', ...compare }] };
-  const answer = written().call('Txn', transactionRequest, transactionResponse, request);
-  return typeof answer === 'string' ? answer : answer.succeeded;
+  const response = written().call('Txn', transactionRequest, transactionResponse, request);
+  return typeof response === 'string' ? response : response.succeeded;
 };
 
 test.each([
@@ -140,12 +140,14 @@ test.each([
 
 test('a transaction in a transaction answers in the same shape', () => {
   const inner = { success: [{ put: { key: 'd', value: utf8('4') } }, { range: { ...all, sortOrder: descending } }] };
-  const answer = written().call('Txn', transactionRequest, transactionResponse, { success: [{ transaction: inner }] });
+  const response = written().call('Txn', transactionRequest, transactionResponse, {
+    success: [{ transaction: inner }],
+  });
   const responses = [
     { put: { header: { revision: 6 } } },
     { range: { count: 4, keyValues: [{ key: 'd' }, {}, {}, {}] } },
   ];
-  expect(answer).toMatchObject({ succeeded: true, responses: [{ transaction: { succeeded: true, responses } }] });
+  expect(response).toMatchObject({ succeeded: true, responses: [{ transaction: { succeeded: true, responses } }] });
 });
 
 test('a transaction is refused as a whole', () => {

@@ -92,13 +92,13 @@ test('an answer to a question of an earlier start answers none of this one', () 
   const group = new StoreGroup({ seed: 7 });
   const leader = group.untilLeader().id;
   const follower = leader === 1 ? 2 : 1;
-  const answers: PeerMessage[] = [];
+  const replies: PeerMessage[] = [];
   group.onEffect.push((_id, effect) => {
     if (effect.type !== 'send' || effect.message.to !== follower) return;
     const { message } = effect;
     const isAnswer =
       message.type === 'leaderAnswer' || (message.type === 'raft' && message.message.type === 'readIndexReply');
-    if (isAnswer) answers.push(message);
+    if (isAnswer) replies.push(message);
   });
   const granted = group.call(follower, { type: 'leaseGrant', id: 5 as LeaseId, ttlSeconds: 60 });
   expect(granted.type).toBe('leaseGranted');
@@ -106,15 +106,15 @@ test('an answer to a question of an earlier start answers none of this one', () 
   const ask = (): RequestHandle[] => [group.ask(follower, get('a')), group.ask(follower, keep)];
   const first = ask();
   group.runUntil(() => first.every((handle) => group.replies.has(handle)));
-  expect(answers.map(({ type }) => type).toSorted()).toEqual(['leaderAnswer', 'raft']);
-  const late = answers.splice(0);
+  expect(replies.map(({ type }) => type).toSorted()).toEqual(['leaderAnswer', 'raft']);
+  const late = replies.splice(0);
   group.crash(follower);
   group.restart(follower);
   group.runUntil(() => group.replica(follower).status().leader === leader);
   group.cut.add(`${leader}>${follower}`);
   const second = ask();
   group.run(2);
-  for (const answer of late) group.replica(follower).receive(answer);
+  for (const response of late) group.replica(follower).receive(response);
   group.run(2);
   expect(second.filter((handle) => group.replies.has(handle))).toEqual([]);
 });

@@ -36,13 +36,13 @@ export interface PlannedStep {
 
 export interface PlannedFaults {
   readonly seed: number;
-  readonly patienceMs: number;
+  readonly maxWaitMs: number;
   readonly steps: readonly PlannedStep[];
 }
 
 type Values = Readonly<Record<string, unknown>>;
 
-const patienceMsDefault = 30_000;
+const timeoutMsDefault = 30_000;
 
 /** Throws FaultPlanError for the first error. */
 export function parseFaultPlan(plan: unknown): PlannedFaults {
@@ -55,7 +55,7 @@ export function parseFaultPlan(plan: unknown): PlannedFaults {
   if (faults > planFaultsMax) throw new FaultPlanError('steps', `at most ${planFaultsMax} faults`, String(faults));
   return {
     seed: (fields['seed'] as number | undefined) ?? 1,
-    patienceMs: ((fields['timeout'] ?? fields['patience']) as number | undefined) ?? patienceMsDefault,
+    maxWaitMs: ((fields['timeout'] ?? fields['patience']) as number | undefined) ?? timeoutMsDefault,
     steps: planned,
   };
 }

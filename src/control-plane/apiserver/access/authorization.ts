@@ -9,7 +9,7 @@ import type { ApiRequest, NonResourceRequest, ResourceRequest } from '../../../k
 import type { Flow } from '../../../runtime/actor/flow.ts';
 import { requestedName } from '../objects/calls/requested-name.ts';
 import type { User } from '../objects/calls/user.ts';
-import { awaitRights } from '../objects/storage/await-bootstrap.ts';
+import { awaitPermissions } from '../objects/storage/await-bootstrap.ts';
 import type { AccessEnvironment } from './environment.ts';
 import { decideForNode, nodeOf } from './node-authorizer.ts';
 import type { AccessDecision } from './rbac/rbac-authorizer.ts';
@@ -27,7 +27,7 @@ export function isMaster(user: User): boolean {
 /** Waits until the default roles exist, then decides whether the user may make a request. */
 export function* decide(environment: AccessEnvironment, user: User, attributes: Attributes): Flow<AccessDecision> {
   if (isMaster(user) || environment.settings.flags?.allowsAll === true) return allowed;
-  yield* awaitRights(environment);
+  yield* awaitPermissions(environment);
   return decideAtOnce(environment, user, attributes);
 }
 
@@ -37,7 +37,7 @@ export function decideAtOnce(environment: AccessEnvironment, user: User, attribu
   const node = nodeOf(user);
   const own = node === undefined ? undefined : decideForNode(environment, node, attributes);
   if (own?.isAllowed === true) return own;
-  const verdict = environment.rights.decide(user, attributes);
+  const verdict = environment.permissions.decide(user, attributes);
   return verdict.isAllowed || own === undefined || own.reason === '' ? verdict : own;
 }
 

@@ -5,7 +5,7 @@ import type { Signatures } from './tokens/signatures.ts';
 import type { VerifiedTokens } from './tokens/verified-tokens.ts';
 
 export interface AccessEnvironment extends ObjectEnvironment {
-  readonly rights: RbacAuthorizer;
+  readonly permissions: RbacAuthorizer;
   readonly signatures: Signatures;
   readonly verifiedTokens: VerifiedTokens;
 }

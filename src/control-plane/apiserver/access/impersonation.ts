@@ -27,7 +27,7 @@ export function* identify(environment: AccessEnvironment, request: ApiRequest): 
 
 function* impersonate(environment: AccessEnvironment, user: User, other: Impersonation): Flow<User> {
   if (other.user === '') throw badRequest('requested groups, uid or extra without impersonating a user');
-  for (const attributes of rightsFor(other)) yield* authorize(environment, user, attributes);
+  for (const attributes of permissionsFor(other)) yield* authorize(environment, user, attributes);
   const account = splitServiceAccountUser(other.user);
   const given =
     other.groups.length === 0 && account !== undefined ? serviceAccountGroups(account.namespace) : other.groups;
@@ -48,7 +48,7 @@ function withAuthenticationGroup(name: string, groups: readonly string[]): reado
   return [...groups, name === anonymousName ? unauthenticatedGroup : authenticatedGroup];
 }
 
-function rightsFor({ user, groups, uid, extra }: Impersonation): readonly ResourceAttributes[] {
+function permissionsFor({ user, groups, uid, extra }: Impersonation): readonly ResourceAttributes[] {
   const account = splitServiceAccountUser(user);
   const who =
     account === undefined

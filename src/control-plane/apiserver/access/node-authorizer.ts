@@ -47,7 +47,8 @@ export function decideForNode(environment: AccessEnvironment, node: string, attr
   if (node === '') return refused('the user is a node that does not say which');
   const judge = attributes.type === 'resource' ? judges[`${attributes.group}/${attributes.resource}`] : undefined;
   if (judge !== undefined) return judge(environment, node, attributes as ResourceAttributes);
-  const rules = environment.rights.rulesOfRole({ apiGroup: '', kind: 'ClusterRole', name: 'system:node' }, '') ?? [];
+  const rules =
+    environment.permissions.rulesOfRole({ apiGroup: '', kind: 'ClusterRole', name: 'system:node' }, '') ?? [];
   return rules.some((rule) => ruleAllows(rule, attributes)) ? allowed : refused('');
 }
 

@@ -7,12 +7,12 @@
 import { forbidden } from '../../../kubernetes/api/status-errors.ts';
 import type { CertificateSigningRequest } from '../../../kubernetes/kinds/certificatesigningrequest/types.ts';
 import type { Flow } from '../../../runtime/actor/flow.ts';
-import type { Answer } from '../objects/calls/answer.ts';
 import type { Call } from '../objects/calls/call.ts';
+import type { HandlerResult } from '../objects/calls/handler-result.ts';
 import { decide, isMaster } from './authorization.ts';
 import type { AccessEnvironment } from './environment.ts';
 
-type Handler<Environment> = (environment: Environment, call: Call) => Flow<Answer>;
+type Handler<Environment> = (environment: Environment, call: Call) => Flow<HandlerResult>;
 
 /** Returns a handler that first checks the user's right to the signer, by the signer's name or its domain. */
 export function asSigner<Environment extends AccessEnvironment>(

@@ -71,8 +71,8 @@ function* checkedDrivers(
   const verbs = [...(isAtHome ? ['associated-node'] : []), 'arbitrary-node'].map((mode) => `${mode}:${request.verb}`);
   const complaints: FieldError[] = [];
   for (const driver of changedDrivers(next, old)) {
-    const rights = verbs.map((verb) => attributes('driver', verb, request.namespace, driver));
-    const refused = yield* refusalOfAll(environment, user, rights);
+    const permissions = verbs.map((verb) => attributes('driver', verb, request.namespace, driver));
+    const refused = yield* refusalOfAll(environment, user, permissions);
     if (refused === null) continue;
     const needed = `resource="resourceclaims/driver", verb="[${verbs.join(' ')}]" permission`;
     complaints.push(forbiddenField('status.devices', `changing status.devices requires ${needed}: ${refused}`));
@@ -96,10 +96,10 @@ function changedDrivers(next: ResourceClaimStatus, old: ResourceClaimStatus): re
 function* refusalOfAll(
   environment: AdmissionEnvironment,
   user: User,
-  rights: readonly ResourceAttributes[],
+  permissions: readonly ResourceAttributes[],
 ): Flow<string | null> {
   let first: string | null = null;
-  for (const right of rights) {
+  for (const right of permissions) {
     const { isAllowed, reason } = yield* decide(environment, user, right);
     if (isAllowed) return null;
     first ??= refusal(user, right, reason).message;

@@ -26,7 +26,7 @@ import type { AdmissionAttributes, AdmissionOperation } from './attributes.ts';
 import { restrictSubject } from './certificate-subject.ts';
 import type { AdmissionEnvironment } from './environment.ts';
 import { restrictNode } from './node-restriction.ts';
-import { checkOwnerRights } from './owner-permissions.ts';
+import { checkOwnerPermissions } from './owner-permissions.ts';
 import { admitSecurity, isSecured } from './pod-security.ts';
 import { mutateByPolicies } from './policies/mutate.ts';
 import { validateByPolicies } from './policies/validate.ts';
@@ -150,7 +150,7 @@ export function* admitted(environment: AdmissionEnvironment, call: Call | undefi
   if (isAdmissionOn(environment, 'CertificateSubjectRestriction')) restrictSubject(attributes);
   if (node !== undefined) yield* restrictNode(environment, attributes, node);
   yield* admitSecurity(environment, attributes);
-  if (checksOwners) checkOwnerRights(environment, attributes);
+  if (checksOwners) checkOwnerPermissions(environment, attributes);
   if (!isAsked) return;
   for (const { name, ask } of validators) if (isAdmissionOn(environment, name)) yield* ask(environment, attributes);
 }

@@ -13,7 +13,7 @@ import type { AdmissionEnvironment } from './environment.ts';
 import { refusedName } from './refused-name.ts';
 
 /** Throws StatusError Forbidden if the user lacks a right. */
-export function checkOwnerRights(environment: AdmissionEnvironment, attributes: AdmissionAttributes): void {
+export function checkOwnerPermissions(environment: AdmissionEnvironment, attributes: AdmissionAttributes): void {
   const problem = ownerProblem(environment, attributes);
   if (problem !== null) throw forbidden(attributes.served.info, refusedName(attributes), problem);
 }

@@ -13,12 +13,12 @@ import type { FlowEnd, FlowRunner } from '../../../runtime/actor/flow-runner.ts'
 import { inSlices } from '../../../runtime/actor/sliced-work.ts';
 import { readStore, type StoreFeed } from '../objects/cache/store-feed.ts';
 import { followRetryMs, requestTimeoutMs, storeLostMs, storeProbeMs, storeRetryMs } from '../objects/limits.ts';
-import { bootstrapSignal, rightsSignal } from '../objects/storage/await-bootstrap.ts';
+import { bootstrapSignal, permissionsSignal } from '../objects/storage/await-bootstrap.ts';
 import { cacheSignal, probeReplicas } from '../objects/storage/store-client.ts';
 import type { RequestEnvironment } from '../requests/environment.ts';
 import type { WatchHub } from '../requests/watches/watch-hub.ts';
 import { AvailabilityController } from './availability-controller.ts';
-import { bootstrap, bootstrapRights } from './bootstrap/bootstrap.ts';
+import { bootstrap, bootstrapPermissions } from './bootstrap/bootstrap.ts';
 import { publishAddress } from './bootstrap/system-services.ts';
 import { CrdController } from './definitions/crd-controller.ts';
 import { IdentityLease } from './identity-lease.ts';
@@ -165,14 +165,16 @@ export class Cacher {
     if (environment.hasRights || this.#isBootstrapping) return [];
     this.#isBootstrapping = true;
     const { isBootstrapped } = environment;
-    const flow = isBootstrapped ? bootstrapRights(environment) : bootstrap(environment, this.#identity?.original());
+    const flow = isBootstrapped
+      ? bootstrapPermissions(environment)
+      : bootstrap(environment, this.#identity?.original());
     const { effects } = this.#runner.start(flow, requestTimeoutMs, (end) => {
       this.#isBootstrapping = false;
       if (end.type !== 'returned') return retryBootstrap(end);
       if (isBootstrapped) {
         environment.hasRights = true;
         return [
-          ...this.#runner.signal(rightsSignal),
+          ...this.#runner.signal(permissionsSignal),
           ...this.#definitions.work(),
           ...this.#publishAddress(),
           ...(this.#identity?.start() ?? []),

@@ -55,7 +55,7 @@ export function makeEnvironment(settings: ApiServerSettings, random: Random, sta
       ? null
       : new ReplicaRoundRobin(replicas, () => environment.stamp.monotonicMs, settings.writeTimeoutMs),
     contact: new StoreContact(() => environment.peers.length > 0),
-    rights: new RbacAuthorizer(cache, catalog),
+    permissions: new RbacAuthorizer(cache, catalog),
     policies: new Policies(cache, catalog),
     audit,
     auditNotes: new AuditNotes(audit),
@@ -68,7 +68,7 @@ export function makeEnvironment(settings: ApiServerSettings, random: Random, sta
     defaultsSince: Number.POSITIVE_INFINITY,
     isBootstrapped: false,
     hasRights: false,
-    rightsRevision: 0,
+    permissionsRevision: 0,
     eventLease: new EventLease(),
     writeTurns: new WriteQueue(),
     memory: new WriteHistory(),

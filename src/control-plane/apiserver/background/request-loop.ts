@@ -20,7 +20,13 @@ import type { ExtensionStreamEvent } from '../../../runtime/ports/extensions-por
 import { authorizePath, isOpenPath } from '../access/authorization.ts';
 import { identify } from '../access/impersonation.ts';
 import { isInternal } from '../access/internal.ts';
-import { type Answer, errorResponse, failureOf, statusResponse, type WatchPlan } from '../objects/calls/answer.ts';
+import {
+  errorResponse,
+  failureOf,
+  type HandlerResult,
+  statusResponse,
+  type WatchPlan,
+} from '../objects/calls/handler-result.ts';
 import { barrierTimeoutMs, requestTimeoutMs, storeLostMs } from '../objects/limits.ts';
 import { passBarrier } from '../objects/storage/store-client.ts';
 import type { RequestEnvironment } from '../requests/environment.ts';
@@ -184,7 +190,7 @@ export class Requests {
     return effects;
   }
 
-  #answered(request: RequestId, api: ApiRequest, sinceMs: number, end: FlowEnd<Answer>): readonly Effect[] {
+  #answered(request: RequestId, api: ApiRequest, sinceMs: number, end: FlowEnd<HandlerResult>): readonly Effect[] {
     this.#calls.delete(request);
     const response = responseOf(this.#environment, api, end);
     this.#environment.requestMetrics.ended(api, sinceMs, response?.status ?? null);
@@ -193,10 +199,10 @@ export class Requests {
       request,
       this.#warnings.addTo(api, this.#environment.audit?.answered(api, response) ?? response),
     );
-    return end.type === 'returned' ? [answer] : [answer, ...faultLog(end, api)];
+    return end.type === 'returned' ? [answer] : [answer, ...exceptionLog(end, api)];
   }
 
-  #opened(stream: StreamId, api: ResourceRequest, opening: Opening, end: FlowEnd<Answer>): readonly Effect[] {
+  #opened(stream: StreamId, api: ResourceRequest, opening: Opening, end: FlowEnd<HandlerResult>): readonly Effect[] {
     this.#openings.delete(stream);
     const { requestMetrics, audit } = this.#environment;
     const { credit, sinceMs } = opening;
@@ -222,7 +228,7 @@ function* handlePath(
   environment: RequestEnvironment,
   paths: NonResourcePaths,
   request: NonResourceRequest,
-): Flow<Answer> {
+): Flow<HandlerResult> {
   if (!isOpenPath(request.path)) {
     const user = yield* identify(environment, request);
     yield* authorizePath(environment, user, request);
@@ -234,7 +240,11 @@ function* handlePath(
 }
 
 /** Returns the answer to a request that has no stream; null if the client has disconnected. */
-function responseOf({ settings }: RequestEnvironment, api: ApiRequest, end: FlowEnd<Answer>): ApiResponse | null {
+function responseOf(
+  { settings }: RequestEnvironment,
+  api: ApiRequest,
+  end: FlowEnd<HandlerResult>,
+): ApiResponse | null {
   if (end.type === 'cancelled' && end.reason === 'caller') return null;
   if (end.type !== 'returned') {
     const failure = failureOf(end);
@@ -287,7 +297,7 @@ function errorOf(end: Failed): StatusError {
 }
 
 /** Returns the log entry for a bug. The client receives a 500. */
-function faultLog(end: Failed, api: ApiRequest): readonly Effect[] {
+function exceptionLog(end: Failed, api: ApiRequest): readonly Effect[] {
   if (end.type !== 'threw' || end.error instanceof StatusError) return [];
   const { verb, resource, subresource } =
     api.type === 'resource' ? api : { verb: 'get', resource: api.path, subresource: '' };

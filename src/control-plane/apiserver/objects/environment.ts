@@ -52,7 +52,7 @@ export interface ObjectEnvironment {
   isBootstrapped: boolean;
   /** True once the default roles exist. The cache contains them from `rightsRevision` on. */
   hasRights: boolean;
-  rightsRevision: number;
+  permissionsRevision: number;
   /** The time of the input that is being handled. The actor sets it with each input. */
   stamp: ClockReading;
 }

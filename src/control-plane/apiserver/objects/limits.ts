@@ -94,7 +94,7 @@ export const chunkBytesMax = 64 * 1024;
 export const relayHeadMs = 500;
 
 /** The API server beside the store's leader creates the default roles. The others create them after this time. */
-export const rightsPatienceMs = 200;
+export const permissionsTimeoutMs = 200;
 
 /** The time between bookmarks for watchers that requested them. */
 export const bookmarkMs = 10_000;

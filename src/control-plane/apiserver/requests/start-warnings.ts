@@ -6,7 +6,7 @@ import type { ApiRequest, ApiResponse } from '../../../kubernetes/protocol/apise
 import { isOpenPath } from '../access/authorization.ts';
 import { isInternal } from '../access/internal.ts';
 
-const answersMax = 10;
+const responsesMax = 10;
 /** Programs beyond this number get no warnings. */
 const programsMax = 1_000;
 
@@ -23,8 +23,8 @@ export class StartWarnings {
     if (this.#texts.length === 0 || isInternal(request)) return response;
     if (request.type === 'nonResource' && isOpenPath(request.path)) return response;
     const program = request.type === 'resource' ? `${request.verb} ${request.userAgent}` : '';
-    const count = this.#counts.get(program) ?? (this.#counts.size < programsMax ? 0 : answersMax);
-    if (count >= answersMax) return response;
+    const count = this.#counts.get(program) ?? (this.#counts.size < programsMax ? 0 : responsesMax);
+    if (count >= responsesMax) return response;
     this.#counts.set(program, count + 1);
     return { ...response, warnings: [...response.warnings, ...this.#texts] };
   }

@@ -8,7 +8,7 @@
 import type { WallMs } from '../../../base/brand.ts';
 import { timestampSeconds } from '../../../base/time.ts';
 import { nameOf } from '../../../kubernetes/api/object-meta.ts';
-import type { ApiAnswer, RequestSubject } from '../../../kubernetes/client/api-client.ts';
+import type { ApiOutcome, RequestSubject } from '../../../kubernetes/client/api-client.ts';
 import type { CertificateSigningRequest } from '../../../kubernetes/kinds/certificatesigningrequest/types.ts';
 import type { CertificateOrder } from '../../../runtime/ports/certificate-port.ts';
 import { keyRetryMs, orderFor } from '../certificatesigning/reconcile.ts';
@@ -32,7 +32,7 @@ interface Right {
 }
 
 /** The rights by signer, in the order in which they are checked. */
-const rights: Readonly<Record<string, readonly Right[]>> = {
+const permissions: Readonly<Record<string, readonly Right[]>> = {
   'kubernetes.io/kube-apiserver-client-kubelet': [
     {
       subresource: 'selfnodeclient',
@@ -58,7 +58,7 @@ export const certificateApprovingController: Controller<ApprovingKinds, Certific
     const request = requests.get(key);
     return request !== undefined && isUndecided(request) ? request : null;
   },
-  reads: ({ spec }) => rightsTo(spec).map(({ subresource }) => reviewOf(spec, subresource)),
+  reads: ({ spec }) => permissionsTo(spec).map(({ subresource }) => reviewOf(spec, subresource)),
   // The port reads the name in a request while it signs it. This certificate is not used.
   orders: (request, wallMs): CertificateOrder => orderFor(request, wallMs),
   reconcile: approve,
@@ -66,11 +66,11 @@ export const certificateApprovingController: Controller<ApprovingKinds, Certific
 
 function isUndecided({ spec, status }: CertificateSigningRequest): boolean {
   const isDecided = (status?.conditions ?? []).some(({ type }) => type === 'Approved' || type === 'Denied');
-  return rightsTo(spec).length > 0 && !isDecided && (status?.certificate ?? '') === '';
+  return permissionsTo(spec).length > 0 && !isDecided && (status?.certificate ?? '') === '';
 }
 
-function rightsTo({ signerName }: CertificateSigningRequest['spec']): readonly Right[] {
-  return Object.hasOwn(rights, signerName) ? (rights[signerName] ?? []) : [];
+function permissionsTo({ signerName }: CertificateSigningRequest['spec']): readonly Right[] {
+  return Object.hasOwn(permissions, signerName) ? (permissions[signerName] ?? []) : [];
 }
 
 function reviewOf(
@@ -92,13 +92,15 @@ function reviewOf(
   return { verb: 'create', resource: reviewResource, body };
 }
 
-function approve(request: CertificateSigningRequest, { certificate, answers, wallMs }: ReconcileContext): Plan {
+function approve(request: CertificateSigningRequest, { certificate, responses, wallMs }: ReconcileContext): Plan {
   const { spec, status } = request;
   if (certificate?.type === 'keyMissing') return plan([], { requeueAfterMs: keyRetryMs });
   if (certificate?.type !== 'issued') return nothingToDo;
   if (complaintOf(spec.signerName, certificate.subject, spec.usages ?? []) !== null) return nothingToDo;
   const isOwn = certificate.subject.commonName === spec.username;
-  const found = rightsTo(spec).find(({ isForSelf }, index) => (isOwn || !isForSelf) && isAllowed(answers[index]));
+  const found = permissionsTo(spec).find(
+    ({ isForSelf }, index) => (isOwn || !isForSelf) && isAllowed(responses[index]),
+  );
   if (found === undefined) return nothingToDo;
   const approved = conditionOf(found.message, wallMs);
   const next = { ...request, status: { ...status, conditions: [...(status?.conditions ?? []), approved] } };
@@ -115,8 +117,8 @@ function conditionOf(message: string, wallMs: WallMs): object {
   };
 }
 
-function isAllowed(answer: ApiAnswer | undefined): boolean {
-  if (answer?.type !== 'done') return false;
-  const { status } = answer.object as { readonly status?: { readonly allowed?: boolean } };
+function isAllowed(response: ApiOutcome | undefined): boolean {
+  if (response?.type !== 'done') return false;
+  const { status } = response.object as { readonly status?: { readonly allowed?: boolean } };
   return status?.allowed === true;
 }

@@ -58,7 +58,7 @@ export function reconcileDaemonSet(observed: DaemonSetObserved, context: Reconci
   const stopped = pods.filter(isStopped);
   const places = placesOf(observed.nodes, present, nodeJudge(daemonSet));
   const history = historyOf(observed);
-  const hash = history.present === null ? '' : (labelsOf(history.present)[hashLabel] ?? '');
+  const hash = history.updateRevision === null ? '' : (labelsOf(history.updateRevision)[hashLabel] ?? '');
   const { wallMs } = context;
   const status = daemonSetStatus(daemonSet, places, { hash, collisionCount: history.collisionCount, wallMs });
   const isSame = isSameStatus(daemonSet.status, status);
@@ -68,7 +68,7 @@ export function reconcileDaemonSet(observed: DaemonSetObserved, context: Reconci
     ...history.writes,
     ...(isSame ? [] : [update(daemonSetResource, { ...daemonSet, status } as DaemonSet, 'status')]),
   ];
-  if (history.present === null) return plan([head]);
+  if (history.updateRevision === null) return plan([head]);
   const change = changeOf(observed, places, hash, context);
   const made = change.creations.slice(0, daemonBurst).map((name) => daemonPod(daemonSet, name, hash, context));
   const doomed = change.deletions.slice(0, daemonBurst);

@@ -18,7 +18,7 @@ import {
   uidOf,
 } from '../../../kubernetes/api/object-meta.ts';
 import { compileLabelSelector, formatLabelSelector } from '../../../kubernetes/api/selectors/label-selector.ts';
-import type { ApiAnswer, RequestSubject } from '../../../kubernetes/client/api-client.ts';
+import type { ApiOutcome, RequestSubject } from '../../../kubernetes/client/api-client.ts';
 import { type Condition, withCondition } from '../../../kubernetes/kinds/condition.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type {
@@ -26,7 +26,7 @@ import type {
   PodDisruptionBudgetStatus,
 } from '../../../kubernetes/kinds/poddisruptionbudget/strategy.ts';
 import type { ReconcileContext } from '../controller.ts';
-import { evictionPatienceMs, scaleRetryMs } from '../limits.ts';
+import { evictionTimeoutMs, scaleRetryMs } from '../limits.ts';
 import { type EventRecord, type Plan, plan, update } from '../plan.ts';
 import { isReady } from '../pod-state.ts';
 import { podDisruptionBudgetResource } from '../resources.ts';
@@ -47,9 +47,9 @@ export function disruptionReads({ budget, scale }: DisruptionObserved): readonly
 }
 
 export function reconcileDisruption({ budget, pods, scale }: DisruptionObserved, context: ReconcileContext): Plan {
-  const { wallMs, answers } = context;
-  const expectation = expectationOf(budget, pods, scale, answers);
-  if (typeof expectation === 'string') return failSafe(budget, expectation, wallMs, answers.length > 0);
+  const { wallMs, responses } = context;
+  const expectation = expectationOf(budget, pods, scale, responses);
+  if (typeof expectation === 'string') return failSafe(budget, expectation, wallMs, responses.length > 0);
   const events: EventRecord[] = [];
   if (pods.length === 0) events.push(event(budget, 'Normal', 'NoPods', 'No matching pods found'));
   if (needsScale(budget) && scale.type === 'known' && scale.unmanaged.length > 0) {
@@ -83,13 +83,13 @@ function expectationOf(
   { spec }: PodDisruptionBudget,
   pods: readonly Pod[],
   scale: ExpectedScale,
-  answers: readonly ApiAnswer[],
+  responses: readonly ApiOutcome[],
 ): Expectation | string {
   const { minAvailable, maxUnavailable } = spec;
   if (typeof minAvailable === 'number') return { expectedPods: pods.length, desiredHealthy: minAvailable };
   if (minAvailable === undefined && maxUnavailable === undefined) return { expectedPods: 0, desiredHealthy: 0 };
   if (scale.type === 'unknown') return scale.message;
-  const asked = askedPods(scale.asked, answers);
+  const asked = askedPods(scale.asked, responses);
   if (typeof asked === 'string') return asked;
   const expectedPods = scale.pods + asked;
   if (maxUnavailable !== undefined) {
@@ -100,23 +100,23 @@ function expectationOf(
 }
 
 /** Returns the sum of the replicas in the requested scales; an error message if one is missing. */
-function askedPods(owners: readonly ScaledOwner[], answers: readonly ApiAnswer[]): number | string {
+function askedPods(owners: readonly ScaledOwner[], responses: readonly ApiOutcome[]): number | string {
   let pods = 0;
   for (const [index, owner] of owners.entries()) {
-    const replicas = replicasIn(owner, answers[index]);
+    const replicas = replicasIn(owner, responses[index]);
     if (typeof replicas === 'string') return replicas;
     pods += replicas;
   }
   return pods;
 }
 
-function replicasIn({ uid, pod, subject }: ScaledOwner, answer: ApiAnswer | undefined): number | string {
+function replicasIn({ uid, pod, subject }: ScaledOwner, response: ApiOutcome | undefined): number | string {
   const none = `found no controllers for pod ${JSON.stringify(pod)}`;
-  if (answer?.type === 'done')
+  if (response?.type === 'done')
     // The number of replicas of a custom resource may be a fraction.
-    return uidOf(answer.object) === uid ? Math.trunc((answer.object as Scale).spec?.replicas ?? 0) : none;
-  if (answer?.type !== 'refused') return 'the API server did not answer';
-  const { code, details, message = '' } = answer.status;
+    return uidOf(response.object) === uid ? Math.trunc((response.object as Scale).spec?.replicas ?? 0) : none;
+  if (response?.type !== 'refused') return 'the API server did not answer';
+  const { code, details, message = '' } = response.status;
   if (code !== 404) return message;
   const isObjectMissing = details?.name !== undefined;
   return isObjectMissing ? none : scaleless(subject.resource);
@@ -161,7 +161,7 @@ function pendingDisruptions(
 }
 
 function dueMs(time: string): number {
-  return (parseTimestamp(time) ?? 0) + evictionPatienceMs;
+  return (parseTimestamp(time) ?? 0) + evictionTimeoutMs;
 }
 
 /** Allows no eviction, since the number of healthy pods is unknown. */

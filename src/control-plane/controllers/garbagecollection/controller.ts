@@ -54,10 +54,10 @@ export function garbageCollectionController(
       key.startsWith(serverPrefix) ? observeServer(key.slice(serverPrefix.length), caches) : graph.observe(key, caches),
     reads: (observed) =>
       isOfServer(observed) && observed.version !== undefined ? [discoveryRead(observed.version)] : [],
-    reconcile: (observed, { answers }) => {
+    reconcile: (observed, { responses }) => {
       if (!isOfServer(observed)) return reconcileGarbage(observed);
       const { name, version } = observed;
-      const discovery = version === undefined ? null : discoveryIn(version, answers[0]);
+      const discovery = version === undefined ? null : discoveryIn(version, responses[0]);
       const changedWatches = graph.learn(name, discovery) ? extendedGroup : undefined;
       if (version === undefined) return plan([], { changedWatches });
       const isLate = discovery?.type === 'failed' && version.isAvailable;

@@ -4,7 +4,7 @@
  */
 import { apiVersionOf, formatGroupResource, type GroupVersionResource } from '../../../kubernetes/api/group-version.ts';
 import type { KubeObject } from '../../../kubernetes/api/object-meta.ts';
-import type { ApiAnswer, RequestSubject } from '../../../kubernetes/client/api-client.ts';
+import type { ApiOutcome, RequestSubject } from '../../../kubernetes/client/api-client.ts';
 import { discoveryIn, discoveryRead, type ExtendedResource, type ExtendedVersion } from '../extended-resources.ts';
 import { type ApiCall, remove, removeAll } from '../plan.ts';
 import { bareResource } from '../served-resources.ts';
@@ -37,28 +37,28 @@ export function extensionReads(
   return [...versions.map(discoveryRead), ...lists];
 }
 
-/** `answers` are those to `extensionReads` with the same arguments. */
+/** `responses` are those to `extensionReads` with the same arguments. */
 export function extensionContents(
   versions: readonly ExtendedVersion[],
   known: readonly ExtendedResource[],
-  answers: readonly ApiAnswer[],
+  responses: readonly ApiOutcome[],
 ): ExtensionContents {
   const resources: ExtendedResource[] = [];
   const undiscovered = new Map<string, string>();
   for (const [index, version] of versions.entries()) {
-    const discovery = discoveryIn(version, answers[index]);
+    const discovery = discoveryIn(version, responses[index]);
     if (discovery.type === 'failed') undiscovered.set(apiVersionOf(version), discovery.message);
     else resources.push(...discovery.resources.filter(isDeletable));
   }
   const remaining: Remaining[] = [];
   const failures: string[] = [];
   for (const [index, info] of known.filter(isListed).entries()) {
-    const answer = answers[versions.length + index];
+    const response = responses[versions.length + index];
     // If a resource is not served any more, the discovery reports that.
     if (undiscovered.has(apiVersionOf(info)) || !resources.some((each) => isSame(each, info))) continue;
-    if (answer?.type !== 'done') failures.push(failureOf(info, answer));
+    if (response?.type !== 'done') failures.push(failureOf(info, response));
     else {
-      const { items = [] } = answer.object as { readonly items?: readonly KubeObject[] };
+      const { items = [] } = response.object as { readonly items?: readonly KubeObject[] };
       if (items.length > 0) remaining.push({ resource: bareResource(info), objects: items });
     }
   }
@@ -88,7 +88,7 @@ function isListed({ verbs }: ExtendedResource): boolean {
   return verbs.includes('list');
 }
 
-function failureOf(info: ExtendedResource, answer: ApiAnswer | undefined): string {
-  const message = answer?.type === 'refused' ? answer.status.message : 'the API server did not answer';
+function failureOf(info: ExtendedResource, response: ApiOutcome | undefined): string {
+  const message = response?.type === 'refused' ? response.status.message : 'the API server did not answer';
   return `${formatGroupResource(info)}: ${message}`;
 }

@@ -39,25 +39,25 @@ const ownFinalizer = 'kubernetes';
 
 export function reconcileNamespace(observed: NamespaceObserved, context: ReconcileContext<Sweeps>): Plan {
   const { namespace } = observed;
-  const { memory: sweeps, failure, answers } = context;
+  const { memory: sweeps, failure, responses } = context;
   const finalizers = namespace.spec?.finalizers ?? [];
   if (!finalizers.includes(ownFinalizer)) return plan([]);
   const uid = uidOf(namespace);
   const swept = sweeps.get(uid) ?? null;
-  const extended = extensionContents(observed.extensions, swept ?? [], answers);
+  const extended = extensionContents(observed.extensions, swept ?? [], responses);
   const found = findingsOf(observed, extended, failure);
-  const told = [statusWrites(namespace, found, context.wallMs)];
-  const toldOfFailures = found.failures.length > 0 ? told : [];
+  const reported = [statusWrites(namespace, found, context.wallMs)];
+  const reportedOfFailures = found.failures.length > 0 ? reported : [];
   // After the deletions, reconcile again soon: then the caches show the remaining objects.
   if (!sweeps.has(uid) || (swept === null && failure !== null)) {
     sweeps.set(uid, null);
-    return plan([...toldOfFailures, [removeAll(podResource, nameOf(namespace))]], { requeueAfterMs: 1 });
+    return plan([...reportedOfFailures, [removeAll(podResource, nameOf(namespace))]], { requeueAfterMs: 1 });
   }
   const pods = observed.remaining.filter(({ resource }) => isSame(resource, podResource));
-  if (pods.length > 0) return plan([...told, unmarkedOf({ ...observed, remaining: pods }, extended)]);
+  if (pods.length > 0) return plan([...reported, unmarkedOf({ ...observed, remaining: pods }, extended)]);
   sweeps.set(uid, extended.resources);
   if (swept === null || failure !== null) {
-    return plan([...toldOfFailures, ...sweepOf(observed, extended)], { requeueAfterMs: 1 });
+    return plan([...reportedOfFailures, ...sweepOf(observed, extended)], { requeueAfterMs: 1 });
   }
   const fresh = extended.resources.filter((info) => !swept.some((each) => isSame(each, info)));
   if (fresh.length > 0) return plan([deletionsOf(namespace, fresh, [])], { requeueAfterMs: 1 });
@@ -67,14 +67,14 @@ export function reconcileNamespace(observed: NamespaceObserved, context: Reconci
     const isKept = left.length + finalizersOf(namespace).length > 0;
     // The namespace stays because of other finalizers, so its status must not say that objects remain. The change of
     // the status causes the next reconcile.
-    if (isKept && told.flat().length > 0) return plan(told);
+    if (isKept && reported.flat().length > 0) return plan(reported);
     sweeps.delete(uid);
     const next: Namespace = { ...namespace, spec: { ...namespace.spec, finalizers: left } };
     return plan([[update(namespaceResource, next, 'finalize')]]);
   }
   // The objects of extension API servers are not watched.
   const mustAsk = isOpen || extended.remaining.length > 0;
-  return plan([unmarkedOf(observed, extended), ...told], mustAsk ? { requeueAfterMs: namespaceRetryMs } : {});
+  return plan([unmarkedOf(observed, extended), ...reported], mustAsk ? { requeueAfterMs: namespaceRetryMs } : {});
 }
 
 function findingsOf(

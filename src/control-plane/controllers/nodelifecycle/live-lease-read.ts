@@ -3,21 +3,21 @@
  * the API server behind them is paused or cut off, nodes renew their Leases at another one.
  */
 import { nameOf } from '../../../kubernetes/api/object-meta.ts';
-import type { ApiAnswer, RequestSubject } from '../../../kubernetes/client/api-client.ts';
+import type { ApiOutcome, RequestSubject } from '../../../kubernetes/client/api-client.ts';
 import type { Lease } from '../../../kubernetes/kinds/lease/strategy.ts';
 import type { Node } from '../../../kubernetes/kinds/node/strategy.ts';
 import { leaseResource } from '../resources.ts';
 
 export const leaseNamespace = 'kube-node-lease';
 
-export function leaseQuestion(node: Node): RequestSubject {
+export function leaseRequest(node: Node): RequestSubject {
   return { verb: 'get', resource: leaseResource, namespace: leaseNamespace, name: nameOf(node) };
 }
 
 /** Tells whether the API shows no later renewal than the cache; false if it does not answer. */
-export function confirmsSilence(answer: ApiAnswer | undefined, cached: Lease | undefined): boolean {
-  if (answer === undefined || answer.type === 'unanswered') return false;
+export function confirmsSilence(response: ApiOutcome | undefined, cached: Lease | undefined): boolean {
+  if (response === undefined || response.type === 'unanswered') return false;
   // Any other error says nothing about the node.
-  if (answer.type === 'refused') return answer.status.code === 404;
-  return (answer.object as Lease).spec?.renewTime === cached?.spec?.renewTime;
+  if (response.type === 'refused') return response.status.code === 404;
+  return (response.object as Lease).spec?.renewTime === cached?.spec?.renewTime;
 }

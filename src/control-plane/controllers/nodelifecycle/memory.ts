@@ -6,14 +6,14 @@
 import { assert } from '../../../base/assert.ts';
 import type { MonotonicMs } from '../../../base/brand.ts';
 
-interface SignOfLife {
+interface Heartbeat {
   /** The last known Lease and heartbeat. */
   text: string;
   sinceMs: MonotonicMs;
 }
 
 export class NodeMemory {
-  readonly #signs = new Map<string, SignOfLife>();
+  readonly #signs = new Map<string, Heartbeat>();
   #lastLookMs: MonotonicMs | null = null;
   #isDisrupted = false;
   /** The time since which each pod should be evicted, by node and by uid of the pod. */

@@ -21,7 +21,7 @@ import { conditionPatch } from '../pod-patch.ts';
 import { isFinished, isReady } from '../pod-state.ts';
 import { nodeResource, podResource } from '../resources.ts';
 import { isFullDisruption, type Signs, silenceOf } from './heartbeat-monitor.ts';
-import { confirmsSilence, leaseQuestion } from './live-lease-read.ts';
+import { confirmsSilence, leaseRequest } from './live-lease-read.ts';
 import type { NodeMemory } from './memory.ts';
 import { allocateRange } from './pod-range.ts';
 import { isManaged, noExecuteTaints, outOfServiceTaint, toleratedMs, wantedTaints } from './taints.ts';
@@ -68,7 +68,7 @@ export function nodeReads(
 ): readonly RequestSubject[] {
   const { node } = observed;
   const isDue = !isMarked(node) && silenceOf(node, observed, moment) >= graceOf(node, timing);
-  return isDue ? [leaseQuestion(node)] : [];
+  return isDue ? [leaseRequest(node)] : [];
 }
 
 export function reconcileNode(observed: NodeObserved, context: NodeContext, timing: NodeTiming): Plan {
@@ -111,7 +111,8 @@ function judge(observed: NodeObserved, context: NodeContext, timing: NodeTiming)
   if (isDoubtful || silenceMs < recentMs) memory.noteDisruption(isDisrupted, monotonicMs);
   // Computed again, because the end of a disruption resets all silences.
   const isOverdue = silenceOf(node, observed, context) >= graceMs;
-  const isSilent = isOverdue && (isMarked(node) || confirmsSilence(context.answers[0], observed.leaseOf(nameOf(node))));
+  const isSilent =
+    isOverdue && (isMarked(node) || confirmsSilence(context.responses[0], observed.leaseOf(nameOf(node))));
   const judged = isSilent ? withUnknownConditions(node, context.wallMs) : node;
   return { judged, isLost: judged !== node, isSilent, isDisrupted };
 }

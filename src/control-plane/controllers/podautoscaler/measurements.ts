@@ -5,7 +5,7 @@
 
 import { fieldOf, isJsonObject, itemsOf, type Json, type JsonObject } from '../../../kubernetes/api/json/json.ts';
 import { treeOf } from '../../../kubernetes/api/object-tree.ts';
-import type { ApiAnswer } from '../../../kubernetes/client/api-client.ts';
+import type { ApiOutcome } from '../../../kubernetes/client/api-client.ts';
 
 /** An item of PodMetricsList, MetricValueList or ExternalMetricValueList; empty texts are absent fields. */
 export interface Measurement {
@@ -19,11 +19,11 @@ export interface Measurement {
 }
 
 /** Returns an error message if there is no answer or the request was refused. */
-export function measurementsIn(answer: ApiAnswer | null): readonly Measurement[] | string {
-  if (answer === null) return 'no such metrics can be asked for';
-  if (answer.type === 'unanswered') return 'the API server did not answer';
-  if (answer.type === 'refused') return answer.status.message ?? 'refused';
-  const list = treeOf(answer.object);
+export function measurementsIn(response: ApiOutcome | null): readonly Measurement[] | string {
+  if (response === null) return 'no such metrics can be asked for';
+  if (response.type === 'unanswered') return 'the API server did not answer';
+  if (response.type === 'refused') return response.status.message ?? 'refused';
+  const list = treeOf(response.object);
   return itemsOf(partOf(list, 'items')).filter(isJsonObject).map(measurementOf);
 }
 

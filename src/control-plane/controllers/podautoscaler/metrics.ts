@@ -6,7 +6,7 @@
 import { parseTimestamp } from '../../../base/time.ts';
 import { formatQuantity, milliValueOf, parseQuantity } from '../../../kubernetes/api/quantity.ts';
 import { compileLabelSelector, formatLabelSelector } from '../../../kubernetes/api/selectors/label-selector.ts';
-import type { ApiAnswer } from '../../../kubernetes/client/api-client.ts';
+import type { ApiOutcome } from '../../../kubernetes/client/api-client.ts';
 import type {
   MetricCurrent,
   MetricSpec,
@@ -35,10 +35,10 @@ export type MetricVerdict =
   | { readonly type: 'failed'; readonly reason: string; readonly message: string; readonly outer: string };
 
 /** The answers of the metrics APIs; null if there was no request. */
-export interface MetricAnswers {
-  readonly podMetrics: ApiAnswer | null;
+export interface MetricResponses {
+  readonly podMetrics: ApiOutcome | null;
   /** By the index of the metric. */
-  readonly values: ReadonlyMap<number, ApiAnswer>;
+  readonly values: ReadonlyMap<number, ApiOutcome>;
 }
 
 export interface MetricSituation extends Situation {
@@ -50,17 +50,17 @@ export interface MetricSituation extends Situation {
 export function judgeMetric(
   metric: MetricSpec,
   index: number,
-  answers: MetricAnswers,
+  responses: MetricResponses,
   situation: MetricSituation,
 ): MetricVerdict {
   const { resource, containerResource, pods, object, external } = metric;
-  if (resource !== undefined) return judgeResource(resource, '', answers, situation);
+  if (resource !== undefined) return judgeResource(resource, '', responses, situation);
   if (containerResource !== undefined)
-    return judgeResource(containerResource, containerResource.container, answers, situation);
-  const answer = answers.values.get(index) ?? null;
-  if (pods !== undefined) return judgePods(pods, answer, situation);
-  if (object !== undefined) return judgeObject(object, answer, situation);
-  if (external !== undefined) return judgeExternal(external, answer, situation);
+    return judgeResource(containerResource, containerResource.container, responses, situation);
+  const response = responses.values.get(index) ?? null;
+  if (pods !== undefined) return judgePods(pods, response, situation);
+  if (object !== undefined) return judgeObject(object, response, situation);
+  if (external !== undefined) return judgeExternal(external, response, situation);
   const message = `unknown metric source type ${JSON.stringify(metric.type)}`;
   return { type: 'failed', reason: 'InvalidMetricSourceType', message, outer: message };
 }
@@ -68,7 +68,7 @@ export function judgeMetric(
 function judgeResource(
   { name, target }: NonNullable<MetricSpec['resource']>,
   container: string,
-  { podMetrics }: MetricAnswers,
+  { podMetrics }: MetricResponses,
   situation: MetricSituation,
 ): MetricVerdict {
   const isWhole = container === '';
@@ -111,10 +111,10 @@ function judgeResource(
 
 function judgePods(
   { metric, target }: NonNullable<MetricSpec['pods']>,
-  answer: ApiAnswer | null,
+  response: ApiOutcome | null,
   situation: MetricSituation,
 ): MetricVerdict {
-  const values = customValues(answer);
+  const values = customValues(response);
   const fail = (cause: string): MetricVerdict => {
     const message = `unable to get metric ${metric.name}: ${cause}`;
     return {
@@ -135,10 +135,10 @@ function judgePods(
 
 function judgeObject(
   { metric, describedObject, target }: NonNullable<MetricSpec['object']>,
-  answer: ApiAnswer | null,
+  response: ApiOutcome | null,
   situation: MetricSituation,
 ): MetricVerdict {
-  const values = customValues(answer);
+  const values = customValues(response);
   const fail = (cause: string): MetricVerdict => {
     const message = `unable to get metric ${metric.name}: ${describedObject.kind} on ${describedObject.name}: ${cause}`;
     return {
@@ -158,7 +158,7 @@ function judgeObject(
 
 function judgeExternal(
   { metric, target }: NonNullable<MetricSpec['external']>,
-  answer: ApiAnswer | null,
+  response: ApiOutcome | null,
   situation: MetricSituation,
 ): MetricVerdict {
   const selector = formatLabelSelector(compileLabelSelector(metric.selector ?? {}));
@@ -168,7 +168,7 @@ function judgeExternal(
     const outer = `failed to get ${metric.name} external metric value: ${message}`;
     return { type: 'failed', reason: 'FailedGetExternalMetric', message, outer };
   };
-  const items = measurementsIn(answer);
+  const items = measurementsIn(response);
   if (typeof items === 'string') return fail(`unable to fetch metrics from external metrics API: ${items}`);
   if (items.length === 0) return fail('no metrics returned from external metrics API');
   const sum = items.reduce((total, { value }) => total + millisOf(value), 0);
@@ -199,12 +199,12 @@ function proposed({ replicas }: Proposal, name: string, status: MetricStatus): M
 
 /** Returns the measurements of the named pods. Pods that lack the container or the resource are left out. */
 function podMetricsOf(
-  answer: ApiAnswer | null,
+  response: ApiOutcome | null,
   resource: string,
   container: string,
   names: ReadonlySet<string>,
 ): PodMetrics | string {
-  const items = measurementsIn(answer);
+  const items = measurementsIn(response);
   if (typeof items === 'string') return `unable to fetch metrics from resource metrics API: ${items}`;
   const metrics = new Map<string, PodMetric>();
   for (const { name, timestamp, window, containers } of items) {
@@ -218,8 +218,8 @@ function podMetricsOf(
   return metrics.size === 0 ? 'no metrics returned from resource metrics API' : metrics;
 }
 
-function customValues(answer: ApiAnswer | null): readonly (readonly [string, PodMetric])[] | string {
-  const items = measurementsIn(answer);
+function customValues(response: ApiOutcome | null): readonly (readonly [string, PodMetric])[] | string {
+  const items = measurementsIn(response);
   if (typeof items === 'string') return items;
   return items.map(({ name, timestamp, windowSeconds = 60, value }) => [
     name,

@@ -26,7 +26,7 @@ type Purpose =
   | { readonly type: 'podMetrics' }
   | { readonly type: 'metric'; readonly index: number };
 
-interface Question {
+interface Query {
   readonly purpose: Purpose;
   readonly subject: RequestSubject;
 }
@@ -37,7 +37,7 @@ export interface AutoscalerObserved {
   readonly pods: readonly Pod[];
   /** The resource of the target; an error message if there is no such resource. */
   readonly target: GroupVersionResource | string;
-  readonly questions: readonly Question[];
+  readonly questions: readonly Query[];
   /** The other autoscalers of the namespace, by uid. */
   readonly others: readonly string[];
   readonly autoscalers: Cache<HorizontalPodAutoscaler>;
@@ -69,7 +69,7 @@ export function observeAutoscaler(
     autoscaler,
     pods: caches.pods.by('namespace', namespace),
     target,
-    questions: typeof target === 'string' ? [] : questionsOf(autoscaler, target, resourceOfKind),
+    questions: typeof target === 'string' ? [] : requestsOf(autoscaler, target, resourceOfKind),
     others,
     autoscalers: caches.autoscalers,
   };
@@ -99,15 +99,15 @@ function resourceOf(
   return `unable to determine resource for scale target reference: no matches for kind "${place}"`;
 }
 
-function questionsOf(
+function requestsOf(
   autoscaler: HorizontalPodAutoscaler,
   target: GroupVersionResource,
   resourceOfKind: FindResource,
-): readonly Question[] {
+): readonly Query[] {
   const namespace = namespaceOf(autoscaler);
   const { scaleTargetRef, metrics = [] } = autoscaler.spec;
   const place = { namespace, name: scaleTargetRef.name };
-  const questions: Question[] = [
+  const questions: Query[] = [
     { purpose: { type: 'scale' }, subject: { verb: 'get', resource: target, subresource: 'scale', ...place } },
   ];
   if (metrics.some(({ type }) => type === 'Resource' || type === 'ContainerResource')) {

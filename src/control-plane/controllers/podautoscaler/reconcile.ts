@@ -12,7 +12,7 @@ import { milliValueOf, parseQuantity } from '../../../kubernetes/api/quantity.ts
 import { type LabelSelector, matchesLabels } from '../../../kubernetes/api/selectors/label-selector.ts';
 import { parseLabelSelector } from '../../../kubernetes/api/selectors/label-selector-parser.ts';
 import { StatusError } from '../../../kubernetes/api/status.ts';
-import type { ApiAnswer } from '../../../kubernetes/client/api-client.ts';
+import type { ApiOutcome } from '../../../kubernetes/client/api-client.ts';
 import {
   type Condition,
   type ConditionStatus,
@@ -31,7 +31,7 @@ import { type ApiCall, type EventRecord, type Plan, patch, plan } from '../plan.
 import { horizontalPodAutoscalerResource } from '../resources.ts';
 import { type LimitReason, limitChange } from './limit-change.ts';
 import type { AutoscalerMemory, ScaleHistory } from './memory.ts';
-import { judgeMetric, type MetricAnswers, type MetricSituation, type MetricVerdict } from './metrics.ts';
+import { judgeMetric, type MetricResponses, type MetricSituation, type MetricVerdict } from './metrics.ts';
 import type { AutoscalerObserved } from './observe.ts';
 
 export interface AutoscalerTiming {
@@ -71,7 +71,7 @@ export function reconcileAutoscaler(observed: AutoscalerObserved, context: Conte
   const history = memory.of(uidOf(autoscaler));
   confirmPending(history, context, timing);
   const draft = draftOf(autoscaler, context);
-  const scale = scaleAnswer(observed, context);
+  const scale = scaleResponse(observed, context);
   if (scale === 'later') return plan([], { requeueAfterMs: timing.syncMs });
   const writes =
     typeof scale === 'string'
@@ -121,11 +121,13 @@ function draftOf({ status }: HorizontalPodAutoscaler, { wallMs }: Context): Draf
 }
 
 /** Returns an error message if there is no scale, and `later` if the API server did not answer. */
-function scaleAnswer({ target, questions }: AutoscalerObserved, { answers }: Context): Scale | string {
+function scaleResponse({ target, questions }: AutoscalerObserved, { responses }: Context): Scale | string {
   if (typeof target === 'string') return target;
-  const answer = answers[questions.findIndex(({ purpose }) => purpose.type === 'scale')];
-  if (answer === undefined || answer.type === 'unanswered') return 'later';
-  return answer.type === 'refused' ? (answer.status.message ?? 'refused') : inWholeNumbers(answer.object as Scale);
+  const response = responses[questions.findIndex(({ purpose }) => purpose.type === 'scale')];
+  if (response === undefined || response.type === 'unanswered') return 'later';
+  return response.type === 'refused'
+    ? (response.status.message ?? 'refused')
+    : inWholeNumbers(response.object as Scale);
 }
 
 /** The numbers of replicas of a custom resource may be fractions. */
@@ -242,9 +244,9 @@ function wantedReplicas(
   const pods = selectedPods(observed, scale, context, draft);
   if (pods === null) return null;
   const situation = situationOf(autoscaler, scale, pods, context, timing);
-  const answers = answersOf(observed, context.answers);
+  const responses = answersOf(observed, context.responses);
   const verdicts = (autoscaler.spec.metrics ?? []).map((metric, index) =>
-    judgeMetric(metric, index, answers, situation),
+    judgeMetric(metric, index, responses, situation),
   );
   draft.metrics = verdicts.flatMap((verdict) => (verdict.type === 'proposal' ? verdict.status : []));
   return combine(autoscaler, verdicts, scale.spec?.replicas ?? 0, draft);
@@ -352,14 +354,14 @@ function toleranceOf(rules: ScalingRules | undefined): number {
   return quantity === undefined ? defaultTolerance : milliValueOf(quantity) / 1000;
 }
 
-function answersOf({ questions }: AutoscalerObserved, answers: readonly ApiAnswer[]): MetricAnswers {
-  let podMetrics: ApiAnswer | null = null;
-  const values = new Map<number, ApiAnswer>();
+function answersOf({ questions }: AutoscalerObserved, responses: readonly ApiOutcome[]): MetricResponses {
+  let podMetrics: ApiOutcome | null = null;
+  const values = new Map<number, ApiOutcome>();
   for (const [position, { purpose }] of questions.entries()) {
-    const answer = answers[position];
-    if (answer === undefined) continue;
-    if (purpose.type === 'podMetrics') podMetrics = answer;
-    if (purpose.type === 'metric') values.set(purpose.index, answer);
+    const response = responses[position];
+    if (response === undefined) continue;
+    if (purpose.type === 'podMetrics') podMetrics = response;
+    if (purpose.type === 'metric') values.set(purpose.index, response);
   }
   return { podMetrics, values };
 }

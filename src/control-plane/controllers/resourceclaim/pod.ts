@@ -55,7 +55,7 @@ export function reconcilePod(observed: PodObserved, { random, failure }: Reconci
   }
   if (missing.length > 0) return complain(pod, missing);
   const status = { resourceClaimStatuses: statuses };
-  const told = patch(
+  const reported = patch(
     podResource,
     pod,
     { metadata: { uid: uidOf(pod) }, status },
@@ -66,7 +66,7 @@ export function reconcilePod(observed: PodObserved, { random, failure }: Reconci
   return plan(
     [
       made.map((claim) => create(resourceClaimResource, claim)),
-      statuses.length === 0 ? [] : [told],
+      statuses.length === 0 ? [] : [reported],
       reservations(pod, claims),
     ],
     { events },

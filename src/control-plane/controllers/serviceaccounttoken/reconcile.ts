@@ -57,7 +57,7 @@ export function tokenReads({ secret, name, account }: TokenSecretObserved): read
 
 export function reconcileTokenSecret(
   { secret, name, account }: TokenSecretObserved,
-  { answers }: ReconcileContext,
+  { responses }: ReconcileContext,
   rootCertificate: string,
 ): Plan {
   if (account === null) {
@@ -65,10 +65,10 @@ export function reconcileTokenSecret(
     return plan([[absent], [remove(secretResource, secret)]]);
   }
   if (!isFor(secret, account)) return plan([[remove(secretResource, secret)]]);
-  const [answer] = answers;
-  if (answer !== undefined && answer.type !== 'done') return plan([], { requeueAfterMs: retryMs });
+  const [response] = responses;
+  if (response !== undefined && response.type !== 'done') return plan([], { requeueAfterMs: retryMs });
   const { token = '' } =
-    (answer?.object as { readonly status?: { readonly token?: string } } | undefined)?.status ?? {};
+    (response?.object as { readonly status?: { readonly token?: string } } | undefined)?.status ?? {};
   const wanted: Record<string, string> = {
     ...secret.data,
     'ca.crt': encoded(rootCertificate),

@@ -62,7 +62,7 @@ export function ranksOf(set: StatefulSet, pods: readonly Pod[]): Ranks {
 export function nextStep(
   set: StatefulSet,
   ranks: Ranks,
-  present: string,
+  updateRevision: string,
   isBlocked: (name: string) => boolean,
   nowMs: WallMs,
 ): Step {
@@ -73,7 +73,7 @@ export function nextStep(
     return step;
   }
   const { type } = set.spec.updateStrategy ?? {};
-  return type === 'OnDelete' ? nothing : { ...nothing, deletions: outdated(set, ranks, present, nowMs) };
+  return type === 'OnDelete' ? nothing : { ...nothing, deletions: outdated(set, ranks, updateRevision, nowMs) };
 }
 
 function assertStep({ creations, recreations, deletions }: Step, { replicas }: Ranks, isOrdered: boolean): void {
@@ -130,11 +130,12 @@ function parallelStep(set: StatefulSet, ranks: Ranks, isBlocked: (name: string) 
  * Deviates from Kubernetes, which with the policy Parallel considers only the highest outdated pod, and may delete it
  * while a lower one is broken.
  */
-function outdated(set: StatefulSet, { replicas }: Ranks, present: string, nowMs: WallMs): readonly Pod[] {
+function outdated(set: StatefulSet, { replicas }: Ranks, updateRevision: string, nowMs: WallMs): readonly Pod[] {
   const { partition = 0 } = set.spec.updateStrategy?.rollingUpdate ?? {};
   const max = maxAway(set, replicas.size);
   const candidates = [...replicas.values()].slice(partition).reverse();
-  const isOld = (pod: Pod | null): pod is Pod => pod !== null && revisionOf(pod) !== present && !isBeingDeleted(pod);
+  const isOld = (pod: Pod | null): pod is Pod =>
+    pod !== null && revisionOf(pod) !== updateRevision && !isBeingDeleted(pod);
   const isAway = (pod: Pod | null): boolean => pod === null || !isServing(set, pod, nowMs);
   const away = candidates.filter(isAway).length;
   const spare = Math.max(0, max - away);

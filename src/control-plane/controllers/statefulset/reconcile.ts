@@ -51,24 +51,24 @@ export function reconcileStatefulSet(observed: StatefulSetObserved, context: Rec
   const { set } = observed;
   const pods = [...observed.pods.owned, ...observed.pods.adopted].filter((pod) => ordinalOf(set, pod) !== undefined);
   const history = historyOf(observed);
-  const { present, collisionCount } = history;
+  const { updateRevision, collisionCount } = history;
   const head: ApiCall[] = [
     ...claimWrites(set, podResource, observed.pods),
     ...claimWrites(set, controllerRevisionResource, observed.revisions),
     ...(isBeingDeleted(set) ? [] : history.writes),
   ];
-  if (present === null) return plan([[...head, ...collisionWrite(set, collisionCount)]]);
-  const current = currentOf(set, history, present);
+  if (updateRevision === null) return plan([[...head, ...collisionWrite(set, collisionCount)]]);
+  const current = currentOf(set, history, updateRevision);
   const { wallMs } = context;
-  const status = statefulSetStatus(set, { pods, current, present, collisionCount, wallMs });
+  const status = statefulSetStatus(set, { pods, current, updateRevision, collisionCount, wallMs });
   if (!isSameStatus(set.status, status)) {
     head.push(update(statefulSetResource, { ...set, status } as StatefulSet, 'status'));
   }
   if (isBeingDeleted(set)) return plan([head]);
   const ranks = ranksOf(set, pods);
   const isBlocked = (name: string): boolean => hasStaleClaim(observed, name);
-  const step = nextStep(set, ranks, nameOf(present), isBlocked, wallMs);
-  const made = step.creations.map((ordinal) => podOf(set, revisionFor(set, ordinal, current, present), ordinal));
+  const step = nextStep(set, ranks, nameOf(updateRevision), isBlocked, wallMs);
+  const made = step.creations.map((ordinal) => podOf(set, revisionFor(set, ordinal, current, updateRevision), ordinal));
   const blocked = made.map(nameOf).find(isBlocked);
   assert(blocked === undefined, 'no pod is created on a claim that is about to be deleted', { blocked });
   const waitMs = nextAvailableInMs(pods, set.spec.minReadySeconds ?? 0, wallMs);
@@ -104,8 +104,12 @@ function collisionWrite(set: StatefulSet, collisionCount: number): readonly ApiC
 }
 
 /** Returns the revision before the update; the present one if there is no update. */
-function currentOf({ status }: StatefulSet, history: RevisionHistory, present: ControllerRevision): ControllerRevision {
-  return history.others.find((revision) => nameOf(revision) === status?.currentRevision) ?? present;
+function currentOf(
+  { status }: StatefulSet,
+  history: RevisionHistory,
+  updateRevision: ControllerRevision,
+): ControllerRevision {
+  return history.others.find((revision) => nameOf(revision) === status?.currentRevision) ?? updateRevision;
 }
 
 /** Pods below the partition keep the current revision, even when they are created again. */
@@ -113,12 +117,12 @@ function revisionFor(
   { spec }: StatefulSet,
   ordinal: number,
   current: ControllerRevision,
-  present: ControllerRevision,
+  updateRevision: ControllerRevision,
 ): ControllerRevision {
   const { type, rollingUpdate } = spec.updateStrategy ?? {};
-  if (type === 'OnDelete') return present;
+  if (type === 'OnDelete') return updateRevision;
   const partition = (spec.ordinals?.start ?? 0) + (rollingUpdate?.partition ?? 0);
-  return ordinal < partition ? current : present;
+  return ordinal < partition ? current : updateRevision;
 }
 
 /** Adds the identity labels to adopted pods that lack them. */

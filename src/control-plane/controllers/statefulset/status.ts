@@ -17,13 +17,13 @@ export interface StatusFacts {
   readonly pods: readonly Pod[];
   readonly current: ControllerRevision;
   /** The revision of the present template. */
-  readonly present: ControllerRevision;
+  readonly updateRevision: ControllerRevision;
   readonly collisionCount: number;
   readonly wallMs: WallMs;
 }
 
 export function statefulSetStatus(set: StatefulSet, facts: StatusFacts): StatefulSetStatus {
-  const { pods, current, present, collisionCount, wallMs } = facts;
+  const { pods, current, updateRevision, collisionCount, wallMs } = facts;
   const minReadySeconds = set.spec.minReadySeconds ?? 0;
   const ready = pods.filter(isRunningAndReady);
   const staying = pods.filter((pod) => !isBeingDeleted(pod));
@@ -35,15 +35,15 @@ export function statefulSetStatus(set: StatefulSet, facts: StatusFacts): Statefu
     replicas: pods.length,
     readyReplicas: ready.length,
     currentReplicas: countOf(current),
-    updatedReplicas: countOf(present),
+    updatedReplicas: countOf(updateRevision),
     availableReplicas: ready.filter((pod) => availableInMs(pod, minReadySeconds, wallMs) === 0).length,
     currentRevision: nameOf(current),
-    updateRevision: nameOf(present),
+    updateRevision: nameOf(updateRevision),
     collisionCount,
     ...(conditions === undefined ? {} : { conditions }),
   };
   return isComplete(set, status)
-    ? { ...status, currentReplicas: status.updatedReplicas ?? 0, currentRevision: nameOf(present) }
+    ? { ...status, currentReplicas: status.updatedReplicas ?? 0, currentRevision: nameOf(updateRevision) }
     : status;
 }
 

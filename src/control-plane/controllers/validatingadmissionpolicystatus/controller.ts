@@ -45,10 +45,10 @@ function definitionsOf(policy: ValidatingAdmissionPolicy): readonly RequestSubje
   return [...new Set(names)].map((name) => ({ verb: 'get', resource: definitionResource, name }));
 }
 
-function reconcilePolicy(policy: ValidatingAdmissionPolicy, { answers }: ReconcileContext): Plan {
+function reconcilePolicy(policy: ValidatingAdmissionPolicy, { responses }: ReconcileContext): Plan {
   if (!isDue(policy)) return nothingToDo;
-  const definitions = answers.flatMap((answer) =>
-    answer.type === 'done' ? [answer.object as CustomResourceDefinition] : [],
+  const definitions = responses.flatMap((response) =>
+    response.type === 'done' ? [response.object as CustomResourceDefinition] : [],
   );
   const warnings = checkTypes(policy, definitions);
   const typeChecking = warnings.length === 0 ? {} : { expressionWarnings: warnings };

@@ -86,10 +86,10 @@ function complaintAbout(
 }
 
 /** If the volume cannot be created on this node, the scheduler has to choose another. */
-function refuse(claim: PersistentVolumeClaim, message: string, isNodesFault: boolean): Plan {
+function refuse(claim: PersistentVolumeClaim, message: string, isCausedByNode: boolean): Plan {
   const text = `failed to provision volume with StorageClass ${JSON.stringify(claim.spec.storageClassName ?? '')}: ${message}`;
   const events: EventRecord[] = [{ object: claim, type: 'Warning', reason: 'ProvisioningFailed', message: text }];
-  if (!isNodesFault) return plan([], { events });
+  if (!isCausedByNode) return plan([], { events });
   const { uid, resourceVersion } = claim.metadata;
   const body = { metadata: { uid, resourceVersion, annotations: { [selectedNodeAnnotation]: null } } };
   return plan([[patch(persistentVolumeClaimResource, claim, body)]], { events });

@@ -73,8 +73,8 @@ export function* bindClaims(
   const own = made ?? former;
   if (own !== null && demand !== null) {
     const extendedResourceClaimStatus = { requestMappings: demand.mappings, resourceClaimName: nameOf(own) };
-    const told = yield* patchStatus(writer, pod.pod, { extendedResourceClaimStatus });
-    if (told.type !== 'done') return unschedulable(`the pod could not be told of claim ${wordOf(own)}`);
+    const reported = yield* patchStatus(writer, pod.pod, { extendedResourceClaimStatus });
+    if (reported.type !== 'done') return unschedulable(`the pod could not be told of claim ${wordOf(own)}`);
   }
   // This waits until the cache shows the claims. Otherwise, when the plan is deleted, their devices would seem to be
   // free.
@@ -98,9 +98,9 @@ export function* bindClaims(
 function* makeClaim(claim: ResourceClaim, writer: Writer): Flow<Written> {
   const { api, fence } = writer;
   const request = { resource, namespace: namespaceOf(claim), verb: 'create', fence } as const;
-  const answer = yield* persist(() => api.call({ ...request, body: claim }, writeTimeoutMs));
-  if (answer.type === 'done') return answer.object as ResourceClaim;
-  const cause = answer.type === 'refused' ? answer.status : undefined;
+  const response = yield* persist(() => api.call({ ...request, body: claim }, writeTimeoutMs));
+  if (response.type === 'done') return response.object as ResourceClaim;
+  const cause = response.type === 'refused' ? response.status : undefined;
   const former = cause?.reason === 'AlreadyExists' ? yield* read(claim, writer) : undefined;
   if (typeof former === 'object' && controllerOf(former)?.uid === controllerOf(claim)?.uid) return former;
   return `create claim for extended resources ${wordOf(claim)}: ${cause?.message ?? 'no API server answers'}`;
@@ -175,18 +175,18 @@ type Change = {
 
 function* write(claim: ResourceClaim, change: Change, { api, fence }: Writer): Flow<Written | null> {
   const place = { resource, namespace: namespaceOf(claim), name: nameOf(claim) };
-  const answer = yield* persist(() => api.call({ ...place, ...change, fence }, writeTimeoutMs));
-  if (answer.type === 'done') return answer.object as ResourceClaim;
-  if (answer.type === 'unanswered') return `claim ${wordOf(claim)}: no API server answers`;
-  if (answer.status.code === 409 && !isFenceRefusal(answer.status)) return null;
-  return `claim ${wordOf(claim)}: ${answer.status.message ?? ''}`;
+  const response = yield* persist(() => api.call({ ...place, ...change, fence }, writeTimeoutMs));
+  if (response.type === 'done') return response.object as ResourceClaim;
+  if (response.type === 'unanswered') return `claim ${wordOf(claim)}: no API server answers`;
+  if (response.status.code === 409 && !isFenceRefusal(response.status)) return null;
+  return `claim ${wordOf(claim)}: ${response.status.message ?? ''}`;
 }
 
 function* read(claim: ResourceClaim, { api }: Writer): Flow<Written> {
   const place = { resource, namespace: namespaceOf(claim), name: nameOf(claim) };
-  const answer = yield* persist(() => api.call({ ...place, verb: 'get' }, writeTimeoutMs));
-  if (answer.type === 'done') return answer.object as ResourceClaim;
-  const cause = answer.type === 'refused' ? (answer.status.message ?? '') : 'no API server answers';
+  const response = yield* persist(() => api.call({ ...place, verb: 'get' }, writeTimeoutMs));
+  if (response.type === 'done') return response.object as ResourceClaim;
+  const cause = response.type === 'refused' ? (response.status.message ?? '') : 'no API server answers';
   return `get updated claim ${wordOf(claim)} after conflict: ${cause}`;
 }
 

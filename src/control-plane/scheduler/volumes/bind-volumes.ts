@@ -38,9 +38,9 @@ export function* bindVolumes(
     if (refusal !== null) return refusal;
   }
   const wanted = [...plan.matched.keys(), ...plan.provisioned];
-  const told = new Set<string>();
+  const reported = new Set<string>();
   for (let waitedMs = 0; waitedMs < timeoutMs; waitedMs += lookMs) {
-    const verdict = hasGivenUp(plan, snapshot, told) ?? look(wanted, plan, snapshot);
+    const verdict = hasGivenUp(plan, snapshot, reported) ?? look(wanted, plan, snapshot);
     if (verdict !== null) return verdict;
     yield* sleep(lookMs);
   }
@@ -80,23 +80,27 @@ function* write(
   { api, fence }: Writer,
 ): Flow<PluginStatus | null> {
   const patch = { ...subject, verb: 'patch', patch: 'merge', fence } as const;
-  const answer = yield* persist(() => api.call(patch, writeTimeoutMs));
-  if (answer.type === 'done') return null;
+  const response = yield* persist(() => api.call(patch, writeTimeoutMs));
+  if (response.type === 'done') return null;
   return unschedulable(
-    `binding volumes: ${answer.type === 'refused' ? answer.status.message : 'no API server answers'}`,
+    `binding volumes: ${response.type === 'refused' ? response.status.message : 'no API server answers'}`,
   );
 }
 
 /**
  * Returns a rejection if a provisioner has removed the selected node from a claim, because it cannot create the volume.
- * `told` contains the claims that have been seen with the node's name.
+ * `reported` contains the claims that have been seen with the node's name.
  */
-function hasGivenUp({ provisioned, nodeName }: VolumePlan, snapshot: Snapshot, told: Set<string>): PluginStatus | null {
+function hasGivenUp(
+  { provisioned, nodeName }: VolumePlan,
+  snapshot: Snapshot,
+  reported: Set<string>,
+): PluginStatus | null {
   for (const claimName of provisioned) {
     const claim = lookUp(claimName, snapshot);
     if (claim === undefined) continue;
-    if (annotationsOf(claim)[selectedNodeAnnotation] === nodeName) told.add(claimName);
-    else if (told.has(claimName) && !isBound(claim))
+    if (annotationsOf(claim)[selectedNodeAnnotation] === nodeName) reported.add(claimName);
+    else if (reported.has(claimName) && !isBound(claim))
       return unschedulable(`binding volumes: provisioning failed for PVC ${claimName}`);
   }
   return null;

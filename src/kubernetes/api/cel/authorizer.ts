@@ -8,7 +8,7 @@ import type { FunctionTable } from './function-table.ts';
 import { objectOf, type StaticType, simpleType } from './types.ts';
 import { type CelValue, EvaluationError, Thing } from './values.ts';
 
-export interface RightsQuestion {
+export interface AccessRequest {
   readonly verb: string;
   /** The path of a non-resource request; otherwise empty. */
   readonly path: string;
@@ -22,14 +22,14 @@ export interface RightsQuestion {
   readonly labelSelector: string;
 }
 
-interface RightsAnswer {
+interface AccessDecision {
   readonly isAllowed: boolean;
   readonly reason: string;
 }
 
 export interface Judge {
   /** Checks the rights of the requesting user. */
-  readonly decide: (question: RightsQuestion) => RightsAnswer;
+  readonly decide: (query: AccessRequest) => AccessDecision;
   /** Returns a judge for the rights of a service account. */
   readonly ofAccount: (namespace: string, name: string) => Judge;
 }
@@ -40,7 +40,7 @@ const pathCheck = `${place}.PathCheck`;
 const groupCheck = `${place}.GroupCheck`;
 const resourceCheck = `${place}.ResourceCheck`;
 const decision = `${place}.Decision`;
-const anything: RightsQuestion = {
+const anything: AccessRequest = {
   verb: '',
   path: '',
   group: '',
@@ -56,20 +56,20 @@ const anything: RightsQuestion = {
 class Check extends Thing {
   readonly type: string;
   readonly judge: Judge;
-  readonly question: RightsQuestion;
+  readonly question: AccessRequest;
 
-  constructor(type: string, judge: Judge, question: RightsQuestion) {
+  constructor(type: string, judge: Judge, query: AccessRequest) {
     super();
     this.type = type;
     this.judge = judge;
-    this.question = question;
+    this.question = query;
   }
 
   get identity(): string {
     return JSON.stringify(this.question);
   }
 
-  with(type: string, known: Partial<RightsQuestion>): Check {
+  with(type: string, known: Partial<AccessRequest>): Check {
     return new Check(type, this.judge, { ...this.question, ...known });
   }
 }
@@ -77,7 +77,7 @@ class Check extends Thing {
 class Authorizer extends Check {
   readonly #request: Check;
 
-  constructor(judge: Judge, request: RightsQuestion) {
+  constructor(judge: Judge, request: AccessRequest) {
     super(authorizer, judge, anything);
     this.#request = new Check(resourceCheck, judge, request);
   }
@@ -89,8 +89,8 @@ class Authorizer extends Check {
 
 class Decision extends Thing {
   readonly type = decision;
-  readonly answer: RightsAnswer;
-  constructor(answer: RightsAnswer) {
+  readonly answer: AccessDecision;
+  constructor(answer: AccessDecision) {
     super();
     this.answer = answer;
   }
@@ -108,7 +108,7 @@ export const authorizerType: StaticType = {
 /** Returns the value of the variable `authorizer`. `request` is the present request without its verb. */
 export function authorizerOf(
   judge: Judge,
-  request: Omit<RightsQuestion, 'verb' | 'path' | 'fieldSelector' | 'labelSelector'>,
+  request: Omit<AccessRequest, 'verb' | 'path' | 'fieldSelector' | 'labelSelector'>,
 ): CelValue {
   return new Authorizer(judge, { ...anything, ...request });
 }

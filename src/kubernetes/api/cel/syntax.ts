@@ -77,12 +77,12 @@ class Parser {
     this.#depth += 1;
     if (this.#depth > depthMax) throw new CompileError(`expression recursion limit exceeded: ${depthMax}`, 0);
     const condition = this.#binary(0);
-    const question = this.#taken('?');
+    const request = this.#taken('?');
     let tree = condition;
-    if (question !== undefined) {
+    if (request !== undefined) {
       const positive = this.#binary(0);
       this.#take(':');
-      tree = this.#node('?:', [condition, positive, this.#expression()], question.start);
+      tree = this.#node('?:', [condition, positive, this.#expression()], request.start);
     }
     this.#depth -= 1;
     return tree;

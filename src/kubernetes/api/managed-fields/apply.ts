@@ -52,7 +52,7 @@ export function applyConfiguration(
   versions: Versions,
 ): Applied {
   const { live, configuration, isForced, conceded = noFields, remainder = 'empty' } = application;
-  const managers = withFormerOwners(application, shape, writer, versions);
+  const managers = withBeforeFirstApplyManager(application, shape, writer, versions);
   const { name, apiVersion, subresource } = writer;
   const identity = { name, operation: 'Apply' as const, apiVersion, subresource };
   const id = managerId(identity);
@@ -85,7 +85,7 @@ export function applyConfiguration(
 }
 
 /** If an object has no managers yet, adds one for all earlier writers, which owns the present fields. */
-function withFormerOwners(
+function withBeforeFirstApplyManager(
   { live, managers }: Application,
   shape: TypeShape,
   writer: Writer,

@@ -3,7 +3,7 @@
  * Models kubernetes pkg/apis/admissionregistration/validation/validation.go.
  */
 
-import { repeatsIn } from '../../../base/repeats.ts';
+import { duplicatesIn } from '../../../base/repeats.ts';
 import type { Variables } from '../../api/cel/check.ts';
 import {
   at,
@@ -47,7 +47,7 @@ export function validateMatchResources(match: MatchResources, path: string): Fie
 
 function validateNamedRule(rule: RuleWithOperations, path: string): FieldError[] {
   const names = rule.resourceNames ?? [];
-  const repeated = repeatsIn(names);
+  const repeated = duplicatesIn(names);
   const errors = names.flatMap((name, index) => {
     const place = at(child(path, 'resourceNames'), index);
     const own = checkedName(place, name, checkPathSegment);

@@ -4,7 +4,7 @@
  */
 
 import { utf8 } from '../../../base/bytes.ts';
-import { repeatsIn } from '../../../base/repeats.ts';
+import { duplicatesIn } from '../../../base/repeats.ts';
 import {
   at,
   child,
@@ -70,7 +70,7 @@ export function validateValidatingPolicy({ metadata, spec = {} }: ValidatingAdmi
     const detail = `must not have more than ${annotationsMax} auditAnnotations`;
     errors.push(invalid('spec.auditAnnotations', auditAnnotations, detail));
   }
-  const repeated = repeatsIn(auditAnnotations.map(({ key }) => key));
+  const repeated = duplicatesIn(auditAnnotations.map(({ key }) => key));
   for (const [index, annotation] of auditAnnotations.entries()) {
     const place = at('spec.auditAnnotations', index);
     errors.push(...validateAnnotation(annotation, place, metadata.name ?? '', declared));
@@ -109,7 +109,7 @@ export function validateValidatingBinding(binding: PolicyBinding): FieldError[] 
   const given = binding.spec?.validationActions ?? [];
   const path = 'spec.validationActions';
   const errors = validateBinding(binding);
-  const repeated = repeatsIn(given);
+  const repeated = duplicatesIn(given);
   for (const [index, action] of given.entries()) {
     if (!actions.includes(action)) errors.push(notSupported(at(path, index), action, actions));
     if (repeated.has(index)) errors.push(duplicate(at(path, index), action));

@@ -5,7 +5,7 @@
 
 import { decodeBase64 } from '../../../base/base64.ts';
 import { utf8Text } from '../../../base/bytes.ts';
-import { repeatsIn } from '../../../base/repeats.ts';
+import { duplicatesIn } from '../../../base/repeats.ts';
 import {
   at,
   child,
@@ -62,11 +62,11 @@ export function validateRequest({ spec, status }: CertificateSigningRequest): Fi
     errors.push(invalid('spec.request', spec?.request ?? null, 'PEM block type must be CERTIFICATE REQUEST'));
   }
   if (usages.length === 0) errors.push(required('spec.usages'));
-  const repeatedUsages = repeatsIn(usages);
+  const duplicateUsages = duplicatesIn(usages);
   for (const [index, usage] of usages.entries()) {
     const path = at('spec.usages', index);
     if (!knownUsages.includes(usage)) errors.push(notSupported(path, usage, knownUsages));
-    if (repeatedUsages.has(index)) errors.push(duplicate(path, usage));
+    if (duplicateUsages.has(index)) errors.push(duplicate(path, usage));
   }
   errors.push(...validateSigner(signerName));
   if (seconds !== undefined && seconds < secondsMin) {
@@ -107,14 +107,14 @@ function validateConditions(
   const path = 'status.conditions';
   const errors: FieldError[] = [];
   const types = conditions.map(({ type }) => type);
-  const repeatedTypes = repeatsIn(types);
+  const duplicateTypes = duplicatesIn(types);
   for (const [index, { type = '', status }] of conditions.entries()) {
     const place = at(path, index);
     if (type === '') errors.push(required(child(place, 'type')));
     const allowed = finalTypes.includes(type) ? ['True'] : ['False', 'True', 'Unknown'];
     if (((status as string | undefined) ?? '') === '') errors.push(required(child(place, 'status')));
     else if (!allowed.includes(status)) errors.push(notSupported(child(place, 'status'), status, allowed));
-    if (repeatedTypes.has(index)) errors.push(duplicate(child(place, 'type'), type));
+    if (duplicateTypes.has(index)) errors.push(duplicate(child(place, 'type'), type));
   }
   if (!types.includes('Approved') || !types.includes('Denied')) return errors;
   const later = types.slice(Math.max(types.indexOf('Approved'), types.indexOf('Denied')));

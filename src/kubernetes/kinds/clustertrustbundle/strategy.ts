@@ -36,11 +36,11 @@ export const clusterTrustBundleStrategy: RestStrategy<ClusterTrustBundle> = {
 function validateBundle(bundle: string): FieldError[] {
   const path = 'spec.trustBundle';
   if (bundle.length > bundleBytesMax) return [tooLong(path, bundleBytesMax)];
-  const fault = (detail: string): FieldError => invalid(path, '<value omitted>', detail);
+  const problem = (detail: string): FieldError => invalid(path, '<value omitted>', detail);
   const blocks = [...bundle.matchAll(block)];
-  if (blocks.length === 0) return [fault('at least one trust anchor must be provided')];
+  if (blocks.length === 0) return [problem('at least one trust anchor must be provided')];
   const errors = blocks.flatMap(([, type], index) =>
-    type === 'CERTIFICATE' ? [] : [fault(`entry ${index} has bad block type: ${type}`)],
+    type === 'CERTIFICATE' ? [] : [problem(`entry ${index} has bad block type: ${type}`)],
   );
   if (errors.length > 0) return errors;
   const places = new Map<string, number[]>();
@@ -50,5 +50,5 @@ function validateBundle(bundle: string): FieldError[] {
   }
   return [...places.values()]
     .filter((indices) => indices.length > 1)
-    .map((indices) => fault(`duplicate trust anchor (indices [${indices.join(' ')}])`));
+    .map((indices) => problem(`duplicate trust anchor (indices [${indices.join(' ')}])`));
 }

@@ -3,7 +3,7 @@
  * ValidateCSINode{,Update}.
  */
 
-import { repeatsIn } from '../../../base/repeats.ts';
+import { duplicatesIn } from '../../../base/repeats.ts';
 import { at, child, duplicate, type FieldError, invalid, required } from '../../api/field-error.ts';
 import { checkQualifiedName } from '../../api/names.ts';
 import type { KubeObject } from '../../api/object-meta.ts';
@@ -62,7 +62,7 @@ function validateDrivers(drivers: readonly CSINodeDriver[]): FieldError[] {
 }
 
 function validateKeys(keys: readonly string[], path: string): FieldError[] {
-  const repeated = repeatsIn(keys);
+  const repeated = duplicatesIn(keys);
   return keys.flatMap((key, index) => [
     ...(key === '' ? [required(path)] : []),
     ...(repeated.has(index) ? [duplicate(path, key)] : []),

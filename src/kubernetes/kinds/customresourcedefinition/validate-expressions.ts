@@ -10,7 +10,7 @@ import { times } from '../../api/cel/call-costs.ts';
 import type { Variables } from '../../api/cel/check.ts';
 import { type CelProgram, compileExpression, type ExpressionAge } from '../../api/cel/compile.ts';
 import { optionalOf, type StaticType } from '../../api/cel/types.ts';
-import { at, child, type FieldError, formatFieldError, internalFault, invalid } from '../../api/field-error.ts';
+import { at, child, type FieldError, formatFieldError, internalFieldError, invalid } from '../../api/field-error.ts';
 import { fieldOf, isJsonObject, itemsOf, type JsonObject } from '../../api/json/json.ts';
 import { celTypeOf, hasCelType, requestBytesMax, type SizedType } from '../structural/cel-types.ts';
 import { type StructuralSchema, structuralSchema, type ValidationRule } from '../structural/schema.ts';
@@ -29,7 +29,7 @@ interface SchemaPosition {
   /** True below a node with rules. There, a node takes its type from its parent. */
   readonly isBelowRules: boolean;
   /** Why the parent has no type for this node. */
-  readonly typeFault: string | undefined;
+  readonly typeProblem: string | undefined;
 }
 
 /** Compiling a character of a rule takes as long as decoding this many bytes, while the code is cold. */
@@ -61,7 +61,7 @@ export function* validateExpressions(
   const schema = structuralSchema(tree);
   if (!schema.hasRules) return [];
   const walk = new Walk(stored);
-  const root = { path, occurrences: 1, uncorrelated: undefined, known, isBelowRules: false, typeFault: undefined };
+  const root = { path, occurrences: 1, uncorrelated: undefined, known, isBelowRules: false, typeProblem: undefined };
   yield* walk.visit(tree, schema, root, true);
   return [...walk.errors, ...walk.costs.total(path)];
 }
@@ -80,24 +80,24 @@ class Walk {
     const { path, uncorrelated, known } = place;
     const occurrences = times(place.occurrences, occurrencesWithin(schema));
     const isBelowRules = place.isBelowRules || schema.rules.length > 0;
-    const typeFault = place.typeFault ?? (isBelowRules && !hasCelType(schema) ? untyped : undefined);
-    const below = { occurrences, uncorrelated, known, isBelowRules, typeFault };
-    const faultOfMembers = (container: 'array' | 'object'): string | undefined =>
-      typeFault ?? (isBelowRules && (schema.isIntOrString || schema.type !== container) ? misplaced : undefined);
+    const typeProblem = place.typeProblem ?? (isBelowRules && !hasCelType(schema) ? untyped : undefined);
+    const below = { occurrences, uncorrelated, known, isBelowRules, typeProblem };
+    const problemOfMembers = (container: 'array' | 'object'): string | undefined =>
+      typeProblem ?? (isBelowRules && (schema.isIntOrString || schema.type !== container) ? misplaced : undefined);
     const properties = fieldOf(tree, 'properties');
     for (const [name, inner] of schema.properties) {
       const own = isJsonObject(properties) ? fieldOf(properties, name) : undefined;
       yield* this.#enter(own, inner, { ...below, path: at(child(path, 'properties'), name) });
     }
     if (typeof schema.additionalProperties === 'object') {
-      const inner = { ...below, typeFault: faultOfMembers('object'), path: child(path, 'additionalProperties') };
+      const inner = { ...below, typeProblem: problemOfMembers('object'), path: child(path, 'additionalProperties') };
       yield* this.#enter(fieldOf(tree, 'additionalProperties'), schema.additionalProperties, inner);
     }
     if (schema.items !== undefined) {
       // The items of a list without keys cannot be matched with their old values.
       const inner = {
         ...below,
-        typeFault: faultOfMembers('array'),
+        typeProblem: problemOfMembers('array'),
         uncorrelated: uncorrelated ?? (schema.listType === 'map' ? undefined : path),
       };
       // The errors of a list type belong to the list, even if they name a keyword of its items.
@@ -119,8 +119,8 @@ class Walk {
 
   *#rules(tree: JsonObject, schema: StructuralSchema, place: SchemaPosition, isRoot: boolean): Sliced<void> {
     const self = celTypeOf(schema, isRoot);
-    if (self === undefined || place.typeFault !== undefined) {
-      this.errors.push(internalFault(child(place.path, 'x-kubernetes-validations'), place.typeFault ?? untyped));
+    if (self === undefined || place.typeProblem !== undefined) {
+      this.errors.push(internalFieldError(child(place.path, 'x-kubernetes-validations'), place.typeProblem ?? untyped));
       return;
     }
     const sent = fieldOf(tree, 'x-kubernetes-validations') as readonly JsonObject[];

@@ -36,7 +36,7 @@ export type EventWrite =
       readonly patch: { readonly count: number; readonly lastTimestamp: string; readonly message?: string };
     };
 
-interface Told {
+interface RecordedEvent {
   readonly name: string;
   message: string;
   count: number;
@@ -54,7 +54,7 @@ export class EventRecorder {
   readonly #random: Random;
   readonly #correlator = new EventCorrelator();
   /** The remembered events, the least recent one first. */
-  readonly #told = new Map<string, Told>();
+  readonly #recorded = new Map<string, RecordedEvent>();
   #lastNanos = 0n;
 
   constructor(source: EventSource, random: Random) {
@@ -66,11 +66,11 @@ export class EventRecorder {
   record(occurrence: Occurrence, wallMs: WallMs): EventWrite | null {
     const { object } = occurrence;
     const { key, message } = this.#correlator.correlate(occurrence, wallMs);
-    const known = this.#told.get(key);
+    const known = this.#recorded.get(key);
     if (known !== undefined) {
       known.count += 1;
-      this.#told.delete(key);
-      this.#told.set(key, known);
+      this.#recorded.delete(key);
+      this.#recorded.set(key, known);
     }
     if (!this.#correlator.mayWrite(object, wallMs)) return null;
     const namespace = namespaceOf(object) === '' ? 'default' : namespaceOf(object);
@@ -82,7 +82,7 @@ export class EventRecorder {
       return { type: 'count', namespace, name: known.name, patch };
     }
     const name = `${nameOf(object)}.${this.#nextSuffix(wallMs)}`;
-    this.#told.set(key, { name, message, count: 1 });
+    this.#recorded.set(key, { name, message, count: 1 });
     this.#forgetOldest();
     return { type: 'create', namespace, event: this.#event({ ...occurrence, message }, namespace, name, now) };
   }
@@ -123,9 +123,9 @@ export class EventRecorder {
   }
 
   #forgetOldest(): void {
-    if (this.#told.size <= rememberedMax) return;
-    const oldest = this.#told.keys().next().value;
-    if (oldest !== undefined) this.#told.delete(oldest);
+    if (this.#recorded.size <= rememberedMax) return;
+    const oldest = this.#recorded.keys().next().value;
+    if (oldest !== undefined) this.#recorded.delete(oldest);
   }
 }
 

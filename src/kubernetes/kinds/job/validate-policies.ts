@@ -3,7 +3,7 @@
  * Models kubernetes pkg/apis/batch/validation/validation.go validatePodFailurePolicy and validateSuccessPolicy.
  */
 
-import { repeatsIn } from '../../../base/repeats.ts';
+import { duplicatesIn } from '../../../base/repeats.ts';
 import {
   at,
   duplicate,
@@ -70,7 +70,7 @@ function validateExitCodes(
   }
   if (values.length === 0) errors.push(invalid(`${path}.values`, values, 'at least one value is required'));
   else if (values.length > exitCodesMax) errors.push(tooMany(`${path}.values`, values.length, exitCodesMax));
-  const repeated = repeatsIn(values);
+  const repeated = duplicatesIn(values);
   for (const [index, code] of values.entries()) {
     const place = at(`${path}.values`, index);
     if (operator === 'In' && code === 0) errors.push(invalid(place, code, 'must not be 0 for the In operator'));

@@ -195,7 +195,7 @@ function validateCompletionsUpdate(next: JobSpec, old: JobSpec): FieldError[] {
  * Returns whether a Job is suspended and has no running pods. The scheduling constraints and resources of its template
  * can then be changed.
  */
-function isAtRest({ spec, status }: Job): boolean {
+function isIdle({ spec, status }: Job): boolean {
   const isSuspended = status?.startTime === undefined || isConditionTrue(status.conditions, 'Suspended');
   return spec.suspend === true && isSuspended && (status?.active ?? 0) === 0;
 }
@@ -203,10 +203,10 @@ function isAtRest({ spec, status }: Job): boolean {
 function validateTemplateUpdate(next: PodTemplateSpec, old: Job, features: Features): FieldError[] {
   const { template: former, suspend } = old.spec;
   const canMove = features.isEnabled('MutableSchedulingDirectivesForSuspendedJobs')
-    ? isAtRest(old)
+    ? isIdle(old)
     : suspend === true && old.status?.startTime === undefined;
   const placed = canMove ? withPlace(next, former) : next;
-  if (isAtRest(old) && features.isEnabled('MutablePodResourcesForSuspendedJobs')) {
+  if (isIdle(old) && features.isEnabled('MutablePodResourcesForSuspendedJobs')) {
     return checkedImmutable('spec.template.spec', withResources(placed, former).spec, former.spec);
   }
   return checkedImmutable('spec.template', placed, former);

@@ -1,13 +1,13 @@
 /** The rules for creating and changing Nodes. Models kubernetes pkg/registry/core/node/strategy.go. */
 
-import { repeatsIn } from '../../../base/repeats.ts';
+import { duplicatesIn } from '../../../base/repeats.ts';
 import {
   at,
   child,
   duplicate,
   type FieldError,
   forbiddenField,
-  internalFault,
+  internalFieldError,
   invalid,
 } from '../../api/field-error.ts';
 import { parseSloppyCidr } from '../../api/ip-address.ts';
@@ -151,7 +151,7 @@ function validateAmounts({ capacity = {}, allocatable = {} }: NodeStatus): Field
 }
 
 function validateAddresses({ addresses = [] }: NodeStatus): FieldError[] {
-  const repeated = repeatsIn(addresses.map(({ type, address }) => JSON.stringify([type, address])));
+  const repeated = duplicatesIn(addresses.map(({ type, address }) => JSON.stringify([type, address])));
   return [...repeated].map((index) => duplicate(at('status.addresses', index), addresses[index]));
 }
 
@@ -180,7 +180,7 @@ function validateNode({ spec, status = {} }: Node, features: Features): FieldErr
     if (index !== -1) {
       const cause = `invalid CIDR[${index}]: <nil> (invalid CIDR address: ${spec.podCIDRs?.[index]})`;
       errors.push(
-        internalFault('spec.podCIDRs', `invalid PodCIDRs. failed to check with dual stack with error:${cause}`),
+        internalFieldError('spec.podCIDRs', `invalid PodCIDRs. failed to check with dual stack with error:${cause}`),
       );
     }
     errors.push(invalid('spec.podCIDRs', spec.podCIDRs, 'may specify no more than one CIDR for each IP family'));

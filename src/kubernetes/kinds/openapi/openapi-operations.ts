@@ -139,7 +139,7 @@ function operationOf(
 ): JsonObject {
   const isWrite = writes.has(method);
   const schema = reference(verb === 'list' ? `${componentOfKind(kind)}List` : componentOfKind(kind));
-  const answer = verb.startsWith('delete') ? {} : { content: { 'application/json': { schema } } };
+  const reply = verb.startsWith('delete') ? {} : { content: { 'application/json': { schema } } };
   const subject = `${verb === 'deletecollection' ? 'Collection' : ''}${scope}${info.kind}${suffix}`;
   const parameters = parameterNames[verb]?.split(' ').map(query);
   return {
@@ -147,7 +147,7 @@ function operationOf(
     operationId: `${idVerbs[verb] ?? verb}${capitalized(groupName(info))}${capitalized(info.version)}${subject}`,
     ...(parameters === undefined ? {} : { parameters }),
     ...(isWrite ? { requestBody: requestBody(method, schema, patchTypes) } : {}),
-    responses: { [method === 'post' ? '201' : '200']: { description: 'OK', ...answer } },
+    responses: { [method === 'post' ? '201' : '200']: { description: 'OK', ...reply } },
     'x-kubernetes-action': action,
     'x-kubernetes-group-version-kind': kindEntry(kind),
   };

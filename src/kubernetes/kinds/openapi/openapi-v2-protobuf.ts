@@ -87,8 +87,8 @@ function writeOperation(out: ProtobufWriter, operation: Json): void {
   out.texts(6, itemsOf(operation['produces']).map(String)).texts(7, itemsOf(operation['consumes']).map(String));
   for (const each of itemsOf(operation['parameters'])) out.message(8, () => writeParameter(out, each));
   out.message(9, () => {
-    for (const [code, answer] of entriesOf(operation['responses'])) {
-      writeNamed(out, 1, code, () => out.message(1, () => writeResponse(out, answer)));
+    for (const [code, reply] of entriesOf(operation['responses'])) {
+      writeNamed(out, 1, code, () => out.message(1, () => writeResponse(out, reply)));
     }
   });
   writeExtensions(out, 13, operation);
@@ -120,9 +120,9 @@ function writeParameter(out: ProtobufWriter, parameter: Json): void {
   });
 }
 
-function writeResponse(out: ProtobufWriter, answer: Json): void {
-  if (!isJsonObject(answer)) return;
-  const { description, schema } = answer;
+function writeResponse(out: ProtobufWriter, reply: Json): void {
+  if (!isJsonObject(reply)) return;
+  const { description, schema } = reply;
   out.text(1, textOf(description));
   if (schema !== undefined) out.message(2, () => out.message(1, () => writeSchema(out, schema)));
 }

@@ -144,7 +144,7 @@ function operationOf(operation: Json): JsonObject {
     ...(media === undefined ? {} : { consumes: [type] }),
     produces: ['application/json'],
     parameters: [...body, ...itemsOf(parameters).map(parameterOf)],
-    responses: Object.fromEntries(entriesOf(responses).map(([code, answer]) => [code, responseOf(answer)])),
+    responses: Object.fromEntries(entriesOf(responses).map(([code, reply]) => [code, responseOf(reply)])),
     ...extensionsOf(operation),
   };
 }
@@ -155,9 +155,9 @@ function parameterOf(parameter: Json): JsonObject {
   return { ...rest, ...(isJsonObject(schema ?? null) ? (schema as JsonObject) : {}) };
 }
 
-function responseOf(answer: Json): JsonObject {
-  const description = isJsonObject(answer) ? (answer['description'] ?? '') : '';
-  const [[, media] = []] = entriesOf(contentOf(answer));
+function responseOf(reply: Json): JsonObject {
+  const description = isJsonObject(reply) ? (reply['description'] ?? '') : '';
+  const [[, media] = []] = entriesOf(contentOf(reply));
   return media === undefined ? { description } : { description, schema: mediaSchema(media) };
 }
 

@@ -1,13 +1,13 @@
 /** Validates a write to the status of a pod. Models kubernetes pkg/apis/core/validation ValidatePodStatusUpdate. */
 
-import { repeatsIn } from '../../../base/repeats.ts';
+import { duplicatesIn } from '../../../base/repeats.ts';
 import {
   at,
   child,
   duplicate,
   type FieldError,
   forbiddenField,
-  internalFault,
+  internalFieldError,
   invalid,
 } from '../../api/field-error.ts';
 import { parseSloppyAddress } from '../../api/ip-address.ts';
@@ -101,7 +101,7 @@ function validateClaimStatuses(
   { resourceClaimStatuses = [] }: PodStatus,
 ): FieldError[] {
   const claims = new Set(resourceClaims.map(({ name }) => name));
-  const repeated = repeatsIn(resourceClaimStatuses.map(({ name }) => name));
+  const repeated = duplicatesIn(resourceClaimStatuses.map(({ name }) => name));
   return resourceClaimStatuses.flatMap(({ name, resourceClaimName }, index) => {
     const path = `status.resourceClaimStatuses[${index}].name`;
     return [
@@ -115,7 +115,9 @@ function validateClaimStatuses(
 function unknownFamily(path: string, addresses: readonly string[]): FieldError[] {
   const index = addresses.findIndex((address) => parseSloppyAddress(address) === undefined);
   if (addresses.length < 2 || index === -1) return [];
-  return [internalFault(path, `failed to check for dual stack with error:invalid IP[${index}]: ${addresses[index]}`)];
+  return [
+    internalFieldError(path, `failed to check for dual stack with error:invalid IP[${index}]: ${addresses[index]}`),
+  ];
 }
 
 function validateAddresses({ podIPs = [], hostIP = '', hostIPs = [] }: PodStatus, features: Features): FieldError[] {

@@ -62,19 +62,19 @@ function checkDomain(domain: string): string[] {
 export function validateHostProcesses(spec: PodSpec, path: string): FieldError[] {
   const ofPod = spec.securityContext?.windowsOptions?.hostProcess;
   const errors: FieldError[] = [];
-  const answers: boolean[] = [];
+  const replies: boolean[] = [];
   for (const list of ['initContainers', 'containers', 'ephemeralContainers'] as const) {
     for (const [index, { securityContext }] of (spec[list] ?? []).entries()) {
       const own = securityContext?.windowsOptions?.hostProcess;
-      answers.push(own ?? ofPod ?? false);
+      replies.push(own ?? ofPod ?? false);
       if (ofPod === undefined || own === undefined || own === ofPod) continue;
       const place = child(at(child(path, list), index), 'securityContext.windowsOptions.hostProcess');
       const detail = `pod hostProcess value must be identical if both are specified, was ${String(ofPod)}`;
       errors.push(invalid(place, own, detail));
     }
   }
-  if (!answers.includes(true)) return errors;
-  if (answers.includes(false)) {
+  if (!replies.includes(true)) return errors;
+  if (replies.includes(false)) {
     const detail = 'If pod contains any hostProcess containers then all containers must be HostProcess containers';
     errors.push(invalid(path, '', detail));
   }

@@ -3,7 +3,7 @@
  * Models kubernetes pkg/apis/resource/validation/validation.go validateRequestPolicy.
  */
 
-import { repeatsIn } from '../../../base/repeats.ts';
+import { duplicatesIn } from '../../../base/repeats.ts';
 import {
   at,
   child,
@@ -40,7 +40,7 @@ function validateValues(values: readonly string[], usual: Quantity, most: Quanti
   if (values.length > valuesMax) return [tooMany(path, values.length, valuesMax)];
   const errors: FieldError[] = [];
   const amounts = values.map(quantityOf);
-  const repeated = repeatsIn(amounts.map(({ nanos }) => nanos));
+  const repeated = duplicatesIn(amounts.map(({ nanos }) => nanos));
   for (const [index, amount] of amounts.entries()) {
     const before = amounts[index - 1];
     const place = at(path, index);

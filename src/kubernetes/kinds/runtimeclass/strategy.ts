@@ -1,6 +1,6 @@
 /** The rules for creating and changing RuntimeClasses. Models kubernetes pkg/apis/node/validation. */
 
-import { repeatsIn } from '../../../base/repeats.ts';
+import { duplicatesIn } from '../../../base/repeats.ts';
 import { at, duplicate, type FieldError } from '../../api/field-error.ts';
 import { checkLabel } from '../../api/names.ts';
 import type { KubeObject, StringMap } from '../../api/object-meta.ts';
@@ -38,5 +38,5 @@ export const runtimeClassStrategy: RestStrategy<RuntimeClass> = {
 
 function validateUnique(tolerations: readonly Toleration[]): FieldError[] {
   const texts = tolerations.map(({ key, operator, value, effect }) => JSON.stringify([key, operator, value, effect]));
-  return [...repeatsIn(texts)].map((index) => duplicate(at('scheduling.tolerations', index), tolerations[index]));
+  return [...duplicatesIn(texts)].map((index) => duplicate(at('scheduling.tolerations', index), tolerations[index]));
 }

@@ -1,4 +1,4 @@
-import { repeatsIn } from '../../../base/repeats.ts';
+import { duplicatesIn } from '../../../base/repeats.ts';
 import {
   at,
   child,
@@ -75,7 +75,7 @@ function validateChoices({ reclaimPolicy, volumeBindingMode }: StorageClass): Fi
 }
 
 function validateTopologies(terms: readonly TopologySelectorTerm[]): FieldError[] {
-  const repeated = repeatsIn(
+  const repeated = duplicatesIn(
     terms.map(({ matchLabelExpressions = [] }) =>
       // Of expressions with the same key, the last one counts.
       JSON.stringify(
@@ -85,12 +85,14 @@ function validateTopologies(terms: readonly TopologySelectorTerm[]): FieldError[
   );
   return terms.flatMap(({ matchLabelExpressions = [] }, index) => {
     const path = child(at('allowedTopologies', index), 'matchLabelExpressions');
-    const repeatedKeys = repeatsIn(matchLabelExpressions.map(({ key }) => key));
+    const duplicateKeys = duplicatesIn(matchLabelExpressions.map(({ key }) => key));
     const errors = matchLabelExpressions.flatMap(({ key, values = [] }, place): FieldError[] => [
       ...(values.length === 0 ? [required(child(at(path, place), 'values'))] : []),
-      ...[...repeatsIn(values)].map((which) => duplicate(at(child(at(path, place), 'values'), which), values[which])),
+      ...[...duplicatesIn(values)].map((which) =>
+        duplicate(at(child(at(path, place), 'values'), which), values[which]),
+      ),
       ...checkedName(child(at(path, place), 'key'), key, checkQualifiedName),
-      ...(repeatedKeys.has(place) ? [duplicate(child(at(path, place), 'key'), key)] : []),
+      ...(duplicateKeys.has(place) ? [duplicate(child(at(path, place), 'key'), key)] : []),
     ]);
     return repeated.has(index) || matchLabelExpressions.length === 0 ? [...errors, duplicate(path, '')] : errors;
   });

@@ -2,7 +2,7 @@
  * Warnings about valid pods and pod templates. Models kubernetes pkg/api/pod/warnings.go, in the same order.
  */
 
-import { repeatsIn } from '../../../base/repeats.ts';
+import { duplicatesIn } from '../../../base/repeats.ts';
 import { at, child } from '../../api/field-error.ts';
 import { checkLabelValue } from '../../api/names.ts';
 import type { StringMap } from '../../api/object-meta.ts';
@@ -100,18 +100,18 @@ function spreadWarnings({ topologySpreadConstraints = [] }: PodSpec, path: strin
 function nameWarnings({ hostAliases = [], imagePullSecrets = [] }: PodSpec, path: string): readonly string[] {
   const addresses = hostAliases.map(({ ip }) => ip);
   const secrets = imagePullSecrets.map(({ name = '' }) => name);
-  const repeatedAddresses = repeatsIn(addresses);
-  const repeatedSecrets = repeatsIn(secrets);
+  const duplicateAddresses = duplicatesIn(addresses);
+  const duplicateSecrets = duplicatesIn(secrets);
   return [
     ...addresses.flatMap((ip, index) =>
-      repeatedAddresses.has(index)
+      duplicateAddresses.has(index)
         ? [`${at(child(path, 'hostAliases'), index)}.ip: duplicate ip ${JSON.stringify(ip)}`]
         : [],
     ),
     ...secrets.flatMap((name, index) => {
       const place = `${at(child(path, 'imagePullSecrets'), index)}.name`;
       return [
-        ...(repeatedSecrets.has(index) ? [`${place}: duplicate name ${JSON.stringify(name)}`] : []),
+        ...(duplicateSecrets.has(index) ? [`${place}: duplicate name ${JSON.stringify(name)}`] : []),
         ...(name === '' ? [`${place}: invalid empty name ""`] : []),
       ];
     }),

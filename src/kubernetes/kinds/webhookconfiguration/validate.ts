@@ -2,7 +2,7 @@
  * Validates webhook configurations. Models kubernetes pkg/apis/admissionregistration/validation/validation.go.
  */
 
-import { repeatsIn } from '../../../base/repeats.ts';
+import { duplicatesIn } from '../../../base/repeats.ts';
 import { at, child, duplicate, type FieldError, invalid, notSupported, required } from '../../api/field-error.ts';
 import { equalSemantic } from '../../api/json/json.ts';
 import { checkDns1035Label, checkSubdomain } from '../../api/names.ts';
@@ -117,7 +117,7 @@ function validateReviewVersions(
 ): FieldError[] {
   const known = reviewVersions.join(', ');
   if (versions.length === 0) return [required(path, `must specify one of ${known}`)];
-  const repeated = repeatsIn(versions);
+  const repeated = duplicatesIn(versions);
   const errors = versions.flatMap((version, index) => {
     if (repeated.has(index)) return [invalid(at(path, index), version, 'duplicate version')];
     return checkDns1035Label(version).map((complaint) => invalid(at(path, index), version, complaint));

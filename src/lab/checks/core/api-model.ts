@@ -13,7 +13,7 @@ import type { ApiResponse, ResourceRequest } from '../../../kubernetes/protocol/
 import type { Event } from '../../../store/mvcc/event.ts';
 import type { KeyValue } from '../../../store/mvcc/key-value.ts';
 import { type CommittedLog, WatchPosition } from './committed-log.ts';
-import { keyOf, prefixOf, type StoredObjects, type View, versionsFault, versionsOf, viewOf } from './view.ts';
+import { keyOf, prefixOf, type StoredObjects, type View, versionsOf, versionsProblem, viewOf } from './view.ts';
 
 export interface ShownEvent {
   readonly type: string;
@@ -44,7 +44,7 @@ export class ApiModel {
   }
 
   /** Returns what is wrong with a response, or null. `known` was committed when the request was sent. */
-  replyFault(request: ResourceRequest, response: ApiResponse, known: number): string | null {
+  replyProblem(request: ResourceRequest, response: ApiResponse, known: number): string | null {
     const { verb, subresource, output, parameters } = request;
     const { status } = response;
     const isPlain = output !== 'table' && response.contentType === 'application/json' && response.isForwarded !== true;
@@ -55,9 +55,9 @@ export class ApiModel {
     const body = readForPrograms(utf8Text(response.bytes)) as unknown;
     const { resourceVersion = '' } = parameters;
     const oldest = resourceVersion === '' || (verb !== 'get' && verb !== 'list') ? known : Number(resourceVersion);
-    if (verb === 'list') return status === 200 ? this.#listFault(request, body as List, oldest) : null;
-    if (status === 404 || verb === 'delete') return this.#absenceFault(request, body as Status, oldest);
-    return this.#objectFault(request, body as KubeObject, oldest);
+    if (verb === 'list') return status === 200 ? this.#listProblem(request, body as List, oldest) : null;
+    if (status === 404 || verb === 'delete') return this.#absenceProblem(request, body as Status, oldest);
+    return this.#objectProblem(request, body as KubeObject, oldest);
   }
 
   /** Returns the judge of the events of one watch. `known` is null if the watch was open before the log began. */
@@ -85,7 +85,7 @@ export class ApiModel {
         const list = { metadata: { resourceVersion: String(revision) }, items: initial };
         initial = null;
         position = after(revision);
-        return this.#listFault(request, list, resourceVersion === '' ? (known ?? 0) : start);
+        return this.#listProblem(request, list, resourceVersion === '' ? (known ?? 0) : start);
       }
       // Without a position, an addition may be part of an initial state, which is not in the order of revisions.
       if (view === null || (type === 'ADDED' && !position.isKnown)) return null;
@@ -93,7 +93,7 @@ export class ApiModel {
       const due = position.event(keyOf(view.prefix, object), revision);
       if (due === null || typeof due === 'string') return due;
       if (type === typeOf(view, due))
-        return type === 'DELETED' ? null : this.#contentFault(request, object, due.keyValue);
+        return type === 'DELETED' ? null : this.#contentProblem(request, object, due.keyValue);
       return `shows ${due.keyValue.key} at revision ${revision} as ${type} instead of ${typeOf(view, due)}`;
     };
   }
@@ -104,7 +104,7 @@ export class ApiModel {
     return viewOf(this.#log, this.#objects, { resource: request, namespace, name, labelSelector, fieldSelector });
   }
 
-  #listFault(request: ResourceRequest, { metadata, items }: List, oldest: number): string | null {
+  #listProblem(request: ResourceRequest, { metadata, items }: List, oldest: number): string | null {
     const revision = Number(metadata.resourceVersion);
     const {
       continue: token = '',
@@ -127,14 +127,14 @@ export class ApiModel {
     if (this.#pages.size >= tokensMax) this.#pages.clear();
     if (metadata.continue) this.#pages.set(asked + metadata.continue, { revision, last });
     const shown = versionsOf(view.prefix, items);
-    const fault = shown.size < items.length ? 'has an object twice' : versionsFault(shown, wanted);
-    if (fault !== null) return `gives a list at revision ${revision} that ${fault}`;
+    const problem = shown.size < items.length ? 'has an object twice' : versionsProblem(shown, wanted);
+    if (problem !== null) return `gives a list at revision ${revision} that ${problem}`;
     const stored = (item: KubeObject): KeyValue => this.#log.at(keyOf(view.prefix, item), revision) as KeyValue;
-    return items.map((item) => this.#contentFault(request, item, stored(item))).find((each) => each !== null) ?? null;
+    return items.map((item) => this.#contentProblem(request, item, stored(item))).find((each) => each !== null) ?? null;
   }
 
   /** The object was read or written. It is a version in the log, and was the newest one at `oldest` or later. */
-  #objectFault(request: ResourceRequest, object: KubeObject, oldest: number): string | null {
+  #objectProblem(request: ResourceRequest, object: KubeObject, oldest: number): string | null {
     const log = this.#log;
     const key = keyOf(prefixOf(request), object);
     const revision = Number(object.metadata.resourceVersion);
@@ -149,11 +149,11 @@ export class ApiModel {
     const isFenced = fence !== null && request.verb !== 'patch' && revision > oldest;
     if (isFenced && log.at(fence.key, revision - 1)?.createRevision !== fence.createRevision)
       return `${shown}, although its writer had lost ${fence.key}`;
-    return this.#contentFault(request, object, stored);
+    return this.#contentProblem(request, object, stored);
   }
 
   /** The object was not found, or was deleted. So it was absent or in deletion at `oldest` or later. */
-  #absenceFault(request: ResourceRequest, { code, details }: Status, oldest: number): string | null {
+  #absenceProblem(request: ResourceRequest, { code, details }: Status, oldest: number): string | null {
     const { verb, name, namespace } = request;
     if (oldest < this.#log.base || (code === 404 && details?.name !== name)) return null;
     const key = keyOf(prefixOf(request), { metadata: { name, namespace } } as KubeObject);
@@ -167,7 +167,7 @@ export class ApiModel {
    * Custom resources get defaults when they are read, and other versions are converted. So is the metadata of a
    * DaemonSet, as in Kubernetes. They only keep their uid.
    */
-  #contentFault(request: ResourceRequest, shown: KubeObject, keyValue: KeyValue): string | null {
+  #contentProblem(request: ResourceRequest, shown: KubeObject, keyValue: KeyValue): string | null {
     if (this.#compared.has(shown) || keyValue.modRevision <= this.#log.base) return null;
     this.#compared.add(shown);
     const stored = this.#objects.of(keyValue);

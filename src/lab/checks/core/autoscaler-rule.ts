@@ -8,13 +8,13 @@ import type {
 } from '../../../kubernetes/kinds/horizontalpodautoscaler/types.ts';
 import { podRequests } from '../../../kubernetes/kinds/pod/requests.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
-import { type ClusterState, countFault, isActive, isReady, kindOf, type Rule } from './cluster-state.ts';
+import { type ClusterState, countProblem, isActive, isReady, kindOf, type Rule } from './cluster-state.ts';
 import { shortSeconds } from './pod-rules.ts';
 
 export const autoscalerRule: Rule = {
   kind: 'autoscaling/HorizontalPodAutoscaler',
   component: 'horizontal-pod-autoscaler',
-  check: autoscalerFault,
+  check: autoscalerProblem,
 };
 
 /** The default policies reach this size within seconds. */
@@ -22,7 +22,7 @@ const replicasMax = 4;
 /** Around 1, the autoscaler has a tolerance, and it rounds. */
 const clearRatio = 1.5;
 
-function autoscalerFault(autoscaler: HorizontalPodAutoscaler, state: ClusterState): string | null {
+function autoscalerProblem(autoscaler: HorizontalPodAutoscaler, state: ClusterState): string | null {
   const { scaleTargetRef, minReplicas = 1, maxReplicas, metrics = [], behavior } = autoscaler.spec;
   const target = state.get<Deployment>(
     kindOf({ apiVersion: '', ...scaleTargetRef }),
@@ -44,7 +44,7 @@ function autoscalerFault(autoscaler: HorizontalPodAutoscaler, state: ClusterStat
   const wanted = ratio > clearRatio ? maxReplicas : Math.max(minReplicas, Math.ceil(ratio * clearRatio * replicas));
   if (ratio > clearRatio ? replicas < wanted : replicas > wanted)
     return `keeps ${replicas} pods that use ${ratio.toFixed(1)} times their target`;
-  return countFault(autoscaler.status, { currentReplicas: replicas, desiredReplicas: replicas });
+  return countProblem(autoscaler.status, { currentReplicas: replicas, desiredReplicas: replicas });
 }
 
 /** Returns the usage in percent of the requests. It is not finite unless annotations and requests tell it. */

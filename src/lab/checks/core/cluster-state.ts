@@ -117,11 +117,11 @@ export function isReady({ status }: Pod): boolean {
 }
 
 /** Compares numbers in a status with the true ones. An absent number is 0. Undefined true ones are not compared. */
-export function countFault(
+export function countProblem(
   status: object | undefined,
   counts: Readonly<Record<string, number | undefined>>,
 ): string | null {
-  const told = (name: string): unknown => (status as Record<string, unknown> | undefined)?.[name] ?? 0;
-  const wrong = Object.entries(counts).find(([name, count]) => count !== undefined && told(name) !== count);
-  return wrong === undefined ? null : `has ${wrong[0]} ${told(wrong[0])} in its status instead of ${wrong[1]}`;
+  const reported = (name: string): unknown => (status as Record<string, unknown> | undefined)?.[name] ?? 0;
+  const wrong = Object.entries(counts).find(([name, count]) => count !== undefined && reported(name) !== count);
+  return wrong === undefined ? null : `has ${wrong[0]} ${reported(wrong[0])} in its status instead of ${wrong[1]}`;
 }

@@ -17,7 +17,7 @@ export const convergenceClaims = {
 } as const;
 
 /** Something that is not yet as it must be. */
-export interface Debt {
+export interface PendingWork {
   readonly claim: keyof typeof convergenceClaims;
   /** Is the same as long as the same thing is missing. */
   readonly id: string;
@@ -30,7 +30,7 @@ export interface Debt {
   readonly actor?: string;
 }
 
-const rules: readonly (readonly [Debt['claim'], readonly Rule[]])[] = [
+const rules: readonly (readonly [PendingWork['claim'], readonly Rule[]])[] = [
   ['pods', podRules],
   ['workloads', [...workloadRules, ...followerRules, autoscalerRule]],
   ['deletions', deletionRules],
@@ -47,21 +47,21 @@ export function canJudgeObjects(state: ClusterState): boolean {
 }
 
 /** `older` has the uids of the objects from before the run. They and their dependents are spared, except for nodes. */
-export function objectDebts(state: ClusterState, older: ReadonlySet<string>): readonly Debt[] {
+export function pendingObjectWork(state: ClusterState, older: ReadonlySet<string>): readonly PendingWork[] {
   const isSpared = (object: KubeObject): boolean => {
     const owner = state.withUid(controllerOf(object)?.uid);
     const uids = [uidOf(object), controllerOf(object)?.uid, owner && controllerOf(owner)?.uid];
     return object.kind !== 'Node' && uids.some((uid) => older.has(uid ?? ''));
   };
-  const debtsOf = (claim: Debt['claim'], { kind, component, check }: Rule): readonly Debt[] =>
+  const pendingWorkOf = (claim: PendingWork['claim'], { kind, component, check }: Rule): readonly PendingWork[] =>
     (state.facts.components.has(component) ? state.all(kind) : []).flatMap((object) => {
-      const fault = isSpared(object) ? null : check(object as never, state);
+      const problem = isSpared(object) ? null : check(object as never, state);
       const id = `${component} ${uidOf(object)} ${generationOf(object)}`;
-      return fault === null
+      return problem === null
         ? []
-        : [{ claim, id, object, component, text: `${object.kind} ${objectKey(object)} ${fault}` }];
+        : [{ claim, id, object, component, text: `${object.kind} ${objectKey(object)} ${problem}` }];
     });
-  return rules.flatMap(([claim, group]) => group.flatMap((rule) => debtsOf(claim, rule)));
+  return rules.flatMap(([claim, group]) => group.flatMap((rule) => pendingWorkOf(claim, rule)));
 }
 
 /** One change leads to about this many steps in a row, such as from a Deployment to the endpoints of its pods. */
@@ -73,8 +73,8 @@ const busyAfterMs = 3_000;
  * other clients, always has new debts. So looks are grouped in rounds: a round ends when all debts of its first look
  * are paid.
  */
-export class Debts {
-  #open = new Map<string, Debt & { readonly sinceMs: number }>();
+export class PendingWorkTracker {
+  #open = new Map<string, PendingWork & { readonly sinceMs: number }>();
   #firstMs: number | null = null;
   #roundMs = -Infinity;
   #rounds = 0;
@@ -91,9 +91,9 @@ export class Debts {
     return this.#open.size === 0 || this.#busyRounds > 1;
   }
 
-  take(debts: readonly Debt[], nowMs: number): void {
+  take(pending: readonly PendingWork[], nowMs: number): void {
     this.#open = new Map(
-      debts.map((debt) => [debt.id, { sinceMs: this.#open.get(debt.id)?.sinceMs ?? nowMs, ...debt }]),
+      pending.map((work) => [work.id, { sinceMs: this.#open.get(work.id)?.sinceMs ?? nowMs, ...work }]),
     );
     this.#firstMs ??= nowMs;
     if (this.since(this.#roundMs).length > 0) return;
@@ -103,7 +103,7 @@ export class Debts {
     this.#isBusy = this.#rounds >= roundsMin && nowMs - this.#firstMs >= busyAfterMs;
   }
 
-  since(atMs: number): readonly Debt[] {
+  since(atMs: number): readonly PendingWork[] {
     return [...this.#open.values()].filter(({ sinceMs }) => sinceMs <= atMs);
   }
 }

@@ -56,12 +56,12 @@ export class DeletionAudit {
     if (prefix === undefined || previous === null || previous.createRevision <= this.#log.base) return null;
     const begins =
       (type === 'delete' || isBeingDeleted(this.#objects.of(keyValue))) && !isBeingDeleted(this.#objects.of(previous));
-    const fault = begins && this.seesAllRequests ? this.#objection(previous, prefix) : null;
-    return fault && `${key} is deleted at revision ${modRevision}${fault}`;
+    const problem = begins && this.seesAllRequests ? this.#objection(previous, prefix) : null;
+    return problem && `${key} is deleted at revision ${modRevision}${problem}`;
   }
 
   #objection(stored: KeyValue, prefix: string): string | null {
-    const life = new Lifetime<never>(this.#log, this.#objects, stored);
+    const incarnation = new Lifetime<never>(this.#log, this.#objects, stored);
     const object = this.#objects.of(stored);
     const requests = [stored.key, stored.key.replace(/[^/]+$/, ''), prefix]
       .flatMap((key) => [...(this.#open.get(key) ?? [])])
@@ -69,7 +69,7 @@ export class DeletionAudit {
     const rules = requests.map(({ component }) =>
       deletionReasons.find((rule) => rule.component === component && ['*', object.kind].includes(rule.kind)),
     );
-    if (rules.some((rule) => rule === undefined || this.customized.has(rule.component) || rule.hasReason(life)))
+    if (rules.some((rule) => rule === undefined || this.customized.has(rule.component) || rule.hasReason(incarnation)))
       return null;
     const [rule] = rules;
     return rule === undefined

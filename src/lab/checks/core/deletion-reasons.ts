@@ -35,7 +35,7 @@ export interface DeletionRule {
   readonly kind: string;
   /** Completes "although". */
   readonly objection: string;
-  readonly hasReason: (life: Lifetime<never>) => boolean;
+  readonly hasReason: (incarnation: Lifetime<never>) => boolean;
 }
 
 export const deletionReasons: readonly DeletionRule[] = [
@@ -64,18 +64,18 @@ function rule<T extends KubeObject>(
   component: string,
   kind: string,
   objection: string,
-  hasReason: (life: Lifetime<T>) => boolean,
+  hasReason: (incarnation: Lifetime<T>) => boolean,
 ): DeletionRule {
   return { component, kind, objection, hasReason };
 }
 
 /** An object whose controller is not known for all its life may have any reason. */
 function byController<T extends KubeObject, Owner extends KubeObject>(
-  hasReason: (life: Lifetime<T>, owners: readonly Owner[]) => boolean,
-): (life: Lifetime<T>) => boolean {
-  return (life) => {
-    const owners = life.controller<Owner>();
-    return owners === null || hasReason(life, owners);
+  hasReason: (incarnation: Lifetime<T>, owners: readonly Owner[]) => boolean,
+): (incarnation: Lifetime<T>) => boolean {
+  return (incarnation) => {
+    const owners = incarnation.controller<Owner>();
+    return owners === null || hasReason(incarnation, owners);
   };
 }
 
@@ -85,29 +85,31 @@ function claimedBy([owner]: readonly (ReplicaSet | Deployment | DaemonSet | Job)
   return (other) => matchesLabels(selector, labelsOf(other));
 }
 
-function isGarbage(life: Lifetime): boolean {
-  const references = ownerReferencesOf(life.object);
+function isGarbage(incarnation: Lifetime): boolean {
+  const references = ownerReferencesOf(incarnation.object);
   const waits = (owner: KubeObject | null): boolean =>
     owner !== null && isBeingDeleted(owner) && hasFinalizer(owner, 'foregroundDeletion');
-  const owners = references.map((reference) => life.owner(reference));
+  const owners = references.map((reference) => incarnation.owner(reference));
   return owners.length > 0 && owners.every((states) => !states.at(-1) || states.some(waits));
 }
 
-function isInDeletedNamespace(life: Lifetime): boolean {
-  const states = life.statesOf(`namespaces/${namespaceOf(life.object)}`);
+function isInDeletedNamespace(incarnation: Lifetime): boolean {
+  const states = incarnation.statesOf(`namespaces/${namespaceOf(incarnation.object)}`);
   return states.at(-1) === null || states.some((state) => state !== null && isBeingDeleted(state));
 }
 
-function isSurplusReplica(life: Lifetime<Pod>, sets: readonly ReplicaSet[]): boolean {
+function isSurplusReplica(incarnation: Lifetime<Pod>, sets: readonly ReplicaSet[]): boolean {
   const [size = 1, ...others] = sets.map(({ spec }) => spec.replicas ?? 1);
   const isClaimed = claimedBy(sets);
-  return others.some((other) => other < size) || life.hasExceeded(size, (pod) => isActive(pod) && isClaimed(pod));
+  return (
+    others.some((other) => other < size) || incarnation.hasExceeded(size, (pod) => isActive(pod) && isClaimed(pod))
+  );
 }
 
 /** A paused Deployment may have no ReplicaSet for its present template. */
-function isOldHistory(life: Lifetime<ReplicaSet>, deployments: readonly Deployment[]): boolean {
+function isOldHistory(incarnation: Lifetime<ReplicaSet>, deployments: readonly Deployment[]): boolean {
   const kept = deployments.map(({ spec }) => (spec.revisionHistoryLimit ?? 10) + (spec.paused ? 0 : 1));
-  return life.hasExceeded(Math.min(...kept), claimedBy(deployments));
+  return incarnation.hasExceeded(Math.min(...kept), claimedBy(deployments));
 }
 
 function isUnwantedOrdinal({ object: pod }: Lifetime<Pod>, sets: readonly StatefulSet[]): boolean {
@@ -123,8 +125,8 @@ function isUnwantedOrdinal({ object: pod }: Lifetime<Pod>, sets: readonly Statef
 }
 
 /** A taint that only keeps new pods away is no reason. */
-function isUnwantedDaemon(life: Lifetime<Pod>, sets: readonly DaemonSet[]): boolean {
-  const pod = life.object;
+function isUnwantedDaemon(incarnation: Lifetime<Pod>, sets: readonly DaemonSet[]): boolean {
+  const pod = incarnation.object;
   const nodeOf = (each: Pod): string => each.spec.nodeName || `${[...(pinnedNodes(each) ?? [])]}`;
   const repels = (node: Node | null): boolean =>
     node === null ||
@@ -137,13 +139,13 @@ function isUnwantedDaemon(life: Lifetime<Pod>, sets: readonly DaemonSet[]): bool
     generationOf(set) > 1 && set.spec.template.spec?.containers[0]?.image !== pod.spec.containers[0]?.image;
   const hasNewTemplate =
     new Set(sets.map(generationOf)).size > 1 || sets.some((set) => set.status?.collisionCount || differs(set));
-  if (hasEnded(pod) || hasNewTemplate || life.statesOf<Node>(`nodes/${nodeOf(pod)}`).some(repels)) return true;
+  if (hasEnded(pod) || hasNewTemplate || incarnation.statesOf<Node>(`nodes/${nodeOf(pod)}`).some(repels)) return true;
   const isClaimed = claimedBy(sets);
-  return life.hasExceeded(1, (other) => isActive(other) && isClaimed(other) && nodeOf(other) === nodeOf(pod));
+  return incarnation.hasExceeded(1, (other) => isActive(other) && isClaimed(other) && nodeOf(other) === nodeOf(pod));
 }
 
 /** The conditions of a Job say that it is suspended, has failed or has succeeded. */
-function isUnwantedWorker(life: Lifetime<Pod>, jobs: readonly Job[]): boolean {
+function isUnwantedWorker(incarnation: Lifetime<Pod>, jobs: readonly Job[]): boolean {
   const job = jobs.at(-1) as Job;
   if (generationOf(job) > 1 || job.status?.conditions?.length) return true;
   const { parallelism = 1, completions = Infinity, completionMode } = job.spec;
@@ -152,17 +154,18 @@ function isUnwantedWorker(life: Lifetime<Pod>, jobs: readonly Job[]): boolean {
     completions - (job.status?.succeeded ?? 0) - (job.status?.uncountedTerminatedPods?.succeeded?.length ?? 0),
   );
   const isClaimed = claimedBy(jobs);
-  return life.hasExceeded(wanted, (pod) => isActive(pod) && isClaimed(pod));
+  return incarnation.hasExceeded(wanted, (pod) => isActive(pod) && isClaimed(pod));
 }
 
-function isOldJob(life: Lifetime<Job>, cronJobs: readonly CronJob[]): boolean {
+function isOldJob(incarnation: Lifetime<Job>, cronJobs: readonly CronJob[]): boolean {
   if (cronJobs.some(({ spec }) => spec.concurrencyPolicy === 'Replace')) return true;
-  const hasSucceeded = life.object.status?.completionTime !== undefined;
+  const hasSucceeded = incarnation.object.status?.completionTime !== undefined;
   const limits = cronJobs.map(
     ({ spec }) => (hasSucceeded ? spec.successfulJobsHistoryLimit : spec.failedJobsHistoryLimit) ?? 0,
   );
-  const isKept = (job: Job): boolean => hasFinished(job) && controllerOf(job)?.uid === controllerOf(life.object)?.uid;
-  return hasFinished(life.object) && life.hasExceeded(Math.min(...limits), isKept);
+  const isKept = (job: Job): boolean =>
+    hasFinished(job) && controllerOf(job)?.uid === controllerOf(incarnation.object)?.uid;
+  return hasFinished(incarnation.object) && incarnation.hasExceeded(Math.min(...limits), isKept);
 }
 
 function isExpired({ object: job }: Lifetime<Job>): boolean {
@@ -170,11 +173,11 @@ function isExpired({ object: job }: Lifetime<Job>): boolean {
 }
 
 /** Of several tolerations for a taint, the first one counts. */
-function isIntolerant(life: Lifetime<Pod>): boolean {
-  const { nodeName, tolerations = [] } = life.object.spec;
-  const taints = life.statesOf<Node>(`nodes/${nodeName}`).flatMap((node) => node?.spec?.taints ?? []);
+function isIntolerant(incarnation: Lifetime<Pod>): boolean {
+  const { nodeName, tolerations = [] } = incarnation.object.spec;
+  const taints = incarnation.statesOf<Node>(`nodes/${nodeName}`).flatMap((node) => node?.spec?.taints ?? []);
   return (
-    generationOf(life.object) > 1 ||
+    generationOf(incarnation.object) > 1 ||
     taints.some((taint) => {
       const toleration = tolerations.find((each) => tolerates(each, taint));
       return taint.effect === 'NoExecute' && (toleration === undefined || toleration.tolerationSeconds !== undefined);
@@ -182,22 +185,23 @@ function isIntolerant(life: Lifetime<Pod>): boolean {
   );
 }
 
-function isStray(life: Lifetime<Pod>): boolean {
+function isStray(incarnation: Lifetime<Pod>): boolean {
   return (
-    (hasEnded(life.object) && !life.object.status?.conditions?.some(({ reason }) => reason === 'DeletionByPodGC')) ||
-    life.statesOf(`nodes/${life.object.spec.nodeName}`).includes(null)
+    (hasEnded(incarnation.object) &&
+      !incarnation.object.status?.conditions?.some(({ reason }) => reason === 'DeletionByPodGC')) ||
+    incarnation.statesOf(`nodes/${incarnation.object.spec.nodeName}`).includes(null)
   );
 }
 
-function isReclaimed(life: Lifetime<PersistentVolume>): boolean {
-  const { claimRef, persistentVolumeReclaimPolicy } = life.object.spec ?? {};
-  const claim = life.statesOf(`persistentvolumeclaims/${claimRef?.namespace}/${claimRef?.name}`).at(-1);
+function isReclaimed(incarnation: Lifetime<PersistentVolume>): boolean {
+  const { claimRef, persistentVolumeReclaimPolicy } = incarnation.object.spec ?? {};
+  const claim = incarnation.statesOf(`persistentvolumeclaims/${claimRef?.namespace}/${claimRef?.name}`).at(-1);
   return persistentVolumeReclaimPolicy === 'Delete' && (!claim || uidOf(claim) !== claimRef?.uid);
 }
 
-function isVictim(life: Lifetime<Pod>): boolean {
-  const { priority = 0 } = life.object.spec;
+function isVictim(incarnation: Lifetime<Pod>): boolean {
+  const { priority = 0 } = incarnation.object.spec;
   const preempts = ({ spec }: Pod): boolean =>
     !spec.nodeName && (spec.priority ?? 0) > priority && spec.preemptionPolicy !== 'Never';
-  return life.hasExceeded(0, preempts, '/registry/pods/');
+  return incarnation.hasExceeded(0, preempts, '/registry/pods/');
 }

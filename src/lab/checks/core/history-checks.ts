@@ -262,14 +262,14 @@ function checkBudgets(): HistoryCheck {
     if (object === null) return null;
     if (resource === 'pods' && previous !== null) {
       const budget = history.get<PodDisruptionBudget>('poddisruptionbudgets', object.metadata.labels?.['app'] ?? '');
-      return evictionFault(object as Pod, previous as Pod, budget);
+      return evictionProblem(object as Pod, previous as Pod, budget);
     }
     const allowed = (object as PodDisruptionBudget).status?.disruptionsAllowed ?? 0;
     return allowed < 0 ? `budget ${nameOf(object)} allows ${allowed}` : null;
   };
 }
 
-function evictionFault(pod: Pod, before: Pod, budget: PodDisruptionBudget | undefined): string | null {
+function evictionProblem(pod: Pod, before: Pod, budget: PodDisruptionBudget | undefined): string | null {
   const reason = 'EvictionByEvictionAPI';
   const wasMarked = findCondition(before.status?.conditions, 'DisruptionTarget')?.reason === reason;
   const isMarked = findCondition(pod.status?.conditions, 'DisruptionTarget')?.reason === reason;

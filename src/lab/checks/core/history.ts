@@ -110,17 +110,17 @@ export class PodCensus {
 }
 
 /** Returns the nodes whose containers no fault has ended. A kubelet that dies leaves them running. */
-export function unbrokenNodes(nodes: readonly string[], faults: FaultReport['faults'] | null): ReadonlySet<string> {
+export function unbrokenNodes(nodes: readonly string[], problems: FaultReport['faults'] | null): ReadonlySet<string> {
   const killed = new Set(
-    faults?.flatMap(({ fault, targets }) => (fault === 'kill' || fault === 'failingDisk' ? targets : [])),
+    problems?.flatMap(({ fault, targets }) => (fault === 'kill' || fault === 'failingDisk' ? targets : [])),
   );
-  return new Set(faults === null ? [] : nodes.filter((node) => !killed.has(node) && !killed.has(`${node}/runtime`)));
+  return new Set(problems === null ? [] : nodes.filter((node) => !killed.has(node) && !killed.has(`${node}/runtime`)));
 }
 
-/** Returns the nodes whose pods the faults must not have disturbed. `faults` is null if they are unknown. */
-export function untouchedNodes(nodes: readonly string[], faults: FaultReport['faults'] | null): ReadonlySet<string> {
-  if (faults === null || !faults.every(({ fault }) => harmless.has(fault))) return new Set();
-  const touched = new Set(faults.flatMap(({ targets }) => targets.map(memberOf)));
+/** Returns the nodes whose pods the faults must not have disturbed. `problems` is null if they are unknown. */
+export function untouchedNodes(nodes: readonly string[], problems: FaultReport['faults'] | null): ReadonlySet<string> {
+  if (problems === null || !problems.every(({ fault }) => harmless.has(fault))) return new Set();
+  const touched = new Set(problems.flatMap(({ targets }) => targets.map(memberOf)));
   return new Set(touched.has('program') ? [] : nodes.filter((node) => !touched.has(node)));
 }
 
@@ -128,11 +128,11 @@ export function untouchedNodes(nodes: readonly string[], faults: FaultReport['fa
  * Returns the unbroken nodes if no fault can have held back a write of a kubelet. As in Kubernetes, a late status
  * replaces a newer one.
  */
-export function punctualNodes(nodes: readonly string[], faults: FaultReport['faults'] | null): ReadonlySet<string> {
+export function punctualNodes(nodes: readonly string[], problems: FaultReport['faults'] | null): ReadonlySet<string> {
   const holdsNoWrite = ({ fault, targets }: FaultReport['faults'][number]): boolean => {
     if (['refuseWrites', 'delayWatches', 'compact', 'deletePods'].includes(fault)) return true;
     const bystanders = fault === 'kill' ? /^node-|\/(controllers|scheduler|apiserver)$/ : /^node-/;
     return ['kill', 'pause', 'isolate'].includes(fault) && targets.every((target) => bystanders.test(target));
   };
-  return unbrokenNodes(faults?.every(holdsNoWrite) ? nodes : [], faults);
+  return unbrokenNodes(problems?.every(holdsNoWrite) ? nodes : [], problems);
 }

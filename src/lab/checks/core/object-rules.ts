@@ -20,29 +20,29 @@ import type { PodDisruptionBudget } from '../../../kubernetes/kinds/poddisruptio
 import { builtInRegistry } from '../../../kubernetes/kinds/registry.ts';
 import type { Service } from '../../../kubernetes/kinds/service/types.ts';
 import type { VolumeAttachment } from '../../../kubernetes/kinds/volumeattachment/strategy.ts';
-import { type ClusterState, countFault, isActive, isReady, kindOf, type Rule } from './cluster-state.ts';
+import { type ClusterState, countProblem, isActive, isReady, kindOf, type Rule } from './cluster-state.ts';
 
 /** An Endpoints object is cut off at this size. */
 const endpointsMax = 1_000;
 
 export const deletionRules: readonly Rule[] = [
-  { kind: '*', component: 'garbage-collector', check: garbageFault },
-  { kind: '*', component: 'garbage-collector', check: propagationFault },
-  { kind: 'Namespace', component: 'namespace-controller', check: namespaceFault },
-  { kind: 'PersistentVolumeClaim', component: 'persistentvolumeclaim-protection', check: protectionFault },
-  { kind: 'PersistentVolume', component: 'persistentvolume-binder', check: releaseFault },
-  { kind: 'PersistentVolume', component: 'persistentvolume-provisioner', check: reclaimFault },
+  { kind: '*', component: 'garbage-collector', check: garbageProblem },
+  { kind: '*', component: 'garbage-collector', check: propagationProblem },
+  { kind: 'Namespace', component: 'namespace-controller', check: namespaceProblem },
+  { kind: 'PersistentVolumeClaim', component: 'persistentvolumeclaim-protection', check: protectionProblem },
+  { kind: 'PersistentVolume', component: 'persistentvolume-binder', check: releaseProblem },
+  { kind: 'PersistentVolume', component: 'persistentvolume-provisioner', check: reclaimProblem },
 ];
 
 export const followerRules: readonly Rule[] = [
-  { kind: 'Service', component: 'endpointslice-controller', check: sliceFault },
-  { kind: 'Service', component: 'endpoint-controller', check: endpointsFault },
-  { kind: 'storage.k8s.io/VolumeAttachment', component: 'attachdetach-controller', check: attachmentFault },
-  { kind: 'policy/PodDisruptionBudget', component: 'disruption-controller', check: budgetFault },
+  { kind: 'Service', component: 'endpointslice-controller', check: sliceProblem },
+  { kind: 'Service', component: 'endpoint-controller', check: endpointsProblem },
+  { kind: 'storage.k8s.io/VolumeAttachment', component: 'attachdetach-controller', check: attachmentProblem },
+  { kind: 'policy/PodDisruptionBudget', component: 'disruption-controller', check: budgetProblem },
 ];
 
 /** An owner of a kind that the cluster does not serve cannot be looked up, and neither can one in no namespace. */
-function garbageFault(object: KubeObject, state: ClusterState): string | null {
+function garbageProblem(object: KubeObject, state: ClusterState): string | null {
   const owners = ownerReferencesOf(object);
   if (owners.length === 0 || isBeingDeleted(object) || namespaceOf(object) === '' || object.kind === 'Event')
     return null;
@@ -56,14 +56,14 @@ function garbageFault(object: KubeObject, state: ClusterState): string | null {
   return owners.every(isGone) ? `outlives its owner ${owners[0]?.name}` : null;
 }
 
-function propagationFault(object: KubeObject, state: ClusterState): string | null {
+function propagationProblem(object: KubeObject, state: ClusterState): string | null {
   if (!isBeingDeleted(object)) return null;
   if (hasFinalizer(object, 'orphan')) return 'keeps the finalizer orphan';
   if (!hasFinalizer(object, 'foregroundDeletion')) return null;
   return state.dependents(object).some(isBeingDeleted) ? null : 'stays in foreground deletion';
 }
 
-function namespaceFault(
+function namespaceProblem(
   namespace: KubeObject & { spec?: { finalizers?: string[] } },
   state: ClusterState,
 ): string | null {
@@ -73,7 +73,7 @@ function namespaceFault(
   return waits || hasExtensions.some(({ spec }) => spec?.service) ? null : 'stays in deletion';
 }
 
-function protectionFault(claim: KubeObject, state: ClusterState): string | null {
+function protectionProblem(claim: KubeObject, state: ClusterState): string | null {
   if (!isBeingDeleted(claim) || !finalizersOf(claim).includes('kubernetes.io/pvc-protection')) return null;
   const uses = ({ spec }: Pod): boolean =>
     spec.volumes?.some((volume) => volume.ephemeral || volume.persistentVolumeClaim?.claimName === nameOf(claim)) ??
@@ -81,14 +81,14 @@ function protectionFault(claim: KubeObject, state: ClusterState): string | null 
   return state.beside<Pod>(claim, 'Pod').some(uses) ? null : 'stays in deletion, although no pod uses it';
 }
 
-function releaseFault({ spec, status }: PersistentVolume, state: ClusterState): string | null {
+function releaseProblem({ spec, status }: PersistentVolume, state: ClusterState): string | null {
   const { uid } = spec?.claimRef ?? {};
   return status?.phase === 'Bound' && uid && state.withUid(uid) === undefined
     ? 'is bound to a claim that is gone'
     : null;
 }
 
-function reclaimFault(volume: PersistentVolume, state: ClusterState): string | null {
+function reclaimProblem(volume: PersistentVolume, state: ClusterState): string | null {
   const { spec, status } = volume;
   const isOurs = nameOf(volume) === `pvc-${spec?.claimRef?.uid}` && spec?.storageClassName === 'cloud';
   const isDue = isOurs && status?.phase === 'Released' && spec.persistentVolumeReclaimPolicy === 'Delete';
@@ -98,7 +98,7 @@ function reclaimFault(volume: PersistentVolume, state: ClusterState): string | n
   return isDue && !isAttached && !isBeingDeleted(volume) ? 'outlives its claim' : null;
 }
 
-function attachmentFault(attachment: KubeObject & VolumeAttachment, state: ClusterState): string | null {
+function attachmentProblem(attachment: KubeObject & VolumeAttachment, state: ClusterState): string | null {
   const { nodeName, source } = attachment.spec;
   const volume = state.get<PersistentVolume>('PersistentVolume', source.persistentVolumeName ?? '');
   if (volume?.spec?.storageClassName !== 'cloud' || state.healthOf(nodeName) !== 'live') return null;
@@ -110,24 +110,24 @@ function attachmentFault(attachment: KubeObject & VolumeAttachment, state: Clust
   return state.podsOn(nodeName).some(uses) ? null : `stays at ${nodeName}, where no pod uses it`;
 }
 
-function sliceFault(service: Service, state: ClusterState): string | null {
+function sliceProblem(service: Service, state: ClusterState): string | null {
   const slices = state.controlled<EndpointSlice>(service, 'discovery.k8s.io/EndpointSlice');
   const all = slices.flatMap(({ endpoints }) => endpoints ?? []);
   const isOutdated = ({ targetRef, addresses }: (typeof all)[number]): boolean =>
     addresses[0] !== (state.withUid(targetRef?.uid) as Pod | undefined)?.status?.podIP;
   const ready = all.filter((endpoint) => endpoint.conditions?.ready || isOutdated(endpoint));
   const listed = ready.map((each) => (isOutdated(each) ? {} : each));
-  return readyFault(service, listed, 'EndpointSlices', state);
+  return readyProblem(service, listed, 'EndpointSlices', state);
 }
 
-function endpointsFault(service: Service, state: ClusterState): string | null {
+function endpointsProblem(service: Service, state: ClusterState): string | null {
   const subsets = state.get<Endpoints>('Endpoints', objectKey(service))?.subsets ?? [];
   const listed = subsets.flatMap(({ addresses = [] }) => addresses);
-  return readyFault(service, listed, 'Endpoints', state);
+  return readyProblem(service, listed, 'Endpoints', state);
 }
 
 /** Compares the ready endpoints of a usual Service with its pods. */
-function readyFault(
+function readyProblem(
   service: Service,
   endpoints: readonly { readonly targetRef?: { readonly uid?: string } }[],
   where: string,
@@ -147,7 +147,7 @@ function readyFault(
 }
 
 /** A budget whose pods have no known number, or lose their controller, keeps its old status. */
-function budgetFault(budget: PodDisruptionBudget, state: ClusterState): string | null {
+function budgetProblem(budget: PodDisruptionBudget, state: ClusterState): string | null {
   const pods = state.selectedBy(budget, budget.spec?.selector);
   const isCounted = (pod: Pod): boolean =>
     ['ReplicaSet', 'StatefulSet'].includes(state.withUid(ownerReferencesOf(pod)[0]?.uid)?.kind ?? '');
@@ -157,5 +157,5 @@ function budgetFault(budget: PodDisruptionBudget, state: ClusterState): string |
   const healthy = pods.filter(
     (pod) => isReady(pod) && !isBeingDeleted(pod) && !Object.hasOwn(disruptedPods, nameOf(pod)),
   );
-  return countFault(budget.status, { observedGeneration: generationOf(budget), currentHealthy: healthy.length });
+  return countProblem(budget.status, { observedGeneration: generationOf(budget), currentHealthy: healthy.length });
 }

@@ -27,22 +27,22 @@ export const hostname = 'kubernetes.io/hostname';
 const unreachable = { key: 'node.kubernetes.io/unreachable', effect: 'NoExecute' } as const;
 
 export const podRules: readonly Rule[] = [
-  { kind: 'Node', component: 'kubelet', check: liveNodeFault },
-  { kind: 'Node', component: 'node-controller', check: nodeConditionFault },
-  { kind: 'Pod', component: 'scheduler', check: bindingFault },
-  { kind: 'Pod', component: 'kubelet', check: kubeletFault },
-  { kind: 'Pod', component: 'kubelet', check: resizeFault },
-  { kind: 'Pod', component: 'node-controller', check: evictionFault },
-  { kind: 'Pod', component: 'node-controller', check: taintFault },
-  { kind: 'Pod', component: 'pod-garbage-collector', check: strayFault },
+  { kind: 'Node', component: 'kubelet', check: liveNodeProblem },
+  { kind: 'Node', component: 'node-controller', check: nodeConditionProblem },
+  { kind: 'Pod', component: 'scheduler', check: bindingProblem },
+  { kind: 'Pod', component: 'kubelet', check: kubeletProblem },
+  { kind: 'Pod', component: 'kubelet', check: resizeProblem },
+  { kind: 'Pod', component: 'node-controller', check: evictionProblem },
+  { kind: 'Pod', component: 'node-controller', check: taintProblem },
+  { kind: 'Pod', component: 'pod-garbage-collector', check: strayProblem },
 ];
 
-function liveNodeFault(node: Node, state: ClusterState): string | null {
+function liveNodeProblem(node: Node, state: ClusterState): string | null {
   const isDue = state.healthOf(nameOf(node)) === 'live' && state.facts.hasSimulatedContainers;
   return isDue && !isConditionTrue(node.status?.conditions, 'Ready') ? 'works, but is not Ready' : null;
 }
 
-function nodeConditionFault(node: Node, state: ClusterState): string | null {
+function nodeConditionProblem(node: Node, state: ClusterState): string | null {
   if (!isConditionTrue(node.status?.conditions, 'Ready')) return null;
   if (state.healthOf(nameOf(node)) === 'dead') return 'is dead, but Ready';
   const taint = node.spec?.taints?.find(({ key }) => /^node.kubernetes.io\/(not-ready|unreachable)$/.test(key));
@@ -51,7 +51,7 @@ function nodeConditionFault(node: Node, state: ClusterState): string | null {
     : `is Ready, but has the taint ${taint.key}`;
 }
 
-function bindingFault(pod: Pod, state: ClusterState): string | null {
+function bindingProblem(pod: Pod, state: ClusterState): string | null {
   const { nodeName, schedulerName, schedulingGates = [] } = pod.spec;
   if (nodeName || !isActive(pod) || schedulerName !== 'default-scheduler' || schedulingGates.length > 0) return null;
   const repelsWidely = (each: Pod): boolean => repulsions(each).some(({ topologyKey }) => topologyKey !== hostname);
@@ -139,7 +139,7 @@ export function roomOn({ status }: Node, pods: readonly Pod[]): ReadonlyMap<stri
   return free;
 }
 
-function kubeletFault(pod: Pod, state: ClusterState): string | null {
+function kubeletProblem(pod: Pod, state: ClusterState): string | null {
   const { spec, status = {} } = pod;
   if (state.healthOf(spec.nodeName) !== 'live') return null;
   const states = (status.containerStatuses ?? []).map((each) => each.state ?? {});
@@ -163,14 +163,16 @@ function kubeletFault(pod: Pod, state: ClusterState): string | null {
 }
 
 /** A running container has the CPU that it asks for, unless its pod says that the node has no room. */
-function resizeFault(pod: Pod, state: ClusterState): string | null {
+function resizeProblem(pod: Pod, state: ClusterState): string | null {
   const { spec, status = {} } = pod;
   const has = (type: string): boolean => findCondition(status.conditions, type) !== undefined;
   const isDue = state.facts.hasSimulatedContainers && state.healthOf(spec.nodeName) === 'live' && isActive(pod);
   if (!isDue || !isReady(pod) || has('PodResizePending')) return null;
   const cpuOf = ({ resources }: Pick<Container, 'resources'>) => nanoAmountsOf(resources?.requests).get('cpu');
   const odd = spec.containers.find((container) =>
-    status.containerStatuses?.some((told) => told.name === container.name && cpuOf(told) !== cpuOf(container)),
+    status.containerStatuses?.some(
+      (reported) => reported.name === container.name && cpuOf(reported) !== cpuOf(container),
+    ),
   );
   return odd === undefined && !has('PodResizeInProgress') ? null : 'is not resized';
 }
@@ -209,7 +211,7 @@ function startsAtOnce(pod: Pod): boolean {
 }
 
 /** Evictions are slow or stop if many nodes fail, so they are demanded only for a single node among others. */
-function evictionFault(pod: Pod, state: ClusterState): string | null {
+function evictionProblem(pod: Pod, state: ClusterState): string | null {
   const { nodeName = '' } = pod.spec;
   const nodes = state.all<Node>('Node');
   if (state.healthOf(nodeName) !== 'dead' || !isActive(pod) || state.get('Node', nodeName) === undefined) return null;
@@ -221,7 +223,7 @@ function evictionFault(pod: Pod, state: ClusterState): string | null {
 }
 
 /** The taints of a live node are those of a user. */
-function taintFault(pod: Pod, state: ClusterState): string | null {
+function taintProblem(pod: Pod, state: ClusterState): string | null {
   const { nodeName = '' } = pod.spec;
   const { taints = [] } = state.get<Node>('Node', nodeName)?.spec ?? {};
   const taint = taints.find((each) => each.effect === 'NoExecute' && !mayStay(pod, each));
@@ -234,7 +236,7 @@ function mayStay({ spec: { tolerations = [] } }: Pod, taint: Parameters<typeof t
   return tolerations.some((each) => tolerates(each, taint) && (each.tolerationSeconds ?? Infinity) > shortSeconds);
 }
 
-function strayFault(pod: Pod, state: ClusterState): string | null {
+function strayProblem(pod: Pod, state: ClusterState): string | null {
   const { nodeName } = pod.spec;
   const isStray = nodeName && state.get('Node', nodeName) === undefined && !isBeingDeleted(pod);
   return isStray ? `outlives its node ${nodeName}` : null;
@@ -244,21 +246,24 @@ function strayFault(pod: Pod, state: ClusterState): string | null {
  * Compares the containers in the runtime of a node with its pods. Returns the differences by the uids of the pods.
  * `deleted` has the last states of pods that are gone, as far as they are known.
  */
-export function containerFaults(
+export function containerProblems(
   node: string,
   containers: readonly RuntimeContainer[],
   state: ClusterState,
   deleted: readonly Pod[],
 ): Map<string, string> {
-  const faults = new Map<string, string>();
+  const problems = new Map<string, string>();
   const running = containers.filter((each) => each.state === 'running');
   const pods = state.podsOn(node).filter((pod) => !hasEnded(pod));
   for (const { podUid, id, config } of running) {
     const pod = state.withUid(podUid) as Pod | undefined;
     const last = pod ?? deleted.find((each) => uidOf(each) === podUid);
     const { containerStatuses = [], initContainerStatuses = [], ephemeralContainerStatuses = [] } = pod?.status ?? {};
-    const told = [...containerStatuses, ...initContainerStatuses, ...ephemeralContainerStatuses];
-    if (last === undefined || told.some(({ containerID = '', state: its }) => containerID.endsWith(id) && its?.running))
+    const reported = [...containerStatuses, ...initContainerStatuses, ...ephemeralContainerStatuses];
+    if (
+      last === undefined ||
+      reported.some(({ containerID = '', state: its }) => containerID.endsWith(id) && its?.running)
+    )
       continue;
     // A hook delays the status, and a container has its grace period even if its pod is gone.
     const mayLinger = pods.includes(last)
@@ -266,18 +271,18 @@ export function containerFaults(
       : (last.spec.terminationGracePeriodSeconds ?? 0) > shortSeconds &&
         !(state.facts.hasSimulatedContainers && startsAtOnce(last));
     if (!mayLinger)
-      faults.set(podUid, `${node} runs the container ${config.name} of ${nameOf(last)}, which no status shows`);
+      problems.set(podUid, `${node} runs the container ${config.name} of ${nameOf(last)}, which no status shows`);
   }
   const addresses = new Map<string | undefined, Pod>();
   for (const pod of pods) {
     const { containerStatuses = [], podIP } = pod.status ?? {};
-    const told = containerStatuses.filter(({ state: its }) => its?.running);
-    if (told.some(({ containerID = '' }) => !running.some(({ id }) => containerID.endsWith(id))))
-      faults.set(uidOf(pod), `the status of ${nameOf(pod)} shows a container that ${node} does not run`);
-    if (told.length === 0 || pod.spec.hostNetwork) continue;
+    const reported = containerStatuses.filter(({ state: its }) => its?.running);
+    if (reported.some(({ containerID = '' }) => !running.some(({ id }) => containerID.endsWith(id))))
+      problems.set(uidOf(pod), `the status of ${nameOf(pod)} shows a container that ${node} does not run`);
+    if (reported.length === 0 || pod.spec.hostNetwork) continue;
     const twin = addresses.get(podIP);
-    if (twin !== undefined) faults.set(uidOf(pod), `${nameOf(pod)} and ${nameOf(twin)} have the address ${podIP}`);
+    if (twin !== undefined) problems.set(uidOf(pod), `${nameOf(pod)} and ${nameOf(twin)} have the address ${podIP}`);
     addresses.set(podIP, pod);
   }
-  return faults;
+  return problems;
 }

@@ -33,7 +33,7 @@ export class RaftModel {
   /** The newest term that has had a leader. */
   #term = 0;
   /** The number of answers to appends and heartbeats. */
-  #answers = 0;
+  #replies = 0;
 
   /**
    * Takes a linearizable read or the renewal of a lease. Returns the judge of the replica that answers it. A leader
@@ -41,12 +41,12 @@ export class RaftModel {
    */
   asked(): (status: StoreStatus) => string | null {
     const newest = this.#term;
-    const answers = this.#answers;
+    const replies = this.#replies;
     return ({ term, role, membership }) => {
       if (term < newest) return `answers in term ${term}, although term ${newest} had a leader before the request`;
       // One of two voters may have got its vote after the request.
       const mustAsk = role === 'leader' && membership.voters.length > 2;
-      return mustAsk && answers === this.#answers ? 'answers without a confirmation that it still leads' : null;
+      return mustAsk && replies === this.#replies ? 'answers without a confirmation that it still leads' : null;
     };
   }
 
@@ -54,7 +54,7 @@ export class RaftModel {
   sent(message: Message, statusOf: () => StoreStatus): string | null {
     const { from, to, term } = message;
     if (message.type === 'append' || message.type === 'heartbeat') return this.#lead(message, statusOf);
-    if (message.type === 'appendReply' || message.type === 'heartbeatReply') this.#answers += 1;
+    if (message.type === 'appendReply' || message.type === 'heartbeatReply') this.#replies += 1;
     if (message.type === 'vote') addTo(this.#candidates, `${from} ${term}`, message);
     if ('commit' in message) this.#proven = Math.max(this.#proven, message.commit);
     const isAcknowledgement = message.type === 'appendReply' && message.rejection === null;
@@ -62,7 +62,7 @@ export class RaftModel {
     const promised = this.#promised.get(from) ?? 0;
     if (term < promised) return `supports a replica of term ${term} after one of term ${promised}`;
     this.#promised.set(from, term);
-    if (message.type !== 'appendReply') return this.#vote(from, to, term) ?? this.#choiceFault(message);
+    if (message.type !== 'appendReply') return this.#vote(from, to, term) ?? this.#choiceProblem(message);
     const matches = this.#reigns.get(term)?.matches;
     matches?.set(from, Math.max(message.index, matches.get(from) ?? 0));
     return null;
@@ -81,7 +81,7 @@ export class RaftModel {
   }
 
   /** A leader must have all committed entries (section 3.6.1). */
-  #choiceFault({ to, term, commit, commitTerm }: Extract<Message, { granted: boolean }>): string | null {
+  #choiceProblem({ to, term, commit, commitTerm }: Extract<Message, { granted: boolean }>): string | null {
     const lacks = this.#candidates
       .get(`${to} ${term}`)
       ?.every(({ lastIndex, lastTerm }) => lastTerm < commitTerm || (lastTerm === commitTerm && lastIndex < commit));
@@ -107,10 +107,10 @@ export class RaftModel {
     reign.inherited = Math.max(reign.inherited, older ?? (message.previousTerm < term ? message.previousIndex : 0));
     if (message.commit <= reign.commit) return null;
     reign.commit = message.commit;
-    return this.#commitFault(reign, statusOf());
+    return this.#commitProblem(reign, statusOf());
   }
 
-  #commitFault(reign: Reign, status: StoreStatus): string | null {
+  #commitProblem(reign: Reign, status: StoreStatus): string | null {
     const { leader, matches, inherited, commit, membership: former } = reign;
     const { voters } = status.membership;
     reign.membership = status.membership;

@@ -49,12 +49,12 @@ export class ReplicaStates {
     this.#states.set(index, first);
     const [name, value] = Object.entries(state).find((field) => first[field[0]] !== field[1]) ?? [];
     if (name !== undefined) return `has ${name} ${value} after entry ${index}, where a replica had ${first[name]}`;
-    return compared === undefined ? attachmentFault(replica) : null;
+    return compared === undefined ? attachmentProblem(replica) : null;
   }
 }
 
 /** A lease must know exactly its keys, because it deletes them. */
-function attachmentFault({ keyspace, leases }: AppliedState): string | null {
+function attachmentProblem({ keyspace, leases }: AppliedState): string | null {
   const attached = leases.all().flatMap(({ id }) => leases.keysOf(id).map((key) => `${key} to lease ${id}`));
   const unmatched = new Set(attached);
   keyspace.scan(everyKey, null, ({ key, lease }) => {

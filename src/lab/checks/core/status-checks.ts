@@ -26,8 +26,8 @@ import { hasFinished } from './workload-rules.ts';
 type Reconciled = KubeObject & { readonly spec?: object; readonly status?: { readonly observedGeneration?: number } };
 
 /** Returns the name of the object with the first text whose condition is true, or null. */
-function firstFault(object: KubeObject, faults: Readonly<Record<string, unknown>>): string | null {
-  const text = Object.keys(faults).find((each) => faults[each]);
+function firstProblem(object: KubeObject, problems: Readonly<Record<string, unknown>>): string | null {
+  const text = Object.keys(problems).find((each) => problems[each]);
   return text === undefined ? null : `${nameOf(object)} ${text}`;
 }
 
@@ -37,7 +37,7 @@ export function checkMetadata({ resource, object, previous }: Entry): Violation 
   const before: Reconciled = previous;
   const observed = now.status?.observedGeneration ?? 0;
   const isWorkload = /(sets|deployments|jobs)$/.test(resource);
-  return firstFault(now, {
+  return firstProblem(now, {
     'has changed its identity':
       uidOf(now) !== uidOf(before) || now.metadata.creationTimestamp !== before.metadata.creationTimestamp,
     'is back from its deletion': isBeingDeleted(before) && !isBeingDeleted(now),
@@ -62,7 +62,7 @@ export function checkPodStatus({ resource, object }: Entry): Violation | null {
   const isSidecar = (name: string): boolean =>
     pod.spec.initContainers?.find((each) => each.name === name)?.restartPolicy === 'Always';
   const runs = main.some(({ state }) => state?.running);
-  return firstFault(pod, {
+  return firstProblem(pod, {
     'is Ready without ready containers or an address': isReady(pod) && !(podIP && main.every(({ ready }) => ready)),
     'has a ready container that does not run': main.some(({ ready, state }) => ready && !state?.running),
     'runs before its init containers have succeeded':
@@ -82,7 +82,7 @@ export function checkPodMemory({ resource, object, previous }: Entry): Violation
   const [container] = now.containerStatuses ?? [];
   const [former] = before.containerStatuses ?? [];
   const goesOn = container?.state?.running && container.containerID === former?.containerID && !hasEnded(object as Pod);
-  const text = firstFault(object, {
+  const text = firstProblem(object, {
     'has another start time': before.startTime && now.startTime !== before.startTime,
     'is Pending again': before.phase === 'Running' && now.phase === 'Pending',
     'has another address': goesOn && before.podIP && now.podIP !== before.podIP,
@@ -109,7 +109,7 @@ export function checkJobEnds(): HistoryCheck {
     const { spec, status: { failed = 0, conditions } = {} } = object as Job;
     const failures = lost.get(uidOf(object))?.size ?? 0;
     const { reason } = findCondition(conditions, 'FailureTarget') ?? {};
-    return firstFault(object, {
+    return firstProblem(object, {
       'counts more failed pods than it had': failed > failures && reason === undefined,
       'counts fewer failed pods than before': failed < ((previous as Job).status?.failed ?? 0),
       'runs again after its end': hasFinished(previous as Job) && !hasFinished(object as Job),
@@ -137,7 +137,7 @@ export function checkCreations(): HistoryCheck {
     const job = history.ownerOf<Job>(pod, 'jobs');
     const set = history.ownerOf<StatefulSet>(pod, 'statefulsets');
     const rank = Number(nameOf(pod).split('-').at(-1)) - (set?.spec.ordinals?.start ?? 0);
-    return firstFault(pod, {
+    return firstProblem(pod, {
       'is the second pod of its index': twins > 1,
       'has an index beyond the completions': Number(index) >= (job?.spec.completions ?? Infinity),
       'belongs to a Job that was always suspended': job?.spec.suspend && generationOf(job) === 1,
@@ -153,7 +153,7 @@ export function checkRetention({ resource, object, history }: Entry): Violation 
   const [owner] = ownerReferencesOf(object);
   const set = history.get<StatefulSet>('statefulsets', owner?.name ?? '');
   const isRetained = set?.spec.persistentVolumeClaimRetentionPolicy?.whenDeleted === 'Retain';
-  return firstFault(object, {
+  return firstProblem(object, {
     'must be retained, but is owned by its StatefulSet': isRetained && uidOf(set) === owner?.uid,
     'has lost its protection':
       !isBeingDeleted(object) && !finalizersOf(object).includes('kubernetes.io/pvc-protection'),
@@ -167,7 +167,7 @@ export function checkBudgetStatus({ resource, object }: Entry): Violation | null
   const podsOf = (amount: number | string): number =>
     typeof amount === 'number' ? amount : Math.ceil((Number.parseInt(amount, 10) * expectedPods) / 100);
   const needed = minAvailable === undefined ? expectedPods - podsOf(maxUnavailable) : podsOf(minAvailable);
-  return firstFault(object, {
+  return firstProblem(object, {
     'allows more disruptions than it can afford': disruptionsAllowed > Math.max(0, currentHealthy - needed),
   });
 }

@@ -34,18 +34,18 @@ export class ReplicaFollower {
     this.#compared.set(keyspace, revision);
     if (log.revision === 0 || log.revision + 1 < firstEventRevision) log.restart(revision, stateOf(keyspace));
     if (log.length > changesMax) log.restart(log.revision, log.range(everyKey, log.revision));
-    let fault: string | null = null;
+    let problem: string | null = null;
     for (
       let next = Math.max(compared ?? log.revision, log.base, firstEventRevision - 1) + 1;
       next <= revision;
       next += 1
     ) {
       const events = keyspace.eventsAt(next as Revision);
-      if (next > log.revision) for (const event of events) fault = this.#append(event) ?? fault;
-      else fault ??= difference(versionsIn(events), versionsIn(log.between(next - 1, next)));
+      if (next > log.revision) for (const event of events) problem = this.#append(event) ?? problem;
+      else problem ??= difference(versionsIn(events), versionsIn(log.between(next - 1, next)));
     }
-    if (compared !== undefined || revision < log.base) return fault;
-    return fault ?? difference(stateOf(keyspace), log.range(everyKey, revision));
+    if (compared !== undefined || revision < log.base) return problem;
+    return problem ?? difference(stateOf(keyspace), log.range(everyKey, revision));
   }
 
   #append(event: Event): string | null {
@@ -62,7 +62,7 @@ export class ReplicaFollower {
 }
 
 /** Returns what is wrong with a reply, or null. `known` was committed when the request was sent. */
-export function storeReplyFault(
+export function storeReplyProblem(
   log: CommittedLog,
   request: StoreRequest,
   reply: StoreReply,
@@ -75,13 +75,13 @@ export function storeReplyFault(
     const key = request.type === 'range' ? `${request.query.range.start} at ` : '';
     return `shows ${key}revision ${revision}, although ${known} was committed before the request`;
   }
-  if (request.type === 'range' && reply.type === 'range') return rangeFault(log, request.query, reply, revision);
+  if (request.type === 'range' && reply.type === 'range') return rangeProblem(log, request.query, reply, revision);
   if (request.type !== 'transaction' || reply.type !== 'transaction' || revision <= log.base) return null;
-  return transactionFault(log, request.transaction, reply, known);
+  return transactionProblem(log, request.transaction, reply, known);
 }
 
 /** The revision of a compaction can still be read. Returns what is wrong with a refusal, or null. */
-export function compactionFault(request: StoreRequest, reply: StoreReply, compactRevision: number): string | null {
+export function compactionProblem(request: StoreRequest, reply: StoreReply, compactRevision: number): string | null {
   if (request.type !== 'range' || reply.type !== 'failed' || reply.error.code !== 'compacted') return null;
   const { revision } = request.query;
   return revision < compactRevision ? null : `refuses to read revision ${revision}, which it has not compacted`;
@@ -116,19 +116,19 @@ export function storeWatchJudge(
   };
 }
 
-function rangeFault(log: CommittedLog, query: RangeQuery, result: RangeResult, newest: number): string | null {
+function rangeProblem(log: CommittedLog, query: RangeQuery, result: RangeResult, newest: number): string | null {
   const revision = query.revision || newest;
   if (revision < log.base) return null;
   const all = log.range(query.range, revision);
   const wanted = query.countOnly ? [] : all.slice(0, query.limit || all.length);
-  const fault = difference(result.keyValues, wanted, !query.keysOnly);
-  if (fault !== null) return `${fault}, in a read at revision ${revision}`;
+  const problem = difference(result.keyValues, wanted, !query.keysOnly);
+  if (problem !== null) return `${problem}, in a read at revision ${revision}`;
   const isCounted = result.count === all.length && (query.countOnly || result.more === wanted.length < all.length);
   return isCounted ? null : `miscounts the ${all.length} keys from ${query.range.start} on at revision ${revision}`;
 }
 
 /** Runs the transaction on the state before it. Nested transactions are not judged. */
-function transactionFault(
+function transactionProblem(
   log: CommittedLog,
   { compares, success, failure }: Transaction,
   { revision, succeeded, results }: Extract<StoreReply, { type: 'transaction' }>,
@@ -155,9 +155,9 @@ function transactionFault(
       const isStored = keyValue !== undefined && keyValue.lease === (ignoreLease ? previous?.lease : lease);
       if (!isStored || !equalBytes(keyValue.value, ignoreValue ? (previous?.value ?? value) : value))
         return `acknowledges a write of ${key} at revision ${revision}, which the log does not have`;
-      const told = result?.type === 'put' && result.previous ? [result.previous] : [];
-      const fault = operation.previous ? difference(told, previous ? [previous] : []) : null;
-      if (fault !== null) return `${fault}, as the former state of a write at revision ${revision}`;
+      const reported = result?.type === 'put' && result.previous ? [result.previous] : [];
+      const problem = operation.previous ? difference(reported, previous ? [previous] : []) : null;
+      if (problem !== null) return `${problem}, as the former state of a write at revision ${revision}`;
       written.add(key);
     } else if (operation.type === 'deleteRange') {
       const deleted = log.range(operation.range, before).filter(({ key }) => !written.has(key));
@@ -165,8 +165,8 @@ function transactionFault(
         return `miscounts the ${deleted.length} keys that it deletes at revision ${revision}`;
       for (const { key } of deleted) written.add(key);
     } else if (operation.type === 'range' && result?.type === 'range' && !hasWritten) {
-      const fault = rangeFault(log, operation.query, result.range, revision);
-      if (fault !== null) return fault;
+      const problem = rangeProblem(log, operation.query, result.range, revision);
+      if (problem !== null) return problem;
     }
   }
   const odd = [...written, ...changes.keys()].find((key) => written.has(key) !== changes.has(key));

@@ -90,7 +90,7 @@ export function viewOf(log: CommittedLog, objects: StoredObjects, selection: Sel
 }
 
 /** Compares the revisions of objects, by their keys. Returns the first difference, or null. */
-export function versionsFault(shown: ReadonlyMap<string, number>, stored: readonly KeyValue[]): string | null {
+export function versionsProblem(shown: ReadonlyMap<string, number>, stored: readonly KeyValue[]): string | null {
   const wrong = stored.find(({ key, modRevision }) => shown.get(key) !== modRevision);
   if (wrong !== undefined) {
     const version = shown.has(wrong.key) ? `has revision ${shown.get(wrong.key)} of` : 'lacks';

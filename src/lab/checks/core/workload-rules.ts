@@ -23,7 +23,7 @@ import { pinnedNodes } from '../../../kubernetes/kinds/pod/node-selector.ts';
 import type { Pod, PodTemplateSpec } from '../../../kubernetes/kinds/pod/types.ts';
 import type { ReplicaSet } from '../../../kubernetes/kinds/replicaset/strategy.ts';
 import type { StatefulSet } from '../../../kubernetes/kinds/statefulset/strategy.ts';
-import { type ClusterState, countFault, hasEnded, isActive, isReady, isTracked, type Rule } from './cluster-state.ts';
+import { type ClusterState, countProblem, hasEnded, isActive, isReady, isTracked, type Rule } from './cluster-state.ts';
 import { admits, shortSeconds } from './pod-rules.ts';
 
 type Workload = KubeObject & { readonly spec: { readonly template: PodTemplateSpec } };
@@ -32,21 +32,21 @@ type Workload = KubeObject & { readonly spec: { readonly template: PodTemplateSp
 const failuresAwaited = 2;
 
 export const workloadRules: readonly Rule[] = [
-  workloadRule('apps/ReplicaSet', 'replicaset-controller', replicaSetFault),
-  workloadRule('apps/Deployment', 'deployment-controller', deploymentFault),
-  workloadRule('apps/StatefulSet', 'statefulset-controller', statefulSetFault),
-  workloadRule('apps/DaemonSet', 'daemonset-controller', daemonSetFault),
-  workloadRule('batch/Job', 'job-controller', jobFault),
-  { kind: 'batch/CronJob', component: 'cronjob-controller', check: cronJobFault },
-  { kind: 'Pod', component: 'job-controller', check: trackingFault },
-  { kind: 'batch/Job', component: 'ttl-after-finished-controller', check: expiryFault },
+  workloadRule('apps/ReplicaSet', 'replicaset-controller', replicaSetProblem),
+  workloadRule('apps/Deployment', 'deployment-controller', deploymentProblem),
+  workloadRule('apps/StatefulSet', 'statefulset-controller', statefulSetProblem),
+  workloadRule('apps/DaemonSet', 'daemonset-controller', daemonSetProblem),
+  workloadRule('batch/Job', 'job-controller', jobProblem),
+  { kind: 'batch/CronJob', component: 'cronjob-controller', check: cronJobProblem },
+  { kind: 'Pod', component: 'job-controller', check: trackingProblem },
+  { kind: 'batch/Job', component: 'ttl-after-finished-controller', check: expiryProblem },
 ];
 
 /** Spares workloads whose pods the API server or a kubelet may refuse again and again. */
 function workloadRule<T extends Workload>(
   kind: string,
   component: string,
-  faultOf: (workload: T, pods: readonly Pod[], state: ClusterState) => string | null,
+  problemOf: (workload: T, pods: readonly Pod[], state: ClusterState) => string | null,
 ): Rule {
   const check = (workload: T, state: ClusterState): string | null => {
     const { spec } = workload.spec.template;
@@ -58,7 +58,7 @@ function workloadRule<T extends Workload>(
       state.beside<Event>(workload, 'Event').some(isRefusal) ||
       isBeingDeleted(state.get('Namespace', namespaceOf(workload)) ?? workload);
     if (mayBeRefused || spec?.nodeName || spec?.os || isBeingDeleted(workload)) return null;
-    return faultOf(workload, state.controlled<Pod>(workload, 'Pod'), state);
+    return problemOf(workload, state.controlled<Pod>(workload, 'Pod'), state);
   };
   return { kind, component, check };
 }
@@ -67,7 +67,7 @@ function limitsPods({ hard = {} }: { readonly hard?: object } = {}): boolean {
   return Object.keys(hard).some((name) => !/configmaps|secrets|services/.test(name));
 }
 
-function replicaSetFault(set: ReplicaSet, pods: readonly Pod[], state: ClusterState): string | null {
+function replicaSetProblem(set: ReplicaSet, pods: readonly Pod[], state: ClusterState): string | null {
   const { replicas = 1, minReadySeconds = 0 } = set.spec;
   const active = pods.filter(isActive);
   if (pods.filter(hasEnded).length > replicas + failuresAwaited) return null;
@@ -80,10 +80,15 @@ function replicaSetFault(set: ReplicaSet, pods: readonly Pod[], state: ClusterSt
   if (active.length !== replicas) return `has ${active.length} pods instead of ${replicas}`;
   const readyReplicas = active.filter(isReady).length;
   const availableReplicas = minReadySeconds > shortSeconds ? undefined : readyReplicas;
-  return countFault(set.status, { observedGeneration: generationOf(set), replicas, readyReplicas, availableReplicas });
+  return countProblem(set.status, {
+    observedGeneration: generationOf(set),
+    replicas,
+    readyReplicas,
+    availableReplicas,
+  });
 }
 
-function deploymentFault(deployment: Deployment, _: readonly Pod[], state: ClusterState): string | null {
+function deploymentProblem(deployment: Deployment, _: readonly Pod[], state: ClusterState): string | null {
   const { replicas = 1, paused, strategy, template } = deployment.spec;
   const sets = state.controlled<ReplicaSet>(deployment, 'apps/ReplicaSet');
   const sum = (of: (set: ReplicaSet) => number | undefined): number =>
@@ -100,7 +105,7 @@ function deploymentFault(deployment: Deployment, _: readonly Pod[], state: Clust
     return `has ${present?.spec.replicas ?? 'no'} new replicas and ${total} in all, instead of ${replicas}`;
   const isComplete = !mayWait && sum(({ status }) => status?.replicas) === replicas;
   if (isComplete && sets.length - 1 > (deployment.spec.revisionHistoryLimit ?? 10)) return 'keeps old ReplicaSets';
-  return countFault(deployment.status, {
+  return countProblem(deployment.status, {
     observedGeneration: generationOf(deployment),
     replicas: sum(({ status }) => status?.replicas),
     readyReplicas: sum(({ status }) => status?.readyReplicas),
@@ -117,7 +122,7 @@ function isSameTemplate(one: PodTemplateSpec, other: PodTemplateSpec): boolean {
   return equalSemantic(withoutHash(one), withoutHash(other));
 }
 
-function statefulSetFault(set: StatefulSet, pods: readonly Pod[], state: ClusterState): string | null {
+function statefulSetProblem(set: StatefulSet, pods: readonly Pod[], state: ClusterState): string | null {
   const { replicas = 1, ordinals, podManagementPolicy, updateStrategy, minReadySeconds = 0 } = set.spec;
   const names = Array.from({ length: replicas }, (_, index) => `${nameOf(set)}-${(ordinals?.start ?? 0) + index}`);
   const named = names.map((name) => state.get<Pod>('Pod', `${namespaceOf(set)}/${name}`));
@@ -137,7 +142,7 @@ function statefulSetFault(set: StatefulSet, pods: readonly Pod[], state: Cluster
   const rolled = isRolling ? (named as Pod[]).slice(updateStrategy?.rollingUpdate?.partition ?? 0) : [];
   const old = rolled.find((pod) => labelsOf(pod)['controller-revision-hash'] !== set.status?.updateRevision);
   if (old !== undefined) return `does not update ${nameOf(old)}`;
-  return countFault(set.status, {
+  return countProblem(set.status, {
     observedGeneration: generationOf(set),
     replicas: pods.length,
     readyReplicas: isSteady ? pods.length : undefined,
@@ -146,7 +151,7 @@ function statefulSetFault(set: StatefulSet, pods: readonly Pod[], state: Cluster
   });
 }
 
-function daemonSetFault(set: DaemonSet, pods: readonly Pod[], state: ClusterState): string | null {
+function daemonSetProblem(set: DaemonSet, pods: readonly Pod[], state: ClusterState): string | null {
   const { template, updateStrategy, minReadySeconds = 0 } = set.spec;
   const nodes = state.all<Node>('Node');
   if (pods.some(hasEnded) || template.spec === undefined || minReadySeconds > shortSeconds) return null;
@@ -160,7 +165,7 @@ function daemonSetFault(set: DaemonSet, pods: readonly Pod[], state: ClusterStat
   const isCalm =
     isSteady && nodes.every((node) => state.healthOf(nameOf(node)) === 'live' && !node.spec?.taints?.length);
   const count = isCalm ? pods.length : undefined;
-  return countFault(set.status, {
+  return countProblem(set.status, {
     observedGeneration: generationOf(set),
     desiredNumberScheduled: count,
     numberReady: count,
@@ -170,7 +175,7 @@ function daemonSetFault(set: DaemonSet, pods: readonly Pod[], state: ClusterStat
   });
 }
 
-function jobFault({ spec, status = {} }: Job, pods: readonly Pod[]): string | null {
+function jobProblem({ spec, status = {} }: Job, pods: readonly Pod[]): string | null {
   const { parallelism = 1, completions, suspend, managedBy, backoffLimit = 6 } = spec;
   if (managedBy !== undefined || spec.successPolicy || spec.podFailurePolicy || spec.backoffLimitPerIndex !== undefined)
     return null;
@@ -180,17 +185,17 @@ function jobFault({ spec, status = {} }: Job, pods: readonly Pod[]): string | nu
   if (uncounted?.succeeded?.length || uncounted?.failed?.length) return 'does not count its ended pods';
   if (has('Complete') && succeeded < (completions ?? 1)) return `is complete with ${succeeded} of ${completions} pods`;
   if (has('Complete') || has('Failed') || suspend)
-    return active > 0 ? 'keeps its pods' : countFault(status, { active });
+    return active > 0 ? 'keeps its pods' : countProblem(status, { active });
   if ((spec.activeDeadlineSeconds ?? Infinity) <= shortSeconds && active > 0) return 'runs past its deadline';
   const isDecided = has('FailureTarget') || failed > backoffLimit || succeeded >= (completions ?? 1);
   if (isDecided && pods.every(hasEnded)) return 'does not end';
   const isWaiting = isDecided || failed > failuresAwaited || pods.some((pod) => isBeingDeleted(pod) && !hasEnded(pod));
   const wanted = Math.min(parallelism, (completions ?? parallelism) - succeeded);
-  return isWaiting || active === wanted ? countFault(status, { active }) : `has ${active} pods instead of ${wanted}`;
+  return isWaiting || active === wanted ? countProblem(status, { active }) : `has ${active} pods instead of ${wanted}`;
 }
 
 /** Only a schedule of a few seconds is awaited. Any Job with the name of the present minute keeps back the next one. */
-function cronJobFault(cronJob: CronJob, state: ClusterState): string | null {
+function cronJobProblem(cronJob: CronJob, state: ClusterState): string | null {
   const { spec, status = {}, metadata } = cronJob;
   if (isBeingDeleted(cronJob) || isBeingDeleted(state.get('Namespace', namespaceOf(cronJob)) ?? cronJob)) return null;
   const jobs = state.controlled<Job>(cronJob, 'batch/Job');
@@ -214,12 +219,12 @@ export function hasFinished(job: Job): boolean {
   return hasCondition(job, 'Complete') || hasCondition(job, 'Failed');
 }
 
-function expiryFault(job: Job): string | null {
+function expiryProblem(job: Job): string | null {
   const isDue = hasFinished(job) && (job.spec.ttlSecondsAfterFinished ?? Infinity) <= shortSeconds;
   return isDue && !isBeingDeleted(job) ? 'outlives its time to live' : null;
 }
 
-function trackingFault(pod: Pod, state: ClusterState): string | null {
+function trackingProblem(pod: Pod, state: ClusterState): string | null {
   if (!isTracked(pod)) return null;
   const job = state.withUid(controllerOf(pod)?.uid) as Job | undefined;
   return job === undefined || (hasEnded(pod) && job.spec.managedBy === undefined && pod.status?.phase === 'Succeeded')

@@ -63,7 +63,7 @@ const lateWrites: MarkPlan = ({ at }) => [
   { at: at(300), pause: 'controllers leader', until: 'roleTaken', for: '3s' },
 ];
 
-const lostAnswers: MarkPlan = ({ at }) => [
+const lostReplies: MarkPlan = ({ at }) => [
   { at: at(), slowDisk: 'every master', by: '50ms', for: '3s' },
   { at: at(), kill: 'every master/apiserver', for: '20ms', times: 4, within: '3s' },
 ];
@@ -108,7 +108,7 @@ export const markPlans: Readonly<Record<Mark, MarkPlan>> = {
   informerRelisted: watchesBehind,
   deletionMissed: watchesBehind,
   reconcileFailed: refusals,
-  creationInDoubt: lostAnswers,
+  creationInDoubt: lostReplies,
   garbageFound: noFault,
   bindingFailed: refusals,
   preemptionBegun: noFault,

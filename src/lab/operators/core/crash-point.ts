@@ -49,7 +49,9 @@ const downtimesMax = 2;
 const writes = /^(?!get$|list$)/;
 
 /** For each type: its text form, the verbs of the requests that it is tried at, and its line in a report. */
-export const crashKinds: Readonly<Record<CrashType, readonly [form: string, verbs: RegExp | null, told: string]>> = {
+export const crashKinds: Readonly<
+  Record<CrashType, readonly [form: string, verbs: RegExp | null, description: string]>
+> = {
   crashBefore: ['crash before request {number}', /./, 'crash: the request was not sent'],
   crashAfter: ['crash after request {number}', writes, 'crash: the request was done, its answer never seen'],
   refusal: ['refusal of request {number}', /./, 'refused without an effect'],

@@ -3,7 +3,7 @@
 import { secondsText } from '../../reports/core/format.ts';
 import type { FailoverTimes } from '../core/process/election.ts';
 import type { FailoverFault } from '../core/process/operator-fault.ts';
-import type { ProgramGate } from './gate.ts';
+import type { OperatorGate } from './gate.ts';
 import type { Replica } from './replica.ts';
 import { type RunContext, until } from './run-context.ts';
 
@@ -16,7 +16,7 @@ export type FinishFailover = (rest: () => Promise<void>) => Promise<FailoverTime
 /** Resolves when the fault has begun. `leader` is the replica that leads. */
 export async function beginFailover(
   context: RunContext,
-  gate: ProgramGate,
+  gate: OperatorGate,
   fault: FailoverFault,
   leader: Replica,
 ): Promise<FinishFailover> {
@@ -52,7 +52,7 @@ async function killMaster({ cluster, trace }: RunContext, master: string): Promi
   return () => cluster.restart(master);
 }
 
-function stopLeader(context: RunContext, gate: ProgramGate, { action }: FailoverFault, leader: Replica): () => void {
+function stopLeader(context: RunContext, gate: OperatorGate, { action }: FailoverFault, leader: Replica): () => void {
   const { cluster, election, trace } = context;
   const isPaused = action === 'pause leader';
   const isKilled = action === 'kill leader';

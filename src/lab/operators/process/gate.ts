@@ -18,21 +18,21 @@ import {
   describeRequest,
   exactlyAt,
   type InjectionPoint,
+  type OperatorRequest,
   oldestAllowed,
   PointCounter,
-  type ProgramRequest,
   pointText,
   requestText,
   sentObject,
 } from '../core/process/injection-point.ts';
 import { steadyPath } from '../core/process/object-history.ts';
-import type { ProgramFault } from '../core/process/operator-fault.ts';
+import type { OperatorFault } from '../core/process/operator-fault.ts';
 import type { TraceEntry } from '../core/process/trace.ts';
 import { failWatch, type ProxiedExchange, refuse, throttle } from './proxied-exchange.ts';
 import type { Replica } from './replica.ts';
 import type { RunContext } from './run-context.ts';
 
-export type FaultAtRequest = Extract<ProgramFault, { readonly point: InjectionPoint }>;
+export type FaultAtRequest = Extract<OperatorFault, { readonly point: InjectionPoint }>;
 
 /** Is called when the request of a fault has come, before or after the cluster gets it. */
 type OnFault = (fault: FaultAtRequest, replica: Replica) => Promise<void>;
@@ -42,12 +42,12 @@ interface Call {
   readonly exchange: ProxiedExchange;
   readonly replica: Replica;
   readonly asked: ResourceRequest;
-  readonly request: ProgramRequest;
+  readonly request: OperatorRequest;
 }
 
 const missingRule = /User .* cannot \w+ (?:resource|path) .*|user .* is attempting to grant RBAC permissions/;
 
-export class ProgramGate {
+export class OperatorGate {
   /** The requests that have changed something. */
   readonly writes: InjectionPoint[] = [];
   readonly conditionalWrites: InjectionPoint[] = [];
@@ -76,7 +76,7 @@ export class ProgramGate {
   /** The requests that wait. */
   readonly #waiting: (() => void)[] = [];
 
-  constructor(context: RunContext, faults: readonly ProgramFault[], onFault: OnFault) {
+  constructor(context: RunContext, faults: readonly OperatorFault[], onFault: OnFault) {
     this.#context = context;
     this.#faults = faults.filter((fault) => 'point' in fault);
     this.#onFault = onFault;
@@ -151,20 +151,20 @@ export class ProgramGate {
 
   async #pass(call: Pick<Call, 'exchange' | 'replica'>): Promise<void> {
     await this.#untilConnected(call);
-    await this.#answer(call.exchange, await call.exchange.send());
+    await this.#respond(call.exchange, await call.exchange.send());
   }
 
   /** Gives the program an answer, and takes note if RBAC has refused the request. */
-  async #answer(exchange: ProxiedExchange, answer: IncomingMessage, read?: Uint8Array): Promise<void> {
-    if (answer.statusCode !== 403) return exchange.pass(answer, read);
-    const body = read ?? (await buffer(answer));
+  async #respond(exchange: ProxiedExchange, respond: IncomingMessage, read?: Uint8Array): Promise<void> {
+    if (respond.statusCode !== 403) return exchange.pass(respond, read);
+    const body = read ?? (await buffer(respond));
     const text = utf8Text(body);
     // In protobuf, the message ends at a control character.
     const { message = text.replace(/\p{Cc}/gu, '\n') } = documentOf(text) as { readonly message?: string };
     const [rule] = missingRule.exec(message) ?? [];
     const isNeeded = this.#context.history.step > 0 && exchange.asked !== null && !isAside(exchange.asked);
     if (rule !== undefined) this.forbidden.set(rule.replace(/(?<="|scope)"$/, ''), isNeeded);
-    exchange.pass(answer, body);
+    exchange.pass(respond, body);
   }
 
   /** Waits while a request is held up. Rejects if the replica has given it up by then. */
@@ -200,12 +200,12 @@ export class ProgramGate {
   async #get(call: Call): Promise<void> {
     const { exchange, request } = call;
     await this.#untilConnected(call);
-    const answer = await exchange.send();
-    const point = answer.statusCode === 200 ? this.#counter.next(request) : null;
+    const respond = await exchange.send();
+    const point = respond.statusCode === 200 ? this.#counter.next(request) : null;
     if (point?.time === 1 && point.step > 0) this.reads.push(point);
     const fault = point === null ? undefined : this.#faultAt(point);
-    if (fault?.type !== 'refusal' && fault?.type !== 'throttling') return this.#answer(exchange, answer);
-    answer.resume();
+    if (fault?.type !== 'refusal' && fault?.type !== 'throttling') return this.#respond(exchange, respond);
+    respond.resume();
     return this.#refuse(call, this.#trace(call), fault);
   }
 
@@ -224,16 +224,16 @@ export class ProgramGate {
     sent(cluster.nowMs());
     const outcome = entry.annotation === '' ? entry : this.#trace(call, ' arrives');
     const { revision } = history;
-    const answer = await exchange.sendForJson();
-    const body = await buffer(answer);
-    const { statusCode = 0, statusMessage = '' } = answer;
+    const respond = await exchange.sendForJson();
+    const body = await buffer(respond);
+    const { statusCode = 0, statusMessage = '' } = respond;
     if (statusCode >= 400) outcome.annotation = `${statusCode} ${statusMessage}`.trim();
     else if (hasChanged(request, documentOf(utf8Text(body)), revision)) this.#noteWrite(asked, point);
     else outcome.isIdle = outcome === entry && election.deadlineMs(replica.number) === null;
     const isLeader = replica.number === election.leader && !replica.isCutOff;
     if (statusCode < 400 && isLeader) this.leaderWritesMs.push(cluster.nowMs());
     if (fault?.type === 'conflict' && statusCode === 409) await this.#onFault(fault, replica);
-    if (fault?.type !== 'crashAfter' && fault?.type !== 'lostAnswer') return this.#answer(exchange, answer, body);
+    if (fault?.type !== 'crashAfter' && fault?.type !== 'lostAnswer') return this.#respond(exchange, respond, body);
     await this.#onFault(fault, replica);
     exchange.cut();
   }
@@ -254,9 +254,9 @@ export class ProgramGate {
     if (verb === 'get' && !leases.has(lease)) leases.set(lease, false);
     if (!isWrite(request)) return verb === 'watch' ? this.#watch(call) : this.#pass(call);
     await this.#untilConnected(call);
-    const answer = await exchange.sendForJson();
-    const body = await buffer(answer);
-    if ((answer.statusCode ?? 500) < 400) {
+    const respond = await exchange.sendForJson();
+    const body = await buffer(respond);
+    if ((respond.statusCode ?? 500) < 400) {
       leases.set(lease, true);
       const { spec = {} } = (verb === 'delete' ? {} : documentOf(utf8Text(body))) as Pick<Lease, 'spec'>;
       const ageMs = Math.max(0, Date.now() - Date.parse(spec.renewTime ?? '') || 0);
@@ -269,7 +269,7 @@ export class ProgramGate {
       election.leaseWritten(number, lease, record, cluster.nowMs());
       if (former !== number && election.leader === number) trace.note(`replica ${number} holds the Lease ${lease}`);
     }
-    return this.#answer(exchange, answer, body);
+    return this.#respond(exchange, respond, body);
   }
 
   async #list(call: Call): Promise<void> {
@@ -277,10 +277,10 @@ export class ProgramGate {
     await this.#untilConnected(call);
     const stale = this.#staleRevision(request.resource);
     if (stale === null || stale < (oldestAllowed(asked) ?? Infinity))
-      return this.#answer(exchange, await exchange.send());
+      return this.#respond(exchange, await exchange.send());
     const lag = this.#context.history.lagAt(stale, request.resource);
     if (lag.length > 0) this.#trace(call).annotation = `old, ${lag.join(', ')}`;
-    return this.#answer(exchange, await exchange.send({ ...asked.parameters, ...exactlyAt(stale) }));
+    return this.#respond(exchange, await exchange.send({ ...asked.parameters, ...exactlyAt(stale) }));
   }
 
   async #watch(call: Call): Promise<void> {
@@ -293,9 +293,9 @@ export class ProgramGate {
     const oldest = this.#oldestRevisions.get(request.resource) ?? 0;
     if (from > 0 && from < oldest)
       return failWatch(exchange.response, expired(`too old resource version: ${from} (${oldest})`));
-    const answer = await exchange.send();
-    if (answer.statusCode !== 200) return this.#answer(exchange, answer);
-    exchange.pass(answer);
+    const respond = await exchange.send();
+    if (respond.statusCode !== 200) return this.#respond(exchange, respond);
+    exchange.pass(respond);
     exchange.hold(this.#isHeld(call));
     this.#watches.add(call);
     exchange.response.once('close', () => this.#watches.delete(call));
@@ -324,7 +324,7 @@ export class ProgramGate {
  * Whether an accepted write has changed anything after `revision`. The answer to a deletion has the version from before
  * it, and so has that to the removal of the last finalizer.
  */
-function hasChanged({ verb }: ProgramRequest, { items, metadata = {} }: Document, revision: number): boolean {
+function hasChanged({ verb }: OperatorRequest, { items, metadata = {} }: Document, revision: number): boolean {
   if (verb.startsWith('delete')) return !Array.isArray(items) || items.length > 0;
   const { resourceVersion = Infinity, deletionTimestamp, deletionGracePeriodSeconds, finalizers = [] } = metadata;
   const isGone = deletionTimestamp !== undefined && !deletionGracePeriodSeconds && finalizers.length === 0;

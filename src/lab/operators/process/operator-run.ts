@@ -14,22 +14,22 @@ import { Activity } from '../core/process/activity.ts';
 import { subjectOf } from '../core/process/difference.ts';
 import { Election, type FailoverTimes } from '../core/process/election.ts';
 import { type Changes, ObjectHistory, type ObjectState, type StepRecord } from '../core/process/object-history.ts';
-import { type FailoverFault, type ProgramFault, programGrammar } from '../core/process/operator-fault.ts';
-import type { ProgramResult } from '../core/process/operator-report.ts';
+import { type FailoverFault, type OperatorFault, operatorGrammar } from '../core/process/operator-fault.ts';
+import type { OperatorResult } from '../core/process/operator-report.ts';
 import { Trace } from '../core/process/trace.ts';
 import { beginFailover, type FinishFailover } from './failover.ts';
-import { type FaultAtRequest, ProgramGate } from './gate.ts';
+import { type FaultAtRequest, OperatorGate } from './gate.ts';
 import { type Installed, install } from './install.ts';
 import { Pace, silence } from './pace.ts';
 import { ServiceRoutes } from './pod/service-routes.ts';
 import { Replica } from './replica.ts';
-import { type ProgramSetup, RunClock, type RunContext, startMs, throwIfEnded, until } from './run-context.ts';
+import { type OperatorSetup, RunClock, type RunContext, startMs, throwIfEnded, until } from './run-context.ts';
 import { isDeletion, type ReadStep } from './scenario.ts';
 import { User } from './user.ts';
 
 /** The result, and what a reference is learnt from. */
 export interface RunResult {
-  readonly result: ProgramResult;
+  readonly result: OperatorResult;
   readonly changes: Changes;
   readonly pausesMs: readonly number[];
   readonly warnings: readonly string[];
@@ -37,7 +37,7 @@ export interface RunResult {
 
 /** An error, and what it is about. */
 type Problem = readonly [subject: string, text: string];
-type StaleFault = Extract<ProgramFault, { readonly after: number }>;
+type StaleFault = Extract<OperatorFault, { readonly after: number }>;
 
 const lookAgainMs = 250;
 const faultNotes = {
@@ -49,11 +49,11 @@ const faultNotes = {
   conflict: 'somebody else had changed the object: the request had no effect',
 } as const;
 
-export class ProgramRun {
+export class OperatorRun {
   readonly #context: RunContext;
-  readonly #faults: readonly ProgramFault[];
-  readonly #triggered = new Set<ProgramFault>();
-  readonly #gate: ProgramGate;
+  readonly #faults: readonly OperatorFault[];
+  readonly #triggered = new Set<OperatorFault>();
+  readonly #gate: OperatorGate;
   readonly #pace: Pace;
   readonly #user: User;
   readonly #routes: ServiceRoutes;
@@ -61,7 +61,7 @@ export class ProgramRun {
   readonly #times: FailoverTimes[] = [];
   #failover: Promise<FinishFailover> | null = null;
 
-  constructor(setup: ProgramSetup, cluster: Cluster, faults: readonly ProgramFault[]) {
+  constructor(setup: OperatorSetup, cluster: Cluster, faults: readonly OperatorFault[]) {
     const records = {
       trace: new Trace(),
       history: new ObjectHistory(),
@@ -70,7 +70,7 @@ export class ProgramRun {
     };
     this.#context = { setup, cluster, clock: new RunClock(), warnings: new Set(), error: null, ...records };
     this.#faults = faults;
-    this.#gate = new ProgramGate(this.#context, faults, (fault, replica) => this.#inject(fault, replica));
+    this.#gate = new OperatorGate(this.#context, faults, (fault, replica) => this.#inject(fault, replica));
     this.#pace = new Pace(this.#context, this.#gate, this.#replicas, faults);
     this.#user = new User(this.#context, () => this.#endFaults(Infinity));
     this.#routes = new ServiceRoutes(cluster.api, setup.installation, (socket, target) => {
@@ -117,14 +117,14 @@ export class ProgramRun {
     return this.#faults.every((fault) => this.#triggered.has(fault));
   }
 
-  #result(found: readonly Problem[]): ProgramResult {
+  #result(found: readonly Problem[]): OperatorResult {
     const { setup, clock, trace, election } = this.#context;
     const { writes, conditionalWrites, reads, watched, forbidden } = this.#gate;
     // A standby that works fails every failover. The runs without faults still have to show the usual objects.
     const unleased = [...election.errors, ...(this.#faults.length > 0 ? election.standbyErrors : [])];
     const problems = [...unleased.map((text): Problem => ['the election', text]), ...found];
     return {
-      faults: programGrammar.text(this.#faults),
+      faults: operatorGrammar.text(this.#faults),
       isHit: this.#isHit,
       errors: problems.map(([, text]) => text),
       subjects: problems.map(([subject]) => subject),
@@ -161,7 +161,7 @@ export class ProgramRun {
     election.started();
     for (const [index, step] of setup.scenario.entries()) {
       await this.#step(index + 1, step);
-      if (setup.reference === null) this.#requireRights();
+      if (setup.reference === null) this.#requirePermissions();
       if (this.#isHit && !this.#pace.isHindered && this.#differences().length > 0) return this.#differences();
     }
     if (this.#endFaults(Infinity)) await this.#pace.rest();
@@ -219,7 +219,7 @@ export class ProgramRun {
   }
 
   /** Throws if RBAC has refused a request during the scenario. Programs may try optional things when they start. */
-  #requireRights(): void {
+  #requirePermissions(): void {
     const missing = [...this.#gate.forbidden].flatMap(([rule, isNeeded]) => (isNeeded ? [rule] : []));
     if (missing.length > 0)
       throw new Error(['an RBAC rule is missing, so requests are forbidden:', ...missing].join('\n  '));
@@ -353,7 +353,7 @@ export class ProgramRun {
   }
 
   /** Returns null if this run has not had the change that the fault names. */
-  #staleCacheOf(fault: StaleFault): ProgramGate['stale'] {
+  #staleCacheOf(fault: StaleFault): OperatorGate['stale'] {
     if (fault.type === 'staleResource') {
       const { resource, after } = fault;
       const first = this.#context.history.changes.find((each) => each.step === after && each.resource === resource);

@@ -7,8 +7,8 @@ import { allUnsettled, settlingResources } from '../../../kubernetes/kinds/unset
 import { feedsCaughtUp } from '../../checks/invariants/feed.ts';
 import { secondsText } from '../../reports/core/format.ts';
 import { type Difference, isLasting, subjectOf } from '../core/process/difference.ts';
-import type { ProgramFault } from '../core/process/operator-fault.ts';
-import type { ProgramGate } from './gate.ts';
+import type { OperatorFault } from '../core/process/operator-fault.ts';
+import type { OperatorGate } from './gate.ts';
 import type { Replica } from './replica.ts';
 import { type RunContext, startMs, until } from './run-context.ts';
 
@@ -20,16 +20,16 @@ export class Pace {
   /** As in `Reference`. */
   readonly pausesMs: number[] = [];
   readonly #context: RunContext;
-  readonly #gate: ProgramGate;
+  readonly #gate: OperatorGate;
   readonly #replicas: readonly Replica[];
-  readonly #faults: readonly ProgramFault[];
+  readonly #faults: readonly OperatorFault[];
   /** Descriptions of workloads that have not become ready in an earlier step. */
   readonly #stuck = new Set<string>();
   /** Since when the program can react to the last fault. */
   #disturbedMs = -Infinity;
   #compared: { readonly state: string; readonly differences: readonly Difference[] } | null = null;
 
-  constructor(context: RunContext, gate: ProgramGate, replicas: readonly Replica[], faults: readonly ProgramFault[]) {
+  constructor(context: RunContext, gate: OperatorGate, replicas: readonly Replica[], faults: readonly OperatorFault[]) {
     this.#context = context;
     this.#gate = gate;
     this.#replicas = replicas;
@@ -100,9 +100,9 @@ export class Pace {
       return false;
     }
     if (!this.isQuiet || clock.nowMs - this.#disturbedMs < setup.settleMs) return false;
-    const patienceMs = setup.quietMs + Math.max(setup.settleMs, 2 * this.#usualPauseMs);
-    if (this.#idleMs >= patienceMs + startMs) return true;
-    return this.#isDone(this.#idleMs >= patienceMs) && !this.#gate.isBusy && !isComputing();
+    const maxWaitMs = setup.quietMs + Math.max(setup.settleMs, 2 * this.#usualPauseMs);
+    if (this.#idleMs >= maxWaitMs + startMs) return true;
+    return this.#isDone(this.#idleMs >= maxWaitMs) && !this.#gate.isBusy && !isComputing();
   }
 
   #isDone(isTimeOver: boolean): boolean {

@@ -1,7 +1,7 @@
 /** A request of a program, which a proxy can forward to the cluster, answer itself, or leave without an answer. */
 
 import type { ClientRequest, IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http';
-import { errorResponse } from '../../../control-plane/apiserver/objects/calls/answer.ts';
+import { errorResponse } from '../../../control-plane/apiserver/objects/calls/handler-result.ts';
 import { translateRequest } from '../../../control-plane/apiserver/requests/gateway/translate.ts';
 import type { StatusError } from '../../../kubernetes/api/status.ts';
 import { endToEndHeaders } from '../../../kubernetes/http/forwarding.ts';
@@ -54,13 +54,13 @@ export class ProxiedExchange {
   }
 
   /** Gives the program an answer as it arrives, or with a body that has been read. */
-  pass(answer: IncomingMessage, body?: Uint8Array): void {
-    this.response.writeHead(answer.statusCode ?? 502, endToEndHeaders(answer.rawHeaders));
+  pass(reply: IncomingMessage, body?: Uint8Array): void {
+    this.response.writeHead(reply.statusCode ?? 502, endToEndHeaders(reply.rawHeaders));
     if (body !== undefined) return void this.response.end(body);
     // The client of a watch waits for the headers, and the first event may come much later.
     this.response.flushHeaders();
-    this.#passed = answer.on('error', () => this.cut());
-    answer.pipe(this.response);
+    this.#passed = reply.on('error', () => this.cut());
+    reply.pipe(this.response);
   }
 
   /** Holds back the body of a passed answer, or lets it flow again. */

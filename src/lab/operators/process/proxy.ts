@@ -20,7 +20,7 @@ import { OpenSockets } from '../../../platform/io/listening.ts';
 import { isSameText } from '../../../platform/io/same-text.ts';
 import { type Forward, ProxiedExchange, refuse } from './proxied-exchange.ts';
 
-export interface ProgramProxy {
+export interface OperatorProxy {
   /** The text of a kubeconfig file that leads here. */
   readonly kubeconfig: string;
   readonly port: number;
@@ -43,7 +43,7 @@ export async function openProxy(
   access: Pick<Access, 'url' | 'token' | 'authority'> & { readonly namespace?: string },
   certificates: ClusterCertificates,
   take: (exchange: ProxiedExchange) => Promise<void>,
-): Promise<ProgramProxy> {
+): Promise<OperatorProxy> {
   const token = randomBytes(24).toString('hex');
   const isAllowed = ({ headers }: IncomingMessage): boolean =>
     isSameText(headers.authorization ?? '', `Bearer ${token}`);

@@ -5,9 +5,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isRunnable } from '../../../platform/system/runnable.ts';
 import { shortened } from '../../reports/core/format.ts';
 import type { Installed } from './install.ts';
-import { ProgramPod } from './pod/operator-pod.ts';
+import { OperatorPod } from './pod/operator-pod.ts';
 import type { ProxiedExchange } from './proxied-exchange.ts';
-import { openProxy, type ProgramProxy } from './proxy.ts';
+import { type OperatorProxy, openProxy } from './proxy.ts';
 import type { RunContext } from './run-context.ts';
 import { Workspace } from './workspace.ts';
 
@@ -26,9 +26,9 @@ export class Replica {
   readonly exits: string[] = [];
   /** The leases that it has asked for, as `namespace/name`, and whether it has written them. */
   readonly leases = new Map<string, boolean>();
-  readonly pod: ProgramPod;
+  readonly pod: OperatorPod;
   readonly #context: RunContext;
-  readonly #proxy: ProgramProxy;
+  readonly #proxy: OperatorProxy;
   readonly #workspace: Workspace;
   #child: ChildProcess | null = null;
   /** What is under way: a crash, or a start. */
@@ -49,12 +49,18 @@ export class Replica {
     const access = { ...cluster.access, url, token, namespace: setup.installation.namespace };
     const proxy = await openProxy(access, setup.certificates, (exchange) => take(exchange, replica));
     const workspace = await Workspace.open();
-    const pod = new ProgramPod(setup, number, workspace.folder, proxy, containers[number - 1] ?? null);
+    const pod = new OperatorPod(setup, number, workspace.folder, proxy, containers[number - 1] ?? null);
     const replica: Replica = new Replica(context, number, proxy, workspace, pod);
     return replica;
   }
 
-  private constructor(context: RunContext, number: number, proxy: ProgramProxy, workspace: Workspace, pod: ProgramPod) {
+  private constructor(
+    context: RunContext,
+    number: number,
+    proxy: OperatorProxy,
+    workspace: Workspace,
+    pod: OperatorPod,
+  ) {
     this.number = number;
     this.pod = pod;
     this.#context = context;

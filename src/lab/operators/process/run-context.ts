@@ -28,7 +28,7 @@ type Completed =
   | 'jobs';
 
 /** The options of all runs, with their defaults, and with what the runs without faults have shown. */
-export interface ProgramSetup extends Required<Pick<ProgramCrashOptions, Completed>> {
+export interface OperatorSetup extends Required<Pick<ProgramCrashOptions, Completed>> {
   readonly scenario: readonly ReadStep[];
   readonly prepare: readonly AnyObject[] | ((cluster: Cluster) => unknown);
   readonly manifests: readonly AnyObject[];
@@ -56,7 +56,7 @@ export interface Reference {
 }
 
 export interface RunContext {
-  readonly setup: ProgramSetup;
+  readonly setup: OperatorSetup;
   readonly cluster: Cluster;
   readonly clock: RunClock;
   readonly trace: Trace;

@@ -8,7 +8,7 @@ import { type Installation, installationOf, withCertificate } from '../core/proc
 import type { ProgramCrashOptions } from '../options.ts';
 import { readObjects } from './manifest-folders.ts';
 import { sandboxObstacle } from './pod/sandbox.ts';
-import type { ProgramSetup } from './run-context.ts';
+import type { OperatorSetup } from './run-context.ts';
 import { readScenario } from './scenario.ts';
 
 /** A run mostly waits. But one thread passes on the requests of all runs, and each cluster needs memory. */
@@ -17,7 +17,7 @@ const jobsMax = 32;
 const bytesPerJob = 768 * 1024 * 1024;
 
 /** Rejects with ClusterOptionsError, and like `readManifest`. */
-export async function setupOf(options: ProgramCrashOptions): Promise<ProgramSetup> {
+export async function setupOf(options: ProgramCrashOptions): Promise<OperatorSetup> {
   const { program, replicas = 1, quietMs = 700, settleMs = 10_000, prepare = [], check, signal } = options;
   const { namespace = 'default', ignore = [], jobs = defaultJobs(options) } = options;
   if (program.length === 0) throw new ClusterOptionsError('program must name a program, and not be empty');

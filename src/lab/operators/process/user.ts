@@ -22,12 +22,12 @@ import { describeRequest } from '../core/process/injection-point.ts';
 import { type ObjectState, steadyPath } from '../core/process/object-history.ts';
 import type { ScenarioCommand } from '../options.ts';
 import type { ProxiedExchange } from './proxied-exchange.ts';
-import { openProxy, type ProgramProxy } from './proxy.ts';
+import { type OperatorProxy, openProxy } from './proxy.ts';
 import { type RunContext, startMs, throwIfEnded } from './run-context.ts';
 import { isDeletion, type ReadStep } from './scenario.ts';
 import { Workspace } from './workspace.ts';
 
-type Answer = { readonly status: number; readonly bytes: Uint8Array };
+type Reply = { readonly status: number; readonly bytes: Uint8Array };
 
 const verbs: Readonly<Record<string, string>> = { create: 'created', delete: 'deleted', deletecollection: 'deleted' };
 const silentWebhook = /failed calling webhook|conversion webhook for .* failed/;
@@ -41,7 +41,7 @@ export class User {
   /** The objects that the user has written, as `sites default/shop`. */
   readonly #written = new Set<string>();
   #requestCount = 0;
-  #shell: { readonly workspace: Workspace; readonly proxy: ProgramProxy } | null = null;
+  #shell: { readonly workspace: Workspace; readonly proxy: OperatorProxy } | null = null;
 
   /** `endFaults` is called when the user cannot go on without the program. It returns whether any were under way. */
   constructor(context: RunContext, endFaults: () => boolean) {
@@ -159,14 +159,14 @@ export class User {
     exchange.pass(answer, bytes);
   }
 
-  async #send<Result extends Answer>(request: ResourceRequest, send: () => Promise<Result>): Promise<Result> {
+  async #send<Result extends Reply>(request: ResourceRequest, send: () => Promise<Result>): Promise<Result> {
     const { cluster, history, trace, clock, setup } = this.#context;
     const { verb, resource, object: path } = describeRequest({ ...request, subresource: '' });
     const deadline = new Deadline(clock, startMs + setup.settleMs);
     this.#requestCount += 1;
     if (isWrite(request)) history.willWrite(resource, path);
     let answer = await send();
-    while (this.#context.error === null && !deadline.hasPassed && this.#needsProgram(answer)) {
+    while (this.#context.error === null && !deadline.hasPassed && this.#needsOperator(answer)) {
       await cluster.sleep(againMs);
       answer = await send();
     }
@@ -177,7 +177,7 @@ export class User {
   }
 
   /** Whether a request has failed for want of the program. Faults that keep it away end then. */
-  #needsProgram({ status, bytes }: Answer): boolean {
+  #needsOperator({ status, bytes }: Reply): boolean {
     const text = status < 400 ? '' : utf8Text(bytes);
     if (!text.includes('webhook')) return false;
     return this.#endFaults() || silentWebhook.test(text);

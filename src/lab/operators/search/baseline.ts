@@ -7,16 +7,16 @@ import { atMost, section } from '../core/crash-report.ts';
 import { comparisonWith } from '../core/process/end-state.ts';
 import { Noise } from '../core/process/noise.ts';
 import { steadyPath } from '../core/process/object-history.ts';
-import { logLines, type ProgramResult } from '../core/process/operator-report.ts';
+import { logLines, type OperatorResult } from '../core/process/operator-report.ts';
 import { learnNameMask } from '../core/process/random-names.ts';
 import type { RunResult } from '../process/operator-run.ts';
 import { sandboxObstacle } from '../process/pod/sandbox.ts';
-import type { ProgramSetup, Reference } from '../process/run-context.ts';
+import type { OperatorSetup, Reference } from '../process/run-context.ts';
 import type { Runner } from './runner.ts';
 
 export interface Learnt {
-  readonly setup: ProgramSetup & { readonly reference: Reference };
-  readonly control: ProgramResult;
+  readonly setup: OperatorSetup & { readonly reference: Reference };
+  readonly control: OperatorResult;
   readonly warnings: readonly string[];
 }
 
@@ -28,7 +28,7 @@ const sequential =
   'If the program has fixed ports, use {port} in its arguments, or --isolate';
 
 /** Rejects with ClusterOptionsError if the program fails without faults. */
-export async function learn(runner: Runner, first: ProgramSetup): Promise<Learnt> {
+export async function learn(runner: Runner, first: OperatorSetup): Promise<Learnt> {
   const pair = first.jobs > 1 ? await sideBySide(runner, first) : null;
   const one = checked(first, pair?.[0] ?? (await runner.once(first)));
   // A check replaces the comparison, so nothing has to be learnt about random values.
@@ -43,7 +43,7 @@ export async function learn(runner: Runner, first: ProgramSetup): Promise<Learnt
 }
 
 /** Returns the doubts that a control run and the noise cast on the comparison. */
-export function controlDoubts({ errors }: ProgramResult, { differences }: Noise): readonly string[] {
+export function controlDoubts({ errors }: OperatorResult, { differences }: Noise): readonly string[] {
   const flags = [...differences.keys()]
     .slice(0, differencesMax)
     .map((pattern) => ` --ignore ${typedWord(pattern)}`)
@@ -58,7 +58,7 @@ export function controlDoubts({ errors }: ProgramResult, { differences }: Noise)
 }
 
 /** Resolves with two runs that overlap, or with null if they may have disturbed each other. */
-async function sideBySide(runner: Runner, setup: ProgramSetup): Promise<readonly RunResult[] | null> {
+async function sideBySide(runner: Runner, setup: OperatorSetup): Promise<readonly RunResult[] | null> {
   const later: Promise<RunResult>[] = [];
   const first = await runner.once(setup, () => {
     later.push(sleep(offsetMs).then(() => runner.once(setup)));
@@ -84,7 +84,7 @@ function referenceOf(one: RunResult, other: RunResult, ignore: readonly string[]
   };
 }
 
-function checked(setup: ProgramSetup, run: RunResult): RunResult {
+function checked(setup: OperatorSetup, run: RunResult): RunResult {
   const {
     errors: [error],
     output,

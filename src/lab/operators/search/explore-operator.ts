@@ -15,22 +15,22 @@ import { checkSavable, testOf, writeFailure } from '../../engine/failure-file.ts
 import { callWith, type Explored } from '../core/crash-report.ts';
 import { chooseFaults, choosePairs } from '../core/process/choose-faults.ts';
 import { junitText } from '../core/process/junit.ts';
-import { obstacleTo, type ProgramFault, programGrammar } from '../core/process/operator-fault.ts';
+import { type OperatorFault, obstacleTo, operatorGrammar } from '../core/process/operator-fault.ts';
 import {
+  type OperatorResult,
+  operatorReport,
   type ProgramFailure,
   type ProgramReport,
-  type ProgramResult,
-  programReport,
 } from '../core/process/operator-report.ts';
 import { completeOptions, type ProgramCrashOptions, type ProgramModuleOptions } from '../options.ts';
-import type { ProgramSetup } from '../process/run-context.ts';
+import type { OperatorSetup } from '../process/run-context.ts';
 import { scenarioItems } from '../process/scenario.ts';
 import { setupOf } from '../process/setup.ts';
 import { controlDoubts, type Learnt, learn } from './baseline.ts';
 import { Runner } from './runner.ts';
 import { SearchFile } from './search-file.ts';
 
-type Faults = readonly ProgramFault[];
+type Faults = readonly OperatorFault[];
 type Given = ProgramCrashOptions | ProgramModuleOptions;
 /** Returns the call or the command that repeats some faults. */
 type Advice = (faults: string) => string;
@@ -39,13 +39,13 @@ type Advice = (faults: string) => string;
  * Resolves with the report. Rejects with ClusterOptionsError if the program cannot be run or fails without faults, and
  * with RangeError for an invalid `only`.
  */
-export async function exploreProgram(given: Given, advice: Advice = callWith): Promise<ProgramReport> {
+export async function exploreOperator(given: Given, advice: Advice = callWith): Promise<ProgramReport> {
   const options = await completeOptions<ProgramCrashOptions>('program', 'module' in given ? given.module : null, given);
   const { failureFile, junitFile } = options;
   if (failureFile !== undefined) checkSavable(failureFile, given);
   if (junitFile !== undefined) prepareOutputFile(junitFile);
   const setup = await setupOf(options);
-  const { report, results } = await new ProgramSearch(options, setup, false).run(advice);
+  const { report, results } = await new OperatorSearch(options, setup, false).run(advice);
   if (junitFile !== undefined) writeFileSync(junitFile, junitText(report, results));
   if (failureFile === undefined || report.failures[0] === undefined) return report;
   const file = saveFailure(failureFile, report.failures[0], given, setup);
@@ -56,13 +56,13 @@ export async function exploreProgram(given: Given, advice: Advice = callWith): P
 export async function replayProgram(failure: Failure, again: string, signal: AbortSignal): Promise<ProgramReport> {
   const given = { ...failure.options, only: requestFaults(failure).join(', then '), signal };
   const options = await completeOptions<ProgramCrashOptions>('program', failure.module, given);
-  const { report, results } = await new ProgramSearch(options, await setupOf(options), true).run(() => again);
+  const { report, results } = await new OperatorSearch(options, await setupOf(options), true).run(() => again);
   const counts = results.map(({ failed, runs }) => `It failed again in ${failed} of ${runs} runs.`);
   return { ...report, text: [report.text, ...counts].join('\n') };
 }
 
 /** The file has the manifests themselves, and not their paths. */
-function saveFailure(file: string, { faults, errors }: ProgramFailure, given: Given, setup: ProgramSetup): string {
+function saveFailure(file: string, { faults, errors }: ProgramFailure, given: Given, setup: OperatorSetup): string {
   const ofSearch = { signal: undefined, junitFile: undefined, searchFile: undefined, resume: undefined };
   const read = {
     scenario: given.scenario && scenarioItems(setup.scenario),
@@ -79,9 +79,9 @@ function saveFailure(file: string, { faults, errors }: ProgramFailure, given: Gi
   return writeFailure(file, { trial, trace: null, violation });
 }
 
-class ProgramSearch {
+class OperatorSearch {
   readonly #options: ProgramCrashOptions;
-  readonly #setup: ProgramSetup;
+  readonly #setup: OperatorSetup;
   readonly #isReplay: boolean;
   readonly #runner = new Runner();
   /** Ends the other runs when one cannot be made. */
@@ -90,20 +90,20 @@ class ProgramSearch {
   readonly #chosen: Faults | null;
   readonly #file: SearchFile | null;
 
-  constructor(options: ProgramCrashOptions, setup: ProgramSetup, isReplay: boolean) {
+  constructor(options: ProgramCrashOptions, setup: OperatorSetup, isReplay: boolean) {
     this.#options = options;
     this.#setup = { ...setup, signal: AbortSignal.any([this.#end.signal, ...(setup.signal ? [setup.signal] : [])]) };
     this.#isReplay = isReplay;
-    this.#chosen = options.only === undefined ? null : programGrammar.parse(options.only);
+    this.#chosen = options.only === undefined ? null : operatorGrammar.parse(options.only);
     const impossible = this.#chosen?.find((fault) => this.#obstacle(fault));
     if (impossible !== undefined)
-      throw new ClusterOptionsError(`'${programGrammar.text([impossible])}' ${this.#obstacle(impossible)}`);
+      throw new ClusterOptionsError(`'${operatorGrammar.text([impossible])}' ${this.#obstacle(impossible)}`);
     const { searchFile, resume } = options;
     if (resume && searchFile === undefined) throw new ClusterOptionsError('resume needs a searchFile');
     this.#file = searchFile === undefined || this.#chosen !== null ? null : new SearchFile(searchFile, setup);
   }
 
-  async run(advice: Advice): Promise<{ readonly report: ProgramReport; readonly results: readonly ProgramResult[] }> {
+  async run(advice: Advice): Promise<{ readonly report: ProgramReport; readonly results: readonly OperatorResult[] }> {
     const known = this.#options.resume ? (this.#file?.read() ?? []) : [];
     try {
       const learnt = await learn(this.#runner, this.#setup);
@@ -112,7 +112,7 @@ class ProgramSearch {
         doubts.length > 0
           ? { results: known, omitted: 0, doubts }
           : await this.#controlled(learnt, await this.#explore(learnt, known));
-      const report = programReport(
+      const report = operatorReport(
         { ...learnt.control, warnings: learnt.warnings, profile: this.#setup.cluster.profile },
         explored,
         advice,
@@ -144,15 +144,15 @@ class ProgramSearch {
   }
 
   /** Tries the faults that have no result yet. */
-  async #explore({ setup, control }: Learnt, known: readonly ProgramResult[]): Promise<Explored<ProgramResult>> {
+  async #explore({ setup, control }: Learnt, known: readonly OperatorResult[]): Promise<Explored<OperatorResult>> {
     const { runsMax = Infinity, minutesMax = 60, minutes = minutesMax, faultsPerRun = 1, onProgress } = this.#options;
     const endMs = performance.now() + minutes * 60_000;
     const done = new Set(known.map(({ faults }) => faults));
     const open = (all: readonly Faults[]): readonly Faults[] =>
-      all.filter((faults) => !done.has(programGrammar.text(faults)) && !faults.some((fault) => this.#obstacle(fault)));
-    const pairs = (results: readonly ProgramResult[]): readonly Faults[] => {
+      all.filter((faults) => !done.has(operatorGrammar.text(faults)) && !faults.some((fault) => this.#obstacle(fault)));
+    const pairs = (results: readonly OperatorResult[]): readonly Faults[] => {
       const singles = results.flatMap(({ isHit, faults, record }) => {
-        const [fault, second] = programGrammar.parse(faults);
+        const [fault, second] = operatorGrammar.parse(faults);
         return isHit && fault !== undefined && second === undefined && fault.type !== 'staleServer'
           ? [{ fault, record }]
           : [];
@@ -181,8 +181,8 @@ class ProgramSearch {
   /** Makes another control run after failures. It shows what has changed by itself since the first, such as a date. */
   async #controlled(
     { setup, control: first }: Learnt,
-    explored: Explored<ProgramResult>,
-  ): Promise<Explored<ProgramResult>> {
+    explored: Explored<OperatorResult>,
+  ): Promise<Explored<OperatorResult>> {
     const { noise } = setup.reference;
     const isDue = !this.#isAborted && setup.check === undefined && explored.results.some(({ failed }) => failed > 1);
     const second = isDue ? (await this.#runner.once(setup)).result : first;
@@ -191,7 +191,7 @@ class ProgramSearch {
     return { ...explored, results, doubts: controlDoubts(control, noise) };
   }
 
-  #obstacle(fault: ProgramFault): string | null {
+  #obstacle(fault: OperatorFault): string | null {
     return obstacleTo(fault, this.#setup.replicas, this.#setup.cluster.masters ?? 1, system.hasSignals);
   }
 }

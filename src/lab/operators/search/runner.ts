@@ -2,12 +2,12 @@
 
 import { availableParallelism } from 'node:os';
 import { runWork } from '../../engine/run-trial.ts';
-import type { ProgramFault } from '../core/process/operator-fault.ts';
-import { combined, type ProgramResult } from '../core/process/operator-report.ts';
-import { ProgramRun, type RunResult } from '../process/operator-run.ts';
-import type { ProgramSetup } from '../process/run-context.ts';
+import type { OperatorFault } from '../core/process/operator-fault.ts';
+import { combined, type OperatorResult } from '../core/process/operator-report.ts';
+import { OperatorRun, type RunResult } from '../process/operator-run.ts';
+import type { OperatorSetup } from '../process/run-context.ts';
 
-type Faults = readonly ProgramFault[];
+type Faults = readonly OperatorFault[];
 
 /** A failure counts if it happens twice in this number of runs. */
 const runsForFailure = 3;
@@ -20,7 +20,7 @@ export class Runner {
   readonly #starts: Promise<void>[] = Array.from({ length: availableParallelism() }, () => Promise.resolve());
 
   /** Makes a run without faults. `beside` is called when the program has started, which stays up until its end. */
-  async once(setup: ProgramSetup, beside?: () => Promise<unknown>): Promise<RunResult> {
+  async once(setup: OperatorSetup, beside?: () => Promise<unknown>): Promise<RunResult> {
     return run(setup, [], await this.#turn(), beside);
   }
 
@@ -28,9 +28,9 @@ export class Runner {
    * Repeats a run that has failed, or whose faults have not happened, because processes never run twice in the same
    * way. Resolves with null if the signal has ended the first run.
    */
-  async repeatedly(setup: ProgramSetup, faults: Faults, isReplay: boolean): Promise<ProgramResult | null> {
-    const runs: ProgramResult[] = [];
-    const isDecided = (result: ProgramResult | null): boolean =>
+  async repeatedly(setup: OperatorSetup, faults: Faults, isReplay: boolean): Promise<OperatorResult | null> {
+    const runs: OperatorResult[] = [];
+    const isDecided = (result: OperatorResult | null): boolean =>
       result !== null && (result.failed > 1 || (result.failed === 0 && !isReplay && (result.isHit || result.runs > 1)));
     while (runs.length < runsForFailure && !isDecided(combined(runs))) {
       const started = await this.#turn();
@@ -53,10 +53,10 @@ export class Runner {
   }
 }
 
-function run(setup: ProgramSetup, faults: Faults, started: () => void, beside?: () => unknown): Promise<RunResult> {
+function run(setup: OperatorSetup, faults: Faults, started: () => void, beside?: () => unknown): Promise<RunResult> {
   const onStarted = (): unknown => {
     started();
     return beside?.();
   };
-  return runWork(setup.cluster, (cluster) => new ProgramRun(setup, cluster, faults).run(onStarted)).finally(started);
+  return runWork(setup.cluster, (cluster) => new OperatorRun(setup, cluster, faults).run(onStarted)).finally(started);
 }

@@ -5,15 +5,15 @@ import { appendFileSync, readFileSync, rmSync, statSync, writeFileSync } from 'n
 import { ClusterOptionsError } from '../../../cluster/options/options.ts';
 import { prepareOutputFile } from '../../../platform/io/output-file.ts';
 import { errorText } from '../../reports/core/format.ts';
-import { isUnsteady, type ProgramResult } from '../core/process/operator-report.ts';
-import type { ProgramSetup } from '../process/run-context.ts';
+import { isUnsteady, type OperatorResult } from '../core/process/operator-report.ts';
+import type { OperatorSetup } from '../process/run-context.ts';
 
 export class SearchFile {
   readonly path: string;
   /** A digest of all that decides the results, with the files that the command line of the program names. */
   readonly #test: string;
 
-  constructor(path: string, setup: ProgramSetup) {
+  constructor(path: string, setup: OperatorSetup) {
     const { program, scenario, prepare, replicas, cluster, namespace, ignore, check, settleMs } = setup;
     // Charts draw new certificates each time that they are rendered.
     const manifests = setup.manifests.filter(({ kind }) => kind !== 'Secret');
@@ -27,7 +27,7 @@ export class SearchFile {
   }
 
   /** Returns the results that are decided. Throws ClusterOptionsError if the file is not of this test. */
-  read(): readonly ProgramResult[] {
+  read(): readonly OperatorResult[] {
     try {
       // The last line is empty, or was not finished.
       const [test, ...results] = readFileSync(this.path, 'utf8').split('\n').slice(0, -1);
@@ -38,13 +38,13 @@ export class SearchFile {
     }
   }
 
-  begin(known: readonly ProgramResult[]): void {
+  begin(known: readonly OperatorResult[]): void {
     prepareOutputFile(this.path);
     writeFileSync(this.path, `${this.#test}\n`);
     for (const result of known) this.add(result);
   }
 
-  add(result: ProgramResult): void {
+  add(result: OperatorResult): void {
     appendFileSync(this.path, `${JSON.stringify(result)}\n`);
   }
 

@@ -10,7 +10,7 @@ import { must } from '../../../base/assert.ts';
 import { currentCallSite } from '../../../cluster/actor-api/call-sites.ts';
 import type { ApiClient } from '../../../cluster/api/api-client.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
-import { errorResponse } from '../../../control-plane/apiserver/objects/calls/answer.ts';
+import { errorResponse } from '../../../control-plane/apiserver/objects/calls/handler-result.ts';
 import { conflict, internalError, timeout } from '../../../kubernetes/api/status-errors.ts';
 import type { ApiRequest, ApiResponse } from '../../../kubernetes/protocol/apiserver.ts';
 import type { SubjectContext } from '../../engine/subject.ts';
@@ -64,7 +64,7 @@ export class ControllerRun {
   readonly #tell: SubjectContext['tell'];
   readonly #scope = new AsyncResource('ControllerRun');
   /** Is closed at the end of the present life. Null before the first one, and after the run. */
-  #life: Subscription | null = null;
+  #incarnation: Subscription | null = null;
   #activeMs = 0;
   #failures = 0;
   #isDown = false;
@@ -111,15 +111,16 @@ export class ControllerRun {
   start(): void {
     this.#isDown = false;
     this.#activeMs = this.#cluster.nowMs();
-    const life = new Subscription();
+    const incarnation = new Subscription();
     const ended = new AbortController();
     const { signal } = ended;
-    life.add(() => ended.abort());
-    this.#life = life;
-    const ifAlive = <T>(promise: Promise<T>): Promise<T> => promise.then((value) => (life.closed ? never() : value));
+    incarnation.add(() => ended.abort());
+    this.#incarnation = incarnation;
+    const ifAlive = <T>(promise: Promise<T>): Promise<T> =>
+      promise.then((value) => (incarnation.closed ? never() : value));
     const api = this.#client.api.behind({
-      call: (request, send) => (life.closed ? never() : ifAlive(this.#answer(request, send))),
-      watch: (resource, items$) => this.#watch(life, resource, items$),
+      call: (request, send) => (incarnation.closed ? never() : ifAlive(this.#reply(request, send))),
+      watch: (resource, items$) => this.#watch(incarnation, resource, items$),
     });
     const context: ControllerContext = {
       api,
@@ -127,34 +128,34 @@ export class ControllerRun {
       sleep: (durationMs) => ifAlive(this.#cluster.sleep(durationMs)),
       signal,
     };
-    const onError = (error: unknown): void => (life.closed ? undefined : this.fail(error));
+    const onError = (error: unknown): void => (incarnation.closed ? undefined : this.fail(error));
     const owner = { whenRunning: () => this.#client.inspection.whenRunning(), onError, signal };
     asTimerOwner(owner, async () => this.#controller(context)).catch(onError);
   }
 
   /** Takes an error that the controller did not catch. The error would have ended its process. */
   fail(error: unknown): void {
-    if (this.#isDown || this.#life === null) return;
+    if (this.#isDown || this.#incarnation === null) return;
     this.#failures += 1;
     this.#note(`failed: ${errorText(error)}`);
     if (this.#failures < failuresMax) return this.#startAgain();
     this.#note(`left down after ${failuresMax} failures`);
-    this.#life.unsubscribe();
+    this.#incarnation.unsubscribe();
   }
 
   end(): void {
-    this.#life?.unsubscribe();
-    this.#life = null;
+    this.#incarnation?.unsubscribe();
+    this.#incarnation = null;
     this.#staleReads.close();
     this.#stopListening();
   }
 
   #startAgain(downMs = usualDownMs): void {
     if (downMs > usualDownMs) this.#lateUntilMs = this.#cluster.nowMs() + downMs;
-    this.#life?.unsubscribe();
+    this.#incarnation?.unsubscribe();
     this.#isDown = true;
     const start = (): void => {
-      if (this.#life === null) return;
+      if (this.#incarnation === null) return;
       this.#note('started again');
       this.start();
     };
@@ -162,7 +163,7 @@ export class ControllerRun {
     this.#cluster.inspection.clock.after(downMs, () => this.#scope.runInAsyncScope(start));
   }
 
-  async #answer(request: ApiRequest, send: () => Promise<ApiResponse>): Promise<ApiResponse> {
+  async #reply(request: ApiRequest, send: () => Promise<ApiResponse>): Promise<ApiResponse> {
     if (request.type !== 'resource') return send();
     this.#activeMs = this.#cluster.nowMs();
     const number = this.asked.requests.push(request.verb);
@@ -184,9 +185,13 @@ export class ControllerRun {
     return type === 'lostAnswer' ? errorResponse(timeout('the lab lost the answer to this request')) : response;
   }
 
-  #watch<Item extends { readonly type: string }>(life: Subscription, resource: string, items$: Observable<Item>) {
+  #watch<Item extends { readonly type: string }>(
+    incarnation: Subscription,
+    resource: string,
+    items$: Observable<Item>,
+  ) {
     return new Observable<Item>((subscriber) => {
-      if (life.closed) return;
+      if (incarnation.closed) return;
       const number = this.asked.watches.push(resource);
       this.steps.push(`     watch ${resource}`);
       const isHere = (point: CrashPoint): boolean => point.type === 'lateWatch' && point.number === number;
@@ -195,7 +200,7 @@ export class ControllerRun {
       // the head of the answer.
       let isNews = false;
       const pass = (run: () => void): void => {
-        if (isLate && isNews) this.#cluster.inspection.clock.after(watchLagMs, () => !life.closed && run());
+        if (isLate && isNews) this.#cluster.inspection.clock.after(watchLagMs, () => !incarnation.closed && run());
         else run();
       };
       const subscription = items$.subscribe({
@@ -206,7 +211,7 @@ export class ControllerRun {
         error: (error: unknown) => pass(() => subscriber.error(error)),
         complete: () => pass(() => subscriber.complete()),
       });
-      life.add(subscription);
+      incarnation.add(subscription);
       return subscription;
     });
   }
@@ -215,8 +220,8 @@ export class ControllerRun {
     const point = this.#points.find(isHere);
     if (point === undefined) return null;
     this.#hits += 1;
-    const [, , told] = crashKinds[point.type];
-    this.#note(told, `fault at ${place}: `);
+    const [, , reported] = crashKinds[point.type];
+    this.#note(reported, `fault at ${place}: `);
     return point;
   }
 

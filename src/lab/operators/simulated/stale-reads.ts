@@ -9,7 +9,7 @@ import { utf8, utf8Text } from '../../../base/bytes.ts';
 import type { ApiClient } from '../../../cluster/api/api-client.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { storePath } from '../../../cluster/topology/names.ts';
-import { errorResponse } from '../../../control-plane/apiserver/objects/calls/answer.ts';
+import { errorResponse } from '../../../control-plane/apiserver/objects/calls/handler-result.ts';
 import { registryPrefix, storagePrefix } from '../../../control-plane/apiserver/objects/storage/storage-prefix.ts';
 import type { JsonObject } from '../../../kubernetes/api/json/json.ts';
 import { jsonText, readJson } from '../../../kubernetes/api/json/json-text.ts';

@@ -39,8 +39,8 @@ export function briefText(message: RunMessage, subject: Subject, others: readonl
     const { name = '', text = '' } = parts.find((part) => subject.has(part)) ?? parts[0] ?? {};
     return `${watch === undefined ? type : 'watch event of'} ${name || text}`.trimEnd();
   };
-  const question = others.find(({ number }) => number === message.answers);
-  const content = question === undefined ? what(message) : `${message.type} to ${what(question)}`;
+  const request = others.find(({ number }) => number === message.answers);
+  const content = request === undefined ? what(message) : `${message.type} to ${what(request)}`;
   return `${placeOf(message.from)} > ${placeOf(message.to)}: ${content}`;
 }
 

@@ -27,7 +27,7 @@ const programPort = 'code';
 /** Statuses with which an API server says that it has done nothing. */
 const notDone: ReadonlySet<number> = new Set([429, 503]);
 
-type Question = Pick<RunMessage, 'number' | 'from' | 'to' | 'names'> & { readonly body: Body };
+type Query = Pick<RunMessage, 'number' | 'from' | 'to' | 'names'> & { readonly body: Body };
 
 export class MessageLog extends Recorder {
   readonly messages: RunMessage[] = [];
@@ -44,7 +44,7 @@ export class MessageLog extends Recorder {
   /** The message that was the last input of each actor, if that was a message. */
   readonly #handling = new Map<string, number | undefined>();
   /** The watches, and the questions without an answer. */
-  readonly #asked = new Map<string, Question>();
+  readonly #asked = new Map<string, Query>();
   /** The last term in which each store has led. */
   readonly #terms = new Map<string, number>();
 
@@ -77,9 +77,9 @@ export class MessageLog extends Recorder {
   override sends(message: SentMessage, planned: Disturbance): Disturbance {
     const decided = super.sends(message, planned);
     const { number, atMs, thread, peer, to, envelope } = message;
-    const question = this.#questionOf(message);
-    const { type, parts, reason, leadsTerm } = describe(message, question?.body ?? null);
-    if (question !== null && hadNoEffect(envelope)) this.#forgetAttempt(question);
+    const query = this.#requestOf(message);
+    const { type, parts, reason, leadsTerm } = describe(message, query?.body ?? null);
+    if (query !== null && hadNoEffect(envelope)) this.#forgetAttempt(query);
     const repeats = parts[0]?.type === 'write' ? this.#addAttempt(message) : undefined;
     const client = this.clientOf(message);
     const from = client === undefined ? message.from : clientPath(client);
@@ -87,7 +87,7 @@ export class MessageLog extends Recorder {
     const isItem = envelope[0] === operation.item;
     const own = parts.flatMap(({ name, related }) => (name === '' ? [] : [name, ...related]));
     // An answer concerns what the question named.
-    const names = [...new Set(question === null || isItem ? own : [...question.names, ...own])];
+    const names = [...new Set(query === null || isItem ? own : [...query.names, ...own])];
     const fault = decided.copies === 0 ? 'lost' : decided.delayMs > 0 ? 'late' : null;
     const { identity, body } = contentsOf(thread, peer, envelope) ?? {};
     const line = this.#lineOf(body as object);
@@ -95,12 +95,12 @@ export class MessageLog extends Recorder {
       number,
       atMs,
       from,
-      to: question?.from ?? to,
+      to: query?.from ?? to,
       type,
       names,
       parts,
       cause: this.#causeOf(message.from, names),
-      ...(question === null ? {} : isItem ? { watch: question.number } : { answers: question.number }),
+      ...(query === null ? {} : isItem ? { watch: query.number } : { answers: query.number }),
       ...(fault === null ? {} : { fault }),
       ...(lateMs === 0 ? {} : { lateMs }),
       ...(repeats === undefined ? {} : { repeats }),
@@ -161,13 +161,13 @@ export class MessageLog extends Recorder {
   }
 
   /** Returns the question to which an answer or an item belongs, or null. */
-  #questionOf({ peer, envelope }: SentMessage): Question | null {
+  #requestOf({ peer, envelope }: SentMessage): Query | null {
     if (envelope[0] === operation.item) return this.#asked.get(`${peer} ${operation.subscribe} ${envelope[1]}`) ?? null;
     if (envelope[0] !== operation.reply && envelope[0] !== operation.askFailed) return null;
     const id = `${peer} ${operation.ask} ${envelope[1]}`;
-    const question = this.#asked.get(id) ?? null;
+    const query = this.#asked.get(id) ?? null;
     this.#asked.delete(id);
-    return question;
+    return query;
   }
 
   /** Takes a write. Returns the last earlier attempt at it that may have taken effect. */
@@ -179,16 +179,16 @@ export class MessageLog extends Recorder {
     return earlier.at(-1);
   }
 
-  #forgetAttempt({ number, to, body }: Question): void {
+  #forgetAttempt({ number, to, body }: Query): void {
     const request = apiRequestIn(to, body);
     if (request !== null)
       this.#attempts.set(request, this.#attempts.get(request)?.filter((each) => each !== number) ?? []);
   }
 }
 
-function hadNoEffect(answer: Envelope): boolean {
-  if (answer[0] === operation.askFailed) return sendFailures[answer[2]].definite;
-  return answer[0] === operation.reply && notDone.has((answer[2] as ApiResponse | null)?.status ?? 0);
+function hadNoEffect(reply: Envelope): boolean {
+  if (reply[0] === operation.askFailed) return sendFailures[reply[2]].definite;
+  return reply[0] === operation.reply && notDone.has((reply[2] as ApiResponse | null)?.status ?? 0);
 }
 
 /** Returns a text that is the same when a message is sent and when it arrives. Null for messages between hosts. */

@@ -7,7 +7,7 @@ import { escapeHtml, seriesColors } from '../../reports/core/html.ts';
 import { messageText, seconds } from './lines.ts';
 import { memberOf, placeOf } from './places.ts';
 import { inOrder, type RunEvent, type RunMessage, type RunRecord } from './run-message.ts';
-import type { Story } from './trace.ts';
+import type { Trace } from './trace.ts';
 
 /** Other messages between those of the story. More would make the page slow. */
 const othersMax = 400;
@@ -24,17 +24,17 @@ const arrowheads = Object.entries(colors).map(
 /** Returns the horizontal position of an actor. */
 type ColumnOf = (path: string) => number;
 
-export function storyHtml({ messages }: RunRecord, story: Story): string {
-  const told = new Set(story.messages);
+export function traceHtml({ messages }: RunRecord, trace: Trace): string {
+  const told = new Set(trace.messages);
   const others = messages
-    .slice(story.messages[0]?.number ?? 0, story.messages.at(-1)?.number ?? 0)
+    .slice(trace.messages[0]?.number ?? 0, trace.messages.at(-1)?.number ?? 0)
     .filter(
       (message) => !told.has(message) && message.names.length > 0 && memberOf(message.from) !== memberOf(message.to),
     );
   const shown = [...told, ...others.slice(-othersMax)];
   const members = [...new Set(shown.flatMap(({ from, to }) => [from, to].map(memberOf)))].toSorted();
   const columnOf: ColumnOf = (path) => left + Math.max(0, members.indexOf(memberOf(path)) + 0.5) * columnWidth;
-  const marks = inOrder(shown, story.events).map((each, index) => {
+  const marks = inOrder(shown, trace.events).map((each, index) => {
     const y = top + (index + 0.5) * rowHeight;
     return 'number' in each ? messageMark(each, told.has(each), y, columnOf) : eventMark(each, y, columnOf);
   });
@@ -45,7 +45,7 @@ export function storyHtml({ messages }: RunRecord, story: Story): string {
     return `<text x="${x}" y="16" text-anchor="middle">${escapeHtml(member)}</text><line class="grid" x1="${x}" x2="${x}" y1="24" y2="${height}"/>`;
   });
   const svg = `<svg viewBox="0 0 ${width} ${height}" style="max-width:${width}px;min-width:${Math.round(0.7 * width)}px">${[...arrowheads, ...lines, ...marks].join('\n')}</svg>`;
-  return `<pre>${escapeHtml(story.text)}</pre>\n<div class="plot">${svg}</div>`;
+  return `<pre>${escapeHtml(trace.text)}</pre>\n<div class="plot">${svg}</div>`;
 }
 
 function eventMark({ about, text, atMs }: RunEvent, y: number, columnOf: ColumnOf): string {
@@ -53,14 +53,14 @@ function eventMark({ about, text, atMs }: RunEvent, y: number, columnOf: ColumnO
   return `${timeMark(atMs, y)}<text x="${columnOf(about)}" y="${y}" text-anchor="middle" font-weight="bold">${label}</text>`;
 }
 
-function messageMark(message: RunMessage, isTold: boolean, y: number, columnOf: ColumnOf): string {
+function messageMark(message: RunMessage, isShown: boolean, y: number, columnOf: ColumnOf): string {
   const from = columnOf(message.from);
   const to = columnOf(message.to);
-  const look = isTold ? 'told' : 'other';
+  const look = isShown ? 'told' : 'other';
   const label = escapeHtml(`${message.number} ${messageText(message, null)}`);
   const end = message.fault === 'lost' ? (from + to) / 2 : to;
-  const line = `<line x1="${from}" x2="${end}" y1="${y}" y2="${y}" stroke="${colors[look]}" stroke-width="${isTold ? 2 : 1}" marker-end="url(#${look})"><title>${label}</title></line>`;
-  if (!isTold) return line;
+  const line = `<line x1="${from}" x2="${end}" y1="${y}" y2="${y}" stroke="${colors[look]}" stroke-width="${isShown ? 2 : 1}" marker-end="url(#${look})"><title>${label}</title></line>`;
+  if (!isShown) return line;
   // The text above the picture has all names.
   const short = escapeHtml(`${message.number} ${message.type} ${message.names[0] ?? ''}`);
   return `${timeMark(message.atMs, y)}${line}<text x="${(from + to) / 2}" y="${y - 4}" text-anchor="middle">${short}</text>`;

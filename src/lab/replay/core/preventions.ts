@@ -4,10 +4,10 @@ import { briefText } from './lines.ts';
 import { isProgram } from './places.ts';
 import type { Part, RunMessage } from './run-message.ts';
 import type { Subject } from './subject.ts';
-import type { Story } from './trace.ts';
+import type { Trace } from './trace.ts';
 
 type Changes = readonly MessageChange[];
-type Told = Pick<Story, 'messages' | 'remarks'>;
+type Evidence = Pick<Trace, 'messages' | 'remarks'>;
 
 export interface Prevention {
   /** Each of these prevents the violation. If there are several changes in one, they are needed together. */
@@ -27,12 +27,12 @@ const lateMs = 100;
 const shownMax = 3;
 
 /** Returns the changes to try. The likeliest causes come first, because the number of runs is limited. */
-export function changesToTry(story: Told): readonly Changes[] {
-  return bySuspicion(story).flatMap((message): readonly Changes[] => {
+export function changesToTry(trace: Evidence): readonly Changes[] {
+  return bySuspicion(trace).flatMap((message): readonly Changes[] => {
     const { number, from } = message;
     // Without the requests of the program there would be no test.
     if (isProgram(from)) return [[{ first: number }]];
-    const copies = story.messages.filter((other) => isCopy(other, message)).map((copy) => ({ lose: copy.number }));
+    const copies = trace.messages.filter((other) => isCopy(other, message)).map((copy) => ({ lose: copy.number }));
     // A write is lost only if no other master gets it.
     const together = copies.length > 1 && copies[0]?.lose === number ? [copies] : [];
     return [[{ lose: number }], ...together, [{ first: number }], [{ late: number, byMs: lateMs }]];
@@ -40,10 +40,15 @@ export function changesToTry(story: Told): readonly Changes[] {
 }
 
 /** Sums up the changes that have prevented a violation. Those with which the whole test passes are told first. */
-export function preventionOf(found: readonly Preventing[], story: Told, subject: Subject, runs: number): Prevention {
+export function preventionOf(
+  found: readonly Preventing[],
+  trace: Evidence,
+  subject: Subject,
+  runs: number,
+): Prevention {
   if (found.length === 0)
     return { changes: [], runs, text: `No change of a single message prevents it (${runs} runs).` };
-  const best = bySuspicion(story).flatMap((message) => {
+  const best = bySuspicion(trace).flatMap((message) => {
     const own = found.filter(({ changes }) => changes.map(messageOf)[0] === message.number);
     const chosen = own.find(({ isOk }) => isOk) ?? own[0];
     return chosen === undefined ? [] : [{ message, ...chosen }];
@@ -51,7 +56,7 @@ export function preventionOf(found: readonly Preventing[], story: Told, subject:
   const shown = best.toSorted((one, other) => Number(other.isOk) - Number(one.isOk)).slice(0, shownMax);
   const lines = shown.map(({ message, changes, isOk }) => {
     const result = isOk ? 'It passes' : 'It fails in another way';
-    return `${result} if ${changesText(changes)} (${briefText(message, subject, story.messages)}).`;
+    return `${result} if ${changesText(changes)} (${briefText(message, subject, trace.messages)}).`;
   });
   if (found.length > shown.length)
     lines.push(`${found.length} of ${runs} tried changes prevent this violation. Some may only shift the timing.`);
@@ -59,7 +64,7 @@ export function preventionOf(found: readonly Preventing[], story: Told, subject:
 }
 
 /** Returns the messages of a story, the likeliest causes first: the notable ones, writes, and then the latest. */
-function bySuspicion({ messages, remarks }: Told): readonly RunMessage[] {
+function bySuspicion({ messages, remarks }: Evidence): readonly RunMessage[] {
   const marked = new Set(remarks.map(({ about }) => about));
   const cited = new Set(remarks.flatMap(({ cites }) => cites));
   for (const { number, answers, repeats } of messages) {

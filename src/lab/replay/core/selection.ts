@@ -92,7 +92,7 @@ export function select(record: RunRecord, subject: Subject, ending: Ending, isOf
   const isAside = ({ watch, to }: RunMessage): boolean =>
     isOfUser && watch !== undefined && !isProgram(to) && !isSpawned(to);
   const about = messages.slice(0, end).filter((each) => subject.concerns(each) && isTelling(each) && !isAside(each));
-  const others = withoutRepetitions(withoutGossip(about), subject).filter((message) => !needed.has(message));
+  const others = withoutDuplicates(withoutGossip(about), subject).filter((message) => !needed.has(message));
   const outer = [...needed].filter((message) => !isInner(message));
   const actors = remarks.length === 0 ? null : new Set(outer.flatMap(({ from, to }) => [from, to]));
   const ranked = others.toReversed().toSorted((one, other) => rankOf(one, actors) - rankOf(other, actors));
@@ -140,9 +140,9 @@ function failures({ messages, events }: RunRecord, subject: Subject, end: number
 /** Returns the messages of a remark, and what the sender of each answer did for it. */
 function neededFor({ about, cites }: Remark, messages: readonly RunMessage[], subject: Subject): RunMessage[] {
   const named = [about, ...cites].flatMap((number) => messages[number - 1] ?? []);
-  const steps = named.flatMap((answer) =>
-    whileAsked(messages, answer).filter(
-      (step) => step.from === answer.from && step.type === 'append' && subject.concerns(step),
+  const steps = named.flatMap((reply) =>
+    whileAsked(messages, reply).filter(
+      (step) => step.from === reply.from && step.type === 'append' && subject.concerns(step),
     ),
   );
   // The request of an API server to its store has a request of a client as its cause.
@@ -163,7 +163,7 @@ function isTelling({ type, names, parts }: RunMessage): boolean {
  * Leaves out reads whose answer comes again, as when a check waits for a change, and equal events of several watches.
  * The last one stays.
  */
-function withoutRepetitions(messages: readonly RunMessage[], subject: Subject): readonly RunMessage[] {
+function withoutDuplicates(messages: readonly RunMessage[], subject: Subject): readonly RunMessage[] {
   const later = new Set<string>();
   const repeated = new Set<number>();
   for (const { number, answers = 0, atMs, watch, to, from, type, parts } of messages.toReversed()) {
@@ -201,12 +201,12 @@ function rankOf(message: RunMessage, actors: ReadonlySet<string> | null): Rank {
 function completed(some: readonly RunMessage[], all: readonly RunMessage[], end: number): readonly RunMessage[] {
   const chosen = some.flatMap((message) => [message, all[(message.answers ?? 0) - 1] ?? message]);
   const messages = all.slice(0, end);
-  const told = new Set(chosen.map(({ number }) => number));
+  const shown = new Set(chosen.map(({ number }) => number));
   const repeating = messages.filter(({ repeats }) => repeats !== undefined);
   const attempts = new Set<number>();
   // A write can be repeated several times, so the search goes in both directions.
   for (const { number, repeats = 0 } of [...repeating, ...repeating.toReversed()])
-    if ([number, repeats].some((each) => told.has(each) || attempts.has(each))) attempts.add(number).add(repeats);
+    if ([number, repeats].some((each) => shown.has(each) || attempts.has(each))) attempts.add(number).add(repeats);
   const added = messages.filter(({ number, answers = 0 }) => attempts.has(number) || attempts.has(answers));
   return [...new Set([...chosen, ...added])].toSorted((one, other) => one.number - other.number);
 }

@@ -37,10 +37,10 @@ export class Subject {
   concerns(message: RunMessage): boolean {
     const { from, to, parts, answers = 0 } = message;
     if (this.hasActor(from) || this.hasActor(to)) return true;
-    const question = this.#messages[answers - 1];
+    const request = this.#messages[answers - 1];
     // Without a better hint, the story tells what the user's code did last.
-    if (this.isVague && (question ?? message).line !== undefined) return true;
-    return [...parts, ...(question?.parts ?? [])].some((part) => this.has(part));
+    if (this.isVague && (request ?? message).line !== undefined) return true;
+    return [...parts, ...(request?.parts ?? [])].some((part) => this.has(part));
   }
 
   /** An owner is only known by its name, which is the end of its path. */

@@ -14,7 +14,7 @@ import { inOrder, type Part, type RunEvent, type RunMessage, type RunRecord } fr
 import { type Selection, select, selectStuck } from './selection.ts';
 import { Subject } from './subject.ts';
 
-export interface Story extends Pick<Selection, 'messages' | 'remarks'> {
+export interface Trace extends Pick<Selection, 'messages' | 'remarks'> {
   /** The faults and elections between the messages. */
   readonly events: readonly RunEvent[];
   /** The part of the text with a line for each message, event and remark. */
@@ -34,7 +34,7 @@ const repeatedEvent = /^((kill|pause|delay) (begins|ends)|stopped)$/;
 const leading = /^leads the store/;
 
 /** Returns the messages that led to a violation, with a line for each. */
-export function storyOf(record: RunRecord, violation: RunViolation): Story {
+export function traceOf(record: RunRecord, violation: RunViolation): Trace {
   const { claim, text, atMs, names, stuck } = violation;
   const time = atMs === null ? 'found at the end' : `at ${seconds(atMs)}`;
   // The messages show the content of a record better.
@@ -51,7 +51,7 @@ export function storyOf(record: RunRecord, violation: RunViolation): Story {
   }
   const subject = subjectOf(violation, record.messages);
   const [, revision] = /\brevision (\d+)/.exec(text) ?? [];
-  const number = violation.message ?? answerToChange(record, text) ?? (later === -1 ? null : later);
+  const number = violation.message ?? responseToChange(record, text) ?? (later === -1 ? null : later);
   const isOfWrite = revision !== undefined && violation.message === undefined && stuck === undefined;
   const ending = { number, revision: isOfWrite ? Number(revision) : null };
   return tell(record, select(record, subject, ending, violation.source !== undefined), subject, head);
@@ -75,21 +75,21 @@ function conclusionOf({ debtor, notes }: Stuck): readonly string[] {
 }
 
 /** A check can see the change of a key long after it has happened. Returns the answer to its write, or undefined. */
-function answerToChange({ messages }: RunRecord, violation: string): number | undefined {
+function responseToChange({ messages }: RunRecord, violation: string): number | undefined {
   const revision = Number(/"revision":(\d+)/.exec(violation)?.[1]);
-  const isAnswer = (part: Part): boolean => part.type === 'written' && part.revision === revision;
-  return messages.findLast(({ parts }) => parts.some(isAnswer))?.number;
+  const isReply = (part: Part): boolean => part.type === 'written' && part.revision === revision;
+  return messages.findLast(({ parts }) => parts.some(isReply))?.number;
 }
 
 /** Returns the messages about some names that led to a moment, with a line for each. */
-export function storyUntil(record: RunRecord, { number, atMs }: FoundMoment, names: readonly string[]): Story {
+export function traceUntil(record: RunRecord, { number, atMs }: FoundMoment, names: readonly string[]): Trace {
   const subject = new Subject(names, record.messages);
   const selection = select(record, subject, { number, revision: null });
   return tell(record, selection, subject, [`Until ${seconds(atMs)}, message ${number}:`]);
 }
 
 /** Returns all messages about a key, an object or a value up to the message `end`, with a line for each. */
-export function storyAbout(record: RunRecord, name: string, end = record.messages.length): Story {
+export function traceAbout(record: RunRecord, name: string, end = record.messages.length): Trace {
   const subject = new Subject([name], record.messages);
   const about = record.messages.slice(0, end).filter((message) => subject.concerns(message));
   const head = about.length === 0 ? `No message is about ${name}.` : `${about.length} messages are about ${name}.`;
@@ -103,7 +103,7 @@ function tell(
   subject: Pick<Subject, 'has'>,
   head: readonly string[],
   foot: readonly string[] = [],
-): Story {
+): Trace {
   const { messages, remarks, leftOut } = selection;
   const note = leftOut > 0 ? [`(${leftOut} earlier messages are left out)`] : [];
   const events = eventsOf(record, selection);
@@ -121,7 +121,7 @@ function eventsOf({ events, messages: all }: RunRecord, { messages, end }: Selec
   const untilMs = all[end]?.atMs ?? Number.POSITIVE_INFINITY;
   if (messages.length === 0) return [];
   const members = new Set(messages.flatMap(({ from, to }) => [memberOf(from), memberOf(to)]));
-  const told = events.filter(({ atMs, about, text }) => {
+  const shown = events.filter(({ atMs, about, text }) => {
     if (atMs > untilMs || repeatedEvent.test(text)) return false;
     if (about === controllerPath || (isSpawned(about) && members.has(about) && !/ (begins|ends)$/.test(text)))
       return true;
@@ -129,12 +129,14 @@ function eventsOf({ events, messages: all }: RunRecord, { messages, end }: Selec
     return atMs >= fromMs && (isOfMember || leading.test(text) || text === 'killed');
   });
   const leader = events.findLast(({ atMs, text }) => atMs < fromMs && leading.test(text));
-  const major = told.filter(({ about, text }) => isProgram(about) || isSpawned(about) || !/ (begins|ends)$/.test(text));
-  return [...(leader === undefined ? [] : [leader]), ...(told.length > eventsMax ? major : told)];
+  const major = shown.filter(
+    ({ about, text }) => isProgram(about) || isSpawned(about) || !/ (begins|ends)$/.test(text),
+  );
+  return [...(leader === undefined ? [] : [leader]), ...(shown.length > eventsMax ? major : shown)];
 }
 
 /** Adds the requests that a member had not answered when it was killed. */
-function withUnanswered(event: RunEvent, told: readonly RunMessage[], { messages }: RunRecord): RunEvent {
+function withUnanswered(event: RunEvent, shown: readonly RunMessage[], { messages }: RunRecord): RunEvent {
   const { after, about, text } = event;
   if (text !== 'killed') return event;
   const answered = new Set(messages.slice(0, after).map(({ answers }) => answers));
@@ -144,6 +146,6 @@ function withUnanswered(event: RunEvent, told: readonly RunMessage[], { messages
     !/^(watch$|tell )/.test(type) &&
     memberOf(to) === memberOf(about) &&
     !answered.has(number);
-  const open = told.filter(isOpen).map(({ from, number }) => `; ${placeOf(from)} gets no answer to ${number}`);
+  const open = shown.filter(isOpen).map(({ from, number }) => `; ${placeOf(from)} gets no answer to ${number}`);
   return { ...event, text: `${text}${open.join('')}` };
 }

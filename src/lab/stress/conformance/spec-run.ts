@@ -51,8 +51,8 @@ export class SpecRun implements Scene {
   /** What has gone wrong, or what the spec still waits for. */
   get fault(): string | null {
     const awaited = this.state === 'running' ? (this.expectations.missing() ?? this.#refusal) : null;
-    const fault = this.expectations.violation ?? awaited;
-    return fault && `in ${this.namespace}, ${fault}`;
+    const problem = this.expectations.violation ?? awaited;
+    return problem && `in ${this.namespace}, ${problem}`;
   }
 
   /** Resolves when the spec has ended. Rejects only for a mistake in it. */

@@ -59,7 +59,7 @@ export function drawApp(kind: AppKind, name: string, around: AppContext, random:
   const labels = { app: name, ...(demands === null ? { [modestLabel]: '' } : {}) };
   const template = {
     metadata: { labels, annotations },
-    spec: podSpec({ ...size, ...container }, { ...drawPatience(around, random), ...pod }),
+    spec: podSpec({ ...size, ...container }, { ...drawTimeout(around, random), ...pod }),
   };
   const replicas = random.pick([0, 1, 1, 2, 2, 3, 3, 4]);
   const rollingUpdate = random.pick([
@@ -144,7 +144,7 @@ export function preemptor(name: string, { prefix, node }: AppContext): NewObject
 }
 
 /** Returns how long a pod stays on a node with the taint of the workload, and after its deletion. */
-function drawPatience({ prefix }: AppContext, random: Random): object {
+function drawTimeout({ prefix }: AppContext, random: Random): object {
   const limit = random.pick([{}, { tolerationSeconds: 0 }, { tolerationSeconds: 1 }]);
   return {
     ...(random.chance(0.3) && { tolerations: [{ key: prefix, operator: 'Exists', effect: 'NoExecute', ...limit }] }),

@@ -46,7 +46,7 @@ const restMs = 1_000;
 export class Apps extends Workload {
   readonly #api = this.cluster.api;
   readonly #place = { namespace: this.prefix };
-  readonly #answers = this.invariant('requests fail only for lack of service or by a conflict');
+  readonly #replies = this.invariant('requests fail only for lack of service or by a conflict');
   readonly #history = new HistoryInvariants(this, Object.keys(historyChecks) as HistoryClaim[], `${this.prefix}/`);
   readonly #apps: App[] = [];
   readonly #changedNodes = new Set<string>();
@@ -67,7 +67,7 @@ export class Apps extends Workload {
   operate(_client: number, random: Random): Promise<Attempt<unknown>> {
     const app = this.#apps[random.integer(0, appsMax - 1)];
     const draw = random.fraction();
-    return this.request(this.#answers, () => {
+    return this.request(this.#replies, () => {
       if (app === undefined) return this.#create(random);
       if (draw < 0.08) return this.#changeAround(app, random);
       if (draw < 0.23) return this.#changeNode(random);

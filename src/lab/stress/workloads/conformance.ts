@@ -15,7 +15,7 @@ import type { KeyChange } from '../../checks/invariants/feed.ts';
 import { groupBy } from '../../common/core/collections.ts';
 import { SpecRun } from '../conformance/spec-run.ts';
 import { specs } from '../conformance/specs.ts';
-import { patienceMs, Workload } from '../workload.ts';
+import { maxWaitMs, Workload } from '../workload.ts';
 
 /** These change what a spec has set up, or the times on which it counts. */
 const spoiling: ReadonlySet<string> = new Set(['deletePods', 'skewClock', 'driftClock', 'upgrade']);
@@ -71,7 +71,7 @@ export class Conformance extends Workload {
     const fair = this.#runs.filter((run) => this.#isFair(run));
     const stepsDone = (): number => fair.reduce((sum, { steps }) => sum + steps, 0);
     const awaited = (): string | null => fair.find(({ state }) => state === 'running')?.promise ?? null;
-    const withinMs = patienceMs + this.cluster.inspection.options.timing.nodeGraceMs;
+    const withinMs = maxWaitMs + this.cluster.inspection.options.timing.nodeGraceMs;
     for (let steps = -1; steps < stepsDone(); await this.settle(awaited, withinMs)) steps = stepsDone();
     if (this.#mistakes.length > 0) throw this.#mistakes[0];
     // The general checks name the cause if the whole cluster is stuck.
@@ -92,9 +92,9 @@ export class Conformance extends Workload {
 
   /** Returns whether the known faults have left the spec a way to hold. */
   #isFair({ usedNodes }: SpecRun): boolean {
-    const faults = this.faults ?? [];
-    if (faults.some(({ fault }) => spoiling.has(fault))) return false;
-    const unbroken = unbrokenNodes([...usedNodes], faults);
+    const problems = this.faults ?? [];
+    if (problems.some(({ fault }) => spoiling.has(fault))) return false;
+    const unbroken = unbrokenNodes([...usedNodes], problems);
     return [...usedNodes].every((node) => unbroken.has(node) && !this.#lost.has(node));
   }
 

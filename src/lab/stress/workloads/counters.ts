@@ -39,10 +39,10 @@ export class Counters extends Workload {
   }
 
   override judge(): Promise<void> {
-    return this.eventually('no acknowledged increase is lost, and none is counted twice', () => this.#fault(), 0);
+    return this.eventually('no acknowledged increase is lost, and none is counted twice', () => this.#problem(), 0);
   }
 
-  async #fault(): Promise<string | null> {
+  async #problem(): Promise<string | null> {
     for (const { name, acknowledged, unclear } of this.#counters) {
       const count = Number((await this.cluster.api.get<Counter>(`configmap/${name}`)).data.count);
       if (count < acknowledged || count > acknowledged + unclear)

@@ -8,7 +8,7 @@ import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { Attempt } from '../../common/attempt.ts';
 import { attempt } from '../../common/attempt.ts';
 import { podSpec } from '../core/manifests.ts';
-import { patienceMs, Workload } from '../workload.ts';
+import { maxWaitMs, Workload } from '../workload.ts';
 
 const claim = 'the pods of a dead node are evicted';
 /** No kubelet confirms that the pods have ended. */
@@ -42,7 +42,7 @@ export class Evictions extends Workload {
       return left === undefined ? null : `${nameOf(left)} is still on ${this.#node}`;
     };
     if (this.cluster.nodes().length === 0) this.invariant(claim).doubt = 'nothing is evicted while all nodes are dead';
-    else await this.eventually(claim, leftOver, this.cluster.inspection.options.timing.nodeGraceMs + patienceMs);
+    else await this.eventually(claim, leftOver, this.cluster.inspection.options.timing.nodeGraceMs + maxWaitMs);
   }
 
   override async clear(): Promise<void> {

@@ -20,10 +20,10 @@ export class Handovers extends Workload {
 
   override judge(): Promise<void> {
     const voters = this.cluster.inspection.roster.voters();
-    const faultOf = async (): Promise<string | null> => {
+    const problemOf = async (): Promise<string | null> => {
       while (voters[0] !== undefined && (await handOver(this.cluster, voters[0]))) voters.shift();
       return voters.length === 0 ? null : `${voters[0]} does not become the leader`;
     };
-    return this.eventually('the leader hands over to any voter', faultOf, handedOverWithinMs);
+    return this.eventually('the leader hands over to any voter', problemOf, handedOverWithinMs);
   }
 }

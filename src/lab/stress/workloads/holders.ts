@@ -35,7 +35,7 @@ export class Locks extends Workload {
   readonly #clusters = this.openClients();
   readonly #exclusive = this.invariant(`one ${this.role} at a time`);
   readonly #fenced = this.invariant('nobody writes without the lock');
-  readonly #told = this.invariant(`a ${this.role} is told of its loss before the next one takes over`);
+  readonly #reported = this.invariant(`a ${this.role} is told of its loss before the next one takes over`);
   readonly #holdings: Holding[] = [];
   readonly #believers = new Set<Believer>();
   /** Takeovers from a holder that had not been told. */
@@ -88,8 +88,8 @@ export class Locks extends Workload {
       const hadWrongClock = this.faults?.some(
         ({ fault, fromMs, untilMs }) => fault === 'driftClock' && fromMs <= next.fromMs && untilMs >= last.fromMs,
       );
-      if (hadWrongClock === false) this.#told.conclude(text);
-      else this.#told.doubt = `${text}, but a clock may have been wrong`;
+      if (hadWrongClock === false) this.#reported.conclude(text);
+      else this.#reported.doubt = `${text}, but a clock may have been wrong`;
     }
   }
 

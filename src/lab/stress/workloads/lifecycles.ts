@@ -36,7 +36,7 @@ abstract class Lifecycles extends Workload {
 export class Pods extends Lifecycles {
   readonly #kept = this.invariant('no acknowledged pod is lost');
   /** The names of created pods, as long as only one of feed and answer has reported them. */
-  readonly #told = new Set<string>();
+  readonly #recorded = new Set<string>();
   readonly #acknowledged = new Map<string, string | undefined>();
 
   constructor(context: WorkloadContext) {
@@ -44,7 +44,7 @@ export class Pods extends Lifecycles {
     const folder = `${registryPrefix}pods/default/`;
     this.follow(`${folder}${this.prefix}-`, ({ type, key, previous }) => {
       const name = key.slice(folder.length);
-      if (type === 'put' && previous === null && !this.#acknowledged.delete(name)) this.#told.add(name);
+      if (type === 'put' && previous === null && !this.#acknowledged.delete(name)) this.#recorded.add(name);
     });
   }
 
@@ -53,7 +53,7 @@ export class Pods extends Lifecycles {
   }
 
   override created({ metadata: { name = '', resourceVersion } }: KubernetesObject): void {
-    if (!this.#told.delete(name)) this.#acknowledged.set(name, resourceVersion);
+    if (!this.#recorded.delete(name)) this.#acknowledged.set(name, resourceVersion);
   }
 
   override async judge(): Promise<void> {

@@ -29,7 +29,7 @@ type Holder = KubernetesObject & { readonly data?: { readonly value?: string } }
 
 const clientsPerKey = 4;
 const operationsPerKey = 400;
-const unclearPerKey = 4;
+const indeterminatePerKey = 4;
 /** A client that moves can bring news of a write to a master that has missed it. */
 const moveChance = 0.1;
 /** How long one replica is asked. */
@@ -59,7 +59,7 @@ abstract class LinearizableKeys extends Workload {
     if (outcome.type === 'done' && call.value !== undefined) key.latest = call.value;
     if (outcome.type !== 'done' || random.chance(moveChance)) this.#turns[client] = turn + 1;
     if (outcome.type === 'unclear' && call.op !== 'get') key.unclear += 1;
-    const isUsedUp = key.operations >= operationsPerKey || key.unclear >= unclearPerKey;
+    const isUsedUp = key.operations >= operationsPerKey || key.unclear >= indeterminatePerKey;
     if (isUsedUp && this.#keys[index] === key) this.#keys[index] = this.#next();
     if (this.#keys[index] !== key && key.underWay === 0) this.histories.retire(key.key);
     return outcome;

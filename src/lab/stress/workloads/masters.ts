@@ -35,7 +35,7 @@ export class Masters extends Workload {
   }
 
   override async judge(): Promise<void> {
-    this.#invariant.note(await this.settle(() => this.#membershipFault()));
+    this.#invariant.note(await this.settle(() => this.#membershipProblem()));
   }
 
   /** The master may have come or gone by the time of each call. */
@@ -51,7 +51,7 @@ export class Masters extends Workload {
     await attempt(() => (isKilled ? cluster.restart(name) : cluster.resume(name)));
   }
 
-  async #membershipFault(): Promise<string | null> {
+  async #membershipProblem(): Promise<string | null> {
     const { cluster } = this;
     const { faults, roster } = cluster.inspection;
     const leader = (await cluster.storeStatuses()).find(({ role }) => role === 'leader');

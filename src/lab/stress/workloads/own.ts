@@ -26,7 +26,7 @@ export interface OwnWorkloadContext {
    * Runs and records a call that reads or writes one value. All recorded calls together must be linearizable. Returns
    * the result of the call, and fails like the call.
    */
-  readonly record: <Answer extends KeyAnswer>(call: KeyCall, run: () => Promise<Answer>) => Promise<Answer>;
+  readonly record: <Reply extends KeyAnswer>(call: KeyCall, run: () => Promise<Reply>) => Promise<Reply>;
 }
 
 /** Does one operation and resolves. Errors of the cluster are counted. Any other error is reported as a finding. */

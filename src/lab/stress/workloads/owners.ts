@@ -51,7 +51,7 @@ export class Owners extends Workload {
 
   /** Compares revisions, so it does not matter how soon the owner was deleted after its object. */
   override async judge(): Promise<void> {
-    await this.eventually('an object is deleted with its owner', () => this.#orphanFault());
+    await this.eventually('an object is deleted with its owner', () => this.#orphanProblem());
     // The feeds do not advance together, so later deletions are left out.
     const deleted = [...this.#deletedObjects];
     for (const [name, revision] of (await this.catchUp()) ? deleted : []) {
@@ -73,7 +73,7 @@ export class Owners extends Workload {
   }
 
   /** Owners whose deletion failed still exist, and so do their objects. */
-  async #orphanFault(): Promise<string | null> {
+  async #orphanProblem(): Promise<string | null> {
     const owned = await this.listOwn('configmaps');
     const present = new Set((await this.listOwn('secrets')).map(({ metadata }) => metadata.uid));
     const left = owned.find(({ metadata }) => !present.has(metadata.ownerReferences?.[0]?.uid));

@@ -9,7 +9,7 @@ import type { Random } from '../../../base/random.ts';
 import { buildRequest } from '../../../cluster/api/build-request.ts';
 import type { ApiEvent } from '../../../cluster/api/retry-watcher.ts';
 import type { KubeObject } from '../../../kubernetes/api/object-meta.ts';
-import { keyOf, prefixOf, type Selection, versionsFault, versionsOf } from '../../checks/core/view.ts';
+import { keyOf, prefixOf, type Selection, versionsOf, versionsProblem } from '../../checks/core/view.ts';
 import { selectedAt } from '../../checks/stored-state.ts';
 import type { Attempt } from '../../common/attempt.ts';
 import { attempt } from '../../common/attempt.ts';
@@ -41,12 +41,12 @@ export class Reads extends Workload {
 
   override async judge(): Promise<void> {
     const { cluster } = this;
-    const faultOf = async ({ selection, versions, stream }: Follower): Promise<string | null> => {
+    const problemOf = async ({ selection, versions, stream }: Follower): Promise<string | null> => {
       const stored = await attempt(async () => selectedAt(cluster, selection, await cluster.store.revision()));
-      const fault = stored.type === 'done' ? versionsFault(versions, stored.value) : null;
-      return fault === null || stream.closed ? null : `a watch ${fault}`;
+      const problem = stored.type === 'done' ? versionsProblem(versions, stored.value) : null;
+      return problem === null || stream.closed ? null : `a watch ${problem}`;
     };
-    for (const follower of this.#followers) this.#lists.note(await this.settle(() => faultOf(follower)));
+    for (const follower of this.#followers) this.#lists.note(await this.settle(() => problemOf(follower)));
   }
 
   /** Objects come and go, and move into and out of selections. */
@@ -74,8 +74,10 @@ export class Reads extends Workload {
     const { items, version } = await reader.list({ ...limit, ...at });
     const versions = new Map(versionsOf(prefixOf(resource), items));
     this.#revision = Math.max(this.#revision, version);
-    const fault = this.isSimulated ? null : versionsFault(versions, await selectedAt(this.cluster, selection, version));
-    if (fault !== null) this.#lists.note(`a list at ${version} ${fault}`);
+    const problem = this.isSimulated
+      ? null
+      : versionsProblem(versions, await selectedAt(this.cluster, selection, version));
+    if (problem !== null) this.#lists.note(`a list at ${version} ${problem}`);
     // After a pause, a watch begins in the history.
     if (random.chance(0.4)) this.#follow(selection, versions, reader.watch(version, [3, 30, 300], [20, 200, 600]));
     const { name = '', namespace = '' } = items[0]?.metadata ?? {};

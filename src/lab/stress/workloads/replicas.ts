@@ -32,9 +32,9 @@ export class Replicas extends Workload {
     const mastersByDigest = new Map<string, string>();
     const doubts = this.cluster.inspection.roster.withPart('store').map(async (master) => {
       const options = { replica: storePath(master), timeoutMs: followMs };
-      const answer = await attempt(() => this.cluster.store.request({ type: 'hash', revision }, 'hash', options));
-      if (answer.type === 'done') mastersByDigest.set(answer.value.digest, master);
-      return answer.type === 'done' ? [] : [`${master}: ${answer.error.message}`];
+      const reply = await attempt(() => this.cluster.store.request({ type: 'hash', revision }, 'hash', options));
+      if (reply.type === 'done') mastersByDigest.set(reply.value.digest, master);
+      return reply.type === 'done' ? [] : [`${master}: ${reply.error.message}`];
     });
     const [doubt = null] = (await Promise.all(doubts)).flat();
     const [one, other] = mastersByDigest.values();

@@ -32,7 +32,7 @@ export class Rollouts extends Workload {
     const outcome = await this.measure(async () => {
       await this.cluster.api.patch(reference, imagePatch(image), { type: 'strategic' });
       isAcknowledged = true;
-      const isRolledOut = (deployment: Deployment): boolean => faultOf(deployment, [image]) === null;
+      const isRolledOut = (deployment: Deployment): boolean => problemOf(deployment, [image]) === null;
       await this.cluster.waitFor<Deployment>(reference, isRolledOut, { timeoutMs: rolledOutWithinMs });
     });
     if (isAcknowledged) this.#images[client] = [image];
@@ -43,8 +43,11 @@ export class Rollouts extends Workload {
   override async judge(): Promise<void> {
     await this.eventually('the last acknowledged image runs everywhere', async () => {
       for (const [client, images] of this.#images.entries()) {
-        const fault = faultOf(await this.cluster.api.get<Deployment>(`deployment/${this.prefix}-${client}`), images);
-        if (fault !== null) return `${this.prefix}-${client}: ${fault}`;
+        const problem = problemOf(
+          await this.cluster.api.get<Deployment>(`deployment/${this.prefix}-${client}`),
+          images,
+        );
+        if (problem !== null) return `${this.prefix}-${client}: ${problem}`;
       }
       return null;
     });
@@ -53,13 +56,13 @@ export class Rollouts extends Workload {
 }
 
 /** Returns the reason why a Deployment does not run one of the images, or null. */
-function faultOf(deployment: Deployment, images: readonly string[]): string | null {
+function problemOf(deployment: Deployment, images: readonly string[]): string | null {
   const image = deployment.spec.template.spec?.containers[0]?.image ?? '';
-  return images.includes(image) ? rolloutFault(deployment) : `it has the image ${image}, not ${images.join(' or ')}`;
+  return images.includes(image) ? rolloutProblem(deployment) : `it has the image ${image}, not ${images.join(' or ')}`;
 }
 
 /** Returns the reason why not all pods of a Deployment are up to date and available, or null. */
-export function rolloutFault({ metadata, spec, status = {} }: Deployment): string | null {
+export function rolloutProblem({ metadata, spec, status = {} }: Deployment): string | null {
   if (status.observedGeneration !== metadata.generation) return 'its controller has not seen the last change';
   const { replicas: all = 0, updatedReplicas: updated = 0, availableReplicas: available = 0 } = status;
   if ([all, updated, available].every((count) => count === spec.replicas)) return null;

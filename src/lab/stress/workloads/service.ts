@@ -16,7 +16,7 @@ import { ServiceClient } from '../../common/service-client.ts';
 import { imagePatch, podSpec, quickProbe, replicatedSpec, serviceSpec } from '../core/manifests.ts';
 import { lastSegment } from '../core/names.ts';
 import { Workload } from '../workload.ts';
-import { rolloutFault } from './rollouts.ts';
+import { rolloutProblem } from './rollouts.ts';
 
 interface Loss {
   readonly text: string;
@@ -86,7 +86,7 @@ export class Service extends Workload {
     const reference = `deployment/${this.prefix}`;
     const deployment = await api.get<Deployment>(reference);
     const { resourceVersion } = deployment.metadata;
-    if (replicas > 0 && rolloutFault(deployment) === null)
+    if (replicas > 0 && rolloutProblem(deployment) === null)
       return api.patch(reference, { metadata: { resourceVersion }, spec: { replicas } });
     this.#version += 1;
     return api.patch(reference, imagePatch(`web:${this.#version}`), { type: 'strategic' });

@@ -30,7 +30,7 @@ export class Watcher {
   readonly #workload: Workload;
   readonly #names: readonly string[];
   readonly #random: Random;
-  readonly #note: (fault: string | null) => void;
+  readonly #note: (problem: string | null) => void;
   readonly #soon = { delay: (): Promise<void> => this.#workload.cluster.sleep(reopenMs) };
 
   /** `names` are those of all notes. */
@@ -38,7 +38,7 @@ export class Watcher {
     this.#workload = workload;
     this.#names = names;
     this.#random = workload.randomOf(client);
-    this.#note = (fault) => claim.note(fault && `watcher ${client}: ${fault}`);
+    this.#note = (problem) => claim.note(problem && `watcher ${client}: ${problem}`);
   }
 
   /**

@@ -51,9 +51,9 @@ export class Watchers extends Workload {
     if (deletions.doubt === null) deletions.conclude(await this.#settleEach(unseen));
   }
 
-  #settleEach(faultOf: (watcher: Watcher) => string | null): Promise<string | null> {
+  #settleEach(problemOf: (watcher: Watcher) => string | null): Promise<string | null> {
     const textOf = (watcher: Watcher, client: number): string[] =>
-      faultOf(watcher) === null ? [] : [`watcher ${client}: ${faultOf(watcher)}`];
+      problemOf(watcher) === null ? [] : [`watcher ${client}: ${problemOf(watcher)}`];
     return this.settle(() => this.#watchers.flatMap(textOf).join('; ') || null);
   }
 }

@@ -8,7 +8,7 @@ import { Agent, createServer, type IncomingMessage, type OutgoingHttpHeaders, ty
 import { type Duplex, duplexPair } from 'node:stream';
 import type { ApiClient } from '../../../cluster/api/api-client.ts';
 import { headersOf } from '../../../platform/io/http/incoming-request.ts';
-import { type AnswerTaker, exchange } from './exchange.ts';
+import { exchange, type ResponseSink } from './exchange.ts';
 
 export function apiAgent(api: ApiClient): Agent {
   const server = createServer((request, response) => serve(api, request, response));
@@ -22,13 +22,13 @@ export function apiAgent(api: ApiClient): Agent {
 }
 
 function serve(api: ApiClient, request: IncomingMessage, response: ServerResponse): void {
-  const question = { method: request.method ?? 'GET', target: request.url ?? '/', headers: headersOf(request) };
-  const answer: AnswerTaker = {
+  const query = { method: request.method ?? 'GET', target: request.url ?? '/', headers: headersOf(request) };
+  const reply: ResponseSink = {
     // The client of a watch waits for the headers, and the first event may come much later.
     head: (status, headers) => response.writeHead(status, headers as OutgoingHttpHeaders).flushHeaders(),
     write: (bytes) => response.write(bytes),
     end: () => response.end(),
   };
-  const subscription = exchange(api, { ...question, body: request }, answer);
+  const subscription = exchange(api, { ...query, body: request }, reply);
   response.on('close', () => subscription.unsubscribe());
 }

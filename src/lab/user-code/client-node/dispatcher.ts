@@ -6,11 +6,11 @@
 import { Subscription } from 'rxjs';
 import type { ApiClient } from '../../../cluster/api/api-client.ts';
 import type { HttpHeaders } from '../../../runtime/ports/listener-port.ts';
-import { type AnswerTaker, exchange, type Question } from './exchange.ts';
+import { exchange, type Query, type ResponseSink } from './exchange.ts';
 
-interface FetchRequest extends Pick<Question, 'method' | 'body'> {
+interface FetchRequest extends Pick<Query, 'method' | 'body'> {
   readonly path: string;
-  readonly headers: Question['headers'] | null;
+  readonly headers: Query['headers'] | null;
 }
 
 interface Undici7Handler {
@@ -47,16 +47,16 @@ export function apiDispatcher(api: ApiClient): ApiDispatcher {
         Object.entries(given ?? {}).map(([name, value]) => [name.toLowerCase(), value]),
       );
       const asking = new Subscription();
-      const answer = answerTo(handler, () => asking.unsubscribe());
-      asking.add(exchange(api, { method, target, headers, body }, answer));
+      const response = responseTo(handler, () => asking.unsubscribe());
+      asking.add(exchange(api, { method, target, headers, body }, response));
       return true;
     },
   };
 }
 
 /** `leave` is called when the client cancels the request. */
-function answerTo(handler: Undici7Handler | Undici8Handler, leave: () => void): AnswerTaker {
-  if ('onRequestStart' in handler) return answerTo8(handler, leave);
+function responseTo(handler: Undici7Handler | Undici8Handler, leave: () => void): ResponseSink {
+  if ('onRequestStart' in handler) return responseTo8(handler, leave);
   handler.onConnect((reason) => {
     leave();
     handler.onError(reason);
@@ -68,7 +68,7 @@ function answerTo(handler: Undici7Handler | Undici8Handler, leave: () => void): 
   };
 }
 
-function answerTo8(handler: Undici8Handler, leave: () => void): AnswerTaker {
+function responseTo8(handler: Undici8Handler, leave: () => void): ResponseSink {
   const raw: Buffer[] = [];
   const controller: Undici8Controller = {
     rawHeaders: raw,

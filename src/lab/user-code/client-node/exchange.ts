@@ -3,7 +3,7 @@
 import { catchError, concat, concatMap, defer, EMPTY, from, type Observable, type Subscription, tap } from 'rxjs';
 import { concatBytes } from '../../../base/bytes.ts';
 import type { ApiClient } from '../../../cluster/api/api-client.ts';
-import { errorResponse } from '../../../control-plane/apiserver/objects/calls/answer.ts';
+import { errorResponse } from '../../../control-plane/apiserver/objects/calls/handler-result.ts';
 import { responseHeaders } from '../../../control-plane/apiserver/requests/gateway/response-headers.ts';
 import { type Translation, translateRequest } from '../../../control-plane/apiserver/requests/gateway/translate.ts';
 import { StatusError } from '../../../kubernetes/api/status.ts';
@@ -12,12 +12,12 @@ import type { ApiResponse, ApiStreamItem } from '../../../kubernetes/protocol/ap
 import type { HttpHeaders, HttpRequest } from '../../../runtime/ports/listener-port.ts';
 
 /** A request whose body may still be on its way. */
-export interface Question extends Pick<HttpRequest, 'method' | 'target' | 'headers'> {
+export interface Query extends Pick<HttpRequest, 'method' | 'target' | 'headers'> {
   readonly body: AsyncIterable<Uint8Array> | null;
 }
 
 /** Takes an answer: the head once, then the body, then the end. */
-export interface AnswerTaker {
+export interface ResponseSink {
   readonly head: (status: number, headers: HttpHeaders) => void;
   readonly write: (bytes: Uint8Array) => void;
   readonly end: () => void;
@@ -26,23 +26,23 @@ export interface AnswerTaker {
 const certificate = { user: 'kubernetes-admin', groups: ['system:masters'] };
 
 /** Sends a request to the API servers. After the end of the subscription, nothing more is delivered. */
-export function exchange(api: ApiClient, question: Question, answer: AnswerTaker): Subscription {
-  return from(bytesOf(question.body))
-    .pipe(concatMap((body) => answerTo(api, translateRequest({ ...question, body, certificate }))))
+export function exchange(api: ApiClient, request: Query, response: ResponseSink): Subscription {
+  return from(bytesOf(request.body))
+    .pipe(concatMap((body) => responseTo(api, translateRequest({ ...request, body, certificate }))))
     .subscribe({
       next: (item) =>
-        item.type === 'head' ? answer.head(item.status, responseHeaders(item)) : answer.write(item.bytes),
-      complete: answer.end,
+        item.type === 'head' ? response.head(item.status, responseHeaders(item)) : response.write(item.bytes),
+      complete: response.end,
     });
 }
 
-async function bytesOf(body: Question['body']): Promise<Uint8Array> {
+async function bytesOf(body: Query['body']): Promise<Uint8Array> {
   const parts: Uint8Array[] = [];
   for await (const part of body ?? []) parts.push(part);
   return concatBytes(parts);
 }
 
-function answerTo(api: ApiClient, translation: Translation): Observable<ApiStreamItem> {
+function responseTo(api: ApiClient, translation: Translation): Observable<ApiStreamItem> {
   if (translation.type === 'refuse') return from(itemsOf(translation.response));
   let hasBegun = false;
   // Without an API server that answers, the client gets the status that a load balancer would send.

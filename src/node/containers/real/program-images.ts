@@ -34,7 +34,7 @@ export class ProgramImages {
   pull(
     type: ProgramType,
     { image, credentials = [] }: Pick<RequestOf<Asks['pullImage']>, 'image' | 'credentials'>,
-    answer: (outcome: ReplyOf<Asks['pullImage']>) => void,
+    respond: (outcome: ReplyOf<Asks['pullImage']>) => void,
   ): Effect {
     return this.#calls.call({ type: 'findImage', program: type, image, credentials }, (completion: Completion) => {
       if (completion.type === 'image') {
@@ -42,10 +42,10 @@ export class ProgramImages {
         const imageId = completion.imageId === '' ? imageIdOf(image) : completion.imageId;
         this.#known.set(keyOf(type, image), { image, imageId, note });
         if (completion.imageId !== '') this.#held.set(imageId, sizeBytes);
-        return answer({ type: 'done', imageId, sizeBytes, note });
+        return respond({ type: 'done', imageId, sizeBytes, note });
       }
       const reason = completion.type === 'failed' ? completion.message : 'no answer';
-      return answer({ type: 'failed', code: 'pullFailed', message: `failed to pull image "${image}": ${reason}` });
+      return respond({ type: 'failed', code: 'pullFailed', message: `failed to pull image "${image}": ${reason}` });
     });
   }
 

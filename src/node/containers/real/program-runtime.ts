@@ -166,7 +166,7 @@ export class ProgramRuntime implements ContainerRuntime {
     this.#effects.push(...effects);
   }
 
-  #answer(request: number, body: unknown): void {
+  #reply(request: number, body: unknown): void {
     this.#push([reply(request, body)]);
   }
 
@@ -175,7 +175,7 @@ export class ProgramRuntime implements ContainerRuntime {
       case 'version':
         return this.#nameItself(request);
       case 'list':
-        return this.#answer(request, { sandboxes: this.sandboxes(), containers: this.containers() });
+        return this.#reply(request, { sandboxes: this.sandboxes(), containers: this.containers() });
       case 'runPodSandbox':
         return this.#push(
           this.#sandboxes.run(
@@ -183,7 +183,7 @@ export class ProgramRuntime implements ContainerRuntime {
             () => this.#containers.newId(),
             () => this.#wallMs,
             this.#typeOf(ask.request.config.runtimeHandler),
-            (reply) => this.#answer(request, reply),
+            (reply) => this.#reply(request, reply),
           ),
         );
       case 'stopPodSandbox':
@@ -191,21 +191,21 @@ export class ProgramRuntime implements ContainerRuntime {
       case 'removePodSandbox':
         return this.#removeSandbox(request, ask.request.sandboxId);
       case 'imageStatus':
-        return this.#answer(request, this.#images.status(this.#typeOf(ask.request.runtimeHandler), ask.request.image));
+        return this.#reply(request, this.#images.status(this.#typeOf(ask.request.runtimeHandler), ask.request.image));
       case 'listImages':
-        return this.#answer(request, { type: 'done', images: this.images() });
+        return this.#reply(request, { type: 'done', images: this.images() });
       case 'pullImage':
         return this.#push([
           this.#images.pull(this.#typeOf(ask.request.sandbox.runtimeHandler), ask.request, (outcome) =>
-            this.#answer(request, outcome),
+            this.#reply(request, outcome),
           ),
         ]);
       case 'setVolume':
-        return this.#push(this.#sandboxes.setVolume(ask.request, (reply) => this.#answer(request, reply)));
+        return this.#push(this.#sandboxes.setVolume(ask.request, (reply) => this.#reply(request, reply)));
       case 'readVolumeFile':
-        return this.#push(this.#sandboxes.readVolumeFile(ask.request, (reply) => this.#answer(request, reply)));
+        return this.#push(this.#sandboxes.readVolumeFile(ask.request, (reply) => this.#reply(request, reply)));
       case 'removeVolumes':
-        return this.#push(this.#sandboxes.removeVolumes(ask.request.podUid, (reply) => this.#answer(request, reply)));
+        return this.#push(this.#sandboxes.removeVolumes(ask.request.podUid, (reply) => this.#reply(request, reply)));
       case 'createContainer':
         return this.#containers.create(request, ask.request.sandboxId, ask.request.config);
       case 'startContainer':
@@ -231,9 +231,9 @@ export class ProgramRuntime implements ContainerRuntime {
 
   #nameItself(request: number): void {
     const names = { name: programRuntimeName, version: programRuntimeVersion };
-    if (this.#defaultType !== 'containers') return this.#answer(request, names);
+    if (this.#defaultType !== 'containers') return this.#reply(request, names);
     const onCompletion = (completion: Completion): void =>
-      this.#answer(request, { ...names, obstacle: completion.type === 'failed' ? completion.message : '' });
+      this.#reply(request, { ...names, obstacle: completion.type === 'failed' ? completion.message : '' });
     return this.#push([this.#calls.call({ type: 'checkContainers' }, onCompletion)]);
   }
 
@@ -284,7 +284,7 @@ export class ProgramRuntime implements ContainerRuntime {
       if (completion.type !== 'probed')
         return this.#push([failure(request, 'timedOut', 'the probe was not carried out')]);
       const { isSuccessful, message } = completion;
-      return this.#answer(request, { type: 'done', isSuccessful, message });
+      return this.#reply(request, { type: 'done', isSuccessful, message });
     };
     return this.#push([this.#calls.call({ type: 'probe', address, probe: action, timeoutMs }, onCompletion)]);
   }
@@ -303,10 +303,10 @@ export class ProgramRuntime implements ContainerRuntime {
       const left = metered.filter(({ id }) => this.#containers.get(id)?.state === 'running');
       if (left.length > 0 && readings.length === 0) {
         const message = 'what real programs use cannot be measured on this machine';
-        return this.#answer(request, withOthers({ type: 'failed', code: 'unsupported', message }, others));
+        return this.#reply(request, withOthers({ type: 'failed', code: 'unsupported', message }, others));
       }
       const usage = this.#meters.measured(left, readings, this.#nowMs, this.#wallMs);
-      return this.#answer(request, withOthers({ type: 'done', ...usage }, others));
+      return this.#reply(request, withOthers({ type: 'done', ...usage }, others));
     };
     const programs = metered.flatMap((container) => container.programs);
     return this.#push([this.#calls.call({ type: 'measure', programs }, onCompletion)]);

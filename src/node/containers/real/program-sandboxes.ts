@@ -9,14 +9,14 @@ import { DeferredVolumes } from './deferred-volumes.ts';
 import type { Completion, PortCalls } from './port-calls.ts';
 
 type Asks = RuntimeProtocol['asks'];
-type Answer<Type extends keyof Asks> = (reply: ReplyOf<Asks[Type]>) => void;
+type Reply<Type extends keyof Asks> = (reply: ReplyOf<Asks[Type]>) => void;
 
 export class ProgramSandboxes {
   readonly #calls: PortCalls;
   readonly #push: (effects: readonly Effect[]) => void;
   readonly #sandboxes = new Map<string, SandboxStatus>();
   /** The functions that respond to requests for sandboxes in preparation, by attempt and the pod's uid. */
-  readonly #making = new Map<string, Answer<'runPodSandbox'>[]>();
+  readonly #making = new Map<string, Reply<'runPodSandbox'>[]>();
   readonly #volumes = new DeferredVolumes();
   /** The sandboxes that the port has created: those with Linux containers, and those with host ports. */
   readonly #ofPort = new Set<string>();
@@ -44,7 +44,7 @@ export class ProgramSandboxes {
     newId: () => string,
     wallMs: () => WallMs,
     type: ProgramType,
-    answer: Answer<'runPodSandbox'>,
+    respond: Reply<'runPodSandbox'>,
   ): readonly Effect[] {
     const known = this.all().find(
       (sandbox) =>
@@ -52,10 +52,10 @@ export class ProgramSandboxes {
     );
     const key = `${config.attempt} ${config.uid}`;
     const waiting = this.#making.get(key);
-    if (known !== undefined) answer(madeAs(known.id, known.config));
-    else waiting?.push(answer);
+    if (known !== undefined) respond(madeAs(known.id, known.config));
+    else waiting?.push(respond);
     if (known !== undefined || waiting !== undefined) return [];
-    this.#making.set(key, [answer]);
+    this.#making.set(key, [respond]);
     const id = newId();
     const finish = (error: string | null, address: string | null = null): void => {
       const own = address === null || config.podIp === null ? {} : { podIp: address, poolIp: config.podIp };
@@ -84,34 +84,34 @@ export class ProgramSandboxes {
     this.#sandboxes.delete(id);
   }
 
-  setVolume({ podUid, name, content }: RequestOf<Asks['setVolume']>, answer: Answer<'setVolume'>): readonly Effect[] {
+  setVolume({ podUid, name, content }: RequestOf<Asks['setVolume']>, respond: Reply<'setVolume'>): readonly Effect[] {
     if (!this.#volumes.set(podUid, name, content)) {
-      answer({ type: 'done' });
+      respond({ type: 'done' });
       return [];
     }
     const onCompletion = (completion: Completion): void => {
-      if (completion.type === 'failed') answer({ type: 'failed', code: 'startFailed', message: completion.message });
-      else answer({ type: 'done' });
+      if (completion.type === 'failed') respond({ type: 'failed', code: 'startFailed', message: completion.message });
+      else respond({ type: 'done' });
     };
     return [this.#calls.call({ type: 'setVolume', podUid, name, content }, onCompletion)];
   }
 
   readVolumeFile(
     { sandboxId, volume, path }: RequestOf<Asks['readVolumeFile']>,
-    answer: Answer<'readVolumeFile'>,
+    respond: Reply<'readVolumeFile'>,
   ): readonly Effect[] {
     const podUid = this.#sandboxes.get(sandboxId)?.config.uid ?? '';
     const onCompletion = (completion: Completion): void => {
-      if (completion.type === 'text') answer({ type: 'done', text: completion.text });
+      if (completion.type === 'text') respond({ type: 'done', text: completion.text });
       else
-        answer({ type: 'failed', code: 'notFound', message: completion.type === 'failed' ? completion.message : '' });
+        respond({ type: 'failed', code: 'notFound', message: completion.type === 'failed' ? completion.message : '' });
     };
     return [this.#calls.call({ type: 'readVolumeFile', podUid, volume, path }, onCompletion)];
   }
 
-  removeVolumes(podUid: string, answer: Answer<'removeVolumes'>): readonly Effect[] {
+  removeVolumes(podUid: string, respond: Reply<'removeVolumes'>): readonly Effect[] {
     this.#volumes.forget(podUid);
-    return [this.#calls.call({ type: 'removeVolumes', podUid }, () => answer({ type: 'done' }))];
+    return [this.#calls.call({ type: 'removeVolumes', podUid }, () => respond({ type: 'done' }))];
   }
 
   /** Removes the volumes of a pod that belongs to another runtime. */

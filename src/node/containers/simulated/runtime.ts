@@ -40,14 +40,14 @@ const usageWindowMs = 1_000;
 const simulatedRuntimeVersion = '1.0.0';
 
 /** The response to a request, by its number. */
-export interface RuntimeAnswer {
+export interface RuntimeReply {
   readonly request: number;
   readonly body: unknown;
 }
 
 /** The results of a step. The changes must be sent first. */
 export interface RuntimeStep {
-  readonly answers: readonly RuntimeAnswer[];
+  readonly answers: readonly RuntimeReply[];
   /** The new states of changed containers. */
   readonly changes: readonly RuntimeContainer[];
 }
@@ -72,7 +72,7 @@ export class SimulatedRuntime {
   #lastContainer: ContainerConfig | undefined;
   #nowMs = 0 as MonotonicMs;
   #wallMs = 0 as WallMs;
-  #answers: RuntimeAnswer[] = [];
+  #replies: RuntimeReply[] = [];
   #changes: RuntimeContainer[] = [];
 
   /** `idPrefix` is hexadecimal. It differs between nodes, and after each restart of a runtime. */
@@ -188,8 +188,8 @@ export class SimulatedRuntime {
   }
 
   #finish(): RuntimeStep {
-    const step = { answers: this.#answers, changes: this.#changes };
-    this.#answers = [];
+    const step = { answers: this.#replies, changes: this.#changes };
+    this.#replies = [];
     this.#changes = [];
     return step;
   }
@@ -197,9 +197,9 @@ export class SimulatedRuntime {
   #take(request: number, ask: RuntimeAsk): void {
     switch (ask.type) {
       case 'version':
-        return this.#answer(request, { name: simulatedRuntimeName, version: simulatedRuntimeVersion });
+        return this.#reply(request, { name: simulatedRuntimeName, version: simulatedRuntimeVersion });
       case 'list':
-        return this.#answer(request, { sandboxes: this.sandboxes(), containers: this.containers() });
+        return this.#reply(request, { sandboxes: this.sandboxes(), containers: this.containers() });
       case 'runPodSandbox':
         return this.#runSandbox(request, ask.request.config);
       case 'stopPodSandbox':
@@ -207,9 +207,9 @@ export class SimulatedRuntime {
       case 'removePodSandbox':
         return this.#removeSandbox(request, ask.request.sandboxId);
       case 'imageStatus':
-        return this.#answer(request, { type: 'done', imageId: this.#images.idOf(ask.request.image), note: '' });
+        return this.#reply(request, { type: 'done', imageId: this.#images.idOf(ask.request.image), note: '' });
       case 'listImages':
-        return this.#answer(request, { type: 'done', images: this.images() });
+        return this.#reply(request, { type: 'done', images: this.images() });
       case 'pullImage':
         return this.#pull(request, ask.request.image, ask.request.sandbox);
       case 'setVolume':
@@ -231,7 +231,7 @@ export class SimulatedRuntime {
       case 'removeContainer':
         return this.#remove(request, ask.request.containerId);
       case 'stats':
-        return this.#answer(request, { type: 'done', ...this.usage() });
+        return this.#reply(request, { type: 'done', ...this.usage() });
       case 'execSync':
         return this.#exec(request, ask.request.containerId, ask.request.command, ask.request.timeoutMs);
       case 'probe':
@@ -241,16 +241,16 @@ export class SimulatedRuntime {
     }
   }
 
-  #answer(request: number, body: unknown): void {
-    this.#answers.push({ request, body });
+  #reply(request: number, body: unknown): void {
+    this.#replies.push({ request, body });
   }
 
   #fail(request: number, code: RuntimeFailureCode, message: string): void {
-    this.#answer(request, { type: 'failed', code, message } satisfies RuntimeFailure);
+    this.#reply(request, { type: 'failed', code, message } satisfies RuntimeFailure);
   }
 
   #done(request: number): void {
-    this.#answer(request, { type: 'done' });
+    this.#reply(request, { type: 'done' });
   }
 
   #after(delayMs: number, run: () => void): void {
@@ -261,13 +261,13 @@ export class SimulatedRuntime {
   #runSandbox(request: number, config: SandboxConfig): void {
     for (const { id, config: known, state } of this.#sandboxes.values()) {
       if (known.uid !== config.uid || known.attempt !== config.attempt || state !== 'ready') continue;
-      this.#answer(request, { type: 'done', sandboxId: id });
+      this.#reply(request, { type: 'done', sandboxId: id });
       return;
     }
     const id = this.#containers.newId();
     this.#lastSandbox = freezeSharing(config, this.#lastSandbox);
     this.#sandboxes.set(id, { id, config: this.#lastSandbox, state: 'ready', createdAtMs: this.#wallMs });
-    this.#answer(request, { type: 'done', sandboxId: id });
+    this.#reply(request, { type: 'done', sandboxId: id });
   }
 
   #stopSandbox(request: number, sandboxId: string): void {
@@ -296,7 +296,7 @@ export class SimulatedRuntime {
         return;
       }
       const { id: imageId, sizeBytes } = this.#images.add(image, imageBytes);
-      this.#answer(request, { type: 'done', imageId, sizeBytes, note: '' });
+      this.#reply(request, { type: 'done', imageId, sizeBytes, note: '' });
     });
   }
 
@@ -308,7 +308,7 @@ export class SimulatedRuntime {
     }
     const known = this.#containers.madeBefore(sandboxId, config);
     if (known !== undefined) {
-      if (known.state === 'created') this.#answer(request, { type: 'done', containerId: known.id });
+      if (known.state === 'created') this.#reply(request, { type: 'done', containerId: known.id });
       else this.#fail(request, 'wrongState', `container ${config.name} has been started already`);
       return;
     }
@@ -331,7 +331,7 @@ export class SimulatedRuntime {
     const container = new SimulatedContainer(id, sandboxId, uid, this.#lastContainer, profile, this.#wallMs);
     this.#containers.add(container);
     const { remark } = profile;
-    return this.#answer(request, { type: 'done', containerId: id, ...(remark === '' ? {} : { remark }) });
+    return this.#reply(request, { type: 'done', containerId: id, ...(remark === '' ? {} : { remark }) });
   }
 
   #start(request: number, containerId: string): void {
@@ -419,7 +419,7 @@ export class SimulatedRuntime {
     // If the result of the command is unknown, the exit code is 0 when network probes would succeed.
     const exitCode = output?.exitCode ?? (container.isServing(this.#nowMs) ? 0 : 1);
     this.#after(durationMs, () =>
-      this.#answer(request, { type: 'done', exitCode, stdout: utf8(stdout), stderr: emptyBytes }),
+      this.#reply(request, { type: 'done', exitCode, stdout: utf8(stdout), stderr: emptyBytes }),
     );
   }
 
@@ -429,6 +429,6 @@ export class SimulatedRuntime {
       return this.#fail(request, 'notFound', `container ${containerId} is not running`);
     const isSuccessful = container.isServing(this.#nowMs);
     const message = isSuccessful ? '' : 'connect: connection refused';
-    return this.#answer(request, { type: 'done', isSuccessful, message });
+    return this.#reply(request, { type: 'done', isSuccessful, message });
   }
 }

@@ -52,7 +52,7 @@ export class SimulatedServer implements Program {
     const end = endOfHead(all);
     if (end === -1) {
       this.#head = all;
-      if (all.length > headBytesMax) this.#answer('431 Request Header Fields Too Large', 'GET', '', true);
+      if (all.length > headBytesMax) this.#reply('431 Request Header Fields Too Large', 'GET', '', true);
       return emptyBytes;
     }
     this.#head = emptyBytes;
@@ -63,7 +63,7 @@ export class SimulatedServer implements Program {
   #handle(head: string): void {
     const [first = '', ...lines] = head.split(/\r?\n/);
     const request = /^([A-Z]+) (\S+) HTTP\/1\.([01])$/.exec(first);
-    if (request === null) return this.#answer('400 Bad Request', 'GET', '', true);
+    if (request === null) return this.#reply('400 Bad Request', 'GET', '', true);
     const [, method = '', target = '', minor = ''] = request;
     const valueOf = (name: string): string =>
       lines
@@ -79,10 +79,10 @@ export class SimulatedServer implements Program {
       !Number.isSafeInteger(length) ||
       length < 0;
     if (!isLast) this.#bodyBytesLeft = length;
-    return this.#answer('200 OK', method, target, isLast);
+    return this.#reply('200 OK', method, target, isLast);
   }
 
-  #answer(status: string, method: string, target: string, isLast: boolean): void {
+  #reply(status: string, method: string, target: string, isLast: boolean): void {
     const body = `${this.#line}: ${method} ${target}\n`;
     const head = [
       `HTTP/1.1 ${status}`,

@@ -11,7 +11,7 @@ import type { PodScope } from '../context/pod-context.ts';
 import type { ContainerRecord } from './container-record.ts';
 import type { EnvFiles } from './env-files.ts';
 import { type Environment, environmentOf, expand } from './environment.ts';
-import { rightsOf } from './security.ts';
+import { privilegesOf } from './security.ts';
 
 const defaultTerminationMessagePath = '/dev/termination-log';
 
@@ -44,7 +44,7 @@ export function formatPod(pod: PodScope['pod']): string {
 export function settingsOf(spec: Container, scope: PodScope, files?: EnvFiles): Settings {
   const environment = environmentOf(spec, scope, files);
   if (environment.type !== 'made') return environment;
-  const { mustNotBeRoot, uid } = rightsOf(spec, scope.pod);
+  const { mustNotBeRoot, uid } = privilegesOf(spec, scope.pod);
   if (mustNotBeRoot === true && uid === 0) {
     const place = `pod: "${formatPod(scope.pod)}", container: ${spec.name}`;
     return { type: 'missing', message: `container's runAsUser breaks non-root policy (${place})` };
@@ -72,7 +72,7 @@ export function containerConfigOf(
   const { values, mounts } = settings;
   const expanded = (parts: readonly string[] = []): string[] =>
     parts.map((part) => expand(part, (name) => values.get(name)));
-  const rights = rightsOf(spec, scope.pod);
+  const rights = privilegesOf(spec, scope.pod);
   const cpuRequestMillis = cpuRequestOf(spec.resources ?? {});
   const config: ContainerConfig = {
     name: spec.name,

@@ -21,12 +21,12 @@ export function runHook(
     turn.call(
       'execSync',
       request,
-      (answer, later) => {
-        if (answer.type === 'done' && answer.exitCode === 0) done(null, later);
-        else if (answer.type === 'done') {
-          const output = utf8Text(answer.stderr);
-          done(`Exec lifecycle hook (${command.join(' ')}) failed: exit code ${answer.exitCode}: ${output}`, later);
-        } else done(answer.type === 'failed' ? answer.message : 'the runtime did not answer', later);
+      (reply, later) => {
+        if (reply.type === 'done' && reply.exitCode === 0) done(null, later);
+        else if (reply.type === 'done') {
+          const output = utf8Text(reply.stderr);
+          done(`Exec lifecycle hook (${command.join(' ')}) failed: exit code ${reply.exitCode}: ${output}`, later);
+        } else done(reply.type === 'failed' ? reply.message : 'the runtime did not answer', later);
       },
       timeoutMs + 1_000,
     );
@@ -41,9 +41,9 @@ export function runHook(
   turn.call(
     'probe',
     { containerId, action: { ...action, isHook: true }, timeoutMs },
-    (answer, later) => {
-      if (answer.type === 'done') done(answer.isSuccessful ? null : answer.message, later);
-      else done(answer.type === 'failed' ? answer.message : 'the runtime did not answer', later);
+    (reply, later) => {
+      if (reply.type === 'done') done(reply.isSuccessful ? null : reply.message, later);
+      else done(reply.type === 'failed' ? reply.message : 'the runtime did not answer', later);
     },
     timeoutMs + 1_000,
   );

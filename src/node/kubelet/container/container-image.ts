@@ -37,13 +37,13 @@ export function findImage(record: ContainerRecord, wanted: WantedImage, scope: P
   }
   const operation = begin(record, 'image');
   const { runtimeHandler } = scope.sandbox;
-  turn.call('imageStatus', { image, runtimeHandler }, (answer, later) => {
+  turn.call('imageStatus', { image, runtimeHandler }, (reply, later) => {
     if (!finish(record, operation)) return;
-    if (answer.type !== 'done') retryLater(record, scope, later);
-    else if (answer.imageId !== null) {
-      const message = withNote(`Container image "${image}" already present on machine`, answer.note);
+    if (reply.type !== 'done') retryLater(record, scope, later);
+    else if (reply.imageId !== null) {
+      const message = withNote(`Container image "${image}" already present on machine`, reply.note);
       later.event('Normal', 'Pulled', message, fieldPathOf(record));
-      onFound(answer.imageId, later);
+      onFound(reply.imageId, later);
     } else if (pullPolicy === 'Never') imageNeverPulled(record, image, later, scope);
     else pull(record, wanted, scope, later);
   });
@@ -92,17 +92,17 @@ function pull(record: ContainerRecord, { image, onFound }: WantedImage, scope: P
   turn.call(
     'pullImage',
     { image, sandbox: scope.sandbox, ...(credentials.length === 0 ? {} : { credentials }) },
-    (answer, later) => {
+    (reply, later) => {
       if (!finish(record, operation)) return;
-      if (answer.type === 'done') {
+      if (reply.type === 'done') {
         later.hasPulled = true;
         const took = goDuration(Math.round(later.nowMs - beganAtMs));
-        const size = `Image size: ${answer.sizeBytes} bytes.`;
+        const size = `Image size: ${reply.sizeBytes} bytes.`;
         const message = `Successfully pulled image "${image}" in ${took} (${took} including waiting). ${size}`;
-        later.event('Normal', 'Pulled', withNote(message, answer.note), fieldPathOf(record));
-        onFound(answer.imageId, later);
-      } else if (answer.type === 'unreachable') retryLater(record, scope, later);
-      else pullFailed(record, image, answer.message, later);
+        later.event('Normal', 'Pulled', withNote(message, reply.note), fieldPathOf(record));
+        onFound(reply.imageId, later);
+      } else if (reply.type === 'unreachable') retryLater(record, scope, later);
+      else pullFailed(record, image, reply.message, later);
     },
     pullTimeoutMs,
   );

@@ -71,11 +71,11 @@ function carryOut(record: ContainerRecord, worker: ProbeWorker, running: Running
     probed(record, worker, isSuccessful, message, scope, later);
   };
   /** A probe that cannot be carried out, because its command does not exist, say, tells nothing about the container. */
-  const onFailure = (answer: RuntimeFailure, later: Turn): void => {
-    if (answer.code === 'timedOut') return onResult(false, answer.message, later);
+  const onFailure = (reply: RuntimeFailure, later: Turn): void => {
+    if (reply.code === 'timedOut') return onResult(false, reply.message, later);
     // The container may have ended a moment ago.
-    if (answer.code !== 'notFound') {
-      const message = `${titleOf(worker)} probe errored and resulted in unknown state: ${answer.message}`;
+    if (reply.code !== 'notFound') {
+      const message = `${titleOf(worker)} probe errored and resulted in unknown state: ${reply.message}`;
       later.event('Warning', 'Unhealthy', message, fieldPathOf(record));
     }
     return onResult(null, '', later);
@@ -84,10 +84,10 @@ function carryOut(record: ContainerRecord, worker: ProbeWorker, running: Running
     turn.call(
       'execSync',
       { containerId, command: probe.exec.command ?? [], timeoutMs },
-      (answer, later) => {
-        if (answer.type === 'unreachable') onResult(null, '', later);
-        else if (answer.type === 'failed') onFailure(answer, later);
-        else onResult(answer.exitCode === 0, outputOf(answer.stdout, answer.stderr), later);
+      (reply, later) => {
+        if (reply.type === 'unreachable') onResult(null, '', later);
+        else if (reply.type === 'failed') onFailure(reply, later);
+        else onResult(reply.exitCode === 0, outputOf(reply.stdout, reply.stderr), later);
       },
       timeoutMs + 1_000,
     );
@@ -101,19 +101,19 @@ function carryOut(record: ContainerRecord, worker: ProbeWorker, running: Running
   turn.call(
     'probe',
     { containerId, action, timeoutMs },
-    (answer, later) => {
-      if (answer.type === 'unreachable') onResult(null, '', later);
-      else if (answer.type === 'failed') onFailure(answer, later);
+    (reply, later) => {
+      if (reply.type === 'unreachable') onResult(null, '', later);
+      else if (reply.type === 'failed') onFailure(reply, later);
       else {
-        if (answer.isSuccessful && answer.message !== '') {
+        if (reply.isSuccessful && reply.message !== '') {
           later.event(
             'Warning',
             'ProbeWarning',
-            `${titleOf(worker)} probe warning: ${answer.message}`,
+            `${titleOf(worker)} probe warning: ${reply.message}`,
             fieldPathOf(record),
           );
         }
-        onResult(answer.isSuccessful, answer.message, later);
+        onResult(reply.isSuccessful, reply.message, later);
       }
     },
     timeoutMs + 1_000,

@@ -39,11 +39,11 @@ export function advanceResize(record: ContainerRecord, containerId: string, scop
   }
   const operation: Operation = { type: 'resize', killAtMs: 0 };
   record.operation = operation;
-  turn.call('updateContainerResources', { containerId, ...limits }, (answer, later) => {
+  turn.call('updateContainerResources', { containerId, ...limits }, (reply, later) => {
     if (record.operation !== operation) return;
     record.operation = null;
-    record.resizeFailure = answer.type === 'failed' ? answer : null;
-    if (answer.type === 'done') record.actuated = wanted;
+    record.resizeFailure = reply.type === 'failed' ? reply : null;
+    if (reply.type === 'done') record.actuated = wanted;
     else {
       record.resizeRetryAtMs = later.nowMs + scope.facts.limits.runtimeRetryMs;
       later.wakeAt(record.resizeRetryAtMs);

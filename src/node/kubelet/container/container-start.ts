@@ -109,10 +109,10 @@ function create(record: ContainerRecord, parts: FoundParts, scope: PodScope, tur
   const { resources = {} } = record.spec;
   if (instance?.state === 'exited') record.crashBackoff.count(instance.sinceMs, turn.nowMs);
   const operation = begin(record, 'create');
-  turn.call('createContainer', { sandboxId: scope.sandboxId, config }, (answer, later) => {
+  turn.call('createContainer', { sandboxId: scope.sandboxId, config }, (reply, later) => {
     if (!finish(record, operation)) return;
-    if (answer.type !== 'done') {
-      failed(record, scope, 'CreateContainerError', answer.type === 'failed' ? answer.message : '', later);
+    if (reply.type !== 'done') {
+      failed(record, scope, 'CreateContainerError', reply.type === 'failed' ? reply.message : '', later);
       return;
     }
     if (record.instance?.state === 'exited') {
@@ -125,23 +125,23 @@ function create(record: ContainerRecord, parts: FoundParts, scope: PodScope, tur
     record.actuated = resources;
     record.isRestarting = false;
     record.startsOver = false;
-    record.instance = { state: 'created', id: answer.containerId };
+    record.instance = { state: 'created', id: reply.containerId };
     later.event('Normal', 'Created', `Created container: ${record.spec.name}`, fieldPathOf(record));
-    if (answer.remark !== undefined) later.event('Normal', 'NotSimulated', answer.remark, fieldPathOf(record));
-    start(record, answer.containerId, scope, later);
+    if (reply.remark !== undefined) later.event('Normal', 'NotSimulated', reply.remark, fieldPathOf(record));
+    start(record, reply.containerId, scope, later);
   });
 }
 
 function start(record: ContainerRecord, containerId: string, scope: PodScope, turn: Turn): void {
   const operation = begin(record, 'start');
-  turn.call('startContainer', { containerId }, (answer, later) => {
+  turn.call('startContainer', { containerId }, (reply, later) => {
     if (!finish(record, operation)) return;
-    if (answer.type === 'unreachable') {
+    if (reply.type === 'unreachable') {
       retryLater(record, scope, later);
       return;
     }
-    if (answer.type === 'failed') {
-      startFailed(record, containerId, answer.message, later);
+    if (reply.type === 'failed') {
+      startFailed(record, containerId, reply.message, later);
       return;
     }
     record.waiting = null;

@@ -71,7 +71,7 @@ function requestEnd(record: ContainerRecord, containerId: string, scope: PodScop
   turn.call(
     'stopContainer',
     { containerId, graceMs },
-    (_answer, later) => {
+    (_reply, later) => {
       // When the container has ended, the runtime's event has come before this answer and has cleared the operation.
       // Otherwise the stop failed.
       if (record.operation !== operation) return;

@@ -33,11 +33,11 @@ export function readEnvFiles(
     const next = [...wanted].find(([name]) => !files.has(name));
     if (next === undefined) return onRead(files, now);
     const [name, { volumeName: volume, path }] = next;
-    return now.call('readVolumeFile', { sandboxId, volume, path }, (answer, later) => {
-      if (answer.type === 'unreachable') return onRead(null, later);
-      if (answer.type === 'done') files.set(name, { type: 'text', text: answer.text });
-      else if (answer.code === 'unsupported') files.set(name, { type: 'simulated' });
-      else files.set(name, { type: 'failed', message: answer.message });
+    return now.call('readVolumeFile', { sandboxId, volume, path }, (reply, later) => {
+      if (reply.type === 'unreachable') return onRead(null, later);
+      if (reply.type === 'done') files.set(name, { type: 'text', text: reply.text });
+      else if (reply.code === 'unsupported') files.set(name, { type: 'simulated' });
+      else files.set(name, { type: 'failed', message: reply.message });
       return readNext(later);
     });
   };

@@ -4,10 +4,10 @@
  */
 import type { AppArmorProfile, SeccompProfile } from '../../../kubernetes/kinds/pod/security-types.ts';
 import type { Container, Pod } from '../../../kubernetes/kinds/pod/types.ts';
-import type { ContainerRights, PodNamespaces, SecurityProfile } from '../../../kubernetes/protocol/runtime.ts';
+import type { ContainerPrivileges, PodNamespaces, SecurityProfile } from '../../../kubernetes/protocol/runtime.ts';
 
 /** Returns the rights of a container. Settings of the container take precedence over those of the pod. */
-export function rightsOf({ securityContext: own = {} }: Container, { spec }: Pod): ContainerRights {
+export function privilegesOf({ securityContext: own = {} }: Container, { spec }: Pod): ContainerPrivileges {
   const ofPod = spec.securityContext ?? {};
   const { add = [], drop = [] } = own.capabilities ?? {};
   const groups = [...(ofPod.supplementalGroups ?? []), ...(ofPod.fsGroup === undefined ? [] : [ofPod.fsGroup])];

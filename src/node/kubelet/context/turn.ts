@@ -15,24 +15,24 @@ export interface Unreachable {
   readonly type: 'unreachable';
 }
 
-/** A call to the container runtime. `onAnswer` runs in a later turn. */
+/** A call to the container runtime. `onReply` runs in a later turn. */
 export interface RuntimeCall {
   readonly type: keyof RuntimeAsks;
   readonly request: RequestOf<RuntimeAsks[keyof RuntimeAsks]>;
   readonly timeoutMs: number;
-  readonly onAnswer: (answer: unknown, turn: Turn) => void;
+  readonly onReply: (reply: unknown, turn: Turn) => void;
 }
 
 /** `lifetimeMs`: from when the token was issued. */
-export type TokenAnswer =
+export type TokenReply =
   | { readonly type: 'issued'; readonly token: string; readonly lifetimeMs: number }
   | { readonly type: 'refused'; readonly message: string }
   | Unreachable;
 
-/** A request for a token to the API server. `onAnswer` runs in a later turn. */
+/** A request for a token to the API server. `onReply` runs in a later turn. */
 export interface TokenCall {
   readonly request: TokenRequest;
-  readonly onAnswer: (answer: TokenAnswer, turn: Turn) => void;
+  readonly onReply: (reply: TokenReply, turn: Turn) => void;
 }
 
 /** An event about a pod or one of its containers, as `kubectl describe` shows them. */
@@ -62,19 +62,19 @@ export class Turn {
     this.wallMs = wallMs;
   }
 
-  /** Calls the runtime. `onAnswer` runs in a later turn. */
+  /** Calls the runtime. `onReply` runs in a later turn. */
   call<Type extends keyof RuntimeAsks>(
     type: Type,
     request: RequestOf<RuntimeAsks[Type]>,
-    onAnswer: (answer: ReplyOf<RuntimeAsks[Type]> | Unreachable, turn: Turn) => void,
+    onReply: (reply: ReplyOf<RuntimeAsks[Type]> | Unreachable, turn: Turn) => void,
     timeoutMs: number = runtimeCallTimeoutMs,
   ): void {
-    this.calls.push({ type, request, timeoutMs, onAnswer: onAnswer as RuntimeCall['onAnswer'] });
+    this.calls.push({ type, request, timeoutMs, onReply: onReply as RuntimeCall['onReply'] });
   }
 
-  /** Requests a token from the API server. `onAnswer` runs in a later turn. */
-  requestToken(request: TokenRequest, onAnswer: TokenCall['onAnswer']): void {
-    this.tokens.push({ request, onAnswer });
+  /** Requests a token from the API server. `onReply` runs in a later turn. */
+  requestToken(request: TokenRequest, onReply: TokenCall['onReply']): void {
+    this.tokens.push({ request, onReply });
   }
 
   event(type: PodEvent['type'], reason: string, message: string, fieldPath = ''): void {

@@ -17,7 +17,7 @@ export function removeOrphans(
   for (const { id: sandboxId, config } of sandboxes) {
     if (pods.has(config.uid)) continue;
     mark('straySandboxFound');
-    turn.call('stopPodSandbox', { sandboxId }, (_answer, later) => removePodData(config.uid, [sandboxId], true, later));
+    turn.call('stopPodSandbox', { sandboxId }, (_reply, later) => removePodData(config.uid, [sandboxId], true, later));
   }
 }
 
@@ -31,7 +31,7 @@ export function removePodData(podUid: string, sandboxIds: readonly string[], has
     if (hasVolumes && sandboxesLeft === 0) later.call('removeVolumes', { podUid }, () => {});
   };
   for (const sandboxId of sandboxIds) {
-    turn.call('removePodSandbox', { sandboxId }, (_answer, later) => {
+    turn.call('removePodSandbox', { sandboxId }, (_reply, later) => {
       sandboxesLeft -= 1;
       removeVolumes(later);
     });

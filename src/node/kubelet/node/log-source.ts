@@ -18,7 +18,7 @@ export function logSourceOf(request: KubeletLogsRequest, worker: PodWorker | und
   if (worker === undefined) return refused(404, `pods "${pod}" not found`);
   const record = worker.container(container);
   if (record === undefined) return refused(400, `container ${container} is not valid for pod ${pod}`);
-  const containerId = request.previous ? previousOf(record) : presentOf(record);
+  const containerId = request.previous ? previousOf(record) : currentOf(record);
   if (containerId === '') {
     if (request.previous) {
       return refused(400, `previous terminated container "${container}" in pod "${pod}" not found`);
@@ -38,7 +38,7 @@ export function stagedLogSourceOf({ pod }: KubeletLogsRequest): LogSource {
   return refused(400, `pod "${pod}" follows stages: its containers do not run and have no logs`);
 }
 
-function presentOf({ instance, lastExit }: ContainerRecord): string {
+function currentOf({ instance, lastExit }: ContainerRecord): string {
   if (instance !== null && instance.state !== 'created') return instance.id;
   return lastExit?.containerId ?? '';
 }

@@ -10,7 +10,7 @@ import { timestampMicros } from '../../../base/time.ts';
 import type { GroupVersionResource } from '../../../kubernetes/api/group-version.ts';
 import { equalJson } from '../../../kubernetes/api/json/json.ts';
 import { uidOf } from '../../../kubernetes/api/object-meta.ts';
-import type { ApiAnswer, ApiServerClient } from '../../../kubernetes/client/api-client.ts';
+import type { ApiOutcome, ApiServerClient } from '../../../kubernetes/client/api-client.ts';
 import { writeLease } from '../../../kubernetes/client/lease-write.ts';
 import type { Lease } from '../../../kubernetes/kinds/lease/strategy.ts';
 import type { ContainerImage, Node, NodeStatus } from '../../../kubernetes/kinds/node/strategy.ts';
@@ -52,8 +52,8 @@ const leaseNamespace = 'kube-node-lease';
 export function* renewLease(situation: NodeSituation): Flow<number> {
   const { api, limits } = situation;
   const attemptMs = Math.min(limits.leaseRenewMs, (limits.leaseDurationSeconds * 1000) / 4, attemptTimeoutMs(limits));
-  const answer = yield* writeLease(api, leaseOf(situation), attemptMs);
-  return answer.type === 'done' ? limits.leaseRenewMs : limits.apiRetryMs;
+  const reply = yield* writeLease(api, leaseOf(situation), attemptMs);
+  return reply.type === 'done' ? limits.leaseRenewMs : limits.apiRetryMs;
 }
 
 /**
@@ -113,23 +113,23 @@ function* takeOver(situation: NodeSituation): Flow<boolean> {
   const { api, description, limits } = situation;
   const labels = { ...description.labels, ...ownLabels(description) };
   const subject = { verb: 'patch', patch: 'merge', resource: nodes, name: description.name } as const;
-  const answer = yield* api.call({ ...subject, body: { metadata: { labels } } }, attemptTimeoutMs(limits));
-  if (answer.type !== 'done') return false;
-  situation.node = answer.object as Node;
+  const reply = yield* api.call({ ...subject, body: { metadata: { labels } } }, attemptTimeoutMs(limits));
+  if (reply.type !== 'done') return false;
+  situation.node = reply.object as Node;
   return (yield* writeStatus(situation)).type === 'done';
 }
 
 /** Writes the node's status; repeats that until an API server has answered. Returns false when the Node was deleted. */
 export function* refreshStatus(situation: NodeSituation): Flow<boolean> {
   for (;;) {
-    const answer = yield* writeStatus(situation);
-    if (answer.type === 'done') return true;
-    if (answer.type === 'refused' && answer.status.code === 404) return false;
+    const reply = yield* writeStatus(situation);
+    if (reply.type === 'done') return true;
+    if (reply.type === 'refused' && reply.status.code === 404) return false;
     yield* sleep(situation.limits.apiRetryMs);
   }
 }
 
-function* writeStatus(situation: NodeSituation): Flow<ApiAnswer> {
+function* writeStatus(situation: NodeSituation): Flow<ApiOutcome> {
   const { api, description, limits, node } = situation;
   const { status: former } = node ?? {};
   const findings = nodeStatusOf(description, situation.runtime(), former, situation.wallMs(), situation.troubles());
@@ -142,9 +142,9 @@ function* writeStatus(situation: NodeSituation): Flow<ApiAnswer> {
     ...changedImages(situation),
   };
   const subject = { verb: 'patch', patch: 'strategic', resource: nodes, name: description.name } as const;
-  const answer = yield* api.call({ ...subject, subresource: 'status', body: { status } }, attemptTimeoutMs(limits));
-  if (answer.type === 'done') situation.node = answer.object as Node;
-  return answer;
+  const reply = yield* api.call({ ...subject, subresource: 'status', body: { status } }, attemptTimeoutMs(limits));
+  if (reply.type === 'done') situation.node = reply.object as Node;
+  return reply;
 }
 
 /** The list of images is long, so it is left out of the patch when the API has the same. */

@@ -19,9 +19,9 @@ const metricsType = 'text/plain; version=0.0.4; charset=utf-8';
 
 export function* pageOf({ verb, path }: KubeletPageRequest, source: PageSource): Flow<KubeletPage> {
   const page = path.length > 1 ? trimRight(path, '/') : path;
-  const answer = healthy.has(page) ? plain(200, 'ok') : yield* find(page, source);
-  if (answer === null) return plain(404, '404 page not found\n');
-  return verb === 'get' ? answer : plain(405, '405: Method Not Allowed');
+  const reply = healthy.has(page) ? plain(200, 'ok') : yield* find(page, source);
+  if (reply === null) return plain(404, '404 page not found\n');
+  return verb === 'get' ? reply : plain(405, '405: Method Not Allowed');
 }
 
 function* find(page: string, source: PageSource): Flow<KubeletPage | null> {

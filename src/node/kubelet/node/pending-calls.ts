@@ -3,12 +3,12 @@
  * back with the worker.
  */
 import type { NumberedCall, NumberedTokenRequest } from '../context/kubelet-work.ts';
-import type { RuntimeCall, TokenAnswer, Turn } from '../context/turn.ts';
+import type { RuntimeCall, TokenReply, Turn } from '../context/turn.ts';
 
 interface Pending {
   /** Of the pod whose worker made the call; empty when no pod did. */
   readonly uid: string;
-  readonly onAnswer: RuntimeCall['onAnswer'];
+  readonly onReply: RuntimeCall['onReply'];
 }
 
 export class PendingCalls {
@@ -25,12 +25,12 @@ export class PendingCalls {
 
   /** Adds the calls that were made in a turn of a pod. */
   add(uid: string, turn: Turn): void {
-    for (const { type, request, timeoutMs, onAnswer } of turn.calls) {
+    for (const { type, request, timeoutMs, onReply } of turn.calls) {
       this.#countOf.set(type, (this.#countOf.get(type) ?? 0) + 1);
-      this.#calls.push({ id: this.#register({ uid, onAnswer }), type, request, timeoutMs });
+      this.#calls.push({ id: this.#register({ uid, onReply }), type, request, timeoutMs });
     }
-    for (const { request, onAnswer } of turn.tokens) {
-      const id = this.#register({ uid, onAnswer: (answer, later) => onAnswer(answer as TokenAnswer, later) });
+    for (const { request, onReply } of turn.tokens) {
+      const id = this.#register({ uid, onReply: (reply, later) => onReply(reply as TokenReply, later) });
       this.#tokens.push({ id, request });
     }
   }

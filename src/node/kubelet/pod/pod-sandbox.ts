@@ -120,19 +120,19 @@ export class PodSandbox {
   #run(config: SandboxConfig, turn: Turn): void {
     const starting: SandboxState = { type: 'starting', config };
     this.#state = starting;
-    turn.call('runPodSandbox', { config }, (answer, later) => {
+    turn.call('runPodSandbox', { config }, (reply, later) => {
       if (this.#state !== starting) return;
-      if (answer.type === 'done') {
-        const { sandboxId: id, podIp } = answer;
+      if (reply.type === 'done') {
+        const { sandboxId: id, podIp } = reply;
         const chosen = podIp === undefined || config.podIp === null ? {} : { podIp, poolIp: config.podIp };
         this.#state = { type: 'ready', id, config: { ...config, ...chosen } };
-        this.#ids.add(answer.sandboxId);
+        this.#ids.add(reply.sandboxId);
         return;
       }
       this.#state = { type: 'absent' };
       this.#retryAtMs = later.nowMs + this.#facts.limits.runtimeRetryMs;
       later.wantsList = true;
-      if (answer.type === 'failed') reportFailure(answer.message, later);
+      if (reply.type === 'failed') reportFailure(reply.message, later);
     });
   }
 
@@ -144,9 +144,9 @@ export class PodSandbox {
     const { id, config } = ready;
     const stopping: SandboxState = { type: 'stopping', id, config };
     this.#state = stopping;
-    turn.call('stopPodSandbox', { sandboxId: id }, (answer, later) => {
+    turn.call('stopPodSandbox', { sandboxId: id }, (reply, later) => {
       if (this.#state !== stopping) return;
-      const isStopped = answer.type === 'done' || (answer.type === 'failed' && answer.code === 'notFound');
+      const isStopped = reply.type === 'done' || (reply.type === 'failed' && reply.code === 'notFound');
       this.#state = { type: isStopped ? 'stopped' : 'ready', id, config };
       if (isStopped) return;
       this.#retryAtMs = later.nowMs + this.#facts.limits.runtimeRetryMs;

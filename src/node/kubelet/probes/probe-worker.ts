@@ -16,8 +16,8 @@ export class ProbeWorker {
   #verdict: ProbeVerdict;
   #dueAtMs: number;
   #isUnderWay = false;
-  #lastAnswer: boolean | null = null;
-  #answersInRow = 0;
+  #lastReply: boolean | null = null;
+  #repliesInRow = 0;
 
   /**
    * `initial` is the verdict until a threshold is reached. The first probe is due `initialDelaySeconds` after
@@ -55,11 +55,11 @@ export class ProbeWorker {
   answered(isSuccessful: boolean | null): boolean {
     this.#isUnderWay = false;
     if (isSuccessful === null) return false;
-    this.#answersInRow = this.#lastAnswer === isSuccessful ? this.#answersInRow + 1 : 1;
-    this.#lastAnswer = isSuccessful;
+    this.#repliesInRow = this.#lastReply === isSuccessful ? this.#repliesInRow + 1 : 1;
+    this.#lastReply = isSuccessful;
     const threshold = isSuccessful ? (this.probe.successThreshold ?? 1) : (this.probe.failureThreshold ?? 3);
     const next: ProbeVerdict = isSuccessful ? 'success' : 'failure';
-    if (this.#answersInRow < threshold || this.#verdict === next) return false;
+    if (this.#repliesInRow < threshold || this.#verdict === next) return false;
     this.#verdict = next;
     return true;
   }

@@ -8,7 +8,7 @@ import type { WallMs } from '../../../base/brand.ts';
 import type { GroupVersionResource } from '../../../kubernetes/api/group-version.ts';
 import type { Json } from '../../../kubernetes/api/json/json.ts';
 import { finalizersOf, nameOf, namespaceOf, uidOf } from '../../../kubernetes/api/object-meta.ts';
-import type { ApiAnswer, ApiServerClient, RequestSubject } from '../../../kubernetes/client/api-client.ts';
+import type { ApiOutcome, ApiServerClient, RequestSubject } from '../../../kubernetes/client/api-client.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import { type Flow, sleep } from '../../../runtime/actor/flow.ts';
 import { causeIn, removalOf, stayVisible } from '../context/pod-removal.ts';
@@ -95,10 +95,10 @@ function finalizersPatch({ add, remove, empty }: StageFinalizers, pod: Pod): Jso
 
 function* write(subject: RequestSubject, { api, retryMs }: PlayContext): Flow<StepEnd> {
   for (;;) {
-    const answer: ApiAnswer = yield* api.call(subject, attemptTimeoutMs);
-    if (answer.type === 'done') return { type: 'done', pod: answer.object as Pod };
-    if (answer.type === 'refused') {
-      const { code, message } = answer.status;
+    const reply: ApiOutcome = yield* api.call(subject, attemptTimeoutMs);
+    if (reply.type === 'done') return { type: 'done', pod: reply.object as Pod };
+    if (reply.type === 'refused') {
+      const { code, message } = reply.status;
       if (code === 404 || code === 409) return { type: 'outdated' };
       if (code !== 429 && code < 500) return { type: 'failed', message: message ?? '' };
     }

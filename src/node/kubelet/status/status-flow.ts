@@ -9,7 +9,7 @@ import { mark } from '../../../base/marks.ts';
 import type { GroupVersionResource } from '../../../kubernetes/api/group-version.ts';
 import { equalJson } from '../../../kubernetes/api/json/json.ts';
 import { nameOf, namespaceOf, uidOf } from '../../../kubernetes/api/object-meta.ts';
-import type { ApiAnswer, ApiServerClient } from '../../../kubernetes/client/api-client.ts';
+import type { ApiOutcome, ApiServerClient } from '../../../kubernetes/client/api-client.ts';
 import type { PodStatus } from '../../../kubernetes/kinds/pod/types.ts';
 import { type Flow, sleep } from '../../../runtime/actor/flow.ts';
 import type { DesiredPod } from '../context/kubelet-work.ts';
@@ -44,22 +44,22 @@ export function* syncPodStatus(
       hasBeenSeen = true;
       continue;
     }
-    const answer: ApiAnswer = yield* isWritten
+    const reply: ApiOutcome = yield* isWritten
       ? api.call(removalOf(wanted.pod), attemptTimeoutMs)
       : writeStatus(api, wanted);
-    if (answer.type === 'unanswered' || (answer.type === 'refused' && isPassing(answer.status.code))) {
+    if (reply.type === 'unanswered' || (reply.type === 'refused' && isPassing(reply.status.code))) {
       mark('podStatusRetried');
       yield* sleep(retryMs);
       continue;
     }
-    if (answer.type === 'refused') return interpret(answer.status.code, answer.status.message ?? '');
+    if (reply.type === 'refused') return interpret(reply.status.code, reply.status.message ?? '');
     if (isWritten) return { type: 'synced' };
     written = wanted.status;
-    onWritten(answer.revision);
+    onWritten(reply.revision);
   }
 }
 
-function* writeStatus(api: ApiServerClient, { pod, status }: DesiredPod): Flow<ApiAnswer> {
+function* writeStatus(api: ApiServerClient, { pod, status }: DesiredPod): Flow<ApiOutcome> {
   const body = { metadata: { uid: uidOf(pod) }, status: statusPatchOf(status) };
   const place = { resource: pods, namespace: namespaceOf(pod), name: nameOf(pod), subresource: 'status' };
   const because = causeIn(pod);

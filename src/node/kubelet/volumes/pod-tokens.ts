@@ -73,14 +73,14 @@ export class PodTokens {
       audience,
       expirationSeconds,
     };
-    turn.requestToken(request, (answer, later) => {
+    turn.requestToken(request, (reply, later) => {
       cached.isRequested = false;
-      if (answer.type === 'issued') {
-        cached.token = answer.token;
+      if (reply.type === 'issued') {
+        cached.token = reply.token;
         cached.error = '';
-        cached.renewAtMs = renewalOf(answer.lifetimeMs, later.nowMs);
+        cached.renewAtMs = renewalOf(reply.lifetimeMs, later.nowMs);
       } else {
-        const why = answer.type === 'refused' ? answer.message : 'the API server did not answer';
+        const why = reply.type === 'refused' ? reply.message : 'the API server did not answer';
         cached.error = `failed to fetch token: ${why}`;
         cached.retryAtMs = later.nowMs + this.#retryMs;
       }

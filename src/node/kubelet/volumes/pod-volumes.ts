@@ -157,28 +157,28 @@ export class PodVolumes {
     assert(state.operation === null, 'a volume is set up by one call at a time', { name });
     const operation = {};
     state.operation = operation;
-    turn.call('setVolume', { podUid: uidOf(pod), name, content }, (answer, later) => {
+    turn.call('setVolume', { podUid: uidOf(pod), name, content }, (reply, later) => {
       if (state.operation !== operation) return;
       state.operation = null;
-      if (answer.type === 'done') {
+      if (reply.type === 'done') {
         state.content = digestOf(content);
         clearError(state);
         return;
       }
-      if (answer.type === 'failed') this.#reportError(state, setUpError(name, answer.message), 0, later);
+      if (reply.type === 'failed') this.#reportError(state, setUpError(name, reply.message), 0, later);
       else state.reportAtMs = later.nowMs + this.#facts.limits.runtimeRetryMs;
     });
   }
 
   /**
-   * Reports by events why a volume cannot be set up: the first after `patienceMs`, the next after waits that double.
+   * Reports by events why a volume cannot be set up: the first after `timeoutMs`, the next after waits that double.
    */
-  #reportError(state: VolumeState, error: string, patienceMs: number, turn: Turn): void {
+  #reportError(state: VolumeState, error: string, timeoutMs: number, turn: Turn): void {
     const { mountRetryMinMs, mountRetryMaxMs } = this.#facts.limits;
     if (state.error !== error) {
       state.error = error;
       state.backoffMs = 0;
-      state.reportAtMs = turn.nowMs + patienceMs;
+      state.reportAtMs = turn.nowMs + timeoutMs;
     }
     if (turn.nowMs < state.reportAtMs) return;
     turn.event('Warning', 'FailedMount', error);

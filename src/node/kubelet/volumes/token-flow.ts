@@ -5,7 +5,7 @@
 
 import type { ApiServerClient } from '../../../kubernetes/client/api-client.ts';
 import { type Flow, sleep } from '../../../runtime/actor/flow.ts';
-import type { TokenAnswer } from '../context/turn.ts';
+import type { TokenReply } from '../context/turn.ts';
 import type { TokenRequest } from '../context/volume-verdict.ts';
 
 const accounts = { group: '', version: 'v1', resource: 'serviceaccounts' };
@@ -13,7 +13,7 @@ const attemptTimeoutMs = 5_000;
 /** How many API servers are tried before the request fails. */
 const attemptsMax = 5;
 
-export function* requestToken(api: ApiServerClient, request: TokenRequest, retryMs: number): Flow<TokenAnswer> {
+export function* requestToken(api: ApiServerClient, request: TokenRequest, retryMs: number): Flow<TokenReply> {
   const { namespace, account, pod, audience, expirationSeconds } = request;
   const body = {
     apiVersion: 'authentication.k8s.io/v1',
@@ -26,10 +26,10 @@ export function* requestToken(api: ApiServerClient, request: TokenRequest, retry
   };
   const place = { resource: accounts, namespace, name: account, subresource: 'token' };
   for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
-    const answer = yield* api.call({ ...place, verb: 'create', body }, attemptTimeoutMs);
-    if (answer.type === 'refused') return { type: 'refused', message: answer.status.message ?? '' };
-    if (answer.type === 'done') {
-      const { spec, status } = answer.object as { spec?: { expirationSeconds?: number }; status?: { token?: string } };
+    const reply = yield* api.call({ ...place, verb: 'create', body }, attemptTimeoutMs);
+    if (reply.type === 'refused') return { type: 'refused', message: reply.status.message ?? '' };
+    if (reply.type === 'done') {
+      const { spec, status } = reply.object as { spec?: { expirationSeconds?: number }; status?: { token?: string } };
       const lifetimeMs = (spec?.expirationSeconds ?? expirationSeconds) * 1000;
       return { type: 'issued', token: status?.token ?? '', lifetimeMs };
     }

@@ -44,22 +44,22 @@ export class IngressExchanges {
 
   #requested({ exchange, host, path, client }: Requested, nowMs: number): IngressCommand {
     const target = this.#routes.find(host, path);
-    if (target === null) return answer(exchange, 404, 'no Ingress has a rule for this host and path');
+    if (target === null) return reply(exchange, 404, 'no Ingress has a rule for this host and path');
     const name = `${target.namespace}/${target.service}`;
     const state = this.#stateOf(name);
     const port = portNumberOf(target, state);
-    if (port === undefined) return answer(exchange, 503, `Service ${name} has no port ${target.port}, or is not there`);
+    if (port === undefined) return reply(exchange, 503, `Service ${name} has no port ${target.port}, or is not there`);
     const key = routeKey({ protocol: 'tcp', host: name, port });
     return this.#next(exchange, this.#table.choose(key, client, nowMs) ?? []);
   }
 
   #next(exchange: number, [endpoint, ...others]: readonly SocketAddress[]): IngressCommand {
-    if (endpoint === undefined) return answer(exchange, 503, 'no pod behind this address takes requests');
+    if (endpoint === undefined) return reply(exchange, 503, 'no pod behind this address takes requests');
     this.#left.set(exchange, others);
     return { type: 'forward', exchange, host: endpoint.host, port: endpoint.port };
   }
 }
 
-function answer(exchange: number, status: number, text: string): IngressCommand {
+function reply(exchange: number, status: number, text: string): IngressCommand {
   return { type: 'answer', exchange, status, text: `${text}\n` };
 }

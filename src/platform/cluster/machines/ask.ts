@@ -3,7 +3,7 @@ import { type RequestOptions, request } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { ClusterOptionsError } from '../../../cluster/options/options.ts';
 
-export interface Answer<T> {
+export interface Reply<T> {
   readonly status: number;
   readonly object: T & { readonly message?: string };
   /** The address of this machine from which it has reached the cluster. */
@@ -13,7 +13,7 @@ export interface Answer<T> {
 const timeoutMs = 10_000;
 
 /** Sends `body` as JSON, or reads if there is none. Throws ClusterOptionsError if there is no answer. */
-export function ask<T>(server: string, path: string, options: RequestOptions, body?: object): Promise<Answer<T>> {
+export function ask<T>(server: string, path: string, options: RequestOptions, body?: object): Promise<Reply<T>> {
   return new Promise((resolve, reject) => {
     const failed = ({ message }: Error): void =>
       reject(new ClusterOptionsError(`the cluster at ${server} cannot be reached: ${message}`));
@@ -23,8 +23,8 @@ export function ask<T>(server: string, path: string, options: RequestOptions, bo
     const sent = request(new URL(path, server), all, (response) => {
       const ownAddress = response.socket.localAddress ?? '';
       text(response)
-        .then((answer) =>
-          resolve({ status: response.statusCode ?? 0, object: JSON.parse(answer) as Answer<T>['object'], ownAddress }),
+        .then((reply) =>
+          resolve({ status: response.statusCode ?? 0, object: JSON.parse(reply) as Reply<T>['object'], ownAddress }),
         )
         .catch(failed);
     });

@@ -33,8 +33,8 @@ export function commonOptions({ name, profile, etcd }: CheckedOptions): Omit<Inv
 
 export const invitationName = 'threemaster-invitation';
 const guests = 'system:bootstrappers:threemaster:machines';
-const rightsGroup = 'rbac.authorization.k8s.io';
-const rightsVersion = `${rightsGroup}/v1`;
+const permissionsGroup = 'rbac.authorization.k8s.io';
+const permissionsVersion = `${permissionsGroup}/v1`;
 
 /** Returns the objects for machines that join, in the form in which kubeadm makes them. */
 export function invitingObjects(
@@ -62,7 +62,7 @@ export function invitingObjects(
     sealedSecret(invitationName, 'invitation', JSON.stringify(invitation), key),
     // A machine that has joined does not have the key of the authority, so it leaves this Secret as it is.
     ...(authorityKey === '' ? [] : [sealedSecret(authoritySecret.name, authoritySecret.field, authorityKey, key)]),
-    ...signingRights(),
+    ...signingPermissions(),
     ...readableBy('kube-system', 'threemaster:machines', 'secrets', invitationName, [guests]),
     {
       apiVersion: 'v1',
@@ -92,7 +92,7 @@ function sealedSecret(name: string, field: string, text: string, key: Buffer): N
 }
 
 /** Returns a role and its binding, which let machines that join get their certificate. */
-function signingRights(): NewObject[] {
+function signingPermissions(): NewObject[] {
   const metadata = { name: 'threemaster:machines' };
   const apiGroups = ['certificates.k8s.io'];
   const rules = [
@@ -100,13 +100,13 @@ function signingRights(): NewObject[] {
     { apiGroups, resources: ['certificatesigningrequests/machine'], verbs: ['create'] },
   ];
   return [
-    { apiVersion: rightsVersion, kind: 'ClusterRole', metadata, rules },
+    { apiVersion: permissionsVersion, kind: 'ClusterRole', metadata, rules },
     {
-      apiVersion: rightsVersion,
+      apiVersion: permissionsVersion,
       kind: 'ClusterRoleBinding',
       metadata,
-      roleRef: { apiGroup: rightsGroup, kind: 'ClusterRole', name: metadata.name },
-      subjects: [{ apiGroup: rightsGroup, kind: 'Group', name: guests }],
+      roleRef: { apiGroup: permissionsGroup, kind: 'ClusterRole', name: metadata.name },
+      subjects: [{ apiGroup: permissionsGroup, kind: 'Group', name: guests }],
     },
   ];
 }
@@ -119,8 +119,8 @@ function readableBy(
   resourceName: string,
   groups: readonly string[],
 ): NewObject[] {
-  const apiVersion = rightsVersion;
-  const apiGroup = rightsGroup;
+  const apiVersion = permissionsVersion;
+  const apiGroup = permissionsGroup;
   const metadata = { name, namespace };
   const rules = [{ apiGroups: [''], resources: [resource], resourceNames: [resourceName], verbs: ['get'] }];
   return [

@@ -8,7 +8,7 @@ import type { KeyedCertificate } from '../../../cluster/topology/identity.ts';
 import { findFirst, parseJsonPath } from '../../../kubernetes/api/json/json-path.ts';
 import { readDocument } from '../../../kubernetes/api/yaml/read-document.ts';
 import { unseal } from '../../io/sealed-text.ts';
-import { type Answer, ask } from './ask.ts';
+import { ask, type Reply } from './ask.ts';
 import { type Invitation, invitationName } from './invitation.ts';
 import { hashOfAuthority, type JoinToken } from './join-token.ts';
 import { requestCertificate } from './request-certificate.ts';
@@ -67,7 +67,7 @@ async function readAuthority(server: string, { authorityHash }: JoinToken): Prom
 
 function unexpected(
   server: string,
-  { status, object }: Pick<Answer<DataObject>, 'status' | 'object'>,
+  { status, object }: Pick<Reply<DataObject>, 'status' | 'object'>,
 ): ClusterOptionsError {
   const reason = object.message ?? 'without a reason';
   return new ClusterOptionsError(`${server} does not let machines join: it answers ${status}, ${reason}`);

@@ -13,7 +13,7 @@ import { ask } from './ask.ts';
 
 const path = '/apis/certificates.k8s.io/v1/certificatesigningrequests';
 /** Longer than it takes another master to become the leader. */
-const patienceMs = 60_000;
+const maxWaitMs = 60_000;
 
 /** `options` has the credentials of the machine. Throws ClusterOptionsError if the cluster does not sign. */
 export async function requestCertificate(
@@ -38,9 +38,9 @@ export async function requestCertificate(
   };
   const read = async (): Promise<string | null> =>
     issued(await ask<CertificateSigningRequest>(server, `${path}/${created.object.metadata.name}`, options));
-  const certificate = issued(created) ?? (await waitUntil(new Deadline(realTime, patienceMs), read));
+  const certificate = issued(created) ?? (await waitUntil(new Deadline(realTime, maxWaitMs), read));
   if (certificate !== null) return { certificate: Buffer.from(certificate, 'base64').toString(), key };
-  throw unsigned(server, `no certificate within ${patienceMs / 1_000} s; the controllers for certificates must run`);
+  throw unsigned(server, `no certificate within ${maxWaitMs / 1_000} s; the controllers for certificates must run`);
 }
 
 function unsigned(server: string, reason: string): ClusterOptionsError {

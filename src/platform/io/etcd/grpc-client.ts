@@ -100,9 +100,9 @@ export class GrpcClient {
 
   #call(client: Client, { call, method, bytes, timeoutMs }: CallCommand): OpenCall {
     const deadline = Date.now() + timeoutMs;
-    return client.makeUnaryRequest(method, toBuffer, asItIs, bytes, { deadline }, (error, answer) => {
+    return client.makeUnaryRequest(method, toBuffer, asItIs, bytes, { deadline }, (error, reply) => {
       if (error !== null) this.#fail(call, error, true);
-      else if (this.#calls.delete(call)) this.#emit({ type: 'answered', call, bytes: answer ?? new Uint8Array(0) });
+      else if (this.#calls.delete(call)) this.#emit({ type: 'answered', call, bytes: reply ?? new Uint8Array(0) });
     });
   }
 

@@ -11,7 +11,7 @@ const saltBytes = 16;
 export function openPasswords(emit: (event: PasswordEvent) => void): Port<PasswordCommand> {
   let isClosed = false;
   const handle = async (command: PasswordCommand): Promise<void> => {
-    const event = await answer(command);
+    const event = await reply(command);
     if (!isClosed) emit(event);
   };
   return {
@@ -22,7 +22,7 @@ export function openPasswords(emit: (event: PasswordEvent) => void): Port<Passwo
   };
 }
 
-async function answer(command: PasswordCommand): Promise<PasswordEvent> {
+async function reply(command: PasswordCommand): Promise<PasswordEvent> {
   const { id, password } = command;
   if (command.type === 'hash') {
     const salt = randomBytes(saltBytes);

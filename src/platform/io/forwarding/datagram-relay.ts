@@ -47,7 +47,7 @@ export class DatagramRelay {
     const { pod, bytes } = datagram;
     this.#exchanges.send(`${client.host}:${client.port} ${pod.host}:${pod.port}`, bytes, () => ({
       endpoints: [{ ...pod, via }],
-      answer: (answer) => this.#socket.send([relayHeader(pod), answer], client.port, client.host),
+      answer: (reply) => this.#socket.send([relayHeader(pod), reply], client.port, client.host),
     }));
   }
 }

@@ -15,7 +15,7 @@ export class UdpListener implements Listener {
     this.#socket.on('message', (bytes, client) =>
       this.#exchanges.send(`${client.address}:${client.port}`, bytes, () => ({
         endpoints: choose(() => client.address),
-        answer: (answer) => this.#socket.send(answer, client.port, client.address),
+        answer: (reply) => this.#socket.send(reply, client.port, client.address),
       })),
     );
     this.#socket.bind({ address: host, port, exclusive: true }, listening);

@@ -14,7 +14,7 @@ import { deadlineMessage } from '../../../runtime/ports/webhooks-port.ts';
 import { Deadline } from './deadline.ts';
 import { headersOf } from './incoming-request.ts';
 import { keepingAgent, type ServerOrder, ServerRequest } from './server-request.ts';
-import { readWhole } from './whole-answer.ts';
+import { readWhole } from './whole-response.ts';
 
 /** These headers describe the connection, not the response. */
 const connectionHeaders = ['connection', 'keep-alive', 'transfer-encoding', 'content-length', 'upgrade', 'trailer'];
@@ -80,7 +80,7 @@ class ExtensionExchange {
 
   #read(response: IncomingMessage): void {
     const { id, isStreamed, answerBytesMax } = this.#command;
-    const head = { id, status: response.statusCode ?? 0, headers: answerHeaders(response) };
+    const head = { id, status: response.statusCode ?? 0, headers: responseHeaders(response) };
     const failed = (message: string): void => this.#fail(message);
     if (isStreamed) return this.#stream(response, head);
     const whole = (bytes: Uint8Array): void => this.#complete({ type: 'answered', ...head, bytes });
@@ -136,7 +136,7 @@ export function orderOf(command: ProxyRequest): ServerOrder {
   return { url: origin, target, endpoints, authorities, options, body, isRepeatable };
 }
 
-function answerHeaders(response: IncomingMessage): Readonly<Record<string, string>> {
+function responseHeaders(response: IncomingMessage): Readonly<Record<string, string>> {
   const headers = headersOf(response);
   for (const name of connectionHeaders) delete headers[name];
   return headers;

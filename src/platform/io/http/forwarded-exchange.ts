@@ -42,7 +42,7 @@ export class ForwardedExchange {
   forward(command: ForwardCommand): void {
     const { headers, prefix } = command;
     this.#upstream.open(command, this.#request.method, { ...headers, ...framingOf(this.#request) }, (upstream) => {
-      upstream.on('response', (answer) => this.#answered(answer, prefix, headers['host'] ?? ''));
+      upstream.on('response', (reply) => this.#answered(reply, prefix, headers['host'] ?? ''));
       upstream.on('information', () => {});
       sendBody(this.#request, upstream);
     });
@@ -61,7 +61,7 @@ export class ForwardedExchange {
       () => {},
       (message) => queueMicrotask(() => this.#upstream.fail(new Error(message))),
       (upstream) => {
-        upstream.on('response', (answer) => this.#return(answer, endToEndHeaders(answer.rawHeaders), []));
+        upstream.on('response', (reply) => this.#return(reply, endToEndHeaders(reply.rawHeaders), []));
         sendBody(this.#request, upstream);
       },
     );
@@ -81,29 +81,29 @@ export class ForwardedExchange {
     this.#request.resume();
   }
 
-  #answered(answer: IncomingMessage, prefix: string, host: string): void {
-    const { statusCode = 502, rawHeaders } = answer;
+  #answered(reply: IncomingMessage, prefix: string, host: string): void {
+    const { statusCode = 502, rawHeaders } = reply;
     const headers = returnedHeaders(rawHeaders, prefix, host);
     const steps =
       this.#request.method === 'HEAD'
         ? []
         : linksThroughProxy(statusCode, headers, (address) => locationOf(address, prefix, host));
     if (steps.length > 0) delete headers['content-length'];
-    this.#return(answer, headers, steps);
+    this.#return(reply, headers, steps);
   }
 
   /** Returns an answer to the client, through `steps` that change its body. */
-  #return(answer: IncomingMessage, headers: HttpHeaders, steps: readonly Duplex[]): void {
+  #return(reply: IncomingMessage, headers: HttpHeaders, steps: readonly Duplex[]): void {
     keepUntilSent(this.#request, this.#response);
     try {
-      this.#response.writeHead(answer.statusCode ?? 502, headers as never);
+      this.#response.writeHead(reply.statusCode ?? 502, headers as never);
     } catch (error) {
       // HTTP/1.1 allows statuses and headers that HTTP/2 does not support.
-      answer.destroy(error as Error);
+      reply.destroy(error as Error);
       this.#upstream.fail(error as Error);
       return;
     }
-    pipeline([answer, ...steps, this.#response], (error) => {
+    pipeline([reply, ...steps, this.#response], (error) => {
       if (error !== null && error !== undefined) breakOff(this.#request, this.#response);
     });
   }

@@ -16,7 +16,7 @@ import { framingOf, keepUntilSent, sendBody } from './request-body.ts';
 /** How long a backend can take to accept a connection. */
 const connectTimeoutMs = 5_000;
 /** How long a backend can take until its response begins, as in nginx. */
-const answerTimeoutMs = 60_000;
+const responseTimeoutMs = 60_000;
 
 export type IngressRequest = IncomingMessage | Http2ServerRequest;
 type IngressResponse = ServerResponse | Http2ServerResponse;
@@ -119,12 +119,12 @@ export class PlainExchange implements IngressExchange {
         headers: { ...passedHeaders(this.#request, this.#isSecure), ...framingOf(this.#request), connection: 'close' },
         createConnection: () => socket,
       });
-      upstream.on('response', (answer) => this.#answered(answer));
+      upstream.on('response', (respond) => this.#answered(respond));
       // After the response has begun, its own stream reports errors.
       upstream.on('error', () => {
         if (!this.#isAnswered) this.#broken(502, 'the backend broke the connection off');
       });
-      upstream.setTimeout(answerTimeoutMs, () => {
+      upstream.setTimeout(responseTimeoutMs, () => {
         if (!this.#response.headersSent) this.#broken(504, 'the backend does not answer');
       });
       sendBody(this.#request, upstream);
@@ -134,20 +134,20 @@ export class PlainExchange implements IngressExchange {
     }
   }
 
-  #answered(answer: IncomingMessage): void {
+  #answered(respond: IncomingMessage): void {
     this.#isAnswered = true;
     const response = this.#response as ServerResponse;
     keepUntilSent(this.#request, response);
     try {
-      response.writeHead(answer.statusCode ?? 502, endToEndHeaders(answer.rawHeaders));
+      response.writeHead(respond.statusCode ?? 502, endToEndHeaders(respond.rawHeaders));
     } catch {
-      answer.destroy();
+      respond.destroy();
       return this.#broken(502, 'the answer of the backend cannot be passed on');
     }
     // An interrupted response must not look like a complete one.
-    answer.on('error', () => breakOff(this.#request, response));
-    answer.on('aborted', () => breakOff(this.#request, response));
-    answer.pipe(response);
+    respond.on('error', () => breakOff(this.#request, response));
+    respond.on('aborted', () => breakOff(this.#request, response));
+    respond.pipe(response);
     return undefined;
   }
 

@@ -7,7 +7,7 @@ import type { Socket } from 'node:net';
 import type { Duplex, Readable } from 'node:stream';
 import { switchedHeaders } from '../../../kubernetes/http/forwarding.ts';
 import type { HttpHeaders } from '../../../runtime/ports/listener-port.ts';
-import { writeRawAnswer, writeRawHead } from './raw-answer.ts';
+import { writeRawHead, writeRawResponse } from './raw-response.ts';
 
 const noBytes = Buffer.alloc(0);
 
@@ -41,9 +41,11 @@ export class PassedUpgrade {
    * Sends the body and waits for the response. `refusalHeaders` returns the headers for the client if the server
    * refuses.
    */
-  begin(upstream: ClientRequest, refusalHeaders: (answer: IncomingMessage) => HttpHeaders): void {
-    upstream.on('upgrade', (answer, port, ahead) => this.#pass(port, () => this.#switched(answer, port, ahead)));
-    upstream.on('response', (answer) => this.#pass(answer, () => this.#refused(answer, refusalHeaders(answer))));
+  begin(upstream: ClientRequest, refusalHeaders: (response: IncomingMessage) => HttpHeaders): void {
+    upstream.on('upgrade', (response, port, ahead) => this.#pass(port, () => this.#switched(response, port, ahead)));
+    upstream.on('response', (response) =>
+      this.#pass(response, () => this.#refused(response, refusalHeaders(response))),
+    );
     const { 'transfer-encoding': encoding, 'content-length': length } = this.#request.headers;
     if (encoding === undefined && length === undefined) upstream.end();
     else this.#sendBody(upstream);
@@ -65,7 +67,7 @@ export class PassedUpgrade {
   respond(status: number, headers: HttpHeaders, body: Uint8Array): void {
     if (this.isAnswered) return;
     this.isAnswered = true;
-    writeRawAnswer(this.#socket, status, headers, body);
+    writeRawResponse(this.#socket, status, headers, body);
     this.#socket.end();
     // The remaining data is ignored, but it must be read in order to notice the end.
     this.#socket.resume();
@@ -82,11 +84,11 @@ export class PassedUpgrade {
     }
   }
 
-  #refused(answer: IncomingMessage, headers: HttpHeaders): void {
+  #refused(response: IncomingMessage, headers: HttpHeaders): void {
     this.isAnswered = true;
-    writeRawHead(this.#socket, answer.statusCode ?? 502, { ...headers, connection: 'close' });
-    answer.on('error', () => this.#socket.destroy());
-    answer.pipe(this.#socket);
+    writeRawHead(this.#socket, response.statusCode ?? 502, { ...headers, connection: 'close' });
+    response.on('error', () => this.#socket.destroy());
+    response.pipe(this.#socket);
   }
 
   #switched({ rawHeaders }: IncomingMessage, port: Duplex, ahead: Buffer): void {

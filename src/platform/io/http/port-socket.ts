@@ -12,7 +12,7 @@ export class PortSocket extends Duplex {
   #credit = 0;
   #held: (() => void) | null = null;
   /** Received pieces that are not acknowledged yet, because they have not been read. */
-  #untold = 0;
+  #unreported = 0;
 
   constructor(exchange: number, emit: (event: ListenerEvent) => void) {
     super();
@@ -42,7 +42,7 @@ export class PortSocket extends Duplex {
   arrived(bytes: Uint8Array): void {
     if (this.destroyed) return;
     if (this.push(bytes)) this.#written();
-    else this.#untold += 1;
+    else this.#unreported += 1;
   }
 
   /** Called at the end of the data. With `failure`, the connection was interrupted. */
@@ -52,7 +52,7 @@ export class PortSocket extends Duplex {
   }
 
   override _read(): void {
-    for (; this.#untold > 0; this.#untold -= 1) this.#written();
+    for (; this.#unreported > 0; this.#unreported -= 1) this.#written();
   }
 
   override _write(bytes: Buffer, _encoding: BufferEncoding, done: () => void): void {

@@ -32,8 +32,8 @@ export function sendBody(request: Incoming, upstream: ClientRequest): void {
     request.resume();
   };
   request.on('error', () => upstream.destroy());
-  upstream.on('response', (answer) => {
-    answer.on('end', () => {
+  upstream.on('response', (reply) => {
+    reply.on('end', () => {
       discardRest();
       // The server may wait for the rest of the body, which will not arrive.
       if (!upstream.writableFinished) upstream.destroy();

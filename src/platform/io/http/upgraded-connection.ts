@@ -7,7 +7,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { type WebSocket, WebSocketServer } from 'ws';
 import type { HttpHeaders, ListenerCommand, ListenerEvent } from '../../../runtime/ports/listener-port.ts';
-import { writeRawAnswer, writeRawHead } from './raw-answer.ts';
+import { writeRawHead, writeRawResponse } from './raw-response.ts';
 import { ServerUpgrade } from './server-upgrade.ts';
 
 /**
@@ -52,7 +52,7 @@ export class UpgradedConnection {
     if (this.#elsewhere !== null) return this.#elsewhere.respond(status, headers, body);
     if (this.#isSwitched) return undefined;
     this.#isSwitched = true;
-    writeRawAnswer(this.#socket, status, headers, body);
+    writeRawResponse(this.#socket, status, headers, body);
     return this.#endSocket();
   }
 

@@ -5,7 +5,7 @@ import type { Port } from '../../../runtime/actor/port.ts';
 import { deadlineMessage, type WebhookCommand, type WebhookEvent } from '../../../runtime/ports/webhooks-port.ts';
 import { Deadline } from './deadline.ts';
 import { keepingAgent, type ServerOrder, ServerRequest } from './server-request.ts';
-import { readWhole } from './whole-answer.ts';
+import { readWhole } from './whole-response.ts';
 
 export function openWebhookClient(emit: (event: WebhookEvent) => void): Port<WebhookCommand> {
   const agent = keepingAgent();

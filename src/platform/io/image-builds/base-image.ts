@@ -4,7 +4,7 @@ import { createReadStream, existsSync } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
 import { namesInMirror, pullFromSources } from '../../../node/images/mirrors.ts';
-import type { PullAnswer, PullStep } from '../../../node/images/pull-flow.ts';
+import type { PullResponse, PullStep } from '../../../node/images/pull-flow.ts';
 import { type ImageReference, parseReference, withRegistry } from '../../../node/images/reference.ts';
 import { ownArchitecture } from '../images/architecture.ts';
 import { storedCredentials } from '../images/docker-config.ts';
@@ -30,15 +30,15 @@ export async function pullBase(image: string, registry: string | null, cache: Bu
   return { config, layers: digests.flatMap((digest) => layers.get(digest) ?? []) };
 }
 
-async function perform(step: PullStep, cache: BuildCache, layers: Map<string, StoredLayer>): Promise<PullAnswer> {
+async function perform(step: PullStep, cache: BuildCache, layers: Map<string, StoredLayer>): Promise<PullResponse> {
   if (step.type === 'request') return request(step.request, signal);
   const { diffId } = step;
   const { digest, sizeBytes, mediaType } = step.layer;
   const file = cache.fileOf(digest);
   if (!existsSync(file)) {
     const draft = `${file}.${process.pid}`;
-    const answer = await download(step.request, draft, sizeBytes, signal);
-    if (answer !== null) return answer;
+    const reply = await download(step.request, draft, sizeBytes, signal);
+    if (reply !== null) return reply;
     const hash = createHash('sha256');
     await pipeline(createReadStream(draft), hash);
     const found = `sha256:${hash.digest('hex')}`;

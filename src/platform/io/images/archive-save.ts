@@ -6,7 +6,7 @@ import { appendFile, rename, rm, stat, truncate, writeFile } from 'node:fs/promi
 import { pipeline } from 'node:stream/promises';
 import { Header } from 'tar';
 import type { ImageReference } from '../../../node/images/reference.ts';
-import { type SaveAnswer, type SavedImage, type SaveStep, saveImage } from '../../../node/images/save-flow.ts';
+import { type SavedImage, type SaveResponse, type SaveStep, saveImage } from '../../../node/images/save-flow.ts';
 import type { RegistryPlace } from '../../../node/images/upload-flow.ts';
 import { prepareOutputFile } from '../output-file.ts';
 import { ownArchitecture } from './architecture.ts';
@@ -39,7 +39,7 @@ export async function saveArchive(place: RegistryPlace, reference: ImageReferenc
   }
 }
 
-async function perform(file: string, step: SaveStep): Promise<SaveAnswer> {
+async function perform(file: string, step: SaveStep): Promise<SaveResponse> {
   if (step.type === 'request') return request(step.request, signal);
   if (step.type === 'file') {
     const { path, bytes } = step;
@@ -49,11 +49,11 @@ async function perform(file: string, step: SaveStep): Promise<SaveAnswer> {
   const { path, digest, sizeBytes } = step;
   const { size: before } = await stat(file);
   await appendFile(file, headerOf(path, sizeBytes));
-  const answer = await download(step.request, file, sizeBytes, signal, 'a');
-  if (answer !== null) {
+  const response = await download(step.request, file, sizeBytes, signal, 'a');
+  if (response !== null) {
     // The registry may want a password first, so the same blob can follow.
     await truncate(file, before);
-    return answer;
+    return response;
   }
   const hash = createHash('sha256');
   await pipeline(createReadStream(file, { start: before + blockBytes }), hash);

@@ -15,7 +15,12 @@ import {
   pullFromSources,
   type RegistryMirrors,
 } from '../../../node/images/mirrors.ts';
-import { type PullAnswer, type PulledImage, type PullOutcome, type PullStep } from '../../../node/images/pull-flow.ts';
+import {
+  type PulledImage,
+  type PullOutcome,
+  type PullResponse,
+  type PullStep,
+} from '../../../node/images/pull-flow.ts';
 import type { ImageReference } from '../../../node/images/reference.ts';
 import { WorkerPool } from '../worker-pool.ts';
 import { hashOf } from './content-hash.ts';
@@ -59,7 +64,7 @@ export class ImageStore {
   /** Images whose layers are being merged. Two pulls of the same image share the work. */
   readonly #merging = new Map<string, Promise<void>>();
   /** Layers that are being downloaded, by digest. Two images with the same layer share the download. */
-  readonly #fetching = new Map<string, Promise<PullAnswer>>();
+  readonly #fetching = new Map<string, Promise<PullResponse>>();
   /** Ends with the root that is being made. */
   #rooting: Promise<void> = Promise.resolve();
   readonly #end = new AbortController();
@@ -130,7 +135,7 @@ export class ImageStore {
     this.#pool.close();
   }
 
-  #perform(step: PullStep, room: Room): Promise<PullAnswer> {
+  #perform(step: PullStep, room: Room): Promise<PullResponse> {
     if (step.type === 'request') return request(step.request, this.#end.signal);
     const { digest } = step.layer;
     if (existsSync(this.#layer(digest))) return Promise.resolve({ type: 'stored' });
@@ -145,18 +150,18 @@ export class ImageStore {
    * Waits for the download of the same layer by another pull. Only a successful result is shared, because another
    * registry or other credentials can give another error.
    */
-  async #share(known: Promise<PullAnswer>, step: LayerStep, room: Room): Promise<PullAnswer> {
-    const answer = await known;
-    return answer.type === 'stored' ? answer : this.#perform(step, room);
+  async #share(known: Promise<PullResponse>, step: LayerStep, room: Room): Promise<PullResponse> {
+    const response = await known;
+    return response.type === 'stored' ? response : this.#perform(step, room);
   }
 
-  async #fetch({ request: asked, layer, diffId }: LayerStep, room: Room): Promise<PullAnswer> {
+  async #fetch({ request: asked, layer, diffId }: LayerStep, room: Room): Promise<PullResponse> {
     const { digest, sizeBytes, compression } = layer;
     this.#lastFile += 1;
     const file = join(this.#folder('fetched'), String(this.#lastFile));
     try {
-      const answer = await download(asked, file, sizeBytes, this.#end.signal);
-      if (answer !== null) return answer;
+      const response = await download(asked, file, sizeBytes, this.#end.signal);
+      if (response !== null) return response;
       const task = { file, folder: this.#layer(digest), digest, diffId, compression, bytesMax: room.bytes };
       room.bytes -= await this.#pool.run<UnpackTask, number>('unpack', task);
       return { type: 'stored' };

@@ -5,24 +5,24 @@ import { createWriteStream } from 'node:fs';
 import { Readable, Transform } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import type { ReadableStream } from 'node:stream/web';
-import type { RegistryAnswer, RegistryRequest } from '../../../node/images/exchange.ts';
+import type { RegistryReply, RegistryRequest } from '../../../node/images/exchange.ts';
 import { manifestBytesMax } from '../../../node/images/limits.ts';
 import { directFetch } from '../../system/direct-fetch.ts';
 
-const answerTimeoutMs = 30_000;
+const responseTimeoutMs = 30_000;
 /** The minimum speed of an upload. */
 const bodyBytesPerMsMin = 100;
 
 /** Returns the timeout for a response. It increases with the size of the request's body. */
 export function timeoutMsOf(body: Uint8Array | undefined): number {
-  return answerTimeoutMs + Math.ceil((body?.length ?? 0) / bodyBytesPerMsMin);
+  return responseTimeoutMs + Math.ceil((body?.length ?? 0) / bodyBytesPerMsMin);
 }
 
 /** Sends a request with a small response. Never rejects. */
-export async function request(asked: RegistryRequest, signal: AbortSignal): Promise<RegistryAnswer> {
+export async function request(asked: RegistryRequest, signal: AbortSignal): Promise<RegistryReply> {
   return tell(asked, async () => {
     const response = await send(asked, AbortSignal.any([signal, AbortSignal.timeout(timeoutMsOf(asked.body))]));
-    return answerOf(response);
+    return responseOf(response);
   });
 }
 
@@ -36,10 +36,10 @@ export async function download(
   bytesMax: number,
   signal: AbortSignal,
   flags: 'w' | 'a' = 'w',
-): Promise<RegistryAnswer | null> {
+): Promise<RegistryReply | null> {
   return tell(asked, async () => {
     const response = await send(asked, signal);
-    if (response.status !== 200 || response.body === null) return answerOf(response);
+    if (response.status !== 200 || response.body === null) return responseOf(response);
     const body = Readable.fromWeb(response.body as ReadableStream<Uint8Array>);
     await pipeline(
       body,
@@ -55,7 +55,7 @@ function send({ method, url, headers, body }: RegistryRequest, signal: AbortSign
   return directFetch(url, { method, headers: { ...headers }, signal, ...(body === undefined ? {} : { body }) });
 }
 
-async function answerOf(response: Response): Promise<RegistryAnswer> {
+async function responseOf(response: Response): Promise<RegistryReply> {
   const parts: Uint8Array[] = [];
   let bytes = 0;
   for await (const part of (response.body ?? []) as AsyncIterable<Uint8Array>) {
@@ -68,10 +68,10 @@ async function answerOf(response: Response): Promise<RegistryAnswer> {
   return { type: 'response', status: response.status, headers: Object.fromEntries(response.headers), body, digest };
 }
 
-async function tell<Answer>(
+async function tell<Reply>(
   { url }: RegistryRequest,
-  work: () => Promise<Answer>,
-): Promise<Answer | { readonly type: 'failed'; readonly message: string }> {
+  work: () => Promise<Reply>,
+): Promise<Reply | { readonly type: 'failed'; readonly message: string }> {
   try {
     return await work();
   } catch (error) {

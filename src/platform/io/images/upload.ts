@@ -2,7 +2,7 @@
 import { open } from 'node:fs/promises';
 import type { NoResponse } from '../../../node/images/exchange.ts';
 import { uploadPartBytes } from '../../../node/images/limits.ts';
-import type { UploadAnswer, UploadStep } from '../../../node/images/upload-flow.ts';
+import type { UploadResponse, UploadStep } from '../../../node/images/upload-flow.ts';
 import { request } from './registry-client.ts';
 
 /** Resolves with the next part. It is empty at the end. */
@@ -12,7 +12,7 @@ const nothing = new Uint8Array(0);
 const { signal } = new AbortController();
 
 export async function runUpload<Result>(
-  flow: Generator<UploadStep, Result, UploadAnswer>,
+  flow: Generator<UploadStep, Result, UploadResponse>,
   read: ReadPart = async () => nothing,
 ): Promise<Result> {
   let next = flow.next();

@@ -18,7 +18,12 @@ import {
 } from '../../../node/oci/resources.ts';
 import { type BindMount, type ProcessPlan, processOf, specificationOf } from '../../../node/oci/specification.ts';
 import { findUser, type ProcessUser } from '../../../node/oci/users.ts';
-import type { CniSettings, ContainerRights, ProgramSpec, SandboxSpec } from '../../../runtime/ports/programs-port.ts';
+import type {
+  CniSettings,
+  ContainerPrivileges,
+  ProgramSpec,
+  SandboxSpec,
+} from '../../../runtime/ports/programs-port.ts';
 import type { RouteChanges } from '../../../runtime/ports/routes.ts';
 import { HostPorts } from '../forwarding/host-ports.ts';
 import type { ImageStore, StoredImage } from '../images/image-store.ts';
@@ -234,7 +239,7 @@ export class LinuxContainers implements ProgramRuntime {
     this.#node?.close();
   }
 
-  #processOf(spec: ProgramSpec, rights: ContainerRights, { config, root }: StoredImage): ProcessPlan {
+  #processOf(spec: ProgramSpec, rights: ContainerPrivileges, { config, root }: StoredImage): ProcessPlan {
     const { command, args, env, hostname, workingDirectory, tty } = spec;
     const argv = spec.image === null ? command : commandLineOf(config, { command, args });
     if (argv.length === 0) throw new Error('no command specified: the image names no program, and the pod no command');
@@ -336,7 +341,7 @@ function stopSignalOf({ stopSignal = 'SIGTERM' }: ImageConfig): number {
   return number;
 }
 
-function userOf(rights: ContainerRights, { user: ofImage = '' }: ImageConfig, root: string): ProcessUser {
+function userOf(rights: ContainerPrivileges, { user: ofImage = '' }: ImageConfig, root: string): ProcessUser {
   const { uid, gid, additionalGids = [], hasOwnGroupsOnly = false, mustNotBeRoot } = rights;
   const read = (path: string): string => {
     const file = readEndWithin(root, path, accountsBytesMax, { isRoot: true });

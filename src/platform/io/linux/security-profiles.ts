@@ -4,7 +4,7 @@ import { join, normalize } from 'node:path';
 import { findAppArmor } from '../../../node/oci/apparmor.ts';
 import { parseSeccomp, type Seccomp } from '../../../node/oci/seccomp.ts';
 import type { SecurityPlan } from '../../../node/oci/specification.ts';
-import type { ContainerRights } from '../../../runtime/ports/programs-port.ts';
+import type { ContainerPrivileges } from '../../../runtime/ports/programs-port.ts';
 import { ownArchitecture } from '../images/architecture.ts';
 import { textOf } from './node-namespaces.ts';
 
@@ -14,7 +14,7 @@ const appArmorState = '/sys/module/apparmor/parameters/enabled';
 const appArmorProfiles = '/sys/kernel/security/apparmor/profiles';
 
 /** Throws an error with a message for users if a profile does not exist. */
-export function securityOf({ seccomp, appArmor, isPrivileged = false }: ContainerRights): SecurityPlan {
+export function securityOf({ seccomp, appArmor, isPrivileged = false }: ContainerPrivileges): SecurityPlan {
   const loaded = textOf(appArmorState).startsWith('Y') ? textOf(appArmorProfiles) : null;
   return {
     seccomp: seccomp?.type === 'named' && !isPrivileged ? readSeccomp(seccomp.name) : null,

@@ -111,12 +111,12 @@ export function writeAnswer(query: Query, answer: NameAnswer, bytesMax: number):
   const isCut = answers.length < answer.answers.length || authorities.length < answer.authorities.length;
   const additionals = isCut ? [] : fitting(answer.additionals);
   const counts = [1, answers.length, authorities.length, additionals.length + options.length];
-  const told =
+  const reported =
     flags.available |
     (query.wantsRecursion ? flags.recursion : 0) |
     (answer.isAuthoritative ? flags.authoritative : 0) |
     (isCut ? flags.truncated : 0);
-  const head = header(query.id, told, codes[answer.code], counts);
+  const head = header(query.id, reported, codes[answer.code], counts);
   return joined(head, query.questionBytes, ...answers, ...authorities, ...additionals, ...options);
 }
 

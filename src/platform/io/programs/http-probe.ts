@@ -46,13 +46,13 @@ export async function probeHttp(action: HttpAction, host: string, timeoutMs: num
   const { signal } = controller;
   const deadline = new Deadline(timeoutMs, () => controller.abort());
   try {
-    const answer = await follow(first, signal).catch((error: unknown) => {
+    const response = await follow(first, signal).catch((error: unknown) => {
       // If the server does not support TLS, the hook is repeated without it.
       if (isHook && isTls && isNoTls(error)) return follow(withoutTls(first), signal);
       throw error;
     });
-    if (!isHook) return await verdictOf(answer);
-    answer.destroy();
+    if (!isHook) return await verdictOf(response);
+    response.destroy();
     return { isSuccessful: true, message: '' };
   } catch (error) {
     return { isSuccessful: false, message: `Get "${urlOf(first)}": ${described(error as Error, first)}` };
@@ -65,10 +65,10 @@ export async function probeHttp(action: HttpAction, host: string, timeoutMs: num
 async function follow(first: Target, signal: AbortSignal): Promise<IncomingMessage> {
   let target = first;
   for (let requests = 1; ; requests += 1) {
-    const answer = await ask(target, signal);
-    const next = redirectOf(answer, target, first.host);
-    if (next === null) return answer;
-    answer.destroy();
+    const response = await ask(target, signal);
+    const next = redirectOf(response, target, first.host);
+    if (next === null) return response;
+    response.destroy();
     if (requests === requestsMax) throw new Error(`stopped after ${requestsMax} redirects`);
     target = next;
   }
@@ -85,7 +85,7 @@ function ask({ isTls, ...target }: Target, signal: AbortSignal): Promise<Incomin
         insecureHTTPParser: true,
         signal,
       },
-      (answer) => resolve(answer.on('error', () => {})),
+      (response) => resolve(response.on('error', () => {})),
     );
     request.on('error', reject);
     request.end();
@@ -106,20 +106,20 @@ function redirectOf({ statusCode = 0, headers }: IncomingMessage, from: Target, 
   return { isTls, host, port, path: `${url.pathname}${url.search}`, headers: Object.fromEntries(kept) };
 }
 
-async function verdictOf(answer: IncomingMessage): Promise<ProbeVerdict> {
-  const { statusCode: status = 0 } = answer;
+async function verdictOf(response: IncomingMessage): Promise<ProbeVerdict> {
+  const { statusCode: status = 0 } = response;
   if (status >= 300 && status < 400) {
-    return { isSuccessful: true, message: `Probe terminated redirects, Response body: ${await beginningOf(answer)}` };
+    return { isSuccessful: true, message: `Probe terminated redirects, Response body: ${await beginningOf(response)}` };
   }
-  answer.destroy();
+  response.destroy();
   const isSuccessful = status >= 200 && status < 300;
   return { isSuccessful, message: isSuccessful ? '' : `HTTP probe failed with statuscode: ${status}` };
 }
 
-async function beginningOf(answer: IncomingMessage): Promise<string> {
+async function beginningOf(response: IncomingMessage): Promise<string> {
   const parts: Buffer[] = [];
   let bytes = 0;
-  for await (const part of answer) {
+  for await (const part of response) {
     parts.push(part as Buffer);
     bytes += (part as Buffer).length;
     if (bytes >= bodyBytesMax) break;

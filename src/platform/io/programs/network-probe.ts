@@ -43,7 +43,7 @@ function probeTcp(host: string, port: number, timeoutMs: number): Promise<ProbeV
 
 const serving = 1;
 /** A health service answers with a few bytes. */
-const answerBytesMax = 10 * 1024;
+const replyBytesMax = 10 * 1024;
 
 /** Calls the standard health service. The two messages are so short that they are encoded by hand. */
 function probeGrpc(host: string, port: number, service: string, timeoutMs: number): Promise<ProbeVerdict> {
@@ -71,15 +71,15 @@ function probeGrpc(host: string, port: number, service: string, timeoutMs: numbe
     let length = 0;
     stream.on('data', (bytes: Buffer) => {
       length += bytes.length;
-      if (length <= answerBytesMax) parts.push(bytes);
-      else finish(failed(`service unhealthy: the answer has more than ${answerBytesMax} bytes`));
+      if (length <= replyBytesMax) parts.push(bytes);
+      else finish(failed(`service unhealthy: the answer has more than ${replyBytesMax} bytes`));
     });
     stream.on('error', (error) => finish(failed(described(error, host, port))));
     stream.on('end', () => {
-      const answer = Buffer.concat(parts).subarray(framePrefixBytes);
+      const reply = Buffer.concat(parts).subarray(framePrefixBytes);
       if (status !== '0') finish(failed(`service unhealthy: rpc error: code = ${status}`));
-      else if (answer[0] === 0x08 && answer[1] === serving) finish({ isSuccessful: true, message: '' });
-      else finish(failed(`service unhealthy (responded with "${answer[1] ?? 0}")`));
+      else if (reply[0] === 0x08 && reply[1] === serving) finish({ isSuccessful: true, message: '' });
+      else finish(failed(`service unhealthy (responded with "${reply[1] ?? 0}")`));
     });
     stream.end(healthRequest(service));
   });

@@ -113,9 +113,9 @@ export class WorkerProgram implements Program {
 
   async usage(): Promise<ProgramUsage | null> {
     if (!this.#hasStarted) return null;
-    const told = new Promise<void>((resolve) => this.#measuring.push(resolve));
+    const reported = new Promise<void>((resolve) => this.#measuring.push(resolve));
     this.#tell({ type: 'measure' });
-    await Promise.race([told, delay(measureWaitMs, undefined, { ref: false })]);
+    await Promise.race([reported, delay(measureWaitMs, undefined, { ref: false })]);
     return { cpuNanoseconds: this.#cpuNanoseconds(), memoryBytes: this.#memoryBytes };
   }
 

@@ -51,11 +51,11 @@ export class WorkerRoutes {
   }
 
   /** Connects to a pod of another machine. Answers with an address for one connection; with none if that fails. */
-  reach(pod: SocketAddress, answer: (endpoints: readonly SocketAddress[]) => void): void {
+  reach(pod: SocketAddress, reply: (endpoints: readonly SocketAddress[]) => void): void {
     const via = this.#tunnelTo(pod.host);
-    if (via === undefined) return answer([]);
+    if (via === undefined) return reply([]);
     const { credentials } = this.#options;
-    return openLocalEnd({ ...pod, via }, credentials, (address) => answer(address === null ? [] : [address]));
+    return openLocalEnd({ ...pod, via }, credentials, (address) => reply(address === null ? [] : [address]));
   }
 
   close(): void {

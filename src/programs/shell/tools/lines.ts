@@ -95,15 +95,15 @@ function* comm(call: ToolCall): Task<number> {
   const options = readOptions(call.args, commonOptions);
   const [first = '', second = ''] = options.operands;
   const lefts = yield* linesOf(call, [first]);
-  const rights = yield* linesOf(call, [second]);
+  const permissions = yield* linesOf(call, [second]);
   const shown = (column: '1' | '2' | '3', line: string): readonly string[] => {
     const before = ['1', '2'].filter((each) => each < column && !options.has(each)).length;
     return options.has(column) ? [] : ['\t'.repeat(before) + line];
   };
   const lines: string[] = [];
-  for (let at = 0, beside = 0; at < lefts.length || beside < rights.length; ) {
+  for (let at = 0, beside = 0; at < lefts.length || beside < permissions.length; ) {
     const left = lefts[at];
-    const right = rights[beside];
+    const right = permissions[beside];
     const order = left === right ? 0 : right === undefined || (left !== undefined && left < right) ? -1 : 1;
     lines.push(...shown(order === 0 ? '3' : order < 0 ? '1' : '2', (order > 0 ? right : left) ?? ''));
     if (order <= 0) at += 1;
@@ -119,19 +119,19 @@ function* diff(call: ToolCall): Task<number> {
   const options = readOptions(call.args, differenceOptions);
   const [first = '', second = ''] = options.operands;
   const lefts = yield* linesOf(call, [first]);
-  const rights = yield* linesOf(call, [second]);
+  const permissions = yield* linesOf(call, [second]);
   let start = 0;
-  while (start < Math.min(lefts.length, rights.length) && lefts[start] === rights[start]) start += 1;
-  if (start === lefts.length && start === rights.length) return 0;
+  while (start < Math.min(lefts.length, permissions.length) && lefts[start] === permissions[start]) start += 1;
+  if (start === lefts.length && start === permissions.length) return 0;
   if (options.has('q')) {
     yield* call.stdout.write(`Files ${first} and ${second} differ\n`);
     return 1;
   }
   let same = 0;
-  while (same < Math.min(lefts.length, rights.length) - start && lefts.at(-1 - same) === rights.at(-1 - same))
+  while (same < Math.min(lefts.length, permissions.length) - start && lefts.at(-1 - same) === permissions.at(-1 - same))
     same += 1;
   const removed = lefts.slice(start, lefts.length - same);
-  const added = rights.slice(start, rights.length - same);
+  const added = permissions.slice(start, permissions.length - same);
   const head = `--- ${first}\n+++ ${second}\n@@ -${start + 1},${removed.length} +${start + 1},${added.length} @@`;
   yield* writeLines(call, [head, ...removed.map((line) => `-${line}`), ...added.map((line) => `+${line}`)]);
   return 1;

@@ -3,7 +3,7 @@
  * test/images/agnhost.
  */
 import type { AsyncCall } from '../async-tool.ts';
-import { answer, bodyOf, type Handler, serve, serveUntilEnd } from '../http-serving.ts';
+import { bodyOf, type Handler, respond, serve, serveUntilEnd } from '../http-serving.ts';
 import { selfSigned } from '../self-signed.ts';
 import { command, refuse, route } from './command.ts';
 import { int, text } from './flags.ts';
@@ -63,17 +63,17 @@ function handlerOf(): Handler {
       if (found === undefined && !isNew) return refuse(response, 404, `metric ${name} not found`);
       if (found === undefined) metrics.push({ name, labels, value: value ?? 0, fails });
       else [found.value, found.fails] = [value ?? found.value, isFail || isNew ? fails : found.fails];
-      return answer(
+      return respond(
         response,
         isNew ? 201 : 200,
         goJson({ status: isNew ? 'created' : 'success', metric: name, labels }),
         'application/json',
       );
     };
-  const well: Handler = (_request, _url, response) => answer(response, 200, 'ok');
+  const well: Handler = (_request, _url, response) => respond(response, 200, 'ok');
   const read: Handler = (_request, { pathname, searchParams }, response) => {
     const [, , , , kind, , name = ''] = pathname.split('/');
-    if (kind !== 'namespaces') return answer(response, 200, goJson(discovery(pathname)), 'application/json');
+    if (kind !== 'namespaces') return respond(response, 200, goJson(discovery(pathname)), 'application/json');
     const labels = Object.entries(labelsOf(searchParams.get('labelSelector')));
     const found = metrics.filter(
       (metric) => metric.name === name && labels.every(([key, value]) => metric.labels[key] === value),
@@ -87,7 +87,7 @@ function handlerOf(): Handler {
       timestamp,
       value: String(metric.value),
     }));
-    return answer(
+    return respond(
       response,
       200,
       goJson({ kind: 'ExternalMetricValueList', apiVersion: version, metadata: {}, items }),

@@ -7,7 +7,7 @@ import { connect, createServer, type Socket } from 'node:net';
 import type { AsyncCall } from '../async-tool.ts';
 import { delay } from '../delay.ts';
 import { ownEnd } from '../http-asking.ts';
-import { answer, bodyOf, serve, serveUntilEnd } from '../http-serving.ts';
+import { bodyOf, respond, serve, serveUntilEnd } from '../http-serving.ts';
 import { command, refuse } from './command.ts';
 import { text } from './flags.ts';
 import { parseInteger, quoted } from './go.ts';
@@ -171,7 +171,7 @@ export const net = command({
       const [, name] = /^\/run\/([^/]*)$/.exec(pathname) ?? [];
       if (name === undefined) return refuse(response, 404, '404 page not found');
       const { output, failure } = await perform(call, name, (await bodyOf(request)).toString('utf8'));
-      if (failure === null) return answer(response, 200, `ok\noutput:\n\n${output}`);
+      if (failure === null) return respond(response, 200, `ok\noutput:\n\n${output}`);
       return refuse(response, 500, `Error from runner: ${failure}\noutput:\n\n${output}`);
     });
     log.print(`Running server on ${address}`);

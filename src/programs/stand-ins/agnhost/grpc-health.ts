@@ -5,7 +5,7 @@
  */
 import { createSecureServer, createServer, type Http2Server, type ServerHttp2Stream } from 'node:http2';
 import { goDuration } from '../../../base/go-duration.ts';
-import { answer, serve, serveUntilEnd } from '../http-serving.ts';
+import { respond, serve, serveUntilEnd } from '../http-serving.ts';
 import { command, identityOf, route } from './command.ts';
 import { int, text } from './flags.ts';
 
@@ -42,10 +42,10 @@ export const grpcHealthChecking = command({
     };
     const force =
       (isUnwell: boolean) =>
-      (_request: unknown, _url: URL, response: Parameters<typeof answer>[0]): void => {
+      (_request: unknown, _url: URL, response: Parameters<typeof respond>[0]): void => {
         log.print(`Mark as ${isUnwell ? 'unhealthy' : 'healthy'}`);
         isForced = isUnwell;
-        answer(response, 200, goDuration(performance.now() - startedMs));
+        respond(response, 200, goDuration(performance.now() - startedMs));
       };
     log.print(`Http server starting to listen on :${httpPort}`);
     const control = await serve(

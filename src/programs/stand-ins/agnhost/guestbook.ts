@@ -7,13 +7,13 @@ import { joinHostPort } from '../../../base/host-port.ts';
 import type { AsyncCall } from '../async-tool.ts';
 import { delay } from '../delay.ts';
 import { ask } from '../http-asking.ts';
-import { answer, type Handler, serve, serveUntilEnd } from '../http-serving.ts';
+import { type Handler, respond, serve, serveUntilEnd } from '../http-serving.ts';
 import type { Log } from '../log.ts';
 import { command, refuse, route } from './command.ts';
 import { text } from './flags.ts';
 import { goJson } from './go.ts';
 
-const answerMs = 5_000;
+const responseMs = 5_000;
 const registerMs = 15_000;
 const pauseMs = 1_000;
 
@@ -63,7 +63,7 @@ async function register(book: Book, primary: string): Promise<number> {
 
 async function tell({ call, backendPort }: Book, host: string, request: string): Promise<string> {
   const url = new URL(`http://${joinHostPort(host, backendPort)}/${request}`);
-  return (await ask(call.container, url, { timeoutMs: answerMs })).body.toString('utf8');
+  return (await ask(call.container, url, { timeoutMs: responseMs })).body.toString('utf8');
 }
 
 function handlerOf(book: Book): Handler {
@@ -71,14 +71,14 @@ function handlerOf(book: Book): Handler {
   return route({
     '/register': (_request, { searchParams }, response) => {
       const host = searchParams.get('host') ?? '';
-      answer(response, 200, goJson({ data: Object.fromEntries(book.entries) }));
+      respond(response, 200, goJson({ data: Object.fromEntries(book.entries) }));
       replicas.push(host);
       log.print(`Node '${host}' registered.`);
     },
     '/get': (_request, { searchParams }, response) => {
       const key = searchParams.get('key') ?? '';
       log.print(`GET /get?key=${key}`);
-      answer(
+      respond(
         response,
         200,
         goJson({ data: key === '' ? Object.fromEntries(book.entries) : (book.entries.get(key) ?? '') }),
@@ -101,7 +101,7 @@ function handlerOf(book: Book): Handler {
           );
         }
       }
-      return answer(response, 200, goJson({ message: 'Updated' }));
+      return respond(response, 200, goJson({ message: 'Updated' }));
     },
     '/guestbook': async (_request, { searchParams }, response) => {
       const given = searchParams.get('cmd') ?? '';
@@ -113,7 +113,7 @@ function handlerOf(book: Book): Handler {
       const host = cmd === 'get' ? 'agnhost-replica' : 'agnhost-primary';
       const query = new URLSearchParams({ key, value: searchParams.get('value') ?? '' });
       try {
-        return answer(response, 200, await tell(book, host, `${cmd}?${query}`));
+        return respond(response, 200, await tell(book, host, `${cmd}?${query}`));
       } catch (error) {
         return refuse(response, 417, `encountered error: ${(error as Error).message}`);
       }

@@ -9,7 +9,7 @@ import { createServer as createHttp2Server } from 'node:http2';
 import { goDuration } from '../../../base/go-duration.ts';
 import type { AsyncCall } from '../async-tool.ts';
 import { delay } from '../delay.ts';
-import { answer, type Handler, serve, serveUntilEnd } from '../http-serving.ts';
+import { type Handler, respond, serve, serveUntilEnd } from '../http-serving.ts';
 import { selfSigned } from '../self-signed.ts';
 import { escaped, findFile, listFolder, pathOf, sendFile } from '../static-files.ts';
 import { addressOf, command, redirectTo, refuse, route } from './command.ts';
@@ -25,7 +25,7 @@ export const fakeGitServer = command({
   flags: {},
   async run(call) {
     const server = await serve(call.container, 8_000, (_request, _url, response) =>
-      answer(response, 200, 'I am a fake git server'),
+      respond(response, 200, 'I am a fake git server'),
     );
     return serveUntilEnd(call, [server]);
   },
@@ -67,7 +67,7 @@ async function sendAny(
     const lines = (await listFolder(fs, found.path)).map(
       (name) => `<a href="${encodeURI(name)}">${escaped(name)}</a>\n`,
     );
-    return answer(
+    return respond(
       response,
       200,
       `<!doctype html>\n<meta name="viewport" content="width=device-width">\n<pre>\n${lines.join('')}</pre>\n`,
@@ -97,7 +97,7 @@ export const httpEcho = command({
         pod,
       };
       response.setHeader('X-Content-Type-Options', 'nosniff');
-      answer(response, 200, goJson(seen, ' '), 'application/json');
+      respond(response, 200, goJson(seen, ' '), 'application/json');
     });
     log.print(`Serving on port ${port}.`);
     return serveUntilEnd(call, [server]);
@@ -128,9 +128,9 @@ export const liveness = command({
       call.container,
       8_080,
       route({
-        '/started': (_request, _url, response) => answer(response, 200, goDuration(age())),
+        '/started': (_request, _url, response) => respond(response, 200, goDuration(age())),
         '/healthz': (_request, _url, response) =>
-          age() > aliveMs ? answer(response, 500, `error: ${age() / 1_000}`) : answer(response, 200, 'ok'),
+          age() > aliveMs ? respond(response, 500, `error: ${age() / 1_000}`) : respond(response, 200, 'ok'),
         '/redirect': (request, { searchParams }, response) =>
           redirectTo(request, response, encodeURI(decodeURI(searchParams.get('loc') ?? '/'))),
         '/disconnect-headers': ({ socket }) => void socket.destroy(),

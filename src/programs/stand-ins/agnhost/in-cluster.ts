@@ -4,7 +4,7 @@
  */
 import { joinHostPort } from '../../../base/host-port.ts';
 import type { AsyncCall } from '../async-tool.ts';
-import { type Answer, ask } from '../http-asking.ts';
+import { ask, type Reply } from '../http-asking.ts';
 
 const folder = '/var/run/secrets/kubernetes.io/serviceaccount';
 
@@ -31,13 +31,13 @@ export async function accessOf({ env, fs }: AsyncCall): Promise<ClusterAccess> {
   };
 }
 
-const answerMs = 30_000;
+const responseMs = 30_000;
 
 export async function askCluster(
   { container }: AsyncCall,
   { url, ca, token }: ClusterAccess,
   path: string,
-): Promise<Answer> {
+): Promise<Reply> {
   const headers = { Authorization: `Bearer ${await token()}`, Accept: 'application/json' };
-  return ask(container, new URL(path, url), { headers, ca, timeoutMs: answerMs });
+  return ask(container, new URL(path, url), { headers, ca, timeoutMs: responseMs });
 }

@@ -5,11 +5,11 @@ import { joinHostPort } from '../../../base/host-port.ts';
 import type { Container } from '../../container/container.ts';
 import { connectDatagrams } from '../datagrams.ts';
 import { ask, reasonInGo } from '../http-asking.ts';
-import { answer } from '../http-serving.ts';
+import { respond } from '../http-serving.ts';
 import { refuse } from './command.ts';
 import { goJson, parseInteger, quoted } from './go.ts';
 
-const answerMs = 5_000;
+const responseMs = 5_000;
 const triesMax = 1_000;
 
 interface Target {
@@ -55,7 +55,7 @@ export async function dial(container: Container, { searchParams }: URL, response
       errors.push((error as Error).message);
     }
   }
-  answer(response, 200, goJson({ ...(last === '' ? {} : { responses }), ...(errors.length === 0 ? {} : { errors }) }));
+  respond(response, 200, goJson({ ...(last === '' ? {} : { responses }), ...(errors.length === 0 ? {} : { errors }) }));
 }
 
 async function dialHttp(container: Container, { host, port, request }: Target): Promise<string> {
@@ -63,7 +63,7 @@ async function dialHttp(container: Container, { host, port, request }: Target): 
   const url = `http://${place}/${request}`;
   try {
     const { body } = await ask(container, new URL(url), {
-      timeoutMs: answerMs,
+      timeoutMs: responseMs,
       headers: { 'User-Agent': 'Go-http-client/1.1' },
     });
     return body.toString('utf8');
@@ -77,7 +77,7 @@ function dialUdp(container: Container, { host, port, request }: Target): Promise
   const socket = createSocket(address.includes(':') ? 'udp6' : 'udp4');
   return new Promise<string>((resolve, reject) => {
     const fail = (reason: string): void => reject(new Error(`reading from udp connection failed. err:'${reason}'`));
-    const timer = setTimeout(() => fail(`read udp ${host}:${port}: i/o timeout`), answerMs);
+    const timer = setTimeout(() => fail(`read udp ${host}:${port}: i/o timeout`), responseMs);
     socket.once('close', () => clearTimeout(timer));
     socket.once('error', (error) => fail(reasonInGo(error, `${host}:${port}`, 'udp')));
     socket.once('message', (message) => (message.length === 0 ? fail('<nil>') : resolve(message.toString('utf8'))));

@@ -2,7 +2,7 @@
 import { randomInt } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { AsyncCall } from '../async-tool.ts';
-import { answer, bodyOf } from '../http-serving.ts';
+import { bodyOf, respond } from '../http-serving.ts';
 import { goJson } from './go.ts';
 
 const folder = '/uploads';
@@ -17,7 +17,7 @@ export async function runShell(call: AsyncCall, { searchParams }: URL, response:
   const code = await call.run(['/bin/sh', '-c', script], { input, stdout: take, stderr: take });
   const output = Buffer.concat(written).toString('utf8');
   const outcome = { ...(output === '' ? {} : { output }), ...(code === 0 ? {} : { error: `exit status ${code}` }) };
-  answer(response, 200, goJson(outcome));
+  respond(response, 200, goJson(outcome));
 }
 
 /** Stores the file of a form and responds with its path. */
@@ -27,16 +27,16 @@ export async function upload(
   response: ServerResponse,
 ): Promise<void> {
   const file = await fileOf(request).catch(() => null);
-  if (file === null) return answer(response, 200, goJson({ error: 'Unable to upload file.' }));
+  if (file === null) return respond(response, 200, goJson({ error: 'Unable to upload file.' }));
   const path = `${folder}/upload${randomInt(1_000_000_000)}`;
   try {
     await container.fs.mkdir(folder, { recursive: true });
     await container.fs.writeFile(path, file);
     await container.fs.chmod(path, uploadMode);
   } catch {
-    return answer(response, 200, goJson({ error: 'Unable to open file for write' }));
+    return respond(response, 200, goJson({ error: 'Unable to open file for write' }));
   }
-  return answer(response, 201, goJson({ output: path }));
+  return respond(response, 201, goJson({ output: path }));
 }
 
 async function fileOf(request: IncomingMessage): Promise<Uint8Array | null> {

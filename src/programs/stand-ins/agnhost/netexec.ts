@@ -6,7 +6,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { goDuration, parseGoDuration } from '../../../base/go-duration.ts';
 import type { AsyncCall } from '../async-tool.ts';
 import { delay } from '../delay.ts';
-import { answer, type Handler, serve, serveUntilEnd } from '../http-serving.ts';
+import { type Handler, respond, serve, serveUntilEnd } from '../http-serving.ts';
 import type { Log } from '../log.ts';
 import { addressOf, command, endingLater, identityOf, redirectTo, refuse, route } from './command.ts';
 import { int, text } from './flags.ts';
@@ -85,7 +85,7 @@ function routesOf(server: Server): Readonly<Record<string, Handler>> {
   const plain = (path: string, body: (request: IncomingMessage) => string): Handler =>
     logged(
       () => `GET ${path}`,
-      (request, _url, response) => answer(response, 200, body(request)),
+      (request, _url, response) => respond(response, 200, body(request)),
     );
   return {
     '/': plain('/', () => `NOW: ${formatTime(new Date())}`),
@@ -101,8 +101,8 @@ function routesOf(server: Server): Readonly<Record<string, Handler>> {
       () => 'GET /readyz',
       (_request, _url, response) =>
         server.isEnding
-          ? answer(response, 503, 'shutting down')
-          : answer(response, server.isReady ? 200 : 412, server.isReady ? 'ok' : ''),
+          ? respond(response, 503, 'shutting down')
+          : respond(response, server.isReady ? 200 : 412, server.isReady ? 'ok' : ''),
     ),
     '/echo': logged(
       ({ searchParams }) => `GET /echo?msg=${searchParams.get('msg') ?? ''}&code=${searchParams.get('code') ?? ''}`,
@@ -144,16 +144,16 @@ function echo(_request: IncomingMessage, { searchParams }: URL, response: Server
   const given = searchParams.get('code') ?? '';
   const code = given === '' ? 200 : parseInteger(given);
   if (code === null)
-    return answer(response, 200, `argument 'code' must be an integer or empty, got ${quoted(given)}\n`);
+    return respond(response, 200, `argument 'code' must be an integer or empty, got ${quoted(given)}\n`);
   if (code < 200 || code > 999) return refuse(response, 500, `invalid WriteHeader code ${code}`);
-  return answer(response, code, searchParams.get('msg') ?? '');
+  return respond(response, code, searchParams.get('msg') ?? '');
 }
 
 /** Responds with one header or with all headers. */
 function header({ headersDistinct }: IncomingMessage, { searchParams }: URL, response: ServerResponse): void {
   const key = searchParams.get('key') ?? '';
-  if (key !== '') return answer(response, 200, headersDistinct[key.toLowerCase()]?.[0] ?? '');
-  return answer(response, 200, goJson(canonicalHeaders(headersDistinct)));
+  if (key !== '') return respond(response, 200, headersDistinct[key.toLowerCase()]?.[0] ?? '');
+  return respond(response, 200, goJson(canonicalHeaders(headersDistinct)));
 }
 
 /** Returns the headers with names in the format of Go, such as `User-Agent`, without the host. */
@@ -168,14 +168,14 @@ function variable({ env }: AsyncCall, { searchParams }: URL, response: ServerRes
   const name = searchParams.get('var') ?? '';
   if (name === '') return refuse(response, 400, 'var parameter is required');
   const value = Object.hasOwn(env, name) ? env[name] : undefined;
-  return value === undefined ? refuse(response, 500, `${name} is not set`) : answer(response, 200, value);
+  return value === undefined ? refuse(response, 500, `${name} is not set`) : respond(response, 200, value);
 }
 
 function redirect(request: IncomingMessage, { searchParams }: URL, response: ServerResponse): void {
   const given = searchParams.get('code') ?? '';
   const code = given === '' ? 302 : parseInteger(given);
   if (code === null)
-    return answer(response, 200, `argument 'code' must be an integer or empty, got ${quoted(given)}\n`);
+    return respond(response, 200, `argument 'code' must be an integer or empty, got ${quoted(given)}\n`);
   const location = searchParams.get('location') ?? '';
   const isWhole = /^([a-z][a-z0-9+.-]*:|\/)/i.test(location);
   return redirectTo(request, response, isWhole ? location : `/${location}`, code);
@@ -188,7 +188,7 @@ async function exitLater({ log, exit }: Server, { searchParams }: URL, response:
   );
   const code = given('code') === '' ? 0 : parseInteger(given('code'));
   const complain = (name: string, wanted: string): void =>
-    answer(response, 200, `argument '${name}' must be ${wanted} or empty, got ${quoted(given(name))}\n`);
+    respond(response, 200, `argument '${name}' must be ${wanted} or empty, got ${quoted(given(name))}\n`);
   if (typeof timeoutMs !== 'number') return complain('timeout', 'a valid golang duration');
   if (typeof waitMs !== 'number') return complain('wait', 'a valid golang duration');
   if (code === null) return complain('code', 'an integer [0-127]');

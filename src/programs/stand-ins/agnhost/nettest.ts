@@ -7,13 +7,13 @@ import { joinHostPort } from '../../../base/host-port.ts';
 import type { AsyncCall } from '../async-tool.ts';
 import { delay } from '../delay.ts';
 import { ask } from '../http-asking.ts';
-import { answer, bodyOf, serve, serveUntilEnd } from '../http-serving.ts';
+import { bodyOf, respond, serve, serveUntilEnd } from '../http-serving.ts';
 import { command, endingLater, route } from './command.ts';
 import { int, text } from './flags.ts';
 import { accessOf, askCluster } from './in-cluster.ts';
 
 const pauseMs = 5_000;
-const patienceMs = 300_000;
+const timeoutMs = 300_000;
 const rounds = 15;
 const logLinesMax = 500;
 
@@ -51,9 +51,9 @@ export const nettest = command({
     const ended = new Promise<number>((resolve) => (quit = () => resolve(0)));
     const handler = route({
       '/quit': () => quit(),
-      '/read': (_request, _url, response) => answer(response, 200, JSON.stringify(state, null, '\t')),
+      '/read': (_request, _url, response) => respond(response, 200, JSON.stringify(state, null, '\t')),
       '/status': (_request, _url, response) =>
-        answer(
+        respond(
           response,
           200,
           isEnough(state.Sent) && isEnough(state.Received) ? 'pass' : state.StillContactingPeers ? 'running' : 'fail',
@@ -64,7 +64,7 @@ export const nettest = command({
         };
         if (source === '') state.Errors.push(`${hostname}: Got request with no source`);
         else state.Received[source] = (state.Received[source] ?? 0) + 1;
-        answer(response, 200, `${JSON.stringify({ Hostname: hostname })}\n`);
+        respond(response, 200, `${JSON.stringify({ Hostname: hostname })}\n`);
       },
     });
     const server = await serve(call.container, port, handler);
@@ -88,7 +88,7 @@ async function contactOthers(call: AsyncCall, state: State, path: string, peers:
     return status === 200 ? targetsIn(body.toString('utf8')) : [];
   };
   const wait = (): Promise<void> => delay(pauseMs, { signal: call.over });
-  const endMs = performance.now() + patienceMs;
+  const endMs = performance.now() + timeoutMs;
   for (let found = await find(); found.length < peers && performance.now() < endMs; found = await find()) {
     note(
       `There are ${found.length} endpoints, which is less than ${peers} as expected. Waiting for all endpoints to come up.`,

@@ -5,7 +5,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { AsyncCall } from '../async-tool.ts';
 import { bindDatagrams } from '../datagrams.ts';
-import { answer, type Closing, serve, serveUntilEnd } from '../http-serving.ts';
+import { type Closing, respond, serve, serveUntilEnd } from '../http-serving.ts';
 import type { Log } from '../log.ts';
 import { selfSigned } from '../self-signed.ts';
 import { command, identityOf } from './command.ts';
@@ -38,8 +38,8 @@ interface Served {
 async function open(call: AsyncCall, log: Log, { protocol, port, value, isJson }: Served): Promise<readonly Closing[]> {
   const say = ({ method }: IncomingMessage, _url: URL, response: ServerResponse): void =>
     isJson
-      ? answer(response, 200, goJson({ Method: method, Body: value }), 'application/json')
-      : answer(response, 200, value, contentTypeOf(value));
+      ? respond(response, 200, goJson({ Method: method, Body: value }), 'application/json')
+      : respond(response, 200, value, contentTypeOf(value));
   try {
     if (protocol === 'SCTP') throw new Error('there is no SCTP under the runtime "worker"');
     if (protocol === 'UDP') {

@@ -6,7 +6,7 @@ import type { IncomingMessage } from 'node:http';
 import type { AsyncCall } from '../async-tool.ts';
 import { delay } from '../delay.ts';
 import { ask } from '../http-asking.ts';
-import { answer, bodyOf, type Handler, serve, serveUntilEnd } from '../http-serving.ts';
+import { bodyOf, type Handler, respond, serve, serveUntilEnd } from '../http-serving.ts';
 import type { Log } from '../log.ts';
 import { command, refuse } from './command.ts';
 import { int, text } from './flags.ts';
@@ -48,7 +48,7 @@ async function addForm(parameters: URLSearchParams, request: IncomingMessage): P
 function handlerOf(call: AsyncCall, use: Use): Handler {
   return async (request, url, response) => {
     const { pathname, searchParams } = url;
-    if (pathname === '/metrics') return answer(response, 200, metricsOf(use));
+    if (pathname === '/metrics') return respond(response, 200, metricsOf(use));
     if (request.method !== 'POST') return refuse(response, 400, 'Bad request. Not a POST request');
     await addForm(searchParams, request);
     const kind = Object.hasOwn(kinds, pathname) ? kinds[pathname] : undefined;
@@ -63,7 +63,7 @@ function handlerOf(call: AsyncCall, use: Use): Handler {
     const metric = searchParams.get('metric') ?? '';
     void consume(call, use, { pathname, amount, seconds, metric });
     const first = pathname === '/BumpMetric' ? `${metric}\n` : '';
-    return answer(response, 200, `${pathname.slice(1)}\n${first}${amount} ${name}\n${seconds} durationSec\n`);
+    return respond(response, 200, `${pathname.slice(1)}\n${first}${amount} ${name}\n${seconds} durationSec\n`);
   };
 }
 
@@ -157,11 +157,11 @@ function dividing(call: AsyncCall, target: string, log: Log): Handler {
     }
     const last = parts.at(-1) ?? 0;
     const whole = parts.filter((part) => part === size).length;
-    const told = last === size ? '' : `RC manager: sending 1 request to consume ${last} ${name}\n`;
-    return answer(
+    const reported = last === size ? '' : `RC manager: sending 1 request to consume ${last} ${name}\n`;
+    return respond(
       response,
       200,
-      `RC manager: sending ${whole} requests to consume ${size} ${name} each and 1 request to consume 0\n${told}`,
+      `RC manager: sending ${whole} requests to consume ${size} ${name} each and 1 request to consume 0\n${reported}`,
     );
   };
 }

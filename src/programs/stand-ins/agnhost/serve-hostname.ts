@@ -5,7 +5,7 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import type { AsyncCall } from '../async-tool.ts';
 import { bindDatagrams } from '../datagrams.ts';
-import { answer, serve, serveUntilEnd } from '../http-serving.ts';
+import { respond, serve, serveUntilEnd } from '../http-serving.ts';
 import type { Log } from '../log.ts';
 import { addressOf, command } from './command.ts';
 import { bool, int } from './flags.ts';
@@ -36,7 +36,7 @@ export const serveHostname = command({
       const server = await serve(call.container, port, ({ socket }, _url, response) => {
         log.print(`HTTP request from ${addressOf(socket)}`);
         if (close) response.setHeader('Connection', 'close');
-        answer(response, 200, hostname);
+        respond(response, 200, hostname);
       });
       servers.push(server);
     }

@@ -4,12 +4,12 @@
  */
 import { isIP } from 'node:net';
 import { ask } from '../http-asking.ts';
-import { answer, serve, serveUntilEnd } from '../http-serving.ts';
+import { respond, serve, serveUntilEnd } from '../http-serving.ts';
 import { addressOf, command, route } from './command.ts';
 import { text } from './flags.ts';
 import { quoted } from './go.ts';
 
-const answerMs = 30_000;
+const responseMs = 30_000;
 
 export const noSnatTest = command({
   summary: 'Asks other pods from which address they are asked',
@@ -23,7 +23,7 @@ export const noSnatTest = command({
     }
     const check = async (target: string): Promise<string | null> => {
       try {
-        const { body } = await ask(call.container, new URL(`http://${target}/whoami`), { timeoutMs: answerMs });
+        const { body } = await ask(call.container, new URL(`http://${target}/whoami`), { timeoutMs: responseMs });
         const seen = body.toString('utf8').replace(/:\d+$/, '');
         if (seen === pod) return null;
         const start = `Returned ip ${quoted(seen)} != my Pod ip ${quoted(pod ?? '')}`;
@@ -35,12 +35,12 @@ export const noSnatTest = command({
       }
     };
     const handler = route({
-      '/whoami': ({ socket }, _url, response) => answer(response, 200, addressOf(socket)),
+      '/whoami': ({ socket }, _url, response) => respond(response, 200, addressOf(socket)),
       '/checknosnat': async (_request, { searchParams }, response) => {
         const failures = (await Promise.all((searchParams.get('ips') ?? '').split(',').map(check))).filter(
           (each) => each !== null,
         );
-        answer(response, failures.length === 0 ? 200 : 500, failures.join(', '));
+        respond(response, failures.length === 0 ? 200 : 500, failures.join(', '));
       },
     });
     return serveUntilEnd(call, [await serve(call.container, Number(port), handler)]);
@@ -55,10 +55,10 @@ export const noSnatTestProxy = command({
       '/checknosnat': async (_request, { searchParams }, response) => {
         const url = `http://${searchParams.get('target') ?? ''}/checknosnat?ips=${searchParams.get('ips') ?? ''}`;
         try {
-          const { status, body } = await ask(call.container, new URL(url), { timeoutMs: answerMs });
-          answer(response, status, body);
+          const { status, body } = await ask(call.container, new URL(url), { timeoutMs: responseMs });
+          respond(response, status, body);
         } catch (error) {
-          answer(response, 500, `error querying ${quoted(url)}, err: ${(error as Error).message}`);
+          respond(response, 500, `error querying ${quoted(url)}, err: ${(error as Error).message}`);
         }
       },
     });

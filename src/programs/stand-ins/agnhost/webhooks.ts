@@ -4,7 +4,7 @@
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { delay } from '../delay.ts';
-import { answer, bodyOf, type Handler, serve, serveUntilEnd } from '../http-serving.ts';
+import { bodyOf, type Handler, respond, serve, serveUntilEnd } from '../http-serving.ts';
 import type { Log } from '../log.ts';
 import { type AdmissionDecision, type AdmissionRequest, admissionRules, type Rule } from './admission-rules.ts';
 import { command, identityOf, refuse, route } from './command.ts';
@@ -42,7 +42,7 @@ async function reviewOf<Request>(
   return null;
 }
 
-const ready: Handler = (_request, _url, response) => answer(response, 200, 'ok');
+const ready: Handler = (_request, _url, response) => respond(response, 200, 'ok');
 
 export const webhook = command({
   summary: 'Admits, refuses and changes objects for API servers, over HTTPS',
@@ -76,7 +76,7 @@ function reviewing(rule: Rule, sidecar: string, log: Log): Handler {
     if (verdict === 'silence') return;
     const { apiVersion, kind } = review;
     const said = { apiVersion, kind, response: { uid: review.request.uid, ...describe(verdict) } };
-    answer(response, 200, JSON.stringify(said), 'application/json');
+    respond(response, 200, JSON.stringify(said), 'application/json');
   };
 }
 
@@ -141,7 +141,7 @@ async function convertAll(request: IncomingMessage, _url: URL, response: ServerR
     outcome = { convertedObjects: [], result: { metadata: {}, status: 'Failure', message: (error as Error).message } };
   }
   const { apiVersion, kind } = review;
-  answer(response, 200, JSON.stringify({ apiVersion, kind, response: { uid, ...outcome } }), 'application/json');
+  respond(response, 200, JSON.stringify({ apiVersion, kind, response: { uid, ...outcome } }), 'application/json');
 }
 
 const first = 'stable.example.com/v1';

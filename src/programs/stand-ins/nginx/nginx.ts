@@ -134,7 +134,7 @@ async function listen(call: AsyncCall, settings: Settings, port: number, log: Er
   const handler: Handler = (request, url, response) => {
     const server = findServer(servers, request.headers.host ?? '', port);
     if (server === undefined) return void response.destroy();
-    return answer({ call, settings, server, request, response, port, scheme }, pathOf(url), log, access);
+    return reply({ call, settings, server, request, response, port, scheme }, pathOf(url), log, access);
   };
   return serve(call.container, port, handler, identity);
 }
@@ -147,8 +147,8 @@ async function identityOf({ fs }: AsyncCall, { certificate, key }: Server): Prom
   return { cert: await read(certificate), key: await read(key) };
 }
 
-async function answer(told: Omit<Exchange, 'complain'>, path: string, log: ErrorLog, access: Log): Promise<void> {
-  const { server, request, response } = told;
+async function reply(reported: Omit<Exchange, 'complain'>, path: string, log: ErrorLog, access: Log): Promise<void> {
+  const { server, request, response } = reported;
   const { isLogged } = findLocation(server.locations, path)?.scope ?? server.scope;
   const complain = (message: string): void => {
     const of = `client: ${clientOf(request)}, server: ${server.names[0] ?? ''}, request: "${requestLine(request)}", host: "${request.headers.host ?? ''}"`;
@@ -162,7 +162,7 @@ async function answer(told: Omit<Exchange, 'complain'>, path: string, log: Error
     if (isLogged) access.write(`${line} "${referer}" "${agent}" "${String(forwarded)}"\n`);
   });
   try {
-    await respond({ ...told, complain }, path);
+    await respond({ ...reported, complain }, path);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ERR_STREAM_PREMATURE_CLOSE') return;
     complain((error as Error).message);

@@ -35,14 +35,14 @@ export async function proxy(
   // If the target has a path, it replaces the prefix of the location.
   const target = rest === '' ? path : `${rest}${path.slice((location?.path ?? '').length)}`;
   try {
-    const answer = await ask(exchange, scope, { protocol, host, path: `${encodeURI(target)}${query}` });
-    for (const [name, value] of Object.entries(answer.headers)) {
+    const reply = await ask(exchange, scope, { protocol, host, path: `${encodeURI(target)}${query}` });
+    for (const [name, value] of Object.entries(reply.headers)) {
       if (value !== undefined && !ofConnection.has(name)) response.setHeader(name, value);
     }
-    const status = answer.statusCode ?? 502;
+    const status = reply.statusCode ?? 502;
     addHeaders(exchange, scope, path, status);
     response.writeHead(status);
-    await pipeline(answer, response);
+    await pipeline(reply, response);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     const reason = code === 'ECONNREFUSED' ? 'connect() failed (111: Connection refused)' : message;

@@ -165,7 +165,7 @@ export class Session {
         'NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO <proto> AUTH <user> <pass> option can be used to authenticate the client and select the RESP protocol version at the same time',
       );
     if (version !== undefined) this.#version = version === '3' ? 3 : 2;
-    const told: readonly (readonly [string, Reply])[] = [
+    const reported: readonly (readonly [string, Reply])[] = [
       ['server', 'redis'],
       ['version', redisVersion],
       ['proto', this.#version],
@@ -174,7 +174,7 @@ export class Session {
       ['role', 'master'],
       ['modules', []],
     ];
-    return new Map(told);
+    return new Map(reported);
   }
 
   #ownCommands(): Readonly<Record<string, OwnCommand>> {

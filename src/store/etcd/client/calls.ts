@@ -72,25 +72,25 @@ function translate(request: StoreRequest, context: CallContext): EtcdCall | Stor
     case 'range': {
       if (space.range(request.query.range) === null) return definiteError('unsupported', splitRange);
       const message = { ...rangeMessage(space, request.query), serializable: request.serializable };
-      return repeatable('KV/Range', rangeRequest.encode(message), rangeResponse, (answer, revision) => ({
+      return repeatable('KV/Range', rangeRequest.encode(message), rangeResponse, (response, revision) => ({
         type: 'range',
         revision,
-        ...incoming.range(answer),
+        ...incoming.range(response),
       }));
     }
     case 'transaction': {
       const { transaction } = request;
       if (!areRangesWhole(space, transaction)) return definiteError('unsupported', splitRange);
       const bytes = transactionRequest.encode(transactionMessage(space, transaction));
-      const write = once('KV/Txn', bytes, transactionResponse, (answer, revision) => {
-        const { succeeded } = answer;
-        return { type: 'transaction', revision, succeeded, results: incoming.results(answer) };
+      const write = once('KV/Txn', bytes, transactionResponse, (response, revision) => {
+        const { succeeded } = response;
+        return { type: 'transaction', revision, succeeded, results: incoming.results(response) };
       });
       return { ...write, isRepeatable: isReadOnly(transaction) };
     }
     case 'readRevision': {
       const bytes = rangeRequest.encode({ key: space.outside(anyKey), countOnly: true });
-      return repeatable('KV/Range', bytes, rangeResponse, (_answer, revision) => ({
+      return repeatable('KV/Range', bytes, rangeResponse, (_response, revision) => ({
         type: 'revision',
         revision,
         // Every master is equally near to the etcd, so the balancer distributes connections among all.
@@ -98,7 +98,7 @@ function translate(request: StoreRequest, context: CallContext): EtcdCall | Stor
       }));
     }
     case 'compact':
-      return repeatable('KV/Compact', compactionRequest.encode(request), plainResponse, (_answer, revision) => ({
+      return repeatable('KV/Compact', compactionRequest.encode(request), plainResponse, (_response, revision) => ({
         type: 'compacted',
         revision,
       }));
@@ -131,15 +131,15 @@ function leaseCall(request: LeaseCall, { space, newLease }: CallContext): EtcdCa
       const { ttlSeconds } = request;
       const id = request.id === 0 ? newLease() : request.id;
       const bytes = leaseGrantRequest.encode({ id, ttlSeconds });
-      return once('Lease/LeaseGrant', bytes, leaseGrantResponse, (answer, revision) => ({
+      return once('Lease/LeaseGrant', bytes, leaseGrantResponse, (response, revision) => ({
         type: 'leaseGranted',
         revision,
         id,
-        ttlSeconds: answer.ttlSeconds,
+        ttlSeconds: response.ttlSeconds,
       }));
     }
     case 'leaseRevoke':
-      return once('Lease/LeaseRevoke', leaseRequest.encode(request), plainResponse, (_answer, revision) => ({
+      return once('Lease/LeaseRevoke', leaseRequest.encode(request), plainResponse, (_response, revision) => ({
         type: 'leaseRevoked',
         revision,
       }));
@@ -149,17 +149,17 @@ function leaseCall(request: LeaseCall, { space, newLease }: CallContext): EtcdCa
         'Lease/LeaseKeepAlive',
         leaseRequest.encode(request),
         leaseKeepAliveResponse,
-        (answer, revision) =>
-          answer.ttlSeconds <= 0
+        (response, revision) =>
+          response.ttlSeconds <= 0
             ? leaseNotFound(request.id)
-            : { type: 'leaseKept', revision, ttlSeconds: answer.ttlSeconds },
+            : { type: 'leaseKept', revision, ttlSeconds: response.ttlSeconds },
       );
     case 'leaseTimeToLive': {
       const bytes = leaseTimeToLiveRequest.encode(request);
-      return repeatable('Lease/LeaseTimeToLive', bytes, leaseTimeToLiveResponse, (answer, revision) => {
-        const { ttlSeconds, grantedTtlSeconds } = answer;
+      return repeatable('Lease/LeaseTimeToLive', bytes, leaseTimeToLiveResponse, (response, revision) => {
+        const { ttlSeconds, grantedTtlSeconds } = response;
         if (ttlSeconds < 0) return leaseNotFound(request.id);
-        const keys = answer.keys.flatMap((key) => space.inside(key) ?? []);
+        const keys = response.keys.flatMap((key) => space.inside(key) ?? []);
         return { type: 'leaseTimeToLive', revision, grantedTtlSeconds, remainingMs: ttlSeconds * 1_000, keys };
       });
     }
@@ -173,10 +173,10 @@ function leaseCall(request: LeaseCall, { space, newLease }: CallContext): EtcdCa
 }
 
 function statusCall({ id, masters, leader, watchers }: CallContext): EtcdCall {
-  return repeatable('Maintenance/Status', new Uint8Array(0), statusResponse, (answer, revision) => {
-    const { raftIndex, raftTerm, dbSizeInUse } = answer;
+  return repeatable('Maintenance/Status', new Uint8Array(0), statusResponse, (response, revision) => {
+    const { raftIndex, raftTerm, dbSizeInUse } = response;
     const index = raftIndex as LogIndex;
-    const noSpace = spaceTrouble(answer.errors);
+    const noSpace = spaceTrouble(response.errors);
     return {
       type: 'status',
       status: {
@@ -191,7 +191,7 @@ function statusCall({ id, masters, leader, watchers }: CallContext): EtcdCall {
         revision,
         compactRevision: 0 as Revision,
         bytes: dbSizeInUse,
-        quotaBytes: answer.dbSizeQuota,
+        quotaBytes: response.dbSizeQuota,
         isFull: noSpace !== null,
         trouble: noSpace === null ? null : `the etcd refuses writes: ${noSpace}`,
         keys: 0,
@@ -207,28 +207,28 @@ function leaseNotFound(id: LeaseId): StoreReply {
   return { type: 'failed', error: definiteError('leaseNotFound', `lease ${id} does not exist`) };
 }
 
-type Read<Answer> = (answer: Answer, revision: Revision) => StoreReply;
+type Read<Reply> = (response: Reply, revision: Revision) => StoreReply;
 
 /** Creates a call that may have been carried out although its answer is lost. */
-function once<Answer extends { readonly header: ResponseHeader | null }>(
+function once<Reply extends { readonly header: ResponseHeader | null }>(
   method: string,
   bytes: Uint8Array,
-  type: MessageType<Answer>,
-  read: Read<Answer>,
+  type: MessageType<Reply>,
+  read: Read<Reply>,
 ): EtcdCall {
   return {
     method: `/etcdserverpb.${method}`,
     bytes,
     isRepeatable: false,
     read: (answered) => {
-      const answer = type.decode(answered);
-      return read(answer, (answer.header?.revision ?? 0) as Revision);
+      const response = type.decode(answered);
+      return read(response, (response.header?.revision ?? 0) as Revision);
     },
   };
 }
 
-function repeatable<Answer extends { readonly header: ResponseHeader | null }>(
-  ...parts: Parameters<typeof once<Answer>>
+function repeatable<Reply extends { readonly header: ResponseHeader | null }>(
+  ...parts: Parameters<typeof once<Reply>>
 ): EtcdCall {
   return { ...once(...parts), isRepeatable: true };
 }

@@ -61,9 +61,9 @@ test.each(seeds)('no form of body makes a write of $group/$resource stumble', (s
   const subresources = registry.resource(seed)?.subresources.map(({ name }) => name) ?? customParts;
   const parts = ['', ...subresources.filter((name) => !/proxy|exec|attach|portforward|log|eviction/.test(name))];
   const statuses = new Set<number>();
-  const check = (answer: Answer, shown: string): void => {
-    statuses.add(answer.status);
-    expect(answer.status, `${shown}: ${JSON.stringify(answer.body)}`).not.toBe(500);
+  const check = (response: Answer, shown: string): void => {
+    statuses.add(response.status);
+    expect(response.status, `${shown}: ${JSON.stringify(response.body)}`).not.toBe(500);
   };
   for (const part of parts) {
     const place = part === '' ? path : `${path}/${part}`;
@@ -85,8 +85,8 @@ test('a pod that asks for resources as a whole and has no containers is refused 
   const api = new Harness();
   api.create('core/v1/default/serviceaccounts', { metadata: { name: 'default' } });
   const body = { metadata: { name: 'x' }, spec: { resources: { limits: { cpu: '1' } } } };
-  const answer = api.create('core/v1/default/pods', body);
-  expect(answer).toMatchObject({
+  const response = api.create('core/v1/default/pods', body);
+  expect(response).toMatchObject({
     status: 422,
     body: { message: expect.stringContaining('spec.containers: Required') },
   });

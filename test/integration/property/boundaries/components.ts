@@ -17,7 +17,7 @@ import { registryWith } from '../../../../src/control-plane/scheduler/registry.t
 import { Scheduler } from '../../../../src/control-plane/scheduler/scheduler.ts';
 import { objectKey } from '../../../../src/kubernetes/api/object-meta.ts';
 import { matchesFields, parseFieldSelector } from '../../../../src/kubernetes/api/selectors/field-selector.ts';
-import type { ApiAnswer, RequestSubject } from '../../../../src/kubernetes/client/api-client.ts';
+import type { ApiOutcome, RequestSubject } from '../../../../src/kubernetes/client/api-client.ts';
 import type { ApiConnection } from '../../../../src/kubernetes/informers/api-connection.ts';
 import { Informer, type InformerOptions } from '../../../../src/kubernetes/informers/informer.ts';
 import { Memo } from '../../../../src/runtime/actor/memo.ts';
@@ -85,7 +85,7 @@ export class Components {
   readonly covered = new Set<string>();
   readonly #subjects: readonly Subject[];
   readonly #wallMs: number;
-  readonly #read: (request: RequestSubject) => Promise<ApiAnswer>;
+  readonly #read: (request: RequestSubject) => Promise<ApiOutcome>;
   readonly #controllers: readonly ControllerRig[];
   readonly #ofScheduler: FilledInformers;
   readonly #schedulerCaches: SurroundingCaches;
@@ -95,7 +95,7 @@ export class Components {
   );
 
   /** `read` answers the requests of controllers for what their caches lack. */
-  constructor(subjects: readonly Subject[], wallMs: number, read: (request: RequestSubject) => Promise<ApiAnswer>) {
+  constructor(subjects: readonly Subject[], wallMs: number, read: (request: RequestSubject) => Promise<ApiOutcome>) {
     this.#subjects = subjects;
     this.#wallMs = wallMs;
     this.#read = read;
@@ -141,10 +141,10 @@ export class Components {
       for (const key of keys) {
         const observed = controller.observe(key, caches.byName);
         if (observed === null) continue;
-        const answers: ApiAnswer[] = [];
-        for (const request of controller.reads?.(observed, moment) ?? []) answers.push(await this.#read(request));
+        const responses: ApiOutcome[] = [];
+        for (const request of controller.reads?.(observed, moment) ?? []) responses.push(await this.#read(request));
         const certificate = controller.orders?.(observed, moment.wallMs) ? ({ type: 'keyMissing' } as const) : null;
-        const context = { ...moment, answers, certificate, failure: null, random: new Random(1) };
+        const context = { ...moment, responses, certificate, failure: null, random: new Random(1) };
         const { requeueAfterMs = 0 } = controller.reconcile(observed, context);
         assert(!Number.isNaN(requeueAfterMs), 'a delay is a number', { controller: controller.name, key });
         this.covered.add(controller.name);

@@ -9,7 +9,7 @@ import { timestampSeconds } from '../../../../src/base/time.ts';
 import { buildRequest } from '../../../../src/cluster/api/build-request.ts';
 import { jsonText } from '../../../../src/kubernetes/api/json/json-text.ts';
 import { StatusError } from '../../../../src/kubernetes/api/status.ts';
-import type { ApiAnswer, RequestSubject } from '../../../../src/kubernetes/client/api-client.ts';
+import type { ApiOutcome, RequestSubject } from '../../../../src/kubernetes/client/api-client.ts';
 import { edited, type Tree } from '../../../differential/request.ts';
 import { Components } from './components.ts';
 import { exampleOf, type SceneCluster, type Subject } from './scene.ts';
@@ -25,7 +25,7 @@ export class SingleObjects {
   readonly subjects: readonly Subject[];
   readonly #world: SceneCluster;
   readonly #wallMs: WallMs;
-  readonly #answers = new Map<string, ApiAnswer>();
+  readonly #replies = new Map<string, ApiOutcome>();
 
   static async of(world: SceneCluster): Promise<SingleObjects> {
     await world.createScene(({ object }) => world.cluster.api.create(object));
@@ -108,21 +108,21 @@ export class SingleObjects {
     return patched === null ? null : { ...object, status: patched.status };
   }
 
-  async #read(request: RequestSubject): Promise<ApiAnswer> {
+  async #read(request: RequestSubject): Promise<ApiOutcome> {
     const { verb, resource, namespace: within = '', ...details } = request;
     const key = jsonText(request);
     const sent = buildRequest(verb, { ...resource, isNamespaced: within !== '' }, { namespace: within }, details);
-    const answer =
-      this.#answers.get(key) ??
+    const reply =
+      this.#replies.get(key) ??
       (await this.#world.cluster.api.request(sent).then(
-        (object): ApiAnswer => ({ type: 'done', object: object as Tree, revision: 1 }),
-        (error: unknown): ApiAnswer =>
+        (object): ApiOutcome => ({ type: 'done', object: object as Tree, revision: 1 }),
+        (error: unknown): ApiOutcome =>
           error instanceof StatusError
             ? { type: 'refused', status: error.status }
             : { type: 'unanswered', definite: true },
       ));
-    this.#answers.set(key, answer);
-    return answer;
+    this.#replies.set(key, reply);
+    return reply;
   }
 }
 

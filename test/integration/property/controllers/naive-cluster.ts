@@ -227,7 +227,7 @@ export class NaiveCluster {
       random: this.random,
       failure: null,
       memory: runner.memory,
-      answers: [],
+      responses: [],
       certificate: null,
     });
     if (plan.requeueAfterMs !== undefined) this.#dueMs = Math.min(this.#dueMs, this.#nowMs + plan.requeueAfterMs);

@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { podAutoscalerController } from '../../../../src/control-plane/controllers/podautoscaler/controller.ts';
 import { AutoscalerMemory } from '../../../../src/control-plane/controllers/podautoscaler/memory.ts';
 import type { KubeObject } from '../../../../src/kubernetes/api/object-meta.ts';
-import type { ApiAnswer } from '../../../../src/kubernetes/client/api-client.ts';
+import type { ApiOutcome } from '../../../../src/kubernetes/client/api-client.ts';
 import type {
   HorizontalPodAutoscaler,
   MetricSpec,
@@ -30,7 +30,7 @@ const metrics: readonly MetricSpec[] = [
   { type: 'External', external: { metric: { name: 'queue' }, target: { type: 'Value', value: '30' } } },
 ];
 
-const done = (object: object): ApiAnswer => ({ type: 'done', object: object as KubeObject, revision: 0 });
+const done = (object: object): ApiOutcome => ({ type: 'done', object: object as KubeObject, revision: 0 });
 const quantity = fc.oneof(
   fc.integer({ min: -50, max: 500 }).map(String),
   fc.constantFrom('', 'none', '1n', '250m', '9E', '1e300', '-1e300', '1e390', '-1e390'),
@@ -39,7 +39,7 @@ const size = fc.oneof(fc.integer({ min: -2, max: 14 }), fc.constantFrom(2.5, 1e3
 const look = fc.record({ spec: size, status: size, value: quantity });
 
 /** Returns the scale, and for each metric the same `value` of each pod, or of all. */
-function answersFor({ spec, status, value }: Look, chosen: readonly MetricSpec[]): readonly ApiAnswer[] {
+function answersFor({ spec, status, value }: Look, chosen: readonly MetricSpec[]): readonly ApiOutcome[] {
   const items = pods.map(({ metadata }) => {
     const containers = [{ name: 'web', usage: { cpu: value } }];
     return { metadata, describedObject: metadata, window: '1s', containers, value };
@@ -76,7 +76,7 @@ test('whatever is measured, a target gets a whole number of replicas within the 
           cachesOf(controller, { autoscalers: [autoscaler], pods, definitions: [] }),
         );
         if (observed === null) throw new Error('nothing observed');
-        const moment = { memory, answers: answersFor(each, chosen), monotonicMs: index * 15_000 } as never;
+        const moment = { memory, responses: answersFor(each, chosen), monotonicMs: index * 15_000 } as never;
         const { groups } = controller.reconcile(observed, context(moment) as never);
         for (const { body, subresource } of groups.flat()) {
           if (subresource !== 'scale') continue;

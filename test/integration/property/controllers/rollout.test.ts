@@ -35,7 +35,7 @@ function wishedPods(cluster: NaiveCluster): number {
   return cluster.replicaSets().reduce((sum, set) => sum + (set.spec.replicas ?? 0), 0);
 }
 
-function isAtRest(cluster: NaiveCluster): void {
+function isIdle(cluster: NaiveCluster): void {
   const { deployment } = cluster;
   const image = deployment.spec.template.spec.containers[0]?.image;
   const active = activePods(cluster);
@@ -59,7 +59,7 @@ test.each(seeds)('seed %i: whatever dies and lags, the cluster comes to what was
     if (cluster.random.chance(0.6)) change(cluster, withImage(cluster, `web:${cluster.random.integer(1, 3)}`));
   }
   expect(cluster.settle()).toBe(true);
-  isAtRest(cluster);
+  isIdle(cluster);
   expect(cluster.replicaSets().filter((set) => (set.spec.replicas ?? 0) > 0).length).toBeLessThanOrEqual(1);
 });
 
@@ -77,7 +77,7 @@ test.each(seeds)('seed %i: a rolling update never wishes for more pods than the 
     }
   }
   expect(cluster.settle()).toBe(true);
-  isAtRest(cluster);
+  isIdle(cluster);
 });
 
 test.each(seeds)('seed %i: with pods that never get ready the old ones stay, as many as must be available', (seed) => {
@@ -95,7 +95,7 @@ test.each(seeds)('seed %i: with pods that never get ready the old ones stay, as 
   expect(wishedPods(cluster)).toBeLessThanOrEqual(replicas + maxSurge(deployment));
   change(cluster, withImage(cluster, 'web:good'));
   expect(cluster.settle()).toBe(true);
-  isAtRest(cluster);
+  isIdle(cluster);
 });
 
 test.each(seeds)(

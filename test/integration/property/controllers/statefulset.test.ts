@@ -43,7 +43,7 @@ function turn(cluster: NaiveCluster): void {
   else cluster.stepControllers();
 }
 
-function isAtRest(cluster: NaiveCluster): void {
+function isIdle(cluster: NaiveCluster): void {
   const { spec, status, metadata } = setOf(cluster);
   const pods = [...cluster.pods()].sort((left, right) => ordinal(left) - ordinal(right));
   expect(pods.map(ordinal)).toEqual(Array.from({ length: spec.replicas ?? 1 }, (_, index) => index));
@@ -72,7 +72,7 @@ test.each(seeds)(
       if (cluster.random.chance(0.6)) change(cluster, { template: templateOf(`web:${cluster.random.integer(1, 3)}`) });
     }
     expect(cluster.settle()).toBe(true);
-    isAtRest(cluster);
+    isIdle(cluster);
   },
 );
 
@@ -111,5 +111,5 @@ test.each(seeds)('seed %i: an update never takes away more pods than it may', (s
     }
   }
   expect(cluster.settle()).toBe(true);
-  isAtRest(cluster);
+  isIdle(cluster);
 });

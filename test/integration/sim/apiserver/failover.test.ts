@@ -30,8 +30,8 @@ test('a write survives the death of any one master', () => {
     const others = harness.apiPaths.filter((path) => !path.startsWith(master));
     for (const [index, path] of [...others, `${master}/apiserver`].entries()) {
       const name = `${master}-${index}`;
-      const answer = harness.call(resourceRequest('create', maps, { body: configMap(name) }), path);
-      expect([201, 504]).toContain(answer.status);
+      const response = harness.call(resourceRequest('create', maps, { body: configMap(name) }), path);
+      expect([201, 504]).toContain(response.status);
       expect(harness.call(resourceRequest('get', `${maps}/one`), path).status).toBe(200);
     }
     const apis = masters.map((each): [string, string] => [`${each}/api`, `${each}/apiserver`]);
@@ -157,10 +157,10 @@ class Incrementers {
     return this.#harness.begin(resourceRequest('update', `${maps}/${name}`, { body: next }), path);
   }
 
-  #note(name: string, answer: Answer | null): void {
-    if (answer?.status === 200) add(this.acknowledged, name);
-    else if (answer?.status === 409) this.conflicts += 1;
-    else if (answer === null || answer.status === 504 || answer.status === 500) add(this.unknown, name);
+  #note(name: string, response: Answer | null): void {
+    if (response?.status === 200) add(this.acknowledged, name);
+    else if (response?.status === 409) this.conflicts += 1;
+    else if (response === null || response.status === 504 || response.status === 500) add(this.unknown, name);
   }
 
   /** The API server may die before it answers. */

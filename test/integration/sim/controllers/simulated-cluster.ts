@@ -30,7 +30,7 @@ import type { ReplicaId } from '../../../../src/store/raft/message.ts';
 
 export type Call = Omit<RequestSubject, 'output' | 'fence'>;
 
-export interface Answered {
+export interface OnReply {
   readonly status: number;
   readonly object: AnyObject & { readonly items?: readonly AnyObject[]; readonly message?: string };
 }
@@ -42,7 +42,7 @@ export class SimulatedCluster {
   readonly masters: readonly string[];
   /** What went wrong anywhere: faults of actors, warnings. */
   readonly complaints: string[] = [];
-  readonly #answers = new Map<number, ApiResponse | string>();
+  readonly #responses = new Map<number, ApiResponse | string>();
   readonly #outbox: Effect[] = [];
   /** Actors that a test brings along, each on a thread of its own. */
   readonly #guests: { readonly thread: string; readonly path: string }[] = [];
@@ -72,11 +72,11 @@ export class SimulatedCluster {
   }
 
   /** Calls an API server and lets time pass until it answers; tries the others when one is dead. */
-  call(call: Call): Answered {
+  call(call: Call): OnReply {
     for (let attempt = 0; attempt < 40; attempt += 1) {
-      const answer = this.#ask(call);
-      if (typeof answer !== 'string' && answer.status !== 503 && answer.status !== 504) {
-        return { status: answer.status, object: JSON.parse(utf8Text(answer.bytes) || '{}') as Answered['object'] };
+      const response = this.#ask(call);
+      if (typeof response !== 'string' && response.status !== 503 && response.status !== 504) {
+        return { status: response.status, object: JSON.parse(utf8Text(response.bytes) || '{}') as OnReply['object'] };
       }
       this.#server += 1;
       this.universe.runFor(100);
@@ -101,11 +101,11 @@ export class SimulatedCluster {
     return object.items ?? [];
   }
 
-  patch(resource: GroupVersionResource, name: string, body: unknown, namespace = 'default'): Answered {
+  patch(resource: GroupVersionResource, name: string, body: unknown, namespace = 'default'): OnReply {
     return this.call({ verb: 'patch', resource, namespace, name, body, patch: 'merge' });
   }
 
-  remove(resource: GroupVersionResource, name: string, namespace = 'default', options: object = {}): Answered {
+  remove(resource: GroupVersionResource, name: string, namespace = 'default', options: object = {}): OnReply {
     const body = { kind: 'DeleteOptions', apiVersion: 'v1', ...options };
     return this.call({ verb: 'delete', resource, namespace, name, body });
   }
@@ -166,16 +166,16 @@ export class SimulatedCluster {
       body: { type: 'go' } as never,
     });
     thread.wake();
-    this.universe.runUntil(() => this.#answers.has(id), 7_000);
-    return this.#answers.get(id) ?? 'no answer';
+    this.universe.runUntil(() => this.#responses.has(id), 7_000);
+    return this.#responses.get(id) ?? 'no answer';
   }
 
   #clientRole(): Role {
     const machine: StepMachine<unknown, null> = {
       init: () => null,
       step: (_state, input) => {
-        if (input.type === 'reply') this.#answers.set(input.id, input.body as ApiResponse);
-        if (input.type === 'askFailed') this.#answers.set(input.id, input.failure.code);
+        if (input.type === 'reply') this.#responses.set(input.id, input.body as ApiResponse);
+        if (input.type === 'askFailed') this.#responses.set(input.id, input.failure.code);
         return this.#outbox.splice(0);
       },
     };

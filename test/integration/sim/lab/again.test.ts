@@ -10,7 +10,7 @@ import { runReplay } from '../../../../src/cli/lab/replay.ts';
 import type { Cluster } from '../../../../src/index.ts';
 import { recordTrial } from '../../../../src/lab/engine/recorded-trial.ts';
 import { again, exploreCrashes, type Run, type StressVerdict, stress } from '../../../../src/lab/index.ts';
-import { storyUntil } from '../../../../src/lab/replay/core/trace.ts';
+import { traceUntil } from '../../../../src/lab/replay/core/trace.ts';
 
 const module = new URL('seats.mjs', import.meta.url);
 const folder = mkdtempSync(join(tmpdir(), 'again-'));
@@ -110,9 +110,9 @@ test('a story can end at a moment', () => {
   expect(messages.at(0)).toMatchObject({ type: 'put', names: put?.names });
   expect(messages).toContainEqual(put);
   // The answer tells of the key first, unless a watch is faster.
-  const answer = run.about(seat).messages.find(({ answers }) => answers === put?.number);
+  const reply = run.about(seat).messages.find(({ answers }) => answers === put?.number);
   expect(messages.map(({ type }) => type)).toContain('append');
-  expect(messages.at(-1)?.number).toBeLessThanOrEqual(answer?.number ?? 0);
+  expect(messages.at(-1)?.number).toBeLessThanOrEqual(reply?.number ?? 0);
   expect(run.about(seat, `message ${put?.number}`).messages.at(-1)).toEqual(put);
 });
 
@@ -148,7 +148,7 @@ test('a story says that the client library repeats a write to which it got no an
     expect(log.messages[repeats - 1]).toMatchObject({ to: 'master-0/apiserver', parts });
   // Several clients send equal updates. Only those with a new attempt count as repeated, and each of them once.
   expect(new Set(repeating.map(({ repeats }) => repeats)).size).toBe(repeating.length);
-  const { text } = storyUntil(log, second, second.names);
+  const { text } = traceUntil(log, second, second.names);
   expect(text).toMatch(new RegExp(` ${second.repeats} [^]* ${second.number} .*\\(repeats ${second.repeats}, `));
 });
 

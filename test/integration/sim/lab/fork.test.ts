@@ -126,12 +126,12 @@ test('an actor of one’s own is forked, too, unless it depends on more than the
 test('a function in the place of a webhook is not asked again, and answers forks from then on', async () => {
   await using original = await Cluster.start({ nodes: 0, simulated: { seed: 12 } });
   const seen: string[] = [];
-  const answer = { apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', response: {} };
+  const reply = { apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', response: {} };
   const url = 'https://hook.example.com/check';
   const stop = original.webhooks.handle(url, ({ request }) => {
     seen.push(request.name);
     // It uses its answer again, and counts: neither can mislead a fork.
-    return Object.assign(answer, { response: { uid: request.uid, allowed: seen.length !== 2 } });
+    return Object.assign(reply, { response: { uid: request.uid, allowed: seen.length !== 2 } });
   });
   await original.api.create({
     apiVersion: 'admissionregistration.k8s.io/v1',

@@ -133,7 +133,7 @@ test('a port that is taken is told once, and tried again and again', () => {
   expect(told.filter(({ reason }) => reason === 'CannotListen').map(({ count }) => count)).toEqual([1]);
 });
 
-interface Told {
+interface ObjectEvent {
   readonly reason: string;
   readonly message: string;
   readonly involvedObject: { readonly name: string };
@@ -158,7 +158,7 @@ test('a taken port of a health check and a port of SCTP have an event on their S
   universe.runFor(500);
   cluster.patch(serviceResource, 'web', { metadata: { labels: { changed: 'yes' } } });
   universe.runFor(500);
-  const events = cluster.list(eventResource).map((event) => event as unknown as Told);
+  const events = cluster.list(eventResource).map((event) => event as unknown as ObjectEvent);
   const told = events.filter(({ reason }) => reason === 'CannotListen');
   expect(told.map(({ involvedObject }) => involvedObject.name)).toEqual(['web', 'web']);
   expect(told.map(({ message }) => message).toSorted()).toEqual([

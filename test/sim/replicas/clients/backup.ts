@@ -16,9 +16,9 @@ function* makeBackup(context: ClientContext): Flow<void> {
   const steps = readBackup(random.chance(0.5));
   let step = steps.next();
   while (step.done !== true) {
-    const answer = yield* request(context, step.value, replica);
-    if (answer.type === 'failed') return;
-    step = steps.next(answer.reply);
+    const reply = yield* request(context, step.value, replica);
+    if (reply.type === 'failed') return;
+    step = steps.next(reply.reply);
   }
   evidence.backups.push(step.value);
 }

@@ -45,10 +45,10 @@ function* hold(context: ClientContext, id: string, term: number, lease: LeaseRec
 function* win(context: ClientContext, id: string, lease: LeaseRecord): Flow<Fence | null> {
   while (!context.isOver()) {
     const transaction = campaign(leaderKey, utf8(id), lease.id as LeaseId);
-    const answer = yield* request(context, { type: 'transaction', transaction });
-    if (answer.type === 'failed' && answer.code === 'leaseNotFound') return null;
-    if (answer.type === 'reply' && answer.reply.type === 'transaction') {
-      const outcome = readCampaign(leaderKey, lease.id as LeaseId, answer.reply);
+    const reply = yield* request(context, { type: 'transaction', transaction });
+    if (reply.type === 'failed' && reply.code === 'leaseNotFound') return null;
+    if (reply.type === 'reply' && reply.reply.type === 'transaction') {
+      const outcome = readCampaign(leaderKey, lease.id as LeaseId, reply.reply);
       if (outcome.type === 'held') return outcome.fence;
     }
     yield* sleep(50 + context.random.fraction() * 200);
@@ -63,12 +63,12 @@ function* writeFenced(context: ClientContext, what: Omit<FencedWrite, 'outcome'>
   const write: FencedWrite = { ...what, outcome: 'pending' };
   evidence.fencedWrites.push(write);
   const put = { compares: [], success: [putOperation(workKey, utf8(what.value))], failure: [] };
-  const answer = yield* request(context, { type: 'transaction', transaction: fenced(what.fence, put) });
-  if (answer.type === 'failed') {
-    write.outcome = answer.definite ? 'refused' : 'unknown';
+  const reply = yield* request(context, { type: 'transaction', transaction: fenced(what.fence, put) });
+  if (reply.type === 'failed') {
+    write.outcome = reply.definite ? 'refused' : 'unknown';
     return true;
   }
-  const isWritten = answer.reply.type === 'transaction' && answer.reply.succeeded;
+  const isWritten = reply.reply.type === 'transaction' && reply.reply.succeeded;
   write.outcome = isWritten ? 'written' : 'refused';
   if (!isWritten) evidence.marks.add('fence refused');
   return isWritten;

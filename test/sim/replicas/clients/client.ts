@@ -27,15 +27,15 @@ export interface ClientContext {
   readonly isOver: () => boolean;
 }
 
-export type Answer =
+export type Reply =
   | { readonly type: 'reply'; readonly reply: Exclude<StoreReply, { type: 'failed' }> }
   | { readonly type: 'failed'; readonly code: string; readonly definite: boolean };
 
 /** Asks one replica, by default any, once. */
-export function* request(context: ClientContext, body: StoreRequest, to?: string, timeoutMs?: number): Flow<Answer> {
+export function* request(context: ClientContext, body: StoreRequest, to?: string, timeoutMs?: number): Flow<Reply> {
   const replica = actorAt<StoreProtocol>(to ?? context.random.pick(context.replicas));
-  const patienceMs = timeoutMs ?? context.random.pick([100, 400, 1_000]);
-  const outcome = yield* ask(replica, 'request', { ...body }, patienceMs);
+  const maxWaitMs = timeoutMs ?? context.random.pick([100, 400, 1_000]);
+  const outcome = yield* ask(replica, 'request', { ...body }, maxWaitMs);
   context.evidence.counts.add('requests');
   if (outcome.type === 'failed') return { type: 'failed', ...outcome.failure };
   const { reply } = outcome;

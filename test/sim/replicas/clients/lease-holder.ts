@@ -24,9 +24,9 @@ export function* holdLeases(context: ClientContext, id: string): Flow<void> {
 /** Grants a lease and writes it down; null when it is not known to exist. */
 export function* grantLease(context: ClientContext, client: string, ttlSeconds: number): Flow<LeaseRecord | null> {
   const sentAtMs = context.nowMs();
-  const answer = yield* request(context, { type: 'leaseGrant', id: 0 as LeaseId, ttlSeconds });
-  if (answer.type === 'failed' || answer.reply.type !== 'leaseGranted') return null;
-  const { id } = answer.reply;
+  const reply = yield* request(context, { type: 'leaseGrant', id: 0 as LeaseId, ttlSeconds });
+  if (reply.type === 'failed' || reply.reply.type !== 'leaseGranted') return null;
+  const { id } = reply.reply;
   const record: LeaseRecord = { id, client, ttlMs: ttlSeconds * 1_000, keptAtMs: sentAtMs, isRevoked: false };
   context.evidence.leases.set(id, record);
   return record;
@@ -35,8 +35,8 @@ export function* grantLease(context: ClientContext, client: string, ttlSeconds: 
 /** Renews once; returns whether the lease was said to live on. */
 export function* keepLease(context: ClientContext, record: LeaseRecord): Flow<boolean> {
   const sentAtMs = context.nowMs();
-  const answer = yield* request(context, { type: 'leaseKeepAlive', id: record.id as LeaseId });
-  if (answer.type === 'failed') return false;
+  const reply = yield* request(context, { type: 'leaseKeepAlive', id: record.id as LeaseId });
+  if (reply.type === 'failed') return false;
   context.evidence.marks.add('lease kept');
   record.keptAtMs = sentAtMs;
   return true;

@@ -10,7 +10,7 @@ import type { Revision } from '../../../../src/store/mvcc/key-value.ts';
 import { type Compare, putOperation, rangeQuery, type Transaction } from '../../../../src/store/mvcc/transaction.ts';
 import type { StoreReply } from '../../../../src/store/replica/store-request.ts';
 import type { OperationRecord, Outcome } from '../evidence.ts';
-import { type Answer, type ClientContext, request } from './client.ts';
+import { type ClientContext, type Reply, request } from './client.ts';
 
 const workKeys = prefixRange('key/');
 
@@ -96,9 +96,12 @@ function* write(worker: Worker, key: string, op: OperationRecord['op'], compares
     value === null
       ? [{ type: 'deleteRange', range: singleKey(key), previous: false }]
       : [putOperation(key, utf8(value)), ...(other === null ? [] : [putOperation(other.key, utf8(other.value))])];
-  const answer = yield* request(context, { type: 'transaction', transaction: { compares, success, failure: [read] } });
+  const response = yield* request(context, {
+    type: 'transaction',
+    transaction: { compares, success, failure: [read] },
+  });
   record.returned = context.evidence.nextOrder();
-  record.outcome = outcomeOf(answer, ({ revision, reply }) => {
+  record.outcome = outcomeOf(response, ({ revision, reply }) => {
     if (reply.type !== 'transaction') throw new Error(`${reply.type} in answer to a transaction`);
     const [result] = reply.results;
     const found = result?.type === 'range' ? result.range.keyValues[0] : undefined;
@@ -114,9 +117,9 @@ function* write(worker: Worker, key: string, op: OperationRecord['op'], compares
 function* get(worker: Worker, key: string): Flow<void> {
   const { context } = worker;
   const record = begin(worker, { op: 'get', key, value: null, expected: null, other: null });
-  const answer = yield* request(context, { type: 'range', query: rangeQuery(singleKey(key)), serializable: false });
+  const response = yield* request(context, { type: 'range', query: rangeQuery(singleKey(key)), serializable: false });
   record.returned = context.evidence.nextOrder();
-  record.outcome = outcomeOf(answer, ({ reply }) => {
+  record.outcome = outcomeOf(response, ({ reply }) => {
     if (reply.type !== 'range') throw new Error(`${reply.type} in answer to a range`);
     const [found] = reply.keyValues;
     const read = found === undefined ? null : utf8Text(found.value);
@@ -132,9 +135,9 @@ function* list({ context }: Worker, serializable: boolean, back: number): Flow<v
   const asked = back === 0 ? 0 : Math.max(1, knownRevision - back);
   const limit = random.pick([0, 0, 2]);
   const query = rangeQuery(workKeys, { revision: asked as Revision, limit });
-  const answer = yield* request(context, { type: 'range', query, serializable });
-  if (answer.type === 'failed' || answer.reply.type !== 'range') return;
-  const { revision, keyValues, count } = answer.reply;
+  const response = yield* request(context, { type: 'range', query, serializable });
+  if (response.type === 'failed' || response.reply.type !== 'range') return;
+  const { revision, keyValues, count } = response.reply;
   const found = keyValues.map(({ key, value, modRevision }) => ({ key, value: utf8Text(value), modRevision }));
   evidence.ranges.push({
     range: workKeys,
@@ -149,8 +152,8 @@ function* list({ context }: Worker, serializable: boolean, back: number): Flow<v
 function* compact(context: ClientContext): Flow<void> {
   const back = context.random.pick([0, 5, 30]);
   const revision = Math.max(1, context.evidence.knownRevision - back) as Revision;
-  const answer = yield* request(context, { type: 'compact', revision });
-  if (answer.type === 'reply') context.evidence.marks.add('history compacted');
+  const response = yield* request(context, { type: 'compact', revision });
+  if (response.type === 'reply') context.evidence.marks.add('history compacted');
 }
 
 function* transfer(context: ClientContext): Flow<void> {
@@ -176,12 +179,12 @@ function begin(
 }
 
 function outcomeOf(
-  answer: Answer,
+  response: Reply,
   read: (done: { revision: number; reply: StoreReply }) => { ok: boolean; read: string | null },
 ): Outcome {
-  if (answer.type === 'failed') return { type: answer.definite ? 'refused' : 'unknown', code: answer.code };
-  const revision = 'revision' in answer.reply ? answer.reply.revision : 0;
-  return { type: 'done', revision, ...read({ revision, reply: answer.reply }) };
+  if (response.type === 'failed') return { type: response.definite ? 'refused' : 'unknown', code: response.code };
+  const revision = 'revision' in response.reply ? response.reply.revision : 0;
+  return { type: 'done', revision, ...read({ revision, reply: response.reply }) };
 }
 
 function nextValue(worker: Worker): string {

@@ -15,8 +15,8 @@ const listing = {
 };
 const place = `${groupVersion}/-/flunders`;
 
-function started(answer: (request: ForwardedRequest) => ForwardedAnswer | null): Harness {
-  const harness = new Harness({ extensions: new Map([[flunderOrigin, answer]]) });
+function started(response: (request: ForwardedRequest) => ForwardedAnswer | null): Harness {
+  const harness = new Harness({ extensions: new Map([[flunderOrigin, response]]) });
   const [namespace, service, registration] = flunderManifest.split('---');
   harness.create('core/v1/-/namespaces', namespace, { encoding: 'yaml' });
   harness.create('core/v1/wardle/services', service, { encoding: 'yaml' });

@@ -3,7 +3,7 @@
  */
 import { expect, test } from 'vitest';
 import { utf8, utf8Text } from '../../../../src/base/bytes.ts';
-import { cleanAnswer } from '../../../../src/control-plane/apiserver/requests/extensions/clean-answer.ts';
+import { cleanResponse } from '../../../../src/control-plane/apiserver/requests/extensions/clean-response.ts';
 import { convertedOpenapi } from '../../../../src/control-plane/apiserver/requests/extensions/converted-openapi.ts';
 import { resourcesIn } from '../../../../src/control-plane/apiserver/requests/extensions/discovered-resources.ts';
 import { mergedOpenapiV2 } from '../../../../src/kubernetes/kinds/openapi/openapi-v2-merge.ts';
@@ -15,13 +15,15 @@ test.each([
   ['nothing', { kind: 'PartialObjectMetadataList', metadata: null }],
 ])('a list with %s for its items is empty', (_name, list) => {
   const response = { status: 200, contentType: 'application/json', bytes: bytesOf(list) };
-  expect(JSON.parse(utf8Text(cleanAnswer('list', response).bytes)).items).toEqual([]);
+  expect(JSON.parse(utf8Text(cleanResponse('list', response).bytes)).items).toEqual([]);
 });
 
 test('an object with null for its finalizers and owners has none', () => {
   const item = { metadata: { name: 'a', finalizers: null, ownerReferences: null, labels: null } };
   const response = { status: 200, contentType: 'application/json', bytes: bytesOf({ items: [item] }) };
-  expect(JSON.parse(utf8Text(cleanAnswer('list', response).bytes)).items).toMatchObject([{ metadata: { name: 'a' } }]);
+  expect(JSON.parse(utf8Text(cleanResponse('list', response).bytes)).items).toMatchObject([
+    { metadata: { name: 'a' } },
+  ]);
 });
 
 test('a version without resources is a version, and empty fields of a resource are absent', () => {

@@ -31,7 +31,7 @@ const externalName = {
   spec: { type: 'ExternalName', externalName: 'wardle.example.com' },
 };
 
-function answer({ target }: ForwardedRequest): ForwardedAnswer {
+function respond({ target }: ForwardedRequest): ForwardedAnswer {
   const resources = [
     {
       name: 'flunders',
@@ -63,7 +63,7 @@ function discoveredGroup(harness: Harness): Tree {
 }
 
 test('the condition Available says what is lacking, and discovery what is served', () => {
-  const extensions = new Map<string, typeof answer>();
+  const extensions = new Map<string, typeof respond>();
   const harness = new Harness({ extensions });
   harness.create(registrations, registration());
   harness.settle();
@@ -83,7 +83,7 @@ test('the condition Available says what is lacking, and discovery what is served
     message: `failing or missing response from ${url}: Get "${url}": dial tcp api.default.svc:443: connect: connection refused`,
   });
 
-  extensions.set('https://api.default.svc:443', answer);
+  extensions.set('https://api.default.svc:443', respond);
   harness.settle(2_000);
   expect(availability(harness)).toMatchObject({ status: 'True', reason: 'Passed', message: 'all checks passed' });
   expect(harness.path(path).body.kind).toBe('APIResourceList');
@@ -124,20 +124,20 @@ test('the condition Available says what is lacking, and discovery what is served
 });
 
 test('what the API servers serve themselves they go on serving until there is somebody else for it', () => {
-  const extensions = new Map<string, typeof answer>();
+  const extensions = new Map<string, typeof respond>();
   const harness = new Harness({ extensions });
   const spec = { service: { namespace: 'default', name: 'api', port: 443 }, insecureSkipTLSVerify: true };
   harness.patch(`${registrations}/v1beta1.metrics.k8s.io`, 'merge', { spec });
   harness.create('core/v1/default/services', externalName);
   harness.settle();
   expect(harness.list('metrics.k8s.io/v1beta1/-/nodes').body.kind).toBe('NodeMetricsList');
-  extensions.set('https://api.default.svc:443', answer);
+  extensions.set('https://api.default.svc:443', respond);
   harness.settle(2_000);
   expect(harness.list('metrics.k8s.io/v1beta1/-/nodes').body.kind).toBe('Flunder');
 });
 
 test('what we have against a request counts only where no extension API server is asked', () => {
-  const extensions = new Map([['https://api.default.svc:443', answer]]);
+  const extensions = new Map([['https://api.default.svc:443', respond]]);
   const harness = new Harness({ extensions });
   const objection = unsupportedMediaType(['application/json']).status;
   const ask = (): number =>
@@ -165,7 +165,7 @@ test('OpenAPI v2 has the kinds of the servers that were asked last, once a minut
     definitions: { Flunder: flunder },
   };
   const server = (request: ForwardedRequest): ForwardedAnswer | null => {
-    if (request.target !== '/openapi/v2') return answer(request);
+    if (request.target !== '/openapi/v2') return respond(request);
     asked.push(request.headers['x-remote-user']);
     return isThere ? { body: document } : null;
   };
@@ -195,7 +195,7 @@ test('of a server that has OpenAPI v2 alone there is a document of v3 all the sa
   const document = { paths: { [`${path}/flunders`]: { get: {} }, '/apis/other.example.com/v1/others': { get: {} } } };
   let says: object | null = document;
   const server = (request: ForwardedRequest): ForwardedAnswer | null => {
-    if (!request.target.startsWith('/openapi')) return answer(request);
+    if (!request.target.startsWith('/openapi')) return respond(request);
     return request.target === '/openapi/v2' && says !== null ? { body: says } : { status: 404, body: {} };
   };
   const harness = new Harness({ extensions: new Map([['https://api.default.svc:443', server]]) });

@@ -32,9 +32,9 @@ function whoami(token: string, to?: string): Tree {
 }
 
 test('a token says whose it is, for whom, and for how long', () => {
-  const answer = request({ expirationSeconds: 1200 });
-  expect([answer.status, answer.body.kind, answer.body.metadata.name]).toEqual([201, 'TokenRequest', 'default']);
-  const claims = claimsOf(answer.body.status.token);
+  const response = request({ expirationSeconds: 1200 });
+  expect([response.status, response.body.kind, response.body.metadata.name]).toEqual([201, 'TokenRequest', 'default']);
+  const claims = claimsOf(response.body.status.token);
   const { uid } = harness.get(`${accounts}/default`).body.metadata;
   expect(claims).toMatchObject({
     aud: [issuer],
@@ -43,8 +43,8 @@ test('a token says whose it is, for whom, and for how long', () => {
     'kubernetes.io': { namespace: 'default', serviceaccount: { name: 'default', uid } },
   });
   expect(claims.exp - claims.iat).toBe(1200);
-  expect(Date.parse(answer.body.status.expirationTimestamp) / 1000).toBe(claims.exp);
-  expect(answer.body.spec).toEqual({ audiences: [issuer], expirationSeconds: 1200, boundObjectRef: null });
+  expect(Date.parse(response.body.status.expirationTimestamp) / 1000).toBe(claims.exp);
+  expect(response.body.spec).toEqual({ audiences: [issuer], expirationSeconds: 1200, boundObjectRef: null });
 });
 
 test('its bearer is the account, at every API server, with the rights of accounts', () => {
@@ -142,8 +142,8 @@ const refusals: readonly (readonly [string, () => Tree, number, string])[] = [
 ];
 
 test.each(refusals)('no token for %s', (_name, ask, code, message) => {
-  const answer = ask();
-  expect([answer.status, answer.body.message]).toEqual([code, message]);
+  const response = ask();
+  expect([response.status, response.body.message]).toEqual([code, message]);
 });
 
 test('a token review tells whose token it is, for the audiences that were asked for', () => {

@@ -213,5 +213,5 @@ describe('targets', () => {
 });
 
 test.each(['timeout', 'patience'])('%s says how long a plan waits for its steps', (name) => {
-  expect(parseFaultPlan({ [name]: '5s', steps: [{ kill: 'leader', for: '1s' }] }).patienceMs).toBe(5_000);
+  expect(parseFaultPlan({ [name]: '5s', steps: [{ kill: 'leader', for: '1s' }] }).maxWaitMs).toBe(5_000);
 });

@@ -4,7 +4,7 @@ import type { JsonObject } from '../../../../src/kubernetes/api/json/json.ts';
 import { Activity } from '../../../../src/lab/operators/core/process/activity.ts';
 import { comparisonWith } from '../../../../src/lab/operators/core/process/end-state.ts';
 import { ObjectHistory, objectsAfter } from '../../../../src/lab/operators/core/process/object-history.ts';
-import { programGrammar } from '../../../../src/lab/operators/core/process/operator-fault.ts';
+import { operatorGrammar } from '../../../../src/lab/operators/core/process/operator-fault.ts';
 
 /** One change: the step, the name of a Secret or `Kind/name`, and its new content. Null deletes it. */
 type Step = readonly [step: number, name: string, content: JsonObject | null, metadata?: JsonObject];
@@ -42,7 +42,7 @@ function textsOf(
   { second = usual, only = '', ignore = [] as string[] } = {},
 ) {
   const compare = comparisonWith(historyOf(usual).changes, historyOf(second).changes, ignore);
-  return compare(historyOf(found).changes, Infinity, only ? programGrammar.parse(only) : []).map(({ text }) => text);
+  return compare(historyOf(found).changes, Infinity, only ? operatorGrammar.parse(only) : []).map(({ text }) => text);
 }
 
 test('missing objects, other counts and other fields are reported', () => {

@@ -4,28 +4,28 @@ import type { BodyEncoding, ResourceRequest } from '../../../../src/kubernetes/a
 import {
   chooseFaults,
   choosePairs,
-  type ProgramRecord,
+  type OperatorRecord,
 } from '../../../../src/lab/operators/core/process/choose-faults.ts';
 import {
   describeRequest,
+  type OperatorRequest,
   PointCounter,
-  type ProgramRequest,
   pointText,
 } from '../../../../src/lab/operators/core/process/injection-point.ts';
 import {
+  type OperatorFault,
   obstacleTo,
-  type ProgramFault,
-  programGrammar,
+  operatorGrammar,
 } from '../../../../src/lab/operators/core/process/operator-fault.ts';
 
-const faultText = (fault: ProgramFault): string => programGrammar.text([fault]);
+const faultText = (fault: OperatorFault): string => operatorGrammar.text([fault]);
 
-const asked = (step: number, text: string): ProgramRequest => {
+const asked = (step: number, text: string): OperatorRequest => {
   const [verb = '', resource = '', object = ''] = text.split(' ');
   return { step, verb, resource, object };
 };
 
-function recordOf(requests: readonly ProgramRequest[], steps: ProgramRecord['steps']): ProgramRecord {
+function recordOf(requests: readonly OperatorRequest[], steps: OperatorRecord['steps']): OperatorRecord {
   const counter = new PointCounter();
   const writes = requests.map((each) => counter.next(each));
   const conditionalWrites = writes.filter(({ verb }) => verb === 'update');
@@ -108,7 +108,7 @@ test.each([
   ['pause leader before step 1', 2, 3, false, 'needs the signal SIGSTOP, which Windows lacks'],
   ['pause leader before step 1', 2, 1, true, null],
 ])('%s with %i replicas and %i masters, signals %s: %s', (text, replicas, masters, hasSignals, obstacle) => {
-  expect(programGrammar.parse(text).map((fault) => obstacleTo(fault, replicas, masters, hasSignals))).toEqual([
+  expect(operatorGrammar.parse(text).map((fault) => obstacleTo(fault, replicas, masters, hasSignals))).toEqual([
     obstacle,
   ]);
 });
@@ -118,7 +118,7 @@ test.each([
   ['stale cache after step 2 as of change 1 in step 1', 'old cache after step 2 as of change 1 in step 1'],
   ['stale server after step 2 as of change 1 in step 1', 'old server after step 2 as of change 1 in step 1'],
 ])('%s has a second spelling', (one, other) => {
-  expect(programGrammar.parse(one)).toEqual(programGrammar.parse(other));
+  expect(operatorGrammar.parse(one)).toEqual(operatorGrammar.parse(other));
 });
 
 test('repeated writes and those of a status come later', () => {
@@ -141,7 +141,7 @@ test('the second fault of a pair comes later in the run', () => {
     [nothing, created, deleted],
   );
   const pairs = choosePairs(chooseFaults(record).map((fault) => ({ fault, record }))).map((pair) =>
-    programGrammar.text(pair),
+    operatorGrammar.text(pair),
   );
   expect(pairs).toContain(
     'crash after create secrets default/a in step 1, then lost answer to delete secrets default/a in step 2',
@@ -160,7 +160,7 @@ test.each([
   'kill leader at step 1',
   'lost answer to create secrets default/a',
 ])('%j is not a fault, and the error shows the forms', (text) => {
-  expect(() => programGrammar.parse(text)).toThrow("use one of 'crash before create");
+  expect(() => operatorGrammar.parse(text)).toThrow("use one of 'crash before create");
 });
 
 test('the name of a new object is read from JSON and from protobuf', () => {

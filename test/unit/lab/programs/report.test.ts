@@ -4,8 +4,8 @@ import { junitText } from '../../../../src/lab/operators/core/process/junit.ts';
 import { Noise } from '../../../../src/lab/operators/core/process/noise.ts';
 import {
   combined,
-  type ProgramResult,
-  programReport,
+  type OperatorResult,
+  operatorReport,
 } from '../../../../src/lab/operators/core/process/operator-report.ts';
 import { Trace } from '../../../../src/lab/operators/core/process/trace.ts';
 import { profileNote } from '../../../../src/lab/reports/core/format.ts';
@@ -24,9 +24,9 @@ const nothing = {
   writes: [],
   exits: [],
 };
-const passed: ProgramResult = { faults, isHit: true, failed: 0, runs: 1, ...nothing };
-const reportOf = (results: readonly ProgramResult[], omitted = 0, exits: readonly string[] = []) =>
-  programReport({ exits, forbidden: [], warnings: [] }, { results, omitted }, (only) => `again --only '${only}'`);
+const passed: OperatorResult = { faults, isHit: true, failed: 0, runs: 1, ...nothing };
+const reportOf = (results: readonly OperatorResult[], omitted = 0, exits: readonly string[] = []) =>
+  operatorReport({ exits, forbidden: [], warnings: [] }, { results, omitted }, (only) => `again --only '${only}'`);
 
 test('a report has the trace of a failure and the command that repeats it', () => {
   const trace = new Trace();
@@ -48,7 +48,7 @@ ${profileNote(['fast'])}
 1 of 1 faults happened, 3 were left out.`);
 });
 
-test.each<[string, readonly ProgramResult[], number, string]>([
+test.each<[string, readonly OperatorResult[], number, string]>([
   ['without a planned fault', [], 0, 'Nothing was tested: the program changes no object'],
   ['if all faults were left out', [], 4, 'Nothing was tested: no fault happened'],
   ['if no fault happened', [{ ...passed, isHit: false }], 0, 'Nothing was tested: no fault happened'],
@@ -72,7 +72,7 @@ test('a long trace keeps its faults, and tells a repeated request once', () => {
   ]);
 });
 
-const failing = (subject: string): ProgramResult => ({ ...passed, errors: [subject], subjects: [subject], failed: 1 });
+const failing = (subject: string): OperatorResult => ({ ...passed, errors: [subject], subjects: [subject], failed: 1 });
 
 test('a failure needs the same error twice, after its fault, and not in a control run', () => {
   expect(combined([failing('a'), passed, failing('a')])).toMatchObject({ failed: 2, runs: 3 });

@@ -12,7 +12,7 @@ import type { BalancerProtocol } from '../../../../src/kubernetes/protocol/balan
 import type { Actor } from '../../../../src/runtime/actor/actor.ts';
 import type { OpenPort } from '../../../../src/runtime/actor/port.ts';
 import { defineRole } from '../../../../src/runtime/actor/role.ts';
-import { answers, publishes } from '../../../../src/runtime/actor/serving.ts';
+import { publishes, replies } from '../../../../src/runtime/actor/serving.ts';
 import type { NameServerCommand, NameServerEvent } from '../../../../src/runtime/ports/name-server-port.ts';
 import { Universe } from '../../../../src/runtime/sim/universe.ts';
 import { service } from './directory-builder.ts';
@@ -44,7 +44,7 @@ class Named {
     });
     this.#start('api', defineRole({ name: 'api', actor: this.#api }));
     const reply = { host: '127.0.0.1', port: 6_443, ready: ['master-0'] };
-    const balancer: Actor = (inputs$) => answers<BalancerProtocol, 'address'>(inputs$, 'address', () => of(reply));
+    const balancer: Actor = (inputs$) => replies<BalancerProtocol, 'address'>(inputs$, 'address', () => of(reply));
     this.#start('balancer', defineRole({ name: 'balancer', actor: balancer }));
     for (const other of ['api', 'balancer']) this.universe.connect('dns', ['dns'], other, [other]);
     this.universe.runFor(50);
@@ -103,7 +103,7 @@ class Named {
         return concat(of(head, { type: 'chunk', bytes: lines(resource) } as const), NEVER);
       }),
     );
-    const written$ = answers<ApiServerProtocol, 'call'>(inputs$, 'call', (request) => {
+    const written$ = replies<ApiServerProtocol, 'call'>(inputs$, 'call', (request) => {
       this.written.push(request as ResourceRequest);
       return of({
         status: 200,

@@ -74,7 +74,7 @@ function checkBinding(environment: AccessEnvironment, call: Call, binding: Bindi
   const { roleRef } = binding;
   const resource = resourceOf(roleRef);
   if (isAllowed(environment, call, 'bind', resource, roleRef.name)) return;
-  const rules = environment.rights.rulesOfRole(roleRef, call.request.namespace);
+  const rules = environment.permissions.rulesOfRole(roleRef, call.request.namespace);
   if (rules === undefined) throw notFound({ group: rbacGroup, resource }, roleRef.name);
   refuseExcess(environment, call, name, rules);
 }
@@ -86,7 +86,7 @@ function resourceOf({ kind }: RoleRef): string {
 function isAllowed(environment: AccessEnvironment, call: Call, verb: string, resource: string, name: string): boolean {
   const { namespace } = call.request;
   const attributes = { type: 'resource', verb, group: rbacGroup, resource, subresource: '', namespace, name } as const;
-  return environment.rights.decide(call.user, attributes).isAllowed;
+  return environment.permissions.decide(call.user, attributes).isAllowed;
 }
 
 function refuseExcess(environment: AccessEnvironment, call: Call, name: string, rules: readonly PolicyRule[]): void {
@@ -100,7 +100,7 @@ function missingRules(
   { user, request }: Call,
   rules: readonly PolicyRule[],
 ): string | null {
-  const held = environment.rights.rulesOf(user, request.namespace);
+  const held = environment.permissions.rulesOf(user, request.namespace);
   const missing = rulesNotHeld(held.rules, rules);
   if (missing.length === 0) return null;
   const texts = [...new Set(missing.map(formatRule))].sort();

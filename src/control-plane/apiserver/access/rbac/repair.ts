@@ -19,7 +19,9 @@ const autoupdateAnnotation = 'rbac.authorization.kubernetes.io/autoupdate';
 export function repaired<T extends Right>(present: T, original: T): T | 'anew' | null {
   if (present.metadata.annotations?.[autoupdateAnnotation] === 'false') return null;
   const own =
-    'roleRef' in original ? withSubjects(present as Binding, original) : withRights(present as ClusterRole, original);
+    'roleRef' in original
+      ? withSubjects(present as Binding, original)
+      : withPermissions(present as ClusterRole, original);
   if (own === 'anew') return own;
   const labels = { ...original.metadata.labels, ...present.metadata.labels };
   const annotations = { ...original.metadata.annotations, ...present.metadata.annotations };
@@ -27,7 +29,7 @@ export function repaired<T extends Right>(present: T, original: T): T | 'anew' |
   return equalJson(whole, present) ? null : whole;
 }
 
-function withRights(present: ClusterRole, original: ClusterRole): ClusterRole {
+function withPermissions(present: ClusterRole, original: ClusterRole): ClusterRole {
   const { aggregationRule, ...role } = present;
   if (original.aggregationRule === undefined) {
     // Remove the aggregationRule of a role that is no longer aggregated. Otherwise, the controller would remove these

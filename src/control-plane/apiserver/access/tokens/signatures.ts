@@ -3,31 +3,31 @@
 import { assert } from '../../../../base/assert.ts';
 import type { Effect } from '../../../../runtime/actor/effect.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
-import { PortQuestions } from '../../../../runtime/actor/port-questions.ts';
+import { PortRequests } from '../../../../runtime/actor/port-requests.ts';
 import type { CryptoCommand, CryptoEvent, SignatureAlgorithm } from '../../../../runtime/ports/crypto-port.ts';
 
 export class Signatures {
-  readonly #questions = new PortQuestions<CryptoCommand, CryptoEvent>('crypto');
+  readonly #requests = new PortRequests<CryptoCommand, CryptoEvent>('crypto');
 
   /** Returns the signature of `bytes`. */
   *sign(bytes: Uint8Array): Flow<Uint8Array> {
-    const event = yield* this.#questions.ask((id) => ({ type: 'sign', id, bytes }));
+    const event = yield* this.#requests.ask((id) => ({ type: 'sign', id, bytes }));
     assert(event.type === 'signed', 'a signature is answered by one', { id: event.id });
     return event.signature;
   }
 
   *verify(bytes: Uint8Array, signature: Uint8Array, algorithm: SignatureAlgorithm): Flow<boolean> {
-    const event = yield* this.#questions.ask((id) => ({ type: 'verify', id, bytes, signature, algorithm }));
+    const event = yield* this.#requests.ask((id) => ({ type: 'verify', id, bytes, signature, algorithm }));
     return event.type === 'verified' && event.isValid;
   }
 
   /** Returns the commands to the port from the flows of this turn. */
   takeCommands(): readonly Effect[] {
-    return this.#questions.takeCommands();
+    return this.#requests.takeCommands();
   }
 
   /** Takes an answer from the port. Returns the signal that its flow waits for. */
   take(event: CryptoEvent): string {
-    return this.#questions.take(event);
+    return this.#requests.take(event);
   }
 }

@@ -6,9 +6,9 @@ import { quoted } from '../../../../kubernetes/api/json/json.ts';
 import { badRequest, internalError } from '../../../../kubernetes/api/status-errors.ts';
 import type { AdmissionWebhook } from '../../../../kubernetes/kinds/webhookconfiguration/types.ts';
 import { newUid } from '../../objects/identity.ts';
-import type { WebhookReply } from '../../objects/webhooks/answer.ts';
-import type { WebhookQuestion } from '../../objects/webhooks/call-webhooks.ts';
+import type { WebhookRequest } from '../../objects/webhooks/call-webhooks.ts';
 import { admissionTimeoutSeconds } from '../../objects/webhooks/limits.ts';
+import type { WebhookReply } from '../../objects/webhooks/response.ts';
 import type { AdmissionAttributes } from '../attributes.ts';
 import type { AdmissionEnvironment } from '../environment.ts';
 import type { Match } from '../matching.ts';
@@ -25,7 +25,7 @@ const withoutSideEffects: ReadonlySet<string | undefined> = new Set(['None', 'No
 
 export interface AdmissionCall {
   readonly webhook: AdmissionWebhook;
-  readonly question: WebhookQuestion;
+  readonly question: WebhookRequest;
   readonly uid: string;
   /** The version of AdmissionReview. */
   readonly version: string;

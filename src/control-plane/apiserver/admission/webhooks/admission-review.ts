@@ -9,7 +9,7 @@ import type { AnyObject } from '../../../../kubernetes/api/object-meta.ts';
 import { type Status, StatusError } from '../../../../kubernetes/api/status.ts';
 import { decodePart } from '../../../../kubernetes/kinds/decoding/decode.ts';
 import { builtInSchemas } from '../../../../kubernetes/kinds/decoding/schema.ts';
-import type { WebhookReply } from '../../objects/webhooks/answer.ts';
+import type { WebhookReply } from '../../objects/webhooks/response.ts';
 import { typeOf } from '../../objects/webhooks/review-type.ts';
 import type { AdmissionAttributes } from '../attributes.ts';
 import type { Match } from '../matching.ts';

@@ -3,8 +3,8 @@
  * pkg/admission/plugin/webhook/validating/dispatcher.go.
  */
 import type { Flow } from '../../../../runtime/actor/flow.ts';
-import type { WebhookReply } from '../../objects/webhooks/answer.ts';
 import { callWebhooks } from '../../objects/webhooks/call-webhooks.ts';
+import type { WebhookReply } from '../../objects/webhooks/response.ts';
 import type { AdmissionAttributes } from '../attributes.ts';
 import type { AdmissionEnvironment } from '../environment.ts';
 import { type AdmissionCall, admissionCall, conclusionOf } from './admission-call.ts';

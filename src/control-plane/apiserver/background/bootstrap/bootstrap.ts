@@ -23,7 +23,7 @@ import { rbacGroup } from '../../../../kubernetes/kinds/role/strategy.ts';
 import { type Flow, waitUntil } from '../../../../runtime/actor/flow.ts';
 import { defaultPolicy } from '../../access/rbac/default-policy.ts';
 import { registrationResource } from '../../objects/catalog/group-priorities.ts';
-import { rightsPatienceMs } from '../../objects/limits.ts';
+import { permissionsTimeoutMs } from '../../objects/limits.ts';
 import { ensure, type Original, replace } from '../../objects/storage/ensure.ts';
 import { configuredRanges } from '../../objects/storage/service-ranges.ts';
 import { defaultsMark } from '../../objects/storage/stored-defaults.ts';
@@ -68,7 +68,7 @@ export function* bootstrap(environment: RequestEnvironment, identityLease?: Orig
  * Creates the missing default roles and bindings, and repairs the existing ones. Also creates the APIServices, the
  * default FlowSchemas, the ServiceCIDR, and the ConfigMap that extension API servers read.
  */
-export function* bootstrapRights(environment: RequestEnvironment): Flow<void> {
+export function* bootstrapPermissions(environment: RequestEnvironment): Flow<void> {
   const isNew = !hasRoles(environment);
   yield* letLeaderBegin(environment);
   const registrations = builtInRegistrations(environment.catalog.builtInRegistry);
@@ -76,9 +76,13 @@ export function* bootstrapRights(environment: RequestEnvironment): Flow<void> {
   const trust = trustConfigMap(environment.settings);
   originals.push(serviceRange(configuredRanges(environment.settings)));
   if (trust !== null) originals.push(trust);
-  environment.rightsRevision = yield* ensure(environment, [...defaultRights(), ...originals, ...flowControl()]);
+  environment.permissionsRevision = yield* ensure(environment, [
+    ...defaultPermissions(),
+    ...originals,
+    ...flowControl(),
+  ]);
   // In a new cluster, no role can have been changed yet, and all requests wait for this flow.
-  if (!isNew) yield* reconcileRbac(environment, defaultRights());
+  if (!isNew) yield* reconcileRbac(environment, defaultPermissions());
   yield* removeFormerRegistrations(environment);
   if (trust !== null) yield* renewTrust(environment, trust);
 }
@@ -97,7 +101,7 @@ function* renewTrust(environment: RequestEnvironment, trust: Original): Flow<voi
  * of the data of a new cluster. Otherwise each master would write them to the log.
  */
 function* letLeaderBegin(environment: RequestEnvironment): Flow<void> {
-  if (!environment.replicas.isPreferredLeading) yield* waitUntil(() => hasRoles(environment), rightsPatienceMs);
+  if (!environment.replicas.isPreferredLeading) yield* waitUntil(() => hasRoles(environment), permissionsTimeoutMs);
 }
 
 function hasRoles({ cache, catalog }: RequestEnvironment): boolean {
@@ -211,12 +215,12 @@ function tokenTracking(wallMs: WallMs): Original {
   return { ...original, object: { ...object, data: { since: timestampSeconds(wallMs).slice(0, 10) } } };
 }
 
-let rights: readonly Original[] | undefined;
+let permissions: readonly Original[] | undefined;
 
 /** Returns the default roles, which are parsed once in each thread. */
-function defaultRights(): readonly Original[] {
-  rights ??= Object.entries(defaultPolicy()).flatMap(([resource, objects]: [string, readonly object[]]) =>
+function defaultPermissions(): readonly Original[] {
+  permissions ??= Object.entries(defaultPolicy()).flatMap(([resource, objects]: [string, readonly object[]]) =>
     objects.map((object) => ({ group: rbacGroup, resource, object })),
   );
-  return rights;
+  return permissions;
 }

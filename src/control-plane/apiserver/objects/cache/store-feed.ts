@@ -26,7 +26,7 @@ import {
 import { allocationPrefix } from '../storage/allocation.ts';
 import { registryPrefix } from '../storage/storage-prefix.ts';
 import { readRange, readRevision } from '../storage/store-client.ts';
-import { readDefaultsMark, withPresentDefaults } from '../storage/stored-defaults.ts';
+import { readDefaultsMark, withCurrentDefaults } from '../storage/stored-defaults.ts';
 import type { CacheEvent } from './watch-cache.ts';
 
 /** The result of one item of the store's watch. */
@@ -137,7 +137,7 @@ export class StoreFeed {
     const [first] = events;
     if (first === undefined || first.keyValue.modRevision > environment.defaultsSince) return events;
     return events.map((event) =>
-      event.type === 'put' ? { ...event, keyValue: withPresentDefaults(environment, event.keyValue) } : event,
+      event.type === 'put' ? { ...event, keyValue: withCurrentDefaults(environment, event.keyValue) } : event,
     );
   }
 
@@ -197,7 +197,7 @@ function* readAt(environment: ObjectEnvironment, at: Revision): Flow<Omit<StoreS
       const query = rangeQuery({ start: from, end }, { revision, limit: syncPageKeys });
       const reply = yield* readRange(environment, query);
       if (revision === 0) revision = reply.revision;
-      for (const keyValue of reply.keyValues) keyValues.push(withPresentDefaults(environment, keyValue));
+      for (const keyValue of reply.keyValues) keyValues.push(withCurrentDefaults(environment, keyValue));
       const last = reply.keyValues.at(-1);
       if (!reply.more || last === undefined) break;
       from = `${last.key}\0`;

@@ -51,7 +51,7 @@ const deleteOptionsKind = { group: '', version: 'v1', kind: 'DeleteOptions' };
  * StatusError BadRequest if the body is missing or cannot be parsed.
  */
 export function bodyOf(call: Call, expected: GroupVersionKind = call.served.info): Json {
-  const { bytes, encoding } = presentBody(call);
+  const { bytes, encoding } = currentBody(call);
   if (encoding === 'protobuf' && call.served.custom !== null && expected === call.served.info) {
     throw unsupportedMediaType(['application/json', 'application/yaml']);
   }
@@ -59,7 +59,7 @@ export function bodyOf(call: Call, expected: GroupVersionKind = call.served.info
 }
 
 /** Returns the body. Throws StatusError BadRequest if it is missing, and RequestEntityTooLarge if it is too large. */
-export function presentBody(call: Call): RequestBody {
+export function currentBody(call: Call): RequestBody {
   const { body } = call.request;
   if (body === null || body.bytes.length === 0) throw badRequest('the body of the request was empty');
   if (body.bytes.length > bodyBytesMax) throw requestEntityTooLarge(`limit is ${bodyBytesMax}`);

@@ -24,7 +24,7 @@ import { draftBytesMax } from '../limits.ts';
 import { refusedAllocation } from '../storage/allocation.ts';
 import { readKey, waitForCache } from '../storage/store-client.ts';
 import { storedBytes } from '../storage/stored-bytes.ts';
-import { withPresentDefaults } from '../storage/stored-defaults.ts';
+import { withCurrentDefaults } from '../storage/stored-defaults.ts';
 import { type ServedResource, storageKey } from '../storage/stored-resource.ts';
 import { commit } from '../storage/write.ts';
 import type { WriteTurn } from '../storage/write-queue.ts';
@@ -286,5 +286,5 @@ function entryOf(
   keyValue: KeyValue | null,
 ): CacheEntry | null {
   if (keyValue === null) return null;
-  return new CacheEntry({ stored: served.stored, namespace, name }, withPresentDefaults(environment, keyValue));
+  return new CacheEntry({ stored: served.stored, namespace, name }, withCurrentDefaults(environment, keyValue));
 }

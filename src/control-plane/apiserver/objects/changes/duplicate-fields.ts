@@ -4,7 +4,7 @@
  */
 
 import { utf8Text } from '../../../../base/bytes.ts';
-import { parseYaml, repeatedKeysText } from '../../../../kubernetes/api/body.ts';
+import { duplicateKeysText, parseYaml } from '../../../../kubernetes/api/body.ts';
 import { invalid } from '../../../../kubernetes/api/field-error.ts';
 import type { Json } from '../../../../kubernetes/api/json/json.ts';
 import { scanJson } from '../../../../kubernetes/api/json/json-scan.ts';
@@ -36,7 +36,7 @@ export function duplicateFields(
   if (mode === 'Ignore' || !isWanted || body === null || body.encoding === 'protobuf') return [];
   if (body.encoding === 'yaml') {
     const { repeated } = parseYaml(body.bytes);
-    return mode === 'Strict' && repeated.length > 0 ? [repeatedKeysText(repeated)] : repeated;
+    return mode === 'Strict' && repeated.length > 0 ? [duplicateKeysText(repeated)] : repeated;
   }
   const text = utf8Text(body.bytes);
   // Each field name is followed by a colon. String values may also contain colons, so a different count needs an exact

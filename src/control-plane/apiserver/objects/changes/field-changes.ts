@@ -22,7 +22,7 @@ const ignored: ReadonlySet<string> = new Set([
   'kubectl.kubernetes.io/last-applied-configuration',
 ]);
 /** Fields whose values are recorded. */
-const told: ReadonlySet<string> = new Set([
+const reported: ReadonlySet<string> = new Set([
   'completionMode',
   'currentReplicas',
   'deletionTimestamp',
@@ -110,8 +110,8 @@ function areKeyedBy(key: string, items: readonly unknown[]): boolean {
 }
 
 function add(old: unknown, next: unknown, path: string, name: string, found: FieldChange[]): void {
-  const isTold = told.has(name) && !contents.test(path);
-  found.push(isTold ? { path, from: textOf(old), to: textOf(next) } : { path });
+  const isReported = reported.has(name) && !contents.test(path);
+  found.push(isReported ? { path, from: textOf(old), to: textOf(next) } : { path });
 }
 
 function textOf(value: unknown): string | null {

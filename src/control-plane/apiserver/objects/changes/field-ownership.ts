@@ -227,7 +227,7 @@ export function updateManagedFields(next: AnyObject, old: AnyObject, entries: En
   const former = old.metadata.managedFields ?? [];
   setManagedFields(next, entries);
   if (entries === former || !equalButForTimes(entries, former)) return;
-  if (equalButForOwners(next, old)) setManagedFields(next, former);
+  if (equalIgnoringManagedFields(next, old)) setManagedFields(next, former);
 }
 
 /**
@@ -240,7 +240,7 @@ export function givesFirstTime(sent: AnyObject, old: AnyObject, entries: Entries
   return isFirst && 'selfLink' in sent.metadata;
 }
 
-function equalButForOwners(
+function equalIgnoringManagedFields(
   { metadata, ...rest }: AnyObject,
   { metadata: oldMetadata, ...oldRest }: AnyObject,
 ): boolean {

@@ -8,7 +8,7 @@ import type { AnyObject, ObjectMeta, OwnerReference } from '../../../../kubernet
 import type { Call } from '../calls/call.ts';
 
 /** Changes `object`. The warning tells whether mutating admission has already seen it. */
-export function dropRepeatedOwners(call: Call | undefined, object: AnyObject, stage: 'sent' | 'mutated'): void {
+export function dropDuplicateOwners(call: Call | undefined, object: AnyObject, stage: 'sent' | 'mutated'): void {
   const { ownerReferences = [] } = object.metadata;
   if (ownerReferences.length < 2) return;
   const distinct = new Map<string, OwnerReference>();

@@ -6,7 +6,7 @@ import { waitForCache } from './store-client.ts';
 /** The signal that the initial objects exist. */
 export const bootstrapSignal = 'bootstrap';
 /** The signal that the default roles exist. */
-export const rightsSignal = 'rights';
+export const permissionsSignal = 'rights';
 
 /** Waits until the initial objects, such as the namespace `default`, exist. */
 export function* awaitBootstrap(environment: ObjectEnvironment): Flow<void> {
@@ -14,7 +14,7 @@ export function* awaitBootstrap(environment: ObjectEnvironment): Flow<void> {
 }
 
 /** Waits until the cache contains the default roles. */
-export function* awaitRights(environment: ObjectEnvironment): Flow<void> {
-  while (!environment.hasRights) yield* waitFor(rightsSignal);
-  yield* waitForCache(environment, environment.rightsRevision);
+export function* awaitPermissions(environment: ObjectEnvironment): Flow<void> {
+  while (!environment.hasRights) yield* waitFor(permissionsSignal);
+  yield* waitForCache(environment, environment.permissionsRevision);
 }

@@ -6,7 +6,7 @@
 import type { MonotonicMs } from '../../../../base/brand.ts';
 import type { StoreRef } from '../../../../kubernetes/protocol/store.ts';
 import { type AskOutcome, ask, askAll, type Flow } from '../../../../runtime/actor/flow.ts';
-import { question } from '../../../../runtime/actor/messages.ts';
+import { askRequest } from '../../../../runtime/actor/messages.ts';
 import type { StoreReply, StoreRequest } from '../../../../store/replica/store-request.ts';
 import { keepaliveMs, storeProbeMs, storeWriteTimeoutMs } from '../limits.ts';
 import type { ReplicaChoice } from './replica-choice.ts';
@@ -49,7 +49,7 @@ export class ReplicaRoundRobin {
   /** Keeps or opens the connections to the replicas that run, whether they have a leader or not. */
   *ping(): Flow<void> {
     const silent = this.#replicas.paths.filter((replica) => this.#closesAtMs.has(replica));
-    const outcomes = yield* askAll(silent.map((each) => question(each, 'request', { type: 'status' }, storeProbeMs)));
+    const outcomes = yield* askAll(silent.map((each) => askRequest(each, 'request', { type: 'status' }, storeProbeMs)));
     for (const [index, each] of silent.entries()) if (outcomes[index]?.type === 'reply') this.#closesAtMs.delete(each);
   }
 

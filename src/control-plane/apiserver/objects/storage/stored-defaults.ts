@@ -39,7 +39,7 @@ export function defaultsMark({ defaultsSince }: ObjectEnvironment): readonly Ope
 /**
  * Returns a key and its value with the present defaults. Keys that hold no object of a built-in kind stay unchanged.
  */
-export function withPresentDefaults(environment: ObjectEnvironment, keyValue: KeyValue): KeyValue {
+export function withCurrentDefaults(environment: ObjectEnvironment, keyValue: KeyValue): KeyValue {
   if (keyValue.modRevision > environment.defaultsSince) return keyValue;
   const stored = environment.catalog.ownerOf(keyValue.key)?.stored;
   if (stored === undefined || stored.custom !== null) return keyValue;

@@ -10,12 +10,12 @@ import type { WebhookClientConfig } from '../../../../kubernetes/kinds/webhookco
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import type { WebhookEvent } from '../../../../runtime/ports/webhooks-port.ts';
 import type { ObjectEnvironment } from '../environment.ts';
-import { replyOf, type WebhookReply } from './answer.ts';
 import type { WebhookOrder } from './client.ts';
 import { destinationOf } from './destination.ts';
-import { webhookAnswerBytesMax } from './limits.ts';
+import { webhookResponseBytesMax } from './limits.ts';
+import { replyOf, type WebhookReply } from './response.ts';
 
-export interface WebhookQuestion {
+export interface WebhookRequest {
   readonly client: WebhookClientConfig;
   readonly review: JsonObject;
   readonly timeoutMs: number;
@@ -24,9 +24,9 @@ export interface WebhookQuestion {
 /** Returns the answers of webhooks in the order of the questions. */
 export function* callWebhooks(
   environment: ObjectEnvironment,
-  questions: readonly WebhookQuestion[],
+  requests: readonly WebhookRequest[],
 ): Flow<readonly WebhookReply[]> {
-  const prepared = questions.map((question) => prepare(environment, question));
+  const prepared = requests.map((request) => prepare(environment, request));
   const orders = prepared.flatMap((each) => ('url' in each ? [each] : []));
   const events = yield* environment.webhookClient.askAll(orders);
   let answered = 0;
@@ -39,7 +39,7 @@ export function* callWebhooks(
 
 function prepare(
   environment: ObjectEnvironment,
-  { client, review, timeoutMs }: WebhookQuestion,
+  { client, review, timeoutMs }: WebhookRequest,
 ): WebhookOrder | WebhookReply {
   const { url: place, endpoints } = destinationOf(environment, client);
   // The parameter tells the webhook its time limit.
@@ -53,5 +53,5 @@ function prepare(
     return { type: 'unusable', message };
   }
   const body = utf8(jsonText(review));
-  return { url, endpoints, authorities, body, timeoutMs, answerBytesMax: webhookAnswerBytesMax };
+  return { url, endpoints, authorities, body, timeoutMs, answerBytesMax: webhookResponseBytesMax };
 }

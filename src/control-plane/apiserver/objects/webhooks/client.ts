@@ -4,29 +4,29 @@ import { utf8Text } from '../../../../base/bytes.ts';
 import type { WebhookClientConfig } from '../../../../kubernetes/kinds/webhookconfiguration/types.ts';
 import type { Effect } from '../../../../runtime/actor/effect.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
-import { PortQuestions } from '../../../../runtime/actor/port-questions.ts';
+import { PortRequests } from '../../../../runtime/actor/port-requests.ts';
 import type { WebhookCommand, WebhookEvent } from '../../../../runtime/ports/webhooks-port.ts';
 
 export type WebhookOrder = Omit<WebhookCommand, 'type' | 'id'>;
 
 export class WebhookClient {
-  readonly #questions = new PortQuestions<WebhookCommand, WebhookEvent>('webhooks');
+  readonly #requests = new PortRequests<WebhookCommand, WebhookEvent>('webhooks');
   /** The decoded caBundles of webhook configurations. */
   readonly #authorities = new WeakMap<WebhookClientConfig, string>();
 
   /** Sends several requests at once. Returns their answers in the order of the requests. */
   askAll(orders: readonly WebhookOrder[]): Flow<readonly WebhookEvent[]> {
-    return this.#questions.askAll(orders.map((order) => (id: number) => ({ type: 'post', id, ...order }) as const));
+    return this.#requests.askAll(orders.map((order) => (id: number) => ({ type: 'post', id, ...order }) as const));
   }
 
   /** Returns the commands to the port from the flows of this turn. */
   takeCommands(): readonly Effect[] {
-    return this.#questions.takeCommands();
+    return this.#requests.takeCommands();
   }
 
   /** Takes an answer from the port. Returns the signal that its flow waits for. */
   take(event: WebhookEvent): string {
-    return this.#questions.take(event);
+    return this.#requests.take(event);
   }
 
   /** Returns the certificates of the authorities that a webhook configuration trusts, as PEM. */

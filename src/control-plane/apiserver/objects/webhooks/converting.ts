@@ -14,11 +14,11 @@ import type { Form } from '../calls/form.ts';
 import type { ServedCustom, StoredCustom } from '../catalog/custom-resources.ts';
 import type { ObjectEnvironment } from '../environment.ts';
 import { newUid } from '../identity.ts';
-import type { WebhookReply } from './answer.ts';
 import { callWebhooks } from './call-webhooks.ts';
 import { ConversionNeeded, conversionKey } from './conversion-needed.ts';
 import { conversionReview, conversionReviewVersions, convertedObjects } from './conversion-review.ts';
 import { conversionRoundsMax, conversionTimeoutMs } from './limits.ts';
+import type { WebhookReply } from './response.ts';
 import { typeOf } from './review-type.ts';
 
 /**
@@ -97,11 +97,11 @@ function* learn(
       timeoutMs: conversionTimeoutMs,
     },
   ]);
-  const answer = reply as WebhookReply;
+  const response = reply as WebhookReply;
   const converted =
-    answer.type === 'answered'
-      ? convertedObjects(answer.review, uid, version, objects, apiVersion)
-      : `failed: ${answer.message}`;
+    response.type === 'answered'
+      ? convertedObjects(response.review, uid, version, objects, apiVersion)
+      : `failed: ${response.message}`;
   if (typeof converted === 'string') {
     throw new StatusError(500, '', `conversion webhook for ${typeOf(objects[0] ?? {})} ${converted}`);
   }

@@ -1,7 +1,7 @@
 /** Bounds of calls to webhooks. */
 
 /** The size of a webhook's answer. The answer to a conversion contains all objects of a list. */
-export const webhookAnswerBytesMax = 64 * 1024 * 1024;
+export const webhookResponseBytesMax = 64 * 1024 * 1024;
 
 /** The time limit of an admission webhook whose configuration sets none, as in kube-apiserver. */
 export const admissionTimeoutSeconds = 10;
@@ -16,4 +16,4 @@ export const conversionTimeoutMs = 30_000;
 export const conversionRoundsMax = 1_000;
 
 /** The number of bytes of an invalid answer that the client's error message contains. */
-export const shownAnswerBytesMax = 2_048;
+export const shownResponseBytesMax = 2_048;

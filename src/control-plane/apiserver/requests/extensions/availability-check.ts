@@ -12,7 +12,7 @@ import type { ApiService } from '../../../../kubernetes/kinds/apiservice/strateg
 import { withCondition } from '../../../../kubernetes/kinds/condition.ts';
 import type { Service } from '../../../../kubernetes/kinds/service/types.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
-import type { ExtensionAnswer, ExtensionFailure, ProxyRequest } from '../../../../runtime/ports/extensions-port.ts';
+import type { ExtensionFailure, ExtensionResponse, ProxyRequest } from '../../../../runtime/ports/extensions-port.ts';
 import { slicesOf } from '../../objects/cache/service-slices.ts';
 import type { User } from '../../objects/calls/user.ts';
 import { registrationResource } from '../../objects/catalog/group-priorities.ts';
@@ -30,7 +30,7 @@ export const aggregatorUser: User = { name: 'system:kube-aggregator', groups: ['
 
 const services = { group: '', version: 'v1', resource: 'services' };
 
-type Reply = ExtensionAnswer | ExtensionFailure;
+type Reply = ExtensionResponse | ExtensionFailure;
 
 export type CheckResult = 'available' | 'unavailable' | 'local';
 
@@ -74,7 +74,7 @@ function discoveredIn(path: string, list: Reply, index: Reply): Discovered | nul
     : { resources, openapiUrl: isFound(index) ? openapiUrlIn(index.bytes, path) : '', isStale: false };
 }
 
-function isFound(reply: Reply): reply is ExtensionAnswer {
+function isFound(reply: Reply): reply is ExtensionResponse {
   return reply.type === 'answered' && reply.status === 200;
 }
 

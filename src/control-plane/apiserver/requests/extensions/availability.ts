@@ -7,7 +7,7 @@ import type { ApiService } from '../../../../kubernetes/kinds/apiservice/strateg
 import { type Condition, findCondition } from '../../../../kubernetes/kinds/condition.ts';
 import type { EndpointSlice } from '../../../../kubernetes/kinds/endpointslice/types.ts';
 import type { Service } from '../../../../kubernetes/kinds/service/types.ts';
-import type { ExtensionAnswer, ExtensionFailure } from '../../../../runtime/ports/extensions-port.ts';
+import type { ExtensionFailure, ExtensionResponse } from '../../../../runtime/ports/extensions-port.ts';
 import type { Extension } from './registered-extensions.ts';
 
 export type Availability = Required<Pick<Condition, 'status' | 'reason' | 'message'>>;
@@ -45,7 +45,7 @@ function hasEndpoint({ endpoints, ports }: EndpointSlice, portName: string): boo
 }
 
 /** Decides by the answer to a request for the discovery document at `url`. */
-export function availabilityOf(url: string, event: ExtensionAnswer | ExtensionFailure): Availability {
+export function availabilityOf(url: string, event: ExtensionResponse | ExtensionFailure): Availability {
   const isAnswered = event.type === 'answered';
   if (isAnswered && event.status >= 200 && event.status < 300) return passed;
   const cause = isAnswered ? `bad status from ${url}: ${event.status}` : `Get ${JSON.stringify(url)}: ${event.message}`;

@@ -11,7 +11,7 @@ import { jsonText } from '../../../../kubernetes/api/json/json-text.ts';
 import { isMetadataForm } from '../../../../kubernetes/api/request.ts';
 import { type WatchEventType, watchFrame } from '../../../../kubernetes/http/watch-frame.ts';
 import type { ResourceRequest } from '../../../../kubernetes/protocol/apiserver.ts';
-import { cleanObject } from './clean-answer.ts';
+import { cleanObject } from './clean-response.ts';
 import { jsonIn } from './discovered-resources.ts';
 
 export interface InitialEvents {
@@ -22,7 +22,7 @@ export interface InitialEvents {
 }
 
 /** A bookmark without a revision, which shows that the watch is alive. */
-export const signOfLife = frame('BOOKMARK', { metadata: {} });
+export const heartbeat = frame('BOOKMARK', { metadata: {} });
 
 /** Returns whether a request fills a cache: one of the cluster's own actors, or of a program that uses the library. */
 export function isOfCache({ verb, sent }: ResourceRequest): boolean {

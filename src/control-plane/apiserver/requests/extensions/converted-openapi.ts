@@ -33,12 +33,12 @@ function pathItem(item: Json): JsonObject {
 
 function operation({ consumes, produces, schemes: _schemes, parameters, responses, ...rest }: JsonObject): JsonObject {
   const body = itemsOf(parameters).find(isBody);
-  const answers = entriesOf(responses).map(([code, answer]): [string, Json] => [code, response(answer, produces)]);
+  const replies = entriesOf(responses).map(([code, reply]): [string, Json] => [code, response(reply, produces)]);
   return {
     ...rest,
     ...(parameters === undefined ? {} : { parameters: parametersOf(parameters) }),
     ...(isJsonObject(body ?? null) ? { requestBody: requestBody(body as JsonObject, consumes) } : {}),
-    responses: Object.fromEntries(answers),
+    responses: Object.fromEntries(replies),
   };
 }
 
@@ -65,9 +65,9 @@ function requestBody({ description, required, schema }: JsonObject, consumes: Js
   };
 }
 
-function response(answer: Json, produces: Json | undefined): Json {
-  if (!isJsonObject(answer)) return answer;
-  const { schema, ...rest } = answer;
+function response(reply: Json, produces: Json | undefined): Json {
+  if (!isJsonObject(reply)) return reply;
+  const { schema, ...rest } = reply;
   return schema === undefined ? rest : { ...rest, content: contentOf(schema, produces) };
 }
 

@@ -4,7 +4,7 @@
  */
 import { emptyBytes } from '../../../../base/bytes.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
-import type { ExtensionAnswer, ExtensionFailure, ProxyRequest } from '../../../../runtime/ports/extensions-port.ts';
+import type { ExtensionFailure, ExtensionResponse, ProxyRequest } from '../../../../runtime/ports/extensions-port.ts';
 import type { RequestEnvironment } from '../environment.ts';
 import { aggregatorUser } from './availability-check.ts';
 import { type ForwardedRequest, userHeaders } from './forwarded-request.ts';
@@ -28,11 +28,11 @@ export function* fetchSchemas(environment: RequestEnvironment, wanted: readonly 
     asked.set(serviceOf(extension), { extension, order: { ...order, answerBytesMax: extensionSchemasBytesMax } });
   }
   if (asked.size === 0) return;
-  const questions = [...asked.values()];
-  const answers = yield* client.askAll(questions.map(({ order }) => order));
+  const requests = [...asked.values()];
+  const responses = yield* client.askAll(requests.map(({ order }) => order));
   const askedAtMs = environment.stamp.monotonicMs;
-  for (const [index, { extension }] of questions.entries()) {
-    schemas.take(extension, answers[index] as ExtensionAnswer | ExtensionFailure, askedAtMs);
+  for (const [index, { extension }] of requests.entries()) {
+    schemas.take(extension, responses[index] as ExtensionResponse | ExtensionFailure, askedAtMs);
   }
 }
 

@@ -11,22 +11,22 @@ import { StatusError } from '../../../../kubernetes/api/status.ts';
 import { serviceUnavailable } from '../../../../kubernetes/api/status-errors.ts';
 import type { ApiRequest, NonResourceRequest, ResourceRequest } from '../../../../kubernetes/protocol/apiserver.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
-import type { ExtensionAnswer, ExtensionFailure, ProxyRequest } from '../../../../runtime/ports/extensions-port.ts';
+import type { ExtensionFailure, ExtensionResponse, ProxyRequest } from '../../../../runtime/ports/extensions-port.ts';
 import { identify } from '../../access/impersonation.ts';
-import { type Answer, completeJson, errorResponse } from '../../objects/calls/answer.ts';
+import { completeJson, errorResponse, type HandlerResult } from '../../objects/calls/handler-result.ts';
 import type { User } from '../../objects/calls/user.ts';
 import type { RequestEnvironment } from '../environment.ts';
 import { aggregatorUser } from './availability-check.ts';
 import { initialEventsIn, isOfCache, keepOf, listOf, startsWithList, watchBehind } from './cache-watch.ts';
-import { cleanAnswer, cleanRefusal } from './clean-answer.ts';
+import { cleanRefusal, cleanResponse } from './clean-response.ts';
 import { fetchSchemas } from './fetch-schemas.ts';
 import { forwardedRequest, isStreamed } from './forwarded-request.ts';
 import { extensionTimeoutMs } from './limits.ts';
 import { orderOf } from './order.ts';
-import { refusalOf, unreachable } from './refused-answer.ts';
+import { refusalOf, unreachable } from './refused-response.ts';
 import type { Extension } from './registered-extensions.ts';
 
-type Forwarded = Answer & { readonly type: 'complete' };
+type Forwarded = HandlerResult & { readonly type: 'complete' };
 
 const controllersUser = 'system:kube-controller-manager';
 
@@ -44,7 +44,7 @@ export function* handleExtension(
   request: ResourceRequest,
   user: User,
   extension: Extension,
-): Flow<Answer> {
+): Flow<HandlerResult> {
   if (request.resource === '') return whatItServes(environment, extension);
   if (isOfCache(request)) return yield* watchForCache(environment, request, user, extension);
   const order = orderFor(environment, request, user, extension);
@@ -57,7 +57,7 @@ export function* handleExtension(
  * Answers a discovery request of one of the cluster's own actors from the last known state, without a request to the
  * server. Refuses if that state is unknown or stale.
  */
-function whatItServes(environment: RequestEnvironment, extension: Extension): Answer {
+function whatItServes(environment: RequestEnvironment, extension: Extension): HandlerResult {
   const { resources, isStale } = environment.extensions.discovered.of(extension);
   if (isStale) return refused(serviceUnavailable(`stale GroupVersion discovery: ${apiVersionOf(extension)}`));
   return completeJson(200, { kind: 'APIResourceList', apiVersion: 'v1', resources });
@@ -68,14 +68,14 @@ function* watchForCache(
   request: ResourceRequest,
   user: User,
   extension: Extension,
-): Flow<Answer> {
+): Flow<HandlerResult> {
   let initial = emptyBytes;
   let watch = request;
   if (startsWithList(request)) {
     const list = orderFor(environment, listOf(request), user, extension);
-    const answer = 'type' in list ? list : yield* forward(environment, list);
-    if (answer.type !== 'complete' || answer.response.status !== 200) return answer;
-    const events = initialEventsIn(answer.response.bytes, keepOf(request));
+    const reply = 'type' in list ? list : yield* forward(environment, list);
+    if (reply.type !== 'complete' || reply.response.status !== 200) return reply;
+    const events = initialEventsIn(reply.response.bytes, keepOf(request));
     if (events === null) return refused(unreachable('the answer is no list'));
     [initial, watch] = [events.events, watchBehind(request, events.resourceVersion)];
   }
@@ -92,7 +92,7 @@ function* watchForCache(
 export function* handleExtensionPath(
   environment: RequestEnvironment,
   request: NonResourceRequest,
-): Flow<Answer | null> {
+): Flow<HandlerResult | null> {
   const { registered, discovered } = environment.extensions;
   const isConverted = (extension: Extension): boolean => discovered.of(extension).openapiUrl === '';
   if (schemasPath.test(request.path)) yield* fetchSchemas(environment, registered.all());
@@ -116,7 +116,7 @@ export function orderFor(
   request: ApiRequest,
   user: User,
   extension: Extension,
-): ProxyRequest | Answer {
+): ProxyRequest | HandlerResult {
   if (!extension.isAvailable) return refused(serviceUnavailable('service unavailable'));
   const order = orderOf(environment, extension, forwardedRequest(request, user), extensionTimeoutMs);
   if (typeof order === 'string') return refused(unreachable(order));
@@ -125,23 +125,23 @@ export function orderFor(
 }
 
 function* forward(environment: RequestEnvironment, order: ProxyRequest): Flow<Forwarded> {
-  const answer = yield* ask(environment, order);
-  if (answer.type === 'failed') return refused(unreachable(answer.message));
-  const { status, bytes } = answer;
-  const refusal = refusalOf(status, answer.headers);
+  const reply = yield* ask(environment, order);
+  if (reply.type === 'failed') return refused(unreachable(reply.message));
+  const { status, bytes } = reply;
+  const refusal = refusalOf(status, reply.headers);
   if (refusal !== null) return refused(refusal);
-  const { 'content-type': contentType = '', ...headers } = answer.headers;
+  const { 'content-type': contentType = '', ...headers } = reply.headers;
   return { type: 'complete', response: { status, contentType, bytes, warnings: [], headers, isForwarded: true } };
 }
 
-function* ask(environment: RequestEnvironment, order: ProxyRequest): Flow<ExtensionAnswer | ExtensionFailure> {
+function* ask(environment: RequestEnvironment, order: ProxyRequest): Flow<ExtensionResponse | ExtensionFailure> {
   const { client, silences } = environment.extensions;
   silences.asked(order.origin, environment.stamp.monotonicMs);
   let isAnswered = false;
   try {
-    const answer = yield* client.ask(order);
+    const reply = yield* client.ask(order);
     isAnswered = true;
-    return answer;
+    return reply;
   } finally {
     if (isAnswered) silences.heard(order.origin);
     else silences.left(order.origin, environment.stamp.monotonicMs);
@@ -149,17 +149,17 @@ function* ask(environment: RequestEnvironment, order: ProxyRequest): Flow<Extens
 }
 
 /** Checks an answer for one of the cluster's own actors. External clients receive the answer unchanged. */
-function forPart(request: ResourceRequest, user: User, answer: Forwarded): Answer {
-  const { response } = answer;
-  if (request.sent !== undefined) return answer;
+function forPart(request: ResourceRequest, user: User, reply: Forwarded): HandlerResult {
+  const { response } = reply;
+  if (request.sent !== undefined) return reply;
   if (response.status >= 400) {
     const refusal = cleanRefusal(response);
-    return refusal === null ? answer : refused(refusal);
+    return refusal === null ? reply : refused(refusal);
   }
   const isRead = request.verb === 'get' || request.verb === 'list';
-  if (user.name !== controllersUser || (isRead && !isMetadataForm(request.output))) return answer;
+  if (user.name !== controllersUser || (isRead && !isMetadataForm(request.output))) return reply;
   try {
-    return { type: 'complete', response: cleanAnswer(request.verb, response) };
+    return { type: 'complete', response: cleanResponse(request.verb, response) };
   } catch (error: unknown) {
     if (error instanceof StatusError) return refused(error);
     throw error;

@@ -1,7 +1,7 @@
 /** Bounds of extension API servers. */
 
 /** The maximum size of an answer of an extension API server, except for streams. */
-export const extensionAnswerBytesMax = 64 * 1024 * 1024;
+export const extensionResponseBytesMax = 64 * 1024 * 1024;
 
 /**
  * The time limit for such an answer, and for the beginning of a stream. It is shorter than the limit of all requests,

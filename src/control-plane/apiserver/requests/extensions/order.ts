@@ -3,7 +3,7 @@ import type { ProxyRequest } from '../../../../runtime/ports/extensions-port.ts'
 import { destinationOf } from '../../objects/webhooks/destination.ts';
 import type { RequestEnvironment } from '../environment.ts';
 import type { ForwardedRequest } from './forwarded-request.ts';
-import { extensionAnswerBytesMax } from './limits.ts';
+import { extensionResponseBytesMax } from './limits.ts';
 import type { Extension } from './registered-extensions.ts';
 
 /** Returns the request for the port, or the reason why the Service leads to no server. */
@@ -21,5 +21,5 @@ export function orderOf(
   }
   const { frontProxy = null } = environment.settings;
   const trust = { authorities, isUnverified, client: frontProxy };
-  return { origin, endpoints, ...trust, ...request, timeoutMs, answerBytesMax: extensionAnswerBytesMax };
+  return { origin, endpoints, ...trust, ...request, timeoutMs, answerBytesMax: extensionResponseBytesMax };
 }

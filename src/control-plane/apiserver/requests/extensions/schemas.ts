@@ -9,7 +9,7 @@ import { emptyBytes, equalBytes } from '../../../../base/bytes.ts';
 import { apiVersionOf } from '../../../../kubernetes/api/group-version.ts';
 import { entriesOf, isJsonObject, type JsonObject } from '../../../../kubernetes/api/json/json.ts';
 import { mergedOpenapiV2 } from '../../../../kubernetes/kinds/openapi/openapi-v2-merge.ts';
-import type { ExtensionAnswer, ExtensionFailure } from '../../../../runtime/ports/extensions-port.ts';
+import type { ExtensionFailure, ExtensionResponse } from '../../../../runtime/ports/extensions-port.ts';
 import { convertedOpenapi } from './converted-openapi.ts';
 import { jsonIn } from './discovered-resources.ts';
 import { extensionSchemasMs } from './limits.ts';
@@ -38,14 +38,14 @@ export class ExtensionSchemas {
   }
 
   /** Takes the answer of a server to a request for its document. */
-  take(extension: Extension, answer: ExtensionAnswer | ExtensionFailure, askedAtMs: MonotonicMs): void {
+  take(extension: Extension, response: ExtensionResponse | ExtensionFailure, askedAtMs: MonotonicMs): void {
     const service = serviceOf(extension);
     const known = this.#byService.get(service) ?? { etag: '', bytes: emptyBytes };
-    if (answer.type !== 'answered' || answer.status !== 200) {
+    if (response.type !== 'answered' || response.status !== 200) {
       this.#byService.set(service, { ...known, askedAtMs });
       return;
     }
-    const { headers, bytes } = answer;
+    const { headers, bytes } = response;
     this.#byService.set(service, { askedAtMs, etag: headers['etag'] ?? '', bytes });
     if (!equalBytes(bytes, known.bytes)) this.epoch += 1;
   }

@@ -9,16 +9,16 @@ import type { ApiStreamItem } from '../../../../kubernetes/protocol/apiserver.ts
 import type { Effect } from '../../../../runtime/actor/effect.ts';
 import type { StreamId } from '../../../../runtime/actor/input.ts';
 import type { ExtensionCommand, ExtensionStreamEvent } from '../../../../runtime/ports/extensions-port.ts';
-import { type ExtensionAnswer, errorResponse } from '../../objects/calls/answer.ts';
+import { type ExtensionResponse, errorResponse } from '../../objects/calls/handler-result.ts';
 import { chunkBytesMax } from '../../objects/limits.ts';
-import { cleanEvents, signOfLife } from './cache-watch.ts';
+import { cleanEvents, heartbeat } from './cache-watch.ts';
 import { extensionEventBytesMax } from './limits.ts';
-import { refusalOf, unreachable } from './refused-answer.ts';
+import { refusalOf, unreachable } from './refused-response.ts';
 
 interface Stream {
   readonly isWatch: boolean;
   /** Null for external clients, which receive only what the server sends. */
-  readonly cache: ExtensionAnswer['cache'];
+  readonly cache: ExtensionResponse['cache'];
   /** Credit for items that the API server adds itself, and its initial amount. */
   spare: number;
   readonly spareMax: number;
@@ -36,7 +36,7 @@ const lineFeed = 0x0a;
 export class ExtensionStreams {
   readonly #streams = new Map<StreamId, Stream>();
 
-  open(stream: StreamId, { order, isWatch, cache }: ExtensionAnswer, credit: number): readonly Effect[] {
+  open(stream: StreamId, { order, isWatch, cache }: ExtensionResponse, credit: number): readonly Effect[] {
     const spareMax = cache === null ? 0 : Math.max(1, Math.floor(credit / 2));
     const state = { hasBegun: false, signs: 0, isOver: false, rest: emptyBytes };
     this.#streams.set(stream, { isWatch, cache, spare: spareMax, spareMax, ...state });
@@ -62,7 +62,7 @@ export class ExtensionStreams {
     return [...this.#streams].flatMap(([id, stream]) => {
       if (!stream.hasBegun) return [];
       stream.signs += 1;
-      return stream.isOver ? this.#end(id, stream) : this.#extra(id, stream, signOfLife);
+      return stream.isOver ? this.#end(id, stream) : this.#extra(id, stream, heartbeat);
     });
   }
 

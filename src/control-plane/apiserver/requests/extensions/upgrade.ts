@@ -9,7 +9,7 @@ import type { ResourceRequest } from '../../../../kubernetes/protocol/apiserver.
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { authorizeRequest } from '../../access/authorization.ts';
 import { identify } from '../../access/impersonation.ts';
-import type { Answer } from '../../objects/calls/answer.ts';
+import type { HandlerResult } from '../../objects/calls/handler-result.ts';
 import { awaitBarrier } from '../../objects/storage/store-client.ts';
 import type { RequestEnvironment } from '../environment.ts';
 import type { ForwardedHeaders } from './forwarded-request.ts';
@@ -19,7 +19,10 @@ import { orderFor } from './handle.ts';
 const hiddenToken = 'base64url.bearer.authorization.k8s.io.';
 
 /** Throws StatusError BadRequest if no extension API server serves the resource. */
-export function* handleExtensionUpgrade(environment: RequestEnvironment, request: ResourceRequest): Flow<Answer> {
+export function* handleExtensionUpgrade(
+  environment: RequestEnvironment,
+  request: ResourceRequest,
+): Flow<HandlerResult> {
   const user = yield* identify(environment, request);
   yield* authorizeRequest(environment, user, request);
   const { registered } = environment.extensions;

@@ -20,7 +20,7 @@ import type {
   ResourceRequest,
 } from '../../../../kubernetes/protocol/apiserver.ts';
 import type { HttpRequest } from '../../../../runtime/ports/listener-port.ts';
-import { statusResponse } from '../../objects/calls/answer.ts';
+import { statusResponse } from '../../objects/calls/handler-result.ts';
 import { isStreamed } from '../extensions/forwarded-request.ts';
 import { isExtensible } from '../extensions/registered-extensions.ts';
 import { isReview } from '../handlers/review-kinds.ts';
@@ -122,20 +122,20 @@ function translate(http: HttpRequest): Exclude<Translation, Refused> {
   const accept = isProxied || upgradable.has(`${info.resource}/${info.subresource}`) ? undefined : acceptOf(http);
   const context = isReview(info.group, info.resource) ? 'review' : 'resource';
   const encodings = info.verb === 'watch' ? (['json'] as const) : undefined;
-  const answer = tolerant(() => negotiate(accept, context, encodings), plainObject);
+  const response = tolerant(() => negotiate(accept, context, encodings), plainObject);
   const opaque: RequestBody = { encoding: 'json', patch: null, bytes: http.body };
   const body = isProxied ? null : tolerant(() => bodyOf(http), opaque);
   const [objection] = objections;
   const request: ResourceRequest = {
     ...bareRequest(info, http, identity),
     ...query,
-    output: answer.form,
+    output: response.form,
     body,
     ...sentOf(info, http),
     ...(objection === undefined ? {} : { objection }),
   };
   if (isStreamed(info)) return { type: 'open', request };
-  return { type: 'call', request, isYaml: answer.encoding === 'yaml' };
+  return { type: 'call', request, isYaml: response.encoding === 'yaml' };
 }
 
 /** Keeps the original request, which an extension API server or another machine may need. */

@@ -5,14 +5,14 @@
  */
 
 import { utf8TextStrict } from '../../../../base/bytes.ts';
-import { type ParsedYaml, parseBody, parseYaml, repeatedKeysText } from '../../../../kubernetes/api/body.ts';
+import { duplicateKeysText, type ParsedYaml, parseBody, parseYaml } from '../../../../kubernetes/api/body.ts';
 import { apiVersionOf, type GroupVersionKind, parseApiVersion } from '../../../../kubernetes/api/group-version.ts';
 import { fieldOf, isJsonObject, type Json, type JsonObject } from '../../../../kubernetes/api/json/json.ts';
 import { checkConfiguration, formatFindings } from '../../../../kubernetes/api/managed-fields/check-configuration.ts';
 import type { FieldValidationMode, PatchOptions } from '../../../../kubernetes/api/request.ts';
 import { badRequest, isBadRequest } from '../../../../kubernetes/api/status-errors.ts';
 import type { KindShapes } from '../../../../kubernetes/kinds/decoding/type-shape.ts';
-import { type Call, presentBody, warn } from '../../objects/calls/call.ts';
+import { type Call, currentBody, warn } from '../../objects/calls/call.ts';
 
 /**
  * Returns the configuration in the body of a request, and adds its warnings to those for the client. Throws StatusError
@@ -24,7 +24,7 @@ export function configurationOf(
   shapes: KindShapes,
   { fieldValidation }: PatchOptions,
 ): JsonObject {
-  const { tree, warnings } = parsedBody(presentBody(call).bytes, fieldValidation);
+  const { tree, warnings } = parsedBody(currentBody(call).bytes, fieldValidation);
   if (!isJsonObject(tree)) {
     throw badRequest(`error decoding YAML: json: cannot unmarshal into Go value of type map[string]interface {}`);
   }
@@ -61,7 +61,7 @@ function parsedBody(
     return { tree: json, warnings: [] };
   const { tree, repeated } = yamlOf(bytes);
   if (mode === 'Strict' && repeated.length > 0) {
-    throw badRequest(`error strict decoding YAML: ${repeatedKeysText(repeated)}`);
+    throw badRequest(`error strict decoding YAML: ${duplicateKeysText(repeated)}`);
   }
   return { tree: json ?? tree, warnings: mode === 'Warn' ? repeated : [] };
 }

@@ -21,8 +21,8 @@ import { patchOptions } from '../../../../kubernetes/http/options.ts';
 import { decodeCustom } from '../../../../kubernetes/kinds/customresource/decode.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { authorizeRequest } from '../../access/authorization.ts';
-import type { Answer } from '../../objects/calls/answer.ts';
 import { type Call, decodeServedObject } from '../../objects/calls/call.ts';
+import type { HandlerResult } from '../../objects/calls/handler-result.ts';
 import { toServed } from '../../objects/catalog/conversion.ts';
 import { changeIfPresent } from '../../objects/changes/change.ts';
 import { type Part, versionsOf, writerOf } from '../../objects/changes/field-ownership.ts';
@@ -30,9 +30,9 @@ import { changeAttemptsMax } from '../../objects/limits.ts';
 import { converting } from '../../objects/webhooks/converting.ts';
 import type { RequestEnvironment } from '../environment.ts';
 import { configurationOf } from './apply-body.ts';
-import { answerCreated, createObject, placeInNamespace } from './create.ts';
+import { createdResponse, createObject, placeInNamespace } from './create.ts';
 import { checkReadable } from './sent-version.ts';
-import { answerChanged, checkName, decideUpdate, targetOf } from './update.ts';
+import { changedResponse, checkName, decideUpdate, targetOf } from './update.ts';
 
 interface AppliedObject {
   /** The decoded object in the served version. */
@@ -41,7 +41,7 @@ interface AppliedObject {
   readonly isIdle: boolean;
 }
 
-export function* handleApply(environment: RequestEnvironment, call: Call, part: Part): Flow<Answer> {
+export function* handleApply(environment: RequestEnvironment, call: Call, part: Part): Flow<HandlerResult> {
   const options = patchOptions(call.request, 'apply');
   const target = targetOf(call, options.isDryRun);
   for (let attempt = 1; ; attempt += 1) {
@@ -52,7 +52,7 @@ export function* handleApply(environment: RequestEnvironment, call: Call, part: 
       });
       return yield* decideUpdate(environment, target, current, object, part, { type: 'applied', entries, isIdle });
     });
-    if (changed.type !== 'absent') return yield* answerChanged(environment, call, changed);
+    if (changed.type !== 'absent') return yield* changedResponse(environment, call, changed);
     if (part !== 'object') throw notFound(call.served.info, call.request.name);
     const { object, entries } = applied(environment, call, options, null, part);
     checkReadable(object.metadata);
@@ -62,7 +62,7 @@ export function* handleApply(environment: RequestEnvironment, call: Call, part: 
     try {
       const ownership = { type: 'applied', entries } as const;
       const bytes = yield* createObject(environment, { ...target, object, ownership, call });
-      return yield* answerCreated(environment, call, bytes, []);
+      return yield* createdResponse(environment, call, bytes, []);
     } catch (error: unknown) {
       // Another client has created the object in the meantime. Apply the configuration to that object.
       if (!isAlreadyExists(error) || attempt === changeAttemptsMax) throw error;

@@ -18,8 +18,8 @@ import type { Pod, PodSpec } from '../../../../kubernetes/kinds/pod/types.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { admitted, mutated } from '../../admission/dynamic-admission.ts';
 import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
-import { type Answer, completeJson } from '../../objects/calls/answer.ts';
 import { bodyOf, type Call, decodeBodyAs } from '../../objects/calls/call.ts';
+import { completeJson, type HandlerResult } from '../../objects/calls/handler-result.ts';
 import { change, type Decision } from '../../objects/changes/change.ts';
 import type { RequestEnvironment } from '../environment.ts';
 import { placeInNamespace } from './create.ts';
@@ -29,7 +29,7 @@ import { targetOf } from './update.ts';
 const bindingKind = { group: '', version: 'v1', kind: 'Binding' };
 export const createdStatus = { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success', code: 201 };
 
-export function* handleBinding(environment: RequestEnvironment, call: Call): Flow<Answer> {
+export function* handleBinding(environment: RequestEnvironment, call: Call): Flow<HandlerResult> {
   const options = writeOptions(call.request, 'CreateOptions');
   const decoded = decodeBodyAs(environment, call, bindingKind, bodyOf(call, bindingKind), options.fieldValidation);
   placeInNamespace(decoded, call.served, call.request.namespace);
@@ -45,7 +45,7 @@ export function* handleBinding(environment: RequestEnvironment, call: Call): Flo
 }
 
 /** Handles the POST of a Binding to the collection. The body names the pod. */
-export function* handleBindingByBody(environment: RequestEnvironment, call: Call): Flow<Answer> {
+export function* handleBindingByBody(environment: RequestEnvironment, call: Call): Flow<HandlerResult> {
   const body = bodyOf(call);
   const metadata = isJsonObject(body) ? body['metadata'] : undefined;
   const name = isJsonObject(metadata) ? metadata['name'] : undefined;

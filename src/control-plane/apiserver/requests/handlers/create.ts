@@ -26,13 +26,13 @@ import { admitContent } from '../../admission/namespace-lifecycle.ts';
 import { complaintsOfParameters } from '../../admission/parameter-permissions.ts';
 import { chargeQuotas } from '../../admission/quota.ts';
 import { withResourceVersion } from '../../objects/cache/splice.ts';
-import { type Answer, complete } from '../../objects/calls/answer.ts';
 import { bodyOf, type Call, callForm, decodeBody } from '../../objects/calls/call.ts';
 import { rendered } from '../../objects/calls/form.ts';
+import { complete, type HandlerResult } from '../../objects/calls/handler-result.ts';
 import { fromValidatedVersion, toValidatedVersion } from '../../objects/catalog/conversion.ts';
 import { encoded } from '../../objects/changes/change.ts';
 import { entriesOfNew, type Ownership, setManagedFields, updateBy } from '../../objects/changes/field-ownership.ts';
-import { dropRepeatedOwners } from '../../objects/changes/repeated-owners.ts';
+import { dropDuplicateOwners } from '../../objects/changes/repeated-owners.ts';
 import { newUid } from '../../objects/identity.ts';
 import { allocationAttemptsMax, generateNameAttemptsMax } from '../../objects/limits.ts';
 import { allocate, allocateAgain } from '../../objects/storage/allocate.ts';
@@ -59,14 +59,14 @@ export interface Creation {
   readonly call?: Call;
 }
 
-export function* handleCreate(environment: RequestEnvironment, call: Call): Flow<Answer> {
+export function* handleCreate(environment: RequestEnvironment, call: Call): Flow<HandlerResult> {
   const options = writeOptions(call.request, 'CreateOptions');
   const body = bodyOf(call);
   const { object, warnings } = decodeBody(environment, call, body, options.fieldValidation);
   const { namespace, fence } = call.request;
   placeInNamespace(object, call.served, namespace);
   dropSystemFields(object);
-  dropRepeatedOwners(call, object, 'sent');
+  dropDuplicateOwners(call, object, 'sent');
   const sent = { ...object.metadata };
   const bytes = yield* createObject(environment, {
     served: call.served,
@@ -78,7 +78,7 @@ export function* handleCreate(environment: RequestEnvironment, call: Call): Flow
     ownership: updateBy(call, options.fieldManager, body),
     call,
   });
-  return yield* answerCreated(environment, call, echoed(bytes, sent, options.isDryRun), warnings);
+  return yield* createdResponse(environment, call, echoed(bytes, sent, options.isDryRun), warnings);
 }
 
 /** A dry run returns the version that the client sent, as in Kubernetes. */
@@ -87,12 +87,12 @@ export function echoed(bytes: Uint8Array, { resourceVersion }: ObjectMeta, isDry
   return isEchoed ? withResourceVersion(bytes, Number(resourceVersion)) : bytes;
 }
 
-export function* answerCreated(
+export function* createdResponse(
   environment: RequestEnvironment,
   call: Call,
   bytes: Uint8Array,
   warnings: readonly string[],
-): Flow<Answer> {
+): Flow<HandlerResult> {
   const shown = yield* converting(environment, () => rendered(environment, callForm(call), bytes));
   return complete(201, shown, warnings);
 }
@@ -163,7 +163,7 @@ function* prepared(
     oldObject: null,
     entries: ofSent,
   });
-  dropRepeatedOwners(call, object, 'mutated');
+  dropDuplicateOwners(call, object, 'mutated');
   if (object !== sent) {
     placeInNamespace(object, served, namespace);
     // A webhook or policy may have added parts, such as a container. The admission rules also complete these.

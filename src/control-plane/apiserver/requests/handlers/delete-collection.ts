@@ -9,16 +9,16 @@ import { listOptions } from '../../../../kubernetes/http/options.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { inSlices } from '../../../../runtime/actor/sliced-work.ts';
 import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
-import { type Answer, complete } from '../../objects/calls/answer.ts';
 import { type Call, callDeleteOptions, callForm, callSelection } from '../../objects/calls/call.ts';
 import { renderedList } from '../../objects/calls/form.ts';
+import { complete, type HandlerResult } from '../../objects/calls/handler-result.ts';
 import type { ChangeTarget } from '../../objects/changes/change.ts';
 import { prepareToShow } from '../../objects/webhooks/converting.ts';
 import type { RequestEnvironment } from '../environment.ts';
 import { deleteObject, warnOfOrphans } from './delete.ts';
 import { listMetadataOf, readPage } from './list.ts';
 
-export function* handleDeleteCollection(environment: RequestEnvironment, call: Call): Flow<Answer> {
+export function* handleDeleteCollection(environment: RequestEnvironment, call: Call): Flow<HandlerResult> {
   const lists = listOptions(call.request);
   const selection = callSelection(call, lists);
   const options = callDeleteOptions(environment, call);

@@ -28,9 +28,9 @@ import { isInternal } from '../../access/internal.ts';
 import { admitDeletion } from '../../admission/dynamic-admission.ts';
 import { admitNamespaceDeletion } from '../../admission/namespace-lifecycle.ts';
 import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
-import { type Answer, complete, completeJson } from '../../objects/calls/answer.ts';
 import { type Call, callDeleteOptions, callForm } from '../../objects/calls/call.ts';
 import { rendered } from '../../objects/calls/form.ts';
+import { complete, completeJson, type HandlerResult } from '../../objects/calls/handler-result.ts';
 import { holdDefinition } from '../../objects/catalog/definition-termination.ts';
 import {
   type Changed,
@@ -75,12 +75,12 @@ const orphanWarning =
   'child pods are preserved by default when jobs are deleted; set propagationPolicy=Background to remove them or set ' +
   'propagationPolicy=Orphan to suppress this warning';
 
-export function* handleDelete(environment: RequestEnvironment, call: Call): Flow<Answer> {
+export function* handleDelete(environment: RequestEnvironment, call: Call): Flow<HandlerResult> {
   const options = callDeleteOptions(environment, call);
   warnOfOrphans(call, options);
   const changed = yield* deleteObject(environment, targetOf(call, options.isDryRun), options);
   const isAccepted = changed.type !== 'removed' && options.orphanDependents === false;
-  return yield* answerDeleted(environment, call, changed, isAccepted ? 202 : 200);
+  return yield* deletedResponse(environment, call, changed, isAccepted ? 202 : 200);
 }
 
 export function warnOfOrphans({ served, warnings }: Call, { propagationPolicy }: DeleteOptions): void {
@@ -145,7 +145,12 @@ function* removeMarked(environment: RequestEnvironment, target: ChangeTarget, ma
   return removed.type === 'removed' ? removed : marked;
 }
 
-function* answerDeleted(environment: RequestEnvironment, call: Call, changed: Changed, code: number): Flow<Answer> {
+function* deletedResponse(
+  environment: RequestEnvironment,
+  call: Call,
+  changed: Changed,
+  code: number,
+): Flow<HandlerResult> {
   const bytes = must(changed.type === 'absent' ? undefined : changed.bytes, 'a deleted object');
   const { group, resource } = call.served.info;
   if (changed.type !== 'removed' || returnsObject.has(`${group}/${resource}`)) {

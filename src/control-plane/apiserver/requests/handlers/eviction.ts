@@ -26,8 +26,8 @@ import type {
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { admitted, mutated } from '../../admission/dynamic-admission.ts';
 import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
-import { type Answer, completeJson } from '../../objects/calls/answer.ts';
 import { bodyOf, type Call, decodeBodyAs } from '../../objects/calls/call.ts';
+import { completeJson, type HandlerResult } from '../../objects/calls/handler-result.ts';
 import { type ChangeTarget, change, type Decision } from '../../objects/changes/change.ts';
 import { disruptedPodsMax, evictionAttemptsMax } from '../../objects/limits.ts';
 import type { RequestEnvironment } from '../environment.ts';
@@ -45,7 +45,7 @@ const violation = "Cannot evict pod as it would violate the pod's disruption bud
 /** The client should wait this long if the controller has not processed the latest version of the budget. */
 const unobservedRetrySeconds = 10;
 
-export function* handleEviction(environment: RequestEnvironment, call: Call): Flow<Answer> {
+export function* handleEviction(environment: RequestEnvironment, call: Call): Flow<HandlerResult> {
   const { isDryRun, fieldValidation } = writeOptions(call.request, 'CreateOptions');
   const body = bodyOf(call);
   if (!isJsonObject(body)) throw badRequest('the body of an eviction must be an object');

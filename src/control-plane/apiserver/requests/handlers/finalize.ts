@@ -7,16 +7,16 @@ import { writeOptions } from '../../../../kubernetes/http/options.ts';
 import { type Namespace, validateNamespaceFinalizers } from '../../../../kubernetes/kinds/namespace/strategy.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { admitted, mutatedWithEntries } from '../../admission/dynamic-admission.ts';
-import type { Answer } from '../../objects/calls/answer.ts';
 import { bodyOf, type Call, decodeBody } from '../../objects/calls/call.ts';
+import type { HandlerResult } from '../../objects/calls/handler-result.ts';
 import { change } from '../../objects/changes/change.ts';
 import { entriesAfter, updateBy, updateManagedFields } from '../../objects/changes/field-ownership.ts';
 import type { RequestEnvironment } from '../environment.ts';
 import { placeInNamespace } from './create.ts';
 import { checkUid, checkVersion } from './sent-version.ts';
-import { answerChanged, checkName, targetOf, writeOrFinish } from './update.ts';
+import { changedResponse, checkName, targetOf, writeOrFinish } from './update.ts';
 
-export function* handleFinalize(environment: RequestEnvironment, call: Call): Flow<Answer> {
+export function* handleFinalize(environment: RequestEnvironment, call: Call): Flow<HandlerResult> {
   const options = writeOptions(call.request, 'UpdateOptions');
   const body = bodyOf(call);
   const decoded = decodeBody(environment, call, body, options.fieldValidation);
@@ -42,5 +42,5 @@ export function* handleFinalize(environment: RequestEnvironment, call: Call): Fl
     yield* admitted(environment, call, { ...subject, object: namespace, entries });
     return writeOrFinish(namespace);
   });
-  return yield* answerChanged(environment, call, changed, decoded.warnings);
+  return yield* changedResponse(environment, call, changed, decoded.warnings);
 }

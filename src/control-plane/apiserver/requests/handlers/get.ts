@@ -9,14 +9,14 @@ import { getOptions } from '../../../../kubernetes/http/options.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
 import { awaitRevision, parseResourceVersion } from '../../objects/cache/revision-text.ts';
-import { type Answer, complete } from '../../objects/calls/answer.ts';
 import { type Call, callForm } from '../../objects/calls/call.ts';
 import { rendered } from '../../objects/calls/form.ts';
+import { complete, type HandlerResult } from '../../objects/calls/handler-result.ts';
 import { awaitBarrier, waitForCache } from '../../objects/storage/store-client.ts';
 import { converting } from '../../objects/webhooks/converting.ts';
 import type { RequestEnvironment } from '../environment.ts';
 
-export function* handleGet(environment: RequestEnvironment, call: Call): Flow<Answer> {
+export function* handleGet(environment: RequestEnvironment, call: Call): Flow<HandlerResult> {
   const entry = yield* readEntry(environment, call, call.request.parameters['resourceVersion']);
   // As in Kubernetes, the options of a table are checked only if there is an object.
   const form = callForm(call, getOptions(call.request).includeObject);

@@ -15,8 +15,8 @@ import { authorizeRequest } from '../../access/authorization.ts';
 import { identify } from '../../access/impersonation.ts';
 import { isInternal, isSystemComponent } from '../../access/internal.ts';
 import { asSigner } from '../../access/signer-permissions.ts';
-import { type Answer, statusResponse } from '../../objects/calls/answer.ts';
 import { type Call, isApply } from '../../objects/calls/call.ts';
+import { type HandlerResult, statusResponse } from '../../objects/calls/handler-result.ts';
 import type { Part } from '../../objects/changes/field-ownership.ts';
 import { awaitBootstrap } from '../../objects/storage/await-bootstrap.ts';
 import { awaitBarrier } from '../../objects/storage/store-client.ts';
@@ -52,7 +52,7 @@ import { handleWatch } from './watch.ts';
 /** The target of a request: an extension API server, a resource of this server, or the published metrics. */
 type Served = Extension | ServedResource | 'publishedMetrics';
 
-type Handler = (environment: RequestEnvironment, call: Call) => Flow<Answer>;
+type Handler = (environment: RequestEnvironment, call: Call) => Flow<HandlerResult>;
 
 /** The proxy subresources accept all these verbs. */
 const connectVerbs = ['get', 'create', 'update', 'patch', 'delete', 'options'];
@@ -115,12 +115,12 @@ const handlers: ReadonlyMap<string, Handler> = new Map<string, Handler>([
   ['metrics.k8s.io/pods/ list', handleMetricsList],
 ]);
 
-function handleAnyPatch(environment: RequestEnvironment, call: Call, part: Part): Flow<Answer> {
+function handleAnyPatch(environment: RequestEnvironment, call: Call, part: Part): Flow<HandlerResult> {
   return isApply(call) ? handleApply(environment, call, part) : handlePatch(environment, call, part);
 }
 
 /** Answers a resource request. Throws StatusError. */
-export function* handleResource(environment: RequestEnvironment, request: ResourceRequest): Flow<Answer> {
+export function* handleResource(environment: RequestEnvironment, request: ResourceRequest): Flow<HandlerResult> {
   const user = yield* identify(environment, request);
   const isWhy = request.subresource === whySubresource && request.verb === 'get';
   yield* isWhy ? authorizeWhy(environment, user, request) : authorizeRequest(environment, user, request);
@@ -148,8 +148,8 @@ export function* handleResource(environment: RequestEnvironment, request: Resour
   const ignoresWarnings = isInternal(request) && request.parameters['fieldValidation'] === undefined;
   try {
     const handled = handler(environment, ignoresWarnings ? call : { request, served, user, warnings });
-    const answer = yield* isWrite(verb) ? rememberingRefusal(environment, call, handled) : handled;
-    return withWarnings(whereItRuns(environment, call, answer), warnings);
+    const reply = yield* isWrite(verb) ? rememberingRefusal(environment, call, handled) : handled;
+    return withWarnings(whereItRuns(environment, call, reply), warnings);
   } catch (error: unknown) {
     if (!(error instanceof StatusError) || warnings.size === 0) throw error;
     return withWarnings({ type: 'complete', response: statusResponse(error.status) }, warnings);
@@ -175,7 +175,11 @@ function handleUndefinedSubresource(_environment: RequestEnvironment, { served, 
 /**
  * Runs the handler of a write. If it refuses the write for a lasting reason, the API server remembers that for `why`.
  */
-function* rememberingRefusal(environment: RequestEnvironment, call: Call, handled: Flow<Answer>): Flow<Answer> {
+function* rememberingRefusal(
+  environment: RequestEnvironment,
+  call: Call,
+  handled: Flow<HandlerResult>,
+): Flow<HandlerResult> {
   try {
     return yield* handled;
   } catch (error: unknown) {
@@ -219,8 +223,8 @@ function servedNow({ extensions, catalog }: RequestEnvironment, request: Resourc
 }
 
 /** Adds warnings to an answer. Errors are thrown, so they have no warnings. */
-function withWarnings(answer: Answer, warnings: ReadonlySet<string>): Answer {
-  if (answer.type !== 'complete' || warnings.size === 0) return answer;
-  const { response } = answer;
-  return { ...answer, response: { ...response, warnings: [...new Set([...warnings, ...response.warnings])] } };
+function withWarnings(reply: HandlerResult, warnings: ReadonlySet<string>): HandlerResult {
+  if (reply.type !== 'complete' || warnings.size === 0) return reply;
+  const { response } = reply;
+  return { ...reply, response: { ...response, warnings: [...new Set([...warnings, ...response.warnings])] } };
 }

@@ -18,12 +18,12 @@ import { requireCache } from '../../objects/cache/abandoned-cache.ts';
 import { CacheEntry } from '../../objects/cache/cache-entry.ts';
 import { awaitRevision, parseResourceVersion } from '../../objects/cache/revision-text.ts';
 import { candidatesOf, isUnfiltered, type Selection, selects } from '../../objects/cache/selection.ts';
-import { type Answer, complete } from '../../objects/calls/answer.ts';
 import { type Call, callForm, callSelection } from '../../objects/calls/call.ts';
 import { renderedList } from '../../objects/calls/form.ts';
+import { complete, type HandlerResult } from '../../objects/calls/handler-result.ts';
 import { historyPageKeys } from '../../objects/limits.ts';
 import { readRange } from '../../objects/storage/store-client.ts';
-import { withPresentDefaults } from '../../objects/storage/stored-defaults.ts';
+import { withCurrentDefaults } from '../../objects/storage/stored-defaults.ts';
 import { namespacePrefix } from '../../objects/storage/stored-resource.ts';
 import { convertAll, converting, prepareToShow } from '../../objects/webhooks/converting.ts';
 import type { RequestEnvironment } from '../environment.ts';
@@ -40,7 +40,7 @@ export interface Page {
   readonly remaining: number | undefined;
 }
 
-export function* handleList(environment: RequestEnvironment, call: Call): Flow<Answer> {
+export function* handleList(environment: RequestEnvironment, call: Call): Flow<HandlerResult> {
   const options = listOptions(call.request);
   const selection = callSelection(call, options);
   const page = yield* readPage(environment, call, options, selection);
@@ -201,7 +201,7 @@ function* pageFromHistory(
     const reply = yield* readHistory(environment, { start, end: whole.end }, revision, pageKeys);
     const found = reply.keyValues.map((keyValue) => {
       const owner = environment.catalog.ownerOf(keyValue.key);
-      return owner === undefined ? null : new CacheEntry(owner, withPresentDefaults(environment, keyValue));
+      return owner === undefined ? null : new CacheEntry(owner, withCurrentDefaults(environment, keyValue));
     });
     if (selection.convertedFields !== undefined && call.served.custom !== null) {
       const items = found.flatMap((entry) => entry?.bytes ?? []);

@@ -38,7 +38,7 @@ import {
   keySetContentType,
   keysPath,
 } from '../../access/tokens/issuer.ts';
-import { jsonContentType } from '../../objects/calls/answer.ts';
+import { jsonContentType } from '../../objects/calls/handler-result.ts';
 import type { RequestEnvironment } from '../environment.ts';
 import { withAggregatedGroups, withGroups, withVersions } from '../extensions/merged-discovery.ts';
 import { metricsPage } from '../metrics/metrics-page.ts';

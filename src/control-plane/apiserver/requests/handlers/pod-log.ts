@@ -5,14 +5,14 @@ import { valueOf } from '../../../../kubernetes/http/query.ts';
 import type { Pod } from '../../../../kubernetes/kinds/pod/types.ts';
 import { type KubeletLogsRequest, kubeletOf } from '../../../../kubernetes/protocol/kubelet.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
-import type { Answer } from '../../objects/calls/answer.ts';
 import type { Call } from '../../objects/calls/call.ts';
+import type { HandlerResult } from '../../objects/calls/handler-result.ts';
 import type { RequestEnvironment } from '../environment.ts';
 import { readEntry } from './get.ts';
 import { containerOf } from './pod-container.ts';
 import { podLogOptions } from './pod-log-options.ts';
 
-export function* handlePodLog(environment: RequestEnvironment, call: Call): Flow<Answer> {
+export function* handlePodLog(environment: RequestEnvironment, call: Call): Flow<HandlerResult> {
   const options = podLogOptions(call.request, call.request.name);
   const entry = yield* readEntry(environment, call);
   const pod = entry.object as Pod;

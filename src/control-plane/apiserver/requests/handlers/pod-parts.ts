@@ -15,8 +15,8 @@ import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { admitted, mutatedWithEntries } from '../../admission/dynamic-admission.ts';
 import { admitPodResize } from '../../admission/resize.ts';
 import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
-import type { Answer } from '../../objects/calls/answer.ts';
 import { bodyOf, type Call, decodeBodyAs, isApply, patchTypeOf, warn } from '../../objects/calls/call.ts';
+import type { HandlerResult } from '../../objects/calls/handler-result.ts';
 import { type Changed, change, type Decide, type Decision, decided } from '../../objects/changes/change.ts';
 import { duplicatesInPatch } from '../../objects/changes/duplicate-fields.ts';
 import { entriesAfter, type Ownership, updateBy, updateManagedFields } from '../../objects/changes/field-ownership.ts';
@@ -27,7 +27,7 @@ import { placeInNamespace } from './create.ts';
 import { readEntry } from './get.ts';
 import { applyPatch, decodePatched } from './patching.ts';
 import { checkUid, checkVersion } from './sent-version.ts';
-import { answerChanged, checkName, targetOf } from './update.ts';
+import { changedResponse, checkName, targetOf } from './update.ts';
 
 interface Part {
   /** Returns whether `wanted` is so wrong that all of it is taken, so that the validation reports its other faults. */
@@ -80,7 +80,7 @@ function resized(containers: readonly Container[], wanted: readonly Container[])
   });
 }
 
-export function* handleUpdatePart(environment: RequestEnvironment, call: Call, part: Part): Flow<Answer> {
+export function* handleUpdatePart(environment: RequestEnvironment, call: Call, part: Part): Flow<HandlerResult> {
   const options = writeOptions(call.request, 'UpdateOptions');
   const body = bodyOf(call);
   const object = decodeBodyAs(environment, call, call.served.info, body, options.fieldValidation);
@@ -91,19 +91,19 @@ export function* handleUpdatePart(environment: RequestEnvironment, call: Call, p
     checkUid(call.served, call.request, object.metadata, uidOf(current.object));
     return decidePart(environment, call, current, cloneJson(object), part, ownership);
   });
-  return yield* answerChanged(environment, call, changed);
+  return yield* changedResponse(environment, call, changed);
 }
 
-function* handleApplyPart(environment: RequestEnvironment, call: Call, part: Part): Flow<Answer> {
+function* handleApplyPart(environment: RequestEnvironment, call: Call, part: Part): Flow<HandlerResult> {
   const options = patchOptions(call.request, 'apply');
   const changed = yield* changePart(environment, call, options.isDryRun, part, (current) => {
     const { object, entries } = applied(environment, call, options, current.decode(), 'object');
     return decidePart(environment, call, current, object, part, { type: 'applied', entries });
   });
-  return yield* answerChanged(environment, call, changed);
+  return yield* changedResponse(environment, call, changed);
 }
 
-export function* handlePatchPart(environment: RequestEnvironment, call: Call, part: Part): Flow<Answer> {
+export function* handlePatchPart(environment: RequestEnvironment, call: Call, part: Part): Flow<HandlerResult> {
   if (isApply(call)) return yield* handleApplyPart(environment, call, part);
   const type = patchTypeOf(call);
   const options = patchOptions(call.request, type);
@@ -121,7 +121,7 @@ export function* handlePatchPart(environment: RequestEnvironment, call: Call, pa
     checkName(call, object);
     return decidePart(environment, call, current, object, part, updateBy(call, options.fieldManager, patched));
   });
-  return yield* answerChanged(environment, call, changed);
+  return yield* changedResponse(environment, call, changed);
 }
 
 /** Admits the change, based on the pod as it is now, then makes the change. */

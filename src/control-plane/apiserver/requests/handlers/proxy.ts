@@ -17,8 +17,8 @@ import { ask, type Flow } from '../../../../runtime/actor/flow.ts';
 import { admitConnection } from '../../admission/dynamic-admission.ts';
 import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
 import { slicesOf } from '../../objects/cache/service-slices.ts';
-import type { Answer } from '../../objects/calls/answer.ts';
 import type { Call } from '../../objects/calls/call.ts';
+import type { HandlerResult } from '../../objects/calls/handler-result.ts';
 import { kubeletPort, nodeProxyTimeoutMs } from '../../objects/limits.ts';
 import type { MachineSettings } from '../../objects/settings.ts';
 import type { RequestEnvironment } from '../environment.ts';
@@ -30,14 +30,14 @@ import { choosePort, firstPort } from './proxy-endpoint.ts';
 const core = { group: '', version: 'v1' };
 const pods = { ...core, resource: 'pods' };
 
-export function* handlePodProxy(environment: RequestEnvironment, call: Call): Flow<Answer> {
+export function* handlePodProxy(environment: RequestEnvironment, call: Call): Flow<HandlerResult> {
   const { name, port } = nameOf(call, 'pod');
   const pod = (yield* readNamed(environment, call, name)).decode() as Pod;
   yield* admitConnection(environment, call, 'PodProxyOptions', pathOf(call));
   return connectionTo(pod, port === '' ? firstPort(pod) : numbered(port));
 }
 
-export function* handleServiceProxy(environment: RequestEnvironment, call: Call): Flow<Answer> {
+export function* handleServiceProxy(environment: RequestEnvironment, call: Call): Flow<HandlerResult> {
   const asked = nameOf(call, 'service');
   const service = (yield* readNamed(environment, call, asked.name)).decode() as Service;
   const port = choosePort(service, asked.port);
@@ -55,7 +55,7 @@ export function* handleServiceProxy(environment: RequestEnvironment, call: Call)
 }
 
 /** Requests the page from the kubelet's actor, because kubelets of this cluster have no HTTP port. */
-export function* handleNodeProxy(environment: RequestEnvironment, call: Call): Flow<Answer> {
+export function* handleNodeProxy(environment: RequestEnvironment, call: Call): Flow<HandlerResult> {
   const { name, port } = nameOf(call, 'node');
   yield* readNamed(environment, call, name);
   yield* admitConnection(environment, call, 'NodeProxyOptions', pathOf(call));
@@ -77,11 +77,13 @@ function* distantPage(
   environment: RequestEnvironment,
   { request, user }: Call,
   machine: MachineSettings,
-): Flow<Answer> {
+): Flow<HandlerResult> {
   const forwarded = forwardedRequest(request, user, 'impersonate');
-  const answer = yield* environment.extensions.client.ask(orderTo(machine, environment, forwarded, nodeProxyTimeoutMs));
-  if (answer.type === 'failed') throw unreachable(answer.message);
-  const { status, bytes, headers } = answer;
+  const response = yield* environment.extensions.client.ask(
+    orderTo(machine, environment, forwarded, nodeProxyTimeoutMs),
+  );
+  if (response.type === 'failed') throw unreachable(response.message);
+  const { status, bytes, headers } = response;
   const contentType = headers['content-type'] ?? '';
   return { type: 'complete', response: { status, contentType, bytes, warnings: [], headers: {} } };
 }
@@ -107,7 +109,7 @@ function* readNamed(environment: RequestEnvironment, { served, request }: Call, 
 }
 
 /** Returns a session with a port of a pod. Throws StatusError BadRequest if the pod has no address yet. */
-function connectionTo({ metadata, spec, status }: Pod, port: number): Answer {
+function connectionTo({ metadata, spec, status }: Pod, port: number): HandlerResult {
   const { namespace = '', name = '', uid = '' } = metadata;
   if ((status?.podIP ?? '') === '' || spec.nodeName === undefined) throw badRequest('address not allowed');
   const session = { namespace, pod: name, uid, target: { type: 'connect', port } } as const;

@@ -21,11 +21,11 @@ import { decide } from '../../access/authorization.ts';
 import type { Attributes } from '../../access/rbac/rule.ts';
 import { authenticateToken } from '../../access/tokens/authenticate-token.ts';
 import { apiAudiencesOf } from '../../access/tokens/claims.ts';
-import { type Answer, completeJson } from '../../objects/calls/answer.ts';
 import { bodyOf, type Call, decodeBodyAs } from '../../objects/calls/call.ts';
+import { completeJson, type HandlerResult } from '../../objects/calls/handler-result.ts';
 import type { User } from '../../objects/calls/user.ts';
 import { entriesOfNew, setManagedFields, updateBy } from '../../objects/changes/field-ownership.ts';
-import { awaitRights } from '../../objects/storage/await-bootstrap.ts';
+import { awaitPermissions } from '../../objects/storage/await-bootstrap.ts';
 import type { RequestEnvironment } from '../environment.ts';
 import { placeInNamespace } from './create.ts';
 
@@ -35,7 +35,7 @@ interface ReviewSpec extends AccessReviewSpec {
   readonly namespace?: string;
 }
 
-export function* handleReview(environment: RequestEnvironment, call: Call): Flow<Answer> {
+export function* handleReview(environment: RequestEnvironment, call: Call): Flow<HandlerResult> {
   const options = writeOptions(call.request, 'CreateOptions');
   const { info } = call.served;
   const body = bodyOf(call);
@@ -128,8 +128,8 @@ function userInfo({ name, uid = '', groups, extra = {} }: User): object {
 
 function* rulesStatus(environment: RequestEnvironment, call: Call, { namespace = '' }: ReviewSpec): Flow<object> {
   if (namespace === '') throw badRequest('no namespace on request');
-  yield* awaitRights(environment);
-  const held = environment.rights.rulesOf(call.user, namespace);
+  yield* awaitPermissions(environment);
+  const held = environment.permissions.rulesOf(call.user, namespace);
   const { rules } = held;
   return {
     resourceRules: rules.filter((rule) => (rule.resources ?? []).length > 0),

@@ -23,8 +23,8 @@ import { validateMetadata, validateOwnFinalizers } from '../../../../kubernetes/
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { admitted, mutated } from '../../admission/dynamic-admission.ts';
 import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
-import { type Answer, complete } from '../../objects/calls/answer.ts';
 import { bodyOf, type Call, decodeBodyAs, isApply, patchTypeOf, warn } from '../../objects/calls/call.ts';
+import { complete, type HandlerResult } from '../../objects/calls/handler-result.ts';
 import { toServed } from '../../objects/catalog/conversion.ts';
 import { type ChangeTarget, change } from '../../objects/changes/change.ts';
 import { duplicatesInPatch } from '../../objects/changes/duplicate-fields.ts';
@@ -55,13 +55,13 @@ interface Scalable extends KubeObject {
   readonly status?: { readonly replicas?: number };
 }
 
-export function* handleGetScale(environment: RequestEnvironment, call: Call): Flow<Answer> {
+export function* handleGetScale(environment: RequestEnvironment, call: Call): Flow<HandlerResult> {
   const entry = yield* readEntry(environment, call);
   if (call.served.custom !== null) {
     const path = absentReplicas(call, yield* scalableOf(environment, call, entry));
     if (path !== undefined) throw internalError(`the spec replicas field ${JSON.stringify(path)} does not exist`);
   }
-  return yield* answerScale(environment, call, entry.bytes);
+  return yield* scaleResponse(environment, call, entry.bytes);
 }
 
 /** The Scale that a client wants, and the owners of the object's fields afterwards. */
@@ -73,7 +73,7 @@ interface Wanted {
 /** `object` is the scaled object, and `before` its Scale. */
 type Want = (before: JsonObject, owners: ScaleOwners, object: Scalable) => Wanted;
 
-export function* handleUpdateScale(environment: RequestEnvironment, call: Call): Flow<Answer> {
+export function* handleUpdateScale(environment: RequestEnvironment, call: Call): Flow<HandlerResult> {
   const options = writeOptions(call.request, 'UpdateOptions');
   const scale = decodeBodyAs(environment, call, scaleKind, bodyOf(call, scaleKind), options.fieldValidation) as Scale;
   checkPlace(call, scale);
@@ -84,7 +84,7 @@ export function* handleUpdateScale(environment: RequestEnvironment, call: Call):
   });
 }
 
-function* handleApplyScale(environment: RequestEnvironment, call: Call): Flow<Answer> {
+function* handleApplyScale(environment: RequestEnvironment, call: Call): Flow<HandlerResult> {
   const options = patchOptions(call.request, 'apply');
   return yield* changeScale(environment, call, options.isDryRun, (before, owners, object) => {
     const configuration = configurationOf(call, scaleKind, environment.shapes, options);
@@ -95,7 +95,7 @@ function* handleApplyScale(environment: RequestEnvironment, call: Call): Flow<An
   });
 }
 
-export function* handlePatchScale(environment: RequestEnvironment, call: Call): Flow<Answer> {
+export function* handlePatchScale(environment: RequestEnvironment, call: Call): Flow<HandlerResult> {
   if (isApply(call)) return yield* handleApplyScale(environment, call);
   const type = patchTypeOf(call);
   const options = patchOptions(call.request, type);
@@ -121,7 +121,7 @@ function emptyReplicas(path: string): StatusError {
 }
 
 /** Sets the replicas that a client wants. Policies and webhooks receive the Scale, not the scaled object. */
-function* changeScale(environment: RequestEnvironment, call: Call, isDryRun: boolean, want: Want): Flow<Answer> {
+function* changeScale(environment: RequestEnvironment, call: Call, isDryRun: boolean, want: Want): Flow<HandlerResult> {
   const changed = yield* change(environment, targetOf(call, isDryRun), function* (current) {
     const object = yield* scalableOf(environment, call, current);
     const subject = { operation: 'UPDATE', kind: scaleKind, oldObject: scaleOf(call, object) } as const;
@@ -137,7 +137,7 @@ function* changeScale(environment: RequestEnvironment, call: Call, isDryRun: boo
     return yield* decideUpdate(environment, parentTarget(call, false), current, object, 'object', ownership);
   });
   const bytes = must(changed.type === 'absent' ? undefined : changed.bytes, 'a scaled object');
-  return yield* answerScale(environment, call, bytes);
+  return yield* scaleResponse(environment, call, bytes);
 }
 
 function checkPlace(call: Call, scale: Scale): void {
@@ -186,13 +186,13 @@ function setReplicas({ served }: Call, object: Scalable, replicas: number): void
   else setValueAt(treeOf(object), path.slice(1).split('.'), replicas);
 }
 
-function* answerScale(environment: RequestEnvironment, call: Call, bytes: Uint8Array): Flow<Answer> {
+function* scaleResponse(environment: RequestEnvironment, call: Call, bytes: Uint8Array): Flow<HandlerResult> {
   const shown = yield* converting(environment, () => call.served.custom?.shown(bytes) ?? bytes);
   const scale = scaleOf(call, JSON.parse(utf8Text(shown)) as Scalable);
   const { output } = call.request;
-  const answer =
+  const response =
     output === 'table' ? tableOf(environment, call, scale) : output === 'metadata' ? partialMetadata(scale) : scale;
-  return complete(200, utf8(JSON.stringify(answer)));
+  return complete(200, utf8(JSON.stringify(response)));
 }
 
 function tableOf({ columns, stamp }: RequestEnvironment, { request }: Call, scale: AnyObject): object {

@@ -24,8 +24,8 @@ import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { apiAudiencesOf, type TokenObject, type TokenSubject } from '../../access/tokens/claims.ts';
 import { issueToken } from '../../access/tokens/issue-token.ts';
 import { admitted, mutated } from '../../admission/dynamic-admission.ts';
-import { type Answer, completeJson } from '../../objects/calls/answer.ts';
 import { bodyOf, type Call, decodeBodyAs } from '../../objects/calls/call.ts';
+import { completeJson, type HandlerResult } from '../../objects/calls/handler-result.ts';
 import type { RequestEnvironment } from '../environment.ts';
 import { placeInNamespace } from './create.ts';
 import { readEntry } from './get.ts';
@@ -53,7 +53,7 @@ const secondsDefault = 3_600;
 const secondsMin = 600;
 const secondsMax = 2 ** 32;
 
-export function* handleTokenRequest(environment: RequestEnvironment, call: Call): Flow<Answer> {
+export function* handleTokenRequest(environment: RequestEnvironment, call: Call): Flow<HandlerResult> {
   const options = writeOptions(call.request, 'CreateOptions');
   const tree = bodyOf(call, tokenRequestKind);
   const sent = decodeBodyAs(environment, call, tokenRequestKind, tree, options.fieldValidation);

@@ -30,7 +30,6 @@ import { complaintsOfStatus } from '../../admission/claim-permissions.ts';
 import { admitted, mutatedWithEntries } from '../../admission/dynamic-admission.ts';
 import { complaintsOfParameters } from '../../admission/parameter-permissions.ts';
 import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
-import { type Answer, complete } from '../../objects/calls/answer.ts';
 import {
   bodyOf,
   type Call,
@@ -41,6 +40,7 @@ import {
   warn,
 } from '../../objects/calls/call.ts';
 import { rendered } from '../../objects/calls/form.ts';
+import { complete, type HandlerResult } from '../../objects/calls/handler-result.ts';
 import {
   fromValidatedVersion,
   inValidatedVersion,
@@ -64,12 +64,12 @@ import {
   updateBy,
   updateManagedFields,
 } from '../../objects/changes/field-ownership.ts';
-import { dropRepeatedOwners } from '../../objects/changes/repeated-owners.ts';
+import { dropDuplicateOwners } from '../../objects/changes/repeated-owners.ts';
 import { allocate } from '../../objects/storage/allocate.ts';
 import { type ServedResource, strategyOf } from '../../objects/storage/stored-resource.ts';
 import { converting } from '../../objects/webhooks/converting.ts';
 import type { RequestEnvironment } from '../environment.ts';
-import { answerCreated, createObject, echoed, placeInNamespace } from './create.ts';
+import { createdResponse, createObject, echoed, placeInNamespace } from './create.ts';
 import { applyPatch, decodePatched } from './patching.ts';
 import { checkReadable, checkUid, checkVersion, revisionNamed } from './sent-version.ts';
 
@@ -87,13 +87,13 @@ export function unaskedTarget(call: Call, isDryRun: boolean): ChangeTarget {
   return { served, namespace: served.info.isNamespaced ? namespace : '', name, fence, isDryRun, origin: call };
 }
 
-export function* handleUpdate(environment: RequestEnvironment, call: Call, part: Part): Flow<Answer> {
+export function* handleUpdate(environment: RequestEnvironment, call: Call, part: Part): Flow<HandlerResult> {
   const options = writeOptions(call.request, 'UpdateOptions');
   const body = bodyOf(call);
   const { object, warnings } = decodeBody(environment, call, body, options.fieldValidation);
   placeInNamespace(object, call.served, call.request.namespace);
   checkName(call, object);
-  dropRepeatedOwners(call, object, 'sent');
+  dropDuplicateOwners(call, object, 'sent');
   const target = targetOf(call, options.isDryRun);
   const ownership = updateBy(call, options.fieldManager, body);
   const changed = yield* changeIfPresent(environment, target, (current) => {
@@ -101,7 +101,7 @@ export function* handleUpdate(environment: RequestEnvironment, call: Call, part:
     checkVersionNamed(call, object);
     return decideUpdate(environment, target, current, cloneJson(object), part, ownership);
   });
-  if (changed.type !== 'absent') return yield* answerChanged(environment, call, changed, warnings);
+  if (changed.type !== 'absent') return yield* changedResponse(environment, call, changed, warnings);
   if (part !== 'object' || !call.served.stored.strategy.allowsCreateOnUpdate) {
     throw notFound(call.served.info, call.request.name);
   }
@@ -112,10 +112,10 @@ export function* handleUpdate(environment: RequestEnvironment, call: Call, part:
   // The right to update does not include the right to create.
   yield* authorizeRequest(environment, call.user, { ...call.request, verb: 'create' });
   const bytes = yield* createObject(environment, { ...target, object, ownership, call });
-  return yield* answerCreated(environment, call, echoed(bytes, sent, options.isDryRun), warnings);
+  return yield* createdResponse(environment, call, echoed(bytes, sent, options.isDryRun), warnings);
 }
 
-export function* handlePatch(environment: RequestEnvironment, call: Call, part: Part): Flow<Answer> {
+export function* handlePatch(environment: RequestEnvironment, call: Call, part: Part): Flow<HandlerResult> {
   const type = patchTypeOf(call);
   const options = patchOptions(call.request, type);
   const patch = bodyOf(call);
@@ -138,7 +138,7 @@ export function* handlePatch(environment: RequestEnvironment, call: Call, part: 
     const ownership = updateBy(call, options.fieldManager, patched);
     return yield* decideUpdate(environment, target, current, decoded.object, part, ownership);
   });
-  return yield* answerChanged(environment, call, changed, warnings);
+  return yield* changedResponse(environment, call, changed, warnings);
 }
 
 /**
@@ -150,12 +150,12 @@ function servedTree(served: ServedResource, current: CacheEntry): JsonObject {
   return treeOf(isOwn ? toServed(served, current.decode()) : current.object);
 }
 
-export function* answerChanged(
+export function* changedResponse(
   environment: RequestEnvironment,
   call: Call,
   changed: Changed,
   warnings: readonly string[] = [],
-): Flow<Answer> {
+): Flow<HandlerResult> {
   const bytes = must(changed.type === 'absent' ? undefined : changed.bytes, 'a changed object');
   const shown = yield* converting(environment, () => rendered(environment, callForm(call), bytes));
   return complete(200, shown, warnings);
@@ -188,7 +188,7 @@ export function* decideUpdate(
     entries: ofSent,
   });
   if (next !== sent) placeInNamespace(next, served, current.namespace);
-  dropRepeatedOwners(call, next, 'mutated');
+  dropDuplicateOwners(call, next, 'mutated');
   const { wallMs } = environment.stamp;
   const warnings = (call ?? origin)?.warnings;
   if (part === 'object') {

@@ -20,17 +20,17 @@ import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
 import { parseResourceVersion } from '../../objects/cache/revision-text.ts';
 import { candidatesOf, type Selection, selects } from '../../objects/cache/selection.ts';
 import type { CacheEvent } from '../../objects/cache/watch-cache.ts';
-import type { Answer, WatchPlan } from '../../objects/calls/answer.ts';
-import { type Frame } from '../../objects/calls/answer.ts';
 import { type Call, callForm, callSelection } from '../../objects/calls/call.ts';
 import { bookmarkFrame, eventFrame, type Form, formOfLaterEvents, rendered } from '../../objects/calls/form.ts';
+import type { HandlerResult, WatchPlan } from '../../objects/calls/handler-result.ts';
+import { type Frame } from '../../objects/calls/handler-result.ts';
 import { followRetryMs, storeLostMs } from '../../objects/limits.ts';
 import { waitForCache } from '../../objects/storage/store-client.ts';
 import { convertAll, converting, prepareToShow } from '../../objects/webhooks/converting.ts';
 import type { RequestEnvironment } from '../environment.ts';
 import { freshen } from './get.ts';
 
-export function* handleWatch(environment: RequestEnvironment, call: Call): Flow<Answer> {
+export function* handleWatch(environment: RequestEnvironment, call: Call): Flow<HandlerResult> {
   if (isInternal(call.request)) yield* findStore(environment);
   requireCache(environment);
   // The cluster's own informers always stream their lists.
@@ -117,9 +117,9 @@ function planOf(
     isInternal: isInternal(call.request),
   };
   if (since === null) {
-    const isTold = options.sendInitialEvents === true && options.allowWatchBookmarks;
-    const frames = stateFrames(environment, plan, isTold);
-    return { ...plan, form: frames.length > Number(isTold) ? formOfLaterEvents(form) : form, frames };
+    const isReported = options.sendInitialEvents === true && options.allowWatchBookmarks;
+    const frames = stateFrames(environment, plan, isReported);
+    return { ...plan, form: frames.length > Number(isReported) ? formOfLaterEvents(form) : form, frames };
   }
   const history = cache.historySince(call.served.stored, since, selection);
   if (history === undefined) {

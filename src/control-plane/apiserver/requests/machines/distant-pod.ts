@@ -5,8 +5,8 @@
 import { forwardTargetOf, parseForwardName } from '../../../../kubernetes/http/forwarding.ts';
 import type { SessionRequest } from '../../../../kubernetes/protocol/session.ts';
 import { memberOf } from '../../../../runtime/actor/address.ts';
-import type { Answer } from '../../objects/calls/answer.ts';
 import type { Call } from '../../objects/calls/call.ts';
+import type { HandlerResult } from '../../objects/calls/handler-result.ts';
 import type { RequestEnvironment } from '../environment.ts';
 import { forwardedRequest } from '../extensions/forwarded-request.ts';
 import { extensionTimeoutMs } from '../extensions/limits.ts';
@@ -14,17 +14,21 @@ import { protocolHeaders } from '../extensions/upgrade.ts';
 import { orderTo, otherMachineOf } from './machine-request.ts';
 
 /** Returns the answer of a handler, or one that leads to the machine of the kubelet to which that answer leads. */
-export function whereItRuns(environment: RequestEnvironment, { request, user }: Call, answer: Answer): Answer {
-  if (answer.type !== 'session' && answer.type !== 'relay') return answer;
-  const nodeName = memberOf(answer.to);
+export function whereItRuns(
+  environment: RequestEnvironment,
+  { request, user }: Call,
+  response: HandlerResult,
+): HandlerResult {
+  if (response.type !== 'session' && response.type !== 'relay') return response;
+  const nodeName = memberOf(response.to);
   const machine = otherMachineOf(environment, nodeName);
-  if (machine === null) return answer;
+  if (machine === null) return response;
   const forwarded = forwardedRequest(request, user, 'impersonate');
   const headers = { ...forwarded.headers, ...protocolHeaders(request) };
   const target =
-    answer.type === 'session' ? targetOf(request.name, forwarded.target, answer.session) : forwarded.target;
+    response.type === 'session' ? targetOf(request.name, forwarded.target, response.session) : forwarded.target;
   const order = orderTo(machine, environment, { ...forwarded, headers, target }, extensionTimeoutMs);
-  return answer.type === 'session'
+  return response.type === 'session'
     ? { type: 'upgrade', order }
     : { type: 'extension', order, isWatch: false, cache: null };
 }

@@ -5,7 +5,7 @@ import type { ProxyRequest } from '../../../../runtime/ports/extensions-port.ts'
 import type { MachineSettings } from '../../objects/settings.ts';
 import type { RequestEnvironment } from '../environment.ts';
 import type { ForwardedRequest } from '../extensions/forwarded-request.ts';
-import { extensionAnswerBytesMax } from '../extensions/limits.ts';
+import { extensionResponseBytesMax } from '../extensions/limits.ts';
 
 const nodes = { group: '', version: 'v1', resource: 'nodes' };
 
@@ -35,7 +35,7 @@ export function orderTo(
     isUnverified: false,
     client,
     timeoutMs,
-    answerBytesMax: extensionAnswerBytesMax,
+    answerBytesMax: extensionResponseBytesMax,
   };
 }
 

@@ -12,7 +12,7 @@ import type { ResourceRequest } from '../../../../kubernetes/protocol/apiserver.
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { prefixRange } from '../../../../store/mvcc/key-range.ts';
 import { rangeQuery } from '../../../../store/mvcc/transaction.ts';
-import { type Answer, completeJson } from '../../objects/calls/answer.ts';
+import { completeJson, type HandlerResult } from '../../objects/calls/handler-result.ts';
 import { readRange } from '../../objects/storage/store-client.ts';
 import type { RequestEnvironment } from '../environment.ts';
 import { customPrefix, externalPrefix, type PublishedMetric } from './metric-keys.ts';
@@ -28,7 +28,7 @@ export function isPublished({ group }: ResourceRequest): boolean {
 }
 
 /** Answers a request for published metrics. Throws StatusError NotFound if the metric does not exist. */
-export function* handlePublished(environment: RequestEnvironment, request: ResourceRequest): Flow<Answer> {
+export function* handlePublished(environment: RequestEnvironment, request: ResourceRequest): Flow<HandlerResult> {
   const isRead = request.verb === 'get' || request.verb === 'list';
   if (!isRead || request.version !== versions[request.group]) throw notServed();
   return request.group === customGroup ? yield* custom(environment, request) : yield* external(environment, request);
@@ -50,7 +50,7 @@ function subjectOf({ namespace, resource, name, subresource }: ResourceRequest):
   return { namespace, resource, name, metric: subresource };
 }
 
-function* custom(environment: RequestEnvironment, request: ResourceRequest): Flow<Answer> {
+function* custom(environment: RequestEnvironment, request: ResourceRequest): Flow<HandlerResult> {
   const { namespace, resource, name, metric } = subjectOf(request);
   const { labelSelector = '', metricLabelSelector = '' } = request.parameters;
   const ofObjects = parseLabelSelector(labelSelector);
@@ -72,7 +72,7 @@ function* custom(environment: RequestEnvironment, request: ResourceRequest): Flo
   return completeJson(200, { kind: 'MetricValueList', apiVersion: `${customGroup}/v1beta2`, metadata: {}, items });
 }
 
-function* external(environment: RequestEnvironment, request: ResourceRequest): Flow<Answer> {
+function* external(environment: RequestEnvironment, request: ResourceRequest): Flow<HandlerResult> {
   const { namespace, resource: metricName, parameters } = request;
   const selector = parseLabelSelector(parameters['labelSelector'] ?? '');
   const published = yield* readPublished(environment, externalPrefix(namespace, metricName));

@@ -13,15 +13,15 @@ import type { Usage } from '../../../../kubernetes/protocol/kubelet.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { inSlices } from '../../../../runtime/actor/sliced-work.ts';
 import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
-import { type Answer, complete } from '../../objects/calls/answer.ts';
 import { type Call, callForm, callSelection } from '../../objects/calls/call.ts';
 import { rendered, renderedList } from '../../objects/calls/form.ts';
+import { complete, type HandlerResult } from '../../objects/calls/handler-result.ts';
 import type { RequestEnvironment } from '../environment.ts';
 import { freshen } from '../handlers/get.ts';
 import { latestUsage } from './usage.ts';
 import type { Measured, UsageRound } from './usage-round.ts';
 
-export function* handleMetricsGet(environment: RequestEnvironment, call: Call): Flow<Answer> {
+export function* handleMetricsGet(environment: RequestEnvironment, call: Call): Flow<HandlerResult> {
   const { includeObject } = getOptions(call.request);
   yield* freshen(environment, '0');
   const round = yield* latestUsage(environment);
@@ -33,7 +33,7 @@ export function* handleMetricsGet(environment: RequestEnvironment, call: Call): 
   return complete(200, rendered(environment, callForm(call, includeObject), encode(metrics)));
 }
 
-export function* handleMetricsList(environment: RequestEnvironment, call: Call): Flow<Answer> {
+export function* handleMetricsList(environment: RequestEnvironment, call: Call): Flow<HandlerResult> {
   const options = listOptions(call.request);
   const selection = callSelection(call, options);
   yield* freshen(environment, '0');

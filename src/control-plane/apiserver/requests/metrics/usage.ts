@@ -8,7 +8,7 @@ import type { MonotonicMs } from '../../../../base/brand.ts';
 import { utf8Text } from '../../../../base/bytes.ts';
 import { kubeletOf, type UsageSummary, usagePath } from '../../../../kubernetes/protocol/kubelet.ts';
 import { askAll, type Flow, waitUntil } from '../../../../runtime/actor/flow.ts';
-import { question } from '../../../../runtime/actor/messages.ts';
+import { askRequest } from '../../../../runtime/actor/messages.ts';
 import { usageFreshMs, usageGatherMs } from '../../objects/limits.ts';
 import type { RequestEnvironment } from '../environment.ts';
 import { orderTo, otherMachineOf, pageRequest } from '../machines/machine-request.ts';
@@ -32,8 +32,8 @@ function* gather(environment: RequestEnvironment): Flow<UsageRound> {
     const all = nodeNames(environment);
     const others = all.filter((name) => otherMachineOf(environment, name) !== null);
     const names = others.length === 0 ? all : all.filter((name) => !others.includes(name));
-    const questions = names.map((name) => question(kubeletOf(name), 'summary', null, usageGatherMs));
-    const outcomes = yield* askAll(questions);
+    const requests = names.map((name) => askRequest(kubeletOf(name), 'summary', null, usageGatherMs));
+    const outcomes = yield* askAll(requests);
     const summaries = outcomes.map((outcome) => (outcome.type === 'failed' ? null : outcome.reply));
     const distant = others.length === 0 ? [] : yield* askOthers(environment, others);
     const round = roundOf([...names, ...others], [...summaries, ...distant], environment.stamp.monotonicMs);
@@ -51,9 +51,11 @@ function* askOthers(environment: RequestEnvironment, names: readonly string[]): 
     const machine = otherMachineOf(environment, name);
     return machine === null ? [] : orderTo(machine, environment, pageRequest(name, usagePath), usageGatherMs);
   });
-  const answers = yield* environment.extensions.client.askAll(orders);
-  return answers.map((answer) =>
-    answer.type === 'answered' && answer.status === 200 ? (JSON.parse(utf8Text(answer.bytes)) as UsageSummary) : null,
+  const responses = yield* environment.extensions.client.askAll(orders);
+  return responses.map((response) =>
+    response.type === 'answered' && response.status === 200
+      ? (JSON.parse(utf8Text(response.bytes)) as UsageSummary)
+      : null,
   );
 }
 

@@ -13,27 +13,27 @@ import type { ContainerStreams, SessionTarget } from '../../../../kubernetes/pro
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { authorizeRequest } from '../../access/authorization.ts';
 import { admitConnection } from '../../admission/dynamic-admission.ts';
-import type { Answer } from '../../objects/calls/answer.ts';
 import type { Call } from '../../objects/calls/call.ts';
+import type { HandlerResult } from '../../objects/calls/handler-result.ts';
 import type { RequestEnvironment } from '../environment.ts';
 import { readEntry } from '../handlers/get.ts';
 import { containerOf } from '../handlers/pod-container.ts';
 
-export function* handlePodExec(environment: RequestEnvironment, call: Call): Flow<Answer> {
+export function* handlePodExec(environment: RequestEnvironment, call: Call): Flow<HandlerResult> {
   return yield* open(environment, call, 'PodExecOptions', (pod) => {
     const command = valuesOf(call.request, 'command');
     return { type: 'exec', command, ...streamsOf(pod, call.request) };
   });
 }
 
-export function* handlePodAttach(environment: RequestEnvironment, call: Call): Flow<Answer> {
+export function* handlePodAttach(environment: RequestEnvironment, call: Call): Flow<HandlerResult> {
   return yield* open(environment, call, 'PodAttachOptions', (pod) => ({
     type: 'attach',
     ...streamsOf(pod, call.request),
   }));
 }
 
-export function* handlePodPortForward(environment: RequestEnvironment, call: Call): Flow<Answer> {
+export function* handlePodPortForward(environment: RequestEnvironment, call: Call): Flow<HandlerResult> {
   return yield* open(environment, call, 'PodPortForwardOptions', () => ({ type: 'reach' }));
 }
 
@@ -42,7 +42,7 @@ function* open(
   call: Call,
   kind: string,
   targetOf: (pod: Pod) => SessionTarget,
-): Flow<Answer> {
+): Flow<HandlerResult> {
   // A WebSocket starts with a GET. The right to get must not be enough to run commands, so the user also needs the
   // right to create.
   if (call.request.verb === 'get') yield* authorizeRequest(environment, call.user, { ...call.request, verb: 'create' });

@@ -16,7 +16,7 @@ import type { Exchanges } from '../../../../runtime/actor/exchanges.ts';
 import type { StreamEndReason } from '../../../../runtime/actor/failure.ts';
 import type { StreamId } from '../../../../runtime/actor/input.ts';
 import { subscription } from '../../../../runtime/actor/messages.ts';
-import { type Answer, statusResponse } from '../../objects/calls/answer.ts';
+import { type HandlerResult, statusResponse } from '../../objects/calls/handler-result.ts';
 import { relayHeadMs } from '../../objects/limits.ts';
 import type { OpenRequest } from '../metrics/request-metrics.ts';
 
@@ -48,11 +48,11 @@ export class Relays {
 
   open(
     stream: StreamId,
-    answer: Answer & { readonly type: 'relay' },
+    response: HandlerResult & { readonly type: 'relay' },
     credit: number,
     counted: OpenRequest,
   ): readonly Effect[] {
-    const { to, request, contentType } = answer;
+    const { to, request, contentType } = response;
     const subscribing = this.#exchanges.subscribe(subscription(to, 'logs', request, Math.max(0, credit - 1)), {
       item: (item) => this.#item(relay, item),
       ended: (reason) => this.#ended(relay, reason),

@@ -16,7 +16,7 @@ import {
 import type { Effect } from '../../../../runtime/actor/effect.ts';
 import type { Exchanges, StreamReader } from '../../../../runtime/actor/exchanges.ts';
 import type { RequestId, StreamId } from '../../../../runtime/actor/input.ts';
-import { question, subscription, tell } from '../../../../runtime/actor/messages.ts';
+import { askRequest, subscription, tell } from '../../../../runtime/actor/messages.ts';
 import type { ActorRef } from '../../../../runtime/actor/protocol.ts';
 import type { OpenRequest } from '../metrics/request-metrics.ts';
 
@@ -109,7 +109,7 @@ export class SessionRelays {
   input(request: RequestId, input: SessionInput): readonly Effect[] {
     const relay = this.#bySession.get(input.sessionId);
     if (relay === undefined) return [{ type: 'reply', request, body: noSession(input.sessionId) }];
-    const asked = question(relay.to, 'sendInput', input, sessionInputTimeoutMs);
+    const asked = askRequest(relay.to, 'sendInput', input, sessionInputTimeoutMs);
     const asking = this.#exchanges.ask(asked, (outcome) => {
       this.#asks.delete(request);
       return [{ type: 'reply', request, body: outcome.type === 'reply' ? outcome.reply : unanswered }];

@@ -17,7 +17,7 @@ import type { Effect } from '../../../../runtime/actor/effect.ts';
 import type { Exchanges, StreamReader } from '../../../../runtime/actor/exchanges.ts';
 import type { FlowEnd, FlowRunner } from '../../../../runtime/actor/flow-runner.ts';
 import type { RequestId, StreamId } from '../../../../runtime/actor/input.ts';
-import { type Answer, errorResponse, failureOf, statusResponse } from '../../objects/calls/answer.ts';
+import { errorResponse, failureOf, type HandlerResult, statusResponse } from '../../objects/calls/handler-result.ts';
 import { requestTimeoutMs } from '../../objects/limits.ts';
 import type { RequestEnvironment } from '../environment.ts';
 import { isExtensible } from '../extensions/registered-extensions.ts';
@@ -89,7 +89,7 @@ export class Sessions {
     return this.#relays.resize(size);
   }
 
-  #opened(stream: StreamId, opening: Opening, api: ApiSessionRequest, end: FlowEnd<Answer>): readonly Effect[] {
+  #opened(stream: StreamId, opening: Opening, api: ApiSessionRequest, end: FlowEnd<HandlerResult>): readonly Effect[] {
     this.#openings.delete(stream);
     if (end.type === 'cancelled' && end.reason === 'caller') return [];
     if (end.type === 'returned' && end.result.type === 'upgrade') {
@@ -135,7 +135,7 @@ export class Sessions {
 }
 
 /** Returns the answer to a request that does not lead to a session. */
-function refusalOf(end: FlowEnd<Answer>): ApiResponse {
+function refusalOf(end: FlowEnd<HandlerResult>): ApiResponse {
   if (end.type !== 'returned') return errorResponse(failureOf(end));
   if (end.result.type === 'complete') return end.result.response;
   return statusResponse(badRequest('no session can be had here').status);

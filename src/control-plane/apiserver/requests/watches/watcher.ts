@@ -8,8 +8,8 @@ import type { ApiStreamItem } from '../../../../kubernetes/protocol/apiserver.ts
 import type { Effect } from '../../../../runtime/actor/effect.ts';
 import type { StreamId } from '../../../../runtime/actor/input.ts';
 import type { CacheEvent } from '../../objects/cache/watch-cache.ts';
-import { type Frame, jsonContentType, type WatchPlan } from '../../objects/calls/answer.ts';
 import { bookmarkFrame, type Form, formOfLaterEvents } from '../../objects/calls/form.ts';
+import { type Frame, jsonContentType, type WatchPlan } from '../../objects/calls/handler-result.ts';
 import { chunkBytesMax, watchQueueBytesMax, watchQueueEventsMax } from '../../objects/limits.ts';
 import type { OpenRequest } from '../metrics/request-metrics.ts';
 import { SharedChunks } from './shared-chunks.ts';

@@ -4,7 +4,7 @@ import type { Event } from '../../../../kubernetes/kinds/event/types.ts';
 import type { ResourceInfo } from '../../../../kubernetes/kinds/registry.ts';
 import { type RememberedWrite } from '../../../../kubernetes/protocol/apiserver.ts';
 import { conventionalFields } from '../../../why/conventional-fields.ts';
-import type { Evidence, KnownObject, ObjectPlace, Told } from '../../../why/evidence.ts';
+import type { Evidence, KnownObject, ObjectEvent, ObjectPlace } from '../../../why/evidence.ts';
 import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
 import type { StoredResource } from '../../objects/storage/stored-resource.ts';
 import type { RequestEnvironment } from '../environment.ts';
@@ -74,7 +74,7 @@ export function evidenceOf(environment: RequestEnvironment, gathered: Gathered):
       }
       return (named.get(place.name) ?? [])
         .filter((entry) => isAbout(entry.object as Event, place))
-        .map(toldBy)
+        .map(reportedBy)
         .sort((left, right) => left.firstRevision - right.firstRevision);
     },
     writeAt(revision) {
@@ -139,7 +139,7 @@ function isAbout(
   return uid === '' || uid === name || object === undefined || uid === object.metadata.uid;
 }
 
-function toldBy({ object, createRevision, revision }: CacheEntry): Told {
+function reportedBy({ object, createRevision, revision }: CacheEntry): ObjectEvent {
   const {
     type = '',
     reason = '',
@@ -168,9 +168,9 @@ function toldBy({ object, createRevision, revision }: CacheEntry): Told {
  * component follows the convention of client-go.
  */
 function timeOfEvent({ metadata, eventTime, firstTimestamp }: Event): number | null {
-  const toldMs = parseTimestamp(eventTime ?? firstTimestamp ?? '') ?? null;
+  const reportedMs = parseTimestamp(eventTime ?? firstTimestamp ?? '') ?? null;
   const suffix = /\.([0-9a-f]{14,16})$/.exec(metadata.name ?? '')?.[1];
-  if (suffix === undefined || toldMs === null) return toldMs;
+  if (suffix === undefined || reportedMs === null) return reportedMs;
   const exactMs = Number(BigInt(`0x${suffix}`) / 1_000n) / 1_000;
-  return Math.abs(exactMs - toldMs) < 2_000 ? exactMs : toldMs;
+  return Math.abs(exactMs - reportedMs) < 2_000 ? exactMs : reportedMs;
 }

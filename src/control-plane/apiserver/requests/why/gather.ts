@@ -2,7 +2,7 @@
 import { utf8Text } from '../../../../base/bytes.ts';
 import type { RecallRequest, RememberedWrite } from '../../../../kubernetes/protocol/apiserver.ts';
 import { askAll, type Flow } from '../../../../runtime/actor/flow.ts';
-import { question } from '../../../../runtime/actor/messages.ts';
+import { askRequest } from '../../../../runtime/actor/messages.ts';
 import type { Leadership } from '../../../why/evidence.ts';
 import { recallRoundsMax, recallTimeoutMs } from '../../objects/limits.ts';
 import { readKey } from '../../objects/storage/store-client.ts';
@@ -48,7 +48,7 @@ function* recallEverywhere(
   const own = environment.memory.recall(request);
   const peers = environment.peers.filter((peer) => !silent.has(peer));
   if (peers.length === 0) return [own];
-  const outcomes = yield* askAll(peers.map((peer) => question(peer, 'recall', request, recallTimeoutMs)));
+  const outcomes = yield* askAll(peers.map((peer) => askRequest(peer, 'recall', request, recallTimeoutMs)));
   const replies = [own];
   for (const [index, outcome] of outcomes.entries()) {
     if (outcome.type === 'reply') replies.push(outcome.reply);

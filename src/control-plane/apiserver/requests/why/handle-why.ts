@@ -11,7 +11,7 @@ import { type Flow, waitUntil } from '../../../../runtime/actor/flow.ts';
 import { type Evidence, isSamePlace, type KnownObject, type ObjectPlace } from '../../../why/evidence.ts';
 import { explain, subjectsOf } from '../../../why/why.ts';
 import { authorizeRequest } from '../../access/authorization.ts';
-import { type Answer, completeJson } from '../../objects/calls/answer.ts';
+import { completeJson, type HandlerResult } from '../../objects/calls/handler-result.ts';
 import type { User } from '../../objects/calls/user.ts';
 import { awaitBarrier } from '../../objects/storage/store-client.ts';
 import type { ServedResource, StoredResource } from '../../objects/storage/stored-resource.ts';
@@ -45,7 +45,7 @@ export function* handleWhy(
   user: User,
   request: ResourceRequest,
   { stored }: ServedResource,
-): Flow<Answer> {
+): Flow<HandlerResult> {
   const { output, sinceMs } = optionsOf(request);
   const { group, resource, isNamespaced } = stored.info;
   const place = { group, resource, namespace: isNamespaced ? request.namespace : '', name: request.name };
@@ -123,7 +123,7 @@ function optionsOf(request: ResourceRequest): WhyOptions {
   return { output, sinceMs: sinceSeconds === null ? null : sinceSeconds * 1_000 };
 }
 
-function plainText(text: string): Answer {
+function plainText(text: string): HandlerResult {
   const contentType = 'text/plain; charset=utf-8';
   return { type: 'complete', response: { status: 200, contentType, bytes: utf8(text), warnings: [], headers: {} } };
 }

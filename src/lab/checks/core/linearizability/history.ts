@@ -57,7 +57,7 @@ export function parseHistory(text: string): HistoryRecord[] {
     } catch (cause) {
       throw new SyntaxError(`line ${index + 1} is not JSON`, { cause });
     }
-    const reason = faultOf(record);
+    const reason = problemOf(record);
     if (reason !== null) throw new SyntaxError(`line ${index + 1}: ${reason}`);
     return [record];
   });
@@ -96,7 +96,7 @@ function callOf({ op, value = null, expected = null, ok, unknown = false }: Hist
   }
 }
 
-function faultOf(record: HistoryRecord): string | null {
+function problemOf(record: HistoryRecord): string | null {
   if (typeof record !== 'object' || record === null) return 'not an object';
   if (!['put', 'get', 'cas', 'delete'].includes(record.op)) return `unknown op ${record.op}`;
   if (typeof record.key !== 'string') return 'no key';

@@ -4,10 +4,10 @@
  */
 import { type InjectionPoint, pointText, requestText } from './injection-point.ts';
 import type { StepRecord } from './object-history.ts';
-import { failoverActions, type ProgramFault } from './operator-fault.ts';
+import { failoverActions, type OperatorFault } from './operator-fault.ts';
 
 /** What a run has shown. */
-export interface ProgramRecord {
+export interface OperatorRecord {
   /** The requests of the program that have changed something, in order. */
   readonly writes: readonly InjectionPoint[];
   /** Those of them that name a resourceVersion. Only they can meet a conflict. */
@@ -21,7 +21,7 @@ export interface ProgramRecord {
 }
 
 /** A smaller rank is tried earlier. */
-type Ranked<Choice = ProgramFault> = readonly [rank: number, choice: Choice];
+type Ranked<Choice = OperatorFault> = readonly [rank: number, choice: Choice];
 
 const ranks = {
   deletion: 0,
@@ -42,7 +42,7 @@ const repetition = 4;
 const routine = 3;
 
 /** Returns all faults that can happen in a run like the recorded one, the most promising first. */
-export function chooseFaults(record: ProgramRecord): readonly ProgramFault[] {
+export function chooseFaults(record: OperatorRecord): readonly OperatorFault[] {
   if (record.replicas > 1) return byRank(ofFailovers(record));
   return byRank(
     [ofWrites, ofRefusals, ofStaleCaches, ofStaleResources, ofDroppedEvents].flatMap((some) => some(record)),
@@ -54,13 +54,13 @@ export function chooseFaults(record: ProgramRecord): readonly ProgramFault[] {
  * `singles` has the record of a run with each fault, whose program may ask for other things than without faults.
  */
 export function choosePairs(
-  singles: readonly { readonly fault: ProgramFault; readonly record: ProgramRecord }[],
-): readonly (readonly ProgramFault[])[] {
-  const servers = singles.flatMap(({ fault }): ProgramFault[][] =>
+  singles: readonly { readonly fault: OperatorFault; readonly record: OperatorRecord }[],
+): readonly (readonly OperatorFault[])[] {
+  const servers = singles.flatMap(({ fault }): OperatorFault[][] =>
     fault.type === 'staleCache' ? [[{ ...fault, type: 'staleServer' }]] : [],
   );
   const pairs = singles.flatMap(({ fault: first, record }, index) =>
-    chooseFaults(record).flatMap((second, position): Ranked<ProgramFault[]>[] =>
+    chooseFaults(record).flatMap((second, position): Ranked<OperatorFault[]>[] =>
       momentOf(second, record) > momentOf(first, record) ? [[index + position, [first, second]]] : [],
     ),
   );
@@ -71,7 +71,7 @@ function byRank<Choice>(ranked: readonly Ranked<Choice>[]): readonly Choice[] {
   return ranked.toSorted(([one], [other]) => one - other).map(([, choice]) => choice);
 }
 
-function ofWrites({ writes, steps }: ProgramRecord): readonly Ranked[] {
+function ofWrites({ writes, steps }: OperatorRecord): readonly Ranked[] {
   return writes.flatMap((point): readonly Ranked[] => {
     const penalty = penaltyOf(point);
     const lasting: Ranked = [ranks.down + penalty, { type: 'crashAfter', point, downUntil: point.step + 1 }];
@@ -85,7 +85,7 @@ function ofWrites({ writes, steps }: ProgramRecord): readonly Ranked[] {
   });
 }
 
-function ofRefusals({ writes, conditionalWrites, reads }: ProgramRecord): readonly Ranked[] {
+function ofRefusals({ writes, conditionalWrites, reads }: OperatorRecord): readonly Ranked[] {
   const at = (points: readonly InjectionPoint[], type: 'refusal' | 'conflict' | 'throttling', rank: number) =>
     points.map((point): Ranked => [rank + penaltyOf(point), { type, point }]);
   // Client libraries handle 429 alike in every step.
@@ -107,7 +107,7 @@ function penaltyOf({ time, resource, step }: InjectionPoint): number {
  * Each action at each write, the first writes first. A leader that comes back also fails before each step, which then
  * shows whether it still works.
  */
-function ofFailovers({ writes, steps }: ProgramRecord): readonly Ranked[] {
+function ofFailovers({ writes, steps }: OperatorRecord): readonly Ranked[] {
   const atWrites = writes
     .filter(({ step }) => step > 0)
     .flatMap((point, rank) => failoverActions.map((action): Ranked => [rank, { type: 'failover', action, point }]));
@@ -117,7 +117,7 @@ function ofFailovers({ writes, steps }: ProgramRecord): readonly Ranked[] {
 }
 
 /** A restart after each step, the last one first, at a server with each former state of the scenario's objects. */
-function ofStaleCaches({ steps, writes }: ProgramRecord): readonly Ranked[] {
+function ofStaleCaches({ steps, writes }: OperatorRecord): readonly Ranked[] {
   // A state that has made the program delete something can do so again, when the object is back.
   const deleting = new Set(writes.flatMap(({ verb, step }) => (verb.startsWith('delete') ? [step] : [])));
   const states = steps.flatMap(({ changes }, step) =>
@@ -133,7 +133,7 @@ function ofStaleCaches({ steps, writes }: ProgramRecord): readonly Ranked[] {
 }
 
 /** A restart after each step, at a server that has missed what followed from the step for one watched resource. */
-function ofStaleResources({ watched, steps }: ProgramRecord): readonly Ranked[] {
+function ofStaleResources({ watched, steps }: OperatorRecord): readonly Ranked[] {
   return steps.flatMap(({ resources, changes }, after) =>
     resources
       .filter((resource) => after > 0 && watched.includes(resource))
@@ -143,7 +143,7 @@ function ofStaleResources({ watched, steps }: ProgramRecord): readonly Ranked[] 
   );
 }
 
-function ofDroppedEvents({ watched, steps }: ProgramRecord): readonly Ranked[] {
+function ofDroppedEvents({ watched, steps }: OperatorRecord): readonly Ranked[] {
   return steps.flatMap(({ resources, changes }, from) =>
     resources.flatMap((resource): readonly Ranked[] => {
       // What the scenario does in one step arrives at the end of the step. Only with the next one, a state is missed.
@@ -155,7 +155,7 @@ function ofDroppedEvents({ watched, steps }: ProgramRecord): readonly Ranked[] {
 }
 
 /** Returns when a fault happens: the step, and as a fraction the request. */
-function momentOf(fault: ProgramFault, { writes }: ProgramRecord): number {
+function momentOf(fault: OperatorFault, { writes }: OperatorRecord): number {
   if (fault.type === 'droppedEvents') return fault.from;
   if ('before' in fault) return fault.before;
   if (!('point' in fault)) return fault.after + 1;

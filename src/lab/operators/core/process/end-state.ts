@@ -10,19 +10,19 @@ import { deletionField } from './compared-fields.ts';
 import { isPastCondition } from './conditions.ts';
 import { byGravity, type Difference, ignoring } from './difference.ts';
 import type { Changes } from './object-history.ts';
-import { hidesStep, type ProgramFault } from './operator-fault.ts';
+import { hidesStep, type OperatorFault } from './operator-fault.ts';
 import { learnNameMask } from './random-names.ts';
 import { deletionSteps, isRetainedClaim, missedReplacement, rolloutSteps, surplusStep } from './replacements.ts';
 import { RunState } from './run-state.ts';
 
 /** Returns the differences of a run with these faults after a step, by default the last. The gravest comes first. */
-export type Comparison = (changes: Changes, step?: number, faults?: readonly ProgramFault[]) => readonly Difference[];
+export type Comparison = (changes: Changes, step?: number, faults?: readonly OperatorFault[]) => readonly Difference[];
 
 interface Runs {
   readonly one: RunState;
   readonly other: RunState;
   readonly found: RunState;
-  readonly faults: readonly ProgramFault[];
+  readonly faults: readonly OperatorFault[];
 }
 
 type Place = Pick<Difference, 'name' | 'path'>;
@@ -177,7 +177,7 @@ function fieldText({ name, path }: Place, value: string, expected: string): stri
   if (path === deletionField)
     return value.includes('true') ? `${name} is being deleted; it stays` : `${name} is not being deleted; it is`;
   const isSecret = name.startsWith('secret/') && path.startsWith('data.');
-  const told = (text: string, secret: string): string => (isSecret && !isEmpty(text) ? secret : shortened(text));
-  const usual = told(expected, isEmpty(value) ? 'present' : 'different');
-  return `${path} of ${name} is ${told(value, redacted)}; it is ${usual}`;
+  const reported = (text: string, secret: string): string => (isSecret && !isEmpty(text) ? secret : shortened(text));
+  const usual = reported(expected, isEmpty(value) ? 'present' : 'different');
+  return `${path} of ${name} is ${reported(value, redacted)}; it is ${usual}`;
 }

@@ -11,7 +11,7 @@ import type { ResourceRequest } from '../../../../kubernetes/protocol/apiserver.
 import { steadyName } from './random-names.ts';
 
 /** What a program asks for, without a number. */
-export interface ProgramRequest {
+export interface OperatorRequest {
   /** The last step of the scenario that was applied before. 0: none. */
   readonly step: number;
   /** Such as `create`. */
@@ -22,7 +22,7 @@ export interface ProgramRequest {
   readonly object: string;
 }
 
-export interface InjectionPoint extends ProgramRequest {
+export interface InjectionPoint extends OperatorRequest {
   /** Counts equal requests in the same step, from 1. */
   readonly time: number;
 }
@@ -34,7 +34,7 @@ export function pointText({ time, step, ...request }: InjectionPoint): string {
   return `${requestText(request)}${time === 1 ? '' : ` #${time}`} in step ${step}`;
 }
 
-export function requestText({ verb, resource, object }: Omit<ProgramRequest, 'step'>): string {
+export function requestText({ verb, resource, object }: Omit<OperatorRequest, 'step'>): string {
   return object === '' ? `${verb} ${resource}` : `${verb} ${resource} ${object}`;
 }
 
@@ -48,7 +48,7 @@ export function parsePoint(text: string): InjectionPoint | null {
 export class PointCounter {
   readonly #times = new Map<string, number>();
 
-  next(request: ProgramRequest): InjectionPoint {
+  next(request: OperatorRequest): InjectionPoint {
     const key = `${request.step} ${requestText(request)}`;
     const time = (this.#times.get(key) ?? 0) + 1;
     this.#times.set(key, time);
@@ -72,7 +72,7 @@ export function exactlyAt(revision: number): Readonly<Record<string, string>> {
   return { resourceVersion: String(revision), resourceVersionMatch: 'Exact' };
 }
 
-export function describeRequest(request: ResourceRequest): Omit<ProgramRequest, 'step'> {
+export function describeRequest(request: ResourceRequest): Omit<OperatorRequest, 'step'> {
   const { verb, resource, subresource, namespace, name } = request;
   const own = name === '' && verb === 'create' ? nameInBody(request) : name;
   const joined = (...parts: readonly string[]): string => parts.filter((part) => part !== '').join('/');

@@ -1,7 +1,7 @@
 /** The report about a program as JUnit XML, which CI services show. Each fault is a test case. */
 
 import { escapeHtml } from '../../../reports/core/html.ts';
-import { isUnsteady, type ProgramReport, type ProgramResult } from './operator-report.ts';
+import { isUnsteady, type OperatorResult, type ProgramReport } from './operator-report.ts';
 
 interface TestCase {
   readonly name: string;
@@ -12,7 +12,7 @@ interface TestCase {
 }
 
 /** A last case stands for the search as a whole, so that an undecided one does not look like a success. */
-export function junitText({ doubts }: ProgramReport, results: readonly ProgramResult[]): string {
+export function junitText({ doubts }: ProgramReport, results: readonly OperatorResult[]): string {
   const problem = doubts.length > 0 ? 'error' : null;
   const search: TestCase = { name: 'the search is complete', durationMs: 0, problem, lines: doubts };
   const cases = [...results.map(testCase), search];
@@ -28,7 +28,7 @@ export function junitText({ doubts }: ProgramReport, results: readonly ProgramRe
   ].join('\n');
 }
 
-function testCase(result: ProgramResult): TestCase {
+function testCase(result: OperatorResult): TestCase {
   const { faults: name, durationMs, errors, steps, output, isHit } = result;
   if (errors.length === 0) return { name, durationMs, problem: isHit ? null : 'skipped', lines: ['it did not happen'] };
   const lines = [...errors, '', ...steps, '', ...output];

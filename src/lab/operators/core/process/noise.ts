@@ -4,7 +4,7 @@
  */
 
 import { type Difference, subjectOf } from './difference.ts';
-import type { ProgramResult } from './operator-report.ts';
+import type { OperatorResult } from './operator-report.ts';
 
 export class Noise {
   /** By their subjects. */
@@ -26,7 +26,7 @@ export class Noise {
   }
 
   /** Returns a result without the errors that have turned out to be noise, or that have one of these subjects. */
-  strikeFrom(result: ProgramResult, others: readonly string[] = []): ProgramResult {
+  strikeFrom(result: OperatorResult, others: readonly string[] = []): OperatorResult {
     const kept = result.subjects.map((subject) => !this.covers(subject) && !others.includes(subject));
     const isOwn = (_: string, index: number): boolean => kept[index] === true;
     const errors = result.errors.filter(isOwn);

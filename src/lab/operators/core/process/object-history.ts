@@ -107,10 +107,10 @@ export class ObjectHistory {
     const now = objectsAfter(changes);
     const old = then.flatMap(({ key, name, object }) => {
       const current = now.find((each) => each.key === key)?.object;
-      const told = isBeingDeleted(object) ? `${name}, which is being deleted` : name;
-      if (current === undefined) return [`still has ${told}`];
-      if (uidOf(current) !== uidOf(object)) return [`still has the former ${told}`];
-      return isSignificant(object, current) ? [`has an old ${told}`] : [];
+      const description = isBeingDeleted(object) ? `${name}, which is being deleted` : name;
+      if (current === undefined) return [`still has ${description}`];
+      if (uidOf(current) !== uidOf(object)) return [`still has the former ${description}`];
+      return isSignificant(object, current) ? [`has an old ${description}`] : [];
     });
     const missing = now.filter(({ key }) => !then.some((each) => each.key === key));
     return [...old, ...missing.map(({ name }) => `lacks ${name}`)];

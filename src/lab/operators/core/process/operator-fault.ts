@@ -29,7 +29,7 @@ export type FailoverFault = { readonly type: 'failover'; readonly action: (typeo
  * - `staleServer`: the same with all resources.
  * - `staleResource`: the same with any one resource, as it was before that step.
  */
-export type ProgramFault =
+export type OperatorFault =
   | {
       readonly type: 'crashBefore' | 'lostAnswer' | 'refusal' | 'throttling' | 'conflict';
       readonly point: InjectionPoint;
@@ -56,7 +56,7 @@ const resource: Field = { pattern: '\\S+', example: 'secrets', read: String };
 const staleSince = 'after step {after} as of change {change} in step {step}';
 
 /** Reads and writes the faults of a run. Some have two forms. */
-export const programGrammar = new FaultGrammar<ProgramFault>(
+export const operatorGrammar = new FaultGrammar<OperatorFault>(
   [
     ['crash before {point}', { type: 'crashBefore' }],
     ['crash after {point}', { type: 'crashAfter', downUntil: null }],
@@ -81,7 +81,7 @@ export const programGrammar = new FaultGrammar<ProgramFault>(
 );
 
 /** Whether a fault lasts from this step into the next, so that the program may never see the state between them. */
-export function hidesStep(faults: readonly ProgramFault[], step: number): boolean {
+export function hidesStep(faults: readonly OperatorFault[], step: number): boolean {
   return faults.some((fault) => {
     if (fault.type === 'droppedEvents') return fault.from <= step && step < fault.to;
     return fault.type === 'crashAfter' && fault.point.step <= step && step < (fault.downUntil ?? 0);
@@ -89,7 +89,12 @@ export function hidesStep(faults: readonly ProgramFault[], step: number): boolea
 }
 
 /** Returns why a fault cannot happen with these numbers of replicas and masters, or null if it can. */
-export function obstacleTo(fault: ProgramFault, replicas: number, masters: number, hasSignals: boolean): string | null {
+export function obstacleTo(
+  fault: OperatorFault,
+  replicas: number,
+  masters: number,
+  hasSignals: boolean,
+): string | null {
   if (fault.type !== 'failover') return replicas === 1 ? null : `needs 1 replica, not ${replicas}`;
   if (replicas === 1) return 'needs 2 replicas, not 1';
   if (fault.action === 'pause leader' && !hasSignals) return 'needs the signal SIGSTOP, which Windows lacks';

@@ -2,7 +2,7 @@
 
 import { countText, profileNote, secondsText, shortened } from '../../../reports/core/format.ts';
 import { atMost, type CrashReport, type Explored, section, summaryOf, type Tested } from '../crash-report.ts';
-import type { ProgramRecord } from './choose-faults.ts';
+import type { OperatorRecord } from './choose-faults.ts';
 import type { FailoverTimes, UnleasedWrite } from './election.ts';
 
 /** The runs with the same faults. */
@@ -40,9 +40,9 @@ export interface ProgramReport extends Omit<CrashReport, 'failures'> {
 }
 
 /** The runs with the same faults, and the first of them that failed, or else the first of all. */
-export interface ProgramResult extends Omit<ProgramFailure, 'wrong'>, ProgramFailover, Tested {
+export interface OperatorResult extends Omit<ProgramFailure, 'wrong'>, ProgramFailover, Tested {
   readonly exits: readonly string[];
-  readonly record: ProgramRecord;
+  readonly record: OperatorRecord;
   readonly forbidden: readonly string[];
   /** What each error is about. Unlike its text, this is the same when the error happens again. */
   readonly subjects: readonly string[];
@@ -50,7 +50,7 @@ export interface ProgramResult extends Omit<ProgramFailure, 'wrong'>, ProgramFai
 }
 
 /** What the runs without faults have shown. */
-export interface Baseline extends Pick<ProgramResult, 'exits' | 'forbidden'> {
+export interface Baseline extends Pick<OperatorResult, 'exits' | 'forbidden'> {
   readonly warnings: readonly string[];
   readonly profile?: string | undefined;
 }
@@ -65,7 +65,7 @@ const listedMax = 3;
 const linesMax = 10;
 const logWidth = 240;
 
-export function isUnsteady({ failed }: Pick<ProgramResult, 'failed'>): boolean {
+export function isUnsteady({ failed }: Pick<OperatorResult, 'failed'>): boolean {
   return failed === 1;
 }
 
@@ -73,8 +73,8 @@ export function isUnsteady({ failed }: Pick<ProgramResult, 'failed'>): boolean {
  * Returns one result for runs with the same faults. Failures confirm each other only if the faults have happened, and
  * if they have an error in common.
  */
-export function combined(runs: readonly ProgramResult[]): ProgramResult | null {
-  const confirming = ({ subjects }: ProgramResult): number =>
+export function combined(runs: readonly OperatorResult[]): OperatorResult | null {
+  const confirming = ({ subjects }: OperatorResult): number =>
     runs.filter((run) => run.isHit && run.subjects.some((subject) => subjects.includes(subject))).length;
   const failures = runs.filter(({ failed }) => failed > 0);
   const confirmed = failures.find((run) => run.isHit && confirming(run) > 1);
@@ -98,9 +98,9 @@ export function logLines(output: readonly string[]): readonly string[] {
 }
 
 /** `advice` returns how to repeat a run with these faults. */
-export function programReport(
+export function operatorReport(
   baseline: Baseline,
-  explored: Explored<ProgramResult>,
+  explored: Explored<OperatorResult>,
   advice: (faults: string) => string,
 ): ProgramReport {
   const results = explored.results.map((result) => ({ isUnsteady: isUnsteady(result), ...result }));
@@ -117,7 +117,7 @@ export function programReport(
   );
   const forbidden = [...new Set([baseline, ...results].flatMap((run) => run.forbidden))];
   const missed = results.flatMap(({ isHit, faults }) => (isHit ? [] : [faults]));
-  const again = ({ faults, failed, runs, output }: ProgramResult): string =>
+  const again = ({ faults, failed, runs, output }: OperatorResult): string =>
     [...logLines(output), `This happened in ${failed} of ${runs} runs. Again: ${advice(faults)}`].join('\n');
   const summary = summaryOf('program', { ...explored, results }, again, [
     ...section('Failovers:', failovers.flatMap(failoverLines)),

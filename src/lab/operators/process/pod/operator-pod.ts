@@ -5,8 +5,8 @@ import { connect, type Socket } from 'node:net';
 import { join, posix } from 'node:path';
 import { pipeline } from 'node:stream';
 import { nodeSystem } from '../../../../platform/cluster/node-system.ts';
-import type { ProgramProxy } from '../proxy.ts';
-import type { ProgramSetup } from '../run-context.ts';
+import type { OperatorProxy } from '../proxy.ts';
+import type { OperatorSetup } from '../run-context.ts';
 import type { OperatorContainer } from './container.ts';
 import { Sandbox } from './sandbox.ts';
 
@@ -16,11 +16,11 @@ const accountFolder = '/var/run/secrets/kubernetes.io/serviceaccount';
 const certificateFolder = '/tmp/k8s-webhook-server/serving-certs';
 const placeholder = /\{(kubeconfig|replica|root|port(?::[\w-]+)?)\}/g;
 
-export class ProgramPod {
+export class OperatorPod {
   readonly container: OperatorContainer | null;
-  readonly #setup: ProgramSetup;
+  readonly #setup: OperatorSetup;
   readonly #number: number;
-  readonly #proxy: ProgramProxy;
+  readonly #proxy: OperatorProxy;
   readonly #root: string;
   readonly #kubeconfig: string;
   /** The free port for each placeholder with a name. */
@@ -29,10 +29,10 @@ export class ProgramPod {
   #sandbox: Sandbox | null = null;
 
   constructor(
-    setup: ProgramSetup,
+    setup: OperatorSetup,
     number: number,
     folder: string,
-    proxy: ProgramProxy,
+    proxy: OperatorProxy,
     container: OperatorContainer | null,
   ) {
     this.container = container;

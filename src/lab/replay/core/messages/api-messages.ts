@@ -40,10 +40,10 @@ export function ofApiRequest(request: ApiRequest): Description {
   const { name, revision: basedOn, related: holders } = aboutObject(request, object);
   const content =
     verb === 'patch' ? [isSecret(name) ? '' : shortened(text)] : subresource === '' ? contentOf(object, name) : [];
-  const told = listed(name, ...content, basedOn === 0 ? '' : `based on revision ${basedOn}`);
+  const description = listed(name, ...content, basedOn === 0 ? '' : `based on revision ${basedOn}`);
   const reactsTo = Math.max(0, ...(request.because?.revisions ?? []));
   const write = { type: 'write', isDeletion: verb === 'delete', basedOn, reactsTo, fences: [] } as const;
-  return described(type, [{ ...write, name, related: holders, holders, text: told }]);
+  return described(type, [{ ...write, name, related: holders, holders, text: description }]);
 }
 
 export function ofApiResponse({ status, bytes }: ApiResponse, request: ApiRequest): Description {
@@ -55,8 +55,11 @@ export function ofApiResponse({ status, bytes }: ApiResponse, request: ApiReques
   }
   if (status >= 400) {
     const { reason = 'error', message } = object;
-    const isTold = typeof message === 'string' && request.resource !== 'secrets';
-    return { ...described(`refusal (${status} ${reason})`), ...(isTold && { reason: shortened(message, reasonMax) }) };
+    const isReported = typeof message === 'string' && request.resource !== 'secrets';
+    return {
+      ...described(`refusal (${status} ${reason})`),
+      ...(isReported && { reason: shortened(message, reasonMax) }),
+    };
   }
   return described('answer', isWrite(request) ? [partOfWrite(request, object)] : partsOfRead(request, object));
 }
@@ -73,18 +76,18 @@ function partOfWrite(request: ResourceRequest, object: Document): Part {
   return { type: 'written', action, text, ...about };
 }
 
-function partsOfRead(request: ResourceRequest, answer: Document): readonly Part[] {
+function partsOfRead(request: ResourceRequest, reply: Document): readonly Part[] {
   const partOf = (object: Document, content?: string): Part => {
     const about = aboutObject(request, object);
     const { name, revision, related } = about;
     const text = listed(name, content ?? (listed(...contentOf(object, name)) || uidOf(object)), `revision ${revision}`);
     return isNewest(request) && revision > 0 ? { type: 'read', text, ...about } : mention(name, text, related);
   };
-  const objects = request.verb === 'list' ? answer.items : [answer];
+  const objects = request.verb === 'list' ? reply.items : [reply];
   // A list can also come as a table.
   if (!Array.isArray(objects)) return [];
   if (objects.length > 0) return objects.map((object: Document) => partOf(object));
-  return [{ ...partOf(answer, 'no objects'), related: valuesIn(request.parameters['labelSelector'] ?? '') }];
+  return [{ ...partOf(reply, 'no objects'), related: valuesIn(request.parameters['labelSelector'] ?? '') }];
 }
 
 export function ofApiItem(item: ApiStreamItem, request: ApiRequest): Description {

@@ -32,7 +32,7 @@ export function lastRace(evidence: Evidence, events: readonly RunEvent[], end: n
 /** A violation follows soon after the write that causes it. */
 const suspectsMax = 2;
 /** Older knowledge of a client belongs to its earlier operations. */
-const answersMax = 4;
+const repliesMax = 4;
 
 /** Returns the last answer about each name, the one about the written name first, then the latest. */
 function knowledgeBefore(write: Sight, sights: readonly Sight[], messages: readonly RunMessage[]): Knowledge[] {
@@ -40,7 +40,7 @@ function knowledgeBefore(write: Sight, sights: readonly Sight[], messages: reado
   const own = sights.filter(({ message }) => message.to === to && message.number < answers);
   const last = [...new Set(own.map(({ message }) => message))].toSorted((one, other) => other.number - one.number);
   const known = new Map<string, Knowledge>();
-  for (const answer of last.slice(0, answersMax)) {
+  for (const answer of last.slice(0, repliesMax)) {
     const name = askedPart(answer, messages)?.name ?? '';
     if (!known.has(name)) known.set(name, { name, answer, sights: own.filter(({ message }) => message === answer) });
   }

@@ -82,16 +82,16 @@ export function brokenFences(evidence: Evidence): readonly Remark[] {
   });
 }
 
-/** Marks the write that a violation names, and tells what its sender did not know. `answer` acknowledges the write. */
-export function circumstances(evidence: Evidence, answer: RunMessage): readonly Remark[] {
-  const request = evidence.messages[(answer.answers ?? 0) - 1];
+/** Marks the write that a violation names, and tells what its sender did not know. `reply` acknowledges the write. */
+export function circumstances(evidence: Evidence, reply: RunMessage): readonly Remark[] {
+  const request = evidence.messages[(reply.answers ?? 0) - 1];
   if (request === undefined) return [];
   const alike = said(evidence, 'written').filter(
     ({ message: { number, to, answers = 0 } }) =>
-      number < answer.number && to === request.from && evidence.messages[answers - 1]?.type === request.type,
+      number < reply.number && to === request.from && evidence.messages[answers - 1]?.type === request.type,
   );
   const cites = alike.slice(-alikeMax).map(({ message }) => message.number);
-  return [{ about: answer.number, cites, text: namedWrite }, ...unseenWrites(evidence, request)];
+  return [{ about: reply.number, cites, text: namedWrite }, ...unseenWrites(evidence, request)];
 }
 
 function unseenWrites(evidence: Evidence, { number, from, parts: [asked] }: RunMessage): readonly Remark[] {

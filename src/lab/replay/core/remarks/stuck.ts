@@ -58,14 +58,14 @@ export function lostWithSender(messages: readonly RunMessage[], events: readonly
 
 /** Prefers the answer to the client, whose request says who has written what. */
 function lastWrite(messages: readonly RunMessage[], { name, revision, message }: Said<'written' | 'event'>): Remark {
-  const isAnswer = ({ type, from, answers = 0, parts: [part] }: RunMessage): boolean =>
+  const isReply = ({ type, from, answers = 0, parts: [part] }: RunMessage): boolean =>
     type === 'answer' &&
     from === message.to &&
     answers < message.number &&
     messages[answers - 1]?.parts[0]?.type === 'write' &&
     part?.name === name &&
     (part.type !== 'written' || part.revision === revision);
-  const { number } = messages.slice(message.number).find(isAnswer) ?? message;
+  const { number } = messages.slice(message.number).find(isReply) ?? message;
   return { about: number, cites: [], text: `This is the last write of ${name}, revision ${revision}.` };
 }
 
@@ -76,11 +76,11 @@ function knowledge(
   debtor: string,
   messages: readonly RunMessage[],
 ): readonly Remark[] {
-  const told = events.findLast((event) => event.name === name);
-  if (told === undefined) return [];
-  const { number, watch = 0 } = told.message;
+  const reported = events.findLast((event) => event.name === name);
+  if (reported === undefined) return [];
+  const { number, watch = 0 } = reported.message;
   const text =
-    told.revision >= revision
+    reported.revision >= revision
       ? `${placeOf(debtor)} is sent that revision here.`
       : `No watch sends ${placeOf(debtor)} a later revision of it than this one.`;
   const resource = messages[watch - 1]?.parts[0]?.text;
@@ -134,23 +134,23 @@ function lastRequest(
   const own = requests.filter(({ parts }) => parts.some(isOwn));
   const request = own.at(-1) ?? requests.findLast(({ parts }) => !parts.some(({ name }) => isRoutine(name)));
   if (request === undefined) return [];
-  const answer = answerTo(request, messages);
-  const about = (answer ?? request).number;
+  const reply = replyTo(request, messages);
+  const about = (reply ?? request).number;
   const who = placeOf(debtor);
   if (own.length === 0)
     return [{ about, cites: [], text: `${who} has sent no request about it. This is its last request.` }];
   const fate =
-    answer === undefined || answer.fault === 'lost'
+    reply === undefined || reply.fault === 'lost'
       ? 'got no answer'
-      : answer.type === 'answer'
+      : reply.type === 'answer'
         ? 'succeeded'
         : 'was refused';
   const alike =
     own.length -
     1 -
-    own.findLastIndex((each) => each.type !== request.type || answerTo(each, messages)?.type !== answer?.type);
+    own.findLastIndex((each) => each.type !== request.type || replyTo(each, messages)?.type !== reply?.type);
   const repeated = alike > 1 && fate !== 'succeeded' ? `, ${countText(alike, 'time')} in a row` : '';
-  const reason = answer?.reason === undefined ? '' : ` (${answer.reason})`;
+  const reason = reply?.reason === undefined ? '' : ` (${reply.reason})`;
   const silenceMs = (messages.at(-1)?.atMs ?? 0) - request.atMs;
   // A back-off doubles each pause.
   const isTrying = repeated !== '' && silenceMs < 3 * (request.atMs - (own.at(-2)?.atMs ?? 0));
@@ -160,7 +160,7 @@ function lastRequest(
   // A read can follow a write, to find out what has become of it.
   const write = own.findLast(({ parts }) => parts[0]?.type === 'write') ?? request;
   const text = `The last request of ${who} about it ${fate}${repeated}${reason}. ${since}.`;
-  return [{ about, cites: [(answerTo(write, messages) ?? write).number], text }];
+  return [{ about, cites: [(replyTo(write, messages) ?? write).number], text }];
 }
 
 /** If it is not known who owes the next write, a failed attempt at one is the best hint. */
@@ -177,7 +177,7 @@ function isRequest({ to, type, answers, watch, parts }: RunMessage): boolean {
   return isApiServer(to) && type !== 'watch' && answers === undefined && watch === undefined && parts.length > 0;
 }
 
-function answerTo({ number }: RunMessage, messages: readonly RunMessage[]): RunMessage | undefined {
+function replyTo({ number }: RunMessage, messages: readonly RunMessage[]): RunMessage | undefined {
   return messages.find(({ answers }) => answers === number);
 }
 

@@ -13,7 +13,7 @@ export function writeRawHead(socket: Socket, status: number, headers: HttpHeader
 }
 
 /** Writes a complete response. The caller has to close the connection. */
-export function writeRawAnswer(socket: Socket, status: number, headers: HttpHeaders, body: Uint8Array): void {
+export function writeRawResponse(socket: Socket, status: number, headers: HttpHeaders, body: Uint8Array): void {
   writeRawHead(socket, status, { ...headers, 'content-length': String(body.length), connection: 'close' });
   socket.write(body);
 }

@@ -11,7 +11,7 @@ import type { Flow } from '../../src/runtime/actor/flow.ts';
 
 const late = 'the container runtime does not answer in time';
 
-export class Answers {
+export class Replies {
   readonly #kubelet: Kubelet;
   readonly #node: NodeSituation;
   readonly #context: StreamContext;
@@ -43,7 +43,7 @@ export class Answers {
     return summarize(this.#node.runtimePath, (uid) => this.#kubelet.find('', '', uid)?.pod);
   }
 
-  #inTime$<Answer>(flow: () => Flow<Answer>, timeoutMs: number, otherwise: Answer): Observable<Answer> {
+  #inTime$<Reply>(flow: () => Flow<Reply>, timeoutMs: number, otherwise: Reply): Observable<Reply> {
     const { run$, scheduler } = this.#context;
     return run$(flow).pipe(timeout({ first: timeoutMs, with: () => of(otherwise), scheduler }));
   }

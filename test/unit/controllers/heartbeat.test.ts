@@ -9,7 +9,7 @@ import {
 } from '../../../src/control-plane/controllers/nodelifecycle/heartbeat-monitor.ts';
 import { NodeMemory } from '../../../src/control-plane/controllers/nodelifecycle/memory.ts';
 import { nodeReads, reconcileNode } from '../../../src/control-plane/controllers/nodelifecycle/reconcile.ts';
-import type { ApiAnswer } from '../../../src/kubernetes/client/api-client.ts';
+import type { ApiOutcome } from '../../../src/kubernetes/client/api-client.ts';
 import { Indexer } from '../../../src/kubernetes/informers/indexer.ts';
 import type { Lease } from '../../../src/kubernetes/kinds/lease/strategy.ts';
 import type { Node } from '../../../src/kubernetes/kinds/node/strategy.ts';
@@ -72,24 +72,24 @@ test('when one node is heard of again after a full disruption, the others get th
 });
 
 const timing = { graceMs: 4_000, startupGraceMs: 8_000, monitorMs: 500 };
-const lease = (renewTime: string): ApiAnswer =>
-  ({ type: 'done', object: { spec: { renewTime } }, revision: 1 }) as unknown as ApiAnswer;
+const lease = (renewTime: string): ApiOutcome =>
+  ({ type: 'done', object: { spec: { renewTime } }, revision: 1 }) as unknown as ApiOutcome;
 
-test.each<[string, ApiAnswer, boolean]>([
+test.each<[string, ApiOutcome, boolean]>([
   ['has not been renewed there either', lease('once'), true],
   ['is gone', { type: 'refused', status: { code: 404 } as never }, true],
   ['is answered with an error', { type: 'refused', status: { code: 504 } as never }, false],
   ['was renewed behind the back of the cache', lease('later'), false],
   ['cannot be asked for', { type: 'unanswered', definite: true }, false],
-])('a silent node is asked for beyond the caches; its lease %s', (_name, answer, isLost) => {
+])('a silent node is asked for beyond the caches; its lease %s', (_name, response, isLost) => {
   const memory = new NodeMemory();
   const [silent, lively] = [node('a'), node('b')];
   const look = (monotonicMs: number): readonly string[] => {
     const observed = { node: silent, pods: () => [], ...signs([silent, lively], { a: 'once', b: `${monotonicMs}` }) };
     const moment = { memory, monotonicMs: at(monotonicMs), wallMs: 0 as WallMs };
     const reads = nodeReads(observed, moment, timing);
-    const answers = reads.map(() => answer);
-    const context = { ...moment, random: new Random(1, 'test'), failure: null, certificate: null, answers };
+    const responses = reads.map(() => response);
+    const context = { ...moment, random: new Random(1, 'test'), failure: null, certificate: null, responses };
     const { groups } = reconcileNode(observed, context, timing);
     const marks = groups.flat().filter(({ subresource }) => subresource === 'status');
     return [...reads.map(({ name }) => `reads ${name}`), ...marks.map(({ name }) => `marks ${name}`)];

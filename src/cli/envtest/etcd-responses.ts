@@ -21,7 +21,7 @@ export function clientUrlsOf(flags: FlagValues): readonly string[] {
  * Listens at the URLs. Calls `fail` with a line for the user if that does not work. Returns a function that closes the
  * ports.
  */
-export function answerAt(
+export function responseAt(
   urls: readonly string[],
   cluster: Promise<string>,
   fail: (problem: string) => void,
@@ -54,7 +54,7 @@ function serve(socket: Socket, cluster: Promise<string>): void {
     if (!head.includes('\r\n\r\n')) return;
     const [, path = ''] = head.split(' ');
     head = '';
-    void answerTo(path, cluster).then(([status, body]) => {
+    void responseTo(path, cluster).then(([status, body]) => {
       const headers = `Content-Type: application/json\r\nContent-Length: ${Buffer.byteLength(body)}\r\nConnection: close`;
       socket.end(`HTTP/1.1 ${status}\r\n${headers}\r\n\r\n${body}`);
     });
@@ -73,7 +73,7 @@ async function refuseClient(socket: Socket, begun: Buffer): Promise<void> {
   server.emit('connection', socket);
 }
 
-async function answerTo(path: string, cluster: Promise<string>): Promise<readonly [string, string]> {
+async function responseTo(path: string, cluster: Promise<string>): Promise<readonly [string, string]> {
   switch (path.split('?')[0]) {
     case '/health':
       return ['200 OK', '{"health":"true","reason":""}'];

@@ -7,7 +7,7 @@ import { authStatusResponse, nameRequest, namesResponse, roleResponse, type Wire
 import { accesses } from './permission.ts';
 
 /** Returns the answer. `reader` is the user who asks; null while authentication is off. */
-type Question = (
+type Query = (
   bytes: Uint8Array,
   book: AuthStore,
   reader: string | null,
@@ -17,7 +17,7 @@ type Question = (
 /** The permission of the role `root`, which has none of its own. */
 const everything: Draft<WirePermission> = { access: accesses.indexOf('readwrite'), rangeEnd: '\0' };
 
-export const bookQuestions: Readonly<Record<string, Question>> = {
+export const bookRequests: Readonly<Record<string, Query>> = {
   '/etcdserverpb.Auth/AuthStatus': (_bytes, { isEnabled, revision }, _reader, header) =>
     authStatusResponse.encode({ header, enabled: isEnabled, authRevision: revision }),
   '/etcdserverpb.Auth/UserList': (_bytes, book, reader, header) =>

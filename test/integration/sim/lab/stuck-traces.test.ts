@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { simulatedRoles } from '../../../../actors/entries/simulation.ts';
-import { errorResponse } from '../../../../src/control-plane/apiserver/objects/calls/answer.ts';
+import { errorResponse } from '../../../../src/control-plane/apiserver/objects/calls/handler-result.ts';
 import { SchedulingQueue } from '../../../../src/control-plane/scheduler/queue.ts';
 import { Scheduler } from '../../../../src/control-plane/scheduler/scheduler.ts';
 import type { Cluster } from '../../../../src/index.ts';
@@ -12,7 +12,7 @@ import { WorkQueue } from '../../../../src/kubernetes/informers/work-queue.ts';
 import { violationsOf } from '../../../../src/lab/engine/core/violation.ts';
 import { recordTrial } from '../../../../src/lab/engine/recorded-trial.ts';
 import { relist } from '../../../../src/lab/fuzz/core/draw-api-faults.ts';
-import { storyOf } from '../../../../src/lab/replay/core/trace.ts';
+import { traceOf } from '../../../../src/lab/replay/core/trace.ts';
 import { Kubelet } from '../../../../src/node/kubelet/kubelet.ts';
 import { replaceSimulatedRoles } from '../../../../src/platform/cluster/load-simulated-roles.ts';
 import { FaultPlane } from '../../../../src/runtime/host/faults.ts';
@@ -46,7 +46,7 @@ async function story(
   const options = { controllers, seconds: 1, workloads: [{ run, rate: 0.01 }], endsEarly: true, ...more };
   const trial = { seed: 1, subject: 'workloads', module: null, options, steps } as const;
   const { verdict, log } = await recordTrial({ trial, record: 'messages' });
-  const { text } = storyOf(log, violationsOf(verdict)[0]);
+  const { text } = traceOf(log, violationsOf(verdict)[0]);
   expect(text.split('\n').length).toBeLessThan(30);
   return text;
 }

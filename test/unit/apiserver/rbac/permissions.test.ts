@@ -18,12 +18,12 @@ function roleRef(kind: string, name: string): object {
 function bind(name: string, role: string, who: string, namespace = 'default'): void {
   const subjects = [{ kind: 'User', name: who }];
   const resource = namespace === '-' ? 'clusterrolebindings' : 'rolebindings';
-  const answer = harness.create(`${rbac}/${namespace}/${resource}`, {
+  const response = harness.create(`${rbac}/${namespace}/${resource}`, {
     metadata: { name },
     subjects,
     roleRef: roleRef('ClusterRole', role),
   });
-  expect(answer.status).toBe(201);
+  expect(response.status).toBe(201);
   harness.settle();
 }
 
@@ -210,9 +210,9 @@ const invalid: readonly (readonly [string, string, string, object, string])[] = 
 ];
 
 test.each(invalid)('%s is invalid', (_name, namespace, resource, object, message) => {
-  const answer = harness.create(`${rbac}/${namespace}/${resource}`, { metadata: { name: 'bad' }, ...object });
-  expect(answer.status).toBe(422);
-  expect(answer.body.message).toContain(message);
+  const response = harness.create(`${rbac}/${namespace}/${resource}`, { metadata: { name: 'bad' }, ...object });
+  expect(response.status).toBe(422);
+  expect(response.body.message).toContain(message);
 });
 
 test('a binding keeps its role, and users and groups get their group', () => {

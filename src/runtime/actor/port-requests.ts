@@ -6,12 +6,12 @@ interface Numbered {
   readonly id: number;
 }
 
-export class PortQuestions<Command extends Numbered, Event extends Numbered> {
+export class PortRequests<Command extends Numbered, Event extends Numbered> {
   readonly #port: string;
   #lastId = 0;
   #queue: Command[] = [];
   /** The answers by number. Null until the answer has arrived. */
-  readonly #answers = new Map<number, Event | null>();
+  readonly #replies = new Map<number, Event | null>();
 
   constructor(port: string) {
     this.#port = port;
@@ -19,34 +19,34 @@ export class PortQuestions<Command extends Numbered, Event extends Numbered> {
 
   /** Asks the port one question. `make` gets the number of the question, and the answer has the same number. */
   *ask(make: (id: number) => Command): Flow<Event> {
-    const [answer] = yield* this.askAll([make]);
-    return answer as Event;
+    const [reply] = yield* this.askAll([make]);
+    return reply as Event;
   }
 
   /** Asks several questions at once, and returns the answers in the order of the questions. */
   *askAll(makes: readonly ((id: number) => Command)[]): Flow<readonly Event[]> {
     const ids = makes.map((make) => this.#send(make));
     try {
-      const answers: Event[] = [];
-      for (const id of ids) answers.push(yield* this.#awaited(id));
-      return answers;
+      const replies: Event[] = [];
+      for (const id of ids) replies.push(yield* this.#awaited(id));
+      return replies;
     } finally {
       // Removes the answers also when the flow is cancelled.
-      for (const id of ids) this.#answers.delete(id);
+      for (const id of ids) this.#replies.delete(id);
     }
   }
 
   #send(make: (id: number) => Command): number {
     this.#lastId += 1;
     this.#queue.push(make(this.#lastId));
-    this.#answers.set(this.#lastId, null);
+    this.#replies.set(this.#lastId, null);
     return this.#lastId;
   }
 
   *#awaited(id: number): Flow<Event> {
     for (;;) {
-      const answer = this.#answers.get(id);
-      if (answer) return answer;
+      const reply = this.#replies.get(id);
+      if (reply) return reply;
       yield* waitFor(this.#signalOf(id));
     }
   }
@@ -59,7 +59,7 @@ export class PortQuestions<Command extends Numbered, Event extends Numbered> {
 
   /** Takes an answer of the port. Returns the signal for which the flow waits. */
   take(event: Event): string {
-    if (this.#answers.has(event.id)) this.#answers.set(event.id, event);
+    if (this.#replies.has(event.id)) this.#replies.set(event.id, event);
     return this.#signalOf(event.id);
   }
 

@@ -8,7 +8,7 @@ import { type BugName, bugNames } from '../../../../src/base/bugs.ts';
 import { violationsOf } from '../../../../src/lab/engine/core/violation.ts';
 import { TrialPool } from '../../../../src/lab/engine/trial-pool.ts';
 import { rules } from '../../../../src/lab/replay/core/selection.ts';
-import { storyOf } from '../../../../src/lab/replay/core/trace.ts';
+import { traceOf } from '../../../../src/lab/replay/core/trace.ts';
 import { atSwitch, testFor } from './planted-runs.ts';
 
 const seedsMax = 20;
@@ -21,7 +21,7 @@ async function storyWith(bug: BugName): Promise<string> {
   for (let seed = 1; seed <= seedsMax; seed += 1) {
     const { verdict, log } = await pool.run({ trial: testFor(bug, seed), record: 'messages' });
     const [violation] = violationsOf(verdict);
-    const story = violation && storyOf(log, violation);
+    const story = violation && traceOf(log, violation);
     // A trace shows the fences of requests to the store, and not those of requests to an API server.
     if (bug === 'no-fence' && violation?.text.includes('/registry/')) continue;
     // The messages prove a lost event only if the watch has shown the key before, and goes on after it.

@@ -19,7 +19,7 @@ import type { Verb } from '../../../../kubernetes/api/request.ts';
 import { StatusError } from '../../../../kubernetes/api/status.ts';
 import type { ApiResponse } from '../../../../kubernetes/protocol/apiserver.ts';
 import { jsonIn } from './discovered-resources.ts';
-import { unreachable } from './refused-answer.ts';
+import { unreachable } from './refused-response.ts';
 
 const texts: ReadonlySet<string> = new Set(['name', 'namespace', 'uid', 'resourceVersion', 'deletionTimestamp']);
 const referenceTexts = ['apiVersion', 'kind', 'name', 'uid'];
@@ -34,7 +34,7 @@ export function cleanObject(object: Json | undefined): JsonObject | null {
 }
 
 /** Returns the checked answer. Throws StatusError if it is not an object, or not a list of objects. */
-export function cleanAnswer(verb: Verb, response: ApiResponse): ApiResponse {
+export function cleanResponse(verb: Verb, response: ApiResponse): ApiResponse {
   const tree = jsonIn(response.bytes);
   const none = unreachable('the answer is no object');
   if (verb === 'list') {

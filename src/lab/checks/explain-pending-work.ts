@@ -6,17 +6,17 @@ import type { Pod } from '../../kubernetes/kinds/pod/types.ts';
 import { attempt } from '../common/attempt.ts';
 import type { Stuck } from '../stress/core/verdict.ts';
 import { kindOf } from './core/cluster-state.ts';
-import type { Debt } from './core/convergence.ts';
+import type { PendingWork } from './core/convergence.ts';
 
 /** `others` are the lasting debts. Those of the same actor's informers can be the cause. */
-export async function explainDebt(
+export async function explainPendingWork(
   cluster: Cluster,
-  debt: Omit<Debt, 'claim' | 'id'>,
-  others: readonly Debt[],
+  work: Omit<PendingWork, 'claim' | 'id'>,
+  others: readonly PendingWork[],
 ): Promise<Stuck> {
-  const { key, object } = debt;
-  const debtor = debt.actor ?? (await actorOf(cluster, debt));
-  const caches = others.filter(({ actor, text }) => actor !== undefined && actor === debtor && text !== debt.text);
+  const { key, object } = work;
+  const debtor = work.actor ?? (await actorOf(cluster, work));
+  const caches = others.filter(({ actor, text }) => actor !== undefined && actor === debtor && text !== work.text);
   const notes = caches.slice(0, 2).map(({ text }) => `Its cache is wrong: ${text}.`);
   if (object !== undefined) {
     const { name, namespace = 'default' } = object.metadata;
@@ -28,7 +28,7 @@ export async function explainDebt(
 }
 
 /** Of the controllers and schedulers, only those of the leading master owe anything. */
-async function actorOf(cluster: Cluster, { component, object }: Partial<Debt>): Promise<string | undefined> {
+async function actorOf(cluster: Cluster, { component, object }: Partial<PendingWork>): Promise<string | undefined> {
   if (component === undefined || object === undefined) return undefined;
   if (component === 'kubelet')
     return `${object.kind === 'Node' ? object.metadata.name : (object as Pod).spec.nodeName}/kubelet`;

@@ -16,7 +16,7 @@ import {
 } from '../../../../kubernetes/api/json/json.ts';
 import { StatusError } from '../../../../kubernetes/api/status.ts';
 import type { WebhookEvent } from '../../../../runtime/ports/webhooks-port.ts';
-import { shownAnswerBytesMax } from './limits.ts';
+import { shownResponseBytesMax } from './limits.ts';
 
 export type WebhookReply =
   | { readonly type: 'answered'; readonly review: JsonObject }
@@ -71,7 +71,7 @@ function refusalText({ status, contentType, bytes }: Extract<WebhookEvent, { rea
     if (typeof message === 'string') return message;
   }
   const isText = contentType === '' || contentType.startsWith('text/');
-  const said = isText ? utf8Text(bytes.subarray(0, shownAnswerBytesMax)).trim() : 'unknown';
+  const said = isText ? utf8Text(bytes.subarray(0, shownResponseBytesMax)).trim() : 'unknown';
   if (status === 403 || status === 415) return said;
   if (status === 406) {
     const isSilent = said === '' || said === 'unknown';

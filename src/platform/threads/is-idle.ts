@@ -14,7 +14,7 @@ const heapMaxBytes = 64 * 1024 * 1024;
 const always: ReadonlySet<string> = new Set(['MessagePort']);
 
 /** Resolves with true as soon as nothing keeps the thread busy, or with false if that takes too long. */
-export async function isAtRest(): Promise<boolean> {
+export async function isIdle(): Promise<boolean> {
   for (let attempt = 0; attempt < attempts; attempt += 1) {
     // Also before the first look, because the stack of the caller still refers to the cluster.
     await delay(pauseMs);

@@ -38,7 +38,7 @@ export interface WatchPlan {
 }
 
 /** The client receives the stream of an extension API server. */
-export interface ExtensionAnswer {
+export interface ExtensionResponse {
   readonly type: 'extension';
   readonly order: ProxyRequest;
   /** The server sends lines, which must not be split. */
@@ -53,7 +53,7 @@ export interface ExtensionAnswer {
   } | null;
 }
 
-export type Answer =
+export type HandlerResult =
   | { readonly type: 'complete'; readonly response: ApiResponse }
   | { readonly type: 'watch'; readonly plan: WatchPlan }
   /** The client receives logs from the kubelet at `to`. */
@@ -63,7 +63,7 @@ export type Answer =
       readonly request: KubeletLogsRequest;
       readonly contentType: string;
     }
-  | ExtensionAnswer
+  | ExtensionResponse
   /**
    * The client's connection is joined with a connection to an extension API server. Only for requests that open
    * sessions.
@@ -81,12 +81,12 @@ const lineFeed = 0x0a;
 const lineEnd = Uint8Array.of(lineFeed);
 
 /** Returns an answer in JSON. It ends with a line break, as in kube-apiserver. */
-export function complete(status: number, json: Uint8Array, warnings: readonly string[] = []): Answer {
+export function complete(status: number, json: Uint8Array, warnings: readonly string[] = []): HandlerResult {
   const bytes = json.at(-1) === lineFeed ? json : concatBytes([json, lineEnd]);
   return { type: 'complete', response: { status, contentType: jsonContentType, bytes, warnings, headers: {} } };
 }
 
-export function completeJson(status: number, value: unknown): Answer {
+export function completeJson(status: number, value: unknown): HandlerResult {
   return complete(status, jsonLine(value));
 }
 

@@ -95,6 +95,6 @@ test.each([
   [{ volumes: [{ name: 'a', nfs: { path: 'a' } }] }, ['volumes[0].nfs.server: Required', 'must be an absolute path']],
   [{ os: { name: 'plan9' } }, ['spec.os: Unsupported value: "plan9"']],
 ])('a pod with %j is refused', (spec, messages) => {
-  const answer = harness.create(pods, { metadata: { name: 'a' }, spec: { containers, ...spec } });
-  expect(causesOf(answer)).toEqual(messages.map((message) => expect.stringContaining(message)));
+  const response = harness.create(pods, { metadata: { name: 'a' }, spec: { containers, ...spec } });
+  expect(causesOf(response)).toEqual(messages.map((message) => expect.stringContaining(message)));
 });

@@ -3,17 +3,17 @@ import { utf8, utf8Text } from '../../base/bytes.ts';
 import { readJson } from '../api/json/json-text.ts';
 import { writeYaml } from '../api/yaml/write-yaml.ts';
 
-interface Answer {
+interface Reply {
   readonly contentType: string;
   readonly bytes: Uint8Array;
 }
 
 /** Returns an answer in YAML. Answers that are not JSON stay unchanged. */
-export function asYaml<T extends Answer>(answer: T): T {
-  if (!answer.contentType.startsWith('application/json') || answer.bytes.length === 0) return answer;
+export function asYaml<T extends Reply>(response: T): T {
+  if (!response.contentType.startsWith('application/json') || response.bytes.length === 0) return response;
   return {
-    ...answer,
-    contentType: answer.contentType.replace('application/json', 'application/yaml'),
-    bytes: utf8(writeYaml(readJson(utf8Text(answer.bytes)))),
+    ...response,
+    contentType: response.contentType.replace('application/json', 'application/yaml'),
+    bytes: utf8(writeYaml(readJson(utf8Text(response.bytes)))),
   };
 }
