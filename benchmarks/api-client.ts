@@ -1,4 +1,4 @@
-/** A small HTTPS client for the Kubernetes API, which costs little CPU time itself: it parses no answers. */
+/** A small HTTPS client for the Kubernetes API, which costs little CPU time itself: it parses no replies. */
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { Agent, request } from 'node:https';
@@ -30,7 +30,7 @@ export class ApiClient implements Disposable {
     throw new Error(`${method} ${path} was answered with ${response.statusCode}: ${status}`);
   }
 
-  /** Resolves when the whole answer has arrived. */
+  /** Resolves when the whole reply has arrived. */
   async send(method: string, path: string, body?: object): Promise<void> {
     await finished((await this.open(method, path, body)).resume());
   }

@@ -1,6 +1,7 @@
 /**
- * A load generator for any Kubernetes API server. It writes and reads ConfigMaps of 1 KB. Each connection sends its next
- * request when it has the answer. A failed request ends the measurement, because failures can be faster than answers.
+ * A load generator for any Kubernetes API server. It writes and reads ConfigMaps of 1 KB. Each connection sends its
+ * next request when it has the reply. A failed request ends the measurement, because failures can be faster than
+ * replies.
  */
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';

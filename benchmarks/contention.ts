@@ -1,6 +1,6 @@
 /**
  * Measures merge patches of one object by many clients, as for a counter or a status that everybody writes. Each client
- * waits for its answer and then sends the next patch. `npm run bench -- contention`.
+ * waits for its reply and then sends the next patch. `npm run bench -- contention`.
  */
 import { Agent, request } from 'node:https';
 import { Cluster } from '../src/index.ts';
@@ -45,7 +45,7 @@ async function measure(masters: number): Promise<{ readonly rate: number; readon
   return { rate: done / seconds, refused: statuses.length - done };
 }
 
-/** Resolves with the status of the answer. */
+/** Resolves with the status of the reply. */
 function patch({ access: { url, token } }: Cluster, agent: Agent, data: object): Promise<number> {
   const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/merge-patch+json' };
   return new Promise((resolve, reject) => {

@@ -147,7 +147,7 @@ function asItIs(bytes: Buffer): Buffer {
   return bytes;
 }
 
-/** Resolves with the number of answers. */
+/** Resolves with the number of replies. */
 async function run(clients: readonly Client[], load: Load, count: number, forMs: number): Promise<number> {
   const endMs = performance.now() + forMs;
   let replies = 0;

@@ -1,5 +1,5 @@
 /**
- * Measures how many questions per second the name server of a cluster answers, and how long one takes. `npm run bench
+ * Measures how many requests per second the name server of a cluster answers, and how long one takes. `npm run bench
  * -- names`.
  */
 
@@ -12,7 +12,7 @@ import { type Figure, median } from './statistics.ts';
 
 const services = 200;
 const requests = 20_000;
-/** The numbers of simultaneous questions. */
+/** The numbers of simultaneous requests. */
 const windows = [1, 64];
 const serverAddress = { name: 'kube-dns', namespace: 'kube-system' };
 

@@ -20,7 +20,7 @@ const lineMax = 200;
 const rxjsFolder = resolve(createRequire(import.meta.url).resolve('rxjs/package.json'), '..');
 
 /**
- * By default, msgpackr loads a native addon in each thread. That takes 10 ms, and only speeds up long lists of texts.
+ * By default, msgpackr loads a native addon in each thread. That takes 10 ms, and only speeds up long lists of strings.
  */
 const msgpackrFiles = resolve(createRequire(import.meta.url).resolve('msgpackr'), '../../index.js');
 
@@ -66,7 +66,7 @@ const poolEntries = {
   'workers/certificates': 'src/platform/io/pools/certificates.ts',
   'workers/image': 'src/platform/io/pools/image.ts',
   'workers/history': 'src/lab/checks/history-thread.ts',
-  // A test imports the laboratory, and must get the classes with which this thread runs it.
+  // A test imports the lab, and must get the classes with which this thread runs it.
   'workers/lab': 'src/lab/thread.ts',
 };
 /** Threads of tests and benchmarks without actors. They are started directly as modules. */

@@ -11,7 +11,7 @@ import { join, resolve } from 'node:path';
 const { devDependencies } = JSON.parse(readFileSync('package.json', 'utf8')) as {
   readonly devDependencies: Readonly<Record<string, string>>;
 };
-/** The TypeScript versions of users: the present one, and the last one that was written in TypeScript. */
+/** The TypeScript versions of users: the current one, and the last one that was written in TypeScript. */
 const compilers = [`typescript@${devDependencies['typescript']}`, 'typescript@5'];
 /** The strictest options, including checks of the type declarations of packages. */
 const compilerOptions = [

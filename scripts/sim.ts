@@ -6,7 +6,7 @@
  *   npm run sim -- search [--from 1] [--times 1]             runs all scenarios, and demands their marks
  *   npm run sim -- corpus [--candidates 20]                  chooses the seeds of `npm test` again
  *
- * If an invariant is violated, exits with 1 and prints the command that repeats the run.
+ * If an invariant is violated, exits with 1 and prints the command that reproduces the run.
  */
 import { writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';

@@ -1,5 +1,5 @@
 /**
- * CronJobs that are compared with Kubernetes, and Threemaster's answer for one. Each has an old
+ * CronJobs that are compared with Kubernetes, and Threemaster's reply for one. Each has an old
  * `status.lastScheduleTime`, so the controller creates a Job at once, and that Job shows how the schedule was read.
  */
 import type { WallMs } from '../src/base/brand.ts';

@@ -7,7 +7,7 @@ const pollMs = 250;
 /** Evictions and dead nodes take some seconds to have their effect. */
 const effectMs = 60_000;
 
-/** Asks until the first or the last line names the cause. Fails with the last answer. */
+/** Asks until the first or the last line names the cause. Fails with the last reply. */
 export async function explained(cluster: Cluster, { object, cause }: Situation): Promise<Why> {
   const endMs = cluster.nowMs() + effectMs;
   for (;;) {

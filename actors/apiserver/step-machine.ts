@@ -43,7 +43,7 @@ interface ApiServerEvents {
 
 type ApiServerInput = Input<ApiServerProtocol, ApiServerEvents, ApiServerSettings>;
 
-/** The answer of a port to a question. */
+/** The response of a port to a request. */
 type PortReplyInput = Exclude<ApiServerInput & { readonly type: 'io' }, { readonly port: 'extensions' | 'audit' }>;
 
 export interface ApiServerState {

@@ -41,7 +41,7 @@ export const balancerActor: Actor<BalancerArgs, BalancerProtocol, BalancerEvents
       map(([address, ready]) => ('failure' in address ? address : { ...address, ready })),
     ),
   );
-  // Gateways still answer open requests before they end. These answers pass through the balancer, so it waits for them.
+  // Gateways still answer open requests before they end. These replies pass through the balancer, so it waits for them.
   const draining$ = stop$.pipe(map(() => relay({ type: 'drain' })));
   const drained$ = relayEvents$.pipe(
     mergeMap((event): readonly Effect[] => (event.type === 'drained' ? [{ type: 'stop' }] : [])),

@@ -145,7 +145,7 @@ export class ReadyMasters {
     return relay({ type: 'reset', backend: name });
   }
 
-  /** Emits null if there is no answer. */
+  /** Emits null if there is no reply. */
   #reply$<Reply>(asked: AskRequest<Reply>): Observable<Reply | null> {
     return this.#context.ask$(asked).pipe(ifUnanswered(() => of(null)));
   }

@@ -64,7 +64,7 @@ export class KeyQueue {
     return this.#triggers.take(key);
   }
 
-  /** Notes how many objects the present reconcile of a key has read. */
+  /** Notes how many objects the current reconcile of a key has read. */
   pace(key: string, objects: number): void {
     if (objects < pacedObjectsMin) this.#pacedUntil.delete(key);
     else this.#pacedUntil.set(key, this.#now().monotonicMs + objects * paceMsPerObject);

@@ -1,6 +1,6 @@
 /**
  * Performs the writes of one plan. The groups of a plan follow each other, and the writes of a group are sent together.
- * It stops after the first group with a failure. A write is repeated only if it was certainly not handled, or if it is
+ * It stops after the first group with a failure. A write is retried only if it was certainly not handled, or if it is
  * a creation with an unknown outcome. The next reconcile handles all other failures, and creations that are outdated.
  */
 
@@ -35,7 +35,7 @@ export type PlanEnd =
   | { readonly type: 'outdated'; readonly requirements: readonly Requirement[] }
   | { readonly type: 'fenceLost' };
 
-/** The meaning of an answer for the plan. */
+/** The meaning of a response for the plan. */
 type Result =
   /** `object` is null if the requested state existed already. */
   | { readonly type: 'accepted'; readonly object: KubeObject | null }
@@ -100,7 +100,7 @@ function* send(group: readonly ApiCall[], writer: Writer): Flow<readonly Result[
 }
 
 /**
- * Sends writes in portions, each after the answers to the one before. So a large change leaves the API server and the
+ * Sends writes in portions, each after the responses to the one before. So a large change leaves the API server and the
  * store time for the requests of others, such as renewals of leases.
  */
 function* ask(group: readonly ApiCall[], writer: Writer, timeoutMs: number = writeTimeoutMs): Flow<readonly Reply[]> {
@@ -129,7 +129,7 @@ function subjectOf(write: ApiCall, { fence, because }: Writer): RequestSubject {
 }
 
 /**
- * Interprets an answer. If an object cannot be created because its namespace is being deleted, it is not needed any
+ * Interprets a response. If an object cannot be created because its namespace is being deleted, it is not needed any
  * more, so this counts as success.
  */
 function interpret({ verb, accepts }: ApiCall, response: Reply): Result {

@@ -1,7 +1,7 @@
 /**
  * Delays a key until the caches show the writes of its last plan. Otherwise, a ReplicaSet would create its pods twice.
  * All revisions belong to one store. So a write with revision r is visible when the informer of its resource has
- * reached revision r. If the answer to a deletion has no revision, the deletion is visible when the cache does not
+ * reached revision r. If the response to a deletion has no revision, the deletion is visible when the cache does not
  * contain the object any more, or shows its deletionTimestamp. See docs/internals/adr/0006-revision-barrier.md.
  * Replaces the expectations of kubernetes pkg/controller.
  */
@@ -110,7 +110,7 @@ function isVisible(requirement: Requirement, informer: Informer): boolean {
 }
 
 /**
- * Returns the requirements after a write. `object` is the object in the answer; null if the write was not necessary.
+ * Returns the requirements after a write. `object` is the object in the response; null if the write was not necessary.
  */
 export function requirementsOf(write: ApiCall, object: unknown): readonly Requirement[] {
   const resource = resourceKey(write.resource);

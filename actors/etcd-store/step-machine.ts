@@ -37,7 +37,7 @@ interface EtcdStoreState {
   readonly peers: Peers;
   readonly watches: WatchStreams;
   readonly retention: Retention;
-  /** The latest revision in an answer of the etcd. */
+  /** The latest revision in a reply of the etcd. */
   revision: Revision;
   /** Why the masters cannot rely on their caches any more, or null. */
   relapse: string | null;
@@ -71,7 +71,7 @@ const catchUpMs = 50;
 const catchUpKey = '/threemaster/revision';
 const lookTimer = 'look';
 const lookMs = 1_000;
-/** An answer must arrive before the asking actor gives up. */
+/** A reply must arrive before the asking actor gives up. */
 const replyShare = 0.9;
 const leaseMax = Number.MAX_SAFE_INTEGER - 1;
 

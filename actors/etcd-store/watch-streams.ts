@@ -24,7 +24,7 @@ interface Stream {
 
 export const reopenTimer = 'reopen';
 const reopenMs = 50;
-/** The pause after the etcd itself has ended a watch, for example because of missing rights. */
+/** The pause after the etcd itself has ended a watch, for example because of missing permissions. */
 const cancelledMs = 1_000;
 
 export class WatchStreams {

@@ -1,4 +1,6 @@
-/** Who may do what through etcd's API, and the service Auth. Until it is enabled, every client may do everything. */
+/**
+ * Authorizes requests to etcd's API, and serves its Auth service. Until it is enabled, every client may do everything.
+ */
 import type { WallMs } from '../../src/base/brand.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { GrpcCredentials, GrpcEvent } from '../../src/runtime/ports/grpc-port.ts';

@@ -7,7 +7,7 @@ export function grpc(command: GrpcCommand): Effect {
   return { type: 'io', port: 'grpc', command };
 }
 
-/** Ends a call with its answer or with an error. */
+/** Ends a call with its reply or with an error. */
 export function finish(call: number, reply: Uint8Array | EtcdFailure): Effect {
   if (reply instanceof Uint8Array) return grpc({ type: 'end', call, bytes: reply });
   return grpc({ type: 'fail', call, code: reply.code, message: reply.message });

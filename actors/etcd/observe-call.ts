@@ -1,4 +1,4 @@
-/** A stream with the leader of an election: the present leader, then each new leader or new value. */
+/** A stream with the leader of an election: the current leader, then each new leader or new value. */
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { needsOf } from '../../src/store/etcd/auth/permission.ts';
 import { tryDecode } from '../../src/store/etcd/codec.ts';

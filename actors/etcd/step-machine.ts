@@ -46,7 +46,7 @@ interface EtcdState {
   readonly members: MemberCalls;
   readonly contenders: Waiters;
   readonly access: AccessControl;
-  /** Calls whose rights are being checked. */
+  /** Calls whose permissions are being checked. */
   readonly checked: Set<number>;
 }
 

@@ -1,6 +1,6 @@
 /**
  * The way from calls to this master's replica of the store: asks it, and knows the term in which it is, which stands in
- * the header of every answer.
+ * the header of every reply.
  */
 
 import type { EtcdArgs } from '../../src/kubernetes/protocol/args/etcd.ts';
@@ -102,8 +102,8 @@ export class StoreAccess {
   }
 
   /**
-   * Sends a request; `answered` gets the reply, which is not `failed`, or what etcd's clients are told instead. A write
-   * that certainly got lost in an election is sent again.
+   * Sends a request; `answered` gets the reply, which is not `failed`, or what etcd's clients are notified instead. A
+   * write that certainly got lost in an election is sent again.
    */
   ask(
     request: StoreRequest,
@@ -121,7 +121,7 @@ export class StoreAccess {
     });
   }
 
-  /** Carries out a call. `answered` receives the bytes of the answer or an error. */
+  /** Carries out a call. `answered` receives the bytes of the reply or an error. */
   carryOut(call: StoreCall, answered: (response: Uint8Array | EtcdFailure) => readonly Effect[]): Effect {
     return this.ask(call.request, (reply) => {
       if (reply.type !== 'failure') {

@@ -145,7 +145,7 @@ export class WatchCall implements StreamCall {
   }
 
   /**
-   * Asks the replica for its revision. The answer comes behind all events up to it, but for those that wait for credit.
+   * Asks the replica for its revision. The reply comes behind all events up to it, but for those that wait for credit.
    */
   #askProgress(): Effect {
     return this.#store.ask({ type: 'status' }, (reply) => {

@@ -92,7 +92,7 @@ export class Connections {
     return this.#connections.has(exchange);
   }
 
-  /** Opens a session for a request to upgrade. The client receives an answer when the session is accepted. */
+  /** Opens a session for a request to upgrade. The client receives a response when the session is accepted. */
   open(exchange: number, http: HttpRequest): readonly Effect[] {
     const translation = translateUpgrade(http);
     if (translation.type === 'refuse') return [respond(exchange, translation.response)];
@@ -191,7 +191,7 @@ export class Connections {
     return session.isAccepted || session.connection.isOpen ? this.#finish(session, lost) : this.#refused(session, null);
   }
 
-  /** Handles the answer to an input. `isTaken` is false if the session does not accept input any more. */
+  /** Handles the response to an input. `isTaken` is false if the session does not accept input any more. */
   #answered(session: Session, isTaken: boolean): readonly Effect[] {
     session.asking = 0;
     const { connection, number, inputs } = session;

@@ -113,7 +113,7 @@ export class Requests {
 }
 
 /**
- * Returns the answer for the client. A read can always be repeated, and clients do this if the answer has
+ * Returns the response for the client. A read can always be repeated, and clients do this if the response has
  * `Retry-After`.
  */
 function responseOf(outcome: AskOutcome<ApiResponse>, isReading: boolean): ApiResponse {

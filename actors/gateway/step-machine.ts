@@ -1,5 +1,5 @@
 /**
- * The gateway actor. It serves HTTPS for one master: it passes requests on to the API server and returns the answers.
+ * The gateway actor. It serves HTTPS for one master: it passes requests on to the API server and returns the responses.
  */
 
 import { errorResponse } from '../../src/control-plane/apiserver/objects/calls/handler-result.ts';

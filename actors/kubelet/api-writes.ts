@@ -1,4 +1,4 @@
-/** Writes the changes of a kubelet's pods to the API. Each write is repeated until an API server answers. */
+/** Writes the changes of a kubelet's pods to the API. Each write is retried until an API server answers. */
 import { EMPTY, finalize, mergeMap, type Observable, of, tap } from 'rxjs';
 import type { ApiServerClient } from '../../src/kubernetes/client/api-client.ts';
 import type { NumberedTokenRequest } from '../../src/node/kubelet/context/kubelet-work.ts';

@@ -77,7 +77,7 @@ export class RuntimeConnection {
     this.#listIsDue.set();
   }
 
-  /** Sends the request of a pod to the runtime, and passes the answer to the pod. */
+  /** Sends the request of a pod to the runtime, and passes the reply to the pod. */
   call$({ id, type, request, timeoutMs }: NumberedCall): Observable<unknown> {
     return this.#context.ask$(askRequest(this.path, type, request, timeoutMs)).pipe(
       tap((reply) => this.#kubelet.answered(id, reply, this.#context.now())),

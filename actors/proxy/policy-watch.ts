@@ -27,7 +27,7 @@ import type { Connect } from './service-watch.ts';
 
 const core = { group: '', version: 'v1' };
 
-/** Emits the present limits, and again when they change. */
+/** Emits the current limits, and again when they change. */
 export function connectionLimits$(
   nodeName: string,
   connect: Connect,

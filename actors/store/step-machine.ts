@@ -472,8 +472,8 @@ function saveMore(running: Running): readonly Effect[] {
 }
 
 /**
- * Sends the present leadership to a subscriber. Without credit, a subscriber misses changes and receives the next one,
- * because only the present state matters.
+ * Sends the current leadership to a subscriber. Without credit, a subscriber misses changes and receives the next one,
+ * because only the current state matters.
  */
 function tellFollower(running: Running, stream: number): Effect[] {
   const credit = running.followers.get(stream) ?? 0;

@@ -1,5 +1,5 @@
 /**
- * Known bugs of control planes, which the laboratory switches on to see whether its checks notice them. In the code, a
+ * Known bugs of control planes, which the lab switches on to see whether its checks notice them. In the code, a
  * bug is a statement with the label BUG.
  */
 

@@ -44,7 +44,7 @@ export function utf8TextStrict(bytes: Uint8Array): string {
   return strictDecoder.decode(bytes);
 }
 
-/** Returns a text with one character for each byte. */
+/** Returns a string with one character for each byte. */
 export function binaryText(bytes: Uint8Array): string {
   if (bytes.length <= 4096) return binaryPart(bytes);
   let text = '';

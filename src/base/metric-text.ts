@@ -18,7 +18,7 @@ export function labelText(labels: Readonly<Record<string, string>>): string {
     .join();
 }
 
-/** Returns a metric with all its samples; an empty text if there are no samples. */
+/** Returns a metric with all its samples; an empty string if there are no samples. */
 export function metricText(
   name: string,
   type: 'counter' | 'gauge' | 'histogram',

@@ -1,6 +1,6 @@
 /**
  * Random numbers from a seed. Every random choice in a core comes from a Random that is derived from the seed of the
- * cluster, so that a seed repeats a run. Keys and tokens must not be made with it; they need the Entropy port.
+ * cluster, so that a seed reproduces a run. Keys and tokens must not be made with it; they need the Entropy port.
  */
 import { assert } from './assert.ts';
 import { fnv1a } from './hash.ts';
@@ -88,8 +88,8 @@ export class Random {
   }
 
   /**
-   * Changes the future numbers of this generator and of its forks. They depend on `seed` and on the present state. The
-   * present state is included because an old seed must not repeat earlier results, such as the names of existing
+   * Changes the future numbers of this generator and of its forks. They depend on `seed` and on the current state. The
+   * current state is included because an old seed must not repeat earlier results, such as the names of existing
    * objects.
    */
   divert(seed: number): void {

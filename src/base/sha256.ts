@@ -82,7 +82,7 @@ export function sha256(...parts: readonly Uint8Array[]): Uint8Array {
   return hash.digest();
 }
 
-/** Compares the hashes of two texts, so that the duration does not tell how much of a secret was right. */
+/** Compares the hashes of two strings, so that the duration does not tell how much of a secret was right. */
 export function equalSecrets(left: string, right: string): boolean {
   return equalBytes(sha256(utf8(left)), sha256(utf8(right)));
 }

@@ -21,7 +21,7 @@ export function inSequence(first: string, second: string, shell: Shell): string 
   return shell === 'sh' ? `${first} && ${second}` : `${first}; if ($?) { ${second} }`;
 }
 
-/** PowerShell also ends a text at typographic quotes. */
+/** PowerShell also ends a string at typographic quotes. */
 function powerShellText(text: string): string {
   return `'${text.replaceAll(/['\u2018-\u201b]/g, '$&$&')}'`;
 }

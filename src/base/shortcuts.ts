@@ -1,5 +1,5 @@
 /**
- * The shortcuts by which a cluster gets over a fault sooner than Kubernetes, or hides it from clients. The profile
+ * The shortcuts by which a cluster recovers from a fault sooner than Kubernetes, or hides it from clients. The profile
  * `fast` takes all of them, and `kubernetes` none. The table in docs/reference/profiles.md is made from this one.
  */
 

@@ -1,6 +1,6 @@
 /**
- * Removes all repetitions of a character from the end of a text. A regular expression for this takes quadratic time if
- * the repetitions are in the middle.
+ * Removes all repetitions of a character from the end of a string. A regular expression for this takes quadratic time
+ * if the repetitions are in the middle.
  */
 export function trimRight(text: string, character: string): string {
   let end = text.length;

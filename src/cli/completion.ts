@@ -1,5 +1,5 @@
 /**
- * `threemaster completion`: the script for a shell, and the answers to its questions. They have the names of this
+ * `threemaster completion`: the script for a shell, and the responses to its requests. They have the names of this
  * user's clusters and of their members.
  */
 import type { Complete, RootCommand } from '@bomb.sh/tab';

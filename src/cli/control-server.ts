@@ -29,9 +29,9 @@ export interface ControlServer {
 const signMs = 10_000;
 
 export interface ControlHooks {
-  /** Is called after the answer to `stop` has been sent. */
+  /** Is called after the response to `stop` has been sent. */
   readonly onStop: () => void;
-  /** Is awaited before the answer to a command that has added or removed a node. */
+  /** Is awaited before the response to a command that has added or removed a node. */
   readonly onNodesChanged: () => Promise<void>;
 }
 
@@ -112,7 +112,7 @@ function statusOf(error: unknown): number {
 async function carryOut(cluster: Cluster, command: PlainCommand): Promise<object> {
   switch (command.type) {
     case 'status':
-      // The time of a paused cluster stands still, so the answer would come only after `resume`. A watch can wait.
+      // The time of a paused cluster stands still, so the response would come only after `resume`. A watch can wait.
       if (command.rollouts !== true && cluster.inspection.faults.isClusterPaused) {
         throw new ClusterOptionsError(`the whole cluster is paused: threemaster resume cluster --name ${cluster.name}`);
       }

@@ -34,7 +34,7 @@ export interface CommandContext {
 
 export type Running = NonNullable<ClusterRecord['running']>;
 
-/** The timeout for an answer of the cluster. */
+/** The timeout for a response of the cluster. */
 const responseTimeoutMs = 30_000;
 /** The timeout for adding and removing masters. A join can take 30 s, and waits for earlier ones. */
 const changeTimeoutMs = 90_000;
@@ -77,7 +77,7 @@ export async function showStatus(
   return isHealthy(status) ? 0 : 1;
 }
 
-/** Prints why an object is in its present state. Returns the exit code. */
+/** Prints why an object is in its current state. Returns the exit code. */
 export async function showWhy(
   surroundings: CommandContext,
   name: string,
@@ -93,7 +93,7 @@ export async function showWhy(
 type Order = Exclude<PlainCommand, { type: 'status' | 'why' | 'recover' }>;
 
 /**
- * Sends a command to the cluster and resolves with its answer. Throws CommandError if the cluster does not run or
+ * Sends a command to the cluster and resolves with its response. Throws CommandError if the cluster does not run or
  * refuses.
  */
 export async function ask(surroundings: CommandContext, name: string, command: ControlCommand): Promise<unknown> {
@@ -214,7 +214,7 @@ export async function mustRead(home: Home, name: string): Promise<ClusterRecord>
   throw new CommandError(`no cluster ${name}; ${known}`);
 }
 
-/** Resolves with the cluster's answer to a command. Rejects with CommandError. */
+/** Resolves with the cluster's response to a command. Rejects with CommandError. */
 export async function send(name: string, place: Running, command: ControlCommand): Promise<unknown> {
   const signal = command.type === 'runFaults' ? null : AbortSignal.timeout(timeoutMsOf(command));
   const response = await post(name, place, command, signal);

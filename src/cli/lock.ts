@@ -122,7 +122,7 @@ async function exitCodeOf(child: ChildProcess): Promise<number> {
   }
 }
 
-/** Yields the lines of the answer as they arrive. */
+/** Yields the lines of the response as they arrive. */
 async function* newsOf(name: string, response: Response): AsyncGenerator<LockNews, undefined> {
   if (!response.ok) throw new CommandError(`cluster ${name} answered ${response.status}`);
   let text = '';

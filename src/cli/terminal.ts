@@ -7,7 +7,7 @@ import { visibleJson, visibleText } from './core/visible-text.ts';
 export interface Terminal {
   print(line: string): void;
   warn(line: string): void;
-  /** Replaces the progress line if standard error is a terminal. An empty text removes the line. */
+  /** Replaces the progress line if standard error is a terminal. An empty string removes the line. */
   progress(line: string): void;
 }
 

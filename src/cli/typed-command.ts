@@ -23,7 +23,7 @@ export function ownCommand(): string {
   return typedCommand({ searchPath: PATH, folder, file: process.argv[1] ?? name });
 }
 
-/** Makes the commands that a text suggests, such as `again: threemaster lab replay FILE`, work as they are typed. */
+/** Makes the commands that a string suggests, such as `again: threemaster lab replay FILE`, work as they are typed. */
 export function asTyped(text: string, command: () => string = ownCommand, shell: Shell = userShell()): string {
   // Reports quote the file of a failure for sh.
   const requoted = text.replaceAll(/(?<=again: threemaster lab replay )'(.*)'$/gm, (_, file: string) =>

@@ -13,7 +13,7 @@ import { printResult } from './terminal.ts';
 
 /**
  * The pause between two requests. A large cluster takes long to answer, so the pause is at least twice the time of the
- * last answer.
+ * last response.
  */
 const lookMs = 250;
 const restFactor = 2;

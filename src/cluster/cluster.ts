@@ -187,7 +187,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Resolves with the cause of the present state of an object, and the steps that led to it; see docs/reference/why.md.
+   * Resolves with the cause of the current state of an object, and the steps that led to it; see docs/reference/why.md.
    * @example console.log((await cluster.why('deployment/web')).text);
    */
   async why(reference: string, options: WhyOptions = {}): Promise<Why> {
@@ -579,7 +579,7 @@ export class Cluster implements AsyncDisposable {
   // --- Forks, time and end -------------------------------------------------------------------------------------------
 
   /**
-   * Resolves with a second cluster that begins in the present state of this one. After that, the two clusters are
+   * Resolves with a second cluster that begins in the current state of this one. After that, the two clusters are
    * independent. Only for simulated clusters. Rejects with ForkError. See docs/reference/lab.md.
    * @example await using future = await cluster.fork({ seed: 7 });
    */

@@ -1,4 +1,4 @@
-/** All that the laboratory and the command use of a cluster, besides its public calls. */
+/** All that the lab and the command use of a cluster, besides its public calls. */
 import type { Observable } from 'rxjs';
 import { type ReachedMark } from '../runtime/host/host-world.ts';
 import type { Inspector } from '../runtime/host/inspector.ts';

@@ -27,7 +27,7 @@ export class SpawnedActor extends Member {
     this.#client = client;
   }
 
-  /** The errors that have ended lives of this actor: the last hundred, the oldest first. A kill is no crash. */
+  /** The errors that have ended incarnations of this actor: the last hundred, the oldest first. A kill is no crash. */
   get crashes(): readonly Error[] {
     return this.#cluster.customActors.crashesOf(this.name);
   }
@@ -39,7 +39,7 @@ export class SpawnedActor extends Member {
 
   /**
    * Sends the actor a request and resolves with the reply from its `answers$(type)`. Rejects with AskFailedError if no
-   * reply arrives in time. After a crash of the actor, the question waits for its restart.
+   * reply arrives in time. After a crash of the actor, the request waits for its restart.
    */
   async ask<Reply>(type: string, request?: unknown, options: AskOptions = {}): Promise<Reply> {
     const { bridge, fabric } = this.#client.parts;

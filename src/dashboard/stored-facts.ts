@@ -18,7 +18,7 @@ const prefixes = workloads.map((resource) => prefixOf({ group: 'apps', resource 
 const roles = new Map<string, string>(Object.entries(electionKeys).map(([role, key]) => [key, role]));
 const retryMs = 500;
 
-/** Emits the present facts of a cluster on threads, and then each change. */
+/** Emits the current facts of a cluster on threads, and then each change. */
 export function storedFacts$({ observer: { store, api } }: ClusterView): Observable<StoredFact> {
   const holders = [...roles.keys()].map(singleKey).map((key) =>
     defer(() => store.range(key)).pipe(

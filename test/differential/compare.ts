@@ -4,7 +4,10 @@ import { isBranch, type Request, type Response, type Tree } from './request.ts';
 
 export interface Difference {
   readonly request: Request;
-  /** `code`, `contentType`, `warning`, `cause`, `events`, `isChanged`, or a path in the body such as `.spec.ports[0].name`. */
+  /**
+   * `code`, `contentType`, `warning`, `cause`, `events`, `isChanged`, or a path in the body such as
+   * `.spec.ports[0].name`.
+   */
   readonly place: string;
   /** Undefined if this server has nothing there. */
   readonly real: Tree;
@@ -108,7 +111,7 @@ export function differences(request: Request, real: Response, ours: Response): D
   return found;
 }
 
-/** Returns a text that is equal for differences that probably have the same reason. */
+/** Returns a string that is equal for differences that probably have the same reason. */
 export function signature({ request, place, real, ours }: Difference): string {
   if (place.includes('.cells[') || place === 'events' || place === 'isChanged') return `${request.path} ${place}`;
   const isText = place === 'cause' || place === 'warning' || place === 'code' || place === '.message';

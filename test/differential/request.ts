@@ -25,7 +25,7 @@ export interface Request {
   readonly bodyFrom?: string;
   /** Changes of the body. */
   readonly edits?: readonly Edit[];
-  /** Repeats the request until this holds for the response, for work that a server does in the background. */
+  /** Retries the request until this holds for the response, for work that a server does in the background. */
   readonly until?: (response: Response) => boolean;
   /** For a watch: returns whether an event is the last one to wait for. */
   readonly isLast?: ((event: Tree) => boolean) | undefined;

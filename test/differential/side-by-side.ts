@@ -3,7 +3,7 @@ import type { Case } from './request.ts';
 
 const lanes = 8;
 
-/** The objects of these resources change the answers about others, or depend on other objects. */
+/** The objects of these resources change the responses about others, or depend on other objects. */
 const influential =
   /\/(\w+webhookconfigurations|\w+admissionpolic\w+|resourcequotas|limitranges|(ingress|priority|runtime|storage)classes|servicecidrs|ipaddresses|apiservices|flowschemas|prioritylevelconfigurations|\w+reviews|serviceaccounts)$/;
 

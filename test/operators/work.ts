@@ -83,7 +83,7 @@ function first<Key, Value>(map: ReadonlyMap<Key, Value>): [Key, Value] | undefin
   return map.entries().next().value;
 }
 
-/** Resolves with the answer, or with undefined if the server refuses with `code`. */
+/** Resolves with the reply, or with undefined if the server refuses with `code`. */
 export async function unless<T>(code: number, reply: Promise<T>): Promise<T | undefined> {
   try {
     return await reply;

@@ -79,7 +79,7 @@ class Connections implements Disposable {
   }
 }
 
-/** Clients of HTTP/1.1 over TLS that send requests without waiting for the answers. */
+/** Clients of HTTP/1.1 over TLS that send requests without waiting for the replies. */
 class PipelinedLoad implements Disposable {
   readonly answers = new Answers();
   readonly #port: number;

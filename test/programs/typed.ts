@@ -83,7 +83,7 @@ export async function useTypedActor(running: Cluster): Promise<readonly number[]
   running.actor<typeof counter>('counter').tell('add', '1');
   // @ts-expect-error The payload is missing.
   await actor.ask('later');
-  // @ts-expect-error The answer is no text.
+  // @ts-expect-error The reply is no text.
   (await actor.ask('now')) satisfies string;
   return [await actor.ask('now'), ...(await actor.ask('later', 2, { timeoutMs: 5 })), await actor.ask('streamed')];
 }

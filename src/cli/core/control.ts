@@ -1,5 +1,5 @@
 /**
- * Commands for a running cluster, sent to its control address. Each command and each answer is one JSON object. The
+ * Commands for a running cluster, sent to its control address. Each command and each response is one JSON object. The
  * address is only for the cluster's own user, but its input is checked like any input from outside.
  */
 import { type RecoveryOptions } from '../../cluster/recovery/core/recovery-report.ts';
@@ -19,10 +19,10 @@ export interface LinkDisturbance {
 }
 
 export type ControlCommand =
-  /** `rollouts`: the answer also has the workloads whose rollout is not complete. */
+  /** `rollouts`: the response also has the workloads whose rollout is not complete. */
   | { readonly type: 'status'; readonly rollouts?: true }
   /**
-   * The answer explains the state of an object, such as `pod/web`. Null: the namespace `default`, and all steps that
+   * The response explains the state of an object, such as `pod/web`. Null: the namespace `default`, and all steps that
    * are known.
    */
   | {
@@ -37,22 +37,22 @@ export type ControlCommand =
   | { readonly type: 'partition'; readonly groups: readonly (readonly string[])[] }
   | { readonly type: 'disturb'; readonly rules: readonly LinkDisturbance[] }
   | { readonly type: 'heal' }
-  /** The answer has the name of the new master, as `member`. */
+  /** The response has the name of the new master, as `member`. */
   | { readonly type: 'addMaster'; readonly learner?: true }
   | { readonly type: 'promoteMaster' | 'removeMaster'; readonly member: string }
-  /** The answer is a `RecoveryReport`. */
+  /** The response is a `RecoveryReport`. */
   | { readonly type: 'recover'; readonly options?: RecoveryOptions }
-  /** `group` is null for a node without a group. The answer has the name of the node, as `member`. */
+  /** `group` is null for a node without a group. The response has the name of the node, as `member`. */
   | { readonly type: 'addNode'; readonly group: string | null }
   | { readonly type: 'removeNode'; readonly member: string }
   /**
-   * The cluster checks the plan. The answer is the report of the plan, after all faults have ended. If the client
+   * The cluster checks the plan. The response is the report of the plan, after all faults have ended. If the client
    * disconnects, the plan ends.
    */
   | { readonly type: 'runFaults'; readonly plan: object }
-  /** The same for one fault, as people type it: `fields` are texts such as `for=3s`. */
+  /** The same for one fault, as people type it: `fields` are strings such as `for=3s`. */
   | { readonly type: 'injectFault'; readonly kind: string; readonly target: string; readonly fields: readonly string[] }
-  /** The answer is a line of `LockNews` at each change. The lock is held while the client is connected. */
+  /** The response is a line of `LockNews` at each change. The lock is held while the client is connected. */
   | {
       readonly type: 'holdLock';
       readonly lock: string;
@@ -60,11 +60,11 @@ export type ControlCommand =
       readonly waits: boolean;
       readonly renewals?: true;
     }
-  /** The answer has the address of the page. `port` is null for any port. */
+  /** The response has the address of the page. `port` is null for any port. */
   | { readonly type: 'dashboard'; readonly port: number | null }
-  /** The answer has the URL of the API for other machines, and a token with which they can join. */
+  /** The response has the URL of the API for other machines, and a token with which they can join. */
   | { readonly type: 'joinToken' }
-  /** `path` is absolute. The answer has the number of keys and their revision. */
+  /** `path` is absolute. The response has the number of keys and their revision. */
   | { readonly type: 'saveSnapshot'; readonly path: string }
   | { readonly type: 'stop' };
 

@@ -136,5 +136,5 @@ export type Invocation =
   /** Shows, starts or ends the processes that wait in the background. */
   | { readonly type: 'standby'; readonly output: OutputFormat; readonly request: StandbyRequest }
   | { readonly type: 'lab'; readonly request: LabRequest }
-  /** Prints a text and exits with the exit code. */
+  /** Prints a string and exits with the exit code. */
   | { readonly type: 'print'; readonly text: string; readonly exitCode: number };

@@ -164,7 +164,7 @@ number of simulated designs is compared under the same load and the same faults.
 Example:
   threemaster lab compare masters=3 masters=5 masters=4,learners=1 --regions r.yaml --clients eu:10,asia:10 --seeds 20`;
 
-/** Two set-ups without an option of designs are compared by their failovers. */
+/** Two setups without an option of designs are compared by their failovers. */
 function addCompareCommand(lab: Command, take: (request: LabRequest) => void): void {
   withRounds(withSeed(lab.command('compare')))
     .description('compare failovers of two set-ups, or any number of designs under load')

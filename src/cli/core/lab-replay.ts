@@ -1,4 +1,4 @@
-/** The command line of `threemaster lab replay`, which repeats a failed simulated run. */
+/** The command line of `threemaster lab replay`, which replays a failed simulated run. */
 import { type Command, InvalidArgumentError } from 'commander';
 import { wholeNumber } from './option-flags.ts';
 
@@ -15,7 +15,7 @@ export interface ReplayRequest {
   readonly changes: readonly ChangeRequest[];
   /** Lists the messages about this key or object instead of the violation. Null: the violation. */
   readonly about: string | null;
-  /** Ends the story at this moment, such as `pod/web-1 deleted`. Null: at the violation. */
+  /** Ends the trace at this moment, such as `pod/web-1 deleted`. Null: at the violation. */
   readonly until: string | null;
   /** The file for a page with the messages, or null. */
   readonly html: string | null;

@@ -1,4 +1,4 @@
-/** Parses one set-up of a comparison, such as `masters=5,learners=2,election=150`. */
+/** Parses one setup of a comparison, such as `masters=5,learners=2,election=150`. */
 import { InvalidArgumentError } from 'commander';
 import { wholeNumber } from './option-flags.ts';
 
@@ -45,7 +45,7 @@ const keys: ReadonlySet<string> = new Set([
 ]);
 const regionForm = /^[a-z0-9][a-z0-9-]*$/;
 
-/** Parses a set-up for each combination of its alternatives. Throws InvalidArgumentError. */
+/** Parses a setup for each combination of its alternatives. Throws InvalidArgumentError. */
 export function labSetups(text: string): readonly LabSetup[] {
   let texts: readonly (readonly string[])[] = [[]];
   for (const part of text.split(',')) {

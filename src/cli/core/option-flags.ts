@@ -18,7 +18,7 @@ export function parser<Value>({ parse, form }: ValueType<Value>): (text: string,
 
 export const duration: (text: string) => number = parser(milliseconds);
 export const probability: (text: string) => number = parser(fraction);
-/** Takes known bugs of the laboratory, separated by commas. */
+/** Takes known bugs of the lab, separated by commas. */
 export const bugs: (text: string) => readonly BugName[] = parser(clusterOptions.bugs);
 
 export function wholeNumber(min: number, max: number): (text: string) => number {

@@ -45,7 +45,7 @@ export function withColors(report: string): string {
     .replace(/(?<!not )(?<!\d )\bready\b/g, `${colors.green}ready${colors.end}`);
 }
 
-/** Cuts a text to the size of a terminal, with a free line for the cursor, so that it does not scroll. */
+/** Cuts a string to the size of a terminal, with a free line for the cursor, so that it does not scroll. */
 export function fitted(text: string, columns: number, rows: number): readonly string[] {
   const lines = text.split('\n');
   const shown = lines.length < rows ? lines : [...lines.slice(0, Math.max(0, rows - 2)), '...'];

@@ -34,7 +34,7 @@ const maxWaitMs = { worker: 60_000, containers: 900_000 } as const;
 /** The reasons of events that tell why a pod does not start. */
 const troubles: ReadonlySet<string> = new Set(['Failed', 'BackOff', 'FailedCreatePodSandBox', 'FailedMount']);
 
-/** Applies the manifest, and resolves with a text about it when all pods of the shop are ready. */
+/** Applies the manifest, and resolves with a string about it when all pods of the shop are ready. */
 export async function startShop(cluster: Cluster, { manifest, runtime, print }: ShopOptions): Promise<string> {
   const startedMs = cluster.nowMs();
   const text = await readFile(manifest, 'utf8');

@@ -1,4 +1,4 @@
-/** Answers the questions by which tests find out whether etcd is running. */
+/** Answers the requests by which tests find out whether etcd is running. */
 import { createServer, type Server, type Socket } from 'node:net';
 import { type FlagValues, lastOf } from './core/read-flags.ts';
 import { etcdVersion } from './core/versions.ts';

@@ -78,7 +78,7 @@ export function watchedPaths(batch: number): readonly string[] {
   return [collectionOf(batch), pods].map((path) => `${path}?${query}`);
 }
 
-/** Returns the lives of a custom object, a pod and a node. `cleanUp` deletes the node. */
+/** Returns the incarnations of a custom object, a pod and a node. `cleanUp` deletes the node. */
 export function lives(batch: number, index: number): readonly WarmUpRequest[] {
   const name = `object-${batch}-${index}`;
   const collection = collectionOf(batch);

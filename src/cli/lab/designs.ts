@@ -46,7 +46,7 @@ function designOf(setup: LabSetup): Design {
   return { masters, learners, profile, timing, ...raft, ...sites, links: delayedLinks(setup) };
 }
 
-/** Returns the rules for the delay between the masters of a set-up. */
+/** Returns the rules for the delay between the masters of a setup. */
 export function delayedLinks({ masters, delayMs, delayMaxMs = delayMs }: LabSetup): NonNullable<Design['links']> {
   const names = Array.from({ length: delayMaxMs === 0 ? 0 : masters }, (_, index) => masterName(index));
   return names.flatMap((from) => names.map((to) => ({ from, to, delayMinMs: delayMs, delayMaxMs })));

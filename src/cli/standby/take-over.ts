@@ -48,7 +48,9 @@ function adopt({ argv, folder, variables }: Call): void {
   Object.assign(process.env, variables);
 }
 
-/** Sends all output to the command, and ties the life of this process to it. Returns a function that undoes both. */
+/**
+ * Sends all output to the command, and ties the incarnation of this process to it. Returns a function that undoes both.
+ */
 function enterForeground(channel: CommandChannel): () => void {
   const die = (): void => void process.kill(process.pid, 'SIGKILL');
   // Node.js prints an uncaught error without using `process.stderr`.

@@ -1,5 +1,5 @@
 /**
- * Remembers which line of the user has caused a request, for the story of a simulated run. Only the laboratory sets a
+ * Remembers which line of the user has caused a request, for the trace of a simulated run. Only the lab sets a
  * tracer, and only while it records a run.
  */
 import { defer, Observable } from 'rxjs';

@@ -47,7 +47,7 @@ export function callOptions(checks: CallChecks['checks']): Check {
   };
 }
 
-/** Accepts options of these names, which are texts. */
+/** Accepts options of these names, which are strings. */
 export function textOptions(...names: readonly string[]): Check {
   return callOptions(Object.fromEntries(names.map((name) => [name, text()])));
 }

@@ -8,24 +8,24 @@ import type { Hold } from './locks.ts';
 
 /**
  * An actor: a function that takes a context and returns a stream of effects. `Cluster.spawn` starts the default export
- * of a module. The function is called once for each life of the actor. If the stream fails, the actor is restarted. If
- * the stream completes, the actor stays alive.
+ * of a module. The function is called once for each incarnation of the actor. If the stream fails, the actor is
+ * restarted. If the stream completes, the actor stays alive.
  */
 export type CustomActor<Args = unknown> = (context: CustomActorContext<Args>) => Observable<CustomEffect>;
 
 /**
- * A line in the cluster's log, a message to another spawned actor (`to` is its name), or an answer made by `answers$`.
+ * A line in the cluster's log, a message to another spawned actor (`to` is its name), or a reply made by `answers$`.
  */
 export type CustomEffect = Extract<Effect, { readonly type: 'log' | 'send' | 'reply' }>;
 
 export interface CustomActorContext<Args = unknown>
   extends Pick<StreamContext<Args>, 'args' | 'random' | 'scheduler' | 'ask$'> {
   readonly name: string;
-  /** The Kubernetes API. If a master fails, watches continue and requests are repeated. */
+  /** The Kubernetes API. If a master fails, watches continue and requests are retried. */
   readonly api: ActorApi;
   /** The wall clock in milliseconds. In a simulated cluster, this is virtual time, as with `scheduler`. */
   readonly nowMs: () => number;
-  /** Resolves after this time on the clock of the actor, unless this life ends before. */
+  /** Resolves after this time on the clock of the actor, unless this incarnation ends before. */
   readonly sleep: (durationMs: number) => Promise<void>;
   /** Returns another spawned actor. Pass the type of its definition: `actor<typeof counter>('counter')`. */
   readonly actor: <Actor = UntypedBehaviour>(name: string) => ActorMessages<Actor>;
@@ -57,7 +57,7 @@ export interface CustomActorContext<Args = unknown>
   /** Emits the messages of one type that others send to this actor with `tell`. */
   readonly tells$: <Message>(type: string) => Observable<Message>;
   /**
-   * Answers questions of one type with a value, a Promise, or the first value of an Observable. As in RxJS, an array
+   * Answers requests of one type with a value, a Promise, or the first value of an Observable. As in RxJS, an array
    * or a generator stands for its values. Merge the result into the stream that the actor returns.
    */
   readonly answers$: <Request, Reply>(

@@ -6,7 +6,7 @@ import type { CustomActorContext } from './custom-actor.ts';
 /** Functions by the name of their message. Each takes the payload. */
 export type MessageHandlers = Readonly<Record<string, (payload: never) => unknown>>;
 
-/** What an actor does in one life. */
+/** What an actor does in one incarnation. */
 export interface ActorBehaviour {
   /** Handle the messages of `tell`. A Promise or an Observable runs to its end. An error is a crash of the actor. */
   readonly tells?: MessageHandlers;
@@ -59,7 +59,7 @@ export interface ActorMessages<Actor> {
     type: Type,
     ...rest: PayloadOf<HandlersOf<Actor, 'tells'>[Type]>
   ): void;
-  /** Resolves with the answer to a question. Rejects with AskFailedError. */
+  /** Resolves with the reply to a request. Rejects with AskFailedError. */
   ask<Type extends keyof HandlersOf<Actor, 'asks'>>(
     type: Type,
     ...rest: PayloadOf<HandlersOf<Actor, 'asks'>[Type], AskOptions>
@@ -72,8 +72,8 @@ export type UntypedBehaviour = Record<'tells' | 'asks', Record<string, (payload?
 export const askTimeoutMs = 5_000;
 
 /**
- * Defines an actor, which must be the default export of its module. `module` is `import.meta.url`, from where each life
- * loads the code anew. `start` is called once for each life, and messages wait until it has ended.
+ * Defines an actor, which must be the default export of its module. `module` is `import.meta.url`, from where each
+ * incarnation loads the code anew. `start` is called once for each incarnation, and messages wait until it has ended.
  * @example const greeter = defineActor(import.meta.url, () => ({ asks: { greet: (name: string) => `Hi ${name}` } }));
  */
 export function defineActor<Args, Behaviour extends ActorBehaviour>(

@@ -23,7 +23,7 @@ export class Inbox {
     return from(waiting).pipe(mergeMap((input) => this.take(input)));
   });
 
-  /** Returns the refusal of a question that nothing answers. */
+  /** Returns the refusal of a request that nothing answers. */
   take(input: Input): readonly Effect[] {
     if (input.type !== 'tell' && input.type !== 'ask' && input.type !== 'cancelled') return [];
     if (this.#waiting !== null) {

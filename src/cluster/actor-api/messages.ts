@@ -27,7 +27,7 @@ const query = fields({
 const message = fields({ to: actorName, body: fields({ type: text(), message: plainData }) });
 const checks: Readonly<Record<CustomEffect['type'], Check>> = { send: message, reply: plainData, log: plainData };
 
-/** Throws an ArgumentError if the question cannot be asked. */
+/** Throws an ArgumentError if the request cannot be asked. */
 export function checkRequest(asked: AskRequest): void {
   const problem = query(asked);
   if (problem !== null) throw new ArgumentError(describeProblem('the question of ask$', problem));

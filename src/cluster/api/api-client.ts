@@ -181,7 +181,7 @@ export class ApiClient {
   async create(object: TypedObject, options: Reference & CallOptions = {}): Promise<KubernetesObject> {
     const deadline = this.#deadlineOf(options);
     const info = await this.#kinds.find(findKindOf, object, deadline);
-    // A repeated creation finds the object of the first attempt by its uid.
+    // A retried creation finds the object of the first attempt by its uid.
     const uid = newUid(this.#parts.random);
     return this.#request(deadline, buildRequest('create', info, placeOf(object, options), { body: object, uid }));
   }

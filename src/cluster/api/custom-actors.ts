@@ -92,7 +92,7 @@ export class CustomActors {
     return [...this.#spawned.keys()];
   }
 
-  /** Returns the last errors that have ended lives of an actor, the oldest first. */
+  /** Returns the last errors that have ended incarnations of an actor, the oldest first. */
   crashesOf(name: string): readonly Error[] {
     return this.#crashes.get(name) ?? [];
   }

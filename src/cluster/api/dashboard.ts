@@ -6,7 +6,7 @@ export interface DashboardOptions {
 }
 
 export interface Dashboard extends AsyncDisposable {
-  /** The URL, including the access token. The token gives the same rights as the cluster's administrator has. */
+  /** The URL, including the access token. The token gives the same permissions as the cluster's administrator has. */
   readonly url: string;
   readonly port: number;
   /** The SHA-256 fingerprint of the dashboard's certificate, in the notation of browsers. */

@@ -60,7 +60,7 @@ export class ProgramClient {
     return this.#bridge.isPaused;
   }
 
-  /** Holds the calls of this client and the answers to it, until `resume`. */
+  /** Holds the calls of this client and the replies to it, until `resume`. */
   pause(): void {
     this.#bridge.pause();
   }

@@ -36,7 +36,7 @@ export function resumingWatch(
     let { startRevision } = options;
     let attempt = Subscription.EMPTY;
     let cancelTimer = (): void => {};
-    // The first replica can fail before it has told where a watch from now on begins.
+    // The first replica can fail before it has reported where a watch from now on begins.
     let fallback = startRevision;
     const noteRevision = (revision: Revision): void => {
       fallback = Math.max(fallback, revision + 1) as Revision;

@@ -121,7 +121,7 @@ async function waitWhileObstructed(
 }
 
 /**
- * Returns whether a condition is True and the status belongs to the present generation. After a change, a Deployment
+ * Returns whether a condition is True and the status belongs to the current generation. After a change, a Deployment
  * keeps its old conditions for a moment.
  */
 export function hasCondition(object: KubernetesObject, type: string): boolean {

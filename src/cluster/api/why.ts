@@ -1,4 +1,4 @@
-/** Asks an API server why an object is in its present state. */
+/** Asks an API server why an object is in its current state. */
 import type { Why } from '../../control-plane/why/why.ts';
 import { Deadline, type WaitClock } from '../../waiting/deadline.ts';
 import type { ApiClient } from './api-client.ts';

@@ -40,7 +40,7 @@ export class Bridge {
   emit: (effects: readonly Effect[]) => void = (effects) => this.emitted(effects);
   /** Answers the requests that actors send to the program. */
   answer: (asked: Ask<MembershipProtocol>) => Promise<MemberChangeReply> = () => new Promise(() => {});
-  /** The name of the client that has sent each request, for the stories of simulated runs. */
+  /** The name of the client that has sent each request, for the traces of simulated runs. */
   readonly senders = new WeakMap<object, string>();
   readonly #closed$ = new AsyncSubject<void>();
   readonly #exchanges = new Exchanges();

@@ -17,7 +17,7 @@ import type { Fabric } from './fabric.ts';
 export type ActorCalls = Pick<Bridge, 'ask' | 'stream' | 'isClosed' | 'closed$'>;
 
 export interface ClientOptions {
-  /** The name in fault plans and stories. */
+  /** The name in fault plans and traces. */
   readonly name?: string;
   /** Is called with each reply. */
   readonly onReply?: (reply: unknown) => void;
@@ -27,7 +27,7 @@ export interface ClientOptions {
     readonly delayMs: (path: string) => number;
     /** Chooses among servers that are equally near. */
     readonly number: number;
-    /** After this time without an answer, the client moves to the next server. */
+    /** After this time without a reply, the client moves to the next server. */
     readonly timeoutMs: number;
   };
 }
@@ -176,7 +176,7 @@ export class ClientBridge implements ActorCalls {
   #signed<Body extends { readonly request: unknown }>(body: Body): Body {
     const { name } = this.#options;
     const { request } = body;
-    // A question to a spawned actor can have any value as its request.
+    // A request to a spawned actor can have any value as its request.
     if (name !== undefined) this.#bridge.senders.set(typeof request === 'object' ? (request ?? body) : body, name);
     return body;
   }

@@ -52,7 +52,7 @@ interface FaultSources {
   readonly assertNotStopped: (call: string) => void;
 }
 
-/** The questions that `Faults` answers about the present faults. */
+/** The requests that `Faults` answers about the current faults. */
 export type FaultView = Pick<
   Faults,
   | 'rules'
@@ -362,7 +362,7 @@ export class Faults {
     );
   }
 
-  /** True while an API server refuses writes. Its clients take that for an answer, and do not go elsewhere. */
+  /** True while an API server refuses writes. Its clients take that for a reply, and do not go elsewhere. */
   get refusesWrites(): boolean {
     return [...this.#hostFaults].some(({ refusals = [] }) => refusals.length > 0);
   }

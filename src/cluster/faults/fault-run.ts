@@ -73,7 +73,7 @@ export class FaultRun {
   /** The number of faults that are just being injected or healed. */
   #changing = 0;
   #cancelTimeout: () => void = () => {};
-  /** The end of the present time for events. */
+  /** The end of the current time for events. */
   #deadlineMs = 0;
   /** When this run continued that of the original, and the end of the time for events there. */
   readonly #takenOver: { readonly atMs: number; readonly deadlineMs: number } | null = null;

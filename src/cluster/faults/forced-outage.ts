@@ -6,7 +6,7 @@ import type { FaultView } from '../fabric/faults.ts';
 import { apiServerPath, storePath } from '../topology/names.ts';
 
 /**
- * Returns whether the present faults leave no way to serve clients: the clients or all API servers are stopped, or no
+ * Returns whether the current faults leave no way to serve clients: the clients or all API servers are stopped, or no
  * replica of the store reaches a majority of the voters. `voters` is null if an etcd has the data.
  */
 export function isOutageForced(

@@ -29,7 +29,7 @@ export interface Backend {
 /** The parts that only a cluster on threads has. */
 export interface MachineParts {
   readonly identity: ClusterIdentity;
-  /** Saves the identity with its present ports, if the cluster has a data directory. */
+  /** Saves the identity with its current ports, if the cluster has a data directory. */
   readonly saveIdentity: () => Promise<void>;
   readonly replicaFiles: ReplicaFiles;
   readonly blueprint: Pick<BlueprintOptions, 'machineResolver' | 'machineSecret'>;

@@ -1,7 +1,7 @@
 /**
  * Forks a simulated cluster. Closures and generators cannot be copied, so the fork repeats the simulation: it starts
  * with the same seed, and receives all outside calls that the original received, at the same virtual times. When it has
- * reached the present state of the original, it continues independently.
+ * reached the current state of the original, it continues independently.
  */
 
 import type { Inspector } from '../../runtime/host/inspector.ts';
@@ -26,7 +26,7 @@ export interface ForkOptions {
 }
 
 /**
- * Resolves with a new cluster in the present state of `original`. Rejects with ForkError or ClusterOptionsError. If an
+ * Resolves with a new cluster in the current state of `original`. Rejects with ForkError or ClusterOptionsError. If an
  * inspector has changed messages of the original, `inspector` must change them in the same way.
  */
 export async function forkCluster(

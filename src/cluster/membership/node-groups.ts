@@ -26,7 +26,7 @@ export interface NodeGroupsOptions {
   readonly members: () => readonly GroupMember[];
   readonly add: (group: string) => Promise<unknown>;
   readonly remove: (node: string) => Promise<void>;
-  /** Called for errors that are no answers of the API or the store, which are bugs. */
+  /** Called for errors that are no replies of the API or the store, which are bugs. */
   readonly onError: (error: Error) => void;
 }
 

@@ -98,7 +98,7 @@ export class Refusals {
     return `${start} stop the cluster and use \`threemaster recover --data-dir ${quoted(this.#dataDirectory, this.#shell)}\``;
   }
 
-  /** Returns a text for each replica that does not start. It says what the user can do. */
+  /** Returns a string for each replica that does not start. It says what the user can do. */
   advice(): string[] {
     const problem = this.#problem();
     if (problem !== null) return [problem];

@@ -42,7 +42,7 @@ export interface ApiServerOptions extends FlagSettings {
   readonly clientAuthorities?: string;
   /** The private key that signs the tokens of service accounts, as PEM. Default: a key of the cluster. */
   readonly tokenKey?: string;
-  /** PEM texts with more keys, whose tokens are accepted. */
+  /** PEM strings with more keys, whose tokens are accepted. */
   readonly acceptedTokenKeys?: readonly string[];
   /** More bearer tokens, and their users. */
   readonly tokens?: readonly TokenUser[];
@@ -103,7 +103,7 @@ const fields: Readonly<Record<keyof ApiServerOptions, Check>> = {
   warnings: listOf(text()),
 };
 
-/** Returns the settings, or a text that says what is wrong. */
+/** Returns the settings, or a string that says what is wrong. */
 export function checkApiServerOptions(
   options: ApiServerOptions,
   os: OperatingSystem | null,

@@ -1,4 +1,4 @@
-/** Tells whether a cluster behaves as Kubernetes does by default. Some checks of the laboratory count on that. */
+/** Tells whether a cluster behaves as Kubernetes does by default. Some checks of the lab count on that. */
 import { controllerNames } from '../../control-plane/controllers/names.ts';
 import { emulatedVersions } from '../../kubernetes/kinds/features/features.ts';
 import type { CheckedOptions } from './options.ts';

@@ -34,7 +34,7 @@ const etcdPort = '2379';
 /** The ports that URLs leave out. */
 const schemePorts: Readonly<Record<string, string>> = { 'http:': '80', 'https:': '443' };
 
-/** Fills in defaults. Returns a text that says what is wrong if something is not allowed. */
+/** Fills in defaults. Returns a string that says what is wrong if something is not allowed. */
 export function checkEtcdOptions(options: EtcdOptions, reader: PemReader): CheckedEtcd | string {
   const malformed = complaint('etcd', checkFields, options);
   if (malformed !== null) return malformed;

@@ -96,7 +96,7 @@ export interface ClusterOptions {
   readonly checkQuorum?: boolean;
   /**
    * How the store serves reads. `readIndex` asks a majority. `lease` trusts the clock of the leader. `local` trusts the
-   * replica that gets the read, whose answer can be old. Default: `readIndex`.
+   * replica that gets the read, whose reply can be old. Default: `readIndex`.
    */
   readonly readMode?: RaftSettings['readMode'];
   /**
@@ -196,7 +196,7 @@ export interface ClusterOptions {
   readonly serveEtcd?: boolean;
   /**
    * Serves the kind FaultPlan (threemaster.dev/v1), with which clients in any language can run fault plans. Only users
-   * with all rights in the cluster can create them. Default false. See docs/reference/faults.md.
+   * with all permissions in the cluster can create them. Default false. See docs/reference/faults.md.
    */
   readonly serveFaultPlans?: boolean;
   /**

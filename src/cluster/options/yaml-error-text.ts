@@ -7,7 +7,7 @@ const foreignSpaceBehindKey = /^[^#'"]*:[\u00A0\u2000-\u200B\u202F\u3000]/;
 const quotation = /(?:: "|characters: |(?<=escape )sequence |\n| at line \d).*$/s;
 
 /**
- * Returns the error in a text, with its line. Special spaces from copied texts have their own message. The message
+ * Returns the error in a string, with its line. Special spaces from copied texts have their own message. The message
  * never quotes the text: it may be a kubeconfig or a Secret, and the message may go to a public log.
  */
 export function yamlErrorText({ code, message, line, column }: YamlError, text: string): string {

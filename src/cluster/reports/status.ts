@@ -76,7 +76,7 @@ export interface StatusSources {
 }
 
 /**
- * Answers of the cluster's parts. Each part is asked once, on first use, so that `missing` asks only the parts that it
+ * Replies of the cluster's parts. Each part is asked once, on first use, so that `missing` asks only the parts that it
  * needs.
  */
 interface Observation {
@@ -92,7 +92,7 @@ const machineMembers = [balancerPath, registryPath, memberOf(nameServerPath)];
 /** A part that does not answer within this time counts as not ready. */
 const replyTimeoutMs = 1_000;
 const storeReplyTimeoutMs = 300;
-/** Additional time for each answer, because the threads of a large cluster take longer turns. */
+/** Additional time for each reply, because the threads of a large cluster take longer turns. */
 const replyTimeoutMsPerNode = 1;
 /** Additional time for API servers, which have to read a large store, too. */
 const readyTimeoutMsPerMegabyte = 200;

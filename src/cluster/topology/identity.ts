@@ -5,7 +5,7 @@ import type { TokenKey } from '../../runtime/ports/crypto-port.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import type { ProfileName } from '../options/timing.ts';
 
-/** PEM texts of the certificate authority and the serving certificate. */
+/** PEM strings of the certificate authority and the serving certificate. */
 export interface ClusterCertificates {
   readonly authority: string;
   readonly authorityKey: string;

@@ -76,7 +76,7 @@ export class MemberList {
     return this.#record$.value;
   }
 
-  /** Emits the present record, then each new one. */
+  /** Emits the current record, then each new one. */
   get record$(): Observable<MemberListRecord> {
     return this.#record$;
   }

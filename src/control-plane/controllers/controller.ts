@@ -122,7 +122,7 @@ export interface Controller<K extends Kinds, Observed, Memory = null> {
   /** Gathers the facts that `reconcile` needs; null when nothing is left to do for `key`. */
   observe(key: string, caches: Caches<K>): Observed | null;
   /**
-   * Returns the requests to the API whose answers `reconcile` needs beyond the caches. They are sent before each
+   * Returns the requests to the API whose responses `reconcile` needs beyond the caches. They are sent before each
    * reconcile, and must change nothing. Absent: there are none.
    */
   reads?(observed: Observed, moment: ReadContext<Memory>): readonly RequestSubject[];

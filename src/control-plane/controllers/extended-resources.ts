@@ -65,7 +65,7 @@ export function discoveryRead({ group, version }: GroupVersion): RequestSubject 
   return { verb: 'get', resource: { group, version, resource: '' } };
 }
 
-/** Reads the answer to `discoveryRead`. */
+/** Reads the response to `discoveryRead`. */
 export function discoveryIn({ group, version }: GroupVersion, response: ApiOutcome | undefined): Discovery {
   if (response?.type === 'done') {
     const { resources = [] } = response.object as { readonly resources?: readonly ListedResource[] };

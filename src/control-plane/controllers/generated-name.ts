@@ -1,7 +1,7 @@
 /**
  * Generates names as the API server does for generateName. If a reconciler chooses the name itself, it can name the
- * object in events, and a creation that is repeated after a lost answer fails with AlreadyExists instead of creating a
- * second object.
+ * object in events, and a creation that is repeated after a lost response fails with AlreadyExists instead of creating
+ * a second object.
  * Models kubernetes apiserver pkg/storage/names/generate.go.
  */
 import type { Random } from '../../base/random.ts';

@@ -3,7 +3,7 @@
 /** Pods that one reconcile of a ReplicaSet creates or deletes, or of a StatefulSet creates; the upstream default. */
 export const burstReplicas = 500;
 
-/** Writes of one reconcile that are sent at once. The next ones wait for the answers. */
+/** Writes of one reconcile that are sent at once. The next ones wait for the responses. */
 export const writesAtOnceMax = 8;
 
 /** The size of the first batch of creations. Each batch that succeeds doubles the next. */

@@ -1,5 +1,5 @@
 /**
- * A plan can take many seconds if answers are lost. An update that is sent so late fails by its resourceVersion. A
+ * A plan can take many seconds if responses are lost. An update that is sent so late fails by its resourceVersion. A
  * creation has no such precondition: it would give a Deployment a size that it no longer wants. So a creation is sent
  * only while the cache shows its owner in the generation for which the plan was made.
  */

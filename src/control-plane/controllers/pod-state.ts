@@ -1,5 +1,5 @@
 /**
- * Questions about pods that several controllers ask. Models kubernetes pkg/controller/controller_utils.go and
+ * Requests about pods that several controllers ask. Models kubernetes pkg/controller/controller_utils.go and
  * pkg/api/v1/pod/util.go.
  */
 

@@ -24,10 +24,12 @@ import type { ApiCall } from './plan.ts';
 /** `withheld`: the write was not sent, because it is outdated. */
 export type Reply = ApiOutcome | { readonly type: 'withheld' };
 
-/** Sends writes at once with little patience, and returns an answer for each. */
+/** Sends writes at once with a short timeout, and returns a response for each. */
 export type Sender = (writes: readonly ApiCall[]) => Flow<readonly Reply[]>;
 
-/** Returns an answer for each write. If the first answer left the outcome unknown, it is the answer of the retries. */
+/**
+ * Returns a response for each write. If the first response left the outcome unknown, it is the response of the retries.
+ */
 export function* retryCreations(
   writes: readonly ApiCall[],
   first: readonly Reply[],
@@ -51,7 +53,7 @@ export function* retryCreations(
   return writes.map((write) => responses.get(write) as Reply);
 }
 
-/** Sends the calls again whose answers tell nothing, and replaces these answers. */
+/** Sends the calls again whose responses tell nothing, and replaces these responses. */
 function* repeat(calls: readonly ApiCall[], responses: Map<ApiCall, Reply>, send: Sender): Flow<void> {
   for (let attempt = 0; attempt < repeatsMax; attempt += 1) {
     const open = calls.filter((call) => tellsNothing(responses.get(call) as Reply));

@@ -33,7 +33,7 @@ export interface RevisionSource {
 
 export interface RevisionHistory {
   /**
-   * The revision of the present template, which may still have to be created by `writes`. Null if another object has
+   * The revision of the current template, which may still have to be created by `writes`. Null if another object has
    * its name; then `collisionCount` is higher by one.
    */
   readonly updateRevision: ControllerRevision | null;
@@ -44,7 +44,7 @@ export interface RevisionHistory {
 }
 
 /**
- * Finds the revision of the present template among `revisions`. If the template was used before, its revision gets the
+ * Finds the revision of the current template among `revisions`. If the template was used before, its revision gets the
  * highest number. If there is no revision, it is created.
  */
 export function revisionHistory(

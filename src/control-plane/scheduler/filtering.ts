@@ -52,7 +52,7 @@ export function prepareFilters(plugins: readonly FilterPlugin[], pod: PodInfo, s
   return { type: 'ready', judges, names, narrowing };
 }
 
-/** Checks one node with filters that were prepared for the present snapshot. */
+/** Checks one node with filters that were prepared for the current snapshot. */
 export function judgeNode(
   plugins: readonly FilterPlugin[],
   filters: Extract<Filters, { type: 'ready' }>,

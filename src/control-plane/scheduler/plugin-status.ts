@@ -6,7 +6,7 @@
  */
 
 /**
- * `unschedulable`: not at present, but preemption may help. `unschedulableAndUnresolvable`: not at present, and
+ * `unschedulable`: not currently, but preemption may help. `unschedulableAndUnresolvable`: not currently, and
  * preemption does not help. `failed`: the plugin had an error, and the pod is tried again after a back-off.
  */
 export type RejectionType = 'unschedulable' | 'unschedulableAndUnresolvable' | 'failed';

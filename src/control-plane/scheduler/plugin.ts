@@ -80,7 +80,7 @@ export interface DeadEnd {
   /** By node name, for all nodes that were checked. */
   readonly rejections: ReadonlyMap<string, Rejection>;
   readonly random: Random;
-  /** Runs all filters for one node in the present snapshot, with the pods that are nominated to the node. */
+  /** Runs all filters for one node in the current snapshot, with the pods that are nominated to the node. */
   judge(node: NodeInfo): PluginStatus;
 }
 

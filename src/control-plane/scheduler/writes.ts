@@ -57,7 +57,7 @@ export function* bindPod(writer: Writer, pod: Pod, nodeName: string): Flow<BindO
 
 /**
  * The changes in the status of a pod that was not scheduled. `nominatedNodeName`: undefined leaves it as it is, and an
- * empty text removes it.
+ * empty string removes it.
  */
 export interface RejectionReport {
   readonly reason: 'Unschedulable' | 'SchedulerError';
@@ -156,8 +156,8 @@ function hasGone(status: Status): boolean {
 }
 
 /**
- * Repeats a request a few times while there is no answer. Only for writes that may be repeated. Returns the last
- * answer.
+ * Retries a request a few times while there is no response. Only for writes that may be repeated. Returns the last
+ * response.
  */
 export function* persist(ask: () => Flow<ApiOutcome>): Flow<ApiOutcome> {
   for (let attempt = 1; ; attempt += 1) {
@@ -168,7 +168,7 @@ export function* persist(ask: () => Flow<ApiOutcome>): Flow<ApiOutcome> {
 }
 
 /**
- * Interprets a refusal. A conflict may come from this same binding, if its first answer was lost between the servers.
+ * Interprets a refusal. A conflict may come from this same binding, if its first response was lost between the servers.
  */
 function* interpretRefusal(api: ApiServerClient, status: Status, pod: Pod, nodeName: string): Flow<BindOutcome> {
   if (isFenceRefusal(status)) return { type: 'deposed' };

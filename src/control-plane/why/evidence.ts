@@ -37,7 +37,7 @@ export interface ObjectEvent {
   readonly firstWallMs: number | null;
 }
 
-/** Who does a part of the cluster's work. */
+/** The component that does a part of the cluster's work. */
 export type Leadership =
   | { readonly type: 'leads'; readonly master: string }
   | { readonly type: 'nobody' }

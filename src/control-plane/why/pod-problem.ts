@@ -62,7 +62,7 @@ function isCordoned({ object }: KnownObject): boolean {
   return (object['spec'] as { readonly unschedulable?: boolean } | undefined)?.unschedulable === true;
 }
 
-/** Returns a claim of the pod that has no volume, or a text if the claim does not exist. */
+/** Returns a claim of the pod that has no volume, or a string if the claim does not exist. */
 function unboundClaim(evidence: Evidence, pod: Pod): KnownObject | string | null {
   const { namespace = '', name = '' } = pod.metadata;
   for (const volume of pod.spec.volumes ?? []) {

@@ -76,7 +76,7 @@ interface Inquiry extends Evidence {
   readonly findings: Map<string, Finding | null>;
   /** The uids of the objects whose past was examined. */
   readonly visited: Set<string>;
-  /** The number of owners between the object in question and the present one. */
+  /** The number of owners between the object in question and the current one. */
   readonly depth: number;
 }
 

@@ -1,5 +1,5 @@
 /**
- * Collects the steps that led to the present state of an object: the writes of the object, the writes that they were
+ * Collects the steps that led to the current state of an object: the writes of the object, the writes that they were
  * reactions to, back to the edit of a user, and the events about the object.
  */
 import { parseTimestamp } from '../../base/time.ts';

@@ -1,4 +1,4 @@
-/** Explains the present state of an object: the cause, the steps that led to it, and where the time went. */
+/** Explains the current state of an object: the cause, the steps that led to it, and where the time went. */
 import type { WallMs } from '../../base/brand.ts';
 import { timestampMicros } from '../../base/time.ts';
 import { isBeingDeleted } from '../../kubernetes/api/object-meta.ts';

@@ -109,12 +109,12 @@ export function withoutAsides(message: string): string {
   return asides.reduce((text, aside) => text.replace(aside, ''), message);
 }
 
-/** Returns a text without a full stop at its end. */
+/** Returns a string without a full stop at its end. */
 export function trimmed(text: string): string {
   return trimRight(text.trim(), '.');
 }
 
-/** Returns a text that begins with a small letter, for the middle of a sentence. */
+/** Returns a string that begins with a small letter, for the middle of a sentence. */
 export function sentence(text: string): string {
   return trimmed(text.slice(0, 1).toLowerCase() + text.slice(1));
 }

@@ -1,7 +1,7 @@
 /**
- * The state of a cluster for the pages of a dashboard, as texts by key; see BoardChange. Each page gets the difference
- * between its texts and the current ones. So nothing waits for a slow page, which skips intermediate states. Pods are
- * only counted for each node.
+ * The state of a cluster for the pages of a dashboard, as strings by key; see BoardChange. Each page gets the
+ * difference between its texts and the current ones. So nothing waits for a slow page, which skips intermediate states.
+ * Pods are only counted for each node.
  */
 
 import { troubleOf } from '../../cli/core/reports.ts';

@@ -81,7 +81,7 @@ export interface KindView {
   readonly isNamespaced: boolean;
 }
 
-/** Why an object is in its present state. */
+/** Why an object is in its current state. */
 export interface WhyView {
   /** The state and its cause. */
   readonly headline: string;

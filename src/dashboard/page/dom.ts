@@ -30,7 +30,7 @@ export function byId<Kind extends HTMLElement = HTMLElement>(id: string): Kind {
   return found as Kind;
 }
 
-/** Changes a text only if it is different. Otherwise, screen readers would read it again. */
+/** Changes a string only if it is different. Otherwise, screen readers would read it again. */
 export function setText(target: Element, text: string): void {
   if (target.textContent !== text) target.textContent = text;
 }
@@ -66,7 +66,7 @@ export class KeyedList<Item> {
   }
 }
 
-/** Creates a table. Cells are texts or elements. */
+/** Creates a table. Cells are strings or elements. */
 export function table(columns: readonly string[], rows: readonly (readonly Child[])[]): HTMLTableElement {
   const head = element('tr', {}, ...columns.map((column) => element('th', { scope: 'col' }, column)));
   const body = rows.map((cells) => element('tr', {}, ...cells.map((cell) => element('td', {}, cell))));

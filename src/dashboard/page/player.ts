@@ -45,7 +45,7 @@ export class Player {
     this.#slider.max = String(Math.ceil(recording.lastedMs));
     const lanes = this.#part('.lanes');
     lanes.setAttribute('viewBox', `0 0 ${lanesWidth} ${lanesHeight(recording)}`);
-    // The marks have all texts escaped.
+    // The marks have all strings escaped.
     lanes.innerHTML = lanesMarks(recording, recording.lastedMs);
     this.#show(recording.lastedMs);
   }

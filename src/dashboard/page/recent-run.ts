@@ -13,7 +13,7 @@ export async function followRun(): Promise<void> {
   sheet.replaceSync(pictureStyle + playerStyle);
   document.adoptedStyleSheets = [sheet];
   const first = await readJson<Recording>('/recording');
-  // The marks have all texts escaped.
+  // The marks have all strings escaped.
   byId('run').innerHTML = playerHtml(first, first.lastedMs);
   const player = new Player(byId('run'), first);
   player.load(first);

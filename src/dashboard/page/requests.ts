@@ -13,7 +13,7 @@ export function say(text: string): void {
   }, sayMs);
 }
 
-/** Resolves with a text. Rejects with the error of the server. */
+/** Resolves with a string. Rejects with the error of the server. */
 export async function readText(path: string, parameters: Readonly<Record<string, string>> = {}): Promise<string> {
   const response = await fetch(`${path}?${new URLSearchParams(parameters).toString()}`);
   const text = await response.text();

@@ -196,12 +196,12 @@ export function checkPortNumber(port: number): readonly string[] {
   return Number.isInteger(port) && port >= 1 && port <= 65_535 ? [] : ['must be between 1 and 65535, inclusive'];
 }
 
-/** Checks that a text can be one segment of a path: the names of RBAC objects. */
+/** Checks that a string can be one segment of a path: the names of RBAC objects. */
 export function checkPathSegment(text: string): readonly string[] {
   return text === '.' || text === '..' ? [`may not be '${text}'`] : checkPathPrefix(text);
 }
 
-/** Checks that a text can be the beginning of a segment of a path. */
+/** Checks that a string can be the beginning of a segment of a path. */
 export function checkPathPrefix(text: string): readonly string[] {
   return ['/', '%'].filter((character) => text.includes(character)).map((found) => `may not contain '${found}'`);
 }

@@ -1,4 +1,4 @@
-/** Keeps the values of Secrets and ConfigMaps out of texts that others read: `why`, logs, reports and pages. */
+/** Keeps the values of Secrets and ConfigMaps out of strings that others read: `why`, logs, reports and pages. */
 import type { Status, StatusCause } from './status.ts';
 
 export const redacted = '<redacted>';

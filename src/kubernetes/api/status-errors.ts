@@ -111,7 +111,7 @@ export function expired(message: string): StatusError {
   return new StatusError(410, 'Expired', message);
 }
 
-/** For a list whose next page was requested too late. `token` continues the list with the present objects. */
+/** For a list whose next page was requested too late. `token` continues the list with the current objects. */
 export function expiredList(token: string): StatusError {
   const message =
     'The provided continue parameter is too old to display a consistent list result. You can start a new list without ' +

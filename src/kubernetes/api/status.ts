@@ -50,7 +50,7 @@ export interface Status {
   readonly kind: 'Status';
   readonly apiVersion: 'v1';
   /**
-   * `continue` is set if a list cannot be continued consistently. With this token, it continues with the present
+   * `continue` is set if a list cannot be continued consistently. With this token, it continues with the current
    * objects.
    */
   readonly metadata: StatusMetadata;

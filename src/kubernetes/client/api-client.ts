@@ -1,6 +1,6 @@
 /**
  * Sends an actor's requests to the API servers. It uses one server until that server fails, then the next one. `call`
- * sends a request once, for callers that decide themselves whether and when to repeat it. `send` repeats a request
+ * sends a request once, for callers that decide themselves whether and when to repeat it. `send` retries a request
  * until a server answers.
  */
 
@@ -48,7 +48,7 @@ export interface RequestSubject {
   /** Absent: the whole object. */
   readonly output?: OutputForm;
   readonly fence?: Fence | null;
-  /** The uid for an object that is created. With it, `send` can repeat the creation. */
+  /** The uid for an object that is created. With it, `send` can retry the creation. */
   readonly uid?: string;
   /** The changes that the sender reacts to with this write. */
   readonly because?: WriteCause;
@@ -59,10 +59,10 @@ export type ApiOutcome =
   | { readonly type: 'done'; readonly object: KubeObject; readonly revision: number }
   /** The API server has answered with a Status. */
   | { readonly type: 'refused'; readonly status: Status }
-  /** There is no answer, or the server reported that it cannot serve now. `definite`: the request had no effect. */
+  /** There is no response, or the server reported that it cannot serve now. `definite`: the request had no effect. */
   | { readonly type: 'unanswered'; readonly definite: boolean };
 
-/** The answer of a server. */
+/** The response of a server. */
 export type ServerReply = Exclude<ApiOutcome, { readonly type: 'unanswered' }>;
 
 export class ApiServerClient {
@@ -74,7 +74,7 @@ export class ApiServerClient {
     this.#servers = new FailoverList(identity.servers);
   }
 
-  /** Replaces the list of servers. Keeps using the present server if the new list contains it. */
+  /** Replaces the list of servers. Keeps using the current server if the new list contains it. */
   replaceServers(servers: readonly ApiServerRef[]): void {
     assert(servers.length > 0, 'a client needs an API server');
     this.#servers.replace(servers);
@@ -121,7 +121,7 @@ export class ApiServerClient {
     }
   }
 
-  /** Sends several requests to one server at once, like `call`. The answers are in the order of the requests. */
+  /** Sends several requests to one server at once, like `call`. The responses are in the order of the requests. */
   *callAll(subjects: readonly RequestSubject[], timeoutMs: number): Flow<readonly ApiOutcome[]> {
     const { server } = this;
     const requests = subjects.map((subject) => this.#query(server, subject, timeoutMs));

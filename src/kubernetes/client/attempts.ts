@@ -1,6 +1,6 @@
 /**
  * Sends a request to one API server after another until one answers. This class decides the time limit of each attempt,
- * whether to repeat the request, and whether to use another server. The caller sends the request, with Promises or in
+ * whether to retry the request, and whether to use another server. The caller sends the request, with Promises or in
  * the flow of an actor.
  */
 
@@ -29,11 +29,11 @@ export class Attempts {
   readonly #endMs: number;
   readonly #attemptTimeoutMs: number;
   /**
-   * The answer to the first attempt at a write that may have taken effect. Then a later refusal may be the result of
+   * The response to the first attempt at a write that may have taken effect. Then a later refusal may be the result of
    * that attempt.
    */
   #unknown: ApiResponse | null = null;
-  /** The refusal of a repeated creation. While it is not null, the request reads the object that has the name. */
+  /** The refusal of a retried creation. While it is not null, the request reads the object that has the name. */
   #refusal: { readonly answer: ApiResponse; readonly uid: string } | null = null;
   #pauseMs = retryDelayMs;
 
@@ -64,7 +64,7 @@ export class Attempts {
   }
 
   /**
-   * Handles the result of an attempt at `server`. Returns the answer to the request, or null to try the next server.
+   * Handles the result of an attempt at `server`. Returns the response to the request, or null to try the next server.
    */
   take(server: string, outcome: AskOutcome<ApiResponse>, nowMs: number): ApiResponse | null {
     const request = this.#request;
@@ -78,7 +78,7 @@ export class Attempts {
     return mayRetry(request, end) ? null : (this.#unknown ?? answer);
   }
 
-  /** Returns the last answer, with a message that says what was awaited. */
+  /** Returns the last response, with a message that says what was awaited. */
   #timedOut(answer: ApiResponse): ApiResponse {
     if (answer.contentType !== 'application/json' || answer.status < 500) return answer;
     const status = JSON.parse(utf8Text(answer.bytes)) as { readonly message?: string };
@@ -86,7 +86,7 @@ export class Attempts {
     return { ...answer, bytes: utf8(JSON.stringify({ ...status, message })) };
   }
 
-  /** Returns the answer to the request, or null if it takes another request to find out. */
+  /** Returns the response to the request, or null if it takes another request to find out. */
   #read(answer: ApiResponse): ApiResponse | null {
     const request = this.#request;
     if (this.#refusal !== null) return this.#confirmed(answer, this.#refusal);
@@ -98,7 +98,7 @@ export class Attempts {
     return null;
   }
 
-  /** Returns the object as the answer to its creation if an earlier attempt has created it. */
+  /** Returns the object as the response to its creation if an earlier attempt has created it. */
   #confirmed(found: ApiResponse, refusal: { readonly answer: ApiResponse; readonly uid: string }): ApiResponse | null {
     if (found.status !== 200) return this.#unknown;
     const { metadata } = JSON.parse(utf8Text(found.bytes)) as { readonly metadata: { readonly uid?: string } };
@@ -106,7 +106,7 @@ export class Attempts {
   }
 
   /**
-   * Returns the answer if no server is running. Throws a StatusError unless an earlier attempt at a write may have
+   * Returns the response if no server is running. Throws a StatusError unless an earlier attempt at a write may have
    * taken effect.
    */
   giveUp(message = 'no API server is running'): ApiResponse {

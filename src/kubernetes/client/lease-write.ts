@@ -7,7 +7,7 @@ import type { ApiOutcome, ApiServerClient } from './api-client.ts';
 
 export const leases: GroupVersionResource = { group: 'coordination.k8s.io', version: 'v1', resource: 'leases' };
 
-/** Sends a patch first, because an update would need the present resourceVersion. */
+/** Sends a patch first, because an update would need the current resourceVersion. */
 export function* writeLease(
   api: ApiServerClient,
   lease: Lease,

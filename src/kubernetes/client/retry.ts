@@ -15,7 +15,7 @@ import type { ApiRequest, ApiResponse, ResourceRequest } from '../protocol/apise
 
 /** The result of one attempt at a request. */
 export type AttemptEnd =
-  /** The server has given an answer that any other server would give, too. */
+  /** The server has given a response that any other server would give, too. */
   | 'answered'
   /** The server cannot serve now. The request had no effect. */
   | 'notDone'
@@ -60,7 +60,7 @@ export function isRead(request: ApiRequest): boolean {
   return request.type === 'nonResource' || ['get', 'list', 'watch'].includes(request.verb);
 }
 
-/** Returns whether repeating the request directly has the same effect as sending it once. */
+/** Returns whether retrying the request directly has the same effect as sending it once. */
 function isIdempotent(request: ResourceRequest): boolean {
   switch (request.verb) {
     case 'create':
@@ -75,7 +75,7 @@ function isIdempotent(request: ResourceRequest): boolean {
 
 /**
  * Returns whether a late repetition of the request would fail. This is the case if the request contains the version or
- * the uid of the object, or if it creates an object with a given name. A repeated creation succeeds only if the object
+ * the uid of the object, or if it creates an object with a given name. A retried creation succeeds only if the object
  * has been deleted in the meantime.
  */
 function happensOnce(request: ResourceRequest): boolean {

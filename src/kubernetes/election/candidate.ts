@@ -2,7 +2,7 @@
  * Sends the requests of a candidate to the store. The candidate campaigns with its own lease, and renews the lease
  * while it leads (renewal.ts). The key in the store decides who leads, and the candidate may have outdated information.
  * So it stops leading by its own clock before the lease can have expired. If it is late, the store refuses its writes,
- * because they carry a fence (see src/store/replica/recipes/election.ts). If a request for a lease gets no answer, the
+ * because they carry a fence (see src/store/replica/recipes/election.ts). If a request for a lease gets no reply, the
  * lease may exist. It is left to expire.
  */
 
@@ -44,14 +44,14 @@ export class Candidate extends LeaseHolder {
     this.#options = options;
   }
 
-  /** Takes the leadership if it is vacant. Otherwise returns the present leader. */
+  /** Takes the leadership if it is vacant. Otherwise returns the current leader. */
   *campaign(): Flow<Campaign> {
     const { key, name, nowMs } = this.#options;
     const granted = yield* this.grant();
     if (granted === null) return { type: 'failed' };
     const { lease, sinceMs, lifetimeMs } = granted;
     this.lease = lease;
-    // An attempt without an answer may have succeeded. Only an attempt with the same lease can find this out.
+    // An attempt without a reply may have succeeded. Only an attempt with the same lease can find this out.
     while (nowMs() < sinceMs + lifetimeMs / 2) {
       const reply = yield* this.send({ type: 'transaction', transaction: campaign(key, utf8(name), lease) });
       if (reply.type === 'transaction') {
@@ -70,13 +70,13 @@ export class Candidate extends LeaseHolder {
     return { type: 'failed' };
   }
 
-  /** Returns whether `leader` still leads, without a write. Returns false if there is no answer. */
+  /** Returns whether `leader` still leads, without a write. Returns false if there is no reply. */
   *isLedBy(leader: string): Flow<boolean> {
     const holder = yield* this.#holder();
     return holder !== null && utf8Text(holder.value) === leader;
   }
 
-  /** Returns the key of the present leader. Returns null if there is none or no answer. */
+  /** Returns the key of the current leader. Returns null if there is none or no reply. */
   *#holder(): Flow<KeyValue | null> {
     const query = rangeQuery(singleKey(this.#options.key));
     const reply = yield* this.send({ type: 'range', query, serializable: false });

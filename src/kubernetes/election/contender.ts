@@ -5,7 +5,7 @@
  *                      ^  \
  *                      +-- waiting, until the key ahead is deleted
  *
- * A holder is told of the loss before anyone else can take over, unless it is paused or a clock is wrong: it counts
+ * A holder is notified of the loss before anyone else can take over, unless it is paused or a clock is wrong: it counts
  * its lease from the moment at which it sent the last confirmed renewal, and gives up before that time has run out
  * (renewal.ts). A waiter relies on nothing, so it keeps its place through an outage for as long as the store keeps its
  * lease. Models etcd client/v3/concurrency, and the deadline loop of client/v3/lease.go.

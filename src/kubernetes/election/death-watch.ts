@@ -39,7 +39,7 @@ export interface DeathWatchProtocol extends AnyProtocol {
 
 export type DeathWatchRef = ActorRef<DeathWatchProtocol>;
 
-/** Confirms this actor's leadership to other candidates. `fence$` emits the present fence, and null when it is lost. */
+/** Confirms this actor's leadership to other candidates. `fence$` emits the current fence, and null when it is lost. */
 export function deathWatches$(
   inputs$: Observable<Input<DeathWatchProtocol>>,
   fence$: Observable<Fence | null>,

@@ -129,7 +129,7 @@ class Standing {
     if (campaign.type === 'failed') return this.#pause$();
     if (this.#candidacy.preempts === true) return concat(this.#end$(campaign), this.#pause$());
     const { leader } = campaign;
-    // The key of an earlier life of this actor.
+    // The key of an earlier incarnation of this actor.
     if (this.#candidacy.pathOf !== undefined && leader === this.#candidacy.name) return this.#end$(campaign);
     const following: LeadershipEvent = { type: 'following', leader };
     return concat(of(following), this.#vacancy$(campaign).pipe(ignoreElements()));

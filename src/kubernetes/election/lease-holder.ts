@@ -45,7 +45,7 @@ export class LeaseHolder extends StoreRequests {
     this.#ttlMs = this.#usualMs;
   }
 
-  /** Takes a new lease. Returns null if there is no answer. */
+  /** Takes a new lease. Returns null if there is no reply. */
   *grant(timeoutMs?: number): Flow<Granted | null> {
     const sinceMs = this.#options.nowMs();
     const granted = yield* this.send({ type: 'leaseGrant', id: noLease, ttlSeconds: this.#ttlMs / 1000 }, timeoutMs);
@@ -59,7 +59,7 @@ export class LeaseHolder extends StoreRequests {
 
   /**
    * Takes a lease, and moves the leadership to it. The former one is left to expire, because it is still renewed until
-   * the answer arrives. Returns null if the leadership stays with the former lease. `unknown`: the store has not said
+   * the reply arrives. Returns null if the leadership stays with the former lease. `unknown`: the store has not said
    * which lease it is, so the candidate cannot rely on either.
    */
   *moveLease(fence: Fence): Flow<Granted | 'unknown' | null> {

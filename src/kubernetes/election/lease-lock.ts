@@ -87,7 +87,7 @@ export class LeaseLock {
     return holderIdentity === '' || this.#isOwn() || this.#nowMs() >= this.#observedAtMs + leaseDurationSeconds * 1_000;
   }
 
-  /** Returns whether the present version is known now. */
+  /** Returns whether the current version is known now. */
   *#read(endMs?: number): Flow<boolean> {
     const { client, name } = this.#options;
     const reply = yield* client.call({ verb: 'get', resource: leases, namespace, name }, this.#timeoutMs(endMs));

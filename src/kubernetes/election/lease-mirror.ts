@@ -47,7 +47,7 @@ export function* mirrorLeadership(
   }
 }
 
-/** Returns the number of leadership changes, including the present one; null if no server answers. */
+/** Returns the number of leadership changes, including the current one; null if no server answers. */
 function* readTransitions(
   { name, holder }: MirroredLeadership,
   api: ApiServerClient,

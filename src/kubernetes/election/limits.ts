@@ -51,7 +51,7 @@ export const standDownShare = 0.9;
 /** After a renewal that took this long, the leader of the controllers or of the scheduler probes its links. */
 export const suspectRenewalMs = 200;
 
-/** The number of questions with which a leader probes the link to each other master. */
+/** The number of requests with which a leader probes the link to each other master. */
 export const linkProbes = 12;
 
 /** A leader steps down for lossy links at most once in this time, because the links of all masters may be lossy. */

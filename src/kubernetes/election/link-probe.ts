@@ -2,7 +2,7 @@
  * Finds out whether the links of a leader lose messages (a gray failure). Such a leader still renews its lease now and
  * then, but its work waits for one timeout after another. A slow store or a busy machine is no reason to step down,
  * because the next leader would be no better off. They are told apart by order: a link delivers in order, so a
- * question without an answer before one with an answer was lost, and is not late.
+ * request without a reply before one with a reply was lost, and is not late.
  */
 
 import { memberOf } from '../../runtime/actor/address.ts';

@@ -1,7 +1,7 @@
 /**
  * Renews the lease of a leadership or a lock. The store extends a lease when it handles the renewal, which is never
- * before the renewal was sent. So an answer counts from the time at which the renewal was sent, however late the answer
- * arrives. If there is no answer for a while, the next renewal goes to another replica, and the first answer still
+ * before the renewal was sent. So a reply counts from the time at which the renewal was sent, however late the reply
+ * arrives. If there is no reply for a while, the next renewal goes to another replica, and the first reply still
  * counts.
  */
 
@@ -58,7 +58,7 @@ class Renewal {
   readonly #onKept: (tookMs: number) => void;
   readonly #intervalMs: number;
   readonly #safeMs: number;
-  /** The pause before the next renewal. A new value replaces the present pause. */
+  /** The pause before the next renewal. A new value replaces the current pause. */
   readonly #pauseMs$: BehaviorSubject<number>;
   /** Until this time, no other candidate can have the lease's keys. */
   readonly #safeUntilMs$: BehaviorSubject<number>;

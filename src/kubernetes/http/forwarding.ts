@@ -1,7 +1,8 @@
 /**
  * The headers of the proxy subresources: which headers of a request are sent to the port of the pod, and which headers
- * of the answer are returned. Omits headers that concern a single connection (hop by hop), and the client's credentials
- * for the API. Models apimachinery pkg/util/proxy/upgradeaware.go, transport.go and pkg/util/net/port_split.go.
+ * of the response are returned. Omits headers that concern a single connection (hop by hop), and the client's
+ * credentials for the API. Models apimachinery pkg/util/proxy/upgradeaware.go, transport.go and
+ * pkg/util/net/port_split.go.
  */
 
 /** `[SCHEME:]NAME[:PORT]`, the form in which the path of a proxy names a pod, a Service or a node. */
@@ -121,7 +122,7 @@ export function endToEndHeaders(rawHeaders: readonly string[]): Record<string, s
 }
 
 /**
- * Returns all headers of an answer with status 101 for the client, with unchanged names. `rawHeaders` contains names
+ * Returns all headers of a response with status 101 for the client, with unchanged names. `rawHeaders` contains names
  * and values alternately.
  */
 export function switchedHeaders(rawHeaders: readonly string[]): Record<string, string[]> {

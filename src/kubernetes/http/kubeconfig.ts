@@ -130,7 +130,7 @@ function sorted(tree: Json): Json {
   return result;
 }
 
-/** Returns null for a text without content. */
+/** Returns null for a string without content. */
 function openKubeconfig(text: string): JsonObject | null {
   const { tree } = readDocument(text);
   if (tree === null) return null;

@@ -1,6 +1,6 @@
 /**
- * Determines the form of an answer from the Accept header. The first type that the server supports is used. Answers are
- * JSON or YAML. Protobuf can be offered by `encodings` when the server can encode it. Models apiserver
+ * Determines the form of a response from the Accept header. The first type that the server supports is used. Responses
+ * are JSON or YAML. Protobuf can be offered by `encodings` when the server can encode it. Models apiserver
  * pkg/endpoints/handlers/negotiation/negotiate.go.
  */
 import type { BodyEncoding, OutputForm } from '../api/request.ts';
@@ -8,7 +8,7 @@ import { notAcceptable } from '../api/status-errors.ts';
 import type { AggregatedVersion } from '../kinds/discovery.ts';
 import { type MediaType, parseAccept } from './media-type.ts';
 
-/** The encoding of an answer, and the form in which it shows the objects. */
+/** The encoding of a response, and the form in which it shows the objects. */
 export interface Negotiated<Form> {
   readonly encoding: BodyEncoding;
   readonly form: Form;
@@ -33,8 +33,8 @@ const servedEncodings: readonly BodyEncoding[] = ['json', 'yaml'];
 export const plainObject: Negotiated<OutputForm> = { encoding: 'json', form: 'object' };
 
 /**
- * Returns the form of an answer with objects. Without a header, this is JSON. `review`: the answer to a review, which
- * cannot be shown as a table. Throws StatusError NotAcceptable.
+ * Returns the form of a response with objects. Without a header, this is JSON. `review`: the response to a review,
+ * which cannot be shown as a table. Throws StatusError NotAcceptable.
  */
 export function negotiate(
   header: string | undefined,

@@ -50,7 +50,7 @@ export function listOptions(query: Query): ListOptions {
 export function watchOptions(query: Query, hasWatchList = true): WatchOptions {
   const sent = readListOptions(query);
   const isAsked = hasParameter(query, 'sendInitialEvents');
-  // As in SetListOptionsDefaults, a watch that begins with the present state counts as one that asks for it.
+  // As in SetListOptionsDefaults, a watch that begins with the current state counts as one that asks for it.
   const isImplied =
     hasWatchList &&
     !isAsked &&

@@ -6,7 +6,7 @@ import { utf8 } from '../../base/bytes.ts';
 import type { SessionEnd } from './wire.ts';
 
 /**
- * Returns the bytes for the error stream: a Status from version 4 on, otherwise a text, which is empty for a success.
+ * Returns the bytes for the error stream: a Status from version 4 on, otherwise a string, which is empty for a success.
  */
 export function statusBytes(end: SessionEnd, version: number): Uint8Array {
   if (version >= 4) return utf8(JSON.stringify(statusOf(end)));

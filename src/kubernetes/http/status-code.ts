@@ -16,15 +16,15 @@ export function statusHeaders(status: Status): Readonly<Record<string, string>> 
 }
 
 /**
- * Returns a Warning header (RFC 7234 section 5.5) in the form that kubectl prints. Returns null for a text with control
- * characters, which Kubernetes does not send either. Models apimachinery pkg/util/net/http.go NewWarningHeader.
+ * Returns a Warning header (RFC 7234 section 5.5) in the form that kubectl prints. Returns null for a string with
+ * control characters, which Kubernetes does not send either. Models apimachinery pkg/util/net/http.go NewWarningHeader.
  */
 export function warningHeader(text: string): string | null {
   return controls.test(text) ? null : `299 - "${headerText(text.replace(/[\\"]/g, '\\$&'))}"`;
 }
 
 /**
- * Returns a text as the value of a header: each character represents a byte of UTF-8, and control characters are
+ * Returns a string as the value of a header: each character represents a byte of UTF-8, and control characters are
  * removed.
  */
 export function headerText(text: string): string {

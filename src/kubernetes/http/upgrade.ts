@@ -12,7 +12,7 @@ import type { Wire } from './wire.ts';
 export type Handshake =
   /** `subprotocol` is empty if the client offers none. */
   | { readonly to: 'websocket'; readonly subprotocol: string; readonly isText: boolean }
-  /** The headers of the answer with status 101. */
+  /** The headers of the response with status 101. */
   | { readonly to: 'bytes'; readonly headers: Readonly<Record<string, string>> };
 
 export interface Upgrade {
@@ -67,7 +67,7 @@ export function chooseUpgrade(headers: Readonly<Record<string, string>>, subreso
 }
 
 /**
- * Chooses the protocol for a log. An empty message tells the client that there is an answer. Throws StatusError
+ * Chooses the protocol for a log. An empty message tells the client that there is a response. Throws StatusError
  * BadRequest. Models apimachinery pkg/util/httpstream/wsstream/stream.go.
  */
 export function chooseLogUpgrade(headers: Readonly<Record<string, string>>): StreamUpgrade {

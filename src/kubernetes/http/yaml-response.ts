@@ -8,7 +8,7 @@ interface Reply {
   readonly bytes: Uint8Array;
 }
 
-/** Returns an answer in YAML. Answers that are not JSON stay unchanged. */
+/** Returns a response in YAML. Responses that are not JSON stay unchanged. */
 export function asYaml<T extends Reply>(response: T): T {
   if (!response.contentType.startsWith('application/json') || response.bytes.length === 0) return response;
   return {

@@ -83,12 +83,12 @@ export class Informer<T extends KubeObject = KubeObject> {
     return this.#revision > 0 || (this.#isOptional && this.#fruitlessWatches > fruitlessWatchesMax);
   }
 
-  /** Whether the present watch begins with a list that is not complete yet. */
+  /** Whether the current watch begins with a list that is not complete yet. */
   get isListing(): boolean {
     return this.#listed !== null;
   }
 
-  /** The number of watches since the last event or bookmark, including the present watch. */
+  /** The number of watches since the last event or bookmark, including the current watch. */
   get fruitlessWatches(): number {
     return this.#fruitlessWatches;
   }

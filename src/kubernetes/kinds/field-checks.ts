@@ -90,7 +90,7 @@ export function checkedShare(path: string, value: IntOrString | undefined): Fiel
   return isTooMuch ? [invalid(path, value, 'must not be greater than 100%')] : [];
 }
 
-/** Returns whether an amount is zero or absent. A text that is no number counts as zero. */
+/** Returns whether an amount is zero or absent. A string that is no number counts as zero. */
 export function isNone(value: IntOrString | undefined): boolean {
   return typeof value === 'string' ? !/^[+-]?0*[1-9]\d*%?$/.test(value) : (value ?? 0) === 0;
 }

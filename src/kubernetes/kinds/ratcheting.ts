@@ -1,6 +1,6 @@
 /**
  * Separates the faults that a change causes from those that the object already had. An earlier version has accepted
- * objects that the present rules refuse. Their labels, their status and their finalizers must remain changeable, or
+ * objects that the current rules refuse. Their labels, their status and their finalizers must remain changeable, or
  * nobody could repair or delete them. Kubernetes calls this ratcheting, and has it for single fields (apimachinery
  * pkg/api/validate).
  */
@@ -37,8 +37,8 @@ export function ratchetedErrors(
 }
 
 /**
- * Returns a text that is equal for the same fault of two versions of an object. Items of lists are identified by their
- * names, because their positions may have changed.
+ * Returns a string that is equal for the same fault of two versions of an object. Items of lists are identified by
+ * their names, because their positions may have changed.
  */
 function identityOf({ reason, field, body }: FieldError, object: AnyObject): string {
   const path: string[] = [];

@@ -106,7 +106,7 @@ export class KindRegistry {
     return this.resources.filter((info) => apiVersionOf(info) === wanted);
   }
 
-  /** Returns a new registry with additional resources after the present ones. */
+  /** Returns a new registry with additional resources after the current ones. */
   with(resources: readonly ResourceInfo[]): KindRegistry {
     return new KindRegistry([...this.resources, ...resources]);
   }

@@ -129,7 +129,7 @@ export interface ResourceRequest extends ResourceRequestInfo, Query {
    */
   readonly fence: Fence | null;
   /**
-   * The uid for an object that is created. If the client gets no answer, it recognizes its object by the uid. Absent:
+   * The uid for an object that is created. If the client gets no response, it recognizes its object by the uid. Absent:
    * the API server chooses one.
    */
   readonly uid?: string;
@@ -146,7 +146,7 @@ export interface RequestBody {
 
 export interface NonResourceRequest extends NonResourceRequestInfo, Query {
   readonly accept: string;
-  /** The ETag of the client's version. If it is still current, the answer has status 304. */
+  /** The ETag of the client's version. If it is still current, the response has status 304. */
   readonly ifNoneMatch?: string;
   readonly credentials: Credentials;
   readonly impersonation?: Impersonation;
@@ -167,8 +167,8 @@ export interface ApiResponse {
   readonly warnings: readonly string[];
   readonly headers: Readonly<Record<string, string>>;
   /**
-   * The answer comes from an extension API server, or describes its state. So all our API servers would give the same
-   * answer.
+   * The response comes from an extension API server, or describes its state. So all our API servers would give the same
+   * response.
    */
   readonly isForwarded?: boolean;
 }
@@ -248,6 +248,6 @@ export interface ApiServerProtocol extends Protocol {
 /** The address of an API server. */
 export type ApiServerRef = ActorRef<ApiServerProtocol>;
 
-/** The time that a sender waits for the answer to a write, and to a read. These are the limits of kube-apiserver. */
+/** The time that a sender waits for the response to a write, and to a read. These are the limits of kube-apiserver. */
 export const apiCallTimeoutMs = 34_000;
 export const apiReadTimeoutMs = 60_000;

@@ -1,6 +1,6 @@
 /**
  * How controllers, the scheduler and kubelets report an exception that they have contained to one object. It is always
- * a bug, so it is logged as an error, which the laboratory treats like a crash. Users see a Warning event.
+ * a bug, so it is logged as an error, which the lab treats like a crash. Users see a Warning event.
  */
 import type { Effect } from '../../runtime/actor/effect.ts';
 import { describeError } from '../../runtime/actor/thrown.ts';

@@ -1,5 +1,5 @@
 /**
- * The answer to a write whose sender has lost its leadership: a 409 Conflict with a cause that has this reason. All
+ * The reply to a write whose sender has lost its leadership: a 409 Conflict with a cause that has this reason. All
  * other conflicts mean that the object has changed. After this conflict, the sender must stop acting as the leader.
  */
 import type { Status } from '../api/status.ts';

@@ -65,7 +65,7 @@ export type UsageSummary =
   /** The container runtime does not answer, or cannot measure. */
   | { readonly type: 'unknown'; readonly message: string };
 
-/** The page with the same content as the question `summary`, for API servers of other machines. */
+/** The page with the same content as the request `summary`, for API servers of other machines. */
 export const usagePath = '/threemaster/usage';
 
 export interface KubeletPageRequest {

@@ -393,7 +393,7 @@ export interface RuntimeProtocol extends Protocol {
     readonly attach: { readonly request: AttachRequest; readonly item: SessionItem };
     readonly connect: { readonly request: ConnectRequest; readonly item: SessionItem };
     /**
-     * Delivers the new state of each container that changes. Starts with the next change. Call `list` for the present
+     * Delivers the new state of each container that changes. Starts with the next change. Call `list` for the current
      * state.
      */
     readonly events: { readonly request: null; readonly item: RuntimeContainer };

@@ -38,7 +38,7 @@ export type WatchItem =
   /** There are no further matching events up to this revision. */
   | { readonly type: 'progress'; readonly revision: Revision }
   /**
-   * The history up to this revision is gone, so the client must read the present state. This is the last item. The
+   * The history up to this revision is gone, so the client must read the current state. This is the last item. The
    * stream then ends with `completed`.
    */
   | { readonly type: 'compacted'; readonly compactRevision: Revision };
@@ -111,7 +111,7 @@ export interface StoreProtocol extends Protocol {
   readonly asks: { readonly request: { readonly request: StoreRequest; readonly reply: StoreReply } };
   readonly streams: {
     readonly watch: { readonly request: WatchRequest; readonly item: WatchItem };
-    /** Delivers the present state, then each change. */
+    /** Delivers the current state, then each change. */
     readonly leadership: { readonly request: null; readonly item: StoreLeadership };
   };
 }

@@ -1,4 +1,4 @@
-/** Waits until a cluster has done all that it owes, and reports what is still missing after a long time. */
+/** Waits until a cluster has converged, and reports the work that is still pending after a long time. */
 
 import type { ApiClient } from '../../cluster/api/api-client.ts';
 import { buildRequest } from '../../cluster/api/build-request.ts';
@@ -52,7 +52,7 @@ const pauseShare = 0.25;
 const coreWithinMs = 5_000;
 /** After this time without progress, informers are compared, too, because a wrong cache can be the cause. */
 const suspiciousMs = 15_000;
-/** The number of debts of each claim about which the cluster is asked. */
+/** How many items of pending work are explained for each invariant. */
 const explainedMax = 3;
 const replyWithinMs = 2_000;
 /** Only the leader can answer that this lease does not exist. */
@@ -65,7 +65,7 @@ export class ConvergenceCheck {
   readonly #cluster: Cluster;
   readonly #objects: StoredObjects;
   readonly #servers = new Map<string, ApiClient>();
-  /** The claims that a look has tested. */
+  /** The invariants that a look has tested. */
   readonly #tested = new Set<PendingWork['claim']>();
 
   constructor(sources: ConvergenceSources) {
@@ -201,7 +201,7 @@ export class ConvergenceCheck {
     return read.type === 'done' && read.value.status.isFull;
   }
 
-  /** The API server answers with the present state, which is that of the store. */
+  /** The API server answers with the current state, which is that of the store. */
   async #pendingMasterWork(master: string, stored: readonly KeyValue[]): Promise<readonly PendingWork[]> {
     const api = this.#servers.get(master) ?? this.#cluster.apiOf(master);
     this.#servers.set(master, api);
@@ -267,7 +267,9 @@ export class ConvergenceCheck {
     return digests.size > 1 ? [...pending, work('caches', 'the replicas differ', `at revision ${revision}`)] : pending;
   }
 
-  /** An informer has the objects of the store, and has told its subscriber of them. Only a simulation shows them. */
+  /**
+   * An informer has the objects of the store, and has reported its subscriber of them. Only a simulation shows them.
+   */
   #pendingInformerWork(members: ReadonlySet<string>): readonly PendingWork[] {
     const { model } = this.#sources;
     if (model === null) return [];
@@ -292,7 +294,7 @@ export class ConvergenceCheck {
   }
 }
 
-/** Returns the part of the cluster that must work with the present faults. */
+/** Returns the part of the cluster that must work with the current faults. */
 function coreOf(cluster: Cluster): Core {
   const { faults, roster, options } = cluster.inspection;
   const masters = cluster.masters();

@@ -1,4 +1,4 @@
-/** Asks a cluster what the story of an unpaid debt needs: the actor that owes it, and what `why` says. */
+/** Collects what a trace needs to explain pending work: the responsible actor, and the result of `why`. */
 
 import type { Cluster } from '../../cluster/cluster.ts';
 import { controllersPath, schedulerPath } from '../../cluster/topology/names.ts';
@@ -8,7 +8,7 @@ import type { Stuck } from '../stress/core/verdict.ts';
 import { kindOf } from './core/cluster-state.ts';
 import type { PendingWork } from './core/convergence.ts';
 
-/** `others` are the lasting debts. Those of the same actor's informers can be the cause. */
+/** `others` is all long-pending work. A stale informer of the same actor can be the cause. */
 export async function explainPendingWork(
   cluster: Cluster,
   work: Omit<PendingWork, 'claim' | 'id'>,
@@ -27,7 +27,7 @@ export async function explainPendingWork(
   return { object: key?.replace('/registry/', ''), debtor, notes };
 }
 
-/** Of the controllers and schedulers, only those of the leading master owe anything. */
+/** Of the controllers and schedulers, only those of the leading master are responsible for any work. */
 async function actorOf(cluster: Cluster, { component, object }: Partial<PendingWork>): Promise<string | undefined> {
   if (component === undefined || object === undefined) return undefined;
   if (component === 'kubelet')

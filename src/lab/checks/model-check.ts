@@ -1,5 +1,5 @@
 /**
- * Compares every answer and watch event in a simulated cluster with the committed log, whoever the client is, and the
+ * Compares every reply and watch event in a simulated cluster with the committed log, whoever the client is, and the
  * messages between replicas with the rules of Raft. It only listens, so the run is the same as without it.
  */
 
@@ -33,12 +33,12 @@ import { StoreLedger } from './core/store-ledger.ts';
 import { compactionProblem, ReplicaFollower, storeReplyProblem, storeWatchJudge } from './core/store-model.ts';
 import { StoredObjects } from './core/view.ts';
 
-/** An open question or watch. `judge` returns what is wrong with an answer or an item, or null. */
+/** An open question or watch. `judge` returns what is wrong with a reply or an item, or null. */
 interface Exchange {
   readonly client: string;
   readonly server: string;
   readonly judge: (body: never, serverThread: string) => string | null;
-  /** Judges the news that the question has not arrived. */
+  /** Judges the news that the request has not arrived. */
   readonly judgeLoss?: () => string | null;
 }
 
@@ -224,7 +224,7 @@ function needsLeader(request: StoreRequest): boolean {
   return request.type === 'range' ? !request.serializable : ['readRevision', 'leaseKeepAlive'].includes(request.type);
 }
 
-/** Stories name an object by its resource, namespace and name. */
+/** Traces name an object by its resource, namespace and name. */
 function traceNames(problem: string): readonly string[] {
   return namesInText(problem.replace(/\/registry\/(apps\/|batch\/|policy\/|\w+\.[\w.]+\/)?/g, ''));
 }

@@ -1,4 +1,4 @@
-/** `compare`: failovers of two set-ups, or any number of designs under one load. */
+/** `compare`: failovers of two setups, or any number of designs under one load. */
 
 import { ClusterOptionsError } from '../../cluster/options/options-error.ts';
 import { checkArguments } from '../common/argument-checks.ts';
@@ -10,7 +10,7 @@ import type { ComparisonOptions, Design, DesignOptions, Setup } from './options.
 import { comparisonOptions, validSetup } from './options.ts';
 
 /**
- * Makes the leading master fail in two set-ups. Simulated set-ups with the same seed get the same random numbers.
+ * Makes the leading master fail in two setups. Simulated setups with the same seed get the same random numbers.
  * @example console.log((await compare({ three: { masters: 3 }, five: { masters: 5 } })).toText());
  */
 export function compare(one: Setup, other: Setup, options?: ComparisonOptions): Promise<FailoverReport>;

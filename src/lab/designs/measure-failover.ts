@@ -30,10 +30,10 @@ export async function measureFailover(given: FailoverOptions = {}): Promise<Fail
   return measureSetups(setups, options);
 }
 
-/** Simulated set-ups with the same seed get the same random numbers. */
+/** Simulated setups with the same seed get the same random numbers. */
 export async function measureSetups(setups: readonly Setup[], options: ComparisonOptions): Promise<FailoverReport> {
   const { faults = ['kill', 'pause', 'partition'], rounds = 10, onProgress, signal } = options;
-  // Checks all set-ups before the first one is measured.
+  // Checks all setups before the first one is measured.
   const layouts = setups.map((setup) => [setup.name, layoutOf(setup)] as const);
   const measured = [] as FailoverRound[];
   const pictures = new Map<string, string>();

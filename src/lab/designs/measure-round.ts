@@ -119,7 +119,7 @@ async function createWithRetries(
   const created$ = new ReplaySubject<true>();
   const tryAt = async (master: string): Promise<false> => {
     const { type } = await attempt(() => createOnce(cluster.apiOf(master), object, limitMs));
-    // An earlier attempt without an answer may have created the object.
+    // An earlier attempt without a reply may have created the object.
     if (type === 'done' || type === 'conflict') created$.next(true);
     await cluster.sleep(retryMs);
     return false;

@@ -33,7 +33,7 @@ export interface FailoverProgress {
 export interface ComparisonOptions {
   /** Default: all three. */
   readonly faults?: readonly FailoverFault[];
-  /** The number of rounds for each set-up and fault. Default: 10. */
+  /** The number of rounds for each setup and fault. Default: 10. */
   readonly rounds?: number;
   readonly onProgress?: (progress: FailoverProgress) => void;
   /** Ends the experiment after the current round. The report has all completed rounds. */
@@ -81,7 +81,7 @@ export interface DesignOptions {
   readonly clients?: Readonly<Record<string, number>>;
   /** Operations a second of each client. Default: 10. */
   readonly rate?: number;
-  /** A client moves to the next master after this time without an answer. Default: 2,000. */
+  /** A client moves to the next master after this time without a reply. Default: 2,000. */
   readonly timeoutMs?: number;
   /** How long the clients work, in the time of the cluster. Faults end with it. Default: 10. */
   readonly seconds?: number;

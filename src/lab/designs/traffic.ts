@@ -7,7 +7,7 @@ import { manifest, replicatedSpec, serviceSpec } from '../stress/core/manifests.
 import type { FailoverRound } from './core/failover-round.ts';
 
 const name = 'failover-traffic';
-/** The pause between an answer and the next request. */
+/** The pause between a reply and the next request. */
 const pauseMs = 20;
 
 /** Resolves when the Service answers. */

@@ -18,9 +18,9 @@ export interface SubjectContext {
   readonly faults: FaultPlan | null;
   /** Ends the run at once. Its result then says nothing. */
   readonly signal: AbortSignal;
-  /** Takes what happens to the subject, for the story of the run. */
+  /** Takes what happens to the subject, for the trace of the run. */
   readonly tell: (about: string, text: string) => void;
-  /** Is told when the time for faults begins, and when it is over. */
+  /** Is notified when the time for faults begins, and when it is over. */
   readonly onFaultTime?: ((isOpen: boolean) => void) | undefined;
 }
 

@@ -1,4 +1,4 @@
-/** The set-ups of `fuzz`, for a module or for the built-in workloads. Its options replace those of the test. */
+/** The setups of `fuzz`, for a module or for the built-in workloads. Its options replace those of the test. */
 
 import type { BugName } from '../../base/bugs.ts';
 import type { Random } from '../../base/random.ts';

@@ -1,4 +1,4 @@
-/** Repeats a failed simulated run from its file, with all messages, and runs it with changes. */
+/** Replays a failed simulated run from its file, with all messages, and runs it with changes. */
 import {
   accepting,
   type Check,

@@ -29,7 +29,7 @@ import { Watchers } from './workloads/watchers.ts';
 export interface KnownWorkload {
   readonly make: (context: WorkloadContext) => Workload;
   readonly clients: number;
-  /** Operations a second of all clients. Null if each client continues as soon as it has an answer. */
+  /** Operations a second of all clients. Null if each client continues as soon as it has a reply. */
   readonly rate: number | null;
 }
 

@@ -1,5 +1,6 @@
 /**
- * Claims about the objects of a workload. A feed shows each change, because a wrong state often lasts only a moment.
+ * Invariants about the objects of a workload. A feed shows each change, because a wrong state often lasts only a
+ * moment.
  */
 
 import { registryPrefix } from '../../control-plane/apiserver/objects/storage/storage-prefix.ts';

@@ -59,7 +59,7 @@ export interface StressOptions {
    * they leave a majority of the masters alone. Default: all faults end before the checks.
    */
   readonly liveness?: boolean;
-  /** Claims that must hold during the whole run, by name. */
+  /** Invariants that must hold during the whole run, by name. */
   readonly invariants?: (cluster: Cluster) => Readonly<Record<string, Invariant>>;
   /**
    * The longest time that a workload may be without a successful operation, in milliseconds. Default: no limit, but the

@@ -70,7 +70,7 @@ export class StressRun {
     deletions: this.#claim('objects are deleted only for a reason'),
   };
   readonly #workloads: Workload[] = [];
-  /** The time until the last client of each workload had its answer. */
+  /** The time until the last client of each workload had its reply. */
   readonly #workedMs = new Map<Workload, number>();
   #model: ModelCheck | null = null;
   #startRevision = 0;

@@ -1,5 +1,5 @@
 /**
- * Runs clients on a cluster while faults happen. When all faults have ended, compares the answers that the clients got
+ * Runs clients on a cluster while faults happen. When all faults have ended, compares the replies that the clients got
  * with the state of the cluster. All times are in the time of the cluster, and all random numbers are seeded, so a
  * simulated run can be repeated with its seed.
  */

@@ -1,4 +1,4 @@
-/** A workload has clients that repeat an operation, and claims about what they see and about the final state. */
+/** A workload has clients that repeat an operation, and invariants about what they see and about the final state. */
 
 import { map, Subscription } from 'rxjs';
 import { Random } from '../../base/random.ts';
@@ -46,14 +46,14 @@ export abstract class Workload {
   readonly clients: number;
   /** Aborted when clients must not start new operations. */
   readonly signal: AbortSignal;
-  /** Waits until the cluster has done all that it owes. Resolves with false if it does not. */
+  /** Waits until the cluster has converged. Resolves with false if it does not. */
   readonly hasConverged: () => Promise<boolean>;
   readonly isSimulated: boolean;
   readonly meter = new Meter();
   readonly histories: Histories;
   /** Its watches. They end with the run. */
   readonly subscriptions = new Subscription();
-  /** The time without service. Set when the clients start. */
+  /** The downtime. Set when the clients start. */
   gap: LongestGap | null = null;
   /** The faults of the run, when they have ended. Null if a function has caused them. */
   faults: FaultReport['faults'] | null = null;
@@ -117,7 +117,7 @@ export abstract class Workload {
     return invariant;
   }
 
-  /** Makes a claim about the final state, which may take some time to hold. It is undecided without an answer. */
+  /** Makes an invariant about the final state, which may take some time to hold. It is undecided without a reply. */
   async eventually(claim: string, problemOf: () => Promise<string | null>, withinMs = maxWaitMs): Promise<void> {
     const invariant = this.invariant(claim);
     const look = async (): Promise<string | null> => {

@@ -111,7 +111,7 @@ class Stage {
   readonly #steps: BuildStep[] = [];
   #config: ImageConfig;
   #hasCommand = false;
-  /** What is wrong with a variable of the present instruction. */
+  /** What is wrong with a variable of the current instruction. */
   #problem: string | null = null;
 
   constructor(context: StageContext, base: ImageConfig) {

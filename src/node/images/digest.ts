@@ -10,7 +10,7 @@ export function isDigest(text: string): boolean {
   return sha256.test(text);
 }
 
-/** Returns the hexadecimal part. Throws for a text that `isDigest` refuses. */
+/** Returns the hexadecimal part. Throws for a string that `isDigest` refuses. */
 export function hexOf(digest: string): string {
   const hex = sha256.exec(digest)?.[1];
   if (hex === undefined) throw new Error(`not a digest: ${digest}`);

@@ -14,8 +14,8 @@ export function listOf(text: string): readonly string[] | null {
 }
 
 /**
- * Splits a text into words like a shell, and replaces variables. Single quotes protect them, and the sign `escape` one
- * character.
+ * Splits a string into words like a shell, and replaces variables. Single quotes protect them, and the sign `escape`
+ * one character.
  */
 export function wordsOf(text: string, lookup: Lookup, escape = '\\', report: Report = () => {}): readonly string[] {
   const reader = new WordReader(text, { lookup, report, escape });

@@ -11,7 +11,7 @@ const realtimeMin = 34;
 const signalMax = 64;
 
 /**
- * Returns the number of a signal such as `SIGQUIT`, `quit`, `3` or `SIGRTMIN+3`. Returns null for all other texts, so
+ * Returns the number of a signal such as `SIGQUIT`, `quit`, `3` or `SIGRTMIN+3`. Returns null for all other strings, so
  * that no text of an image reaches a program of the machine.
  */
 export function signalNumber(text: string): number | null {
@@ -29,7 +29,7 @@ function inRange(number: number, min: number): number | null {
   return number >= min && number <= signalMax ? number : null;
 }
 
-/** Describes a text that is no signal, for users. */
+/** Describes a string that is no signal, for users. */
 export function signalProblem(text: string): string {
   return `${JSON.stringify(text.slice(0, 100))} is no signal: expected a name such as SIGTERM or a number from 1 to 64`;
 }

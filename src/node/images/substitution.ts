@@ -17,7 +17,7 @@ export interface SubstitutionContext {
 const plain = /^\$([A-Za-z_]\w*|\d+|[@*#?$!-])/;
 const start = /^\$\{([A-Za-z_]\w*|\d+)(\}|:?[-+?]|##?|%%?|\/\/?)/;
 
-/** Reads a text part by part. */
+/** Reads a string part by part. */
 export class WordReader {
   readonly #text: string;
   readonly #context: SubstitutionContext;
@@ -115,7 +115,7 @@ export class WordReader {
   }
 }
 
-/** Replaces the variables of a text, and changes nothing else. */
+/** Replaces the variables of a string, and changes nothing else. */
 export function expanded(text: string, lookup: Lookup, report: Report): string {
   const reader = new WordReader(text, { lookup, report, escape: '\\' });
   let result = '';

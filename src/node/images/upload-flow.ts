@@ -22,7 +22,7 @@ type RequestStep = { readonly type: 'request'; readonly request: RegistryRequest
 
 export type UploadStep =
   | RequestStep
-  /** Asks for the next part of the blob. The answer is empty at the end. */
+  /** Asks for the next part of the blob. The response is empty at the end. */
   | { readonly type: 'read' };
 
 export type UploadResponse = RegistryReply | { readonly type: 'part'; readonly bytes: Uint8Array };

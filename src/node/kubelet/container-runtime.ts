@@ -29,7 +29,7 @@ export interface RuntimeResult {
 }
 
 export interface ContainerRuntime {
-  /** Takes an input. The answer to a request is in the result of this call or of a later one. */
+  /** Takes an input. The reply to a request is in the result of this call or of a later one. */
   handle(input: RuntimeInput): RuntimeResult;
   sandboxes(): readonly SandboxStatus[];
   containers(): readonly RuntimeContainer[];

@@ -55,7 +55,7 @@ export class ContainerTable<Container extends ContainerEntry> {
     return this.all().filter((container) => container.sandboxId === sandboxId);
   }
 
-  /** Returns the container that an earlier, equal request made: its answer may have been lost. */
+  /** Returns the container that an earlier, equal request made: its reply may have been lost. */
   madeBefore(sandboxId: string, { name, attempt }: ContainerConfig): Container | undefined {
     return this.inSandbox(sandboxId).find(({ config }) => config.name === name && config.attempt === attempt);
   }

@@ -345,7 +345,7 @@ export class Kubelet {
     this.#syncPod(container.podUid, turn);
   }
 
-  /** Takes the answer to a call of `takeWork`, to the runtime or for a token. */
+  /** Takes the reply to a call of `takeWork`, to the runtime or for a token. */
   answered(id: number, reply: unknown, moment: ClockReading): void {
     const call = this.#calls.finish(id);
     if (call === undefined) return;

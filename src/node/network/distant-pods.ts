@@ -27,7 +27,7 @@ export interface MachinePlace {
   readonly passagePort: number;
 }
 
-/** The present state of one pod. */
+/** The current state of one pod. */
 export interface PodState {
   /** Differs from the keys of all Services. */
   readonly key: string;

@@ -8,7 +8,7 @@
  *   inward     pods in a network of CNI plugins take no connections through their link to the cluster, because the
  *              plugins guard only their own network
  *   sources    other machines see the address of this one. A pod that reaches itself through a Service sees that of the
- *              node, so that its answers take the same way back
+ *              node, so that its replies take the same way back
  *
  * UDP is not translated here, because Linux would keep a client at an endpoint that has ended. The proxy of the machine
  * listens at these addresses instead, and at those with `sources`. It also connects to endpoints at the addresses of

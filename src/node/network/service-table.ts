@@ -8,7 +8,7 @@ import { serviceKeyOf } from '../../kubernetes/kinds/endpointslice/labels.ts';
 import type { EndpointSlice } from '../../kubernetes/kinds/endpointslice/types.ts';
 import type { Service } from '../../kubernetes/kinds/service/types.ts';
 
-/** The present state of one Service. */
+/** The current state of one Service. */
 export interface ServiceState {
   /** `namespace/name`. */
   readonly key: string;

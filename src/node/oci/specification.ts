@@ -57,9 +57,9 @@ export interface ContainerPlan {
   readonly security: SecurityPlan;
 }
 
-/** The profiles of the machine that the rights of a container name. */
+/** The profiles of the machine that the privileges of a container name. */
 export interface SecurityPlan {
-  /** The user's profile. Null if the rights name none. */
+  /** The user's profile. Null if the privileges name none. */
   readonly seccomp: Seccomp | null;
   readonly appArmor: string | null;
   /** The name of the machine's architecture in images, such as `amd64`. */

@@ -57,7 +57,7 @@ export function boundedList(list: readonly Json[], { fail }: Call): readonly Jso
   return list.length > templateListMax ? fail(`makes a list of more than ${templateListMax}`) : list;
 }
 
-/** Fails if a text with this number of characters would be too long. */
+/** Fails if a string with this number of characters would be too long. */
 export function checkLength(characters: number, { fail }: Call): void {
   if (characters > templateOutputMax) fail(`makes a text of more than ${templateOutputMax} characters`);
 }

@@ -69,7 +69,7 @@ export function keyOf(value: Value): string | number {
   return typeof value === 'number' ? value : stableText(value ?? null);
 }
 
-/** Returns a text that is equal for equal values. */
+/** Returns a string that is equal for equal values. */
 export function stableText(value: Json): string {
   return JSON.stringify(sorted(value));
 }

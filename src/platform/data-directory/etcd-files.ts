@@ -7,8 +7,8 @@ import type { ClusterIdentity } from '../../cluster/topology/identity.ts';
 
 /**
  * Writes the files into the cluster's folder, and returns how to reach the store. The certificate is an
- * administrator's, because etcd's API knows no rights: its clients read and write everything. `endpoints` is called
- * each time, because masters may join and leave.
+ * administrator's, because etcd's API knows no permissions: its clients read and write everything. `endpoints` is
+ * called each time, because masters may join and leave.
  */
 export async function openEtcdAccess(
   folder: string,

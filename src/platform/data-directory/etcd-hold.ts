@@ -136,7 +136,7 @@ export class EtcdHold {
     let reply: StoreReply | null = null;
     for (const endpoint of this.#etcd.endpoints) {
       reply = await this.#askAt(endpoint, request);
-      // Each of these requests can be repeated at another member.
+      // Each of these requests can be retried at another member.
       if (reply.type !== 'failed' || !['noLeader', 'timeout'].includes(reply.error.code)) break;
     }
     return must(reply, 'an etcd has members');

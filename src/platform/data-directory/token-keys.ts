@@ -1,4 +1,4 @@
-/** Keys for the tokens of service accounts, from PEM texts. */
+/** Keys for the tokens of service accounts, from PEM strings. */
 import { createHash, createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject } from 'node:crypto';
 import type { AcceptedKey, SignatureAlgorithm, TokenKey } from '../../runtime/ports/crypto-port.ts';
 

@@ -34,7 +34,7 @@ export function runBundle(name: string, { isCached }: { readonly isCached: boole
   const bytes = Buffer.concat([head, ...files.map((file) => readFileSync(join(folder, 'parts', file))), tail]);
   const cachePath = isCached ? codeCachePath(filename, bytes) : null;
   const cachedData = cachePath === null ? undefined : contentOf(cachePath);
-  // Decoding UTF-8 takes longer, and such a text is in the heap of each thread.
+  // Decoding UTF-8 takes longer, and such a string is in the heap of each thread.
   const text = bytes.toString(isAscii(bytes) ? 'latin1' : 'utf8');
   const script = new Script(text, { filename, ...(cachedData === undefined ? {} : { cachedData }) });
   const parts: Record<string, unknown> = {};

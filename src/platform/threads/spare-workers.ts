@@ -112,7 +112,7 @@ function newWorker(
   });
   const control = wrap<WorkerControl>(nodeEndpoint(worker));
   worker.once('exit', () => control[releaseProxy]());
-  // Who employs the worker listens, too. A spare one that fails is only missing.
+  // The worker's user also listens for errors. A spare one that fails is only missing.
   worker.on('error', () => {});
   return { worker, control, fingerprint };
 }

@@ -48,7 +48,7 @@ export interface ClockShare {
 export interface ThreadAssignment {
   readonly thread: string;
   readonly clusterSeed: number;
-  /** The known bugs that this cluster has. Only the bundles with the laboratory's bugs know them. */
+  /** The known bugs that this cluster has. Only the bundles with the lab's bugs know them. */
   readonly bugs: readonly BugName[];
   /** One 32-bit cell with one of `threadStates`. */
   readonly state: SharedArrayBuffer;

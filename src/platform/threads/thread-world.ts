@@ -50,7 +50,7 @@ export class ThreadWorld implements HostWorld {
   #timerAtMs = Number.POSITIVE_INFINITY;
   /** The true time at which the timer fires. */
   #alarmMs = 0;
-  /** The true time at which the present turn began. Node.js counts the delay of a timer from there. */
+  /** The true time at which the current turn began. Node.js counts the delay of a timer from there. */
   #turnAtMs = 0;
   #isClosed = false;
 

@@ -184,7 +184,7 @@ export class WorkerThread implements Thread {
   }
 }
 
-/** The present thread, with the same interface as the others. */
+/** The current thread, with the same interface as the others. */
 export class OwnThread implements Thread {
   readonly name: string;
   readonly #world: ThreadWorld;

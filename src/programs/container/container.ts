@@ -29,7 +29,9 @@ export class Container {
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   readonly hostname: string;
-  /** The user and the groups from the security context of the container. The program has the rights of the cluster. */
+  /**
+   * The user and the groups from the security context of the container. The program has the permissions of the cluster.
+   */
   readonly user: ProgramUser;
   /**
    * The address of the pod. The program listens at it, and `localhost` means this address. All containers of a pod

@@ -22,7 +22,7 @@ export class DatagramPeers {
     if (heard.size > peersMax && oldest !== undefined) heard.delete(oldest);
   }
 
-  /** Returns whether a datagram to `peer` is an answer. */
+  /** Returns whether a datagram to `peer` is a reply. */
   canAnswer(socket: object, peer: SocketAddress, nowMs: number): boolean {
     const heardMs = this.#heard.get(socket)?.get(keyOf(peer));
     return heardMs !== undefined && nowMs - heardMs <= rememberedMs;

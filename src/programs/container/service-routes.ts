@@ -13,7 +13,7 @@ import { noTunnels, type Route, type RouteChanges, type SocketAddress, tunnelTo 
 
 type Endpoints = readonly SocketAddress[];
 
-/** How long a connection waits for an answer of the node. */
+/** How long a connection waits for a reply of the node. */
 const replyMs = 2_000;
 
 export class ServiceRoutes {
@@ -22,7 +22,7 @@ export class ServiceRoutes {
   readonly #port: MessagePort;
   readonly #hasOwnNetwork: boolean;
   /**
-   * The functions that wait for an answer of the node, by the number of the question. 0 stands for the routes and
+   * The functions that wait for a reply of the node, by the number of the request. 0 stands for the routes and
    * NetworkPolicies.
    */
   readonly #waiting = new Map<number, ((endpoints: Endpoints | undefined) => void)[]>();
@@ -79,7 +79,7 @@ export class ServiceRoutes {
   }
 
   /**
-   * Does the same as `choose`, with the answer of the node. So the containers and commands of a pod use the same
+   * Does the same as `choose`, with the reply of the node. So the containers and commands of a pod use the same
    * endpoint if the Service has session affinity.
    */
   ask(key: string, take: (endpoints: Endpoints | null) => void): void {
@@ -102,7 +102,7 @@ export class ServiceRoutes {
     return this.isDistant(host) ? this.#relay : null;
   }
 
-  /** Returns whether an address is that of the relay, which passes on the answers. */
+  /** Returns whether an address is that of the relay, which passes on the replies. */
   isRelay({ host, port }: SocketAddress): boolean {
     return this.#relay?.port === port && this.#relay.host === host;
   }
@@ -125,7 +125,7 @@ export class ServiceRoutes {
   }
 
   /**
-   * Calls `go` with the answer, or with undefined after the time limit. The timer keeps the thread alive until then.
+   * Calls `go` with the reply, or with undefined after the time limit. The timer keeps the thread alive until then.
    */
   #wait(request: number, go: (endpoints: Endpoints | undefined) => void): void {
     const timer = setTimeout(() => this.#answered(request, undefined), replyMs);

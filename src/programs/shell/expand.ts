@@ -254,7 +254,7 @@ function* listed(expander: Expander, part: Variable): Task<readonly string[]> {
   return results;
 }
 
-/** Returns the key of an element: a text, or an integer. A negative integer counts from the end. */
+/** Returns the key of an element: a string, or an integer. A negative integer counts from the end. */
 export function* keyOf(expander: Expander, name: string, index: Word): Task<string> {
   const { state } = expander;
   const text = yield* expandText(expander, index);

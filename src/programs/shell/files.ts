@@ -44,7 +44,7 @@ export interface Files {
   symlink(target: string, path: string): void;
   readlink(path: string): string;
   chmod(path: string, mode: number): void;
-  /** Creates a file if it does not exist, and sets its modification time. Default: the present time. */
+  /** Creates a file if it does not exist, and sets its modification time. Default: the current time. */
   touch(path: string, modifiedAtMs?: number): void;
 }
 

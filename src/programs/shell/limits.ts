@@ -21,7 +21,7 @@ export const breathBytesMax = 64 * 1024;
 export const moveBytes = 1_024;
 /** The maximum field width of `printf` in characters. */
 export const fieldWidthMax = 1_000;
-/** Characters of a regular expression or a `sed` script, and of a text in which they are searched. */
+/** Characters of a regular expression or a `sed` script, and of a string in which they are searched. */
 export const expressionCharactersMax = 1_000;
 export const searchedCharactersMax = 64 * 1024;
 /** Steps for matching a pattern with `*`: characters of the text multiplied by those of the pattern. */

@@ -6,7 +6,7 @@ export interface Room {
   readonly filesMax: number;
 }
 
-/** The limits of a tree, and its present size. The size also counts for the outer store, if there is one. */
+/** The limits of a tree, and its current size. The size also counts for the outer store, if there is one. */
 export class MemoryStore {
   readonly #room: Room;
   readonly #outer: MemoryStore | null;

@@ -15,7 +15,7 @@ interface Option {
 export type OptionTable = ReadonlyMap<string, Option>;
 
 /**
- * Makes a table from a text. `n,no-clobber` is a flag with two names, `t,target-directory=` requires a value, and
+ * Makes a table from a string. `n,no-clobber` is a flag with two names, `t,target-directory=` requires a value, and
  * `i,in-place=?` can have one. Single letters without a value or another name need no more than the letter.
  */
 export function optionTable(text: string): OptionTable {

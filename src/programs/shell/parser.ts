@@ -60,7 +60,7 @@ interface HereDocument {
 class Parser {
   readonly #cursor: Cursor;
   readonly #depth: number;
-  /** The here-documents whose text begins after the present line. All parsers of a text share them. */
+  /** The here-documents whose text begins after the current line. All parsers of a string share them. */
   readonly #documents: HereDocument[];
 
   constructor(cursor: Cursor, depth: number, documents: HereDocument[] = []) {

@@ -33,7 +33,7 @@ export function hasWildcard(pattern: string): boolean {
   return /[*?]/.test(plain) || (bracket >= 0 && plain.includes(']', bracket + 2));
 }
 
-/** Escapes all special characters of patterns in a text. */
+/** Escapes all special characters of patterns in a string. */
 export function escapedPattern(text: string): string {
   return text.replaceAll(/[\\*?[\]]/g, (character) => `\\${character}`);
 }

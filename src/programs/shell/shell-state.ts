@@ -61,7 +61,7 @@ export class ShellState {
   /** True if the shell was started as `bash`. It then supports arrays, braces, and arithmetic commands. */
   isBash = false;
   #arrays = new Map<string, ShellArray>();
-  /** The previous values of the variables that are local to the present function. Null outside of functions. */
+  /** The previous values of the variables that are local to the current function. Null outside of functions. */
   #shadowed: Map<string, Kept> | null = null;
 
   constructor(env: Readonly<Record<string, string>>, files: Files, name: string, args: readonly string[]) {
@@ -158,7 +158,7 @@ export class ShellState {
     };
   }
 
-  /** Makes a variable local to the present function. */
+  /** Makes a variable local to the current function. */
   shadow(name: string): void {
     if (this.#shadowed === null || this.#shadowed.has(name)) return;
     const isArray = this.#arrays.has(name);

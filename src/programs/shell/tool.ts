@@ -47,7 +47,7 @@ export interface ToolCall extends Streams {
   readonly name: string;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
-  /** Relative paths begin at the present folder of the shell. */
+  /** Relative paths begin at the current folder of the shell. */
   readonly files: Files;
   readonly machine: Machine;
   /** Its memory account, which is closed when it ends. */
@@ -105,7 +105,7 @@ export class Interrupted extends Error {
   }
 }
 
-/** Returns whether an error belongs to a caller further up. The present command has not failed then. */
+/** Returns whether an error belongs to a caller further up. The current command has not failed then. */
 export function passesThrough(error: unknown): boolean {
   return error instanceof BrokenPipe || error instanceof Interrupted;
 }

@@ -30,7 +30,7 @@ export interface AsyncCall {
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   readonly container: Container;
-  /** The files of the container. Relative paths begin at the present folder of the shell. */
+  /** The files of the container. Relative paths begin at the current folder of the shell. */
   readonly fs: ContainerFiles;
   readonly stdout: AsyncWriter;
   readonly stderr: AsyncWriter;

@@ -129,7 +129,7 @@ export async function listFolder(fs: ContainerFiles, path: string): Promise<read
   return entries.map((entry) => `${entry.name}${entry.isDirectory() ? '/' : ''}`).toSorted();
 }
 
-/** Escapes a text for HTML. */
+/** Escapes a string for HTML. */
 export function escaped(text: string): string {
   const names: Readonly<Record<string, string>> = {
     '&': '&amp;',

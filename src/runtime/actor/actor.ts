@@ -23,7 +23,7 @@ export interface ActorContext extends ClockReading {
   readonly wake?: () => void;
   /** Gets the marks that the actor reaches in its steps. */
   readonly onMark?: MarkListener;
-  /** Only in simulation: the state that the checks of the laboratory may read, each with the name of its type. */
+  /** Only in simulation: the state that the checks of the lab may read, each with the name of its type. */
   readonly exposed?: Map<object, string> | undefined;
 }
 
@@ -31,7 +31,7 @@ export interface ActorContext extends ClockReading {
 export interface StreamContext<Args = unknown>
   extends ActorContext,
     Pick<Interactions, 'ask$' | 'stream$' | 'watch$' | 'run$' | 'child$' | 'askPort$'> {
-  /** The arguments at the start of this life of the actor. */
+  /** The arguments at the start of this incarnation of the actor. */
   readonly args: Args;
   /** Emits the current arguments, and new ones at each change. */
   readonly args$: Observable<Args>;
@@ -68,8 +68,8 @@ export interface StepMachine<Args, State, P extends Protocol = AnyProtocol, Even
 }
 
 /**
- * One life of an actor, for its host. Each call is a step. It returns the effects of the step, or throws the error of
- * the actor.
+ * One incarnation of an actor, for its host. Each call is a step. It returns the effects of the step, or throws the
+ * error of the actor.
  */
 export interface ActorIncarnation {
   /** True if `endTurn` must be called after each turn in which the actor had input. */

@@ -1,5 +1,5 @@
 /**
- * Addresses of actors. A path is a place, and an incarnation is one life of the actor at that place
+ * Addresses of actors. A path is a place, and an incarnation is one incarnation of the actor at that place
  * (docs/reference/actors.md). A path looks like `master-0/store`. Its first segment is the member, which users kill,
  * pause and partition.
  */
@@ -7,7 +7,7 @@ import { assert } from '../../base/assert.ts';
 
 export interface Address {
   readonly path: string;
-  /** Counts the lives of the actor at this path: 1, 2, 3. */
+  /** Counts the incarnations of the actor at this path: 1, 2, 3. */
   readonly incarnation: number;
 }
 

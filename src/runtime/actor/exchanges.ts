@@ -1,5 +1,5 @@
 /**
- * The open questions and subscriptions of an actor. This class assigns their ids, and passes each answer to the code
+ * The open requests and subscriptions of an actor. This class assigns their ids, and passes each reply to the code
  * that waits for it.
  */
 import type { Effect } from './effect.ts';
@@ -27,12 +27,12 @@ export class Exchanges {
   readonly #streams = new Map<number, StreamReader>();
   #lastId = 0;
 
-  /** Returns the effect that asks the question. The outcome is passed to `onEnd`. */
+  /** Returns the effect that asks the request. The outcome is passed to `onEnd`. */
   ask<Reply>(
     { to, body, timeoutMs }: AskRequest<Reply>,
     onEnd: (outcome: AskOutcome<Reply>) => readonly Effect[],
   ): AskEffect {
-    // The receiver answers as its protocol says, which has given the question its type.
+    // The receiver answers as its protocol says, which has given the request its type.
     return { type: 'ask', to, id: this.openAsk(onEnd as OutcomeReader), body, timeoutMs };
   }
 
@@ -55,7 +55,7 @@ export class Exchanges {
     return this.#lastId;
   }
 
-  /** Closes an exchange. Later answers are dropped. Returns false if the exchange had already ended. */
+  /** Closes an exchange. Later replies are dropped. Returns false if the exchange had already ended. */
   close(id: number): boolean {
     return this.#asks.delete(id) || this.#streams.delete(id);
   }
@@ -72,7 +72,7 @@ export class Exchanges {
     ];
   }
 
-  /** Passes an answer to the code that waits for it, and returns the resulting effects. */
+  /** Passes a reply to the code that waits for it, and returns the resulting effects. */
   take(input: ExchangeInput): readonly Effect[] {
     switch (input.type) {
       case 'item':

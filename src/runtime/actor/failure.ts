@@ -12,9 +12,9 @@ export type SendFailureCode =
 
 export interface SendFailure {
   readonly code: SendFailureCode;
-  /** True if the request certainly had no effect, so that it can be repeated safely. */
+  /** True if the request certainly had no effect, so that it can be retried safely. */
   readonly definite: boolean;
-  /** The error of the answer, or the error that has ended the asked actor. */
+  /** The error of the reply, or the error that has ended the asked actor. */
   readonly cause?: ThrownError;
 }
 

@@ -9,7 +9,7 @@ import type { SendFailure } from './failure.ts';
 import { type AskStep, askRequest } from './messages.ts';
 import type { ActorRef, Protocol, ReplyOf, RequestOf } from './protocol.ts';
 
-/** The things that a flow can wait for: an answer, several answers, a duration, or a signal of its own actor. */
+/** The things that a flow can wait for: a reply, several answers, a duration, or a signal of its own actor. */
 export type FlowStep =
   | AskStep
   | { readonly type: 'all'; readonly asks: readonly AskStep[] }
@@ -22,7 +22,7 @@ export type AskOutcome<Reply> =
 
 export type Flow<Result> = Generator<FlowStep, Result, unknown>;
 
-/** Asks one question and returns the outcome. Does not throw if the ask fails. */
+/** Asks one request and returns the outcome. Does not throw if the ask fails. */
 export function* ask<P extends Protocol, Type extends keyof P['asks'] & string>(
   to: ActorRef<P>,
   type: Type,
@@ -33,12 +33,12 @@ export function* ask<P extends Protocol, Type extends keyof P['asks'] & string>(
   return outcomeOf(step, yield step);
 }
 
-/** Asks several questions at once and returns the outcomes in the order of the questions. */
+/** Asks several requests at once and returns the outcomes in the order of the requests. */
 export function* askAll<Reply>(asks: readonly AskStep<Reply>[]): Flow<readonly AskOutcome<Reply>[]> {
   return (yield { type: 'all', asks }) as readonly AskOutcome<Reply>[];
 }
 
-/** Returns the outcome with which a flow was resumed after it had yielded the question. */
+/** Returns the outcome with which a flow was resumed after it had yielded the request. */
 export function outcomeOf<Reply>(_asked: AskStep<Reply>, outcome: unknown): AskOutcome<Reply> {
   return outcome as AskOutcome<Reply>;
 }

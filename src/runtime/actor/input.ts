@@ -23,7 +23,7 @@ export type AnyEvents = Readonly<Record<string, unknown>>;
 export type InputBody<P extends Protocol = AnyProtocol, Events extends PortEvents = AnyEvents, Args = unknown> =
   | { readonly type: 'started' }
   | { readonly type: 'tell'; readonly from: Address; readonly body: Tell<P> }
-  /** Answer with a `reply` effect within `timeoutMs`. Later answers are dropped. */
+  /** Answer with a `reply` effect within `timeoutMs`. Later replies are dropped. */
   | {
       readonly type: 'ask';
       readonly from: Address;
@@ -31,7 +31,7 @@ export type InputBody<P extends Protocol = AnyProtocol, Events extends PortEvent
       readonly timeoutMs: number;
       readonly body: Ask<P>;
     }
-  /** The asking actor has cancelled, died or timed out. An answer would be dropped. */
+  /** The asking actor has cancelled, died or timed out. A reply would be dropped. */
   | { readonly type: 'cancelled'; readonly request: RequestId }
   /** `id` is the one from this actor's `ask` effect. */
   | { readonly type: 'reply'; readonly id: number; readonly body: unknown }
@@ -59,7 +59,7 @@ export type InputBody<P extends Protocol = AnyProtocol, Events extends PortEvent
   | {
       [Port in keyof Events & string]: { readonly type: 'io'; readonly port: Port; readonly event: Events[Port] };
     }[keyof Events & string]
-  /** The arguments of this actor have changed. Later lives start with the new ones. */
+  /** The arguments of this actor have changed. Later incarnations start with the new ones. */
   | { readonly type: 'reconfigured'; readonly args: Args }
   /** The actor must finish its work and end with a `stop` effect. Otherwise the host ends it after a grace period. */
   | { readonly type: 'stop' };

@@ -1,7 +1,7 @@
 /**
- * The interactions of an actor with others, each as an Observable: a question, a stream, the life of another actor, a
- * child, a flow. Subscribing starts the interaction, and unsubscribing ends it. A failure is an error of the
- * Observable. This class assigns the ids by which answers are matched, so an actor that uses it must not emit `ask` or
+ * The interactions of an actor with others, each as an Observable: a request, a stream, the incarnation of another
+ * actor, a child, a flow. Subscribing starts the interaction, and unsubscribing ends it. A failure is an error of the
+ * Observable. This class assigns the ids by which replies are matched, so an actor that uses it must not emit `ask` or
  * `subscribe` effects itself.
  */
 import { Observable, type Subscriber } from 'rxjs';
@@ -28,7 +28,7 @@ export interface ChildSpec<Args> {
   readonly args$: Observable<Args>;
 }
 
-/** A question to a port and its answer have the same number. */
+/** A request to a port and its reply have the same number. */
 interface Numbered {
   readonly id: number;
 }
@@ -56,7 +56,7 @@ export class Interactions {
 
   /**
    * Asks another actor. Emits the reply and completes, or fails with an AskFailedError. Unsubscribing cancels the
-   * question.
+   * request.
    */
   readonly ask$ = <Reply>(request: AskRequest<Reply>): Observable<Reply> =>
     this.#link((subscriber) => {
@@ -168,7 +168,7 @@ export class Interactions {
     });
 
   /**
-   * Asks a port of this actor. `command` gets the number of the question. Emits the event with the same number and
+   * Asks a port of this actor. `command` gets the number of the request. Emits the event with the same number and
    * completes.
    */
   readonly askPort$ = <Event extends Numbered>(port: string, command: (id: number) => Numbered): Observable<Event> =>

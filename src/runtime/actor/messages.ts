@@ -8,7 +8,7 @@ import type { ActorRef, Body, ItemOf, Protocol, ReplyOf, RequestOf } from './pro
 
 declare const answered: unique symbol;
 
-/** A question to another actor. */
+/** A request to another actor. */
 export interface AskRequest<Reply = unknown> {
   readonly to: string;
   readonly body: Body;
@@ -17,7 +17,7 @@ export interface AskRequest<Reply = unknown> {
   readonly [answered]?: Reply;
 }
 
-/** A question as the step of a flow. */
+/** A request as the step of a flow. */
 export interface AskStep<Reply = unknown> extends AskRequest<Reply> {
   readonly type: 'ask';
 }
@@ -50,7 +50,7 @@ export function subscription<P extends Protocol, Type extends keyof P['streams']
   return { to, body: { type, request }, credit };
 }
 
-/** Returns the effect that sends a message without an answer. */
+/** Returns the effect that sends a message without a reply. */
 export function tell<P extends Protocol, Type extends keyof P['tells'] & string>(
   to: ActorRef<P>,
   type: Type,

@@ -1,4 +1,4 @@
-/** Sends questions of flows to a port. They are sent at the end of the turn, and the answer resumes the flow. */
+/** Sends requests of flows to a port. They are sent at the end of the turn, and the reply resumes the flow. */
 import type { Effect } from './effect.ts';
 import { type Flow, waitFor } from './flow.ts';
 
@@ -10,20 +10,20 @@ export class PortRequests<Command extends Numbered, Event extends Numbered> {
   readonly #port: string;
   #lastId = 0;
   #queue: Command[] = [];
-  /** The answers by number. Null until the answer has arrived. */
+  /** The replies by number. Null until the reply has arrived. */
   readonly #replies = new Map<number, Event | null>();
 
   constructor(port: string) {
     this.#port = port;
   }
 
-  /** Asks the port one question. `make` gets the number of the question, and the answer has the same number. */
+  /** Asks the port one request. `make` gets the number of the request, and the reply has the same number. */
   *ask(make: (id: number) => Command): Flow<Event> {
     const [reply] = yield* this.askAll([make]);
     return reply as Event;
   }
 
-  /** Asks several questions at once, and returns the answers in the order of the questions. */
+  /** Asks several requests at once, and returns the replies in the order of the requests. */
   *askAll(makes: readonly ((id: number) => Command)[]): Flow<readonly Event[]> {
     const ids = makes.map((make) => this.#send(make));
     try {
@@ -31,7 +31,7 @@ export class PortRequests<Command extends Numbered, Event extends Numbered> {
       for (const id of ids) replies.push(yield* this.#awaited(id));
       return replies;
     } finally {
-      // Removes the answers also when the flow is cancelled.
+      // Removes the replies also when the flow is cancelled.
       for (const id of ids) this.#replies.delete(id);
     }
   }
@@ -51,13 +51,13 @@ export class PortRequests<Command extends Numbered, Event extends Numbered> {
     }
   }
 
-  /** Returns the questions that flows have asked in this turn. */
+  /** Returns the requests that flows have asked in this turn. */
   takeCommands(): readonly Effect[] {
     if (this.#queue.length === 0) return [];
     return this.#queue.splice(0).map((command) => ({ type: 'io', port: this.#port, command }));
   }
 
-  /** Takes an answer of the port. Returns the signal for which the flow waits. */
+  /** Takes a reply of the port. Returns the signal for which the flow waits. */
   take(event: Event): string {
     if (this.#replies.has(event.id)) this.#replies.set(event.id, event);
     return this.#signalOf(event.id);

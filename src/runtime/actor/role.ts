@@ -8,7 +8,7 @@ import { StepMachineIncarnation } from './step-machine.ts';
 /** A type of actor that a host can start by name, with the ports that it uses. */
 export interface Role {
   readonly name: string;
-  /** Starts a life of the actor. Throws to refuse the start. */
+  /** Starts an incarnation of the actor. Throws to refuse the start. */
   readonly start: (args: unknown, context: ActorContext) => ActorIncarnation;
   readonly ports?: Readonly<Record<string, OpenPort>>;
 }

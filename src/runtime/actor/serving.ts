@@ -37,7 +37,7 @@ export interface Subscription<Request> {
 
 /**
  * Answers each ask of one type with the first value that `respond` returns. With `onError: 'refuse'`, an error of the
- * answer fails only its ask.
+ * reply fails only its ask.
  */
 export function replies<P extends Protocol, Type extends keyof P['asks'] & string>(
   inputs$: Observable<Input<P>>,

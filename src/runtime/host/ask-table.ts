@@ -74,7 +74,7 @@ export class AskTable {
     this.#forget(askId);
   }
 
-  /** Returns whether the ask was delivered. Otherwise it has its answer already. */
+  /** Returns whether the ask was delivered. Otherwise it has its reply already. */
   receiveAsk(peer: string, envelope: AskEnvelope, arrival: Arrival): boolean {
     const [, to, from, incarnation, askId, timeoutMs, body] = envelope;
     const cell = this.#kernel.cellAt(to);

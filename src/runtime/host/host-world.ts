@@ -40,7 +40,7 @@ export interface HostWorld {
   readonly sharesHeap: boolean;
   /** Reads the clocks. Monotonic time never goes back. */
   now(): ClockReading;
-  /** Returns how long the present turn has lasted. */
+  /** Returns how long the current turn has lasted. */
   turnMs(): number;
   /** Returns how far another thread is behind with its work; see process-clock.ts. */
   lagMs(peer: string): number;

@@ -166,7 +166,7 @@ export class Host implements Kernel {
     this.#world.wake();
   }
 
-  /** Replaces the arguments of an actor, for this life and later ones. Ignores unknown paths. */
+  /** Replaces the arguments of an actor, for this incarnation and later ones. Ignores unknown paths. */
   reconfigure(path: string, args: unknown): void {
     this.#refreshStamp();
     this.#incarnation.reconfigure(path, args);

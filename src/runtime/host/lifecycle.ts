@@ -81,7 +81,7 @@ export class Lifecycle {
     if (spec.parent !== undefined) this.#cells.get(spec.parent)?.children.add(spec.path);
   }
 
-  /** Replaces the arguments of an actor, for this life and later ones. Ignores unknown paths. */
+  /** Replaces the arguments of an actor, for this incarnation and later ones. Ignores unknown paths. */
   reconfigure(path: string, args: unknown): void {
     const cell = this.#cells.get(path) ?? this.#failed.get(path);
     if (cell === undefined) return;

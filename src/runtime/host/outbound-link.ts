@@ -36,7 +36,7 @@ export class OutboundLink {
     return this.#batch.length > 0;
   }
 
-  /** Returns whether an envelope can join the present batch: no other one waits, and there is credit. */
+  /** Returns whether an envelope can join the current batch: no other one waits, and there is credit. */
   mayGo(): boolean {
     return this.#waiting.length === 0 && this.#hasCredit();
   }

@@ -9,7 +9,7 @@ export class RunQueue {
   readonly #turnMs: () => number;
   #cells: Cell[] = [];
 
-  /** `turnMs` returns how long the present turn has lasted. */
+  /** `turnMs` returns how long the current turn has lasted. */
   constructor(step: (cell: Cell, input: InputBody) => void, turnMs: () => number) {
     this.#step = step;
     this.#turnMs = turnMs;

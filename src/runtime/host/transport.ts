@@ -54,7 +54,7 @@ export class Transport {
   #others: readonly Link[] = [];
   readonly #routes = new Map<string, string>();
   readonly #delayed = new TimerQueue<Delayed>();
-  /** The last item that the present effects have sent. */
+  /** The last item that the current effects have sent. */
   #lastItem: { readonly peer: string; readonly body: unknown; readonly parcel: Parcel } | null = null;
   /** The time at which the last delayed message of a pair is sent. Later messages of the pair wait for it. */
   readonly #releaseAtMs = new Map<string, MonotonicMs>();

@@ -26,7 +26,7 @@ interface Interest {
   /** False until the host of the path has answered. */
   isKnown: boolean;
   peer: string | null;
-  /** When the status was last asked for. Null if the answer has come. */
+  /** When the status was last asked for. Null if the reply has come. */
   askedAtMs: MonotonicMs | null;
   incarnation: number;
   status: ActorStatus;

@@ -1,6 +1,6 @@
 /**
  * The BlobServer port: an HTTP listener without TLS, and a folder of blobs. The actor gets only the head of a request.
- * Bodies of requests and answers are transferred between the socket and the folder, as the actor commands. A command
+ * Bodies of requests and replies are transferred between the socket and the folder, as the actor commands. A command
  * with an `id` or an `exchange` completes with one event that has the same number. Commands for files are executed in
  * order.
  *
@@ -24,7 +24,7 @@ export type BlobServerCommand =
   /** Port 0 means any free port. */
   | { readonly type: 'listen'; readonly host: string; readonly port: number }
   /**
-   * Answers a request, and drops the rest of its body. The answer to a HEAD request has the length of a body that is
+   * Answers a request, and drops the rest of its body. The reply to a HEAD request has the length of a body that is
    * not sent.
    */
   | {

@@ -49,11 +49,11 @@ export interface ContainerBirth {
 
 export type ToContainer =
   | { readonly type: 'routes'; readonly changes: RouteChanges }
-  /** The answer to `wantEndpoints` and `wantPod`: the addresses for a connection, in the order in which to try them. */
+  /** The reply to `wantEndpoints` and `wantPod`: the addresses for a connection, in the order in which to try them. */
   | { readonly type: 'endpoints'; readonly id: number; readonly endpoints: readonly SocketAddress[] }
   | { readonly type: 'input'; readonly id: number; readonly bytes: Uint8Array; readonly isEnd: boolean }
   | { readonly type: 'signal'; readonly signal: 'SIGTERM' | 'SIGKILL' }
-  /** Asks for the memory use of the thread. The answer is `holds`. */
+  /** Asks for the memory use of the thread. The reply is `holds`. */
   | { readonly type: 'measure' }
   | { readonly type: 'resize'; readonly columns: number; readonly rows: number }
   /** Null if the key is used for memory of another size. */

@@ -1,7 +1,7 @@
 /**
- * The Extensions port: sends HTTPS requests to extension API servers. The answer to a `streamed` request is `begun`,
- * then pieces as far as they were allowed, then `ended`; or `unreached` if there is no connection. The answer to other
- * requests is `answered` or `failed`. Both types of requests have separate numbers. Redirects are not followed.
+ * The Extensions port: sends HTTPS requests to extension API servers. The response to a `streamed` request is `begun`,
+ * then pieces as far as they were allowed, then `ended`; or `unreached` if there is no connection. The response to
+ * other requests is `answered` or `failed`. Both types of requests have separate numbers. Redirects are not followed.
  */
 import type { WebhookEndpoint } from './webhooks-port.ts';
 
@@ -29,9 +29,9 @@ export interface ProxyRequest {
   /** Headers, except for those of the connection and the body. */
   readonly headers: Readonly<Record<string, string | readonly string[]>>;
   readonly body: Uint8Array;
-  /** The time limit for the whole answer, or for the start of a streamed one. */
+  /** The time limit for the whole response, or for the start of a streamed one. */
   readonly timeoutMs: number;
-  /** A longer answer fails. Streamed answers have no limit. */
+  /** A longer answer fails. Streamed responses have no limit. */
   readonly answerBytesMax: number;
 }
 

@@ -3,7 +3,7 @@
  * credentials for all endpoints.
  */
 
-/** PEM texts. Empty texts: the authorities of the machine, or no certificate of the client. */
+/** PEM strings. Empty texts: the authorities of the machine, or no certificate of the client. */
 export interface GrpcCredentials {
   readonly ca: string;
   readonly cert: string;

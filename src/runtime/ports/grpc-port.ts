@@ -8,7 +8,7 @@
  * Clients of HTTP/1.1 use the same port (`requested`, then `respond`). Their certificate need not name the group.
  */
 
-/** Who a client says it is. */
+/** The identity that a client claims. */
 export interface GrpcCredentials {
   /** The token in the metadata; null if there is none. */
   readonly token: string | null;
@@ -36,7 +36,7 @@ export type GrpcCommand =
     }
   /** Sends a message of a stream. `written` follows when the client can take another one. */
   | { readonly type: 'write'; readonly call: number; readonly bytes: Uint8Array }
-  /** Ends a call successfully. `bytes` is the answer; absent for a stream. */
+  /** Ends a call successfully. `bytes` is the reply; absent for a stream. */
   | { readonly type: 'end'; readonly call: number; readonly bytes?: Uint8Array }
   /** Ends a call with a gRPC status. */
   | { readonly type: 'fail'; readonly call: number; readonly code: number; readonly message: string }

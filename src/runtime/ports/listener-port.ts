@@ -1,6 +1,6 @@
 /**
- * The Listener port: an HTTPS server as commands and events. An exchange is one request and its answer. Request bodies
- * arrive as a whole, up to the listener's limit. Answers are sent as a whole (`respond`) or in pieces (`begin`,
+ * The Listener port: an HTTPS server as commands and events. An exchange is one request and its reply. Request bodies
+ * arrive as a whole, up to the listener's limit. Replies are sent as a whole (`respond`) or in pieces (`begin`,
  * `write`, `end`).
  *
  * A request to upgrade the connection arrives as `upgrade`. It can be answered like other requests, or with `switch`.
@@ -9,7 +9,7 @@
  *
  * A request for the port of a pod arrives as `forward`, without its body. It can be answered like other requests, or
  * with `switch`. After `switch`, the listener acts as an HTTP client of the port. It communicates with the port through
- * `received` and `write`, and forwards the answer to the client.
+ * `received` and `write`, and forwards the reply to the client.
  */
 import type { ProxyRequest } from './extensions-port.ts';
 
@@ -50,7 +50,7 @@ export type ListenerCommand =
   | { readonly type: 'begin'; readonly exchange: number; readonly status: number; readonly headers: HttpHeaders }
   /**
    * Upgrades the connection. For a WebSocket, `subprotocol` is the chosen one or empty, and `isText` selects text
-   * messages instead of binary ones. For bytes, `headers` are those of the answer 101.
+   * messages instead of binary ones. For bytes, `headers` are those of the reply 101.
    */
   | {
       readonly type: 'switch';
@@ -74,7 +74,7 @@ export type ListenerCommand =
       readonly headers: Readonly<Record<string, string>>;
     }
   /**
-   * Asks a server for the upgrade, and joins both connections if it accepts. Otherwise the client gets the answer of
+   * Asks a server for the upgrade, and joins both connections if it accepts. Otherwise the client gets the reply of
    * the server.
    */
   | { readonly type: 'switch'; readonly exchange: number; readonly to: 'server'; readonly order: ProxyRequest }
@@ -85,7 +85,7 @@ export type ListenerCommand =
   | { readonly type: 'receive'; readonly exchange: number; readonly messages: number }
   /** Completes with `written` when the bytes have been sent, so that a slow client slows down its sender. */
   | { readonly type: 'write'; readonly exchange: number; readonly bytes: Uint8Array }
-  /** With a `failure`, the connection is broken off, so that the client does not regard the answer as complete. */
+  /** With a `failure`, the connection is broken off, so that the client does not regard the reply as complete. */
   | { readonly type: 'end'; readonly exchange: number; readonly failure?: string }
   /**
    * Stops accepting requests. `drained` follows when the current ones have ended. It does not wait for upgraded
@@ -103,13 +103,13 @@ export type ListenerEvent =
   | { readonly type: 'forward'; readonly exchange: number; readonly request: HttpRequest }
   /**
    * The port of a `forward` or the server of an `upgrade` could not be reached, or did not answer in HTTP. The exchange
-   * waits for an answer.
+   * waits for a reply.
    */
   | { readonly type: 'unreached'; readonly exchange: number; readonly message: string }
   | { readonly type: 'received'; readonly exchange: number; readonly bytes: Uint8Array }
-  /** The body exceeded the limit. The exchange waits for its answer. */
+  /** The body exceeded the limit. The exchange waits for its reply. */
   | { readonly type: 'tooLarge'; readonly exchange: number }
   | { readonly type: 'written'; readonly exchange: number }
   | { readonly type: 'drained' }
-  /** The exchange has ended: the answer is complete, or the client has disconnected. */
+  /** The exchange has ended: the reply is complete, or the client has disconnected. */
   | { readonly type: 'closed'; readonly exchange: number };

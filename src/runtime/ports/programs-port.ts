@@ -11,7 +11,7 @@ import type { TunnelCredentials } from './tunnel-port.ts';
 /** How a program runs: on a worker thread, as a process of the machine, or in a Linux container. */
 export type ProgramType = 'worker' | 'process' | 'containers';
 
-/** The rights of a Linux container, from the security contexts of the container and its pod. */
+/** The privileges of a Linux container, from the security contexts of the container and its pod. */
 export interface ContainerPrivileges {
   readonly uid?: number;
   readonly gid?: number;
@@ -21,7 +21,7 @@ export interface ContainerPrivileges {
   /** Refuses to start the program as root. */
   readonly mustNotBeRoot?: boolean;
   readonly isPrivileged?: boolean;
-  /** False: a program cannot get more rights than it starts with, for example through set-user-id. */
+  /** False: a program cannot get more privileges than it starts with, for example through set-user-id. */
   readonly mayGainRights?: boolean;
   readonly isRootReadOnly?: boolean;
   readonly hasUnmaskedProc?: boolean;
@@ -212,7 +212,7 @@ export type ProbeAction =
       readonly path: string;
       readonly isTls: boolean;
       readonly headers: readonly { readonly name: string; readonly value: string }[];
-      /** True for a lifecycle hook. Any answer counts as a success. */
+      /** True for a lifecycle hook. Any reply counts as a success. */
       readonly isHook?: boolean;
     }
   | { readonly type: 'tcp'; readonly host: string; readonly port: number }

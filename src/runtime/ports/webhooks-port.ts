@@ -30,7 +30,7 @@ export type WebhookEvent =
       readonly type: 'answered';
       readonly id: number;
       readonly status: number;
-      /** Empty if the answer has no content type. */
+      /** Empty if the response has no content type. */
       readonly contentType: string;
       readonly bytes: Uint8Array;
     }

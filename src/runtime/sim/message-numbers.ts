@@ -17,7 +17,7 @@ export class MessageNumbers {
   #last = 0;
   /** Get each message when it is sent. They cannot change the run. */
   readonly listeners = new Set<(message: SentMessage) => void>();
-  /** The messages that opened the present streams, by the subscriber's thread and id, for listeners that come late. */
+  /** The messages that opened the current streams, by the subscriber's thread and id, for listeners that come late. */
   readonly subscriptions = new Map<string, SentMessage>();
 
   constructor(time: SimulatedTime, inspector: Inspector | undefined) {

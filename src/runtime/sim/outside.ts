@@ -28,7 +28,7 @@ export interface History<World, Task = unknown> {
   readonly moment: number;
   readonly steps: number;
   readonly trace: string;
-  /** The answers of code outside, in order. */
+  /** The replies of code outside, in order. */
   readonly answers: readonly Reply[];
   readonly lastWait: number;
   /** The tasks of open waits, by number. */
@@ -54,7 +54,7 @@ export class Outside<World, Task = unknown> {
   /** The number of calls of another universe that were repeated here. Null if no universe is repeated any more. */
   #followed: number | null = null;
   #replies: Reply[] = [];
-  /** The number of answers of another universe that were repeated here. */
+  /** The number of replies of another universe that were repeated here. */
   #repeated = 0;
   #moment = 0;
   #lastWait = 0;

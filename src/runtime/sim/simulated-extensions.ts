@@ -1,7 +1,7 @@
 /**
  * Simulates the Extensions port. An extension API server is a function of the user in this process. It is called at
- * once, and its answer arrives after a delay of virtual time, so that the same seed gives the same run. An unregistered
- * server refuses connections.
+ * once, and its response arrives after a delay of virtual time, so that the same seed gives the same run. An
+ * unregistered server refuses connections.
  */
 
 import { utf8, utf8Text } from '../../base/bytes.ts';
@@ -32,7 +32,7 @@ export type WatchFeed = (send: (event: unknown) => void) => () => void;
 /** The default for `status` is 200. */
 export type ForwardedAnswer = { readonly status?: number; readonly body: unknown } | { readonly watch: WatchFeed };
 
-/** Returns the answer of the server. With null, there is never an answer. */
+/** Returns the response of the server. With null, there is never a response. */
 export type SimulatedExtension = (request: ForwardedRequest) => ForwardedAnswer | null;
 
 /** Extensions by their address, `https://NAME.NAMESPACE.svc:PORT`. */
@@ -91,7 +91,7 @@ function pieces(
 
 type Watch = Extract<ForwardedAnswer, { readonly watch: unknown }>;
 
-/** Returns a text if the connection is refused. */
+/** Returns a string if the connection is refused. */
 function responseOf(
   extensions: SimulatedExtensions,
   request: ExtensionRequest,
@@ -111,7 +111,7 @@ function responseOf(
       bytes: utf8(JSON.stringify(response.body) ?? ''),
     };
   } catch (error) {
-    // The same answer as from a server whose handler throws.
+    // The same response as from a server whose handler throws.
     return { ...answered, status: 500, headers: { 'content-type': 'text/plain' }, bytes: utf8(String(error)) };
   }
 }

@@ -1,6 +1,6 @@
 /**
  * Simulates the Webhooks port. A webhook server is a function of the user in this process. It is called at once, and
- * its answer arrives after a delay of virtual time, so that the same seed gives the same run. An unregistered server
+ * its response arrives after a delay of virtual time, so that the same seed gives the same run. An unregistered server
  * refuses connections.
  */
 
@@ -17,7 +17,7 @@ export interface WebhookReview {
   readonly request: any;
 }
 
-/** Takes a review and returns the answer for the API server. With null, there is never an answer. */
+/** Takes a review and returns the response for the API server. With null, there is never a response. */
 export type SimulatedWebhook = (review: WebhookReview) => unknown;
 
 /** Webhooks by URL without the query. For a Service, the URL is `https://NAME.NAMESPACE.svc:443/PATH`. */
@@ -53,7 +53,7 @@ function responseOf(webhooks: SimulatedWebhooks, { id, url, body }: WebhookComma
     const bytes = utf8(JSON.stringify(review) ?? '');
     return { ...answered, status: 200, contentType: 'application/json', bytes };
   } catch (error) {
-    // The same answer as from a server whose handler throws.
+    // The same response as from a server whose handler throws.
     return { ...answered, status: 500, contentType: 'text/plain', bytes: utf8(String(error)) };
   }
 }

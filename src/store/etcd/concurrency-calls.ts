@@ -48,7 +48,7 @@ export const concurrencyCalls: Readonly<Record<string, CallReader>> = {
 };
 
 /**
- * Carries out an operation if the key still proves leadership. Otherwise the answer is `refusal`, or success if null.
+ * Carries out an operation if the key still proves leadership. Otherwise the reply is `refusal`, or success if null.
  */
 function asLeader(
   leader: LeaderKey | null,

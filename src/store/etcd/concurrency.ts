@@ -19,7 +19,7 @@ export interface Contest {
   readonly lease: number;
   readonly join: (lease: LeaseId) => Transaction;
   readonly won: (fence: Fence, lease: LeaseId, header: ResponseHeader) => Uint8Array;
-  /** The answer if the contender's key is gone because its lease has ended. */
+  /** The reply if the contender's key is gone because its lease has ended. */
   readonly lost: EtcdFailure;
 }
 

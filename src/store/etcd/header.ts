@@ -1,4 +1,4 @@
-/** The header of every answer: the cluster, the member, the revision and the term. */
+/** The header of every reply: the cluster, the member, the revision and the term. */
 import type { Revision } from '../mvcc/key-value.ts';
 import type { ReplicaId } from '../raft/message.ts';
 import type { ResponseHeader } from './messages.ts';

@@ -61,7 +61,7 @@ export const leaseCalls: Readonly<Record<string, CallReader>> = {
     })),
 };
 
-/** Translates a keep-alive. For a lease that does not exist, the answer is a time of 0, not an error. */
+/** Translates a keep-alive. For a lease that does not exist, the reply is a time of 0, not an error. */
 export function keepAliveCall(id: number): StoreCall {
   const request = { type: 'leaseKeepAlive', id: id as LeaseId } as const;
   const call = storeCall(request, 'leaseKept', leaseKeepAliveResponse, ({ revision, ttlSeconds }, identity) => ({

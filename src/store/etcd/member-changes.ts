@@ -69,7 +69,7 @@ export function refusalFailure({ reason, message }: MemberRefusal): EtcdFailure 
 }
 
 /**
- * Returns the answer to a change that was made. `replica` is the member that has changed, and `before` is the status of
+ * Returns the reply to a change that was made. `replica` is the member that has changed, and `before` is the status of
  * this member's replica before the change.
  */
 export function changeReply(

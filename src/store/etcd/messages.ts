@@ -30,7 +30,7 @@ const responseHeader = message<ResponseHeader>({
   raftTerm: integer(4),
 });
 
-/** The first field of every answer. */
+/** The first field of every reply. */
 export const header: Field<ResponseHeader | null> = nested(1, () => responseHeader);
 
 interface WireKeyValue {
@@ -165,5 +165,5 @@ export const transactionResponse: MessageType<TransactionResponse> = message<Tra
 });
 
 export const compactionRequest = message({ revision: integer(1), physical: flag(2) });
-/** An answer with a header only. */
+/** A reply with a header only. */
 export const plainResponse = message({ header });

@@ -49,7 +49,7 @@ export function queryOf(request: RangeRequest): RangeQuery {
   });
 }
 
-/** Returns the answer without its header. `result` is the result of the query. */
+/** Returns the reply without its header. `result` is the result of the query. */
 export function rangeReply(request: RangeRequest, { keyValues, count, more }: RangeResult): Draft<RangeResponse> {
   if (isStoresOrder(request) && !hasRevisionLimits(request)) return { keyValues, count, more };
   const kept = hasRevisionLimits(request) ? keyValues.filter((each) => isWithin(request, each)) : [...keyValues];

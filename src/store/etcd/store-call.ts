@@ -1,4 +1,4 @@
-/** A call of etcd's API as a request to the store, with the function that turns the reply into an answer. */
+/** A call of etcd's API as a request to the store, with the function that turns the reply into a reply. */
 import type { StoreReply, StoreRequest } from '../replica/store-request.ts';
 import type { Draft, MessageType } from './codec.ts';
 import type { EtcdFailure } from './failure.ts';
@@ -7,10 +7,10 @@ import type { ResponseHeader } from './messages.ts';
 
 export interface StoreCall {
   readonly request: StoreRequest;
-  /** Returns the bytes of the answer, or the next request to the store. `reply` is not `failed`. */
+  /** Returns the bytes of the reply, or the next request to the store. `reply` is not `failed`. */
   readonly answer: (reply: StoreReply, identity: Identity) => Uint8Array | EtcdFailure | StoreCall;
   /**
-   * Returns an answer if etcd does not treat the failure as one; otherwise null. `header` has the last known revision.
+   * Returns a reply if etcd does not treat the failure as one; otherwise null. `header` has the last known revision.
    */
   readonly rescue?: (failure: EtcdFailure, header: ResponseHeader) => Uint8Array | null;
 }

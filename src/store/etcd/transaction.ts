@@ -81,7 +81,7 @@ export function deleteRangeOf(request: DeleteRangeRequest): Operation {
   return { type: 'deleteRange', range: keyRangeOf(request), previous: request.previous };
 }
 
-/** Returns the answer without its header to a request that was carried out at `revision`. */
+/** Returns the reply without its header to a request that was carried out at `revision`. */
 export function transactionReply(
   { success, failure }: TransactionRequest,
   { succeeded, results }: { readonly succeeded: boolean; readonly results: readonly OperationResult[] },

@@ -7,7 +7,7 @@ import { failures } from './failure.ts';
 import { keyRangeOf, revisionOf } from './range.ts';
 import { type WatchCreateRequest, type WatchResponse, watchFilters } from './watch-messages.ts';
 
-/** The ID in answers that concern no watch or all watches. */
+/** The ID in replies that concern no watch or all watches. */
 export const noWatch = -1;
 
 /** Returns the options of the watch, or an error. */

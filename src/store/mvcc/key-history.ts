@@ -3,8 +3,8 @@
  * server/storage/mvcc/key_index.go.
  *
  * Difference to etcd: there are no generations. A transaction changes a key at most once, so a main revision identifies
- * a version. A tombstone ends one life of the key. Example, with a key that is put at 2 and 4, deleted at 5, and put at
- * 9:
+ * a version. A tombstone ends one incarnation of the key. Example, with a key that is put at 2 and 4, deleted at 5, and
+ * put at 9:
  *
  *   [ v1@2, v2@4, tombstone@5, v1@9 ]
  *   compact(4) drops v1@2.

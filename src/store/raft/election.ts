@@ -40,7 +40,7 @@ export function maybeCampaign(state: RaftState, type: CampaignType): void {
   else campaignForVotes(state, type === 'transfer');
 }
 
-/** Counts the answer of `from` to the current campaign. Only the first answer of each replica counts. */
+/** Counts the reply of `from` to the current campaign. Only the first reply of each replica counts. */
 export function recordVote(state: RaftState, from: ReplicaId, granted: boolean): void {
   assert(state.role === 'candidate' || state.role === 'preCandidate', 'votes need a campaign', { role: state.role });
   if (!state.votes.has(from)) state.votes.set(from, granted);

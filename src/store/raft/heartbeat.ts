@@ -23,8 +23,8 @@ export function onHeartbeat(state: RaftState, message: Extract<Message, { type: 
 }
 
 /**
- * Handles a follower's answer to a heartbeat. A paused follower can then get one more message. In this way, lost
- * appends are noticed, and a full window moves again. The answer also confirms reads and the lease.
+ * Handles a follower's reply to a heartbeat. A paused follower can then get one more message. In this way, lost
+ * appends are noticed, and a full window moves again. The reply also confirms reads and the lease.
  */
 export function onHeartbeatReply(state: RaftState, message: Extract<Message, { type: 'heartbeatReply' }>): void {
   const progress = state.progress.get(message.from);

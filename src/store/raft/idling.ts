@@ -1,9 +1,9 @@
 /**
  * Rare heartbeats for an idle group. A lost leader harms nobody until somebody waits for it. So a leader whose
- * followers have everything sends few heartbeats, and its followers are patient in proportion. A follower with
- * unanswered requests is patient only as long as in a busy group, counted from the first of them. A leader returns to
- * usual heartbeats if requests are not completed within the time of one, or if its last heartbeat was not answered.
- * Then it also notices in the usual time that it has lost its quorum.
+ * followers have everything sends few heartbeats, and its followers extend their election timeout in proportion. A
+ * follower with unanswered requests waits only as long as in a busy group, counted from the first of them. A leader
+ * returns to usual heartbeats if requests are not completed within the time of one, or if its last heartbeat was not
+ * answered. Then it also notices in the usual time that it has lost its quorum.
  */
 import { noReplica } from './message.ts';
 import { isLatestRoundConfirmed } from './reads.ts';

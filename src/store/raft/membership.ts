@@ -10,7 +10,7 @@ import type { MembershipStep } from './membership-change.ts';
 import type { Membership, ReplicaId } from './message.ts';
 import { noReplica } from './message.ts';
 
-/** `invalid` means that nothing has changed. `reason` is a text for people. */
+/** `invalid` means that nothing has changed. `reason` is a string for people. */
 export type MembershipOutcome =
   | { readonly type: 'changed'; readonly membership: Membership }
   | { readonly type: 'invalid'; readonly reason: string };

@@ -148,7 +148,7 @@ export class RaftNode {
   }
 
   /**
-   * Requests a linearizable read. The answer is in `Ready.reads` under `id`. There is no answer if there is no leader
+   * Requests a linearizable read. The reply is in `Ready.reads` under `id`. There is no reply if there is no leader
    * or the leader is replaced.
    */
   readIndex(id: number): void {

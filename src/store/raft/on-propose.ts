@@ -1,6 +1,6 @@
 /**
  * Handles proposals of this replica and proposals that followers forward. A caller on this replica is always informed
- * of a refusal. A forwarding follower is not, because the network could lose the answer anyway. A proposal is forwarded
+ * of a refusal. A forwarding follower is not, because the network could lose the reply anyway. A proposal is forwarded
  * only once. If it reaches a replica that does not lead, it is dropped, so that two replicas that regard each other as
  * leader cannot send it back and forth.
  */

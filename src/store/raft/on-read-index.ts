@@ -16,7 +16,7 @@ export function onReadIndex(state: RaftState, message: Extract<Message, { type: 
 }
 
 /**
- * Takes the answer of a leader in this replica's current term or a later one. That replica led after the read was
+ * Takes the reply of a leader in this replica's current term or a later one. That replica led after the read was
  * requested.
  */
 export function onReadIndexReply(state: RaftState, message: Extract<Message, { type: 'readIndexReply' }>): void {

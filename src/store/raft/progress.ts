@@ -109,7 +109,7 @@ export class Progress {
 
   /**
    * Notes that the append after `rejected` was refused, and goes back to `hint` + 1 or lower. Returns false if the
-   * refusal is outdated: the follower has acknowledged that index since, or this is not the answer to the current
+   * refusal is outdated: the follower has acknowledged that index since, or this is not the reply to the current
    * probe.
    */
   maybeDecrease(rejected: LogIndex, hint: LogIndex): boolean {

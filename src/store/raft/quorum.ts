@@ -23,7 +23,7 @@ export function quorumValue({ voters }: Membership, acknowledged: (voter: Replic
 }
 
 /**
- * Returns the current result of a vote. `votes` has the answers so far. Answers of replicas without a vote are ignored.
+ * Returns the current result of a vote. `votes` has the replies so far. Replies of replicas without a vote are ignored.
  */
 export function voteResult({ voters }: Membership, votes: ReadonlyMap<ReplicaId, boolean>): VoteResult {
   if (voters.length === 0) return 'won';

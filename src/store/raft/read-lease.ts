@@ -3,7 +3,7 @@
  * an election timeout. The leader's side is `isLeaseValid` in reads.ts.
  *
  * Both sides measure by the host's clock. After a pause, the waiting messages come before the ticks of the pause. So
- * counted ticks would make a fresh heartbeat look old to a follower, and an old answer look fresh to a leader.
+ * counted ticks would make a fresh heartbeat look old to a follower, and an old reply look fresh to a leader.
  */
 import { noReplica, type ReplicaId } from './message.ts';
 import type { RaftState } from './state.ts';
@@ -12,7 +12,7 @@ import { settingsOf } from './timing.ts';
 /** No leader, and so no lease, comes before the election of this term. */
 export const firstElectionTerm = 2;
 
-/** Returns the present time in ticks, including those that are not counted yet. */
+/** Returns the current time in ticks, including those that are not counted yet. */
 export function currentTick({ tick, clockTick }: RaftState): number {
   return Math.max(tick, clockTick);
 }
@@ -23,7 +23,7 @@ export function grantLease(state: RaftState, leader: ReplicaId): void {
 }
 
 /**
- * Returns whether a leader may still serve reads on the strength of an answer of this replica, also of one from before
+ * Returns whether a leader may still serve reads on the strength of a reply of this replica, also of one from before
  * its restart. It then takes part in no election.
  */
 export function mayHaveGrantedLease(state: RaftState): boolean {

@@ -93,7 +93,7 @@ export function sendAll(state: RaftState, peer: ReplicaId, progress: Progress): 
 /**
  * Sends `peer` one append. It is empty if the window is full or the peer has all entries. Sends a snapshot if the
  * entries are compacted, and nothing while the peer is paused. `forCommit`: without entries, the append needs no
- * answer, because nothing else depends on it.
+ * reply, because nothing else depends on it.
  */
 export function sendAppend(state: RaftState, peer: ReplicaId, progress: Progress, forCommit = false): boolean {
   assert(peer !== state.id && state.role === 'leader', 'receiver of an append', { peer, role: state.role });
@@ -123,7 +123,7 @@ export function sendAppend(state: RaftState, peer: ReplicaId, progress: Progress
 
 /**
  * Sends the heartbeats that are due. Each shows that the leader is alive. But only some start a round that the
- * followers answer, because each answer wakes the leader. A follower that lacks entries always answers, so that lost
+ * followers answer, because each reply wakes the leader. A follower that lacks entries always answers, so that lost
  * messages are noticed.
  */
 export function beat(state: RaftState): void {

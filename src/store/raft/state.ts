@@ -69,7 +69,7 @@ export interface RaftState {
   deadLeader: ReplicaId;
   hurryUntilTick: number;
 
-  /** The answers to the current campaign. This replica's own vote is among them once it counts. */
+  /** The replies to the current campaign. This replica's own vote is among them once it counts. */
   readonly votes: Map<ReplicaId, boolean>;
   readonly progress: Map<ReplicaId, Progress>;
   /** The rounds of the current leadership. Replaced with every change of role. */

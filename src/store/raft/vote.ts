@@ -31,7 +31,7 @@ export function onVote(state: RaftState, message: VoteRequest): void {
   reply(state, message, message.term, true);
 }
 
-/** Answers a pre-vote request. The answer is not binding, so several candidates can get one. */
+/** Answers a pre-vote request. The reply is not binding, so several candidates can get one. */
 export function onPreVote(state: RaftState, message: VoteRequest): void {
   assert(message.term >= state.term, 'term of a pre-vote request', { message: message.term, current: state.term });
   const later = message.term > state.term;
@@ -74,7 +74,7 @@ function reply(state: RaftState, request: VoteRequest, term: Term, granted: bool
 type VoteReply = Extract<Message, { type: 'voteReply' | 'preVoteReply' }>;
 
 /**
- * Handles answers to a campaign. Answers to an earlier campaign or of the wrong type are ignored. Every answer has the
+ * Handles answers to a campaign. Answers to an earlier campaign or of the wrong type are ignored. Every reply has the
  * commit index of its sender. Without it, a candidate can be stuck that needs the vote of a leader that removed itself.
  * The candidate does not know that the removal is committed. The removed leader has a longer log, so it does not vote
  * for the candidate, and it cannot campaign itself. etcd-io/raft can stay stuck in this case. raft-rs also sends commit

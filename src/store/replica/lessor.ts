@@ -73,7 +73,7 @@ export class Lessor {
   }
 
   /**
-   * Renews a lease or describes it. Returns null if the question must be asked again. That is the case if this replica
+   * Renews a lease or describes it. Returns null if the request must be asked again. That is the case if this replica
    * does not lead, or if a checkpoint still contains a shorter remaining time. A renewal is acknowledged only when the
    * next leader would also give the lease its full time.
    */

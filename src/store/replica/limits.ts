@@ -9,7 +9,7 @@ export const operationsPerTransactionMax = 128;
 /** Levels of nested transactions. */
 export const transactionDepthMax = 8;
 
-/** Requests of one replica that wait for an answer. */
+/** Requests of one replica that wait for a reply. */
 export const pendingRequestsMax = 10_000;
 
 /**
@@ -25,8 +25,8 @@ export const entryBytesTarget = 512 * 1024;
 export const requestTimeoutMs = 5_000;
 
 /**
- * The time after which a replica repeats an unanswered question to the leader. Questions are reads and keep-alives,
- * which can be repeated safely.
+ * The time after which a replica repeats an unanswered request to the leader. Requests are reads and keep-alives,
+ * which can be retried safely.
  */
 export const askRetryMs = 250;
 

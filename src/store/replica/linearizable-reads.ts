@@ -2,7 +2,7 @@
  * Serves linearizable reads, which must see every write that was acknowledged before them. Raft confirms an index for
  * all reads of a turn, and they are answered when the state has applied that index (Raft §6.4, ReadIndex).
  *
- * Questions about leases are sent to the leader first. The leader answers them in the same way, which proves that it
+ * Requests about leases are sent to the leader first. The leader answers them in the same way, which proves that it
  * still leads.
  */
 import { assert } from '../../base/assert.ts';
@@ -19,7 +19,7 @@ import { type ReadRequest, readReply } from './reply.ts';
 import { definiteError } from './store-error.ts';
 import type { LeaderAsk, RequestHandle, StoreReply } from './store-request.ts';
 
-/** A client's request to this replica, or a question to the leader from the replica `from`. */
+/** A client's request to this replica, or a request to the leader from the replica `from`. */
 type Read =
   | { readonly type: 'request'; readonly handle: RequestHandle; readonly request: ReadRequest }
   | { readonly type: 'ask'; readonly from: ReplicaId; readonly id: number; readonly ask: LeaderAsk };
@@ -50,7 +50,7 @@ export class LinearizableReads {
     this.#asks = new PendingLeaderRequests(options.session);
   }
 
-  /** The number of unanswered reads and questions. */
+  /** The number of unanswered reads and requests. */
   get length(): number {
     return this.#queue.length + this.#local.length + this.#asks.length;
   }
@@ -60,22 +60,22 @@ export class LinearizableReads {
     (this.#options.readsLocally ? this.#local : this.#queue).add({ type: 'request', handle, request }, deadlineMs);
   }
 
-  /** Queues a question to the current leader. */
+  /** Queues a request to the current leader. */
   askLeader(handle: RequestHandle, ask: LeaderAsk, deadlineMs: MonotonicMs): void {
     this.#asks.add(handle, ask, deadlineMs);
   }
 
-  /** Takes a question from the replica `from` to this replica as the leader. */
+  /** Takes a request from the replica `from` to this replica as the leader. */
   asked(from: ReplicaId, id: number, ask: LeaderAsk, nowMs: MonotonicMs): void {
     this.#queue.add({ type: 'ask', from, id, ask }, (nowMs + this.#options.requestTimeoutMs) as MonotonicMs);
   }
 
-  /** Takes the leader's answer to question `id`. */
+  /** Takes the leader's reply to request `id`. */
   answered(id: number, reply: StoreReply): void {
     this.#options.effects.reply(this.#asks.answered(id), reply);
   }
 
-  /** Sends the due questions to `leader`, and asks Raft for an index for the queued reads. */
+  /** Sends the due requests to `leader`, and asks Raft for an index for the queued reads. */
   flush(leader: ReplicaId, nowMs: MonotonicMs): void {
     const { id: self, effects, raft } = this.#options;
     assert(leader !== noReplica, 'there is a leader to ask');
@@ -104,13 +104,13 @@ export class LinearizableReads {
     }
   }
 
-  /** Repeats all questions and rounds, because the former leader may never answer. */
+  /** Repeats all requests and rounds, because the former leader may never answer. */
   leaderChanged(nowMs: MonotonicMs): void {
     this.#asks.askAgain();
     this.#queue.retry(nowMs);
   }
 
-  /** Repeats questions and rounds that have been unanswered for too long. */
+  /** Repeats requests and rounds that have been unanswered for too long. */
   retry(nowMs: MonotonicMs): void {
     this.#queue.retry(nowMs - askRetryMs);
     this.#asks.retry(nowMs);

@@ -6,7 +6,7 @@ export type MemberChange =
   | { readonly type: 'update'; readonly replica: ReplicaId; readonly peerUrls: readonly string[] }
   | { readonly type: 'promote' | 'remove'; readonly replica: ReplicaId };
 
-/** Why the cluster has not made a change. `message` is a text for people. */
+/** Why the cluster has not made a change. `message` is a string for people. */
 export interface MemberRefusal {
   readonly reason:
     | 'unknownMember'

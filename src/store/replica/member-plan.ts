@@ -15,7 +15,7 @@ type TransferRequest = Extract<StoreRequest, { readonly type: 'transferLeadershi
 
 export type MemberStep =
   | { readonly type: 'done' }
-  /** Nothing can be done now. `reason` is a text for people. */
+  /** Nothing can be done now. `reason` is a string for people. */
   | { readonly type: 'wait'; readonly reason: string }
   | { readonly type: 'request'; readonly request: MemberRequest | TransferRequest };
 
@@ -63,7 +63,7 @@ export function joinStep(replica: ReplicaId, statuses: readonly StoreStatus[]): 
 
 /**
  * Returns the next step for `replica` to stop being a member. Never returns `done`, because the status of a leader may
- * be outdated. Only the answer to the removal proves that the replica is no longer a member.
+ * be outdated. Only the reply to the removal proves that the replica is no longer a member.
  */
 export function leaveStep(replica: ReplicaId, statuses: readonly StoreStatus[]): MemberStep {
   const leader = leaderAmong(statuses);

@@ -1,5 +1,5 @@
 /**
- * Unanswered questions to the leader. They are repeated when the leader changes or does not answer. This is safe, and a
+ * Unanswered requests to the leader. They are repeated when the leader changes or does not answer. This is safe, and a
  * second answer is ignored.
  */
 import type { MonotonicMs } from '../../base/brand.ts';
@@ -34,13 +34,13 @@ export class PendingLeaderRequests {
     this.#hasNew = true;
   }
 
-  /** Makes all questions due again, for a new leader. */
+  /** Makes all requests due again, for a new leader. */
   askAgain(): void {
     for (const pending of this.#pending.values()) pending.askedAtMs = Number.NEGATIVE_INFINITY;
     this.#hasNew = this.#pending.size > 0;
   }
 
-  /** Makes questions due again that have been unanswered for too long. */
+  /** Makes requests due again that have been unanswered for too long. */
   retry(nowMs: MonotonicMs): void {
     for (const pending of this.#pending.values()) {
       if (nowMs - pending.askedAtMs < askRetryMs) continue;
@@ -49,7 +49,7 @@ export class PendingLeaderRequests {
     }
   }
 
-  /** Returns the due questions and marks them as asked. */
+  /** Returns the due requests and marks them as asked. */
   takeDue(nowMs: MonotonicMs): { readonly id: number; readonly ask: LeaderAsk }[] {
     if (!this.#hasNew) return [];
     this.#hasNew = false;
@@ -62,14 +62,14 @@ export class PendingLeaderRequests {
     return due;
   }
 
-  /** Removes a question and returns the request that caused it, or null if it was already answered or has expired. */
+  /** Removes a request and returns the request that caused it, or null if it was already answered or has expired. */
   answered(id: number): RequestHandle | null {
     const pending = this.#pending.get(id);
     this.#pending.delete(id);
     return pending?.handle ?? null;
   }
 
-  /** Removes the questions whose deadline has passed, and returns their requests. */
+  /** Removes the requests whose deadline has passed, and returns their requests. */
   expire(nowMs: MonotonicMs): RequestHandle[] {
     const expired: RequestHandle[] = [];
     for (const [id, pending] of this.#pending) {

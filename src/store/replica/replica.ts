@@ -61,7 +61,7 @@ export class Replica {
   readonly #startIndex: number;
   readonly #tickMs: number;
   readonly #deadlineTicks: number;
-  /** No request waits longer, however patient its client is. */
+  /** No request waits longer, whatever its client's timeout is. */
   readonly #timeoutMsMax: number;
   #nowMs: MonotonicMs;
   readonly #quota: Quota;

@@ -131,7 +131,7 @@ export class ReplicatedLog {
     return this.#membership;
   }
 
-  /** Returns the hashes of the present state and of some earlier ones, the oldest first. */
+  /** Returns the hashes of the current state and of some earlier ones, the oldest first. */
   hashes(): readonly StateHash[] {
     const earlier = this.#roundHashes.filter(({ index }) => index < this.#applied.index);
     return [...earlier, hashState(this.#machine, this.#position())];
@@ -271,7 +271,7 @@ export class ReplicatedLog {
 
   /**
    * Drops applied entries from memory between two snapshots, which are rare if the state is large. This needs no file,
-   * because a follower that is too far behind gets the present state. A leader keeps what a follower still lacks.
+   * because a follower that is too far behind gets the current state. A leader keeps what a follower still lacks.
    */
   #trim(): void {
     const { index } = this.#applied;

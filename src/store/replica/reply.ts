@@ -64,7 +64,7 @@ export function readReply(mvcc: Mvcc, request: ReadRequest, isLeader: boolean): 
   }
 }
 
-/** Answers a question to the leader. This replica must be the leader. A keep-alive renews the lease. */
+/** Answers a request to the leader. This replica must be the leader. A keep-alive renews the lease. */
 export function leaderReply(mvcc: Mvcc, clock: LeaseClock, ask: LeaderAsk, nowMs: MonotonicMs): StoreReply {
   const { revision } = mvcc;
   const lease = mvcc.leases.get(ask.id);

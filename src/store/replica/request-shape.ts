@@ -1,6 +1,6 @@
 /**
  * Checks that a request or a watch has the form that its type promises. Programs in JavaScript can send anything, and a
- * replica that met a text instead of a number later, perhaps in its log, would end for all clients. The checks take
+ * replica that met a string instead of a number later, perhaps in its log, would end for all clients. The checks take
  * about a microsecond.
  */
 import { shown } from '../../base/argument-checks.ts';

@@ -1,6 +1,6 @@
 /**
  * The reason why a request failed. `definite` means that it certainly had no effect and can be sent again. Otherwise
- * the outcome is unknown, and the store never repeats the request itself.
+ * the outcome is unknown, and the store never retries the request itself.
  */
 import type { MvccFailure } from '../mvcc/failure.ts';
 import type { Revision } from '../mvcc/key-value.ts';

@@ -1,4 +1,4 @@
-/** The requests to a replica and its answers. Every replica takes every request, and finds the leader itself. */
+/** The requests to a replica and its replies. Every replica takes every request, and finds the leader itself. */
 import type { Brand } from '../../base/brand.ts';
 import type { KeyValue, LeaseId, Revision } from '../mvcc/key-value.ts';
 import { type Lease } from '../mvcc/lease-table.ts';
@@ -10,7 +10,7 @@ import type { StoreError } from './store-error.ts';
 /** Identifies a request. The host chooses it, and the reply contains it. */
 export type RequestHandle = Brand<number, 'RequestHandle'>;
 
-/** Questions that only the leader can answer, because only the leader runs the clock of leases. */
+/** Requests that only the leader can answer, because only the leader runs the clock of leases. */
 export type LeaderAsk =
   | { readonly type: 'leaseKeepAlive'; readonly id: LeaseId }
   | { readonly type: 'leaseTimeToLive'; readonly id: LeaseId; readonly withKeys: boolean };
@@ -22,7 +22,7 @@ export type MemberRequest =
 
 export type StoreRequest =
   /**
-   * Linearizable by default. With `serializable`, the answer comes from the state of this replica, which may be behind.
+   * Linearizable by default. With `serializable`, the reply comes from the state of this replica, which may be behind.
    */
   | { readonly type: 'range'; readonly query: RangeQuery; readonly serializable: boolean }
   /**

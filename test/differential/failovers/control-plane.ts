@@ -26,7 +26,7 @@ export interface Answer {
 
 /** A client that sends each request once, to the API server of one master. */
 export interface Client {
-  /** Emits the answer in pieces, the first one without text. Fails if the connection is refused or breaks. */
+  /** Emits the response in pieces, the first one without text. Fails if the connection is refused or breaks. */
   open$(master: string, call: Call): Observable<Answer>;
   nowMs(): number;
   sleep(durationMs: number): Promise<void>;

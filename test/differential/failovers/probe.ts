@@ -4,7 +4,7 @@ import { quantile } from '../../../src/lab/reports/core/statistics.ts';
 import { noAnswer, type Tree } from '../request.ts';
 import { type Answer, type Call, type Client, until } from './control-plane.ts';
 
-/** What one round has shown, by the name of the row: a figure, or the kinds of answers. */
+/** What one round has shown, by the name of the row: a figure, or the kinds of responses. */
 export type Findings = Readonly<Record<string, number | readonly string[]>>;
 
 export interface Timed extends Answer {
@@ -40,7 +40,7 @@ export function kindOf({ code, text }: Answer): string {
   return `${code} ${reason ?? message.replace(/^rpc error: .* desc = |, possibly .*/g, '')}`;
 }
 
-/** Creates ten objects a second, without waiting for answers. Resolves when all are answered. */
+/** Creates ten objects a second, without waiting for responses. Resolves when all are answered. */
 export async function writes(client: Client, master: string, forMs: number): Promise<readonly Timed[]> {
   const sent: Promise<Timed>[] = [];
   const startMs = client.nowMs();
@@ -73,7 +73,7 @@ export function outageOf(responses: readonly Timed[]): Findings {
   };
 }
 
-/** Sends one request, and describes its answer. */
+/** Sends one request, and describes its response. */
 export async function answerTo(client: Client, master: string, row: string, call: Call): Promise<Findings> {
   const response = await send(client, master, call);
   return { [row]: [kindOf(response)], [`${row}, s`]: Math.round(response.tookMs / 1_000) };

@@ -26,7 +26,7 @@ interface Addresses {
 
 class Program {
   process: ChildProcess | undefined;
-  /** What the present process has logged. */
+  /** What the current process has logged. */
   log = '';
   readonly #file: string;
   readonly #flags: readonly string[];

@@ -203,7 +203,7 @@ export const ofFaults: readonly ListedDifference[] = [
       if (place === 'isChanged') return real === true && responses.real.ownersChange === 'none';
       const { deletionTimestamp, finalizers } = responses.real.body?.metadata ?? {};
       const isRemoved = deletionTimestamp !== undefined && finalizers === undefined;
-      // The answer to the write that removes an object was never read from the store.
+      // The response to the write that removes an object was never read from the store.
       if (isRemoved && real === null && /^\.spec\..*\.metadata$/.test(place)) return isDeepStrictEqual(ours, {});
       const isUnread = isRemoved && ours === undefined;
       const isCounted = place === '.metadata.generation' && real === ours + 1;

@@ -1,6 +1,6 @@
 /**
  * Cron schedules and time zones mean the same as in the real kube-apiserver and kube-controller-manager.
- * `RECORD=yes` writes their answers to the file that test/unit/controllers/cron-answers.test.ts reads.
+ * `RECORD=yes` writes their responses to the file that test/unit/controllers/cron-answers.test.ts reads.
  */
 import { writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';

@@ -19,7 +19,7 @@ export class EtcdClient {
     this.#client = new Client(endpoint.replace('https://127.0.0.1', 'localhost'), secure);
   }
 
-  /** Resolves with the answer; rejects with its status. `method` may name its package. */
+  /** Resolves with the response; rejects with its status. `method` may name its package. */
   call<Request, Response>(
     method: string,
     request: readonly [MessageType<Request>, Draft<Request>],

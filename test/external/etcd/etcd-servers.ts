@@ -33,7 +33,7 @@ interface StartOptions {
 
 export class EtcdServers implements AsyncDisposable {
   readonly endpoints: string[];
-  /** PEM texts for clients; null without TLS. */
+  /** PEM strings for clients; null without TLS. */
   readonly tls: Tls | null;
   /** Makes the certificate of another user. */
   readonly clientOf: (user: string) => Promise<Tls>;

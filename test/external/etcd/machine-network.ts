@@ -1,6 +1,6 @@
 /**
  * Machines for tests: network namespaces that are connected by virtual links. They cannot reach anything else. Making
- * them needs the rights of root on Linux.
+ * them needs the permissions of root on Linux.
  */
 import { type ChildProcess, execFile, execFileSync, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -89,8 +89,8 @@ export class MachineNetwork implements Disposable {
   }
 
   /**
-   * Resolves with what a server answers to a program of a machine; rejects if it refuses. With `body`, the program sends
-   * it as JSON.
+   * Resolves with what a server answers to a program of a machine; rejects if it refuses. With `body`, the program
+   * sends it as JSON.
    */
   async fetch(
     index: number,

@@ -60,7 +60,7 @@ beforeAll(async () => {
 
 afterAll(() => cluster?.stop());
 
-/** Sends one HTTP request over a connection of its own and returns the whole answer. */
+/** Sends one HTTP request over a connection of its own and returns the whole response. */
 function get(port: number, path: string): Promise<string> {
   return new Promise((resolve, reject) => {
     let text = '';

@@ -73,7 +73,7 @@ test('the examples in the documentation of public calls pass the compiler', asyn
 test('every type in a signature can be imported, and none needs a package that is not installed with ours', async () => {
   const types = join(folder, 'types');
   expect(unexportedTypes(join(types, 'src/index.d.ts'))).toEqual([]);
-  // Who uses `threemaster/vitest` has Vitest.
+  // Users of `threemaster/vitest` have Vitest.
   const { dependencies, peerDependencies } = JSON.parse(readFileSync('package.json', 'utf8')) as {
     readonly dependencies: object;
     readonly peerDependencies: object;

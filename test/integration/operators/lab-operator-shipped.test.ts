@@ -1,4 +1,7 @@
-/** `lab operator` with the manifests of an operator: its webhook, its rights, commands as steps, and whole searches. */
+/**
+ * `lab operator` with the manifests of an operator: its webhook, its permissions, commands as steps, and whole
+ * searches.
+ */
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

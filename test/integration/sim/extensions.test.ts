@@ -1,5 +1,5 @@
 /**
- * Goal: a simulated cluster serves the kinds of an extension API server through every master, and a seed repeats the
+ * Goal: a simulated cluster serves the kinds of an extension API server through every master, and a seed reproduces the
  * run. Method: a function replaces the server, behind a Service. The leading master is killed, and then the server is
  * removed.
  */

@@ -1,6 +1,6 @@
 /**
- * Goal: typical operators continue in simulation when the leading master dies, and a seed repeats the run. Method: the
- * operators of test/operators, with functions instead of their servers.
+ * Goal: typical operators continue in simulation when the leading master dies, and a seed reproduces the run. Method:
+ * the operators of test/operators, with functions instead of their servers.
  */
 import { expect, test } from 'vitest';
 import { Cluster } from '../../../src/index.ts';

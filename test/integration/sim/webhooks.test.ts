@@ -1,6 +1,6 @@
 /**
- * Goal: a simulated cluster calls webhooks like a real one, and a seed repeats the run. Method: functions replace the
- * servers. One of them is behind a Service.
+ * Goal: a simulated cluster calls webhooks like a real one, and a seed reproduces the run. Method: functions replace
+ * the servers. One of them is behind a Service.
  */
 import { afterEach, expect, test } from 'vitest';
 import { Cluster } from '../../../src/index.ts';

@@ -113,7 +113,7 @@ test('a command whose reader has gone ends without a word', async () => {
   expect(stderr).toBe('');
 });
 
-/** Runs a command as a user without rights, who still owns the files of the test. */
+/** Runs a command as a user without permissions, who still owns the files of the test. */
 const asNobody = ['unshare', '--user'];
 const canLoseRights = spawnSync(asNobody[0] ?? '', [...asNobody.slice(1), 'true']).status === 0;
 

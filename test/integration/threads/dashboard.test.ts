@@ -12,7 +12,7 @@ interface Answer {
 
 type Headers = Readonly<Record<string, string>>;
 
-/** Reads until the text satisfies `isEnough`, or the answer ends. */
+/** Reads until the text satisfies `isEnough`, or the response ends. */
 function ask(
   url: string,
   authority: string,

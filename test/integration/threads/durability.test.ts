@@ -103,7 +103,7 @@ test(
         ),
       );
       await sleep(random.integer(20, 400));
-      // A busy machine may not have come to the first answer by then, and such a kill proves nothing.
+      // A busy machine may not have come to the first reply by then, and such a kill proves nothing.
       while (!hasAcknowledged(known, `kill-${kill}-`)) await sleep(5);
       await command.killProcess();
       for (const ended of await Promise.all(writing)) expect(ended).toMatch(/ECONNRESET|ECONNREFUSED|EPIPE/);

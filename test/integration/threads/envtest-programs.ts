@@ -1,4 +1,4 @@
-/** Starts the programs of `threemaster envtest` as envtest does: same arguments, same questions, same end. */
+/** Starts the programs of `threemaster envtest` as envtest does: same arguments, same requests, same end. */
 import { type ChildProcess, execFile, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
@@ -54,7 +54,8 @@ export class TestPrograms implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    // A process for the next test may just be making its files. Unlike `rmSync`, `rm` also removes these when it retries.
+    // A process for the next test may just be making its files. Unlike `rmSync`, `rm` also removes these when it
+    // retries.
     await removeTree(this.folder);
   }
 }

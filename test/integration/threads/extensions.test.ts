@@ -51,7 +51,7 @@ function configOf(started: Cluster): KubeConfig {
   return config;
 }
 
-/** Flunders in memory, and what their server was told of those who asked for them. */
+/** Flunders in memory, and what their server was notified of those who asked for them. */
 class Flunders {
   readonly #trust: Tree;
   readonly #items = new Map<string, Tree>();

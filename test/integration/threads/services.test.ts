@@ -24,7 +24,7 @@ export default function main({ hostname }) {
   echo.on('message', (bytes, { port, address }) => echo.send(hostname, port, address)).bind(8080);
 }`;
 
-/** Asks the Services that its environment names, and leaves the answers as its termination message. */
+/** Asks the Services that its environment names, and leaves the replies as its termination message. */
 const client = `
 import { connect, Socket } from 'node:net';
 import { createSocket } from 'node:dgram';
@@ -115,7 +115,7 @@ async function balance(name: string, loadBalancerSourceRanges: readonly string[]
   return addressOf(await cluster.api.get(`service/${name}`));
 }
 
-/** What an address answers to programs of the machine: a text, or the code of an error. */
+/** What an address answers to programs of the machine: a string, or the code of an error. */
 function ask(host: string, port: number): Promise<string> {
   const socket = connect(port, host);
   return text(socket).catch((error: NodeJS.ErrnoException) => error.code ?? error.message);

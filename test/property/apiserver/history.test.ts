@@ -1,5 +1,5 @@
 /**
- * A watch from any revision and with any selector changes the list at that revision to the present one. The pages of a
+ * A watch from any revision and with any selector changes the list at that revision to the current one. The pages of a
  * list form the whole list.
  */
 import fc from 'fast-check';

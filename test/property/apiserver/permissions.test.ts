@@ -1,4 +1,6 @@
-/** The index of rights gives the same result as a scan of all bindings, after any writes, changes and deletions. */
+/**
+ * The index of permissions gives the same result as a scan of all bindings, after any writes, changes and deletions.
+ */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { utf8 } from '../../../src/base/bytes.ts';

@@ -1,7 +1,7 @@
 /**
  * An informer and API servers whose streams are interrupted, whose histories are compacted, and which are paused or
  * refuse requests. The reported changes exactly produce the cache, their order is valid for each object, and in the end
- * the cache has the present state.
+ * the cache has the current state.
  */
 import { expect, test } from 'vitest';
 import { objectKey } from '../../../src/kubernetes/api/object-meta.ts';

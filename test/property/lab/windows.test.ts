@@ -9,7 +9,7 @@ import { checkHistory, type HistoryRecord } from '../../../src/lab/checks/core/l
 import { pinWrites } from '../../../src/lab/checks/core/linearizability/pin-writes.ts';
 import { judgeHistory, judgeUsedKey, windowsOf } from '../../../src/lab/checks/core/linearizability/windows.ts';
 
-/** Each operation takes effect at a moment between its call and its return; one without an answer later, or never. */
+/** Each operation takes effect at a moment between its call and its return; one without a reply later, or never. */
 function historyOf(length: number, random: Random, lostShare: number): HistoryRecord[] {
   const drawn = Array.from({ length }, (_, index) => {
     const call_ns = index * 10 + random.integer(0, 5);

@@ -1,6 +1,6 @@
 /**
- * DNS questions about random clusters. The expected answers come from a search through all objects. Every other
- * question gets an answer, too, and none causes an exception.
+ * DNS requests about random clusters. The expected replies come from a search through all objects. Every other
+ * request gets a reply, too, and none causes an exception.
  */
 import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random.ts';

@@ -1,6 +1,6 @@
 /**
  * Changes of Services and EndpointSlices in any order. A client that follows the changes gets the same routes as one
- * that reads the present state.
+ * that reads the current state.
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';

@@ -27,7 +27,7 @@ type Step =
   | { readonly type: 'deletePod'; readonly pod: number }
   /** Runs a cycle; its binding is decided later. */
   | { readonly type: 'schedule' }
-  /** Settles the oldest binding: the informer shows the pod, before or after the answer, or it failed. */
+  /** Settles the oldest binding: the informer shows the pod, before or after the response, or it failed. */
   | { readonly type: 'settle'; readonly how: 'bound' | 'seenFirst' | 'failed' };
 
 const number = (max: number) => fc.integer({ min: 0, max });

@@ -101,7 +101,7 @@ test.each([
   expect(said(command, [new TextEncoder().encode(text)])).toBe(expected);
 });
 
-/** The last lines of a text, as `tail -n` shows them. */
+/** The last lines of a string, as `tail -n` shows them. */
 function lastLines(text: string, count: number): string {
   const lines = text.split(/(?<=\n)/);
   return count === 0 ? '' : lines.slice(-count).join('');

@@ -23,7 +23,7 @@ interface Asked {
   readonly type: 'write' | 'read';
   readonly key: string;
   readonly value: string;
-  /** The last revision that any client knew of when the request was made: the answer may not be older. */
+  /** The last revision that any client knew of when the request was made: the reply may not be older. */
   readonly knownBefore: number;
 }
 

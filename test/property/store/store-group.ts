@@ -34,7 +34,7 @@ const owner = 'test-cluster';
 interface Host {
   readonly disk: SimulatedDisk;
   replica: Replica | null;
-  /** Handles that the replica still owes an answer. */
+  /** Handles that the replica still owes a reply. */
   readonly asked: Set<RequestHandle>;
   saving: string | null;
 }

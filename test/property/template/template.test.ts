@@ -1,5 +1,5 @@
 /**
- * Parsing and rendering any template with any data soon ends with a text or an error. Texts without actions are not
+ * Parsing and rendering any template with any data soon ends with a string or an error. Texts without actions are not
  * changed.
  */
 import fc from 'fast-check';

@@ -13,14 +13,14 @@ import type { StoreReply, StoreStatus } from '../../../src/store/replica/store-r
 export class KeepAlives {
   /** When the leader of the newest term was seen first. */
   #newest = { term: 0, sinceMs: 0 };
-  /** When each replica took the questions that it has not answered. */
+  /** When each replica took the requests that it has not answered. */
   readonly #asked = new Map<object, Map<string, number>>();
 
   noteLeader(term: number, nowMs: number): void {
     if (term > this.#newest.term) this.#newest = { term, sinceMs: nowMs };
   }
 
-  /** Takes an input of a replica; `incarnation`: the same object for all of one life. */
+  /** Takes an input of a replica; `incarnation`: the same object for all of one incarnation. */
   take(incarnation: object, input: Input<StoreProtocol>, nowMs: number): void {
     const asked = this.#asked.get(incarnation) ?? new Map<string, number>();
     this.#asked.set(incarnation, asked);
@@ -32,7 +32,7 @@ export class KeepAlives {
     }
   }
 
-  /** Returns what is wrong with the answers of a replica in this state. */
+  /** Returns what is wrong with the replies of a replica in this state. */
   check(incarnation: object, { id, role, term }: StoreStatus, effects: readonly Effect[]): string[] {
     const { term: newestTerm, sinceMs } = this.#newest;
     if (role !== 'leader' || term >= newestTerm) return [];
@@ -43,7 +43,7 @@ export class KeepAlives {
   }
 }
 
-/** Returns which question an effect answers with a kept lease. */
+/** Returns which request an effect answers with a kept lease. */
 function keptBy(effect: Effect): string | null {
   if (effect.type === 'reply') {
     return (effect.body as StoreReply).type === 'leaseKept' ? `request ${effect.request}` : null;

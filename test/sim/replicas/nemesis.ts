@@ -135,8 +135,8 @@ export class Nemesis {
   }
 
   /**
-   * Kills and restarts a replica several times, each sooner than it hears from the others: answers to one life reach
-   * the next.
+   * Kills and restarts a replica several times, each sooner than it hears from the others: answers to one incarnation
+   * reach the next.
    */
   #restartSoon(id: number): void {
     if (!this.#world.isUp(id)) return;

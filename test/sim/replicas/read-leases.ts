@@ -1,7 +1,7 @@
 /**
  * Checks the promise on which `readMode: 'lease'` rests: a replica that answers a heartbeat helps no election for an
  * election timeout from its arrival, unless the leader has died or has asked for it. A broken promise gives an old
- * answer only with several further faults at the right times, so the messages themselves are checked.
+ * reply only with several further faults at the right times, so the messages themselves are checked.
  */
 import type { StoreState } from '../../../actors/store/step-machine.ts';
 import type { StoreProtocol } from '../../../src/kubernetes/protocol/store.ts';
@@ -13,9 +13,9 @@ import type { Evidence } from './evidence.ts';
 
 export class ReadLeases {
   readonly #evidence: Evidence;
-  /** The last answer of each replica, also from its former lives. */
+  /** The last reply of each replica, also from its former lives. */
   readonly #granted = new Map<number, { leader: number; term: number; atMs: number }>();
-  /** When each heartbeat first arrived, by `leader replica term round`. A disk can hold the answer back. */
+  /** When each heartbeat first arrived, by `leader replica term round`. A disk can hold the reply back. */
   readonly #heardAtMs = new Map<string, number>();
   /** The terms whose leaders have asked for a successor. */
   readonly #handedOver = new Set<number>();

@@ -32,7 +32,7 @@ export class Tap {
   readonly #leaders = new Map<number, number>();
   readonly #readLeases: ReadLeases;
   readonly #keepAlives = new KeepAlives();
-  /** Bytes that each life of a replica has written to its segments. */
+  /** Bytes that each incarnation of a replica has written to its segments. */
   readonly #written = new WeakMap<StoreState, Map<number, number>>();
   /** Called with the id of a replica that has read its log. */
   onRunning: (id: number) => void = () => {};

@@ -19,7 +19,7 @@ export class ClusterMarks {
   #resigned = '';
   /** The masters whose store is dead. */
   readonly #killed = new Set<string>();
-  /** Requests to API servers without an answer, by the asking thread and its number for them. */
+  /** Requests to API servers without a reply, by the asking thread and its number for them. */
   readonly #requests = new Map<string, ResourceRequest>();
   /** Whether the last eviction of each pod was accepted, since a node was cordoned. */
   readonly #evictions = new Map<string, boolean>();

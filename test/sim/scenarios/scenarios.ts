@@ -1,4 +1,4 @@
-/** The scenarios of `npm run sim`. In all but `replicas`, a seed draws a trial of the laboratory. */
+/** The scenarios of `npm run sim`. In all but `replicas`, a seed draws a trial of the lab. */
 
 import { must } from '../../../src/base/assert.ts';
 import { Random } from '../../../src/base/random.ts';

@@ -14,7 +14,7 @@ export interface Script {
 class ScriptedRole {
   readonly seen = new Map<string, Input[]>();
   readonly scripts = new Map<string, Script>();
-  /** Called at the beginning of each life. */
+  /** Called at the beginning of each incarnation. */
   onInit: (args: unknown, context: ActorContext) => void = () => {};
 
   role(): Role {

@@ -1,4 +1,4 @@
-/** The rights that are needed to write the status of a ResourceClaim. */
+/** The permissions that are needed to write the status of a ResourceClaim. */
 import { beforeEach, expect, test } from 'vitest';
 import type { Impersonation } from '../../../src/kubernetes/protocol/apiserver.ts';
 import { Harness, resourceRequest } from './harness.ts';

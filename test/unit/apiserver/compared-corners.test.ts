@@ -1,4 +1,4 @@
-/** Rare requests with the answers that kube-apiserver gives. */
+/** Rare requests with the responses that kube-apiserver gives. */
 import { beforeEach, expect, test } from 'vitest';
 import { type Answer, Harness, pod, type Tree } from './harness.ts';
 

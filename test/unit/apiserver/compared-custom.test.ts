@@ -1,4 +1,4 @@
-/** Requests for custom kinds with the answers that kube-apiserver gives. */
+/** Requests for custom kinds with the responses that kube-apiserver gives. */
 import { beforeEach, expect, test } from 'vitest';
 import { type Answer, Harness, type Tree } from './harness.ts';
 

@@ -1,4 +1,4 @@
-/** Requests that the comparison with kube-apiserver meets only in long runs, with the answers that it gives. */
+/** Requests that the comparison with kube-apiserver meets only in long runs, with the responses that it gives. */
 import { beforeEach, expect, test } from 'vitest';
 import { RuleChecker } from '../../../src/kubernetes/kinds/structural/rules.ts';
 import { structuralSchema } from '../../../src/kubernetes/kinds/structural/schema.ts';

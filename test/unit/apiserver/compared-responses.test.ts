@@ -1,4 +1,4 @@
-/** Answers that the comparison with kube-apiserver has corrected. */
+/** Responses that the comparison with kube-apiserver has corrected. */
 import { beforeEach, expect, test } from 'vitest';
 import { Harness } from './harness.ts';
 

@@ -1,4 +1,4 @@
-/** Rare combinations of fields and of requests, with the answers that kube-apiserver gives. */
+/** Rare combinations of fields and of requests, with the responses that kube-apiserver gives. */
 import { beforeEach, expect, test } from 'vitest';
 import { atOnce } from '../../../src/base/slices.ts';
 import { responseHeaders } from '../../../src/control-plane/apiserver/requests/gateway/response-headers.ts';

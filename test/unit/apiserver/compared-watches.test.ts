@@ -1,4 +1,4 @@
-/** Watches with the answers and events that kube-apiserver gives. */
+/** Watches with the responses and events that kube-apiserver gives. */
 import { beforeEach, expect, test } from 'vitest';
 import { configMap, Harness, pod } from './harness.ts';
 

@@ -1,4 +1,4 @@
-/** Writes of built-in kinds with the answers that kube-apiserver gives. */
+/** Writes of built-in kinds with the responses that kube-apiserver gives. */
 import { beforeEach, describe, expect, test } from 'vitest';
 import { type Answer, Harness, resourceRequest, type Tree } from './harness.ts';
 

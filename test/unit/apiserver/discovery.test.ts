@@ -97,7 +97,7 @@ test.each([
   for (const name of [answered, answered.replace(`${version}.`, `${version}@`)]) {
     const { contentType, bytes } = harness.path(path, `${name}, application/json`).response;
     expect(contentType).toBe(answered);
-    // The first field, a text: the version of OpenAPI.
+    // The first field, a string: the version of OpenAPI.
     expect([bytes[0], bytes[1]]).toEqual([0x0a, version === 'v2' ? 3 : 5]);
   }
   expect(harness.path(path, 'application/json').response.contentType).toContain('json');

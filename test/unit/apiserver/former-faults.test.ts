@@ -1,5 +1,5 @@
 /**
- * Objects that an earlier version has accepted and that the present rules refuse. They can be changed and deleted, but
+ * Objects that an earlier version has accepted and that the current rules refuse. They can be changed and deleted, but
  * no change can add a fault. Method: a valid object is damaged in the store.
  */
 import { expect, test } from 'vitest';

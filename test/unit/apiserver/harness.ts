@@ -27,7 +27,7 @@ import { type MemoryStore, makeMemoryStore, memoryStoreRole } from './memory-sto
 
 const apiPath = 'master-0/apiserver';
 
-/** An answer of any shape, typed as JSON.parse types it. */
+/** A response of any shape, typed as JSON.parse types it. */
 export type Tree = ReturnType<typeof JSON.parse>;
 
 export interface Answer {
@@ -175,7 +175,7 @@ export class Harness {
     }
   }
 
-  /** Sends a request and waits for its answer. */
+  /** Sends a request and waits for its response. */
   call(request: ApiRequest, to = apiPath): Answer {
     const id = this.begin(request, to);
     return this.finish(id);

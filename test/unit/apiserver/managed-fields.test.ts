@@ -1,4 +1,4 @@
-/** The owners of fields after creates, updates and patches, as clients see them in `metadata.managedFields`. */
+/** The managed fields after creates, updates and patches, as clients see them in `metadata.managedFields`. */
 import { describe, expect, test } from 'vitest';
 import { protobufBody } from '../../property/kinds/protobuf-writer.ts';
 import { configMap, Harness, type Tree } from './harness.ts';

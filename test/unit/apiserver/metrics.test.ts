@@ -1,6 +1,6 @@
 /**
- * metrics.k8s.io with a scripted kubelet: the served metrics, the required rights, and the effect of a node that does
- * not respond.
+ * metrics.k8s.io with a scripted kubelet: the served metrics, the required permissions, and the effect of a node that
+ * does not respond.
  */
 import { expect, test } from 'vitest';
 import type { WallMs } from '../../../src/base/brand.ts';

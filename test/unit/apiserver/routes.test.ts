@@ -1,4 +1,4 @@
-/** Paths, methods and empty bodies, from the HTTP request to the answer that kube-apiserver gives. */
+/** Paths, methods and empty bodies, from the HTTP request to the response that kube-apiserver gives. */
 import { beforeAll, expect, test } from 'vitest';
 import { utf8 } from '../../../src/base/bytes.ts';
 import { translateRequest } from '../../../src/control-plane/apiserver/requests/gateway/translate.ts';

@@ -1,4 +1,4 @@
-/** The rights that are needed to approve, deny and sign CertificateSigningRequests. */
+/** The permissions that are needed to approve, deny and sign CertificateSigningRequests. */
 import { expect, test } from 'vitest';
 import type { Credentials } from '../../../src/kubernetes/protocol/apiserver.ts';
 import { certificateRequest } from './certificate-requests.ts';

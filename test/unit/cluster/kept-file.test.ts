@@ -1,6 +1,6 @@
 /**
  * Goal: every damaged byte in a file with the identity of a cluster is detected and gives a clear error. Method: each
- * byte is changed, in files of the present format and of earlier ones.
+ * byte is changed, in files of the current format and of earlier ones.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,6 @@
-/** Cron schedules against the answers of Kubernetes 1.34 that test/external/controllers/cronjob.test.ts has recorded. */
+/**
+ * Cron schedules against the responses of Kubernetes 1.34 that test/external/controllers/cronjob.test.ts has recorded.
+ */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { type CronCase, ourAnswer, recordedAnswersFile } from '../../cron-cases.ts';

@@ -24,7 +24,7 @@ function podOf(owner: string, name = 'web-x7k2p'): KubeObject {
   return { apiVersion: 'v1', kind: 'Pod', metadata: { name, namespace: 'default', ownerReferences: [controller] } };
 }
 
-/** Runs to the end with the answers that each attempt gets, and tells what was sent. */
+/** Runs to the end with the responses that each attempt gets, and tells what was sent. */
 function settle(writes: readonly ApiCall[], first: readonly ApiOutcome[], script: readonly (readonly ApiOutcome[])[]) {
   const sent: string[] = [];
   let turn = 0;

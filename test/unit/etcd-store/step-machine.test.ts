@@ -24,7 +24,7 @@ const readRevision: StoreRequest = { type: 'readRevision' };
 const success = [putOperation('a', utf8('x'))];
 const put: StoreRequest = { type: 'transaction', transaction: { compares: [], success, failure: [] } };
 
-/** The actor on an etcd with the members a and b. The periodic question for the status is left out. */
+/** The actor on an etcd with the members a and b. The periodic request for the status is left out. */
 class Conversation {
   readonly sent: Sent[] = [];
   readonly replies: StoreReply[] = [];
@@ -195,7 +195,7 @@ test('who follows all keys learns of a revision that has no event for the cluste
   expect(transactionRequest.decode(talk.last.bytes).success).toMatchObject([
     { put: { key: '/registry.threemaster/revision' } },
   ]);
-  // Its event arrives before the answer, so that is enough.
+  // Its event arrives before the reply, so that is enough.
   const event = { keyValue: { key: '/registry.threemaster/revision', modRevision: 10, version: 1 } };
   talk.happen({ type: 'received', call, bytes: watchResponse.encode({ header: { revision: 10 }, events: [event] }) });
   const reply = transactionResponse.encode({ header: { revision: 10 }, succeeded: true });

@@ -71,7 +71,7 @@ class Conversation {
     this.tellBook(book);
   }
 
-  /** Answers the question about users and roles that was asked last. */
+  /** Answers the request about users and roles that was asked last. */
   tellBook(book: AuthStore | null): void {
     const asked = this.effects.find((effect) => effect.type === 'ask');
     const keyValues = book === null ? [] : [{ value: encodeAuthStore(book), modRevision: 1 }];
@@ -94,7 +94,7 @@ class Conversation {
     this.feed({ type: 'item', id, body });
   }
 
-  /** Answers the question about progress that was asked last. */
+  /** Answers the request about progress that was asked last. */
   tellRevision(revision: number): void {
     const asked = this.effects.find((effect) => effect.type === 'ask');
     const id = asked?.type === 'ask' ? asked.id : 0;

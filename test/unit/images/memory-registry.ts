@@ -40,7 +40,7 @@ export class MemoryRegistry {
     });
   }
 
-  /** Sends a request and returns its one answer. */
+  /** Sends a request and returns its one response. */
   send(method: string, target: string, headers: Record<string, string> = {}, body: Uint8Array | string = ''): Answer {
     const exchange = this.begin(method, target, headers, body);
     const responses = this.#responses.get(exchange) ?? [];
@@ -122,7 +122,7 @@ export class MemoryRegistry {
   }
 }
 
-/** The codes of the errors that an answer tells. */
+/** The codes of the errors that a response tells. */
 export function codesOf({ body }: Answer): string[] {
   const { errors = [] } = JSON.parse(utf8Text(body)) as { errors?: { code: string }[] };
   return errors.map(({ code }) => code);

@@ -36,7 +36,7 @@ function push(reply: Answering, credentials = [alice], reference = app): PushOut
   return next.value;
 }
 
-/** Layers are taken as they come, if the answer is good. */
+/** Layers are taken as they come, if the response is good. */
 function pull(
   reply: Answering,
   credentials = [alice],

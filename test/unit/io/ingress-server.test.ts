@@ -118,8 +118,8 @@ test('a WebSocket passes, with what came right behind its head', async () => {
 });
 
 /**
- * Sends raw texts on one connection, the next one when the answer to the last is there. Returns the bodies of the
- * answers.
+ * Sends raw texts on one connection, the next one when the reply to the last is there. Returns the bodies of the
+ * replies.
  */
 async function converse(port, texts) {
   const socket = connect(port, '127.0.0.1');
@@ -200,7 +200,7 @@ test.each(['close', 'keep-alive'])(
     const client = connect(await ingress(forwardTo(server.address().port)), '127.0.0.1');
     closers.push(() => client.destroy());
     const bytes = 40_000_000;
-    // Like many clients, this one looks for the answer when it has sent everything.
+    // Like many clients, this one looks for the reply when it has sent everything.
     client.pause();
     client.write(`POST /x HTTP/1.1\r\nHost: a\r\nConnection: ${connection}\r\nContent-Length: ${bytes}\r\n\r\n`);
     await new Promise((resolve, reject) => {

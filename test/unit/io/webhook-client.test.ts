@@ -48,7 +48,7 @@ class Client {
     closing.push(() => this.#port.close());
   }
 
-  /** Resolves with the status and the text of the answer, or with what went wrong. */
+  /** Resolves with the status and the text of the response, or with what went wrong. */
   async ask(url: string, fields: Partial<WebhookCommand> = {}): Promise<string> {
     this.#lastId += 1;
     const id = this.#lastId;

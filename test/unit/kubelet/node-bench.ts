@@ -47,7 +47,7 @@ export class NodeBench {
   #open: ObjectNeed[] = [];
   #lastToken = 0;
   readonly #pods = new Map<string, Pod>();
-  /** Calls to the runtime that have no answer yet: the kubelet that made each, by the number of the request. */
+  /** Calls to the runtime that have no reply yet: the kubelet that made each, by the number of the request. */
   readonly #asked = new Map<number, { readonly kubelet: Kubelet; readonly id: number }>();
   readonly #noted = new Map<string, string>();
   #lastRequest = 0;
@@ -162,7 +162,7 @@ export class NodeBench {
     return status;
   }
 
-  /** The configuration of the present instance of a container. */
+  /** The configuration of the current instance of a container. */
   config(name: string, container = 'main'): ContainerConfig {
     const id = this.kubelet.find('default', name, '')?.container(container)?.instance?.id ?? '';
     return must(this.runtime.container(id, this.#moment.wallMs), `no container of ${name}`).config;

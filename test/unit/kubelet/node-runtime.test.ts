@@ -23,7 +23,7 @@ class Bench {
   nowMs = 0;
   /** Bodies by request. */
   readonly replies = new Map<number, unknown>();
-  /** What was told of containers, as `name state`. */
+  /** What was notified of containers, as `name state`. */
   readonly changes: string[] = [];
   readonly measuring: number[] = [];
   readonly #state: NodeRuntimeState;

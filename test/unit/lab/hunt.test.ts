@@ -18,7 +18,7 @@ const injectionPoints = ['append', 'vote', 'snapshot'].map((kind, index) => ({
   members: ['master-0'],
 }));
 
-/** Each run of the set-up has this number of messages. */
+/** Each run of the setup has this number of messages. */
 function setupWith(messages: number): Setup {
   return { module: null, options: { messages }, masters: 3, nodes: 1, parts: ['store'], seconds: 3 };
 }
@@ -90,7 +90,7 @@ test('runs that have not ended count, so that several threads do not all take th
 });
 
 const plain: RecordedRequests = { requests: ['list', 'create', 'update'], watches: ['pods'] };
-/** After a crash, the controller lists again, and can then get an old answer. */
+/** After a crash, the controller lists again, and can then get an old reply. */
 const restarted: RecordedRequests = {
   requests: [...plain.requests, 'list'],
   behind: [0, 0, 0, 1],

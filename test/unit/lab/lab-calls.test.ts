@@ -1,4 +1,4 @@
-/** Wrong arguments of the laboratory are refused before anything runs, and found failures are never lost. */
+/** Wrong arguments of the lab are refused before anything runs, and found failures are never lost. */
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Networks of CNI plugins: which configuration is used, what the plugins get, and what their answers mean. */
+/** Networks of CNI plugins: which configuration is used, what the plugins get, and what their replies mean. */
 import { describe, expect, test } from 'vitest';
 import {
   addressIn,

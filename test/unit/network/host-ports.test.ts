@@ -10,7 +10,7 @@ function mapping(rest: Partial<PortMapping>): PortMapping {
   return { protocol: 'tcp', hostIp: '', hostPort: 8080, containerPort: 80, ...rest };
 }
 
-/** Returns the places as texts. Those that are not required end with a question mark. */
+/** Returns the places as strings. Those that are not required end with a question mark. */
 function placesOf(mappings: readonly Partial<PortMapping>[], nodeAddress = node): readonly string[] {
   return hostPortPlaces(mappings.map(mapping), pod, nodeAddress).map(
     ({ protocol, host, port, endpoint, isRequired }) =>

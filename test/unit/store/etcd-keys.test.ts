@@ -25,7 +25,7 @@ const identity = { clusterId: 7, memberId: 1, raftTerm: 3, members: [] };
 class Store {
   readonly #mvcc = new Mvcc();
 
-  /** Returns the answer, or the message of the refusal. */
+  /** Returns the reply, or the message of the refusal. */
   call<Request, Response>(
     method: string,
     requestType: MessageType<Request>,

@@ -16,7 +16,7 @@ export const defaultEnvtestOptions = collect(clusterOptions, ({ variable }) => v
 /** Leaves room for a suffix such as `-12`, which a cluster gets if its name is taken. */
 const nameLengthMax = 37;
 
-/** Returns the shape, or a text that says which variable is wrong. The names of controllers are checked later. */
+/** Returns the shape, or a string that says which variable is wrong. The names of controllers are checked later. */
 export function readEnvtestOptions(variables: Readonly<Record<string, string | undefined>>): EnvtestOptions | string {
   const shape = { ...defaultEnvtestOptions };
   for (const [name, { variable, parse, form }] of Object.entries<Row>(clusterOptions)) {

@@ -18,7 +18,7 @@ type Switches = Record<string, boolean>;
 /** The component to which versions and gates belong if they name none. */
 const component = 'kube';
 
-/** Returns the settings, or a text that says what is wrong. */
+/** Returns the settings, or a string that says what is wrong. */
 export function readFeatureFlags(values: FlagValues): FeatureFlags | string {
   const versions = listOf(values, 'emulated-version').map((text) => splitComponent(text, '='));
   const gates = listOf(values, 'feature-gates').map((text) => splitComponent(text, ':'));

@@ -44,7 +44,7 @@ export function programFiles(place: ProgramPlace): readonly ProgramFile[] {
   ];
 }
 
-/** Returns a script that answers questions for the help and the version, and otherwise runs the program. */
+/** Returns a script that answers requests for the help and the version, and otherwise runs the program. */
 function serverScript({ node, program, folder, release }: ProgramPlace, name: 'etcd' | 'kube-apiserver'): string {
   const words = name === 'etcd' ? name : `${name} --${binaryVersionFlag}=${release}`;
   return `#!/bin/sh

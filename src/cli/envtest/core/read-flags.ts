@@ -117,7 +117,7 @@ export function refusal({ dialect, program }: FlagTable, problem: string): ReadF
   return { type: 'refused', text: `Usage:\n  ${program} [flags]\n\nError: ${problem}\n`, exitCode: 1 };
 }
 
-/** Returns the words of a text with spaces and line breaks between them. */
+/** Returns the words of a string with spaces and line breaks between them. */
 export function words(text: string): ReadonlySet<string> {
   return new Set(text.trim().split(/\s+/));
 }

@@ -14,7 +14,7 @@ export interface AskedVersion {
   readonly full: string;
 }
 
-/** Reads a version as setup-envtest takes it: `1.34`, `1.34.x` or `v1.34.1`. Returns null for other texts. */
+/** Reads a version as setup-envtest takes it: `1.34`, `1.34.x` or `v1.34.1`. Returns null for other strings. */
 export function readVersion(text: string): AskedVersion | null {
   const [, release, patch = '0'] = /^v?(1\.\d+)(?:\.(\d+)|\.[x*])?!?$/.exec(text) ?? [];
   return release === undefined ? null : { release, full: `${release}.${patch}` };

@@ -58,7 +58,7 @@ function durationForm(expected: string, pattern: RegExp, lowest: Bounds): Form<n
   );
 }
 
-/** The form of the text was checked before. A text that is not a positive duration is zero. */
+/** The form of the text was checked before. A string that is not a positive duration is zero. */
 function msOf(text: string): number {
   return text.startsWith('-') ? -msOf(text.slice(1)) : (parseDurationMs(text) ?? 0);
 }
@@ -67,7 +67,7 @@ function wordForm<Word extends string>(expected: string, words: readonly Word[])
   return form(either(expected, oneOf(...words)), { enum: words });
 }
 
-/** One text or a list of texts, each of which names a choice. */
+/** One text or a list of strings, each of which names a choice. */
 function choicesForm<Choice extends object>(
   expected: string,
   pattern: string,

@@ -111,9 +111,9 @@ export type FaultAction =
   | ({ readonly delay: FaultTarget; readonly by: FaultDuration | readonly FaultDuration[] } & OnLinks)
   /** Drops messages with this probability, 0 to 1. */
   | ({ readonly drop: FaultTarget; readonly chance: number } & OnLinks)
-  /** Duplicates messages that expect no answer, with this probability. */
+  /** Duplicates messages that expect no reply, with this probability. */
   | ({ readonly duplicate: FaultTarget; readonly chance: number } & OnLinks)
-  /** Reorders messages that expect no answer, with this probability. */
+  /** Reorders messages that expect no reply, with this probability. */
   | ({ readonly reorder: FaultTarget; readonly chance: number } & OnLinks)
   /** Adds this duration to each read and write of the targets' disks. */
   | ({ readonly slowDisk: FaultTarget; readonly by: FaultDuration } & Lasting)
@@ -127,7 +127,7 @@ export type FaultAction =
   | ({ readonly driftClock: FaultTarget; readonly rate: number } & Lasting)
   /** Makes the API servers of these masters refuse writes with this probability, with status 500. */
   | ({ readonly refuseWrites: FaultTarget; readonly chance: number } & Lasting)
-  /** Delays the watches of these masters' API servers, but not their answers. Each watch has a delay of its own. */
+  /** Delays the watches of these masters' API servers, but not their replies. Each watch has a delay of its own. */
   | ({ readonly delayWatches: FaultTarget; readonly by: FaultDuration | readonly FaultDuration[] } & Lasting)
   /** Compacts the store up to its newest revision. Watches that are behind must list again. */
   | { readonly compact: 'history' }

@@ -12,7 +12,7 @@ export interface ThreadStatus {
 export interface PartStatus {
   readonly path: string;
   readonly state: LifeState;
-  /** The number of the actor's current life, or 0 if it is unknown. */
+  /** The number of the actor's current incarnation, or 0 if it is unknown. */
   readonly incarnation: number;
   /** The number of inputs in its mailbox. */
   readonly waiting: number;

@@ -1,4 +1,4 @@
-/** The state with which users are identified and their rights are checked. */
+/** The state with which users are identified and their permissions are checked. */
 import type { ObjectEnvironment } from '../objects/environment.ts';
 import type { RbacAuthorizer } from './rbac/rbac-authorizer.ts';
 import type { Signatures } from './tokens/signatures.ts';

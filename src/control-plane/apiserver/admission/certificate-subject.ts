@@ -1,6 +1,6 @@
 /**
  * Refuses requests for client certificates with the group system:masters, because such a certificate gives its owner
- * all rights. Models kubernetes plugin/pkg/admission/certificates/subjectrestriction.
+ * all permissions. Models kubernetes plugin/pkg/admission/certificates/subjectrestriction.
  */
 import type { AnyObject } from '../../../kubernetes/api/object-meta.ts';
 import { forbidden } from '../../../kubernetes/api/status-errors.ts';

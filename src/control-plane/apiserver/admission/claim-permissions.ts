@@ -1,6 +1,6 @@
 /**
- * Checks the additional rights that a user needs to write the status of a ResourceClaim. To allocate devices, the user
- * needs the right to `resourceclaims/binding`. To report the state of a device, the user needs the right to
+ * Checks the additional permissions that a user needs to write the status of a ResourceClaim. To allocate devices, the
+ * user needs the right to `resourceclaims/binding`. To report the state of a device, the user needs the right to
  * `resourceclaims/driver` for the driver of the device. Models kubernetes pkg/registry/resource/utils.go
  * AuthorizedForBinding and AuthorizedForDeviceStatus.
  */
@@ -92,7 +92,9 @@ function changedDrivers(next: ResourceClaimStatus, old: ResourceClaimStatus): re
   return [...drivers].sort();
 }
 
-/** Returns null if the user has one of the rights, otherwise the reason why the user does not have the first one. */
+/**
+ * Returns null if the user has one of the permissions, otherwise the reason why the user does not have the first one.
+ */
 function* refusalOfAll(
   environment: AdmissionEnvironment,
   user: User,

@@ -19,7 +19,7 @@ export class Round<Asked> {
     this.#rounds = rounds;
   }
 
-  /** Begins a round with the present object. Changes by others since the end of the last round count, too. */
+  /** Begins a round with the current object. Changes by others since the end of the last round count, too. */
   begin(object: AnyObject | null): void {
     if (this.#rounds.isSecond && !equalSemantic(this.#left, object)) this.#tell();
   }

@@ -1,4 +1,4 @@
-/** Runs a flow for each request and each stream, and translates its answer into effects. */
+/** Runs a flow for each request and each stream, and translates its response into effects. */
 
 import { hasShortcut } from '../../../base/shortcuts.ts';
 import { StatusError } from '../../../kubernetes/api/status.ts';
@@ -239,7 +239,7 @@ function* handlePath(
   return { type: 'complete', response: yield* paths.answer(request) };
 }
 
-/** Returns the answer to a request that has no stream; null if the client has disconnected. */
+/** Returns the response to a request that has no stream; null if the client has disconnected. */
 function responseOf(
   { settings }: RequestEnvironment,
   api: ApiRequest,
@@ -282,7 +282,7 @@ function refuse(stream: StreamId, { status, contentType, headers, warnings, byte
 type Failed = Exclude<FlowEnd<never>, { readonly type: 'returned' }>;
 
 /**
- * Adds `Retry-After` to the timeout of a read. Clients repeat a request only if this header is present, and a read can
+ * Adds `Retry-After` to the timeout of a read. Clients retry a request only if this header is present, and a read can
  * always be repeated.
  */
 function repeatable(api: ApiRequest, failure: unknown): unknown {

@@ -46,7 +46,7 @@ export interface ObjectEnvironment {
   /** Null if there is no audit log. */
   readonly audit: AuditLog | null;
   readonly random: Random;
-  /** Objects with a higher revision already have the present defaults; see stored-defaults.ts. */
+  /** Objects with a higher revision already have the current defaults; see stored-defaults.ts. */
   defaultsSince: number;
   /** True once the initial objects exist. */
   isBootstrapped: boolean;

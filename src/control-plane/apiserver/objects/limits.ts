@@ -4,7 +4,7 @@
 export const requestTimeoutMs = 34_000;
 
 /**
- * The time limit of a write in the store. It is longer than the store's own limit, so that the store's answer says
+ * The time limit of a write in the store. It is longer than the store's own limit, so that the store's response says
  * whether the write took effect.
  */
 export const storeWriteTimeoutMs = 6_000;
@@ -88,7 +88,7 @@ export const watchQueueBytesMax = 4 * 1024 * 1024;
 export const chunkBytesMax = 64 * 1024;
 
 /**
- * A client that follows logs receives the head of the answer after this time, even if the container has written
+ * A client that follows logs receives the head of the response after this time, even if the container has written
  * nothing.
  */
 export const relayHeadMs = 500;
@@ -160,11 +160,11 @@ export const disruptedPodsMax = 2_000;
 /** The number of attempts to evict a pod that keeps changing. */
 export const evictionAttemptsMax = 5;
 
-/** The time limit for a kubelet's answer to nodes/proxy, and the port that its Node object contains. */
+/** The time limit for a kubelet's response to nodes/proxy, and the port that its Node object contains. */
 export const nodeProxyTimeoutMs = 10_000;
 export const kubeletPort = 10_250;
 
-/** Kubelets that have not reported their usage after this time are omitted from the answer. */
+/** Kubelets that have not reported their usage after this time are omitted from the response. */
 export const usageGatherMs = 2_000;
 
 /** The usage of all kubelets is collected again after this time. */

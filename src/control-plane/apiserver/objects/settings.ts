@@ -69,8 +69,8 @@ export interface MachineSettings {
 }
 
 /**
- * PEM texts. The API servers present the certificate to extension API servers. `authority` has signed this certificate
- * and no other.
+ * PEM strings. The API servers present the certificate to extension API servers. `authority` has signed this
+ * certificate and no other.
  */
 export interface FrontProxy extends ClientCertificate {
   readonly authority: string;

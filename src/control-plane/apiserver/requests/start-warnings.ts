@@ -12,7 +12,7 @@ const programsMax = 1_000;
 
 export class StartWarnings {
   readonly #texts: readonly string[];
-  /** The number of answers with warnings, by verb and user agent. */
+  /** The number of responses with warnings, by verb and user agent. */
   readonly #counts = new Map<string, number>();
 
   constructor(texts: readonly string[] = []) {

@@ -31,7 +31,7 @@ interface Right {
   readonly isForSelf?: boolean;
 }
 
-/** The rights by signer, in the order in which they are checked. */
+/** The permissions by signer, in the order in which they are checked. */
 const permissions: Readonly<Record<string, readonly Right[]>> = {
   'kubernetes.io/kube-apiserver-client-kubelet': [
     {

@@ -72,7 +72,7 @@ export function withProgress(
   return withDeploymentCondition(conditions, 'Progressing', status, reason, message, wallMs);
 }
 
-/** Compares the present status with `next`, and returns the conditions for `next`. */
+/** Compares the current status with `next`, and returns the conditions for `next`. */
 export function judgeProgress(
   deployment: Deployment,
   next: DeploymentStatus,

@@ -34,7 +34,7 @@ export function observeDeployment(key: string, caches: Caches<DeploymentKinds>):
 }
 
 /**
- * If several ReplicaSets have the present template, the oldest is the current one. So every reconcile chooses the same.
+ * If several ReplicaSets have the current template, the oldest is the current one. So every reconcile chooses the same.
  */
 export function replicaSetsOf({ deployment, claim }: Pick<DeploymentObserved, 'deployment' | 'claim'>): ReplicaSets {
   const sorted = [...claim.owned, ...claim.adopted].sort(byCreation);

@@ -13,7 +13,7 @@ import { desiredReplicas, maxReplicas } from './annotations.ts';
 
 export type Sizes = ReadonlyMap<ReplicaSet, number>;
 
-/** The ReplicaSet of the Deployment's present template, and the others, oldest first. */
+/** The ReplicaSet of the Deployment's current template, and the others, oldest first. */
 export interface ReplicaSets {
   readonly current: ReplicaSet | null;
   readonly old: readonly ReplicaSet[];

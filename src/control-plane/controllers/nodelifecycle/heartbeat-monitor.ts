@@ -18,7 +18,7 @@ export interface Signs {
 
 type ReadContext = Pick<ReconcileContext<NodeMemory>, 'memory' | 'monotonicMs'>;
 
-/** Returns how long the node has given no sign of life, as far as this controller could have seen one. */
+/** Returns how long the node has given no heartbeat, as far as this controller could have seen one. */
 export function silenceOf(node: Node, { leaseOf }: Signs, { memory, monotonicMs }: ReadContext): number {
   const heartbeat = findCondition(node.status?.conditions, 'Ready')?.lastHeartbeatTime ?? '';
   const sign = `${uidOf(node)} ${leaseOf(nameOf(node))?.spec?.renewTime ?? ''} ${heartbeat}`;

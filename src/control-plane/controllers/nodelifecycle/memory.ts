@@ -1,7 +1,7 @@
 /**
- * The node controller's state between reconciles, by its own monotonic clock: when each node last gave a sign of life,
- * and since when each pod has been on a node that it does not tolerate. Clocks of nodes are never compared: a sign of
- * life is a value that has changed. A new leader starts without this state, and gives every node its full grace period.
+ * The node controller's state between reconciles, by its own monotonic clock: when each node last gave a heartbeat,
+ * and since when each pod has been on a node that it does not tolerate. Clocks of nodes are never compared: a heartbeat
+ * is a value that has changed. A new leader starts without this state, and gives every node its full grace period.
  */
 import { assert } from '../../../base/assert.ts';
 import type { MonotonicMs } from '../../../base/brand.ts';
@@ -24,7 +24,7 @@ export class NodeMemory {
   /** The number of the range at which the next search begins. */
   nextRange = 0;
 
-  /** Notes the present sign of life of a node and returns how long it has not changed. */
+  /** Notes the current heartbeat of a node and returns how long it has not changed. */
   silenceMs(node: string, text: string, nowMs: MonotonicMs): number {
     const known = this.#signs.get(node);
     assert(known === undefined || known.sinceMs <= nowMs, 'silence is never negative', { node, nowMs });
@@ -55,7 +55,7 @@ export class NodeMemory {
   }
 
   /**
-   * Returns since when the pod has been on a node that it does not tolerate. The first call returns the present time.
+   * Returns since when the pod has been on a node that it does not tolerate. The first call returns the current time.
    */
   intolerantSince(node: string, podUid: string, nowMs: MonotonicMs): MonotonicMs {
     const pods = this.#intolerant.get(node) ?? new Map<string, MonotonicMs>();

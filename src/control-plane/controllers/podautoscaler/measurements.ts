@@ -1,5 +1,5 @@
 /**
- * Reads the answers of the metrics APIs. They may come from a user's adapter, so fields of an unexpected type are
+ * Reads the responses of the metrics APIs. They may come from a user's adapter, so fields of an unexpected type are
  * ignored.
  */
 
@@ -18,7 +18,7 @@ export interface Measurement {
   readonly containers: readonly { readonly name: string; readonly usage: (resource: string) => string }[];
 }
 
-/** Returns an error message if there is no answer or the request was refused. */
+/** Returns an error message if there is no response or the request was refused. */
 export function measurementsIn(response: ApiOutcome | null): readonly Measurement[] | string {
   if (response === null) return 'no such metrics can be asked for';
   if (response.type === 'unanswered') return 'the API server did not answer';

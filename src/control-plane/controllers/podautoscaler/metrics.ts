@@ -34,7 +34,7 @@ export type MetricVerdict =
    */
   | { readonly type: 'failed'; readonly reason: string; readonly message: string; readonly outer: string };
 
-/** The answers of the metrics APIs; null if there was no request. */
+/** The responses of the metrics APIs; null if there was no request. */
 export interface MetricResponses {
   readonly podMetrics: ApiOutcome | null;
   /** By the index of the metric. */

@@ -31,7 +31,7 @@ export interface QuotaObserved {
   readonly objects: readonly (readonly [GroupResource, readonly AnyObject[] | null])[];
 }
 
-/** Remembers since when each quota has had its present resourceVersion. */
+/** Remembers since when each quota has had its current resourceVersion. */
 export class QuotaMemory {
   readonly #versions = new Map<string, { readonly version: string; readonly sinceMs: MonotonicMs }>();
 

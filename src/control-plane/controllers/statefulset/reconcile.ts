@@ -103,7 +103,7 @@ function collisionWrite(set: StatefulSet, collisionCount: number): readonly ApiC
   return isBeingDeleted(set) ? [] : [update(statefulSetResource, { ...set, status } as StatefulSet, 'status')];
 }
 
-/** Returns the revision before the update; the present one if there is no update. */
+/** Returns the revision before the update; the current one if there is no update. */
 function currentOf(
   { status }: StatefulSet,
   history: RevisionHistory,

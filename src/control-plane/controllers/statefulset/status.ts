@@ -16,7 +16,7 @@ import { isRunningAndReady } from './order.ts';
 export interface StatusFacts {
   readonly pods: readonly Pod[];
   readonly current: ControllerRevision;
-  /** The revision of the present template. */
+  /** The revision of the current template. */
   readonly updateRevision: ControllerRevision;
   readonly collisionCount: number;
   readonly wallMs: WallMs;

@@ -31,7 +31,7 @@ function concerns({ requests = [] }: DeviceConstraint, { request }: Choice): boo
   return requests.length === 0 || requests.includes(request) || requests.includes(request.replace(/\/.*/, ''));
 }
 
-/** Returns the value with its type, so that equal values have equal texts; undefined if the device has none. */
+/** Returns the value with its type, so that equal values have equal strings; undefined if the device has none. */
 function valueOf({ device, driver }: OfferedDevice, fullName: string): string | undefined {
   const [domain, name] = splitName(fullName, driver);
   const { attributes = {} } = device;

@@ -1,5 +1,5 @@
 /**
- * The variable `authorizer`, with which an expression checks the rights of the requesting user:
+ * The variable `authorizer`, with which an expression checks the permissions of the requesting user:
  * `authorizer.group('apps').resource('deployments').namespace('a').check('create').allowed()`.
  * Models apiserver pkg/cel/library/authz.go.
  */
@@ -28,9 +28,9 @@ interface AccessDecision {
 }
 
 export interface Judge {
-  /** Checks the rights of the requesting user. */
+  /** Checks the permissions of the requesting user. */
   readonly decide: (query: AccessRequest) => AccessDecision;
-  /** Returns a judge for the rights of a service account. */
+  /** Returns a judge for the permissions of a service account. */
   readonly ofAccount: (namespace: string, name: string) => Judge;
 }
 
@@ -52,7 +52,7 @@ const anything: AccessRequest = {
   labelSelector: '',
 };
 
-/** A partly specified question about rights. `type` determines which methods can be called next. */
+/** A partly specified request about permissions. `type` determines which methods can be called next. */
 class Check extends Thing {
   readonly type: string;
   readonly judge: Judge;
@@ -105,7 +105,7 @@ export const authorizerType: StaticType = {
   name: authorizer,
 };
 
-/** Returns the value of the variable `authorizer`. `request` is the present request without its verb. */
+/** Returns the value of the variable `authorizer`. `request` is the current request without its verb. */
 export function authorizerOf(
   judge: Judge,
   request: Omit<AccessRequest, 'verb' | 'path' | 'fieldSelector' | 'labelSelector'>,

@@ -9,7 +9,7 @@ export function shortestText(value: number): string {
   return exponent >= -4 && exponent < 6 ? String(value) : text.replace(/(?<=e.)\d$/, '0$&');
 }
 
-/** Returns a text such as `1,234.50`. A half is rounded to an even digit. */
+/** Returns a string such as `1,234.50`. A half is rounded to an even digit. */
 export function fixedText(value: number, decimals: number): string {
   if (!Number.isFinite(value)) return symbolOf(value);
   // Doubling is exact, so this finds the fraction that the double stands for.
@@ -26,7 +26,7 @@ export function fixedText(value: number, decimals: number): string {
   return `${value < 0 ? '-' : ''}${grouped}${decimals > 0 ? '.' : ''}${digits.slice(point)}`;
 }
 
-/** Returns a text such as `3.14×10⁰⁰`, with at least two digits in the exponent. */
+/** Returns a string such as `3.14×10⁰⁰`, with at least two digits in the exponent. */
 export function scientificText(value: number, decimals: number): string {
   if (!Number.isFinite(value)) return symbolOf(value);
   const [mantissa = '', exponent = '0'] = value.toExponential(decimals).split('e');

@@ -82,7 +82,7 @@ function isDigit(text: string, place: number): boolean {
 /** Matches a bracket, a string, or a literal up to the next delimiter. */
 const token = /[\s,:]*([{}[\]]|"[^"\\]*(?:\\.[^"\\]*)*"|[^\s,:{}[\]"]+)/y;
 
-/** Reads a text that JSON.parse has accepted, so it is valid. */
+/** Reads a string that JSON.parse has accepted, so it is valid. */
 class ExactReader {
   readonly #text: string;
   #place = 0;

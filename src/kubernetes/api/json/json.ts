@@ -86,7 +86,7 @@ export function cloneJson<T>(value: T): T {
   return copy as T;
 }
 
-/** Writes JSON with field names in ascending order, as Go writes maps. Equal values have equal texts. */
+/** Writes JSON with field names in ascending order, as Go writes maps. Equal values have equal strings. */
 export function sortedJson(value: unknown): string {
   if (typeof value === 'bigint') return String(value);
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);

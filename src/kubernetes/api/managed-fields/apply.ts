@@ -18,7 +18,7 @@ import type { TypeShape } from './type-shape.ts';
 import { comparisonsBy, touchedBy, updateManagers, type Versions, type Writer, withoutTouched } from './update.ts';
 
 export interface Application {
-  /** The present object in the writer's version, without managedFields. Null if it does not exist. */
+  /** The current object in the writer's version, without managedFields. Null if it does not exist. */
   readonly live: JsonObject | null;
   /** The configuration in the writer's version. It must be checked against the type. */
   readonly configuration: JsonObject;
@@ -84,7 +84,7 @@ export function applyConfiguration(
   return { type: 'applied', object, managers: withoutIdle(rest) };
 }
 
-/** If an object has no managers yet, adds one for all earlier writers, which owns the present fields. */
+/** If an object has no managers yet, adds one for all earlier writers, which owns the current fields. */
 function withBeforeFirstApplyManager(
   { live, managers }: Application,
   shape: TypeShape,

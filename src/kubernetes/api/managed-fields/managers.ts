@@ -1,5 +1,5 @@
 /**
- * Reads and writes `metadata.managedFields`, which contains the owners of fields. Each entry is one manager. A manager
+ * Reads and writes `metadata.managedFields`, which contains the managed fields. Each entry is one manager. A manager
  * is identified by name, operation (Apply or Update), subresource, and for updates the API version.
  * Models apimachinery pkg/util/managedfields/internal/{managedfields,capmanagers}.go.
  */

@@ -62,7 +62,7 @@ export function parseElement(text: string): string | undefined {
 }
 
 const ranks: Readonly<Record<string, number>> = { '.': 0, f: 1, k: 2, v: 3, i: 4 };
-/** Matches an item with one key whose value is a text without escapes, such as `k:{"name":"web"}`. Most are. */
+/** Matches an item with one key whose value is a string without escapes, such as `k:{"name":"web"}`. Most are. */
 const plainKey = /^k:\{"(\w+)":"([^"\\]*)"\}$/;
 const letterF = 'f'.charCodeAt(0);
 

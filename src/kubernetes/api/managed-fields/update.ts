@@ -1,5 +1,5 @@
 /**
- * Finds the owners of fields after a write that is not an apply. The writer becomes the only owner of the fields that
+ * Finds the managed fields after a write that is not an apply. The writer becomes the only owner of the fields that
  * it adds or changes. Removed fields have no owner.
  * Models structured-merge-diff merge/update.go Update and apimachinery
  * pkg/util/managedfields/internal/managedfieldsupdater.go.

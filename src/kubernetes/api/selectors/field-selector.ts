@@ -22,7 +22,7 @@ export type SelectableFields = Readonly<Record<string, string>>;
 
 export const everyField: FieldSelector = { requirements: [] };
 
-/** Parses a selector. An empty text selects everything. Throws StatusError BadRequest. */
+/** Parses a selector. An empty string selects everything. Throws StatusError BadRequest. */
 export function parseFieldSelector(text: string): FieldSelector {
   const requirements: FieldRequirement[] = [];
   for (const term of splitTerms(text)) {

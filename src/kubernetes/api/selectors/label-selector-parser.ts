@@ -33,7 +33,7 @@ const operators: Readonly<Partial<Record<TokenType, LabelOperator>>> = {
 };
 const operatorNames = 'in, notin, =, ==, !=, gt, lt';
 
-/** Parses a selector. An empty text selects everything. Throws StatusError BadRequest. */
+/** Parses a selector. An empty string selects everything. Throws StatusError BadRequest. */
 export function parseLabelSelector(text: string): LabelSelector {
   return new Parser(tokenize(text)).selector();
 }
@@ -106,7 +106,7 @@ class Parser {
       if (type !== 'word' && type !== ',' && type !== ')') {
         throw unparsable(`found '${text}', expected: ',', ${values.size === 0 ? "')' " : ''}or identifier`);
       }
-      // A missing value is the empty text, also in `()`.
+      // A missing value is the empty string, also in `()`.
       values.add(type === 'word' ? this.#take().text : '');
       const separator = this.#take();
       if (separator.type === ')') return [...values].sort();

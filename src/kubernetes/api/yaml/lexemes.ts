@@ -71,7 +71,7 @@ function lenientLexer(): Lexer {
 }
 
 class Check {
-  /** The place of the present lexeme in the text. */
+  /** The place of the current lexeme in the text. */
   offset = 0;
   readonly #depthMax: number;
   #length = 0;

@@ -14,7 +14,7 @@ export const treeDepthMax = 500;
 /** The parser reports a comment directly behind quotes. Kubernetes allows it. */
 const gluedComment = 'Comments must be separated from other tokens';
 
-/** A text that is not YAML, or has no equivalent in JSON. */
+/** A string that is not YAML, or has no equivalent in JSON. */
 export class YamlError extends Error {
   /** The error code of the parser. Empty if the text is valid YAML. */
   readonly code: string;
@@ -32,7 +32,7 @@ export class YamlError extends Error {
 }
 
 /**
- * Reads the first document of a text, as Kubernetes does; the others are ignored. An empty text is null. Throws
+ * Reads the first document of a string, as Kubernetes does; the others are ignored. An empty string is null. Throws
  * YamlError.
  */
 export function readDocument(given: string): YamlTree {
@@ -50,8 +50,8 @@ export function readDocument(given: string): YamlTree {
 }
 
 /**
- * Parses the first document of a text. Its nodes have the places of their parts in the text, and all scalars are texts.
- * Returns undefined for an empty text. Throws YamlError.
+ * Parses the first document of a string. Its nodes have the places of their parts in the text, and all scalars are
+ * strings. Returns undefined for an empty string. Throws YamlError.
  */
 export function parsedDocument(text: string, lines: LineCounter = new LineCounter()): Document.Parsed | undefined {
   const document = firstDocument(text, lines);
@@ -66,8 +66,8 @@ export function parsedDocument(text: string, lines: LineCounter = new LineCounte
 }
 
 /**
- * Removes the line feed that the parser has added to a text block at the end of a text without one. `end` is the length
- * of the whole text.
+ * Removes the line feed that the parser has added to a text block at the end of a string without one. `end` is the
+ * length of the whole text.
  */
 function endLastText(node: unknown, end: number): void {
   if (isMap(node)) endLastText(node.items.at(-1)?.value, end);
@@ -79,7 +79,7 @@ function endLastText(node: unknown, end: number): void {
 function firstDocument(text: string, lines: LineCounter): Document.Parsed | undefined {
   const split = lexemesOf(text, textDepthMax);
   if (split.type === 'refused') throw refusal(text, split);
-  // With this schema, all scalars are texts, and treeOf gives them their values. Its check of keys would compare each
+  // With this schema, all scalars are strings, and treeOf gives them their values. Its check of keys would compare each
   // key with all others of the map.
   const [first] = new Composer({
     schema: 'failsafe',

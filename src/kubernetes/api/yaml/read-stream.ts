@@ -10,12 +10,13 @@ import { readDocument, YamlError } from './read-document.ts';
 export function readStream(text: string): readonly Json[] {
   const { objects, rest } = leadingObjects(text);
   if (rest === text.length) return objects;
-  // A text that begins with several JSON objects is JSON. After a single one, or none, the braces can be those of YAML.
+  // A string that begins with several JSON objects is JSON. After a single one, or none, the braces can be those of
+  // YAML.
   if (objects.length > 1) throw new YamlError('what follows the JSON objects is not JSON', placeAt(text, rest));
   return [...objects, ...documentsFrom(text, rest)].filter((document) => document !== null);
 }
 
-/** Returns the JSON objects at the beginning of a text, and the place behind them and the spaces that follow. */
+/** Returns the JSON objects at the beginning of a string, and the place behind them and the spaces that follow. */
 function leadingObjects(text: string): { readonly objects: readonly Json[]; readonly rest: number } {
   const objects: Json[] = [];
   let place = skipSpaces(text, 0);

@@ -1,6 +1,6 @@
 /**
  * The values of YAML scalars, as kubectl and kube-apiserver read them: YAML 1.1 without numbers to base 60, so that
- * `12:30` is a text, and with dates as texts. Models resolve.go of go-yaml v2, on which sigs.k8s.io/yaml is based.
+ * `12:30` is a string, and with dates as strings. Models resolve.go of go-yaml v2, on which sigs.k8s.io/yaml is based.
  */
 import { decodeBase64 } from '../../../base/base64.ts';
 import { utf8Text } from '../../../base/bytes.ts';
@@ -72,7 +72,7 @@ function wordsFor(value: Json, names: readonly string[]): [string, Json][] {
   });
 }
 
-/** Returns undefined for a text. */
+/** Returns undefined for a string. */
 function numberOf(text: string): number | bigint | undefined {
   const plain = text.startsWith('.') ? text.replaceAll(/(?<=\d)_(?=\d)/g, '') : text.replaceAll('_', '');
   if (integer.test(plain)) return integerOf(plain);

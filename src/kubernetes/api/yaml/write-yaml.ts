@@ -7,7 +7,7 @@ import { Document, Pair, Scalar, YAMLMap, YAMLSeq } from 'yaml';
 import { isJsonObject } from '../json/json.ts';
 import { valueOfPlain } from './scalars.ts';
 
-/** Dates and times. They are read as texts, but other programs read them as dates. */
+/** Dates and times. They are read as strings, but other programs read them as dates. */
 const timestamp =
   /^\d{4}-\d\d?-\d\d?(?:[Tt]\d\d?:\d\d?:\d\d?(?:\.\d+)?(?:Z|[-+]\d\d:\d\d)| \d\d?:\d\d?:\d\d?(?:\.\d+)?)?$/;
 /** Numbers to base 60, such as times, which other programs read as numbers. */

@@ -1,5 +1,5 @@
 /**
- * Tables of objects, as kubectl prints them. The columns come from a text table with one line for each resource:
+ * Tables of objects, as kubectl prints them. The columns come from a string table with one line for each resource:
  * `group|version|resource|Name:type[:format][*priority]…`. The cells come from one function for each kind. A kind
  * without such a function has only the columns Name and Age.
  * Models kubernetes pkg/printers/internalversion/printers.go.

@@ -10,7 +10,7 @@ import { checkedNonNegative } from '../field-checks.ts';
 import type { RestStrategy } from '../rest-strategy.ts';
 
 /**
- * ControllerRevision: an earlier or the present template of a DaemonSet or StatefulSet. Only its revision number can
+ * ControllerRevision: an earlier or the current template of a DaemonSet or StatefulSet. Only its revision number can
  * change.
  */
 export interface ControllerRevision extends KubeObject {

@@ -70,7 +70,7 @@ export function decodeCustom(
 }
 
 /**
- * Updates a stored object to the present schema, because the CustomResourceDefinition may have changed since. The
+ * Updates a stored object to the current schema, because the CustomResourceDefinition may have changed since. The
  * caller must own the tree. Returns whether anything except the apiVersion has changed.
  */
 export function coerceStored(object: JsonObject, { schema }: CustomVersion): boolean {

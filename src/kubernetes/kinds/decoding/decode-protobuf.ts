@@ -116,7 +116,7 @@ class Walk {
     this.#schemas = schemas;
   }
 
-  /** Reads the fields of a message into `target`, in addition to its present fields. */
+  /** Reads the fields of a message into `target`, in addition to its current fields. */
   message(bytes: Uint8Array, slots: Slots, target: JsonObject, depth: number): void {
     if (depth > bodyDepthMax) throw badRequest('the body of the request exceeded max depth');
     const reader = new ProtobufReader(bytes);

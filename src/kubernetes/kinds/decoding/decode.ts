@@ -170,7 +170,7 @@ class Walk {
 
   #field(raw: Json | undefined, field: FieldSchema, owner: StructSchema, path: string): Json | undefined {
     if (raw === undefined || raw === null) return this.#absent(field, path);
-    // Most fields are texts. They cannot be wrong, so their path is not needed.
+    // Most fields are strings. They cannot be wrong, so their path is not needed.
     if (typeof raw === 'string' && raw !== '' && field.type.type === 'string') return raw;
     const value = this.#value(raw, field.type, { owner, path: join(path, field.name) });
     const isDropped =

@@ -33,7 +33,7 @@ const layouts = {
   microTime: [...upToSeconds, { layout: '.000000', form: /^\.\d{6}/ }, zone],
 } satisfies Record<string, readonly Element[]>;
 
-/** Returns the error for a text that is no time in RFC 3339, or else undefined. */
+/** Returns the error for a string that is no time in RFC 3339, or else undefined. */
 export function timeError(text: string, type: keyof typeof layouts): string | undefined {
   const subject = (): string => `parsing time ${JSON.stringify(text)}`;
   let rest = text;

@@ -1,4 +1,4 @@
-/** The feature gates that change what an API server does here. Users are told if they set another one. */
+/** The feature gates that change what an API server does here. Users are notified if they set another one. */
 import { type FeatureGate, type FeatureSettings, Features, isFeatureGate } from './features.ts';
 import { fieldGates } from './gated-fields.ts';
 import { gatedResources } from './served-registry.ts';

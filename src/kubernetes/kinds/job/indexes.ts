@@ -26,7 +26,7 @@ export function parseIndexes(text: string, end: number): IndexSet {
   return normal(indexes);
 }
 
-/** Returns what is wrong with a text of indexes that must be in ascending order and below `end`, or null. */
+/** Returns what is wrong with a string of indexes that must be in ascending order and below `end`, or null. */
 export function indexesComplaint(text: string, end: number): string | null {
   let previous: number | undefined;
   for (const part of text === '' ? [] : text.split(',')) {

@@ -6,7 +6,7 @@ import { checkedNonNegative } from '../field-checks.ts';
 import type { RestStrategy } from '../rest-strategy.ts';
 import { checkedElection } from './election.ts';
 
-/** Lease: the present holder of a role, and the time until which it holds the role. */
+/** Lease: the current holder of a role, and the time until which it holds the role. */
 export interface Lease extends KubeObject {
   readonly spec?: {
     readonly holderIdentity?: string;

@@ -91,7 +91,7 @@ export function validateClaimSpec(spec: PersistentVolumeClaimSpec, path: string)
 
 /**
  * Validates an update of a claim. A bound claim can request more storage. It can also reduce that request again, if it
- * remains above the present capacity. The other fields cannot change.
+ * remains above the current capacity. The other fields cannot change.
  */
 function validateClaimUpdate(next: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldError[] {
   // The groups of data sources were not always checked, and are not once a claim has one.
@@ -112,7 +112,7 @@ function validateClaimUpdate(next: PersistentVolumeClaim, old: PersistentVolumeC
     errors.push(forbiddenField('spec.volumeAttributesClassName', detail));
   }
   const [size = 0n, former = 0n] = [next, old].map(({ spec }) => nanosIn(spec.resources?.requests?.['storage']));
-  // A smaller request is allowed if it is above the present capacity. The user then cancels an expansion that has not
+  // A smaller request is allowed if it is above the current capacity. The user then cancels an expansion that has not
   // succeeded.
   if (size < former && size <= nanosIn(old.status?.capacity?.['storage'])) {
     errors.push(forbiddenField('spec.resources.requests.storage', 'field can not be less than status.capacity'));

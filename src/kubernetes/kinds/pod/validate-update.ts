@@ -102,7 +102,7 @@ function validateTolerations(tolerations: readonly Toleration[], former: readonl
     : [forbiddenField('spec.tolerations', 'existing toleration can not be modified except its tolerationSeconds')];
 }
 
-/** Returns a text that is equal for two tolerations if they only differ in tolerationSeconds. */
+/** Returns a string that is equal for two tolerations if they only differ in tolerationSeconds. */
 function textOfToleration({ key, operator, value, effect }: Toleration): string {
   return JSON.stringify([key ?? '', operator ?? '', value ?? '', effect ?? '']);
 }

@@ -78,12 +78,12 @@ export const hostPaths: SecurityCheck = ({ spec }) => {
   return { reason: 'hostPath volumes', detail: `${counted('volume', bad.length)} ${quotedList(bad)}` };
 };
 
-/** The handlers of RuntimeClasses that run programs with the rights of the machine's user. */
+/** The handlers of RuntimeClasses that run programs with the permissions of the machine's user. */
 export const outerHandlers: ReadonlySet<string> = new Set(['process', 'worker']);
 
 /**
- * Refuses RuntimeClasses whose programs have the rights of the machine's user, like those with host paths. Kubernetes
- * has no such classes.
+ * Refuses RuntimeClasses whose programs have the permissions of the machine's user, like those with host paths.
+ * Kubernetes has no such classes.
  */
 const outerRuntimes: SecurityCheck = ({ spec, handler }) => {
   if (!outerHandlers.has(handler)) return null;

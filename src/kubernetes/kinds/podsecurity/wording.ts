@@ -13,7 +13,7 @@ export function containersOf(names: readonly string[]): string {
   return `${counted('container', names.length)} ${quotedList(names)}`;
 }
 
-/** Returns a text that names where a field is set: in the pod, in some containers, or in both. */
+/** Returns a string that names where a field is set: in the pod, in some containers, or in both. */
 export function settersOf(isPod: boolean, containers: readonly string[]): string {
   const names = containers.length === 0 ? [] : [containersOf(containers)];
   return [...(isPod ? ['pod'] : []), ...names].join(' and ');

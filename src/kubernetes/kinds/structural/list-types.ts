@@ -11,7 +11,7 @@ export function validateListTypes(value: Json, schema: StructuralSchema, path = 
   return own.concat([...membersOf(value, schema, path)].flatMap((member) => validateListTypes(...member)));
 }
 
-/** Returns a text that identifies an item in a list of the type `map`. */
+/** Returns a string that identifies an item in a list of the type `map`. */
 export function itemKey(schema: StructuralSchema, item: Json): string {
   return sortedJson(keyFields(schema, item));
 }

@@ -1,5 +1,5 @@
 /**
- * Compares the answers and watches of API servers with the committed log. A resourceVersion is a promise: the answer is
+ * Compares the replies and watches of API servers with the committed log. A resourceVersion is a promise: the reply is
  * exactly the state at that revision, and a watch from there has all later changes.
  */
 import { utf8Text } from '../../../base/bytes.ts';

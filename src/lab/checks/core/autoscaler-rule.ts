@@ -1,4 +1,7 @@
-/** What the autoscaler owes to a Deployment or a StatefulSet whose simulated pods use a constant amount of CPU. */
+/**
+ * Convergence rule: what the autoscaler must do for a Deployment or a StatefulSet whose simulated pods use a constant
+ * amount of CPU.
+ */
 
 import { annotationsOf, isBeingDeleted, nameOf, namespaceOf } from '../../../kubernetes/api/object-meta.ts';
 import type { Deployment } from '../../../kubernetes/kinds/deployment/strategy.ts';

@@ -27,8 +27,8 @@ export interface ClusterFacts {
 }
 
 /**
- * What one component owes to the objects of a kind. A rule demands only the next step, and only if nothing that a user
- * has asked for stands in its way. So a pod that cannot run blames neither its kubelet nor its Deployment.
+ * What one component must do for the objects of a kind. A rule demands only the next step, and only if nothing that a
+ * user has asked for stands in its way. So a pod that cannot run blames neither its kubelet nor its Deployment.
  */
 export interface Rule {
   /** With its group, such as `apps/Deployment`. `*` stands for all kinds. */

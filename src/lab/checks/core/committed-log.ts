@@ -1,5 +1,5 @@
 /**
- * The model of a cluster: every change that its store has committed, in order. All answers to clients are compared with
+ * The model of a cluster: every change that its store has committed, in order. All replies to clients are compared with
  * it, as in the robustness tests of etcd. It keeps the history that the store compacts.
  */
 

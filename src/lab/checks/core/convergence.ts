@@ -25,7 +25,7 @@ export interface PendingWork {
   /** The object that waits, and its key in the store. */
   readonly object?: KubeObject | undefined;
   readonly key?: string | undefined;
-  /** Who owes the next step: a component as rules name it, or the path of an actor. */
+  /** Responsible for the next step: a component as rules name it, or the path of an actor. */
   readonly component?: string;
   readonly actor?: string;
 }
@@ -69,8 +69,8 @@ const roundsMin = 6;
 const busyAfterMs = 3_000;
 
 /**
- * Remembers since when each debt has been there at every look. A cluster that keeps getting work, from CronJobs or from
- * other clients, always has new debts. So looks are grouped in rounds: a round ends when all debts of its first look
+ * Tracks since when each item of work has been pending. A cluster that keeps getting work, from CronJobs or from
+ * other clients, always has new work. So checks are grouped in rounds: a round ends when all items of its first check
  * are paid.
  */
 export class PendingWorkTracker {
@@ -81,12 +81,12 @@ export class PendingWorkTracker {
   #busyRounds = 0;
   #isBusy = false;
 
-  /** The cluster has paid its debts round after round, so it may never be without any. */
+  /** The cluster has finished its pending work round after round, but new work keeps arriving. */
   get isBusy(): boolean {
     return this.#isBusy;
   }
 
-  /** There is no debt, or a whole round has passed since the cluster counts as busy. */
+  /** No work is pending, or a whole round has passed since the cluster counts as busy. */
   get areSettled(): boolean {
     return this.#open.size === 0 || this.#busyRounds > 1;
   }

@@ -69,7 +69,7 @@ function rule<T extends KubeObject>(
   return { component, kind, objection, hasReason };
 }
 
-/** An object whose controller is not known for all its life may have any reason. */
+/** An object whose controller is not known for all its incarnation may have any reason. */
 function byController<T extends KubeObject, Owner extends KubeObject>(
   hasReason: (incarnation: Lifetime<T>, owners: readonly Owner[]) => boolean,
 ): (incarnation: Lifetime<T>) => boolean {
@@ -106,7 +106,7 @@ function isSurplusReplica(incarnation: Lifetime<Pod>, sets: readonly ReplicaSet[
   );
 }
 
-/** A paused Deployment may have no ReplicaSet for its present template. */
+/** A paused Deployment may have no ReplicaSet for its current template. */
 function isOldHistory(incarnation: Lifetime<ReplicaSet>, deployments: readonly Deployment[]): boolean {
   const kept = deployments.map(({ spec }) => (spec.revisionHistoryLimit ?? 10) + (spec.paused ? 0 : 1));
   return incarnation.hasExceeded(Math.min(...kept), claimedBy(deployments));

@@ -11,7 +11,7 @@ export interface Entry {
   /** Null for a deletion. */
   readonly object: KubeObject | null;
   readonly previous: KubeObject | null;
-  /** Has the present state of the other objects. */
+  /** Has the current state of the other objects. */
   readonly history: History;
 }
 

@@ -35,7 +35,7 @@ export class Lifetime<T extends KubeObject = KubeObject> {
     return this.#states(`/registry/${path}`, this.#log.base);
   }
 
-  /** Returns the states of an owner during this life. It has none if its kind is not built in. */
+  /** Returns the states of an owner during this incarnation. It has none if its kind is not built in. */
   owner<Owner extends KubeObject>(
     { apiVersion, kind, name, uid }: OwnerReference,
     since: number = this.#stored.createRevision,

@@ -1,4 +1,4 @@
-/** What the controllers owe to deleted objects and their dependents, and to objects that follow pods. */
+/** Convergence rules for deleted objects and their dependents, and for objects that follow pods. */
 
 import {
   finalizersOf,

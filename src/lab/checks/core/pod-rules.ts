@@ -1,4 +1,4 @@
-/** What the scheduler, the kubelets and the node controller owe to pods and nodes. */
+/** Convergence rules for pods and nodes: what the scheduler, the kubelets and the node controller must do. */
 import { parseTimestamp } from '../../../base/time.ts';
 import {
   annotationsOf,

@@ -32,7 +32,7 @@ export class RaftModel {
 
   /** The newest term that has had a leader. */
   #term = 0;
-  /** The number of answers to appends and heartbeats. */
+  /** The number of replies to appends and heartbeats. */
   #replies = 0;
 
   /**

@@ -1,4 +1,4 @@
-/** Compares the replicas of the store, their answers and their watches with the committed log. */
+/** Compares the replicas of the store, their replies and their watches with the committed log. */
 import { compareBytes, equalBytes } from '../../../base/bytes.ts';
 import type { WatchItem } from '../../../kubernetes/protocol/store.ts';
 import type { Event } from '../../../store/mvcc/event.ts';

@@ -26,7 +26,7 @@ export interface View {
   readonly at: (revision: number) => readonly KeyValue[];
 }
 
-/** The fields of selectors that are texts at this path of the object. */
+/** The fields of selectors that are strings at this path of the object. */
 const plainFields: ReadonlySet<string> = new Set([
   'metadata.name',
   'metadata.namespace',

@@ -1,4 +1,4 @@
-/** What the controllers owe to ReplicaSets, Deployments, StatefulSets, DaemonSets, Jobs and CronJobs. */
+/** Convergence rules for ReplicaSets, Deployments, StatefulSets, DaemonSets, Jobs and CronJobs. */
 
 import { parseTimestamp } from '../../../base/time.ts';
 import { equalSemantic } from '../../../kubernetes/api/json/json.ts';
@@ -194,7 +194,7 @@ function jobProblem({ spec, status = {} }: Job, pods: readonly Pod[]): string | 
   return isWaiting || active === wanted ? countProblem(status, { active }) : `has ${active} pods instead of ${wanted}`;
 }
 
-/** Only a schedule of a few seconds is awaited. Any Job with the name of the present minute keeps back the next one. */
+/** Only a schedule of a few seconds is awaited. Any Job with the name of the current minute keeps back the next one. */
 function cronJobProblem(cronJob: CronJob, state: ClusterState): string | null {
   const { spec, status = {}, metadata } = cronJob;
   if (isBeingDeleted(cronJob) || isBeingDeleted(state.get('Namespace', namespaceOf(cronJob)) ?? cronJob)) return null;

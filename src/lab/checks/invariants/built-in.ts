@@ -1,4 +1,4 @@
-/** Claims that hold in every cluster under any faults. */
+/** Invariants that hold in every cluster under any faults. */
 
 import type { Cluster } from '../../../cluster/cluster.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';

@@ -1,4 +1,4 @@
-/** Watches claims about a running cluster, and reports violations. */
+/** Watches invariants about a running cluster, and reports violations. */
 
 import { EMPTY, lastValueFrom, map, merge, type Observable, ReplaySubject, Subject, take, toArray } from 'rxjs';
 import { callback, recordOf } from '../../../base/argument-checks.ts';
@@ -19,7 +19,7 @@ export interface Violation extends Breach {
   readonly atMs: number;
   /** The seed that repeats the violation in a simulated cluster. Null on real threads. */
   readonly seed: number | null;
-  /** The violation as a text for people. */
+  /** The violation as a string for people. */
   readonly text: string;
 }
 

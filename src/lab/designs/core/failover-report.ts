@@ -25,7 +25,7 @@ import {
   windowOf,
 } from './failover-round.ts';
 
-/** The times of one phase for one set-up and one fault, from the rounds in which its role had to move. */
+/** The times of one phase for one setup and one fault, from the rounds in which its role had to move. */
 export interface FailoverRow extends Pick<FailoverRound, 'setup' | 'fault'> {
   readonly phase: FailoverPhase;
   /** Milliseconds since the fault. Null if the phase never ended within the limit. */
@@ -34,10 +34,10 @@ export interface FailoverRow extends Pick<FailoverRound, 'setup' | 'fault'> {
   readonly missing: number;
 }
 
-/** The requests to a Service in all rounds with one set-up and one fault. */
+/** The requests to a Service in all rounds with one setup and one fault. */
 export type TrafficRow = Pick<FailoverRound, 'setup' | 'fault'> & FailoverRound['traffic'];
 
-/** The rounds with one set-up and one fault. */
+/** The rounds with one setup and one fault. */
 interface Series extends FailoverSetup, Pick<FailoverRound, 'fault'> {
   readonly rounds: readonly FailoverRound[];
 }
@@ -53,14 +53,14 @@ export class FailoverReport {
   readonly rounds: readonly FailoverRound[];
   readonly #pictures: Pictures;
 
-  /** The name of a picture is a fault and a set-up, such as `kill 3 masters`. */
+  /** The name of a picture is a fault and a setup, such as `kill 3 masters`. */
   constructor(setups: readonly FailoverSetup[], rounds: readonly FailoverRound[], pictures: Pictures = new Map()) {
     this.setups = setups;
     this.rounds = rounds;
     this.#pictures = pictures;
   }
 
-  /** Returns the rows by fault, then set-up, then phase, in the order of measurement. */
+  /** Returns the rows by fault, then setup, then phase, in the order of measurement. */
   rows(): readonly FailoverRow[] {
     return this.#series().flatMap((series) => failoverPhaseNames.map((phase) => rowOf(series, phase)));
   }

@@ -34,10 +34,10 @@ export function roundsOf(role: FailoverRole, rounds: readonly FailoverRound[]): 
 }
 
 export interface FailoverRound {
-  /** The name of the measured set-up. */
+  /** The name of the measured setup. */
   readonly setup: string;
   readonly fault: FailoverFault;
-  /** The number of the round within one set-up and one fault, from 1. */
+  /** The number of the round within one setup and one fault, from 1. */
   readonly round: number;
   /** The roles that the failed master led. */
   readonly moved?: readonly FailoverRole[];
@@ -50,7 +50,7 @@ export interface FailoverRound {
   readonly traffic: {
     readonly sent: number;
     readonly failed: number;
-    /** The longest time without an answer. */
+    /** The longest time without a reply. */
     readonly longestGapMs: number;
   };
 }
@@ -65,7 +65,7 @@ export interface FailoverSetup {
     /** How long the leader of the controllers or of the scheduler keeps its lease without renewal. */
     readonly roleLeaseMs: number;
   };
-  /** True for a set-up with one master. No other master can take over, so no window applies. */
+  /** True for a setup with one master. No other master can take over, so no window applies. */
   readonly isLone: boolean;
 }
 

@@ -44,7 +44,7 @@ export function regionsProblem(regions: Regions, known: readonly string[]): stri
   return null;
 }
 
-/** Places the members of a design, in its own `sites` or else in all regions. Returns the first error as a text. */
+/** Places the members of a design, in its own `sites` or else in all regions. Returns the first error as a string. */
 export function placeDesign(
   regions: DesignRegions | undefined,
   cluster: Members,

@@ -9,7 +9,7 @@ export interface Operation {
   readonly ms: number;
 }
 
-/** An operation that failed. If it is unclear, it may have had an effect. */
+/** An operation that failed. If it is indeterminate, it may have had an effect. */
 export interface FailedOperation extends Operation {
   readonly isUnclear: boolean;
 }

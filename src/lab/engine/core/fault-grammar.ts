@@ -3,7 +3,7 @@
 import { must } from '../../../base/assert.ts';
 import { type RequestFault, requestFaults, type Trial } from './trial.ts';
 
-/** A text with fields in braces, and the other fields of its faults. */
+/** A string with fields in braces, and the other fields of its faults. */
 export type Form = readonly [text: string, fixed: object];
 
 export interface Field {
@@ -32,7 +32,7 @@ export class FaultGrammar<Fault extends object> {
     return faults.map((fault) => this.#write(fault as Readonly<Record<string, never>>)).join(separator);
   }
 
-  /** Throws RangeError for a text that is not in one of the forms. */
+  /** Throws RangeError for a string that is not in one of the forms. */
   parse(text: string): readonly Fault[] {
     return text.split(separator).map((part) => this.#read(part));
   }

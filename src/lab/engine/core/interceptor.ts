@@ -33,7 +33,7 @@ export class MessageInterceptor implements Inspector {
     if ('lose' in change) return { ...planned, copies: 0 };
     if ('late' in change) return { ...planned, delayMs: planned.delayMs + change.byMs };
     this.#hurried.add(`${thread} ${peer}`);
-    // Only messages without an answer can overtake others of the same sender.
+    // Only messages without a reply can overtake others of the same sender.
     return { copies: 1, delayMs: 0, reorder: envelope[0] === operation.tell };
   }
 

@@ -3,7 +3,7 @@
  * request or watch. The single faults of the first seed come first. Then runs have other seeds, and up to three faults.
  *
  * The type of fault that was tried least often is next. So a fault that only another one makes possible is tried early,
- * such as an old answer after a restart.
+ * such as an old reply after a restart.
  */
 
 import { must } from '../../../base/assert.ts';
@@ -110,7 +110,7 @@ export class ControllerGenerator implements FuzzGenerator {
   }
 }
 
-/** Old answers of different ages, and crashes that last past a step, count as different types. */
+/** Old replies of different ages, and crashes that last past a step, count as different types. */
 function typeOf({ type, behind = 0, downMs }: CrashPoint): string {
   return `${type} ${behind} ${downMs !== undefined}`;
 }

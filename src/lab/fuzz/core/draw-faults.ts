@@ -174,7 +174,7 @@ function drawTarget({ fault, target }: FaultChoice, names: TargetNames, shareOfL
   return `${names.hasChosenParts ? 'random master' : random.pick(names.master)}/${part}`;
 }
 
-/** Old answers only show if one master lags behind the others. A slow leader would slow down all of them. */
+/** Old replies only show if one master lags behind the others. A slow leader would slow down all of them. */
 export function oneBehind(seconds: number): FaultStep {
   return { delay: 'follower', to: 'every master', by: '50ms', for: `${seconds}s` };
 }

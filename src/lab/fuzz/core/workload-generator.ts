@@ -1,5 +1,5 @@
 /**
- * Generates the trials of `fuzz` for workloads. Each set-up gets its share of the CPU time, measured in messages, and
+ * Generates the trials of `fuzz` for workloads. Each setup gets its share of the CPU time, measured in messages, and
  * begins with short runs. Some trials are an earlier run that reached something new, with one more fault. The run is
  * the same up to the new fault, so its messages have known numbers.
  */
@@ -30,7 +30,7 @@ import { marksIn, Steering } from './steering.ts';
 
 /** A kind of trial, without seed and faults. */
 export interface Setup extends Pick<Trial, 'module' | 'options'>, Pick<TargetNames, 'without'> {
-  /** Its CPU time in relation to that of the other set-ups. Default: 1. */
+  /** Its CPU time in relation to that of the other setups. Default: 1. */
   readonly share?: number;
   /** Its runs also get refused writes, lagging watches and relists. */
   readonly hasApiFaults?: boolean;
@@ -57,7 +57,7 @@ interface KnownRun extends Pick<Feedback, 'injectionPoints' | 'newPoints'> {
   draws: number;
 }
 
-/** The runs of one set-up. */
+/** The runs of one setup. */
 interface Corpus {
   readonly setup: Setup;
   known: KnownRun[];
@@ -73,13 +73,13 @@ interface Corpus {
 
 /** The chance that a trial is a new one, and not an earlier run with one more fault. */
 const freshChance = 0.6;
-/** The first runs of a set-up are new ones, and have these shares of its length. Many bugs show at once. */
+/** The first runs of a setup are new ones, and have these shares of its length. Many bugs show at once. */
 const firstShares = [0.125, 0.5, 1];
 /** A short run with a light load has about this many messages. */
 const messagesUsual = 3_000;
 const stepsMax = 25;
 const seedMax = 2 ** 31;
-/** The number of runs of a set-up that are kept for further trials. */
+/** The number of runs of a setup that are kept for further trials. */
 const knownMax = 100;
 /** Most bugs of replication need three voters, and larger clusters cost more. */
 const sizes = [
@@ -104,7 +104,7 @@ const ownRunsPerMark = 12;
 
 export class WorkloadGenerator implements FuzzGenerator {
   readonly #random: Random;
-  /** All set-ups share it, so that costly ones do not aim at marks that cheap ones reach. */
+  /** All setups share it, so that costly ones do not aim at marks that cheap ones reach. */
   readonly #steering: Steering;
   readonly #corpora: readonly Corpus[];
   readonly #running = new Map<Trial, Corpus>();
@@ -113,7 +113,7 @@ export class WorkloadGenerator implements FuzzGenerator {
   /** Undefined until a run has shown it. */
   #needsAllLayers: boolean | undefined;
 
-  /** Earlier set-ups get their first runs sooner. */
+  /** Earlier setups get their first runs sooner. */
   constructor(setups: readonly Setup[], random: Random) {
     assert(setups.length > 0, 'a search needs a set-up');
     const empty = { clients: [], actors: [], begun: 0, ended: 0, messages: 0 };
@@ -280,7 +280,7 @@ function numbered(type: string, count: number): readonly string[] {
   return Array.from({ length: count }, (_, index) => `${type}-${index}`);
 }
 
-/** Returns the messages of a set-up so far for each share, with an estimate for the runs that have not ended. */
+/** Returns the messages of a setup so far for each share, with an estimate for the runs that have not ended. */
 function spentBy({ setup: { share = 1 }, begun, ended, messages }: Corpus, index: number): number {
   return ((ended === 0 ? messagesUsual : messages / ended) * begun) / share + index;
 }

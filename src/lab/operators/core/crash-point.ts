@@ -4,7 +4,7 @@ import { FaultGrammar, ordinal } from '../../engine/core/fault-grammar.ts';
 /**
  * The type of a fault.
  * - `crashBefore`: the controller dies, and the request is not sent.
- * - `crashAfter`: the request is done, but the controller dies before it gets the answer.
+ * - `crashAfter`: the request is done, but the controller dies before it gets the reply.
  * - `refusal`: the request fails without an effect.
  * - `conflict`: an update fails because another client changed the object first.
  * - `lostAnswer`: the request is done, but the controller gets an error.
@@ -24,7 +24,7 @@ export interface CrashPoint {
   readonly type: CrashType;
   /** The number of the request or watch in the run, from 1. */
   readonly number: number;
-  /** For a stale read: the number of changes that are missing in the answer. */
+  /** For a stale read: the number of changes that are missing in the reply. */
   readonly behind?: number;
   /** For a crash: how long the controller is down. Default: `usualDownMs`. */
   readonly downMs?: number;
@@ -34,7 +34,7 @@ export interface CrashPoint {
 export interface RecordedRequests {
   /** The verb of each request, such as `create`. */
   readonly requests: readonly string[];
-  /** The number of changes that may be missing in the answer of each request. Absent if there are none. */
+  /** The number of changes that may be missing in the reply of each request. Absent if there are none. */
   readonly behind?: readonly number[];
   readonly watches: readonly string[];
   /** The time of each request, and of each step: a write of the scenario. */
@@ -89,8 +89,8 @@ export function crashPoints({ requests, behind = [], watches, times }: RecordedR
 
 /**
  * Returns the faults that can follow `points`. `asked` has the requests of a run with these faults, including the
- * controller's next lives, and `before` those of a run without the last of them. Each combination is returned once. A
- * late watch comes before a request.
+ * controller's next incarnations, and `before` those of a run without the last of them. Each combination is returned
+ * once. A late watch comes before a request.
  */
 export function pointsAfter(
   points: readonly CrashPoint[],

@@ -59,7 +59,7 @@ export interface Explored<Result extends Tested> {
 
 const errorsMax = 8;
 
-/** `advice` tells how to repeat a failure. `details` are further lines of the text. */
+/** `advice` tells how to replay a failure. `details` are further lines of the text. */
 export function summaryOf<Result extends Tested>(
   subject: 'controller' | 'program',
   explored: Explored<Result>,
@@ -98,7 +98,7 @@ export function summaryOf<Result extends Tested>(
   return { ok: outcome === 'ok', outcome, doubts, hit, points, omitted, text };
 }
 
-/** Returns a line for each fault. An error is told once. */
+/** Returns a line for each fault. An error is notified once. */
 function briefLines(results: readonly Tested[]): readonly string[] {
   return [...groupBy(results, ({ errors }) => errors[0])].flatMap(([error, same]) =>
     same.map(({ faults }, index) => `${faults}: ${index === 0 ? error : 'the same'}`),

@@ -1,4 +1,6 @@
-/** One failover fault of a program with two replicas, from its beginning until the former leader must have stopped. */
+/**
+ * One failover fault of an operator with two replicas, from its beginning until the former leader must have stopped.
+ */
 
 import { secondsText } from '../../reports/core/format.ts';
 import type { FailoverTimes } from '../core/process/election.ts';
@@ -8,7 +10,7 @@ import type { Replica } from './replica.ts';
 import { type RunContext, until } from './run-context.ts';
 
 /**
- * Ends a fault when the program has got over it. `rest` waits until the cluster is at rest. Rejects if the other
+ * Ends a fault when the operator has got over it. `rest` waits until the cluster is settled. Rejects if the other
  * replica does not take over.
  */
 export type FinishFailover = (rest: () => Promise<void>) => Promise<FailoverTimes>;

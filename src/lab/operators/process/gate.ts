@@ -1,6 +1,7 @@
 /**
- * Everything that the replicas of a program ask their cluster passes here. The gate recognizes each request, and makes
- * the faults of the run happen: those at a request, dropped watch events, a stale cache, and a replica that is cut off.
+ * Everything that the replicas of an operator ask their cluster passes here. The gate recognizes each request, and
+ * makes the faults of the run happen: those at a request, dropped watch events, a stale cache, and a replica that is
+ * cut off.
  */
 
 import type { IncomingMessage } from 'node:http';
@@ -70,7 +71,7 @@ export class OperatorGate {
   readonly #onFault: OnFault;
   readonly #counter = new PointCounter();
   readonly #watches = new Set<Call>();
-  /** For resources whose changes the program has missed: the oldest revision from which it can watch. */
+  /** For resources whose changes the operator has missed: the oldest revision from which it can watch. */
   readonly #oldestRevisions = new Map<string, number>();
   #openCount = 0;
   /** The requests that wait. */
@@ -82,12 +83,12 @@ export class OperatorGate {
     this.#onFault = onFault;
   }
 
-  /** Whether the cluster owes the program an answer. */
+  /** Whether the cluster owes the operator a response. */
   get isBusy(): boolean {
     return this.#openCount > this.#waiting.length;
   }
 
-  /** Whether the program is kept from seeing the current state. */
+  /** Whether the operator is kept from seeing the current state. */
   get isHiding(): boolean {
     return this.dropped.size > 0 || this.stale !== null;
   }
@@ -98,7 +99,7 @@ export class OperatorGate {
     for (const proceed of this.#waiting.splice(0)) proceed();
   }
 
-  /** Ends the watches whose events were dropped, so that the program has to list their resource. */
+  /** Ends the watches whose events were dropped, so that the operator has to list their resource. */
   endDropping(resource: string): void {
     this.dropped.delete(resource);
     const last = this.#context.history.changes.findLast((change) => change.resource === resource);
@@ -154,7 +155,7 @@ export class OperatorGate {
     await this.#respond(call.exchange, await call.exchange.send());
   }
 
-  /** Gives the program an answer, and takes note if RBAC has refused the request. */
+  /** Gives the operator a response, and takes note if RBAC has refused the request. */
   async #respond(exchange: ProxiedExchange, respond: IncomingMessage, read?: Uint8Array): Promise<void> {
     if (respond.statusCode !== 403) return exchange.pass(respond, read);
     const body = read ?? (await buffer(respond));
@@ -196,7 +197,7 @@ export class OperatorGate {
     }
   }
 
-  /** Only reads of existing objects count. A program that takes an error for absence is right about the others. */
+  /** Only reads of existing objects count. An operator that takes an error for absence is right about the others. */
   async #get(call: Call): Promise<void> {
     const { exchange, request } = call;
     await this.#untilConnected(call);
@@ -321,8 +322,8 @@ export class OperatorGate {
 }
 
 /**
- * Whether an accepted write has changed anything after `revision`. The answer to a deletion has the version from before
- * it, and so has that to the removal of the last finalizer.
+ * Whether an accepted write has changed anything after `revision`. The response to a deletion has the version from
+ * before it, and so has that to the removal of the last finalizer.
  */
 function hasChanged({ verb }: OperatorRequest, { items, metadata = {} }: Document, revision: number): boolean {
   if (verb.startsWith('delete')) return !Array.isArray(items) || items.length > 0;

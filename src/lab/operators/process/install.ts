@@ -1,4 +1,4 @@
-/** Creates what a program needs in a new cluster before it starts. */
+/** Creates what an operator needs in a new cluster before it starts. */
 
 import { must } from '../../../base/assert.ts';
 import { buildRequest } from '../../../cluster/api/build-request.ts';

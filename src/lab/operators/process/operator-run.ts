@@ -1,4 +1,4 @@
-/** Runs a program through one scenario in a new cluster, with the faults of one run. */
+/** Runs an operator through one scenario in a new cluster, with the faults of one run. */
 
 import { tap } from 'rxjs';
 import type { Cluster } from '../../../cluster/cluster.ts';
@@ -81,8 +81,8 @@ export class OperatorRun {
   }
 
   /**
-   * Resolves with what has happened. Rejects with ClusterOptionsError if the program cannot be run at all. `onStarted`
-   * is called when the program has begun to work. The program stays up until the result of that call has settled.
+   * Resolves with what has happened. Rejects with ClusterOptionsError if the operator cannot be run at all. `onStarted`
+   * is called when the operator has begun to work. The operator stays up until the result of that call has settled.
    */
   async run(onStarted: () => unknown): Promise<RunResult> {
     const { cluster, clock, history, warnings } = this.#context;
@@ -150,7 +150,7 @@ export class OperatorRun {
 
   /**
    * Plays the scenario until a step ends wrong, because the next one could hide the damage. Rejects if a step is
-   * refused, or if the program does not stay up or never gets its Lease.
+   * refused, or if the operator does not stay up or never gets its Lease.
    */
   async #play(installed: Installed, onStarted: () => void): Promise<readonly Problem[]> {
     const { setup, election } = this.#context;
@@ -201,7 +201,7 @@ export class OperatorRun {
     return this.#pace.differences.map((difference) => [subjectOf(difference), difference.text]);
   }
 
-  /** Repeats the user's check until it passes. Rejects with its error when the time of the program is over. */
+  /** Repeats the user's check until it passes. Rejects with its error when the time of the operator is over. */
   async #check(): Promise<void> {
     const { setup, cluster, clock } = this.#context;
     let failure: unknown;
@@ -225,7 +225,7 @@ export class OperatorRun {
       throw new Error(['an RBAC rule is missing, so requests are forbidden:', ...missing].join('\n  '));
   }
 
-  /** Throws if the program has asked for leases, but holds none. */
+  /** Throws if the operator has asked for leases, but holds none. */
   #requireLease(): void {
     const leases = this.#replicas.flatMap((replica) => [...replica.leases]);
     if (leases.length === 0 || leases.some(([, isOwn]) => isOwn)) return;
@@ -264,7 +264,7 @@ export class OperatorRun {
     for (const fault of this.#faults) if ('after' in fault && fault.after === step) await this.#restartStale(fault);
   }
 
-  /** Waits for the user. If that can be a wait for the program, faults end when nothing else happens any more. */
+  /** Waits for the user. If that can be a wait for the operator, faults end when nothing else happens any more. */
   async #accompany(work: Promise<void>, canWait: boolean): Promise<void> {
     const { setup, clock, activity } = this.#context;
     const timeoutMs = 3 * (setup.reference?.durationMs ?? Infinity) + 4 * startMs;
@@ -287,7 +287,7 @@ export class OperatorRun {
 
   /**
    * Waits for objects that are being deleted and that the next step creates again, as `kubectl delete` does. The
-   * program may be needed for the deletion, so its faults end.
+   * operator may be needed for the deletion, so its faults end.
    */
   async #untilGone(objects: readonly AnyObject[]): Promise<void> {
     const { setup, trace, history } = this.#context;

@@ -1,6 +1,6 @@
 /**
  * Decides when a step is over. Without a reference, that is when workloads are ready and nothing has happened for all
- * the time that the program may take. With one, it is when the objects are as they were there, or that time is over.
+ * the time that the operator may take. With one, it is when the objects are as they were there, or that time is over.
  */
 
 import { allUnsettled, settlingResources } from '../../../kubernetes/kinds/unsettled.ts';
@@ -12,7 +12,7 @@ import type { OperatorGate } from './gate.ts';
 import type { Replica } from './replica.ts';
 import { type RunContext, startMs, until } from './run-context.ts';
 
-/** A step in which new things happen all the time ends this long after the program should be done. */
+/** A step in which new things happen all the time ends this long after the operator should be done. */
 const stepMs = 180_000;
 export const silence = `the program has asked its cluster for nothing in ${startMs / 1_000} s`;
 
@@ -25,7 +25,7 @@ export class Pace {
   readonly #faults: readonly OperatorFault[];
   /** Descriptions of workloads that have not become ready in an earlier step. */
   readonly #stuck = new Set<string>();
-  /** Since when the program can react to the last fault. */
+  /** Since when the operator can react to the last fault. */
   #disturbedMs = -Infinity;
   #compared: { readonly state: string; readonly differences: readonly Difference[] } | null = null;
 
@@ -53,19 +53,19 @@ export class Pace {
     return this.#idleMs >= this.#context.setup.quietMs + this.#usualPauseMs;
   }
 
-  /** Whether a fault keeps the program from the usual state, so that only the cluster has something to finish. */
+  /** Whether a fault keeps the operator from the usual state, so that only the cluster has something to finish. */
   get isHindered(): boolean {
     return this.#gate.isHiding || this.#replicas.every(({ state }) => state === 'down');
   }
 
-  /** Gives the program its whole time to react to a fault, even if the objects look right. */
+  /** Gives the operator its whole time to react to a fault, even if the objects look right. */
   disturb(): void {
     const { clock, activity } = this.#context;
     this.#disturbedMs = clock.nowMs;
     activity.begin(clock.nowMs);
   }
 
-  /** Resolves when the step is over. Rejects if the program does not come up. */
+  /** Resolves when the step is over. Rejects if the operator does not come up. */
   async rest(): Promise<void> {
     const { setup, cluster, history, activity, warnings } = this.#context;
     const timeoutMs = stepMs + setup.settleMs;
@@ -112,7 +112,7 @@ export class Pace {
   }
 
   #unready(): readonly string[] {
-    // Objects from before the start of the program, such as its own pod, are not its work.
+    // Objects from before the start of the operator, such as its own pod, are not its work.
     const { objects, changes } = this.#context.history;
     const prepared = new Set(changes.flatMap(({ step, key }) => (step < 0 ? [key] : [])));
     const work = objects.filter(({ key, isWritten }) => isWritten || !prepared.has(key));

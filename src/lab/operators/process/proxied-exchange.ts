@@ -1,4 +1,4 @@
-/** A request of a program, which a proxy can forward to the cluster, answer itself, or leave without an answer. */
+/** A request of an operator, which a proxy can forward to the cluster, answer itself, or leave without a response. */
 
 import type { ClientRequest, IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http';
 import { errorResponse } from '../../../control-plane/apiserver/objects/calls/handler-result.ts';
@@ -18,7 +18,7 @@ export class ProxiedExchange {
   readonly #request: IncomingMessage;
   readonly #body: Uint8Array;
   readonly #forward: Forward;
-  /** The answer whose body flows to the program. */
+  /** The response whose body flows to the operator. */
   #passed: IncomingMessage | null = null;
 
   constructor(request: IncomingMessage, response: ServerResponse, body: Uint8Array, forward: Forward) {
@@ -31,29 +31,29 @@ export class ProxiedExchange {
     this.#forward = forward;
   }
 
-  /** Whether the program has closed its connection. */
+  /** Whether the operator has closed its connection. */
   get isAbandoned(): boolean {
     return this.#request.socket.destroyed;
   }
 
-  /** Sends the request to the cluster, with other parameters or headers if given. Resolves with the answer's head. */
+  /** Sends the request to the cluster, with other parameters or headers if given. Resolves with the response's head. */
   send(parameters?: Readonly<Record<string, string>>, headers: OutgoingHttpHeaders = {}): Promise<IncomingMessage> {
     const { method, url = '/' } = this.#request;
     const target = parameters === undefined ? url : `${url.split('?')[0]}?${new URLSearchParams(parameters)}`;
     const length = this.#body.length === 0 ? {} : { 'content-length': this.#body.length };
     const upstream = this.#forward(this.#request, target, { ...length, ...headers });
-    // A program that has gone no longer needs its watches. A write that is on its way continues.
+    // An operator that has gone no longer needs its watches. A write that is on its way continues.
     if (method === 'GET') this.response.once('close', () => upstream.destroy());
     return new Promise((resolve, reject) => upstream.on('response', resolve).on('error', reject).end(this.#body));
   }
 
-  /** Sends the request so that the answer is JSON, which clients that prefer protobuf accept, too. */
+  /** Sends the request so that the response is JSON, which clients that prefer protobuf accept, too. */
   sendForJson(): Promise<IncomingMessage> {
     const types = (this.#request.headers.accept ?? '').split(',').filter((type) => !/protobuf|cbor/.test(type));
     return this.send(undefined, { accept: types.join() || 'application/json' });
   }
 
-  /** Gives the program an answer as it arrives, or with a body that has been read. */
+  /** Gives the operator a response as it arrives, or with a body that has been read. */
   pass(reply: IncomingMessage, body?: Uint8Array): void {
     this.response.writeHead(reply.statusCode ?? 502, endToEndHeaders(reply.rawHeaders));
     if (body !== undefined) return void this.response.end(body);

@@ -1,5 +1,5 @@
 /**
- * The HTTPS server between a program and its cluster, on loopback. It accepts only requests with its own token. It
+ * The HTTPS server between an operator and its cluster, on loopback. It accepts only requests with its own token. It
  * speaks HTTP/1.1, so that each request has a connection that can break alone.
  */
 
@@ -27,7 +27,7 @@ export interface OperatorProxy {
   readonly token: string;
   /** Serves a connection that another server has accepted. */
   accept(socket: Socket): void;
-  /** Breaks all connections, as when the program has died. */
+  /** Breaks all connections, as when the operator has died. */
   disconnect(): void;
   close(): void;
 }
@@ -35,10 +35,10 @@ export interface OperatorProxy {
 /** Kubernetes accepts objects up to 3 MB. */
 const bodyBytesMax = 8 * 1024 * 1024;
 const host = '127.0.0.1';
-/** Headers that the proxy sets itself. Some answers are read here, so they are not compressed on the way. */
+/** Headers that the proxy sets itself. Some responses are read here, so they are not compressed on the way. */
 const ownHeaders: ReadonlySet<string> = new Set(['accept-encoding', 'authorization', 'content-length', 'host']);
 
-/** `take` answers a request. If its connection to the cluster breaks, that of the program breaks, too. */
+/** `take` answers a request. If its connection to the cluster breaks, that of the operator breaks, too. */
 export async function openProxy(
   access: Pick<Access, 'url' | 'token' | 'authority'> & { readonly namespace?: string },
   certificates: ClusterCertificates,

@@ -1,4 +1,4 @@
-/** One replica of a program in one run: its proxy, its starts, the crashes that the run plans, and its own exits. */
+/** One replica of an operator in one run: its proxy, its starts, the crashes that the run plans, and its own exits. */
 
 import type { ChildProcess } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -11,18 +11,18 @@ import { type OperatorProxy, openProxy } from './proxy.ts';
 import type { RunContext } from './run-context.ts';
 import { Workspace } from './workspace.ts';
 
-/** A program that ends by itself is started again after a pause, as in a cluster, but not for ever. */
+/** An operator that ends by itself is started again after a pause, as in a cluster, but not for ever. */
 const pauseMs = 1_000;
 const exitsMax = 5;
 
 export class Replica {
   /** From 1. */
   readonly number: number;
-  /** `starting` until the program has asked its cluster for something. */
+  /** `starting` until the operator has asked its cluster for something. */
   state: 'down' | 'starting' | 'working' = 'starting';
   /** While true, its requests and watch events wait, and it stays down if it ends by itself. */
   isCutOff = false;
-  /** How the program has ended by itself, unless it had lost its Lease. */
+  /** How the operator has ended by itself, unless it had lost its Lease. */
   readonly exits: string[] = [];
   /** The leases that it has asked for, as `namespace/name`, and whether it has written them. */
   readonly leases = new Map<string, boolean>();
@@ -35,7 +35,7 @@ export class Replica {
   #change: Promise<void> = Promise.resolve();
   #exitCount = 0;
 
-  /** `take` answers its requests. If the program cannot be run, the run gets an error. */
+  /** `take` answers its requests. If the operator cannot be run, the run gets an error. */
   static async start(
     context: RunContext,
     number: number,
@@ -69,28 +69,28 @@ export class Replica {
     this.#then(() => pod.open().then(() => this.#spawn()));
   }
 
-  /** The last lines that the program has written, of all its lives. */
+  /** The last lines that the operator has written, of all its incarnations. */
   get output(): readonly string[] {
     return this.#workspace.output;
   }
 
-  /** Whether the program computes or waits for a CPU, so that its silence means nothing. */
+  /** Whether the operator computes or waits for a CPU, so that its silence means nothing. */
   get isComputing(): boolean {
     return this.#child?.pid !== undefined && isRunnable(this.#child.pid);
   }
 
-  /** Pauses or resumes the program with all its processes. Needs a POSIX system. */
+  /** Pauses or resumes the operator with all its processes. Needs a POSIX system. */
   signal(name: 'SIGSTOP' | 'SIGCONT'): void {
     if (this.#child?.pid !== undefined) process.kill(-this.#child.pid, name);
   }
 
-  /** Kills the program. It stays down until `restart`. */
+  /** Kills the operator. It stays down until `restart`. */
   crash(): void {
     this.#noteEnd();
     this.#then(() => this.#kill());
   }
 
-  /** Starts the program if it is down. */
+  /** Starts the operator if it is down. */
   restart(delayMs = 0): void {
     if (this.state !== 'down') return;
     this.state = 'starting';
@@ -115,7 +115,7 @@ export class Replica {
     await this.#workspace.close();
   }
 
-  /** Resolves when the program runs. */
+  /** Resolves when the operator runs. */
   async #spawn(): Promise<void> {
     const { activity, clock } = this.#context;
     const child = await this.#workspace.start(await this.pod.command(), this.pod.variables());
@@ -126,7 +126,7 @@ export class Replica {
     });
   }
 
-  /** Resolves when the program has ended with all its processes. */
+  /** Resolves when the operator has ended with all its processes. */
   async #kill(): Promise<void> {
     this.#child = null;
     await this.#workspace.kill();

@@ -1,4 +1,4 @@
-/** What the parts of one run of a program share. */
+/** What the parts of one run of an operator share. */
 
 import type { Cluster } from '../../../cluster/cluster.ts';
 import type { ClusterCertificates } from '../../../cluster/topology/identity.ts';
@@ -34,7 +34,7 @@ export interface OperatorSetup extends Required<Pick<ProgramCrashOptions, Comple
   readonly manifests: readonly AnyObject[];
   readonly installation: Installation;
   readonly certificates: ClusterCertificates;
-  /** The certificate of the program's webhooks. */
+  /** The certificate of the operator's webhooks. */
   readonly servingFiles: TlsFiles;
   readonly check: ProgramCrashOptions['check'] | undefined;
   /** Ends the run. Its result then says nothing. */
@@ -70,11 +70,11 @@ export interface RunContext {
   error: unknown;
 }
 
-/** How long a program or a pod may take to start. */
+/** How long an operator or a pod may take to start. */
 export const startMs = 30_000;
 const tickMs = 50;
 
-/** The time of a run. It stands still while this process is held up, because the program gets no answers then. */
+/** The time of a run. It stands still while this process is held up, because the operator gets no responses then. */
 export class RunClock implements WaitClock {
   nowMs = 0;
   readonly #waiting: (() => void)[] = [];

@@ -1,4 +1,4 @@
-/** Completes the options for the test of a program, and reads its manifests. */
+/** Completes the options for the test of an operator, and reads its manifests. */
 
 import { availableParallelism, totalmem } from 'node:os';
 import { mastersOf } from '../../../cluster/options/core/control-plane.ts';

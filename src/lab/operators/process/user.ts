@@ -1,6 +1,6 @@
 /**
  * The user in one run, who applies manifests, calls functions and runs commands. Like a person, the user tries again
- * while a webhook of the program does not answer.
+ * while a webhook of the operator does not answer.
  */
 
 import { once } from 'node:events';
@@ -43,7 +43,7 @@ export class User {
   #requestCount = 0;
   #shell: { readonly workspace: Workspace; readonly proxy: OperatorProxy } | null = null;
 
-  /** `endFaults` is called when the user cannot go on without the program. It returns whether any were under way. */
+  /** `endFaults` is called when the user cannot go on without the operator. It returns whether any were under way. */
   constructor(context: RunContext, endFaults: () => boolean) {
     this.#context = context;
     this.#endFaults = endFaults;
@@ -121,7 +121,7 @@ export class User {
       this.#refuseIdleStep(`it deletes ${kind.toLowerCase()}/${name}, which does not exist`);
   }
 
-  /** After a fault, the program can have done the same already. */
+  /** After a fault, the operator can have done the same already. */
   #refuseIdleStep(reason: string): void {
     const { setup, history } = this.#context;
     if (setup.reference === null)
@@ -176,7 +176,7 @@ export class User {
     return answer;
   }
 
-  /** Whether a request has failed for want of the program. Faults that keep it away end then. */
+  /** Whether a request has failed for want of the operator. Faults that keep it away end then. */
   #needsOperator({ status, bytes }: Reply): boolean {
     const text = status < 400 ? '' : utf8Text(bytes);
     if (!text.includes('webhook')) return false;

@@ -27,7 +27,7 @@ const sequential =
   'two runs at the same time have disturbed each other, so the search made one after the other. ' +
   'If the program has fixed ports, use {port} in its arguments, or --isolate';
 
-/** Rejects with ClusterOptionsError if the program fails without faults. */
+/** Rejects with ClusterOptionsError if the operator fails without faults. */
 export async function learn(runner: Runner, first: OperatorSetup): Promise<Learnt> {
   const pair = first.jobs > 1 ? await sideBySide(runner, first) : null;
   const one = checked(first, pair?.[0] ?? (await runner.once(first)));
@@ -64,7 +64,7 @@ async function sideBySide(runner: Runner, setup: OperatorSetup): Promise<readonl
     later.push(sleep(offsetMs).then(() => runner.once(setup)));
     return Promise.allSettled(later);
   });
-  // If the program has not even started, there is no second run.
+  // If the operator has not even started, there is no second run.
   const both = [first, (await later[0]) ?? first];
   const [one, other] = both.map(
     ({ result }) => `${result.failed} ${result.exits.length} ${result.record.writes.length > 0}`,

@@ -1,7 +1,7 @@
 /**
- * Checks whether a program in any language survives crashes, refusals, lost answers, dropped watch events, stale API
- * servers and failovers. Runs the program through a scenario without faults, to learn what it asks for and how it ends.
- * Then repeats the scenario with faults, each time in a new cluster.
+ * Checks whether an operator in any language survives crashes, refusals, lost replies, dropped watch events, stale API
+ * servers and failovers. Runs the operator through a scenario without faults, to learn what it asks for and how it
+ * ends. Then repeats the scenario with faults, each time in a new cluster.
  */
 
 import { writeFileSync } from 'node:fs';
@@ -36,7 +36,7 @@ type Given = ProgramCrashOptions | ProgramModuleOptions;
 type Advice = (faults: string) => string;
 
 /**
- * Resolves with the report. Rejects with ClusterOptionsError if the program cannot be run or fails without faults, and
+ * Resolves with the report. Rejects with ClusterOptionsError if the operator cannot be run or fails without faults, and
  * with RangeError for an invalid `only`.
  */
 export async function exploreOperator(given: Given, advice: Advice = callWith): Promise<ProgramReport> {
@@ -52,7 +52,7 @@ export async function exploreOperator(given: Given, advice: Advice = callWith): 
   return { ...report, text: `${report.text}\n${replayAdvice(file)}` };
 }
 
-/** Runs the program of a failure file again, until it has failed twice or has run three times. */
+/** Runs the operator of a failure file again, until it has failed twice or has run three times. */
 export async function replayProgram(failure: Failure, again: string, signal: AbortSignal): Promise<ProgramReport> {
   const given = { ...failure.options, only: requestFaults(failure).join(', then '), signal };
   const options = await completeOptions<ProgramCrashOptions>('program', failure.module, given);

@@ -1,4 +1,4 @@
-/** Runs a program in new clusters, several at a time. */
+/** Runs an operator in new clusters, several at a time. */
 
 import { availableParallelism } from 'node:os';
 import { runWork } from '../../engine/run-trial.ts';
@@ -14,18 +14,18 @@ const runsForFailure = 3;
 
 export class Runner {
   /**
-   * A run needs most of its CPU time until the program has started. Only one run for each CPU is in this phase, so
+   * A run needs most of its CPU time until the operator has started. Only one run for each CPU is in this phase, so
    * fewer runs overlap on a busy machine.
    */
   readonly #starts: Promise<void>[] = Array.from({ length: availableParallelism() }, () => Promise.resolve());
 
-  /** Makes a run without faults. `beside` is called when the program has started, which stays up until its end. */
+  /** Makes a run without faults. `beside` is called when the operator has started, which stays up until its end. */
   async once(setup: OperatorSetup, beside?: () => Promise<unknown>): Promise<RunResult> {
     return run(setup, [], await this.#turn(), beside);
   }
 
   /**
-   * Repeats a run that has failed, or whose faults have not happened, because processes never run twice in the same
+   * Replays a run that has failed, or whose faults have not happened, because processes never run twice in the same
    * way. Resolves with null if the signal has ended the first run.
    */
   async repeatedly(setup: OperatorSetup, faults: Faults, isReplay: boolean): Promise<OperatorResult | null> {

@@ -10,7 +10,7 @@ import type { OperatorSetup } from '../process/run-context.ts';
 
 export class SearchFile {
   readonly path: string;
-  /** A digest of all that decides the results, with the files that the command line of the program names. */
+  /** A digest of all that decides the results, with the files that the command line of the operator names. */
   readonly #test: string;
 
   constructor(path: string, setup: OperatorSetup) {

@@ -1,7 +1,7 @@
 /**
  * Runs a controller through one scenario. Records its requests, crashes it at one point, and restarts it after a crash
- * or a failure. Nothing has an effect after the end of a life of the controller: requests are not answered, and watches
- * deliver nothing. Its code that still runs in this process is then as harmless as a killed process.
+ * or a failure. Nothing has an effect after the end of an incarnation of the controller: requests are not answered, and
+ * watches deliver nothing. Its code that still runs in this process is then as harmless as a killed process.
  */
 
 import { AsyncResource } from 'node:async_hooks';
@@ -31,7 +31,7 @@ export interface ControllerContext {
   /** Waits in the time of the cluster. */
   readonly sleep: (durationMs: number) => Promise<void>;
   /**
-   * Aborted when this life of the controller ends. Later requests have no effect. The controller should release
+   * Aborted when this incarnation of the controller ends. Later requests have no effect. The controller should release
    * everything else that it holds.
    */
   readonly signal: AbortSignal;
@@ -63,7 +63,7 @@ export class ControllerRun {
   readonly #client: Cluster;
   readonly #tell: SubjectContext['tell'];
   readonly #scope = new AsyncResource('ControllerRun');
-  /** Is closed at the end of the present life. Null before the first one, and after the run. */
+  /** Is closed at the end of the current incarnation. Null before the first one, and after the run. */
   #incarnation: Subscription | null = null;
   #activeMs = 0;
   #failures = 0;
@@ -159,7 +159,7 @@ export class ControllerRun {
       this.#note('started again');
       this.start();
     };
-    // The next life has the clock of the test, too.
+    // The next incarnation has the clock of the test, too.
     this.#cluster.inspection.clock.after(downMs, () => this.#scope.runInAsyncScope(start));
   }
 
@@ -197,7 +197,7 @@ export class ControllerRun {
       const isHere = (point: CrashPoint): boolean => point.type === 'lateWatch' && point.number === number;
       const isLate = this.#troubleAt(`watch ${number} (${resource})`, isHere) !== null;
       // The initial state is not delayed. It ends with the first bookmark, or for client-node, which lists first, with
-      // the head of the answer.
+      // the head of the reply.
       let isNews = false;
       const pass = (run: () => void): void => {
         if (isLate && isNews) this.#cluster.inspection.clock.after(watchLagMs, () => !incarnation.closed && run());
@@ -225,7 +225,7 @@ export class ControllerRun {
     return point;
   }
 
-  /** `context` is for stories, which do not have a line for each request. */
+  /** `context` is for traces, which do not have a line for each request. */
   #note(text: string, context = ''): void {
     this.#tell(controllerPath, `${context}${text}`);
     this.steps.push(`     ${text}`);

@@ -54,7 +54,7 @@ export class StaleReads {
     this.#watching.unsubscribe();
   }
 
-  /** Returns the revisions of the older states that the answer to a request may show, the oldest first. */
+  /** Returns the revisions of the older states that the reply to a request may show, the oldest first. */
   revisionsFor(request: ResourceRequest): readonly number[] {
     const oldest = oldestAllowed(request);
     if (oldest === null) return [];
@@ -67,7 +67,7 @@ export class StaleReads {
     return missing.map(({ modRevision }) => modRevision - 1);
   }
 
-  /** Resolves with the answer as of a revision. */
+  /** Resolves with the reply as of a revision. */
   async answer(request: ResourceRequest, revision: number): Promise<ApiResponse> {
     const named: Record<string, string> = request.name === '' ? {} : { fieldSelector: `metadata.name=${request.name}` };
     const parameters = { ...request.parameters, ...named, ...exactlyAt(revision), limit: '0' };
@@ -81,7 +81,7 @@ export class StaleReads {
   }
 }
 
-/** Converts the answer of a list with one object or none into the answer of a get. */
+/** Converts the reply of a list with one object or none into the reply of a get. */
 function singleOf(listed: ApiResponse, request: ResourceRequest): ApiResponse {
   const { apiVersion = '', kind, items } = readJson(utf8Text(listed.bytes)) as JsonObject;
   const [item] = items as readonly JsonObject[];

@@ -24,7 +24,7 @@ export function expiries(messages: readonly RunMessage[]): readonly RunEvent[] {
         leases.set(name, { client: to, keys: new Set() });
       // A key that somebody asks to delete says nothing about its lease any more.
       if (part.type === 'write' && part.isDeletion) leaseOfKey.delete(name);
-      // Only the answer tells which of several candidates has written a key.
+      // Only the reply tells which of several candidates has written a key.
       if (part.type === 'written') {
         const write = messages[answers - 1]?.parts.find((asked) => asked.name === name);
         const [lease = ''] = write?.type === 'write' ? write.holders : [];

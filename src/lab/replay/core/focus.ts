@@ -5,7 +5,7 @@ import { isProgram, isSpawned } from './places.ts';
 import { said } from './remarks/remark.ts';
 import type { RunMessage } from './run-message.ts';
 
-/** Returns the words of a text that are names of something which the test has written, such as `web` of `pod/web`. */
+/** Returns the words of a string that are names of something which the test has written, such as `web` of `pod/web`. */
 export function writtenNamesIn(text: string, messages: readonly RunMessage[]): readonly string[] {
   const own = said({ messages }, 'write').filter(({ message: { from } }) => isProgram(from) || isSpawned(from));
   const paths = new Set(own.map(({ name }) => name));

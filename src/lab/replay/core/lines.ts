@@ -1,4 +1,4 @@
-/** The lines of a story: one for each message, event and remark. */
+/** The lines of a trace: one for each message, event and remark. */
 
 import { durationText, secondsText } from '../../reports/core/format.ts';
 import { placeOf } from './places.ts';
@@ -33,7 +33,7 @@ function faultText({ fault, lateMs }: RunMessage): string {
   return fault === undefined ? '' : `(${fault})`;
 }
 
-/** Returns a few words on a message, such as `client > master-0/store: put seat/91`. `others` may have its question. */
+/** Returns a few words on a message, such as `client > master-0/store: put seat/91`. `others` may have its request. */
 export function briefText(message: RunMessage, subject: Subject, others: readonly RunMessage[]): string {
   const what = ({ type, parts, watch }: RunMessage): string => {
     const { name = '', text = '' } = parts.find((part) => subject.has(part)) ?? parts[0] ?? {};

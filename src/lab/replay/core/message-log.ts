@@ -43,7 +43,7 @@ export class MessageLog extends Recorder {
   readonly #handled = new Map<string, number>();
   /** The message that was the last input of each actor, if that was a message. */
   readonly #handling = new Map<string, number | undefined>();
-  /** The watches, and the questions without an answer. */
+  /** The watches, and the requests without a reply. */
   readonly #asked = new Map<string, Query>();
   /** The last term in which each store has led. */
   readonly #terms = new Map<string, number>();
@@ -86,7 +86,7 @@ export class MessageLog extends Recorder {
     const lateMs = this.#lateness.of(message, decided);
     const isItem = envelope[0] === operation.item;
     const own = parts.flatMap(({ name, related }) => (name === '' ? [] : [name, ...related]));
-    // An answer concerns what the question named.
+    // A reply concerns what the request named.
     const names = [...new Set(query === null || isItem ? own : [...query.names, ...own])];
     const fault = decided.copies === 0 ? 'lost' : decided.delayMs > 0 ? 'late' : null;
     const { identity, body } = contentsOf(thread, peer, envelope) ?? {};
@@ -160,7 +160,7 @@ export class MessageLog extends Recorder {
     return this.#handled.get(from) ?? 0;
   }
 
-  /** Returns the question to which an answer or an item belongs, or null. */
+  /** Returns the request to which a reply or an item belongs, or null. */
   #requestOf({ peer, envelope }: SentMessage): Query | null {
     if (envelope[0] === operation.item) return this.#asked.get(`${peer} ${operation.subscribe} ${envelope[1]}`) ?? null;
     if (envelope[0] !== operation.reply && envelope[0] !== operation.askFailed) return null;
@@ -191,7 +191,7 @@ function hadNoEffect(reply: Envelope): boolean {
   return reply[0] === operation.reply && notDone.has((reply[2] as ApiResponse | null)?.status ?? 0);
 }
 
-/** Returns a text that is the same when a message is sent and when it arrives. Null for messages between hosts. */
+/** Returns a string that is the same when a message is sent and when it arrives. Null for messages between hosts. */
 function contentsOf(from: string, to: string, envelope: Envelope): { identity: string; body: unknown } | null {
   const way = `${from} ${to} ${envelope[0]}`;
   switch (envelope[0]) {

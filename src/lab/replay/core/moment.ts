@@ -17,7 +17,7 @@ const forms = "'3.040 s', 'message 4711', 'pod/web-1 deleted' (or created, chang
 
 /**
  * Finds a time, a message, the first such change of a key or an object, or the first such event of a member. Returns a
- * text with the reason if there is no such moment.
+ * string with the reason if there is no such moment.
  */
 export function findMoment(record: RunRecord, text: string): FoundMoment | string {
   const atMs = parseDurationMs(text.replace(' ', ''));
@@ -50,7 +50,7 @@ function ofChange({ messages }: RunRecord, reference: string, action: string): F
   return null;
 }
 
-/** The answer to a put does not say whether the key is new. The first put of a key has created it. */
+/** The reply to a put does not say whether the key is new. The first put of a key has created it. */
 function isAction({ type, action }: { readonly type: string; readonly action: string }, asked: string): boolean {
   return action === asked || (asked === 'created' && type === 'written' && action === 'changed');
 }

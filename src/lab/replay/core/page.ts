@@ -1,6 +1,6 @@
 /**
- * A story as a part of a page: a vertical line for each member, an arrow for each message, and the messages of
- * the story in colour.
+ * A trace as a part of a page: a vertical line for each member, an arrow for each message, and the messages of
+ * the trace in colour.
  */
 
 import { escapeHtml, seriesColors } from '../../reports/core/html.ts';
@@ -9,7 +9,7 @@ import { memberOf, placeOf } from './places.ts';
 import { inOrder, type RunEvent, type RunMessage, type RunRecord } from './run-message.ts';
 import type { Trace } from './trace.ts';
 
-/** Other messages between those of the story. More would make the page slow. */
+/** Other messages between those of the trace. More would make the page slow. */
 const othersMax = 400;
 const rowHeight = 22;
 const columnWidth = 190;

@@ -39,7 +39,7 @@ export function changesToTry(trace: Evidence): readonly Changes[] {
   });
 }
 
-/** Sums up the changes that have prevented a violation. Those with which the whole test passes are told first. */
+/** Sums up the changes that have prevented a violation. Those with which the whole test passes are notified first. */
 export function preventionOf(
   found: readonly Preventing[],
   trace: Evidence,
@@ -63,7 +63,7 @@ export function preventionOf(
   return { changes: withoutMore(found.map(({ changes }) => changes)), runs, text: lines.join('\n') };
 }
 
-/** Returns the messages of a story, the likeliest causes first: the notable ones, writes, and then the latest. */
+/** Returns the messages of a trace, the likeliest causes first: the notable ones, writes, and then the latest. */
 function bySuspicion({ messages, remarks }: Evidence): readonly RunMessage[] {
   const marked = new Set(remarks.map(({ about }) => about));
   const cited = new Set(remarks.flatMap(({ cites }) => cites));
@@ -72,7 +72,7 @@ function bySuspicion({ messages, remarks }: Evidence): readonly RunMessage[] {
     if (answers !== undefined && cited.has(number)) cited.add(answers);
     if (repeats !== undefined) cited.add(number).add(repeats);
   }
-  // A client that gets no answer must guess, so the fate of such a write is notable.
+  // A client that gets no reply must guess, so the fate of such a write is notable.
   const answered = new Set(messages.map(({ answers }) => answers));
   for (const { number, from, parts } of messages) {
     if (!isProgram(from) || parts[0]?.type !== 'write' || answered.has(number)) continue;

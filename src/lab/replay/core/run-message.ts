@@ -17,7 +17,7 @@ export interface RunMessage {
   readonly parts: readonly Part[];
   /** The message that its sender was handling, or 0 if a timer, a disk or the program caused it. */
   readonly cause: number;
-  /** The question that this message answers. Absent for others. */
+  /** The request that this message answers. Absent for others. */
   readonly answers?: number;
   /** The message that opened the watch to which this one belongs. Absent for others. */
   readonly watch?: number;
@@ -62,16 +62,16 @@ type Fact =
       /** The keys that must still exist, each since a revision. */
       readonly fences: readonly { readonly name: string; readonly since: number }[];
     }
-  /** The answer that a write is done. */
+  /** The reply that a write is done. */
   | { readonly type: 'written'; readonly revision: number; readonly action: Action }
-  /** The answer to a read that must return the newest state. It has no change after `revision`. 0: not found. */
+  /** The reply to a read that must return the newest state. It has no change after `revision`. 0: not found. */
   | { readonly type: 'read'; readonly revision: number }
   /** A change in a watch. */
   | { readonly type: 'event'; readonly revision: number; readonly action: Action }
-  /** A write in the entry of the log with this index, and a follower's answer that it has the log up to an index. */
+  /** A write in the entry of the log with this index, and a follower's reply that it has the log up to an index. */
   | { readonly type: 'entry' | 'confirmation'; readonly index: number }
   | { readonly type: 'candidacy' | 'vote'; readonly term: number }
-  /** The answer that a lease is granted or renewed. */
+  /** The reply that a lease is granted or renewed. */
   | { readonly type: 'renewal'; readonly ttlMs: number }
   /** The end of a lease, as a request or in an entry of the log. */
   | { readonly type: 'revocation' };
@@ -81,7 +81,7 @@ export function mention(name: string, text = name, related: readonly string[] = 
   return { type: 'mention', name, related, text };
 }
 
-/** The first digits are enough to tell the objects of a story apart. */
+/** The first digits are enough to tell the objects of a trace apart. */
 export function shortUid(uid: unknown): string {
   return `uid ${String(uid).slice(0, uidShown)}`;
 }

@@ -19,13 +19,13 @@ export interface Selection {
   readonly messages: readonly RunMessage[];
   /** What is wrong or notable about some of them. */
   readonly remarks: readonly Remark[];
-  /** The number of the last message before the end of the story. */
+  /** The number of the last message before the end of the trace. */
   readonly end: number;
-  /** The number of earlier messages that would belong to the story if it were longer. */
+  /** The number of earlier messages that would belong to the trace if it were longer. */
   readonly leftOut: number;
 }
 
-/** When the story ends. If neither is known, it ends at the first remark or with the run. */
+/** When the trace ends. If neither is known, it ends at the first remark or with the run. */
 export interface Ending {
   /** The number of the last message. */
   readonly number: number | null;
@@ -36,7 +36,7 @@ export interface Ending {
 /** Requests of the main actors, requests of others, steps of the work on a request, and watches of the store. */
 type Rank = 0 | 1 | 2 | 3;
 
-/** A message of each rank is only told if the story has fewer messages than this. More lines would hide the cause. */
+/** A message of each rank is only told if the trace has fewer messages than this. More lines would hide the cause. */
 const limitsAlone = [32, 24, 16, 0] as const;
 /** The same, in addition to the messages that remarks need. */
 const limitsWithRemarks = [6, 0, 0, 0] as const;
@@ -137,7 +137,7 @@ function failures({ messages, events }: RunRecord, subject: Subject, end: number
   return [{ about: last.number, cites, text: `${placeOf(failure.about)} failed when it handled this message.` }];
 }
 
-/** Returns the messages of a remark, and what the sender of each answer did for it. */
+/** Returns the messages of a remark, and what the sender of each reply did for it. */
 function neededFor({ about, cites }: Remark, messages: readonly RunMessage[], subject: Subject): RunMessage[] {
   const named = [about, ...cites].flatMap((number) => messages[number - 1] ?? []);
   const steps = named.flatMap((reply) =>
@@ -160,14 +160,14 @@ function isTelling({ type, names, parts }: RunMessage): boolean {
 }
 
 /**
- * Leaves out reads whose answer comes again, as when a check waits for a change, and equal events of several watches.
+ * Leaves out reads whose reply comes again, as when a check waits for a change, and equal events of several watches.
  * The last one stays.
  */
 function withoutDuplicates(messages: readonly RunMessage[], subject: Subject): readonly RunMessage[] {
   const later = new Set<string>();
   const repeated = new Set<number>();
   for (const { number, answers = 0, atMs, watch, to, from, type, parts } of messages.toReversed()) {
-    // Checks and actors ask the same question again and again.
+    // Checks and actors ask the same request again and again.
     const isPolled = answers > 0 && isSpawned(from) && (isSpawned(to) || placeOf(to) === 'client');
     if (!isPolled && !parts.some((part) => part.type === 'read' || part.type === 'event')) continue;
     const texts = parts.filter((part) => isPolled || subject.isVague || subject.has(part)).map(({ text }) => text);
@@ -187,7 +187,7 @@ function withoutGossip(messages: readonly RunMessage[]): readonly RunMessage[] {
   return messages.filter((message) => !repeated.has(message));
 }
 
-/** The lowest rank is told first. `actors` are those that the remarks are about, or null without remarks. */
+/** The lowest rank is notified first. `actors` are those that the remarks are about, or null without remarks. */
 function rankOf(message: RunMessage, actors: ReadonlySet<string> | null): Rank {
   const { from, to, watch } = message;
   if (isInner(message)) return watch === undefined ? 2 : 3;
@@ -197,14 +197,14 @@ function rankOf(message: RunMessage, actors: ReadonlySet<string> | null): Rank {
   return actors?.has(asker) || (actors === null && (isProgram(asker) || isSpawned(asker))) ? 0 : 1;
 }
 
-/** Adds the question of each answer, and the other attempts at each repeated write with their answers. */
+/** Adds the request of each reply, and the other attempts at each repeated write with their replies. */
 function completed(some: readonly RunMessage[], all: readonly RunMessage[], end: number): readonly RunMessage[] {
   const chosen = some.flatMap((message) => [message, all[(message.answers ?? 0) - 1] ?? message]);
   const messages = all.slice(0, end);
   const shown = new Set(chosen.map(({ number }) => number));
   const repeating = messages.filter(({ repeats }) => repeats !== undefined);
   const attempts = new Set<number>();
-  // A write can be repeated several times, so the search goes in both directions.
+  // A write can be retried several times, so the search goes in both directions.
   for (const { number, repeats = 0 } of [...repeating, ...repeating.toReversed()])
     if ([number, repeats].some((each) => shown.has(each) || attempts.has(each))) attempts.add(number).add(repeats);
   const added = messages.filter(({ number, answers = 0 }) => attempts.has(number) || attempts.has(answers));

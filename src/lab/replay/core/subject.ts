@@ -38,7 +38,7 @@ export class Subject {
     const { from, to, parts, answers = 0 } = message;
     if (this.hasActor(from) || this.hasActor(to)) return true;
     const request = this.#messages[answers - 1];
-    // Without a better hint, the story tells what the user's code did last.
+    // Without a better hint, the trace tells what the user's code did last.
     if (this.isVague && (request ?? message).line !== undefined) return true;
     return [...parts, ...(request?.parts ?? [])].some((part) => this.has(part));
   }

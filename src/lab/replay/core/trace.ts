@@ -25,7 +25,7 @@ export interface Trace extends Pick<Selection, 'messages' | 'remarks'> {
 const listedMax = 200;
 const eventsMax = 10;
 const detailMax = 160;
-/** Faults shortly before the first message belong to the story. */
+/** Faults shortly before the first message belong to the trace. */
 const lookBackMs = 500;
 const legend = 'Messages by number and time. Each write has the next revision.';
 
@@ -74,7 +74,7 @@ function conclusionOf({ debtor, notes }: Stuck): readonly string[] {
   return [owed, ...notes];
 }
 
-/** A check can see the change of a key long after it has happened. Returns the answer to its write, or undefined. */
+/** A check can see the change of a key long after it has happened. Returns the reply to its write, or undefined. */
 function responseToChange({ messages }: RunRecord, violation: string): number | undefined {
   const revision = Number(/"revision":(\d+)/.exec(violation)?.[1]);
   const isReply = (part: Part): boolean => part.type === 'written' && part.revision === revision;
@@ -115,7 +115,7 @@ function tell(
   return { messages, events, remarks, lines, text: [...head, ...lines].join('\n') };
 }
 
-/** Returns the leader at the beginning of a story, and the events that concern its members. */
+/** Returns the leader at the beginning of a trace, and the events that concern its members. */
 function eventsOf({ events, messages: all }: RunRecord, { messages, end }: Selection): readonly RunEvent[] {
   const fromMs = (messages[0]?.atMs ?? 0) - lookBackMs;
   const untilMs = all[end]?.atMs ?? Number.POSITIVE_INFINITY;

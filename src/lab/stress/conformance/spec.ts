@@ -10,7 +10,7 @@ import { type Kind, podSpec } from '../core/manifests.ts';
 export type Specs = Readonly<Record<string, (it: Scene) => Promise<unknown>>>;
 
 /**
- * What a spec can do, in a namespace of its own. Requests are repeated until they succeed. In `expect` and `forbid`, a
+ * What a spec can do, in a namespace of its own. Requests are retried until they succeed. In `expect` and `forbid`, a
  * name that ends with `-` stands for all objects whose names begin with it.
  */
 export interface Scene {

@@ -22,7 +22,7 @@ export interface Holding {
 
 /** Returns the cases in which two holders overlap, in time or by the revisions of their writes. */
 export function checkHoldings(holdings: readonly Holding[]): string[] {
-  // A holder without writes proves nothing: the answer may have arrived after the end of the lease.
+  // A holder without writes proves nothing: the reply may have arrived after the end of the lease.
   const proved = holdings.filter(({ lastRevision }) => lastRevision > 0);
   return [...groupBy(proved, ({ lock }) => lock).values()].flatMap((ofLock) => [
     ...overlaps(ofLock, 'fromMs', 'fromMs', 'untilMs').map(

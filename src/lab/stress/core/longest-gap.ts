@@ -3,7 +3,7 @@ export class LongestGap {
   #lastMs: number;
   #servedMs: number;
   #longestMs = 0;
-  /** The part of the present gap in which no operation could have succeeded. */
+  /** The part of the current gap in which no operation could have succeeded. */
   #excusedMs = 0;
   #avoidableMs = 0;
 

@@ -4,7 +4,10 @@
 const valueMax = 100;
 const namesMax = 8;
 
-/** Returns the names in the item that violated a claim: a change of a key or of an object, or the fault of an actor. */
+/**
+ * Returns the names in the item that violated an invariant: a change of a key or of an object, or the fault of an
+ * actor.
+ */
 export function namesIn(item: unknown): readonly string[] {
   if (typeof item !== 'object' || item === null) return [];
   if ('key' in item && typeof item.key === 'string') {
@@ -23,7 +26,7 @@ function namesOfObject(object: unknown): readonly string[] {
   return metadata?.name === undefined ? [] : [metadata.name];
 }
 
-/** Returns the words of a text that can be keys, objects or values, such as `stress-42-0-counter` or `seat/7`. */
+/** Returns the words of a string that can be keys, objects or values, such as `stress-42-0-counter` or `seat/7`. */
 export function namesInText(text: string): readonly string[] {
   return wordsIn(text)
     .filter((word) => /[/-]/.test(word) && /\d/.test(word))

@@ -24,7 +24,7 @@ export class Sightings {
     return number === (last ?? 0) + 1 ? null : `${key}: version ${number} came after ${last ?? 'none'}`;
   }
 
-  /** Returns the difference between the seen and the present state, or null. */
+  /** Returns the difference between the seen and the current state, or null. */
   difference(present: ReadonlyMap<string, number>): string | null {
     for (const [key, number] of present) {
       const seen = this.#numbers.get(key);

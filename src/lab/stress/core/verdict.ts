@@ -1,6 +1,6 @@
 /**
- * The result of a stress run: figures for each workload, and findings. Each finding is a claim that holds, is violated,
- * or could not be decided.
+ * The result of a stress run: figures for each workload, and findings. Each finding is an invariant that holds, is
+ * violated, or could not be decided.
  */
 
 import type { FaultReport, InjectedFault } from '../../../cluster/faults/core/report.ts';
@@ -38,7 +38,7 @@ export interface Sight {
 export interface Stuck {
   /** Such as `pods/default/web`. Absent if a member is stuck, and no object. */
   readonly object?: string | undefined;
-  /** The path of the actor that owes the next step. Absent if that is not known. */
+  /** The path of the actor that is responsible for the next step. Absent if that is not known. */
   readonly debtor?: string | undefined;
   /** Sentences on what else the cluster shows, such as the cause that `why` gives. */
   readonly notes: readonly string[];
@@ -79,7 +79,7 @@ export interface StressVerdict {
   readonly history: readonly HistoryRecord[];
   /** A mistake of the test that makes its result doubtful, such as a timer in real time. Absent if there is none. */
   readonly warning?: string;
-  /** The verdict as a text for people. */
+  /** The verdict as a string for people. */
   readonly text: string;
 }
 

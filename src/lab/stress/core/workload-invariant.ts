@@ -1,4 +1,4 @@
-/** A claim whose violations are noticed while the clients work, each with its time. */
+/** An invariant whose violations are noticed while the clients work, each with its time. */
 
 import { namesInText } from './names.ts';
 import { type Finding, findingOf, type Sight, unknownFinding } from './verdict.ts';
@@ -23,7 +23,7 @@ export class WorkloadInvariant {
     this.#onViolation = onViolation;
   }
 
-  /** Notes a violation. Null is none. Equal texts count once, and only the first hundred are kept. */
+  /** Notes a violation. Null is none. Equal strings count once, and only the first hundred are kept. */
   note(violation: string | null, sight?: Partial<Sight>): void {
     if (violation === null || this.#details.length >= violationsMax || this.#details.includes(violation)) return;
     this.#details.push(violation);

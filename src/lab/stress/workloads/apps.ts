@@ -40,7 +40,7 @@ const appsMax = 5;
 /** A drain that meets a budget tries again this often, and then gives up. */
 const evictEveryMs = 200;
 const evictAttemptsMax = 8;
-/** A cluster is at rest if it has created no pod for this time. */
+/** A cluster is settled if it has created no pod for this time. */
 const restMs = 1_000;
 
 export class Apps extends Workload {

@@ -66,7 +66,7 @@ export class Conformance extends Workload {
     return { type: 'done' };
   }
 
-  /** Makes a claim for each spec that was decided. A spec may take any time as long as some spec gets on. */
+  /** Makes an invariant for each spec that was decided. A spec may take any time as long as some spec gets on. */
   override async judge(): Promise<void> {
     const fair = this.#runs.filter((run) => this.#isFair(run));
     const stepsDone = (): number => fair.reduce((sum, { steps }) => sum + steps, 0);

@@ -25,7 +25,7 @@ const writesMax = 4;
 const workMs = 20;
 const lateWriteChance = 0.2;
 
-/** A holder that has not been told of a loss, and has not begun to release. */
+/** A holder that has not been notified of a loss, and has not begun to release. */
 interface Believer {
   readonly holding: Holding;
   readonly cluster: Cluster;

@@ -1,6 +1,6 @@
 /**
  * Keeps keys alive by renewing their leases. A key must exist for as long as the store has promised with its last
- * answer, and must be gone some time after the last renewal.
+ * reply, and must be gone some time after the last renewal.
  */
 
 import { emptyBytes, utf8 } from '../../../base/bytes.ts';

@@ -38,7 +38,7 @@ const timeoutMs = 1_000;
 abstract class LinearizableKeys extends Workload {
   #made = 0;
   readonly #keys = Array.from({ length: Math.ceil(this.clients / clientsPerKey) }, () => this.#next());
-  /** The clients of a key ask different masters. Otherwise nobody would notice that one of them gives old answers. */
+  /** The clients of a key ask different masters. Otherwise nobody would notice that one of them gives old replies. */
   readonly #turns = Array.from({ length: this.clients }, (_, client) => client);
 
   /** Chooses the next call. `value` is unique. */

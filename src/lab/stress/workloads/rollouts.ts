@@ -14,7 +14,7 @@ const replicas = 3;
 const rolledOutWithinMs = 60_000;
 
 export class Rollouts extends Workload {
-  /** The possible final images of each client: the last acknowledged one, and later ones with unclear outcome. */
+  /** The possible final images of each client: the last acknowledged one, and later ones with indeterminate outcome. */
   readonly #images = Array.from({ length: this.clients }, () => ['web:0']);
   readonly #history = new HistoryInvariants(this, ['no ReplicaSet has more pods than replicas']);
   #made = 0;

@@ -43,7 +43,7 @@ export class Watcher {
 
   /**
    * Watches through any replica, and continues with another one if that fails. If the history is compacted, reads the
-   * present state and continues from there.
+   * current state and continues from there.
    */
   atStore(from: number): Observable<unknown> {
     const { cluster } = this.#workload;

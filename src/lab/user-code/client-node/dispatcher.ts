@@ -1,6 +1,6 @@
 /**
  * Connects @kubernetes/client-node 2 to the simulated API servers. Its `fetch` comes from undici and passes each
- * request to a dispatcher. The methods that take the answer have different names in undici 7 and 8.
+ * request to a dispatcher. The methods that take the response have different names in undici 7 and 8.
  */
 
 import { Subscription } from 'rxjs';

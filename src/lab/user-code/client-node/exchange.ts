@@ -1,4 +1,4 @@
-/** One HTTP request to a cluster and its answer, without a socket. The request is translated as in a gateway. */
+/** One HTTP request to a cluster and its response, without a socket. The request is translated as in a gateway. */
 
 import { catchError, concat, concatMap, defer, EMPTY, from, type Observable, type Subscription, tap } from 'rxjs';
 import { concatBytes } from '../../../base/bytes.ts';
@@ -16,7 +16,7 @@ export interface Query extends Pick<HttpRequest, 'method' | 'target' | 'headers'
   readonly body: AsyncIterable<Uint8Array> | null;
 }
 
-/** Takes an answer: the head once, then the body, then the end. */
+/** Takes a response: the head once, then the body, then the end. */
 export interface ResponseSink {
   readonly head: (status: number, headers: HttpHeaders) => void;
   readonly write: (bytes: Uint8Array) => void;

@@ -33,9 +33,9 @@ export interface ContainersContext {
   nextProgram(): number;
   typeOf(handler: string): ProgramType;
   sandbox(id: string): SandboxStatus | undefined;
-  /** Returns the time of the present step. */
+  /** Returns the time of the current step. */
   now(): { readonly nowMs: number; readonly wallMs: WallMs };
-  /** Adds effects to those of the present step. */
+  /** Adds effects to those of the current step. */
   push(effects: readonly Effect[]): void;
   /** Called when the program of a container is running. */
   started(container: ProgramContainer): void;

@@ -25,7 +25,7 @@ export interface ExecsContext {
   container(id: string): ProgramContainer | undefined;
   specOf(container: ProgramContainer, command: readonly string[], stdin: boolean, tty: boolean): ProgramSpec;
   sandbox(id: string): SandboxStatus | undefined;
-  /** Adds effects to those of the present step. */
+  /** Adds effects to those of the current step. */
   push(effects: readonly Effect[]): void;
 }
 

@@ -21,7 +21,7 @@ export class ProgramSandboxes {
   /** The sandboxes that the port has created: those with Linux containers, and those with host ports. */
   readonly #ofPort = new Set<string>();
 
-  /** `push` adds effects to those of the present step. */
+  /** `push` adds effects to those of the current step. */
   constructor(calls: PortCalls, push: (effects: readonly Effect[]) => void) {
     this.#calls = calls;
     this.#push = push;

@@ -172,7 +172,7 @@ export class SimulatedContainer {
     };
   }
 
-  /** Adds the log lines up to the present time. */
+  /** Adds the log lines up to the current time. */
   catchUp(wallMs: WallMs): void {
     const { logLinesPerSecond, logText } = this.profile;
     if (logLinesPerSecond <= 0 || this.#startedAtMs === null) return;

@@ -33,7 +33,7 @@ export class SimulatedContainers implements ContainerRuntime {
   readonly runtime: SimulatedRuntime;
   readonly #readers: LogReaders;
   readonly #sessions: SimulatedSessions;
-  /** The time of the present timer. Undefined if there is none. */
+  /** The time of the current timer. Undefined if there is none. */
   #dueAtMs: MonotonicMs | undefined;
   /** The time of the input that is being handled. Logs are up to date until then. */
   #wallMs: WallMs;

@@ -71,7 +71,7 @@ export class PodAllocation {
     return this.#pending;
   }
 
-  /** Why the runtime does not support the present resize; null when it does, or was not asked yet. */
+  /** Why the runtime does not support the current resize; null when it does, or was not asked yet. */
   get refusal(): string | null {
     const { desired, message } = this.#refused ?? {};
     return desired !== undefined && isEqual(desired, requestedBy(this.#desired)) ? (message ?? '') : null;

@@ -14,7 +14,7 @@ export function begin(record: ContainerRecord, type: Operation['type']): Operati
   return operation;
 }
 
-/** Ends `operation`; returns false when another has taken its place, so that the answer is out of date. */
+/** Ends `operation`; returns false when another has taken its place, so that the reply is out of date. */
 export function finish(record: ContainerRecord, operation: Operation): boolean {
   if (record.operation !== operation) return false;
   record.operation = null;

@@ -1,5 +1,5 @@
 /**
- * The state of one container of a pod: its present instance in the runtime, how the instance before ended, and the
+ * The state of one container of a pod: its current instance in the runtime, how the instance before ended, and the
  * operation that is under way. Plain data: container-start.ts, container-stop.ts, container-resize.ts and probes/
  * change it, and status/pod-status.ts makes the container's status of it.
  */
@@ -39,7 +39,7 @@ export type Instance =
 
 /**
  * The operation that is in progress for a container; there is one at a time. It is compared by identity, so that a late
- * answer to an earlier operation is ignored.
+ * reply to an earlier operation is ignored.
  */
 export interface Operation {
   readonly type:
@@ -68,12 +68,12 @@ export interface ContainerRecord {
   instance: Instance | null;
   lastExit: Exit | null;
   restartCount: number;
-  /** The image of the present instance; the spec may have another by now. */
+  /** The image of the current instance; the spec may have another by now. */
   image: string;
   imageId: string;
   operation: Operation | null;
   /**
-   * The resources that the present instance has; null when that is not known. The allocated resources are those of
+   * The resources that the current instance has; null when that is not known. The allocated resources are those of
    * `spec`.
    */
   actuated: ResourceRequirements | null;
@@ -159,7 +159,7 @@ export function isRunning(record: ContainerRecord): boolean {
   return record.instance?.state === 'running';
 }
 
-/** Tells whether the present instance has ended with exit code 0, and the container does not start over. */
+/** Tells whether the current instance has ended with exit code 0, and the container does not start over. */
 export function hasSucceeded({ instance, startsOver }: ContainerRecord): boolean {
   return instance?.state === 'exited' && instance.exit.exitCode === 0 && !startsOver;
 }
@@ -179,7 +179,7 @@ export function isRestarted(record: ContainerRecord, podPolicy: RestartPolicy): 
   return policy === 'Always' || (policy === 'OnFailure' && !hasSucceeded(record));
 }
 
-/** Returns the action of the first restart rule for the exit code of the present instance; null if there is none. */
+/** Returns the action of the first restart rule for the exit code of the current instance; null if there is none. */
 export function ruledAction({ instance, spec, startsOver }: ContainerRecord): ContainerRestartRule['action'] | null {
   if (instance?.state !== 'exited' || startsOver) return null;
   const { exitCode } = instance.exit;

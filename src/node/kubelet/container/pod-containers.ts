@@ -132,7 +132,7 @@ export class PodContainers {
   }
 
   /**
-   * Gives up starts that are under way. If there is a sandbox, the answer to a create or a start is waited for, or its
+   * Gives up starts that are under way. If there is a sandbox, the reply to a create or a start is waited for, or its
    * container would not be stopped.
    */
   abandon(hasSandbox: boolean): void {

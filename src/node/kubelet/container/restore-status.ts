@@ -38,7 +38,7 @@ function restore(record: ContainerRecord, status: ContainerStatus): void {
     record.isStarted = status.started ?? false;
     record.isReady = status.ready;
   } else if (record.lastExit !== null) {
-    // It was waiting for a restart: the present instance is the one that ended last.
+    // It was waiting for a restart: the current instance is the one that ended last.
     record.instance = {
       state: 'exited',
       id: record.lastExit.containerId,

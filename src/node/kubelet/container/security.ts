@@ -1,12 +1,12 @@
 /**
- * The rights of containers and the namespaces of pods, from their security contexts. Models kubernetes
+ * The privileges of containers and the namespaces of pods, from their security contexts. Models kubernetes
  * pkg/securitycontext DetermineEffectiveSecurityContext and pkg/kubelet/kuberuntime/security_context.go.
  */
 import type { AppArmorProfile, SeccompProfile } from '../../../kubernetes/kinds/pod/security-types.ts';
 import type { Container, Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { ContainerPrivileges, PodNamespaces, SecurityProfile } from '../../../kubernetes/protocol/runtime.ts';
 
-/** Returns the rights of a container. Settings of the container take precedence over those of the pod. */
+/** Returns the privileges of a container. Settings of the container take precedence over those of the pod. */
 export function privilegesOf({ securityContext: own = {} }: Container, { spec }: Pod): ContainerPrivileges {
   const ofPod = spec.securityContext ?? {};
   const { add = [], drop = [] } = own.capabilities ?? {};

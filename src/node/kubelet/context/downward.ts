@@ -1,5 +1,5 @@
 /**
- * The downward API: fields of a pod and resources of its containers as texts. Models kubernetes pkg/fieldpath and
+ * The downward API: fields of a pod and resources of its containers as strings. Models kubernetes pkg/fieldpath and
  * pkg/api/v1/resource.
  */
 import {

@@ -22,13 +22,13 @@ export interface KubeletOptions {
   readonly staticPods?: readonly Pod[];
 }
 
-/** A call to the container runtime; its answer goes to `answered` or `unanswered` with the same id. */
+/** A call to the container runtime; its reply goes to `answered` or `unanswered` with the same id. */
 export interface NumberedCall extends Pick<RuntimeCall, 'type' | 'request' | 'timeoutMs'> {
   readonly id: number;
 }
 
 /**
- * A request for a service account token, to be sent to the API server; its answer goes to `answered` with the same id.
+ * A request for a service account token, to be sent to the API server; its reply goes to `answered` with the same id.
  */
 export interface NumberedTokenRequest {
   readonly id: number;

@@ -1,6 +1,6 @@
 /**
  * One turn of a pod's worker. It has the time, and collects what the worker wants done: calls to the runtime and to the
- * API server, events, and when the next turn is needed. Each call has a callback for its answer.
+ * API server, events, and when the next turn is needed. Each call has a callback for its reply.
  */
 
 import type { MonotonicMs, WallMs } from '../../../base/brand.ts';

@@ -33,7 +33,7 @@ export function logSourceOf(request: KubeletLogsRequest, worker: PodWorker | und
   return { type: 'found', containerId, options: stream === undefined ? options : { ...options, stream } };
 }
 
-/** The answer for a pod that follows stages: its status lists containers, but none exist. */
+/** The reply for a pod that follows stages: its status lists containers, but none exist. */
 export function stagedLogSourceOf({ pod }: KubeletLogsRequest): LogSource {
   return refused(400, `pod "${pod}" follows stages: its containers do not run and have no logs`);
 }

@@ -101,7 +101,7 @@ export function isTakenForDead({ status }: Node): boolean {
   return findCondition(status?.conditions, 'Ready')?.status === 'Unknown';
 }
 
-/** Returns the present status. A condition that has not changed keeps its transition time from `former`. */
+/** Returns the current status. A condition that has not changed keeps its transition time from `former`. */
 export function nodeStatusOf(
   description: NodeDescription,
   runtime: RuntimeHealth,

@@ -1,5 +1,5 @@
 /**
- * The calls of pod workers, to the runtime and for tokens, from the turn in which they are made until their answers are
+ * The calls of pod workers, to the runtime and for tokens, from the turn in which they are made until their replies are
  * back with the worker.
  */
 import type { NumberedCall, NumberedTokenRequest } from '../context/kubelet-work.ts';
@@ -35,7 +35,7 @@ export class PendingCalls {
     }
   }
 
-  /** Removes and returns a call whose answer has arrived; undefined if it is not pending any more. */
+  /** Removes and returns a call whose reply has arrived; undefined if it is not pending any more. */
   finish(id: number): Pending | undefined {
     const pending = this.#pending.get(id);
     this.#pending.delete(id);

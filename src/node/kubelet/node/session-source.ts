@@ -36,7 +36,7 @@ export function sessionSourceOf(request: SessionRequest, worker: PodWorker | und
   return { type: 'found', body: { type: 'exec', request: { ...opening, command: target.command } } };
 }
 
-/** The answer for a pod that follows stages: it has no containers. */
+/** The reply for a pod that follows stages: it has no containers. */
 export function stagedSessionSourceOf({ pod }: SessionRequest): SessionSource {
   return refused(400, `pod "${pod}" follows stages: its containers do not run`);
 }

@@ -52,7 +52,7 @@ export class PodWorker {
   #pendingResize: PendingResize | null = null;
   /** All volumes are set up. */
   #hasVolumes = false;
-  /** The init containers have succeeded in the present sandbox. */
+  /** The init containers have succeeded in the current sandbox. */
   #isInitialized: boolean;
   /** All containers are being stopped, and then start again. */
   #isStartingOver: boolean;

@@ -90,8 +90,8 @@ function weightOf({ weight }: Stage, object: KubeObject): number | null {
 }
 
 /**
- * Returns the milliseconds that `query` finds in the object: a text that is a duration, or a timestamp, which counts
- * from now. An empty text gives null, and anything else the fallback.
+ * Returns the milliseconds that `query` finds in the object: a string that is a duration, or a timestamp, which counts
+ * from now. An empty string gives null, and anything else the fallback.
  */
 function foundDuration(query: Query | null, fallback: number | null, object: KubeObject, nowMs: WallMs): number | null {
   const found = query?.find(treeOf(object))?.[0];

@@ -172,7 +172,7 @@ function constant(value: Json): Filter {
   return () => [value];
 }
 
-/** Parses a text in quotes. Interpolation by `\(` is not supported. */
+/** Parses a string in quotes. Interpolation by `\(` is not supported. */
 function textOf(word: string): string {
   if (/\\(?!["\\/bfnrt]|u[\da-fA-F]{4})/.test(word.replaceAll('\\\\', ''))) throw new QueryError(`cannot read ${word}`);
   if (/\p{Cc}/u.test(word)) throw new QueryError('a text has no control characters');

@@ -1,5 +1,5 @@
 /**
- * Reads Stage objects of kwok.x-k8s.io/v1alpha1, in the present form (`steps`, `jq`) and in the older one (`next`,
+ * Reads Stage objects of kwok.x-k8s.io/v1alpha1, in the current form (`steps`, `jq`) and in the older one (`next`,
  * `key`, `expressionFrom`). Unsupported features and unknown fields are errors: if they were ignored, pods would get
  * other statuses than with KWOK.
  */

@@ -92,7 +92,7 @@ function functionsOf(data: TemplateData): TemplateFunctions & Record<(typeof sta
   };
 }
 
-/** Returns a text in quotes for any value. */
+/** Returns a string in quotes for any value. */
 function quoted(value: Value): string {
   const text = JSON.stringify(value ?? null);
   return typeof value === 'string' ? text : JSON.stringify(text);

@@ -76,7 +76,7 @@ export interface Stage {
   /** Null: no delay. */
   readonly delay: StageDelay | null;
   readonly steps: readonly StageStep[];
-  /** The next stage is chosen from the answer to the last write, without waiting for the watch. */
+  /** The next stage is chosen from the reply to the last write, without waiting for the watch. */
   readonly isImmediate: boolean;
 }
 

@@ -87,7 +87,7 @@ function statusPatchOf(status: PodStatus): unknown {
 }
 
 /**
- * Errors of an API server that is overloaded or has no leader. They do not concern the pod, so the write is repeated.
+ * Errors of an API server that is overloaded or has no leader. They do not concern the pod, so the write is retried.
  */
 function isPassing(code: number): boolean {
   return code === 429 || code >= 500;

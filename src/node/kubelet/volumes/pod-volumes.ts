@@ -23,7 +23,7 @@ interface VolumeState {
   /** A digest of the content that the runtime has; null until the volume is set up. */
   content: string | null;
   /**
-   * The call to the runtime that is under way; compared by identity, so that a late answer to an earlier call is
+   * The call to the runtime that is under way; compared by identity, so that a late reply to an earlier call is
    * ignored.
    */
   operation: object | null;

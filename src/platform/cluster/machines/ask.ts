@@ -12,7 +12,7 @@ export interface Reply<T> {
 
 const timeoutMs = 10_000;
 
-/** Sends `body` as JSON, or reads if there is none. Throws ClusterOptionsError if there is no answer. */
+/** Sends `body` as JSON, or reads if there is none. Throws ClusterOptionsError if there is no response. */
 export function ask<T>(server: string, path: string, options: RequestOptions, body?: object): Promise<Reply<T>> {
   return new Promise((resolve, reject) => {
     const failed = ({ message }: Error): void =>

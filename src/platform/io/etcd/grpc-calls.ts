@@ -18,7 +18,7 @@ export class GrpcCalls {
     });
   }
 
-  /** Resolves with the answer or the failure. Never rejects. */
+  /** Resolves with the reply or the failure. Never rejects. */
   call(endpoint: string, method: string, bytes: Uint8Array, timeoutMs: number): Promise<CallOutcome> {
     this.#lastCall += 1;
     const call = this.#lastCall;

@@ -22,7 +22,7 @@ type ListenCommand = Extract<GrpcCommand, { type: 'listen' }>;
 
 type Caller = Pick<ServerUnaryCall<Uint8Array, Uint8Array>, 'getAuthContext' | 'metadata'>;
 
-/** A call whose answer is not complete yet. */
+/** A call whose reply is not complete yet. */
 type OpenCall =
   | { readonly type: 'call'; readonly answer: sendUnaryData<Uint8Array> }
   | { readonly type: 'stream'; readonly stream: ServerDuplexStream<Uint8Array, Uint8Array> };
@@ -68,7 +68,7 @@ class GrpcServer {
           .end(command.text);
         return undefined;
       case 'drain':
-        // Only the listener knows when the last answer has left its socket.
+        // Only the listener knows when the last reply has left its socket.
         this.#listener?.close(() => this.#tell({ type: 'drained' }));
         return this.#server?.tryShutdown(() => {});
       default:

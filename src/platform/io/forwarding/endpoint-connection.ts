@@ -70,7 +70,7 @@ function connectThrough(
   const decide = once();
   asked.on('error', () => decide(failed));
   asked.on('timeout', () => asked.destroy(new Error('the tunnel does not answer')));
-  // Any other answer than to CONNECT.
+  // Any other reply than to CONNECT.
   asked.on('response', () => asked.destroy(new Error('this is no tunnel')));
   asked.on('connect', ({ statusCode }, socket, first) => {
     if (statusCode !== 200) {

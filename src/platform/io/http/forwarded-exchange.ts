@@ -92,7 +92,7 @@ export class ForwardedExchange {
     this.#return(reply, headers, steps);
   }
 
-  /** Returns an answer to the client, through `steps` that change its body. */
+  /** Returns a response to the client, through `steps` that change its body. */
   #return(reply: IncomingMessage, headers: HttpHeaders, steps: readonly Duplex[]): void {
     keepUntilSent(this.#request, this.#response);
     try {

@@ -266,7 +266,7 @@ function endInPieces(response: Http2ServerResponse, body: Uint8Array): void {
 function respondAtOnce(stream: ServerHttp2Stream, headers: OutgoingHttpHeaders, body: Uint8Array): void {
   if (stream.closed || stream.destroyed) return;
   stream.respond(headers);
-  // The answer to HEAD, and one with the status 204 or 304, has ended with its headers.
+  // The response to HEAD, and one with the status 204 or 304, has ended with its headers.
   if (!stream.writableEnded) stream.end(body);
 }
 

@@ -121,7 +121,7 @@ export class UpgradedConnection {
     this.#emit({ type: 'received', exchange: this.#exchange, bytes });
   }
 
-  /** Pauses or resumes reading. The messages of the present packet can still arrive without credit. */
+  /** Pauses or resumes reading. The messages of the current packet can still arrive without credit. */
   #regulate(): void {
     const source = this.#webSocket ?? this.#socket;
     if (this.#credit > 0) source.resume();

@@ -90,7 +90,7 @@ function changeOwner(change: typeof chownSync, path: string, native: NativeAttri
 }
 
 function setTime(path: string, native: NativeAttributes | undefined): void {
-  // Node.js takes a negative number for the present time, but not a date before 1970.
+  // Node.js takes a negative number for the current time, but not a date before 1970.
   const modifiedAt = new Date((native?.modifiedAt ?? 0) * millisecondsPerSecond);
   lutimesSync(path, modifiedAt, modifiedAt);
 }

@@ -232,7 +232,9 @@ export function textOf(path: string): string {
   }
 }
 
-/** Quotes a text for the shell, which then takes each character for itself. Throws if it has one that a shell drops. */
+/**
+ * Quotes a string for the shell, which then takes each character for itself. Throws if it has one that a shell drops.
+ */
 export function quoted(text: string): string {
   if (text.includes('\0')) throw new Error('the character NUL cannot be part of an argument');
   return `'${text.replaceAll("'", `'\\''`)}'`;

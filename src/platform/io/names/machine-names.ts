@@ -85,7 +85,7 @@ export class MachineNames {
     name: string,
     lookup: (resolver: Resolver, name: string) => Promise<readonly Found[]>,
   ): Promise<NameAnswer> {
-    // A new resolver for each question uses the present settings of the machine.
+    // A new resolver for each question uses the current settings of the machine.
     const resolver = new Resolver({ timeout: forwardTimeoutMs, tries: forwardAttempts });
     const servers = (this.#options.servers ?? resolver.getServers()).filter((server) => !this.#own.has(server));
     if (servers.length === 0) return answerOf(name, 'SERVFAIL');

@@ -4,7 +4,7 @@
  *
  *   FOLDER/containers/ID/          root of a container
  *   FOLDER/pods/UID/NAME/          a volume
- *   FOLDER/pods/UID/NAME/..data    in a volume with files: a link to the folder with the present ones
+ *   FOLDER/pods/UID/NAME/..data    in a volume with files: a link to the folder with the current ones
  */
 
 import { spawnSync } from 'node:child_process';

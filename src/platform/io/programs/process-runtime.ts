@@ -1,4 +1,4 @@
-/** Runs the programs of the type `process`: programs of this machine, with the rights of its user. */
+/** Runs the programs of the type `process`: programs of this machine, with the privileges of its user. */
 
 import { existsSync, mkdirSync } from 'node:fs';
 import { delimiter, join } from 'node:path';

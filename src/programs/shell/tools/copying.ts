@@ -42,7 +42,7 @@ function waysOf({ files }: ToolCall, options: Options): readonly Way[] {
 
 /**
  * Returns whether a source can replace an existing target. With `-i`, the target is kept, because no user can answer
- * the question.
+ * the request.
  */
 function mayReplace({ files }: ToolCall, options: Options, { source, target }: Way): boolean {
   const present = attempt(() => files.lstat(target));
@@ -151,7 +151,7 @@ function* mv(call: ToolCall): Task<number> {
 function* ln(call: ToolCall): Task<number> {
   const options = readOptions(call.args, linkOptions);
   const { operands } = options;
-  // With one operand, the link is in the present folder and has the same name. A link to a folder counts as a folder,
+  // With one operand, the link is in the current folder and has the same name. A link to a folder counts as a folder,
   // except with -n.
   const [only = ''] = operands;
   const isAlone = operands.length === 1 && !options.has('t');

@@ -70,7 +70,7 @@ function isNothing(value: string): boolean {
 }
 
 /**
- * Matches a pattern at the beginning of a text. Returns the group in parentheses, or the length of the match if there
+ * Matches a pattern at the beginning of a string. Returns the group in parentheses, or the length of the match if there
  * is none.
  */
 function* matched(text: string, pattern: string): Task<string> {

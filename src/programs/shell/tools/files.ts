@@ -88,7 +88,7 @@ function* touch(call: ToolCall): Task<number> {
   });
 }
 
-/** Returns the time in the options. Undefined means the present time. */
+/** Returns the time in the options. Undefined means the current time. */
 function timeOf({ files, machine }: ToolCall, options: Options): number | undefined {
   const reference = options.value('r');
   const date = options.value('d');

@@ -119,7 +119,7 @@ function* xargs(call: ToolCall): Task<number> {
   return code;
 }
 
-/** Splits a text into items. Quotes and backslashes can include blanks. */
+/** Splits a string into items. Quotes and backslashes can include blanks. */
 function itemsOf(text: string, isByLine: boolean): readonly string[] {
   if (isByLine)
     return text

@@ -55,7 +55,7 @@ function placeOf(target: string, resolveHost: (host: string) => string): HostAnd
   return { host: resolveHost(bracketed ?? plain ?? ''), port: Number(port) };
 }
 
-/** Sends a datagram. Resolves with null if there is an answer, or with the reason for a failure. */
+/** Sends a datagram. Resolves with null if there is a response, or with the reason for a failure. */
 function exchange(
   container: Container,
   { host, port }: HostAndPort,

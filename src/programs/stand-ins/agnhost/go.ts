@@ -30,7 +30,7 @@ export function formatTime(date: Date): string {
 
 const htmlTags = /^\s*<(!doctype html|html|head|script|iframe|h1|div|font|table|a|style|title|b|body|br|p|!--)[ >]/i;
 
-/** Returns the content type that Go's servers find for a text if a program names none. Models net/http sniff.go. */
+/** Returns the content type that Go's servers find for a string if a program names none. Models net/http sniff.go. */
 export function contentTypeOf(text: string): string {
   return `text/${htmlTags.test(text) ? 'html' : 'plain'}; charset=utf-8`;
 }

@@ -22,7 +22,7 @@ const kinds: Readonly<Record<string, readonly [amount: string, size: string]>> =
   '/BumpMetric': ['delta', 'requestSizeMetrics'],
 };
 
-/** The present usage for all active requests. */
+/** The current usage for all active requests. */
 interface Use {
   millicores: number;
   isBusy: boolean;

@@ -16,7 +16,7 @@ export interface Exchange {
   complain(message: string): void;
 }
 
-/** Replaces the variables in a text. `path` is the present path, which a rewrite may have changed. */
+/** Replaces the variables in a string. `path` is the current path, which a rewrite may have changed. */
 export function withVariables(text: string, exchange: Exchange, path: string): string {
   return text.replaceAll(/\$(?:\{(\w+)\}|(\w+))/g, (_found, braced?: string, plain?: string) =>
     valueOf(braced ?? plain ?? '', exchange, path),

@@ -71,7 +71,7 @@ function redirect(exchange: Exchange, status: number, target: string): void {
   end(exchange, exchange.server.scope, target, status);
 }
 
-/** Sends the response of a `return` directive: a text or a redirect. */
+/** Sends the response of a `return` directive: a string or a redirect. */
 function say(
   exchange: Exchange,
   scope: Scope,

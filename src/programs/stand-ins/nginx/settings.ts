@@ -30,7 +30,7 @@ export interface Scope {
   readonly errorPages: ReadonlyMap<number, string>;
   readonly proxyHeaders: readonly (readonly [name: string, value: string])[];
   readonly proxyPass: string | null;
-  /** The status, and a text or a URL. */
+  /** The status, and a string or a URL. */
   readonly answer: readonly [status: number, text: string] | null;
   readonly rewrites: readonly Rewrite[];
 }

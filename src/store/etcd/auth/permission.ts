@@ -77,7 +77,7 @@ function needsOfOperation(operation: Operation): readonly Need[] {
       const range = keyRangeOf({ key: operation.key, rangeEnd: null });
       const written: Need = { type: 'range', access: 'write', range };
       const { lease } = operation;
-      // Whoever attaches a key to a lease can also keep the lease from ending.
+      // A user who attaches a key to a lease can also keep the lease from ending.
       const ofLease: readonly Need[] = lease === noLease ? [] : [{ type: 'lease', access: 'write', lease }];
       return operation.previous ? [written, reads(range), ...ofLease] : [written, ...ofLease];
     }

@@ -6,7 +6,7 @@ import { type AuthStore, isRoot, roleOf, root, userOf } from './auth-store.ts';
 import { authStatusResponse, nameRequest, namesResponse, roleResponse, type WirePermission } from './messages.ts';
 import { accesses } from './permission.ts';
 
-/** Returns the answer. `reader` is the user who asks; null while authentication is off. */
+/** Returns the reply. `reader` is the user who asks; null while authentication is off. */
 type Query = (
   bytes: Uint8Array,
   book: AuthStore,

@@ -35,9 +35,9 @@ export interface EtcdCall {
   /** The path of the method in gRPC. */
   readonly method: string;
   readonly bytes: Uint8Array;
-  /** The call can be repeated without harm. */
+  /** The call can be retried without harm. */
   readonly isRepeatable: boolean;
-  /** Translates the answer. Throws if the bytes are not the expected message. */
+  /** Translates the response. Throws if the bytes are not the expected message. */
   readonly read: (bytes: Uint8Array) => StoreReply;
 }
 
@@ -55,7 +55,7 @@ export interface CallContext {
   readonly watchers: number;
 }
 
-/** This key is only read for the revision in the header of the answer. */
+/** This key is only read for the revision in the header of the response. */
 const anyKey = '/threemaster/revision';
 const noMembers = 'the members of the etcd are managed with etcdctl';
 const splitRange =
@@ -209,7 +209,7 @@ function leaseNotFound(id: LeaseId): StoreReply {
 
 type Read<Reply> = (response: Reply, revision: Revision) => StoreReply;
 
-/** Creates a call that may have been carried out although its answer is lost. */
+/** Creates a call that may have been carried out although its response is lost. */
 function once<Reply extends { readonly header: ResponseHeader | null }>(
   method: string,
   bytes: Uint8Array,

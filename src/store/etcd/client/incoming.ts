@@ -1,4 +1,4 @@
-/** Answers of an etcd in terms of the store. */
+/** Responses of an etcd in terms of the store. */
 import { must } from '../../../base/assert.ts';
 import type { Event } from '../../mvcc/event.ts';
 import type { KeyValue, LeaseId, Revision } from '../../mvcc/key-value.ts';

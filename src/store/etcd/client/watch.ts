@@ -40,7 +40,7 @@ export class EtcdWatch {
   readonly #range: EtcdRange;
   readonly #incoming: Incoming;
   readonly #waiting: Event[] = [];
-  /** The first revision that has not arrived yet. 0 until the etcd has told where the watch begins. */
+  /** The first revision that has not arrived yet. 0 until the etcd has reported where the watch begins. */
   #nextRevision: Revision;
   #hasStarted = false;
   #waitingBytes = 0;

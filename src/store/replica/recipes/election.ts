@@ -47,7 +47,7 @@ export function campaign(key: string, name: Uint8Array, lease: LeaseId): Transac
 }
 
 /**
- * Reads the result of `campaign`. If the key has the candidate's own lease, the candidate leads already, and the answer
+ * Reads the result of `campaign`. If the key has the candidate's own lease, the candidate leads already, and the reply
  * to an earlier campaign was lost.
  */
 export function readCampaign(

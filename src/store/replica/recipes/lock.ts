@@ -16,7 +16,7 @@ import type { Fence } from './election.ts';
 
 /**
  * The result of a transaction.
- * - `waiting`: watch `behind` from the revision of the answer, and ask again when it is deleted.
+ * - `waiting`: watch `behind` from the revision of the reply, and ask again when it is deleted.
  * - `lost`: the contender's own key is gone.
  */
 export type LockOutcome =

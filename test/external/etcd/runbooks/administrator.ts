@@ -21,7 +21,7 @@ interface CommandOptions {
 interface StepOptions extends CommandOptions {
   /** The parts of the output that belong to the outcome. */
   readonly shows?: RegExp;
-  /** Errors that pass by themselves. The command is repeated until it has another outcome. */
+  /** Errors that pass by themselves. The command is retried until it has another outcome. */
   readonly passing?: RegExp;
 }
 

@@ -109,7 +109,7 @@ test('a story can end at a moment', () => {
   // An earlier attempt may have been refused.
   expect(messages.at(0)).toMatchObject({ type: 'put', names: put?.names });
   expect(messages).toContainEqual(put);
-  // The answer tells of the key first, unless a watch is faster.
+  // The reply tells of the key first, unless a watch is faster.
   const reply = run.about(seat).messages.find(({ answers }) => answers === put?.number);
   expect(messages.map(({ type }) => type)).toContain('append');
   expect(messages.at(-1)?.number).toBeLessThanOrEqual(reply?.number ?? 0);

@@ -1,4 +1,4 @@
-/** `fuzz` finds the bugs of examples/concurrency without a hint, and the story of each names its cause. */
+/** `fuzz` finds the bugs of examples/concurrency without a hint, and the trace of each names its cause. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

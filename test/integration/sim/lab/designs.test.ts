@@ -73,7 +73,7 @@ test('the medians are the sums of the links, and each number of masters survives
     expect(Math.abs(other / far - 1)).toBeLessThan(0.1);
   }
   expect(report.rows().map(({ survives }) => survives)).toEqual([0, 1, 2, 1]);
-  // A write costs each follower three messages: the entry, its answer, and the news that the entry is committed.
+  // A write costs each follower three messages: the entry, its reply, and the news that the entry is committed.
   const messages = report.rows().map(({ messagesPerWrite }) => Math.round(messagesPerWrite.median / 3));
   expect(messages).toEqual([0, 2, 4, 3]);
 });

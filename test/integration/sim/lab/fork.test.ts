@@ -130,7 +130,7 @@ test('a function in the place of a webhook is not asked again, and answers forks
   const url = 'https://hook.example.com/check';
   const stop = original.webhooks.handle(url, ({ request }) => {
     seen.push(request.name);
-    // It uses its answer again, and counts: neither can mislead a fork.
+    // It uses its reply again, and counts: neither can mislead a fork.
     return Object.assign(reply, { response: { uid: request.uid, allowed: seen.length !== 2 } });
   });
   await original.api.create({

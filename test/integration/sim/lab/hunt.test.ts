@@ -20,7 +20,7 @@ test('a hunt finds the moment of a kill, and its file repeats the failure', asyn
     const report = await hunt(module, { minutes: 5, runsMax: 1_000, failuresMax: 1, threads: 1, folder });
     const [failure] = report.failures;
     expect(failure?.claim).toBe('buy: it throws no error');
-    // The kill, and perhaps faults that delay the answer until then.
+    // The kill, and perhaps faults that delay the reply until then.
     expect(failure?.placed?.steps.length).toBeLessThanOrEqual(3);
     // This cluster has no nodes, and the failure needs a kill during a request.
     expect(report.neverTried).toContain('kill of a node');
@@ -38,7 +38,7 @@ test('a hunt finds the fault that a controller does not survive, and its file re
   const folder = mkdtempSync(join(tmpdir(), 'hunt-'));
   try {
     const report = await hunt(new URL('pages.mjs', import.meta.url), { runsMax: 5, threads: 1, folder });
-    // A crash and a lost answer have the same effect, so they are one failure.
+    // A crash and a lost reply have the same effect, so they are one failure.
     expect(report.failures).toMatchObject([{ runs: 2, wrong: '2 pages' }]);
     expect(report.text).toMatch(
       /^2 pages\n  at .*pages.mjs:\d+\n[^]*it survives '(crash after|lost answer to) request 1' \(2 runs\)/,

@@ -1,4 +1,4 @@
-/** For each known bug, a short test that it fails with most seeds, and what the story of its failure must say. */
+/** For each known bug, a short test that it fails with most seeds, and what the trace of its failure must say. */
 import type { FaultPlan } from '../../../../src/index.ts';
 import type { Trial } from '../../../../src/lab/engine/core/trial.ts';
 import type { BugName, WorkloadName } from '../../../../src/lab/index.ts';
@@ -40,7 +40,7 @@ export function testFor(bug: BugName, seed: number, isPlanted = true): Trial {
   return { seed, subject: 'workloads', module: null, options, steps };
 }
 
-/** The message or the decision at the switch of each bug, as a story tells it. */
+/** The message or the decision at the switch of each bug, as a trace tells it. */
 export const atSwitch: Readonly<Record<BugName, RegExp>> = {
   'stale-follower': /(master-\d\/store) +> client +answer to .*\n.*out of date.* \1 answered from its own copy/,
   'stale-api': /(master-\d\/apiserver) +> client +.*\n.*out of date.* \1 answered from its own copy/,

@@ -1,4 +1,4 @@
-/** The story of something that did not happen names the part that a test has broken, and no other one. */
+/** The trace of something that did not happen names the part that a test has broken, and no other one. */
 import assert from 'node:assert/strict';
 import { afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { simulatedRoles } from '../../../../actors/entries/simulation.ts';

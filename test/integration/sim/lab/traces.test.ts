@@ -1,6 +1,6 @@
 /**
- * Goal: for each known bug, the story of its failure has the message or the decision at the bug's switch, and a correct
- * cluster gets no remark. Method: a short test for each bug, with seeds until it fails. The story does not know the
+ * Goal: for each known bug, the trace of its failure has the message or the decision at the bug's switch, and a correct
+ * cluster gets no remark. Method: a short test for each bug, with seeds until it fails. The trace does not know the
  * bug.
  */
 import { afterAll, expect, test } from 'vitest';

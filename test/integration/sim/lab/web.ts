@@ -1,4 +1,4 @@
-/** A Deployment for the tests of the laboratory. */
+/** A Deployment for the tests of the lab. */
 export const web = `
 apiVersion: apps/v1
 kind: Deployment

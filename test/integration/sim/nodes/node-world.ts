@@ -40,7 +40,7 @@ import { membershipOf } from '../../../../src/store/raft/membership.ts';
 import type { ReplicaId } from '../../../../src/store/raft/message.ts';
 import { resourceRequest } from '../../../unit/apiserver/harness.ts';
 
-/** An answer of any shape, typed as JSON.parse types it. */
+/** A reply of any shape, typed as JSON.parse types it. */
 export type Tree = ReturnType<typeof JSON.parse>;
 
 export interface WorldOptions {

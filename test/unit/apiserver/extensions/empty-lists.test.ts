@@ -1,5 +1,5 @@
 /**
- * Answers of servers that are written in Go. They send null for an empty list or map, also where the API has a list.
+ * Responses of servers that are written in Go. They send null for an empty list or map, also where the API has a list.
  */
 import { expect, test } from 'vitest';
 import { utf8, utf8Text } from '../../../../src/base/bytes.ts';

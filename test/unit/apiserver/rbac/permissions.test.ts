@@ -1,4 +1,6 @@
-/** Access control through an API server: roles and bindings, the rights that a user can grant, and impersonation. */
+/**
+ * Access control through an API server: roles and bindings, the permissions that a user can grant, and impersonation.
+ */
 import { describe, expect, test } from 'vitest';
 import type { Credentials } from '../../../../src/kubernetes/protocol/apiserver.ts';
 import { configMap, Harness, resourceRequest, type Tree } from '../harness.ts';

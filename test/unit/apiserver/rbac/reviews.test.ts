@@ -1,4 +1,4 @@
-/** Access reviews: questions about the rights of a user, as objects. */
+/** Access reviews: requests about the permissions of a user, as objects. */
 import { expect, test } from 'vitest';
 import type { Credentials } from '../../../../src/kubernetes/protocol/apiserver.ts';
 import { Harness, type Tree } from '../harness.ts';

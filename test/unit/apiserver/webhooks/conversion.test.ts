@@ -21,7 +21,7 @@ function convert(object: Tree, apiVersion: string): Tree {
   return { ...object, apiVersion, spec: { ...spec, host: newHost, port: newPort } };
 }
 
-/** Answers as a webhook should, and counts the objects of each question. */
+/** Answers as a webhook should, and counts the objects of each request. */
 function converter(counts: number[], change: (object: Tree) => Tree = (object) => object): SimulatedWebhook {
   return ({ apiVersion, kind, request }: Tree) => {
     counts.push(request.objects.length);

@@ -1,6 +1,6 @@
 /**
- * Prevents privilege escalation: a user who writes or binds a role must have all rights of the role, or the right to
- * `escalate` or `bind` it. Models kubernetes
+ * Prevents privilege escalation: a user who writes or binds a role must have all permissions of the role, or the right
+ * to `escalate` or `bind` it. Models kubernetes
  * pkg/registry/rbac/{role,clusterrole,rolebinding,clusterrolebinding}/policybased.
  */
 import { equalSemantic } from '../../../../kubernetes/api/json/json.ts';
@@ -24,9 +24,9 @@ const everything: readonly PolicyRule[] = [
 ];
 
 /**
- * Throws StatusError Forbidden if the user would grant rights that the user does not have, and NotFound if a binding
- * names a role that does not exist. `old` is null for a new object. Must be called after authorization, which waits for
- * the default roles.
+ * Throws StatusError Forbidden if the user would grant permissions that the user does not have, and NotFound if a
+ * binding names a role that does not exist. `old` is null for a new object. Must be called after authorization, which
+ * waits for the default roles.
  */
 export function checkGrant(environment: AccessEnvironment, call: Call, next: AnyObject, old: AnyObject | null): void {
   const { group, resource } = call.request;
@@ -36,7 +36,7 @@ export function checkGrant(environment: AccessEnvironment, call: Call, next: Any
   else checkBinding(environment, call, next as Binding);
 }
 
-/** Fields that grant no rights. The garbage collector may change them. */
+/** Fields that grant no permissions. The garbage collector may change them. */
 const harmlessFields: ReadonlySet<string> = new Set([
   'ownerReferences',
   'finalizers',

@@ -13,7 +13,9 @@ export interface ResourceAttributes {
   readonly namespace: string;
   /** Empty for collections. */
   readonly name: string;
-  /** The field selector of a list or watch, as the client wrote it. The rights of nodes depend on it, roles do not. */
+  /**
+   * The field selector of a list or watch, as the client wrote it. The permissions of nodes depend on it, roles do not.
+   */
   readonly fieldSelector?: string;
 }
 

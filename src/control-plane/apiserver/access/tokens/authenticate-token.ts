@@ -1,6 +1,6 @@
 /**
  * Authenticates the tokens of service accounts. The signature of each token is verified once. Each request checks that
- * the token has not expired, and that its account and the object that it is bound to still exist. If the present state
+ * the token has not expired, and that its account and the object that it is bound to still exist. If the current state
  * of the cache does not contain them, the cache is brought up to date before the token is refused. Models kubernetes
  * pkg/serviceaccount/{jwt,claims}.go.
  */

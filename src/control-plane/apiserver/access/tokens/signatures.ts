@@ -26,7 +26,7 @@ export class Signatures {
     return this.#requests.takeCommands();
   }
 
-  /** Takes an answer from the port. Returns the signal that its flow waits for. */
+  /** Takes a response from the port. Returns the signal that its flow waits for. */
   take(event: CryptoEvent): string {
     return this.#requests.take(event);
   }

@@ -1,6 +1,6 @@
 /**
- * Creates the request to one admission webhook and evaluates its answer or failure. Models the dispatchers of apiserver
- * pkg/admission/plugin/webhook.
+ * Creates the request to one admission webhook and evaluates its response or failure. Models the dispatchers of
+ * apiserver pkg/admission/plugin/webhook.
  */
 import { quoted } from '../../../../kubernetes/api/json/json.ts';
 import { badRequest, internalError } from '../../../../kubernetes/api/status-errors.ts';

@@ -1,5 +1,5 @@
 /**
- * Creates the AdmissionReview for a webhook and reads the answer. Models apiserver
+ * Creates the AdmissionReview for a webhook and reads the response. Models apiserver
  * pkg/admission/plugin/webhook/request/admissionreview.go and errors/statuserror.go.
  */
 
@@ -63,7 +63,7 @@ export type AdmissionReading =
   /** `reason`: why there is no decision. */
   | { readonly type: 'failed'; readonly reason: string };
 
-/** Returns the decision in an answer. The answer must match the uid and version of the review. */
+/** Returns the decision in a response. The response must match the uid and version of the review. */
 export function verdictOf(reply: WebhookReply, uid: string, version: string, isMutating: boolean): AdmissionReading {
   if (reply.type === 'unusable') return { type: 'failed', reason: reply.message };
   if (reply.type === 'failed') return { type: 'failed', reason: `failed to call webhook: ${reply.message}` };
@@ -85,7 +85,7 @@ export function verdictOf(reply: WebhookReply, uid: string, version: string, isM
   return { type: 'verdict', verdict: { isAllowed, ...change, result, warnings } };
 }
 
-/** Returns the error in an answer of version v1. As in Kubernetes, answers of version v1beta1 are not checked. */
+/** Returns the error in a response of version v1. As in Kubernetes, responses of version v1beta1 are not checked. */
 function complaintOf(
   review: JsonObject,
   { uid: actualUid, patch = '', patchType }: AdmissionResponse,

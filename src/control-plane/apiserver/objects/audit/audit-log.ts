@@ -81,7 +81,7 @@ export class AuditLog {
     if (Number.isFinite(removedMinor)) this.annotate(request, 'k8s.io/removed-release', `1.${removedMinor}`);
   }
 
-  /** Records an answer. Returns it with the id of its events. */
+  /** Records a response. Returns it with the id of its events. */
   answered(request: ApiRequest, response: ApiResponse): ApiResponse {
     const isStranger = response.status === 401 && !this.#records.has(request) && this.#begin(request, null);
     const id = this.#records.get(request)?.id;

@@ -1,4 +1,4 @@
-/** The parts of an Event of audit.k8s.io/v1 that describe a request and its answer. Models apiserver pkg/audit. */
+/** The parts of an Event of audit.k8s.io/v1 that describe a request and its response. Models apiserver pkg/audit. */
 import { utf8Text } from '../../../../base/bytes.ts';
 import { parseIpAddress } from '../../../../kubernetes/api/ip-address.ts';
 import { isJsonObject, type Json, type JsonObject } from '../../../../kubernetes/api/json/json.ts';
@@ -56,7 +56,7 @@ export function objectReference(request: ResourceRequest, sent: Json | undefined
   };
 }
 
-/** Returns the Status of an answer without its kind, or only the code if the answer is something else. */
+/** Returns the Status of a response without its kind, or only the code if the response is something else. */
 export function responseStatus(code: number, body: Json | undefined): object {
   if (!isJsonObject(body) || body['kind'] !== 'Status') return { metadata: {}, code };
   const { status, message, reason, details } = body;

@@ -140,7 +140,7 @@ const rule = both(
   (given: AuditRule) => isEmpty(given.nonResourceURLs) || (isEmpty(given.resources) && isEmpty(given.namespaces)),
 );
 
-/** Reads the file of a policy. Returns what is wrong as a text. */
+/** Reads the file of a policy. Returns what is wrong as a string. */
 export function readAuditPolicy(yaml: string): AuditPolicy | string {
   const read = readYaml(yaml);
   if (read.type === 'malformed') return read.message;

@@ -82,7 +82,7 @@ export class CacheEntry {
 
   /**
    * Returns a copy of the object that the caller may change. A custom resource is in the version in which it was
-   * stored, which may not be the present storage version.
+   * stored, which may not be the current storage version.
    */
   decode(): AnyObject {
     const object = readObject(this.bytes);

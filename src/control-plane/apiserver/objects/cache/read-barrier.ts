@@ -1,7 +1,7 @@
 /**
  * Makes reads from the cache linearizable: they first ask the store for its current revision, then wait until the cache
  * has reached it. All reads that arrive in the same turn share one such request. Later reads need a new request,
- * because the first answer may be older than a write that they must see.
+ * because the first response may be older than a write that they must see.
  */
 import type { StatusError } from '../../../../kubernetes/api/status.ts';
 

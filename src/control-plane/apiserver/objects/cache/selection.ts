@@ -17,8 +17,8 @@ export interface Selection {
   readonly labels: LabelSelector;
   readonly fields: FieldSelector;
   /**
-   * Returns the selectable fields of an object after a webhook has converted it. Throws ConversionNeeded if the answer
-   * of the webhook is not known yet. Absent if the stored object has the fields.
+   * Returns the selectable fields of an object after a webhook has converted it. Throws ConversionNeeded if the
+   * response of the webhook is not known yet. Absent if the stored object has the fields.
    */
   readonly convertedFields?: (entry: CacheEntry) => SelectableFields;
 }

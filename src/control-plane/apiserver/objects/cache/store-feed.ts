@@ -171,7 +171,7 @@ export class StoreFeed {
 /**
  * Reads the store as it was `historyRevisions` ago. The watch then repeats the changes since that revision, which gives
  * the cache a history. So clients can resume watches that they had at another API server. If that revision has been
- * compacted, reads the present state.
+ * compacted, reads the current state.
  */
 export function* readStore(environment: ObjectEnvironment): Flow<StoreState> {
   const current = yield* readRevision(environment);

@@ -80,7 +80,7 @@ export const jsonContentType = 'application/json';
 const lineFeed = 0x0a;
 const lineEnd = Uint8Array.of(lineFeed);
 
-/** Returns an answer in JSON. It ends with a line break, as in kube-apiserver. */
+/** Returns a response in JSON. It ends with a line break, as in kube-apiserver. */
 export function complete(status: number, json: Uint8Array, warnings: readonly string[] = []): HandlerResult {
   const bytes = json.at(-1) === lineFeed ? json : concatBytes([json, lineEnd]);
   return { type: 'complete', response: { status, contentType: jsonContentType, bytes, warnings, headers: {} } };

@@ -82,7 +82,7 @@ export class StoredCustom implements StoredResource {
   }
 
   /**
-   * Prunes a stored object and sets defaults, using the present schema of the version in which the object was stored.
+   * Prunes a stored object and sets defaults, using the current schema of the version in which the object was stored.
    * Changes the object. Returns whether anything was changed.
    */
   read(object: AnyObject): boolean {
@@ -102,7 +102,7 @@ export class StoredCustom implements StoredResource {
 
   /**
    * Converts an object, but keeps all fields. Without a conversion webhook, only the apiVersion changes. Throws
-   * ConversionNeeded, before it changes anything, if the webhook's answer is not known yet.
+   * ConversionNeeded, before it changes anything, if the webhook's response is not known yet.
    */
   convert(object: AnyObject, to: ResourceInfo): void {
     const own = object as Mutable<AnyObject>;
@@ -119,7 +119,7 @@ export class StoredCustom implements StoredResource {
     own.kind = to.kind;
   }
 
-  /** Calls `run`, which can use the given answers of a conversion webhook. */
+  /** Calls `run`, which can use the given responses of a conversion webhook. */
   withConversions<T>(conversions: KnownConversions, run: () => T): T {
     const before = this.#conversions;
     this.#conversions = conversions;
@@ -131,7 +131,7 @@ export class StoredCustom implements StoredResource {
   }
 
   /**
-   * Returns the version of an object, or the present storage version if the definition does not have the object's
+   * Returns the version of an object, or the current storage version if the definition does not have the object's
    * version any more.
    */
   #versionOf({ apiVersion = '' }: AnyObject): CustomVersion {
@@ -170,7 +170,7 @@ export class ServedCustom {
 
   /**
    * Returns the stored bytes of an object as this version shows them: pruned, defaulted and converted according to the
-   * present definition.
+   * current definition.
    */
   shown(bytes: Uint8Array): Uint8Array {
     const known = this.#shown.get(bytes);
@@ -302,7 +302,7 @@ function storageOf({ spec }: CustomResourceDefinition, versions: Versions): Cust
   return must(versions.get(name), `version ${name}`);
 }
 
-/** Returns a text that changes when any part of the definition changes that matters for serving. */
+/** Returns a string that changes when any part of the definition changes that matters for serving. */
 function stateOf(definition: CustomResourceDefinition): string {
   const { metadata, status } = definition;
   const conditions = [hasCondition(definition, 'Established'), hasCondition(definition, 'Terminating')];

@@ -53,7 +53,7 @@ export function interpretStoreError(error: StoreError, isRead: boolean): StoreVe
   }
 }
 
-/** Interprets a request without an answer. */
+/** Interprets a request without a response. */
 export function interpretSendFailure(failure: SendFailure, isRead: boolean): StoreVerdict {
   if (failure.definite || isRead) return { type: 'retry', isReplicaSuspect: true };
   return { type: 'refuse', error: timeout('request did not complete within the allotted timeout') };

@@ -46,12 +46,12 @@ export class ReplicaChoice {
     return this.#candidates.preferred.path;
   }
 
-  /** Whether the preferred replica was the leader of the store in its last answer. */
+  /** Whether the preferred replica was the leader of the store in its last response. */
   get isPreferredLeading(): boolean {
     return this.#leader === this.preferred;
   }
 
-  /** Records whether a replica leads the store, according to its answer. */
+  /** Records whether a replica leads the store, according to its response. */
   noteLeader(path: string, isLeader: boolean): void {
     if (isLeader) this.#leader = path;
     else if (this.#leader === path) this.#leader = null;

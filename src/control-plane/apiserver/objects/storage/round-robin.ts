@@ -14,7 +14,7 @@ import type { ReplicaChoice } from './replica-choice.ts';
 export class ReplicaRoundRobin {
   readonly #replicas: ReplicaChoice;
   readonly #nowMs: () => MonotonicMs;
-  /** When the connection ends, for each replica that owes an answer. */
+  /** When the connection ends, for each replica that owes a response. */
   readonly #closesAtMs = new Map<StoreRef, number>();
   /** Longer than a replica without a leader takes to refuse a read, which then goes to the next one. */
   readonly #resendMs: number;

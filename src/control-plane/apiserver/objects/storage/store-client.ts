@@ -1,5 +1,5 @@
 /**
- * Sends requests of flows to the store. They go to a replica that answers. If a request had no effect, it is repeated
+ * Sends requests of flows to the store. They go to a replica that answers. If a request had no effect, it is retried
  * until the deadline of the flow.
  */
 

@@ -8,7 +8,7 @@ import { storeLostMs, storeSilenceMs } from '../limits.ts';
 
 export class StoreContact {
   readonly #hasPeers: () => boolean;
-  /** Null before the first answer. */
+  /** Null before the first response. */
   #answeredAtMs: MonotonicMs | null = null;
   /** The time since which no replica has served a watch; null if one does. */
   #unwatchedSinceMs: MonotonicMs | null = null;
@@ -19,7 +19,7 @@ export class StoreContact {
     this.#hasPeers = hasPeers;
   }
 
-  /** Records an answer that only a store with a leader can give. An idle API server gets one each second. */
+  /** Records a response that only a store with a leader can give. An idle API server gets one each second. */
   noteAnswer(nowMs: MonotonicMs): void {
     this.#answeredAtMs = nowMs;
   }

@@ -3,7 +3,7 @@
  * version does. Otherwise, an update through this version would seem to change fields that the client did not touch.
  * Kubernetes sets defaults whenever it decodes a stored object (apimachinery pkg/runtime/serializer/versioning).
  *
- * A key in the store marks the revision after which all objects have the present defaults. Only older objects are
+ * A key in the store marks the revision after which all objects have the current defaults. Only older objects are
  * decoded, so a cluster that has always run this version has no extra work.
  */
 
@@ -24,7 +24,7 @@ const markKey = '/threemaster/defaults';
 const defaultsVersion = '2';
 
 /**
- * Returns the revision after which all objects have the present defaults; infinity if the store has no mark for them.
+ * Returns the revision after which all objects have the current defaults; infinity if the store has no mark for them.
  */
 export function* readDefaultsMark(environment: ObjectEnvironment): Flow<number> {
   const mark = yield* readKey(environment, markKey);
@@ -37,7 +37,7 @@ export function defaultsMark({ defaultsSince }: ObjectEnvironment): readonly Ope
 }
 
 /**
- * Returns a key and its value with the present defaults. Keys that hold no object of a built-in kind stay unchanged.
+ * Returns a key and its value with the current defaults. Keys that hold no object of a built-in kind stay unchanged.
  */
 export function withCurrentDefaults(environment: ObjectEnvironment, keyValue: KeyValue): KeyValue {
   if (keyValue.modRevision > environment.defaultsSince) return keyValue;

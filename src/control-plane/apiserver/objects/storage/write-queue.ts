@@ -100,7 +100,7 @@ export class WriteTurn {
 
   /**
    * Lets the next change begin before the transaction of this one is answered. Call `written` or `failed` after the
-   * answer. `draft` is only called if a change waits.
+   * response. `draft` is only called if a change waits.
    */
   pass(draft: () => TurnVersion): void {
     const place = this.#place;

@@ -58,7 +58,7 @@ export interface Write {
 export type Written =
   /** `bytes`: the written or removed object with its resourceVersion. */
   | { readonly type: 'committed'; readonly revision: number; readonly bytes: Uint8Array }
-  /** The object has changed since it was read. `current` is its present state; null if it does not exist. */
+  /** The object has changed since it was read. `current` is its current state; null if it does not exist. */
   | { readonly type: 'stale'; readonly current: KeyValue | null }
   /** Another object has an address that this object requests. */
   | { readonly type: 'addressTaken'; readonly key: string }

@@ -21,7 +21,7 @@ export interface WebhookRequest {
   readonly timeoutMs: number;
 }
 
-/** Returns the answers of webhooks in the order of the questions. */
+/** Returns the responses of webhooks in the order of the requests. */
 export function* callWebhooks(
   environment: ObjectEnvironment,
   requests: readonly WebhookRequest[],

@@ -14,7 +14,7 @@ export class WebhookClient {
   /** The decoded caBundles of webhook configurations. */
   readonly #authorities = new WeakMap<WebhookClientConfig, string>();
 
-  /** Sends several requests at once. Returns their answers in the order of the requests. */
+  /** Sends several requests at once. Returns their responses in the order of the requests. */
   askAll(orders: readonly WebhookOrder[]): Flow<readonly WebhookEvent[]> {
     return this.#requests.askAll(orders.map((order) => (id: number) => ({ type: 'post', id, ...order }) as const));
   }
@@ -24,7 +24,7 @@ export class WebhookClient {
     return this.#requests.takeCommands();
   }
 
-  /** Takes an answer from the port. Returns the signal that its flow waits for. */
+  /** Takes a response from the port. Returns the signal that its flow waits for. */
   take(event: WebhookEvent): string {
     return this.#requests.take(event);
   }

@@ -1,5 +1,5 @@
 /**
- * The error for an object that a webhook must convert, when the webhook's answer is not known yet. Conversion is
+ * The error for an object that a webhook must convert, when the webhook's response is not known yet. Conversion is
  * synchronous, so it throws this error. `converting` then calls the webhook and repeats the conversion. A client
  * receives this error only if the code that converts cannot wait.
  */

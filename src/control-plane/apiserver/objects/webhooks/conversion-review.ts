@@ -1,5 +1,5 @@
 /**
- * Creates the request to a conversion webhook and checks its answer. A webhook can change all fields except for those
+ * Creates the request to a conversion webhook and checks its response. A webhook can change all fields except for those
  * that identify the object. In the metadata, it can change only labels and annotations. Models apiextensions-apiserver
  * pkg/apiserver/conversion/webhook_converter.go.
  */

@@ -1,6 +1,6 @@
 /**
  * Lets flows wait for conversion webhooks. Conversion is synchronous, and called in many places of reading and writing.
- * If it needs an answer of a webhook, the flow calls the webhook, then repeats the conversion with the answer.
+ * If it needs a response of a webhook, the flow calls the webhook, then repeats the conversion with the response.
  */
 
 import { assert } from '../../../../base/assert.ts';
@@ -41,7 +41,7 @@ export function* converting<T>(environment: ObjectEnvironment, run: () => T): Fl
   }
 }
 
-/** Converts all objects of an answer with one call of the webhook. `items` are the stored bytes of the objects. */
+/** Converts all objects of a response with one call of the webhook. `items` are the stored bytes of the objects. */
 export function* prepareToShow(
   environment: ObjectEnvironment,
   { served: { custom }, output }: Form,

@@ -1,6 +1,6 @@
 /** Bounds of calls to webhooks. */
 
-/** The size of a webhook's answer. The answer to a conversion contains all objects of a list. */
+/** The size of a webhook's response. The response to a conversion contains all objects of a list. */
 export const webhookResponseBytesMax = 64 * 1024 * 1024;
 
 /** The time limit of an admission webhook whose configuration sets none, as in kube-apiserver. */

@@ -1,5 +1,5 @@
 /**
- * Parses the answers of webhooks. Error messages have the wording of Go's client, so that users find them in the
+ * Parses the responses of webhooks. Error messages have the wording of Go's client, so that users find them in the
  * documentation of operators. Models client-go rest/request.go transformResponse and apimachinery pkg/api/errors
  * NewGenericServerResponse.
  */
@@ -63,7 +63,7 @@ function treeOf(bytes: Uint8Array): { readonly value: Json } | string {
   }
 }
 
-/** Returns the text of a refusal. A Status in the answer is more specific than the status code. */
+/** Returns the text of a refusal. A Status in the response is more specific than the status code. */
 function refusalText({ status, contentType, bytes }: Extract<WebhookEvent, { readonly type: 'answered' }>): string {
   const tree = bytes.length === 0 ? '' : treeOf(bytes);
   if (typeof tree !== 'string' && isJsonObject(tree.value) && fieldOf(tree.value, 'status') === 'Failure') {

@@ -25,7 +25,7 @@ import { extensionProbeTimeoutMs } from './limits.ts';
 import { orderOf } from './order.ts';
 import { type Extension, extensionOf } from './registered-extensions.ts';
 
-/** The user for requests whose answers are the same for all clients. */
+/** The user for requests whose responses are the same for all clients. */
 export const aggregatorUser: User = { name: 'system:kube-aggregator', groups: ['system:masters'] };
 
 const services = { group: '', version: 'v1', resource: 'services' };

@@ -1,6 +1,6 @@
 /**
  * Decides whether an extension API server is available: first by its Service and the Service's endpoints, then by its
- * answer to a request. Models kube-aggregator pkg/controllers/status/remote/remote_available_controller.go.
+ * response to a request. Models kube-aggregator pkg/controllers/status/remote/remote_available_controller.go.
  */
 
 import type { ApiService } from '../../../../kubernetes/kinds/apiservice/strategy.ts';
@@ -44,7 +44,7 @@ function hasEndpoint({ endpoints, ports }: EndpointSlice, portName: string): boo
   return isReady && (ports ?? []).some(({ name = '', port }) => name === portName && port !== undefined);
 }
 
-/** Decides by the answer to a request for the discovery document at `url`. */
+/** Decides by the response to a request for the discovery document at `url`. */
 export function availabilityOf(url: string, event: ExtensionResponse | ExtensionFailure): Availability {
   const isAnswered = event.type === 'answered';
   if (isAnswered && event.status >= 200 && event.status < 300) return passed;

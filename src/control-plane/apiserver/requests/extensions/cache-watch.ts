@@ -1,8 +1,8 @@
 /**
  * Watches of extension API servers that the cluster's own actors use to fill a cache. These watches begin with all
  * objects and a bookmark (KEP-3157). Few extension API servers support this, so the API server sends them a list
- * request first, then a watch from the revision of the list. External clients receive the server's answer to their own
- * watch request.
+ * request first, then a watch from the revision of the list. External clients receive the server's response to their
+ * own watch request.
  */
 
 import { concatBytes, utf8, utf8Text } from '../../../../base/bytes.ts';

@@ -15,7 +15,7 @@ export class CircuitBreaker {
     if (sinceMs === undefined || nowMs - sinceMs > extensionTimeoutMs) this.#sinceMs.set(origin, nowMs);
   }
 
-  /** The client has left without an answer. If that was early, it does not show that the server hangs. */
+  /** The client has left without a response. If that was early, it does not show that the server hangs. */
   left(origin: string, nowMs: MonotonicMs): void {
     if (!this.isSilent(origin, nowMs)) this.#sinceMs.delete(origin);
   }

@@ -1,7 +1,8 @@
 /**
- * Checks the answers of extension API servers to the cluster's own actors. Controllers rely on the types of fields, but
- * a server may send anything. So controllers receive only the metadata that they need, with each field of its correct
- * type. If an answer is not an object, they receive an error. External clients receive every answer unchanged.
+ * Checks the responses of extension API servers to the cluster's own actors. Controllers rely on the types of fields,
+ * but a server may send anything. So controllers receive only the metadata that they need, with each field of its
+ * correct type. If a response is not an object, they receive an error. External clients receive every response
+ * unchanged.
  */
 
 import { utf8, utf8Text } from '../../../../base/bytes.ts';
@@ -54,7 +55,7 @@ export function cleanResponse(verb: Verb, response: ApiResponse): ApiResponse {
 }
 
 /**
- * Returns the error for an answer that refuses a request but contains no valid Status; null if it contains one. Models
+ * Returns the error for a response that refuses a request but contains no valid Status; null if it contains one. Models
  * client-go rest/request.go newUnstructuredResponseError.
  */
 export function cleanRefusal({ status, bytes }: ApiResponse): StatusError | null {

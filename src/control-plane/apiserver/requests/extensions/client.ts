@@ -18,7 +18,7 @@ export class ExtensionClient {
     return this.#requests.ask((id) => ({ type: 'request', id, isStreamed: false, ...order }));
   }
 
-  /** Sends several requests at once. Returns their answers in the order of the requests. */
+  /** Sends several requests at once. Returns their responses in the order of the requests. */
   askAll(orders: readonly ProxyRequest[]): Flow<readonly (ExtensionResponse | ExtensionFailure)[]> {
     return this.#requests.askAll(
       orders.map((order) => (id: number) => ({ type: 'request', id, isStreamed: false, ...order }) as const),
@@ -30,7 +30,7 @@ export class ExtensionClient {
     return this.#requests.takeCommands();
   }
 
-  /** Takes an answer from the port. Returns the signal that its flow waits for. */
+  /** Takes a response from the port. Returns the signal that its flow waits for. */
   take(event: ExtensionResponse | ExtensionFailure): string {
     return this.#requests.take(event);
   }

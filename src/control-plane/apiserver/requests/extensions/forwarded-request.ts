@@ -41,7 +41,7 @@ const patchTypes = {
   apply: 'application/apply-patch+yaml',
 } as const;
 
-/** Returns whether the answer to a request is a stream. The gateway opens a stream for such requests. */
+/** Returns whether the response to a request is a stream. The gateway opens a stream for such requests. */
 export function isStreamed({ verb, subresource }: Pick<ResourceRequest, 'verb' | 'subresource'>): boolean {
   return verb === 'watch' || subresource === 'log';
 }
@@ -74,7 +74,7 @@ export function userHeaders({ name, uid = '', groups, extra = {} }: User, prefix
   };
 }
 
-/** Returns a text as a header value. Headers consist of bytes, so the text is encoded as UTF-8. */
+/** Returns a string as a header value. Headers consist of bytes, so the text is encoded as UTF-8. */
 function headerText(text: string): string {
   return [...utf8(text)].map((byte) => String.fromCharCode(byte)).join('');
 }

@@ -148,7 +148,7 @@ function* ask(environment: RequestEnvironment, order: ProxyRequest): Flow<Extens
   }
 }
 
-/** Checks an answer for one of the cluster's own actors. External clients receive the answer unchanged. */
+/** Checks a response for one of the cluster's own actors. External clients receive the response unchanged. */
 function forPart(request: ResourceRequest, user: User, reply: Forwarded): HandlerResult {
   const { response } = reply;
   if (request.sent !== undefined) return reply;

@@ -1,10 +1,10 @@
 /** Bounds of extension API servers. */
 
-/** The maximum size of an answer of an extension API server, except for streams. */
+/** The maximum size of a response of an extension API server, except for streams. */
 export const extensionResponseBytesMax = 64 * 1024 * 1024;
 
 /**
- * The time limit for such an answer, and for the beginning of a stream. It is shorter than the limit of all requests,
+ * The time limit for such a response, and for the beginning of a stream. It is shorter than the limit of all requests,
  * so that the client's error names the server that was slow.
  */
 export const extensionTimeoutMs = 32_000;

@@ -1,11 +1,11 @@
 /**
- * Refuses the answers of extension API servers that must not reach a client. Models apimachinery
+ * Refuses the responses of extension API servers that must not reach a client. Models apimachinery
  * pkg/util/proxy/upgradeaware.go with RejectForwardingRedirects.
  */
 import { StatusError } from '../../../../kubernetes/api/status.ts';
 import { serviceUnavailable } from '../../../../kubernetes/api/status-errors.ts';
 
-/** Returns the error that replaces the answer; null if the client may receive the answer. */
+/** Returns the error that replaces the response; null if the client may receive the response. */
 export function refusalOf(status: number, headers: Readonly<Record<string, string>>): StatusError | null {
   // HTTP/2 cannot transmit all status codes of HTTP/1.1.
   if (status < 200 || status > 599) return unreachable(`malformed HTTP status code "${status}"`);

@@ -37,7 +37,7 @@ export class ExtensionSchemas {
     return nowMs - known.askedAtMs < extensionSchemasMs ? null : known.etag;
   }
 
-  /** Takes the answer of a server to a request for its document. */
+  /** Takes the response of a server to a request for its document. */
   take(extension: Extension, response: ExtensionResponse | ExtensionFailure, askedAtMs: MonotonicMs): void {
     const service = serviceOf(extension);
     const known = this.#byService.get(service) ?? { etag: '', bytes: emptyBytes };

@@ -1,6 +1,6 @@
 /**
- * Passes on the streamed answers of extension API servers: watches and logs. The client's credit is passed on to the
- * port, except for one item for the head of the answer. Watches are passed on in complete lines, as all watches are.
+ * Passes on the streamed responses of extension API servers: watches and logs. The client's credit is passed on to the
+ * port, except for one item for the head of the response. Watches are passed on in complete lines, as all watches are.
  */
 
 import { concatBytes, emptyBytes, ownBytes } from '../../../../base/bytes.ts';

@@ -1,4 +1,4 @@
-/** Creates the HTTP headers of an answer. */
+/** Creates the HTTP headers of a response. */
 
 import { headerText, warningHeader } from '../../../../kubernetes/http/status-code.ts';
 import type { ApiResponse } from '../../../../kubernetes/protocol/apiserver.ts';
@@ -8,7 +8,7 @@ import type { HttpHeaders } from '../../../../runtime/ports/listener-port.ts';
 const warningsLengthMax = 4_096;
 const warningLengthMax = 256;
 
-/** Returns the headers of an answer, or of the head of a stream. */
+/** Returns the headers of a response, or of the head of a stream. */
 export function responseHeaders(
   response: Pick<ApiResponse, 'contentType' | 'headers'> & { readonly warnings?: readonly string[] },
 ): HttpHeaders {
@@ -25,7 +25,7 @@ export function responseHeaders(
 }
 
 /**
- * Shortens long warnings and drops late ones, because clients reject an answer whose headers are too long. Models
+ * Shortens long warnings and drops late ones, because clients reject a response whose headers are too long. Models
  * apiserver pkg/endpoints/filters/warning.go.
  */
 function truncatedWarnings(warnings: readonly string[]): readonly string[] {

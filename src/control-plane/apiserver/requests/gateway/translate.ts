@@ -32,7 +32,8 @@ export interface Refused {
 }
 
 /**
- * `call`: the request has one answer. `open`: the answer is a stream. `refuse`: the gateway answers the request itself.
+ * `call`: the request has one response. `open`: the response is a stream. `refuse`: the gateway answers the request
+ * itself.
  */
 export type Translation =
   | { readonly type: 'call'; readonly request: ApiRequest; readonly isYaml: boolean }
@@ -41,7 +42,7 @@ export type Translation =
 
 export type UpgradeTranslation =
   | { readonly type: 'session'; readonly request: ResourceRequest; readonly upgrade: Upgrade }
-  /** The answer is a stream, which is sent as messages of a WebSocket. */
+  /** The response is a stream, which is sent as messages of a WebSocket. */
   | { readonly type: 'stream'; readonly request: ResourceRequest; readonly upgrade: StreamUpgrade }
   /** This API server has no upgrade for the request, but an extension API server may have one. */
   | { readonly type: 'elsewhere'; readonly request: ResourceRequest }
@@ -76,7 +77,7 @@ export function readRequest(http: HttpRequest): ParsedTarget & { readonly identi
   return { info, query, identity: identityOf(http) };
 }
 
-/** Returns a request without parameters and body. The answer is an object. */
+/** Returns a request without parameters and body. The response is an object. */
 export function bareRequest(info: ResourceRequestInfo, http: HttpRequest, identity: Identity): ResourceRequest {
   return {
     parameters: {},

@@ -11,7 +11,7 @@ import { badRequest } from '../../../../kubernetes/api/status-errors.ts';
 
 export interface ContinueToken {
   /**
-   * The revision of the first page. `inconsistentRevision` stands for the present state, because the revision of the
+   * The revision of the first page. `inconsistentRevision` stands for the current state, because the revision of the
    * first page has been compacted.
    */
   readonly revision: number;

@@ -47,7 +47,7 @@ import { targetOf } from './update.ts';
 const orphanFinalizer = 'orphan';
 const foregroundFinalizer = 'foregroundDeletion';
 
-/** Resources for which the answer to a deletion is the object itself, not a Status. */
+/** Resources for which the response to a deletion is the object itself, not a Status. */
 const returnsObject: ReadonlySet<string> = new Set([
   '/namespaces',
   '/pods',
@@ -110,7 +110,7 @@ export function* deleteObject(
   return isMarkedOnly ? yield* removeMarked(environment, target, changed) : changed;
 }
 
-/** Like each write, the mark of a deletion brings a custom resource into the present storage version. */
+/** Like each write, the mark of a deletion brings a custom resource into the current storage version. */
 function* inStorageVersion(
   environment: RequestEnvironment,
   served: ServedResource,

@@ -1,5 +1,5 @@
 /**
- * GET of one object from the cache. With resourceVersion 0, the answer is immediate. Otherwise the cache must be
+ * GET of one object from the cache. With resourceVersion 0, the response is immediate. Otherwise the cache must be
  * current.
  */
 

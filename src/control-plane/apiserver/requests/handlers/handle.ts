@@ -167,7 +167,7 @@ function handlerOf(served: ServedResource, request: ResourceRequest): Handler {
   return handler;
 }
 
-/** This is a handler, so that the answer has the warning of a deprecated version. */
+/** This is a handler, so that the response has the warning of a deprecated version. */
 function handleUndefinedSubresource(_environment: RequestEnvironment, { served, request }: Call): never {
   throw notFound(served.info, request.name);
 }
@@ -222,7 +222,7 @@ function servedNow({ extensions, catalog }: RequestEnvironment, request: Resourc
   return isSystemComponent(request) ? catalog.known(request) : catalog.served(request);
 }
 
-/** Adds warnings to an answer. Errors are thrown, so they have no warnings. */
+/** Adds warnings to a response. Errors are thrown, so they have no warnings. */
 function withWarnings(reply: HandlerResult, warnings: ReadonlySet<string>): HandlerResult {
   if (reply.type !== 'complete' || warnings.size === 0) return reply;
   const { response } = reply;

@@ -1,6 +1,6 @@
 /**
- * GET of a collection. The answer comes from the cache. If the client requires an exact revision and the resource has
- * changed since then, the answer comes from the history of the store. All pages of a list have the revision of the
+ * GET of a collection. The response comes from the cache. If the client requires an exact revision and the resource has
+ * changed since then, the response comes from the history of the store. All pages of a list have the revision of the
  * first page. Models apiserver pkg/storage/cacher/cacher.go GetList and pkg/storage/etcd3/store.go GetList.
  */
 

@@ -222,7 +222,7 @@ function textOf(path: string, tree: object): string {
   return path.startsWith('/api') ? `${jsonText(tree)}\n` : jsonText(tree);
 }
 
-/** Returns the format of the answer. Throws StatusError NotAcceptable for an unknown format. */
+/** Returns the format of the response. Throws StatusError NotAcceptable for an unknown format. */
 function formOf(path: string, accept: string): DocumentForm {
   if (protobufTypesOf(path).some((name) => accept.includes(name))) return 'protobuf';
   if (!isNegotiated(path) || (path === keysPath && accept.includes(keySetContentType))) return 'json';
@@ -230,7 +230,9 @@ function formOf(path: string, accept: string): DocumentForm {
   return path === '/api' || path === '/apis' ? form : 'json';
 }
 
-/** Returns false for the lists of paths and for unknown paths, which get the same answer whatever a client accepts. */
+/**
+ * Returns false for the lists of paths and for unknown paths, which get the same response whatever a client accepts.
+ */
 function isNegotiated(path: string): boolean {
   return /^\/(apis?(\/|$)|openapi\/(v2$|v3\/))/.test(path) || ['/version', configurationPath, keysPath].includes(path);
 }

@@ -1,6 +1,6 @@
 /**
- * TokenReviews, SelfSubjectReviews and SubjectAccessReviews. They are created like objects, but not stored. The answer
- * is the object with a status. Models kubernetes pkg/registry/{authentication,authorization}.
+ * TokenReviews, SelfSubjectReviews and SubjectAccessReviews. They are created like objects, but not stored. The
+ * response is the object with a status. Models kubernetes pkg/registry/{authentication,authorization}.
  */
 
 import { timestampSeconds } from '../../../../base/time.ts';

@@ -92,7 +92,7 @@ function* prepareFrames(
 }
 
 /**
- * Returns the plan of a watch. `since`: the revision at which the watch starts; null if it starts with the present
+ * Returns the plan of a watch. `since`: the revision at which the watch starts; null if it starts with the current
  * state.
  */
 function planOf(

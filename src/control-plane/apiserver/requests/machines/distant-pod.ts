@@ -1,6 +1,6 @@
 /**
  * Passes requests for logs of and sessions with pods on to an API server of the machine that has the pod. It acts for
- * the user by impersonation, so the other API server checks the user's rights again.
+ * the user by impersonation, so the other API server checks the user's permissions again.
  */
 import { forwardTargetOf, parseForwardName } from '../../../../kubernetes/http/forwarding.ts';
 import type { SessionRequest } from '../../../../kubernetes/protocol/session.ts';
@@ -13,7 +13,7 @@ import { extensionTimeoutMs } from '../extensions/limits.ts';
 import { protocolHeaders } from '../extensions/upgrade.ts';
 import { orderTo, otherMachineOf } from './machine-request.ts';
 
-/** Returns the answer of a handler, or one that leads to the machine of the kubelet to which that answer leads. */
+/** Returns the response of a handler, or one that leads to the machine of the kubelet to which that answer leads. */
 export function whereItRuns(
   environment: RequestEnvironment,
   { request, user }: Call,

@@ -9,11 +9,11 @@ const periodMs = 1_000;
 export class Peak {
   #present = 0;
   #highest = 0;
-  /** The highest number in the period before the present one. */
+  /** The highest number in the period before the current one. */
   #reported = 0;
   #periodStartMs = 0;
 
-  /** Changes the present number: 1 for a request that begins, -1 for one that ends. */
+  /** Changes the current number: 1 for a request that begins, -1 for one that ends. */
   add(change: 1 | -1, nowMs: number): void {
     this.#advance(nowMs);
     this.#present += change;

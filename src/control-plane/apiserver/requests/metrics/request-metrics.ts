@@ -82,14 +82,14 @@ export class RequestMetrics {
 
   /**
    * Counts the end of a request that `began` at `sinceMs`. `code` is null if the client has disconnected before the
-   * answer.
+   * response.
    */
   ended(api: ApiRequest, sinceMs: number, code: number | null): void {
     this.#inProgress(api).add(-1, this.#nowMs());
     if (code !== null) this.answered(api, sinceMs, code);
   }
 
-  /** Counts a request by its answer. */
+  /** Counts a request by its response. */
   answered(api: ApiRequest, sinceMs: number, code: number): void {
     this.#seriesOf(api)?.count(code, (this.#nowMs() - sinceMs) / 1000);
   }

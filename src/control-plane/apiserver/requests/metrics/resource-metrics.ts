@@ -1,5 +1,5 @@
 /**
- * Serves metrics.k8s.io/v1beta1: the present CPU and memory usage of nodes and pods. The metrics have the names and
+ * Serves metrics.k8s.io/v1beta1: the current CPU and memory usage of nodes and pods. The metrics have the names and
  * labels of their nodes and pods, and selectors apply to these labels. Models metrics-server pkg/api.
  */
 

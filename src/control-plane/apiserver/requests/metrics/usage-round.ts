@@ -2,7 +2,7 @@
 import type { MonotonicMs } from '../../../../base/brand.ts';
 import type { PodUsage, UsageSummary } from '../../../../kubernetes/protocol/kubelet.ts';
 
-/** The answer of one kubelet. */
+/** The response of one kubelet. */
 export type Measured = Extract<UsageSummary, { readonly type: 'measured' }>;
 
 export interface PodSample {
@@ -10,7 +10,7 @@ export interface PodSample {
   readonly summary: Measured;
 }
 
-/** The answers of all kubelets. */
+/** The responses of all kubelets. */
 export interface UsageRound {
   readonly atMs: MonotonicMs;
   /** By the name of the node. */

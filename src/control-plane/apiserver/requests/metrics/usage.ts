@@ -1,6 +1,6 @@
 /**
  * Collects the CPU and memory usage of nodes and pods. When a client requests metrics, all kubelets are asked. Their
- * answers are reused for a short time, so that many clients cause one round of requests. Nodes that do not answer in
+ * responses are reused for a short time, so that many clients cause one round of requests. Nodes that do not answer in
  * time are omitted. See docs/internals/adr/0012-metrics-on-request.md.
  */
 
@@ -16,7 +16,7 @@ import type { Measured, PodSample, UsageRound } from './usage-round.ts';
 
 const nodeResource = { group: '', version: 'v1', resource: 'nodes' };
 
-/** Returns answers that are at most `usageFreshMs` old. If a round has already started, waits for its result. */
+/** Returns responses that are at most `usageFreshMs` old. If a round has already started, waits for its result. */
 export function* latestUsage(environment: RequestEnvironment): Flow<UsageRound> {
   const { usage } = environment;
   const fresh = (): UsageRound | null =>

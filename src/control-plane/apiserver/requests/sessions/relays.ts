@@ -1,6 +1,6 @@
 /**
  * Passes on logs from kubelets to clients, item by item. The kubelet receives the client's credit, except for one item
- * for the head of the answer.
+ * for the head of the response.
  *
  * The head is sent with the first item, because the kubelet may refuse the request. If a container writes nothing, the
  * head is sent after a short time, so that the client sees that it is connected.

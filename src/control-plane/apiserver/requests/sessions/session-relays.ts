@@ -37,7 +37,7 @@ interface Relay {
 }
 
 /**
- * The status code with which sessions are counted, as in kube-apiserver. The client receives its answer from the
+ * The status code with which sessions are counted, as in kube-apiserver. The client receives its response from the
  * container or the pod, so the API server does not know the code.
  */
 const unknownCode = 0;

@@ -134,7 +134,7 @@ export class Sessions {
   }
 }
 
-/** Returns the answer to a request that does not lead to a session. */
+/** Returns the response to a request that does not lead to a session. */
 function refusalOf(end: FlowEnd<HandlerResult>): ApiResponse {
   if (end.type !== 'returned') return errorResponse(failureOf(end));
   if (end.result.type === 'complete') return end.result.response;

@@ -1,6 +1,6 @@
 /**
- * GET of `why` below any object: why it is in its present state. It is a text for people, or JSON with `output=json`.
- * Users need the rights to read the object and to list the events of its namespace.
+ * GET of `why` below any object: why it is in its current state. It is a string for people, or JSON with `output=json`.
+ * Users need the permissions to read the object and to list the events of its namespace.
  */
 import { utf8 } from '../../../../base/bytes.ts';
 import { invalid, notSupported } from '../../../../kubernetes/api/field-error.ts';
@@ -31,7 +31,7 @@ interface WhyOptions {
   readonly sinceMs: number | null;
 }
 
-/** Throws StatusError Forbidden if the user may not read what the answer contains. */
+/** Throws StatusError Forbidden if the user may not read what the response contains. */
 export function* authorizeWhy(environment: RequestEnvironment, user: User, request: ResourceRequest): Flow<void> {
   yield* authorizeRequest(environment, user, { ...request, subresource: '' });
   const isInNamespace = request.namespace !== '' && request.resource !== 'namespaces';

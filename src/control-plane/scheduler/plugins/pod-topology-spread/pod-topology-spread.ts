@@ -24,7 +24,7 @@ import {
 const tooSkewed = unschedulable("node(s) didn't match pod topology spread constraints");
 const missingLabel = unresolvable("node(s) didn't match pod topology spread constraints (missing required label)");
 
-/** A required constraint with the present counts. */
+/** A required constraint with the current counts. */
 interface HardSpread {
   readonly constraint: Constraint;
   /** Matching pods per domain, over the nodes that count. */

@@ -1,6 +1,6 @@
 /**
- * Claims that must hold in every cluster under any faults. Each function returns a checker that remembers what it has
- * seen; see `each`.
+ * Invariants that must hold in every cluster under any faults. Each function returns a checker that remembers what it
+ * has seen; see `each`.
  */
 import type { Pod } from '../../../../kubernetes/kinds/pod/types.ts';
 

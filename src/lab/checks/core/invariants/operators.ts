@@ -1,7 +1,7 @@
 /**
- * Claims about streams: `always`, `never`, `eventually` and `leadsTo`. A claim does nothing until it is watched with a
- * clock. Then it emits each breach. When the watch ends, the claim expects nothing new, and it completes as soon as all
- * expected items have arrived or are late.
+ * Invariants about streams: `always`, `never`, `eventually` and `leadsTo`. An invariant does nothing until it is
+ * watched with a clock. Then it emits each breach. When the watch ends, the claim expects nothing new, and it completes
+ * as soon as all expected items have arrived or are late.
  */
 
 import {
@@ -34,7 +34,7 @@ import {
 } from '../../../../base/argument-checks.ts';
 import { goDuration, parseGoDuration } from '../../../../base/go-duration.ts';
 
-/** A violation of a claim. */
+/** A violation of an invariant. */
 export interface Breach {
   /**
    * The item that violates the claim, or the item that was not followed by an effect. If no item arrived in time, the
@@ -53,11 +53,11 @@ export interface WatchContext {
   readonly over$: Observable<void>;
 }
 
-/** A claim about a stream. */
+/** An invariant about a stream. */
 export type Invariant = (context: WatchContext) => Observable<Breach>;
 
 export interface Deadline {
-  /** Milliseconds, or a text such as `5s` or `300ms`. */
+  /** Milliseconds, or a string such as `5s` or `300ms`. */
   readonly within: number | string;
 }
 
@@ -67,7 +67,7 @@ interface Numbered<T> {
 }
 
 /**
- * Claims that every item satisfies the predicate.
+ * Invariants that every item satisfies the predicate.
  * @example always(objects$(cluster, 'pods'), ({ all }) => all.size <= 10);
  */
 export function always<T>(stream$: Observable<T>, predicate: (item: T) => boolean): Invariant {
@@ -76,7 +76,7 @@ export function always<T>(stream$: Observable<T>, predicate: (item: T) => boolea
 }
 
 /**
- * Claims that no item satisfies the predicate.
+ * Invariants that no item satisfies the predicate.
  * @example never(cluster.events$, ({ type }) => type === 'killed');
  */
 export function never<T>(stream$: Observable<T>, predicate: (item: T) => boolean): Invariant {
@@ -85,7 +85,7 @@ export function never<T>(stream$: Observable<T>, predicate: (item: T) => boolean
 }
 
 /**
- * Claims that no item has a fault. `fault` returns the fault of an item, or null. It can remember earlier items.
+ * Invariants that no item has a fault. `fault` returns the fault of an item, or null. It can remember earlier items.
  * @example each(keys$(cluster, 'seat/'), ({ key, value }) => (value === '' ? `${key} is empty` : null));
  */
 export function each<T>(stream$: Observable<T>, fault: (item: T) => string | null): Invariant {
@@ -103,7 +103,7 @@ export function each<T>(stream$: Observable<T>, fault: (item: T) => string | nul
 }
 
 /**
- * Claims that an item satisfies the predicate within this time after the start of the watch.
+ * Invariants that an item satisfies the predicate within this time after the start of the watch.
  * @example eventually(cluster.storeLeader$, ({ term }) => term > 2, { within: '5s' });
  */
 export function eventually<T>(stream$: Observable<T>, predicate: (item: T) => boolean, deadline: Deadline): Invariant {
@@ -126,8 +126,8 @@ export function eventually<T>(stream$: Observable<T>, predicate: (item: T) => bo
 }
 
 /**
- * Claims that each cause is followed by an effect within this time, unless the cause is an effect itself. `effect` is
- * called with an item and the cause.
+ * Invariants that each cause is followed by an effect within this time, unless the cause is an effect itself. `effect`
+ * is called with an item and the cause.
  * @example leadsTo(cluster.events$, (e) => e.type === 'killed', (e) => e.type === 'restarted', { within: '5s' });
  */
 export function leadsTo<T>(
@@ -206,7 +206,7 @@ function millisecondsOf(deadline: Deadline): number {
   return ms;
 }
 
-/** Remembers where a claim was made, so that a report can show that line. */
+/** Remembers where an invariant was made, so that a report can show that line. */
 function located(invariant: Invariant): Invariant {
   return Object.assign(invariant, { stack: new Error('claim').stack?.split('    at async ')[0] });
 }

@@ -4,7 +4,7 @@
  * remembers sets of operations that it has already ordered. It is exponential in the worst case, and linear for the
  * histories of a correct store.
  *
- * An operation without an answer is indefinite: it may take effect at any time after its call, or never. The search
+ * An operation without a reply is indefinite: it may take effect at any time after its call, or never. The search
  * ends when every definite operation has a place.
  *
  * Sources: Wing and Gong 1993, Lowe 2017 (remembered sets), Horn and Kroening 2015 (one search per key). The structure

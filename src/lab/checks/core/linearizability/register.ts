@@ -1,7 +1,7 @@
 /** One key of the store as a sequential object: a register that may be absent. Null means absent. */
 import type { Model } from './checker.ts';
 
-/** A call with its answer. `ok` is null if the outcome was not observed. */
+/** A call with its reply. `ok` is null if the outcome was not observed. */
 export type RegisterCall =
   | { readonly type: 'put'; readonly value: string }
   | { readonly type: 'get'; readonly value: string | null }

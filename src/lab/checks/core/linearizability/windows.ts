@@ -76,7 +76,7 @@ export function windowsOf(records: readonly HistoryRecord[], sizeMin = sizeMinDe
 }
 
 /**
- * Returns the value of the key after an operation without concurrent operations, or undefined if the answer does not
+ * Returns the value of the key after an operation without concurrent operations, or undefined if the reply does not
  * determine it.
  */
 function valueAfter({ op, value = null, ok }: HistoryRecord): string | null | undefined {

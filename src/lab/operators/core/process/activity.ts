@@ -16,7 +16,7 @@ export class Activity {
   /** The values that each field has had. */
   readonly #values = new Map<string, Set<string | undefined>>();
 
-  /** Forgets what was repeated so far, because the program has a new reason to work. */
+  /** Forgets what was repeated so far, because the operator has a new reason to work. */
   begin(nowMs: number): void {
     this.#requests.clear();
     this.#values.clear();

@@ -1,6 +1,6 @@
 /**
- * Chooses the faults for the runs of a program, the most promising ones first: crashes after writes, and restarts at a
- * server that still shows the reason for a deletion.
+ * Chooses the faults for the runs of an operator, the most promising ones first: crashes after writes, and restarts at
+ * a server that still shows the reason for a deletion.
  */
 import { type InjectionPoint, pointText, requestText } from './injection-point.ts';
 import type { StepRecord } from './object-history.ts';
@@ -8,14 +8,14 @@ import { failoverActions, type OperatorFault } from './operator-fault.ts';
 
 /** What a run has shown. */
 export interface OperatorRecord {
-  /** The requests of the program that have changed something, in order. */
+  /** The requests of the operator that have changed something, in order. */
   readonly writes: readonly InjectionPoint[];
   /** Those of them that name a resourceVersion. Only they can meet a conflict. */
   readonly conditionalWrites: readonly InjectionPoint[];
   /** The first read of each existing object in each step. */
   readonly reads: readonly InjectionPoint[];
   readonly replicas: number;
-  /** The resources that the program watches. */
+  /** The resources that the operator watches. */
   readonly watched: readonly string[];
   readonly steps: readonly StepRecord[];
 }
@@ -79,7 +79,7 @@ function ofWrites({ writes, steps }: OperatorRecord): readonly Ranked[] {
       [ranks.crash + penalty, { type: 'crashAfter', point, downUntil: null }],
       ...(point.step + 1 < steps.length ? [lasting] : []),
       [ranks.lostAnswer + penalty, { type: 'lostAnswer', point }],
-      // It differs from a crash after the request before if the program does something outside the cluster between.
+      // It differs from a crash after the request before if the operator does something outside the cluster between.
       [ranks.crashBefore + penalty, { type: 'crashBefore', point }],
     ];
   });
@@ -118,7 +118,7 @@ function ofFailovers({ writes, steps }: OperatorRecord): readonly Ranked[] {
 
 /** A restart after each step, the last one first, at a server with each former state of the scenario's objects. */
 function ofStaleCaches({ steps, writes }: OperatorRecord): readonly Ranked[] {
-  // A state that has made the program delete something can do so again, when the object is back.
+  // A state that has made the operator delete something can do so again, when the object is back.
   const deleting = new Set(writes.flatMap(({ verb, step }) => (verb.startsWith('delete') ? [step] : [])));
   const states = steps.flatMap(({ changes }, step) =>
     changes.map(({ isDeletion }, index) => ({ step, change: index + 1, isDeletion: isDeletion || deleting.has(step) })),

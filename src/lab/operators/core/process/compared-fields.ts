@@ -10,7 +10,7 @@ export type Fields = ReadonlyMap<string, string>;
 
 /** Stands for a field: whether the object is being deleted. */
 export const deletionField = 'deletion';
-/** The annotation that the laboratory changes to cause a conflict. */
+/** The annotation that the lab changes to cause a conflict. */
 export const conflictAnnotation = 'threemaster.dev/conflict';
 
 const counters: ReadonlySet<string> = new Set(['collisionCount', 'observedGeneration', 'resourceVersion']);

@@ -9,7 +9,7 @@ type Lists = readonly (readonly JsonObject[])[];
 
 /**
  * Whether a condition that differs between two runs is over: it is an earlier entry of a log, new and False, or
- * the trace of a phase that the program has not seen this time.
+ * the trace of a phase that the operator has not seen this time.
  */
 export function isPastCondition(type: string, usualChanges: Changes, foundChanges: Changes): boolean {
   const usual = usualChanges.map(({ object }) => conditionsOf(object));

@@ -10,7 +10,7 @@ export interface Difference {
   /** The path of a field, `restarts` for restarts and deletions, or empty for the existence of the object. */
   readonly path: string;
   readonly text: string;
-  /** Whether the program or the scenario writes the object. Otherwise the difference follows from another. */
+  /** Whether the operator or the scenario writes the object. Otherwise the difference follows from another. */
   readonly isWritten: boolean;
 }
 
@@ -18,7 +18,7 @@ export function byGravity(one: Difference, other: Difference): number {
   return types.indexOf(one.type) - types.indexOf(other.type) || Number(other.isWritten) - Number(one.isWritten);
 }
 
-/** Whether the program cannot correct it any more. */
+/** Whether the operator cannot correct it any more. */
 export function isLasting({ type }: Difference): boolean {
   return type === 'loss' || type === 'restart';
 }

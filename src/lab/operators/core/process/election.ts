@@ -1,9 +1,9 @@
 /**
- * Follows the leader election of a program's replicas from their requests, and judges the writes of those that do not
+ * Follows the leader election of an operator's replicas from their requests, and judges the writes of those that do not
  * lead.
  *
  * A former leader must stop one lease duration after its last renewal, because its own clock tells it that the Lease
- * has expired. An answer that names another holder is not the line: the elector of client-go tries to renew until its
+ * has expired. A reply that names another holder is not the line: the elector of client-go tries to renew until its
  * `renewDeadline` is over, whatever it reads, and the workers run until then. That time begins anew when a paused
  * process resumes, so the lease duration does, too. Models client-go tools/leaderelection.
  */

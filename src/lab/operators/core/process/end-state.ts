@@ -108,7 +108,7 @@ function ofReplacements(name: string, { one, other, found, faults }: Runs): read
   const deleted = surplusStep(usual, changes, (some) => deletionSteps(some, name.includes('*')));
   const rolled = surplusStep(usual, changes, rolloutSteps);
   const kept = missedReplacement(usual, changes);
-  // A program that misses a change and its reversal has nothing to do, unless the change should have destroyed data.
+  // An operator that misses a change and its reversal has nothing to do, unless the change should have destroyed data.
   const isSkipped = one.get(name).changes.some(({ isGone, step }) => isGone && hidesStep(faults, step));
   const hasData =
     name.startsWith('persistentvolumeclaim/') ||

@@ -1,5 +1,5 @@
 /**
- * Injection points: the requests of a program, described so that they are found again in another run. Running numbers
+ * Injection points: the requests of an operator, described so that they are found again in another run. Running numbers
  * would differ, because real threads and processes never send all requests in the same order.
  */
 
@@ -10,7 +10,7 @@ import { builtInSchemas } from '../../../../kubernetes/kinds/decoding/schema.ts'
 import type { ResourceRequest } from '../../../../kubernetes/protocol/apiserver.ts';
 import { steadyName } from './random-names.ts';
 
-/** What a program asks for, without a number. */
+/** What an operator asks for, without a number. */
 export interface OperatorRequest {
   /** The last step of the scenario that was applied before. 0: none. */
   readonly step: number;
@@ -29,7 +29,7 @@ export interface InjectionPoint extends OperatorRequest {
 
 const form = /^([a-z]+) (\S+)(?: ([^#]+?))?(?: #([1-9]\d*))? in step (\d+)$/;
 
-/** Returns a text such as `create secrets default/shop-volume in step 1`. The second equal request has ` #2`. */
+/** Returns a string such as `create secrets default/shop-volume in step 1`. The second equal request has ` #2`. */
 export function pointText({ time, step, ...request }: InjectionPoint): string {
   return `${requestText(request)}${time === 1 ? '' : ` #${time}`} in step ${step}`;
 }
@@ -38,7 +38,7 @@ export function requestText({ verb, resource, object }: Omit<OperatorRequest, 's
   return object === '' ? `${verb} ${resource}` : `${verb} ${resource} ${object}`;
 }
 
-/** Parses a text of `pointText`. Returns null for other texts. */
+/** Parses a string of `pointText`. Returns null for other strings. */
 export function parsePoint(text: string): InjectionPoint | null {
   const [, verb, resource = '', object = '', time = '1', step] = form.exec(text) ?? [];
   return verb === undefined ? null : { step: Number(step), verb, resource, object, time: Number(time) };
@@ -57,7 +57,7 @@ export class PointCounter {
 }
 
 /**
- * Returns the oldest revision that the answer to a read may have. Null if it must have the newest or an exact one, as
+ * Returns the oldest revision that the reply to a read may have. Null if it must have the newest or an exact one, as
  * without a resourceVersion.
  */
 export function oldestAllowed({ verb, subresource, parameters }: ResourceRequest): number | null {

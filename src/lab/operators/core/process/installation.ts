@@ -1,4 +1,4 @@
-/** Reads from the manifests of an operator what a cluster needs, so that a program can take the place of its pod. */
+/** Reads from the manifests of an operator what a cluster needs, so that an operator can take the place of its pod. */
 
 import { encodeBase64 } from '../../../../base/base64.ts';
 import { utf8 } from '../../../../base/bytes.ts';
@@ -33,8 +33,8 @@ export interface Operator {
 export type TlsFiles = Readonly<Record<'tls.crt' | 'tls.key' | 'ca.crt', string>>;
 
 /**
- * `chosen` is the name of the operator's workload, or `WORKLOAD/CONTAINER`. Without it, the name of the program decides
- * between several. Throws RangeError if that leaves none or several.
+ * `chosen` is the name of the operator's workload, or `WORKLOAD/CONTAINER`. Without it, the name of the operator
+ * decides between several. Throws RangeError if that leaves none or several.
  */
 export function installationOf(manifests: readonly AnyObject[], program: string, chosen?: string): Installation {
   const all = manifests.filter(({ metadata }) => metadata.annotations?.['helm.sh/hook']?.includes('install') ?? true);

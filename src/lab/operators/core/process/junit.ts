@@ -1,4 +1,4 @@
-/** The report about a program as JUnit XML, which CI services show. Each fault is a test case. */
+/** The report about an operator as JUnit XML, which CI services show. Each fault is a test case. */
 
 import { escapeHtml } from '../../../reports/core/html.ts';
 import { isUnsteady, type OperatorResult, type ProgramReport } from './operator-report.ts';

@@ -1,6 +1,6 @@
 /**
  * What has differed although no fault had happened: in a control run, or in any run before its fault. It says nothing
- * about a fault, so it is not held against the program. It is not decided either.
+ * about a fault, so it is not held against the operator. It is not decided either.
  */
 
 import { type Difference, subjectOf } from './difference.ts';

@@ -24,7 +24,7 @@ export interface ObjectChange extends ObjectState {
   /** Null for a creation. */
   readonly former: AnyObject | null;
   readonly isGone: boolean;
-  /** Whether the program or the scenario has written the object by then. */
+  /** Whether the operator or the scenario has written the object by then. */
   readonly isWritten: boolean;
 }
 
@@ -32,7 +32,7 @@ export type Changes = readonly ObjectChange[];
 
 /** What happened in one step of the scenario. */
 export interface StepRecord {
-  /** The changes of the scenario's own objects that a program should react to, in order. */
+  /** The changes of the scenario's own objects that an operator should react to, in order. */
   readonly changes: readonly (Pick<ObjectChange, 'revision' | 'resource'> & { readonly isDeletion: boolean })[];
   /** The resources of which any object has changed. */
   readonly resources: readonly string[];
@@ -50,7 +50,7 @@ const ofCluster: ReadonlySet<string> = new Set([
   'volumeattachments',
 ]);
 
-/** Whether a change can say something about the work of a program. */
+/** Whether a change can say something about the work of an operator. */
 export function isRelevant({ resource, isWritten }: ObjectChange): boolean {
   return isWritten || !ofCluster.has(resource);
 }
@@ -61,7 +61,7 @@ export function steadyPath({ path, object: { metadata } }: ObjectState): string 
 }
 
 export class ObjectHistory {
-  /** The number of the last step that has begun. 0: the program has started. -1: it has not. */
+  /** The number of the last step that has begun. 0: the operator has started. -1: it has not. */
   step = -1;
   /** The revision of the last change. */
   revision = 0;
@@ -81,7 +81,7 @@ export class ObjectHistory {
     return this.#latest.get(`${resource} ${path}`);
   }
 
-  /** Takes note that the program or the scenario is about to write an object. */
+  /** Takes note that the operator or the scenario is about to write an object. */
   willWrite(resource: string, path: string): void {
     this.#written.add(`${resource} ${path}`);
   }

@@ -1,12 +1,12 @@
-/** Faults that can happen to a program and its connection to the cluster, and their text form. */
+/** Faults that can happen to an operator and its connection to the cluster, and their text form. */
 import { FaultGrammar, type Field, type Form } from '../../../engine/core/fault-grammar.ts';
 import { type InjectionPoint, parsePoint, pointText } from './injection-point.ts';
 
 export const failoverActions = ['pause leader', 'cut off leader', 'kill leader', 'fail over masters'] as const;
 
 /**
- * A fault of a program with two replicas. It begins before the cluster gets a request of the leader, or while the
- * cluster is at rest before a step. A fault of the leader lasts until the other replica has taken over.
+ * A fault of an operator with two replicas. It begins before the cluster gets a request of the leader, or while the
+ * cluster is settled before a step. A fault of the leader lasts until the other replica has taken over.
  */
 export type FailoverFault = { readonly type: 'failover'; readonly action: (typeof failoverActions)[number] } & (
   | { readonly point: InjectionPoint }
@@ -15,15 +15,15 @@ export type FailoverFault = { readonly type: 'failover'; readonly action: (typeo
 
 /**
  * A fault of one run.
- * - `crashBefore`: the program is killed before the cluster gets a request.
- * - `crashAfter`: the request is done, and the program is killed before it gets the answer. With `downUntil`, it is
+ * - `crashBefore`: the operator is killed before the cluster gets a request.
+ * - `crashAfter`: the request is done, and the operator is killed before it gets the reply. With `downUntil`, it is
  *   started again when that step of the scenario has been applied.
- * - `lostAnswer`: the request is done, but the program gets a broken connection.
+ * - `lostAnswer`: the request is done, but the operator gets a broken connection.
  * - `refusal`, `throttling`: the request has no effect, and fails with 500 or 429.
  * - `conflict`: somebody else changes the object first, so that the request fails with 409.
- * - `droppedEvents`: the program gets no watch events of a resource from the beginning of step `from` to the end of
+ * - `droppedEvents`: the operator gets no watch events of a resource from the beginning of step `from` to the end of
  *   step `to`. Then it has to list the resource again, so that it never sees the states between.
- * - `staleCache`: after step `after` the program is killed and started again. Its API server has a stale cache, as it
+ * - `staleCache`: after step `after` the operator is killed and started again. Its API server has a stale cache, as it
  *   was after a change of one of the scenario's objects. Only the resource of this object is stale. Later the server
  *   catches up.
  * - `staleServer`: the same with all resources.
@@ -80,7 +80,7 @@ export const operatorGrammar = new FaultGrammar<OperatorFault>(
   { point, resource, step, downUntil: step, from: step, to: step, after: step, before: step, change: step },
 );
 
-/** Whether a fault lasts from this step into the next, so that the program may never see the state between them. */
+/** Whether a fault lasts from this step into the next, so that the operator may never see the state between them. */
 export function hidesStep(faults: readonly OperatorFault[], step: number): boolean {
   return faults.some((fault) => {
     if (fault.type === 'droppedEvents') return fault.from <= step && step < fault.to;

@@ -1,4 +1,4 @@
-/** What the report about a program has in addition to that about a controller: repetitions, failovers and exits. */
+/** What the report about an operator has in addition to that about a controller: repetitions, failovers and exits. */
 
 import { countText, profileNote, secondsText, shortened } from '../../../reports/core/format.ts';
 import { atMost, type CrashReport, type Explored, section, summaryOf, type Tested } from '../crash-report.ts';
@@ -12,7 +12,7 @@ export interface ProgramFailure extends Pick<Tested, 'faults' | 'steps' | 'error
   /** How many runs with these faults ended wrong, of how many. */
   readonly failed: number;
   readonly runs: number;
-  /** The last lines that the program has written. */
+  /** The last lines that the operator has written. */
   readonly output: readonly string[];
 }
 
@@ -27,13 +27,13 @@ export interface ProgramFailover extends Pick<Tested, 'faults'> {
 export interface ProgramReport extends Omit<CrashReport, 'failures'> {
   /** The same as `hit`. */
   readonly triggered: number;
-  /** The faults that the program does not survive, the most promising first. */
+  /** The faults that the operator does not survive, the most promising first. */
   readonly failures: readonly ProgramFailure[];
   /** Faults after which a run ended wrong, but not again when it was repeated. */
   readonly unsteady: readonly ProgramFailure[];
   /** Empty with one replica. */
   readonly failovers: readonly ProgramFailover[];
-  /** When and how the program has ended by itself, one line each. A former leader that ends is not listed. */
+  /** When and how the operator has ended by itself, one line each. A former leader that ends is not listed. */
   readonly exits: readonly string[];
   /** The requests that RBAC has refused, in the words of the API server. */
   readonly forbidden: readonly string[];
@@ -89,7 +89,7 @@ export function combined(runs: readonly OperatorResult[]): OperatorResult | null
   };
 }
 
-/** Returns the end of a program's output below a title. */
+/** Returns the end of an operator's output below a title. */
 export function logLines(output: readonly string[]): readonly string[] {
   return section(
     'The end of its log:',
@@ -97,7 +97,7 @@ export function logLines(output: readonly string[]): readonly string[] {
   );
 }
 
-/** `advice` returns how to repeat a run with these faults. */
+/** `advice` returns how to replay a run with these faults. */
 export function operatorReport(
   baseline: Baseline,
   explored: Explored<OperatorResult>,

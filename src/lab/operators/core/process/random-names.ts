@@ -15,7 +15,7 @@ export function steadyName({ name = '', generateName = '' }: ObjectMeta): string
   return generateName !== '' && (name === '' || isGenerated) ? `${generateName}*` : name;
 }
 
-/** Learns from two runs which words a program draws at random. Each name begins with its kind or its resource. */
+/** Learns from two runs which words an operator draws at random. Each name begins with its kind or its resource. */
 export function learnNameMask(one: readonly string[], other: readonly string[]): NameMask {
   const inOther = new Set(other);
   const common = new Set(one.filter((name) => inOther.has(name)));

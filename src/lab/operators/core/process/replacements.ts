@@ -10,7 +10,7 @@ const workloads: ReadonlySet<string> = new Set(['daemonsets', 'deployments', 'st
 
 /**
  * Returns the steps in which objects were deleted. Among objects with random names, one that goes in the step of its
- * creation was a duplicate, and its deletion is the repair. Pods count if the program deletes them: the others go
+ * creation was a duplicate, and its deletion is the repair. Pods count if the operator deletes them: the others go
  * with their workload or its template.
  */
 export function deletionSteps(changes: Changes, hasRandomName: boolean): readonly number[] {
@@ -21,7 +21,7 @@ export function deletionSteps(changes: Changes, hasRandomName: boolean): readonl
 
 /**
  * Returns the steps in which a workload got another template, so that its pods were restarted. In the step of its
- * creation, the program is still completing it from caches that fill in any order.
+ * creation, the operator is still completing it from caches that fill in any order.
  */
 export function rolloutSteps(changes: Changes): readonly number[] {
   const template = ({ spec }: AnyObject): Json => (spec as { readonly template?: Json } | undefined)?.template ?? null;

@@ -27,7 +27,7 @@ const hashLabels = ['pod-template-hash', 'controller-revision-hash', 'controller
 
 export class RunState {
   readonly changes: Changes;
-  /** The names of the objects that can say something about the program. */
+  /** The names of the objects that can say something about the operator. */
   readonly names: readonly string[];
   readonly #groups: ReadonlyMap<string, Changes>;
   /** The words that the cluster has drawn, and what replaces them. */

@@ -1,11 +1,11 @@
-/** What happened in one run, as lines: the requests of the program, the changes of the scenario, and the faults. */
+/** What happened in one run, as lines: the requests of the operator, the changes of the scenario, and the faults. */
 
 import { countText } from '../../../reports/core/format.ts';
 
 export interface TraceEntry {
   readonly text: string;
   readonly isRequest: boolean;
-  /** What is special about the answer, such as `409 Conflict`. */
+  /** What is special about the reply, such as `409 Conflict`. */
   annotation: string;
   /** A request without an effect is left out. */
   isIdle: boolean;
@@ -16,7 +16,7 @@ const requestsMax = 40;
 export class Trace {
   readonly #entries: TraceEntry[] = [];
 
-  /** Adds a request, and returns it, so that its answer can be described later. */
+  /** Adds a request, and returns it, so that its reply can be described later. */
   request(text: string): TraceEntry {
     const entry: TraceEntry = { text, isRequest: true, annotation: '', isIdle: false };
     this.#entries.push(entry);
@@ -27,7 +27,7 @@ export class Trace {
     this.#entries.push({ text, isRequest: false, annotation: '', isIdle: false });
   }
 
-  /** Returns the lines. Between two notes, a repeated request is told once. Only the last requests are shown. */
+  /** Returns the lines. Between two notes, a retried request is notified once. Only the last requests are shown. */
   get lines(): readonly string[] {
     const lines = new Map<string, { readonly text: string; readonly isRequest: boolean; times: number }>();
     let noteCount = 0;

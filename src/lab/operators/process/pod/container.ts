@@ -25,7 +25,7 @@ export class OperatorContainer {
         const change = history.latest(resource, `${namespace}/${name}`);
         return change?.isGone === false ? (change.object as T) : null;
       },
-      // The program cannot reach Services, so it gets no variables with their addresses.
+      // The operator cannot reach Services, so it gets no variables with their addresses.
       list: () => [],
     };
   }

@@ -1,7 +1,8 @@
 /**
- * Linux namespaces in which a program has the host name, the ports and the files of a pod. It is no security boundary:
- * the program still sees the files of the machine. The root is a folder with links to them, so that the pod's files
- * can be at any path without a change of the machine. A small process holds the namespaces, and passes sockets.
+ * Linux namespaces in which an operator has the host name, the ports and the files of a pod. It is no security
+ * boundary: the operator still sees the files of the machine. The root is a folder with links to them, so that the
+ * pod's files can be at any path without a change of the machine. A small process holds the namespaces, and passes
+ * sockets.
  */
 
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
@@ -71,7 +72,7 @@ export class Sandbox {
     this.server = server;
   }
 
-  /** Returns the command that runs a program inside. */
+  /** Returns the command that runs an operator inside. */
   enter(words: readonly string[]): readonly string[] {
     const user = isRoot() ? [] : ['--user', '--preserve-credentials'];
     return ['nsenter', `--target=${this.#holder.pid}`, ...user, ...namespaces, '--root', '--wd', '--', ...words];

@@ -1,4 +1,4 @@
-/** Leads the Services that select the operator's pod to its program, so that API servers reach its webhooks. */
+/** Leads the Services that select the operator's pod to its operator, so that API servers reach its webhooks. */
 
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';

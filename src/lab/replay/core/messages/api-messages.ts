@@ -1,4 +1,4 @@
-/** Describes the requests to API servers, their answers, and the events of their watches. */
+/** Describes the requests to API servers, their replies, and the events of their watches. */
 
 import { utf8Text } from '../../../../base/bytes.ts';
 import type { ObjectMeta } from '../../../../kubernetes/api/object-meta.ts';
@@ -11,7 +11,7 @@ import type {
 import { shortened } from '../../../reports/core/format.ts';
 import { type Action, type Description, described, mention, type Part, shortUid } from '../run-message.ts';
 
-/** The fields that are told of any object, list, Status or event. */
+/** The fields that are notified of any object, list, Status or event. */
 export interface Document {
   readonly metadata?: ObjectMeta;
   readonly data?: unknown;
@@ -68,7 +68,7 @@ function partOfWrite(request: ResourceRequest, object: Document): Part {
   const { verb, subresource, parameters } = request;
   const about = aboutObject(request, object);
   const { name, revision, related } = about;
-  // The answer to a deletion can be the last state of the object. The store's answer tells what was written.
+  // The reply to a deletion can be the last state of the object. The store's reply tells what was written.
   if (revision === 0 || verb.startsWith('delete') || parameters.dryRun !== undefined)
     return mention(name, 'done', related);
   const action = verb === 'create' && subresource === '' ? 'created' : 'changed';

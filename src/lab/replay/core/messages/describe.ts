@@ -13,7 +13,7 @@ import { ofApiItem, ofApiRequest, ofApiResponse } from './api-messages.ts';
 import { ofPeerMessage } from './raft-messages.ts';
 import { ofStoreItem, ofStoreReply, ofStoreRequest } from './store-messages.ts';
 
-/** `asked` is the request to which an answer or an item belongs, or null. */
+/** `asked` is the request to which a reply or an item belongs, or null. */
 export function describe({ from, to, envelope }: SentMessage, asked: Body | null): Description {
   const ofApi = asked && apiRequestIn(from, asked);
   const ofStore = asked !== null && isStore(from);

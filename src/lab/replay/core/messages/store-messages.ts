@@ -1,4 +1,4 @@
-/** Describes the requests to the store, its answers, and the items of its watches. */
+/** Describes the requests to the store, its replies, and the items of its watches. */
 
 import { utf8Text } from '../../../../base/bytes.ts';
 import type { WatchItem } from '../../../../kubernetes/protocol/store.ts';

@@ -9,7 +9,7 @@ type Sight = Said<'read' | 'written'>;
 /** What a client has last learnt about a key, an object or a folder of them. */
 interface Knowledge {
   readonly name: string;
-  /** The answer from which it knows, and its parts. */
+  /** The reply from which it knows, and its parts. */
   readonly answer: RunMessage;
   readonly sights: readonly Sight[];
 }
@@ -34,7 +34,7 @@ const suspectsMax = 2;
 /** Older knowledge of a client belongs to its earlier operations. */
 const repliesMax = 4;
 
-/** Returns the last answer about each name, the one about the written name first, then the latest. */
+/** Returns the last reply about each name, the one about the written name first, then the latest. */
 function knowledgeBefore(write: Sight, sights: readonly Sight[], messages: readonly RunMessage[]): Knowledge[] {
   const { to, answers = 0 } = write.message;
   const own = sights.filter(({ message }) => message.to === to && message.number < answers);

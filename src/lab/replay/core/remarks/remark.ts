@@ -17,7 +17,7 @@ export interface Remark {
 export interface Evidence {
   /** All messages of the run. */
   readonly messages: readonly RunMessage[];
-  /** Returns whether a part matters for the story. Default: all do. */
+  /** Returns whether a part matters for the trace. Default: all do. */
   readonly matters?: (part: Part) => boolean;
 }
 
@@ -37,7 +37,7 @@ export function byName<Named extends { readonly name: string }>(all: readonly Na
   return groupBy(all, ({ name }) => name);
 }
 
-/** Returns the messages between a request and its answer. */
+/** Returns the messages between a request and its reply. */
 export function whileAsked(messages: readonly RunMessage[], { number, answers = number }: RunMessage): RunMessage[] {
   return messages.slice(answers, number - 1);
 }

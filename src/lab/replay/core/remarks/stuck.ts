@@ -1,6 +1,6 @@
 /**
  * Remarks about something that did not happen: the last write of the stuck object, what the part that owed
- * the next step was told, and its last request with the answer. They only say what the messages show.
+ * the next step was told, and its last request with the reply. They only say what the messages show.
  */
 
 import { countText, durationText } from '../../../reports/core/format.ts';
@@ -56,7 +56,7 @@ export function lostWithSender(messages: readonly RunMessage[], events: readonly
   });
 }
 
-/** Prefers the answer to the client, whose request says who has written what. */
+/** Prefers the reply to the client, whose request says who has written what. */
 function lastWrite(messages: readonly RunMessage[], { name, revision, message }: Said<'written' | 'event'>): Remark {
   const isReply = ({ type, from, answers = 0, parts: [part] }: RunMessage): boolean =>
     type === 'answer' &&
@@ -163,7 +163,7 @@ function lastRequest(
   return [{ about, cites: [(replyTo(write, messages) ?? write).number], text }];
 }
 
-/** If it is not known who owes the next write, a failed attempt at one is the best hint. */
+/** If the actor that must write next is unknown, a failed attempt at one is the best hint. */
 function laterRefusal(messages: readonly RunMessage[], matters: (part: Part) => boolean, after: number): Remark[] {
   const isAttempt = (message: RunMessage): boolean =>
     !isInner(message) &&

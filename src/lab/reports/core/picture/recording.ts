@@ -20,7 +20,7 @@ export interface ClientOperation {
   readonly atMs: number;
   readonly untilMs: number;
   readonly text: string;
-  /** An unclear operation may have had an effect. */
+  /** An indeterminate operation may have had an effect. */
   readonly result: 'done' | 'failed' | 'unclear';
 }
 

@@ -69,7 +69,7 @@ export function* callFunction(machine: AwkMachine, name: string, args: readonly 
   }
 }
 
-/** Returns the length of a text or an array. */
+/** Returns the length of a string or an array. */
 function* length(machine: AwkMachine, arg: Expression | undefined): Task<number> {
   if (arg === undefined) return machine.record.text.length;
   const array = arg.type === 'variable' ? machine.variables.cell(arg.name).array : null;

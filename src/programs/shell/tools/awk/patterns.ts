@@ -21,7 +21,8 @@ export class Patterns {
   }
 
   /**
-   * Splits a text at each match. ' ' means any number of blanks. Another single character is not a regular expression.
+   * Splits a string at each match. ' ' means any number of blanks. Another single character is not a regular
+   * expression.
    */
   *split(text: string, separator: string): Task<readonly string[]> {
     if (separator === ' ') return text.split(/[ \t\n]+/).filter((part) => part !== '');

@@ -1,4 +1,4 @@
-/** The present record of awk and its fields. Each is computed from the other when it is needed. */
+/** The current record of awk and its fields. Each is computed from the other when it is needed. */
 import { lineBytesMax } from '../../limits.ts';
 import type { Task } from '../../tasks.ts';
 import type { Variables } from './memory.ts';

@@ -62,7 +62,7 @@ const escapes: Readonly<Record<string, string>> = {
   '/': '/',
 };
 
-/** Decodes the escape sequences of a text. Unknown ones remain for regular expressions. */
+/** Decodes the escape sequences of a string. Unknown ones remain for regular expressions. */
 export function unescapedText(text: string): string {
   return text.replaceAll(/\\(?:([0-7]{1,3})|([^]))/g, (found, octal?: string, letter?: string) =>
     octal === undefined ? (escapes[letter ?? ''] ?? found) : String.fromCharCode(Number.parseInt(octal, 8)),

@@ -43,8 +43,8 @@ export function isTrue(value: Value): boolean {
 }
 
 /**
- * Compares two values as numbers if both are numeric, otherwise as texts. Returns a negative number, zero or a positive
- * number.
+ * Compares two values as numbers if both are numeric, otherwise as strings. Returns a negative number, zero or a
+ * positive number.
  */
 export function compareValues(left: Value, right: Value): number {
   if (typeof left !== 'string' && typeof right !== 'string') return asNumber(left) - asNumber(right);
