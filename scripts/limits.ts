@@ -24,35 +24,39 @@ const seconds = (ms: number): string => `${ms / 1_000} s`;
 const size = (bytes: number): string => (bytes >= 2 ** 30 ? `${bytes / 2 ** 30} GiB` : `${bytes / 2 ** 20} MiB`);
 
 const limits = [
-  ['masters of a process', count(mastersMax), 'refused'],
-  ['nodes of a process', count(nodesMax), 'refused'],
-  ['pods of a node', count(podsPerNodeMax), 'further pods are not scheduled there'],
-  ['data of the store, with its history', size(quotaBytesDefault), 'writes are refused. `store.quotaBytes` changes it'],
-  ['an object, or a write to the store', size(store.requestBytesMax), 'refused'],
-  ['operations of a transaction', count(store.operationsPerTransactionMax), 'refused'],
-  ['body of a request', size(api.bodyBytesMax), 'status 413'],
-  ['operations of a JSON patch', count(api.jsonPatchOperationsMax), 'status 413'],
-  ['time of a request, except a watch', seconds(api.requestTimeoutMs), 'status 504'],
-  ['events that wait for a slow watcher', count(api.watchQueueEventsMax), 'its watch ends'],
-  ['size of these events', size(api.watchQueueBytesMax), 'its watch ends'],
-  ['age of an Event', seconds(api.eventTtlSeconds * 1_000), 'it is deleted'],
-  ['answer of a webhook', size(webhookAnswerBytesMax), 'the call fails'],
-  ['connections to an address of a Service', count(forwarding.connectionsMax), 'further ones are closed'],
-  ['time for an endpoint to accept a connection', seconds(forwarding.endpointConnectMs), 'the next one is tried'],
-  ['silence of a half-closed connection', seconds(forwarding.halfOpenSilenceMs), 'it is reset'],
-  ['UDP clients of an address of a Service', count(forwarding.associationsMax), 'a client is forgotten'],
-  ['silence of a UDP client', seconds(forwarding.associationSilenceMs), 'it can get another endpoint'],
-  ['processes of a `process` container', count(programs.processesMax), 'it is killed'],
-  ['layers of an image', count(images.layersMax), 'the pull fails'],
-  ['a layer, compressed', size(images.layerBytesMax), 'the pull fails'],
-  ['files in a simulated container or volume', size(shell.memoryBytesMax), 'its disk is full'],
-  ['number of these files', count(shell.memoryFilesMax), 'its disk is full'],
-  ['files in all simulated containers of a node', size(shell.nodeMemoryBytesMax), 'its disk is full'],
-  ['commands of a built-in shell at once', count(shell.tasksMax), "`can't fork`"],
-  ['memory of a built-in shell', size(shell.shellBytesMax), '`out of memory`'],
-  ['faults of a plan', count(faults.planFaultsMax), 'refused'],
-  ['repetitions of a step of a plan', count(faults.stepTimesMax), 'refused'],
-  ['calls to a simulated cluster', count(journalActsMax), 'it cannot be forked'],
+  ['masters with a store replica, per process', count(mastersMax), 'rejected'],
+  ['nodes per process', count(nodesMax), 'rejected'],
+  ['pods per node', count(podsPerNodeMax), 'no more pods are scheduled there'],
+  [
+    'store size, including history',
+    size(quotaBytesDefault),
+    'writes are rejected. Set `store.quotaBytes` to change it',
+  ],
+  ['size of an object or a store write', size(store.requestBytesMax), 'rejected'],
+  ['operations per transaction', count(store.operationsPerTransactionMax), 'rejected'],
+  ['request body size', size(api.bodyBytesMax), 'status 413'],
+  ['operations per JSON patch', count(api.jsonPatchOperationsMax), 'status 413'],
+  ['request duration, except for watches', seconds(api.requestTimeoutMs), 'status 504'],
+  ['events buffered for a slow watcher', count(api.watchQueueEventsMax), 'the watch is closed'],
+  ['bytes buffered for a slow watcher', size(api.watchQueueBytesMax), 'the watch is closed'],
+  ['Event TTL', seconds(api.eventTtlSeconds * 1_000), 'the Event is deleted'],
+  ['webhook response size', size(webhookAnswerBytesMax), 'the call fails'],
+  ['connections per Service address', count(forwarding.connectionsMax), 'new connections are closed'],
+  ['endpoint connect timeout', seconds(forwarding.endpointConnectMs), 'the next endpoint is tried'],
+  ['idle time of a half-closed connection', seconds(forwarding.halfOpenSilenceMs), 'the connection is reset'],
+  ['UDP clients per Service address', count(forwarding.associationsMax), 'a client loses its association'],
+  ['idle time of a UDP client', seconds(forwarding.associationSilenceMs), 'it may get a different endpoint'],
+  ['processes per `process` container', count(programs.processesMax), 'the container is killed'],
+  ['layers per image', count(images.layersMax), 'the pull fails'],
+  ['compressed layer size', size(images.layerBytesMax), 'the pull fails'],
+  ['disk space per simulated container or volume', size(shell.memoryBytesMax), 'disk full error'],
+  ['files per simulated container or volume', count(shell.memoryFilesMax), 'disk full error'],
+  ['simulated disk space per node', size(shell.nodeMemoryBytesMax), 'disk full error'],
+  ['concurrent commands per built-in shell', count(shell.tasksMax), "`can't fork`"],
+  ['memory per built-in shell', size(shell.shellBytesMax), '`out of memory`'],
+  ['faults per fault plan', count(faults.planFaultsMax), 'rejected'],
+  ['repetitions of a fault plan step', count(faults.stepTimesMax), 'rejected'],
+  ['calls to a simulated cluster', count(journalActsMax), 'the cluster can no longer be forked'],
 ];
 
 /** Returns the text of the schema for fault plans in the package. */
@@ -64,11 +68,15 @@ export function faultPlanSchemaText(): string {
 export function limitsPage(): string {
   return `# Limits
 
-${markdownTable(['limit', 'value', 'beyond it'], limits)}
-The data are in memory. Large or dissimilar objects take a little more than twice their size in each master, so a full store with three masters needs
-about 14 GB, and 17 GB while a master restarts. [Large clusters](large-clusters.md) tells what many nodes need.
+${markdownTable(['limit', 'value', 'when exceeded'], limits)}
+A [custom control plane](control-planes.md) can add masters without a store replica, up to 12 masters in total.
 
-A forwarded connection needs two file descriptors, so that limit needs a \`ulimit -n\` above 33,000. The files \`limits.ts\` in the sources have the internal bounds.
+All data is held in memory. Large or dissimilar objects take slightly more than twice their size in each master, so a
+full store with three masters needs about 14 GB, or 17 GB while a master restarts. See
+[Large clusters](large-clusters.md) for what changes with many nodes.
+
+Each forwarded connection uses two file descriptors, so reaching the connection limit requires a \`ulimit -n\` above
+33,000.
 `;
 }
 

@@ -42,7 +42,7 @@ export const ofChoices: readonly ListedDifference[] = [
   },
   {
     title: 'A JSON patch that fails',
-    topic: 'texts of errors',
+    topic: 'error messages',
     reason: 'The error has a cause that names the operation. Kubernetes only says that it rejected the request.',
     adjust(_real, ours, { headers }) {
       const isFailed = ours.body?.details?.causes?.[0]?.reason === 'UnexpectedServerResponse';
@@ -51,7 +51,7 @@ export const ofChoices: readonly ListedDifference[] = [
   },
   {
     title: 'Protobuf in answers',
-    topic: 'texts of errors',
+    topic: 'error messages',
     reason: 'Answers are in JSON or YAML, so the error for other media types names fewer of them.',
     matches: ({ responses: { real, ours } }) => real.code === 406 && ours.code === 406,
   },

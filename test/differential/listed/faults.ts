@@ -176,7 +176,7 @@ export const ofFaults: readonly ListedDifference[] = [
   },
   {
     title: 'The Service of a webhook',
-    topic: 'texts of errors',
+    topic: 'error messages',
     reason:
       'If its name is missing, Kubernetes asks for its namespace, and the other way round. Here the error is right.',
     matches: ({ real, ours }) =>
@@ -226,7 +226,7 @@ export const ofFaults: readonly ListedDifference[] = [
   },
   {
     title: 'Misleading errors about definitions',
-    topic: 'texts of errors',
+    topic: 'error messages',
     reason: 'Kubernetes swaps the name and the namespace of a webhook service, and has errors that follow from others.',
     rewrites: [
       [/(webhookClientConfig\.service\.name)space/g, '$1'],

@@ -33,7 +33,7 @@ export const ofGo: readonly ListedDifference[] = [
   },
   {
     title: "Go's types in messages",
-    topic: 'texts of errors',
+    topic: 'error messages',
     reason:
       "Kubernetes prints its internal structs, their differences, the names of Go types, and errors of Go's parsers.",
     rewrites: [
@@ -54,7 +54,7 @@ export const ofGo: readonly ListedDifference[] = [
   },
   {
     title: 'Several faults',
-    topic: 'texts of errors',
+    topic: 'error messages',
     reason:
       'The error may name another fault if a read has several wrong options, if a body has several values of wrong types or forms, if a wrong Service asks for a node port that is taken, or if several embedded objects are malformed. Kubernetes picks one of the last at random.',
     matches({ request: { method, query = {}, headers = {}, edits = [] }, responses: { real, ours } }) {
@@ -116,7 +116,7 @@ export const ofGo: readonly ListedDifference[] = [
   },
   {
     title: 'Keys in storage errors',
-    topic: 'texts of errors',
+    topic: 'error messages',
     reason: 'The error about a wrong uid names the key of the object, which has the API group here.',
     rewrites: [[/(Code: 4, Key: )[^,]+/g, '$1<key>']],
   },
