@@ -14,6 +14,7 @@ import {
   trueOrFalse,
   wholeNumber,
 } from '../../base/argument-checks.ts';
+import { isAddressV4 } from '../../base/ip-address.ts';
 import { checkAuditPolicy } from '../../control-plane/apiserver/objects/audit/policy.ts';
 import {
   admissionPlugins,
@@ -22,7 +23,6 @@ import {
 } from '../../control-plane/apiserver/objects/flag-settings.ts';
 import type { TokenUser } from '../../control-plane/apiserver/objects/settings.ts';
 import { checkServiceRanges } from '../../control-plane/apiserver/objects/storage/service-ranges.ts';
-import { isAddressV4 } from '../../kubernetes/api/names.ts';
 import { checkFeatureSettings } from '../../kubernetes/kinds/features/check-settings.ts';
 import { ineffectiveGates } from '../../kubernetes/kinds/features/effective-gates.ts';
 import type { AcceptedKey, TokenKey } from '../../runtime/ports/crypto-port.ts';

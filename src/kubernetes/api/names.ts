@@ -3,6 +3,7 @@
  * text.
  * Models apimachinery pkg/util/validation/validation.go and apiserver pkg/storage/names/generate.go.
  */
+import { isAddressV4, isAddressV6, parseCidr } from '../../base/ip-address.ts';
 import type { Random } from '../../base/random.ts';
 
 const label = '[a-z0-9]([-a-z0-9]*[a-z0-9])?';
@@ -215,26 +216,8 @@ export function checkAddress(text: string): readonly string[] {
 
 /** Checks a CIDR range: an address and its prefix length. */
 export function checkRange(text: string): readonly string[] {
-  const [address = '', length = '', ...rest] = text.split('/');
-  const bitsMax = isAddressV4(address) ? 32 : isAddressV6(address) ? 128 : -1;
-  if (rest.length === 0 && /^(0|[1-9]\d{0,2})$/.test(length) && Number(length) <= bitsMax) return [];
+  if (parseCidr(text) !== undefined) return [];
   return ['must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)'];
-}
-
-export function isAddressV4(text: string): boolean {
-  const parts = text.split('.');
-  return parts.length === 4 && parts.every((part) => /^(0|[1-9]\d{0,2})$/.test(part) && Number(part) <= 255);
-}
-
-export function isAddressV6(text: string): boolean {
-  if (!text.includes(':') || /:::/.test(text) || text.split('::').length > 2) return false;
-  const embedded = /^(.*:)(\d+\.\d+\.\d+\.\d+)$/.exec(text);
-  if (embedded !== null && !isAddressV4(embedded[2] as string)) return false;
-  const plain = embedded === null ? text : `${embedded[1] as string}0:0`;
-  const groups = plain.split('::').map((half) => (half === '' ? [] : half.split(':')));
-  const count = groups.flat().length;
-  if (!groups.flat().every((group) => /^[0-9a-fA-F]{1,4}$/.test(group))) return false;
-  return plain.includes('::') ? count < 8 : count === 8;
 }
 
 /** Returns a name for generateName: `base`, cut to 58 characters, with five random characters. */

@@ -2,7 +2,7 @@
  * Checks of IP addresses and networks. Models apimachinery pkg/util/validation/ip.go and kubernetes
  * pkg/apis/core/validation ValidateEndpointIP.
  */
-import { type FieldError, invalid } from '../api/field-error.ts';
+
 import {
   type Cidr,
   contains,
@@ -14,7 +14,8 @@ import {
   parseIpAddress,
   parseSloppyAddress,
   parseSloppyCidr,
-} from '../api/ip-address.ts';
+} from '../../base/ip-address.ts';
+import { type FieldError, invalid } from '../api/field-error.ts';
 import type { Features } from './features/features.ts';
 
 /** Checks an address in a field that has accepted ambiguous forms before StrictIPCIDRValidation. */

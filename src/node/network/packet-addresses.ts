@@ -2,7 +2,7 @@
  * Writes addresses for nftables. All of them come from objects that users write, so each one is parsed first, and
  * nothing else reaches the rules. The containers have IPv4 only.
  */
-import { formatIpAddress, networkOf, parseIpAddress } from '../../kubernetes/api/ip-address.ts';
+import { formatIpAddress, networkOf, parseIpAddress } from '../../base/ip-address.ts';
 
 const bitsV4 = 32;
 

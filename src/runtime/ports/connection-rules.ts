@@ -2,6 +2,7 @@
  * The connections that a pod can open, compiled from NetworkPolicies. This is small, plain data for the code that opens
  * connections.
  */
+import { contains, formatIpAddress, parseSloppyAddress, parseSloppyCidr } from '../../base/ip-address.ts';
 
 export interface PortRange {
   readonly protocol: string;
@@ -46,50 +47,14 @@ export function isPermitted(rules: ConnectionRules, protocol: string, host: stri
 
 /** Returns the IPv4 address that an IPv6 address such as `::ffff:127.0.0.1` stands for, or null. */
 export function inUsualNotation(address: string): string | null {
-  if (!address.includes(':')) return null;
-  const bytes = bytesOf(address);
-  return bytes?.length === bytesV4 ? bytes.join('.') : null;
+  const parsed = address.includes(':') ? parseSloppyAddress(address) : undefined;
+  return parsed?.bits === 32 ? formatIpAddress(parsed) : null;
 }
 
 /** `block` is an address, or a block in the form `10.0.0.0/8`. */
 export function isWithin(address: string, block: string): boolean {
-  const [base = '', bits] = block.split('/');
-  if (base === address) return true;
-  const own = bytesOf(address);
-  const other = bytesOf(base);
-  if (own === null || other === null || own.length !== other.length) return false;
-  const length = bits === undefined ? own.length * bitsPerByte : Number(bits);
-  return own.every((byte, index) => {
-    const rest = 2 ** Math.min(bitsPerByte, Math.max(0, bitsPerByte * (index + 1) - length));
-    return Math.floor(byte / rest) === Math.floor((other[index] ?? 0) / rest);
-  });
-}
-
-const bitsPerByte = 8;
-const bytesV4 = 4;
-const groupsV6 = 8;
-
-/** Returns the 4 bytes of an IPv4 address, also in IPv6 notation, or the 16 of an IPv6 address. Null for others. */
-function bytesOf(address: string): readonly number[] | null {
-  const [, before, last = ''] = /^(.*:)?(\d+\.\d+\.\d+\.\d+)$/.exec(address) ?? [];
-  const end = last === '' ? [] : last.split('.').map(Number);
-  if (end.some((part) => part > 255)) return null;
-  if (before === undefined) return end.length === 0 && address.includes(':') ? bytesV6(address, []) : nonEmpty(end);
-  return bytesV6(before.replace(/([^:]):$/, '$1'), end);
-}
-
-function bytesV6(text: string, end: readonly number[]): readonly number[] | null {
-  const halves = text.split('::').map((half) => half.split(':').filter((group) => group !== ''));
-  const [head = [], tail = []] = halves;
-  const missing = groupsV6 - end.length / 2 - head.length - tail.length;
-  const isValid = [...head, ...tail].every((group) => /^[\da-f]{1,4}$/i.test(group));
-  if (!isValid || halves.length > 2 || missing < 0 || (halves.length === 1 && missing > 0)) return null;
-  const groups = [...head, ...new Array<string>(missing).fill('0'), ...tail].map((group) => Number.parseInt(group, 16));
-  const bytes = [...groups.flatMap((group) => [group >> bitsPerByte, group & 0xff]), ...end];
-  const isMapped = bytes.slice(0, 12).every((byte, index) => byte === (index < 10 ? 0 : 0xff));
-  return isMapped ? bytes.slice(12) : bytes;
-}
-
-function nonEmpty(bytes: readonly number[]): readonly number[] | null {
-  return bytes.length === 0 ? null : bytes;
+  if (block === address) return true;
+  const own = parseSloppyAddress(address);
+  const network = own && parseSloppyCidr(block.includes('/') ? block : `${block}/${block.includes(':') ? 128 : 32}`);
+  return own !== undefined && network !== undefined && contains(network, own);
 }

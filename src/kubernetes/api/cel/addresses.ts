@@ -1,5 +1,15 @@
 /** Functions for IP addresses and networks. Models apiserver pkg/cel/library/{ip,cidr}.go over Go's net/netip. */
 
+import {
+  contains,
+  formatIpAddress,
+  type IpAddress,
+  isAddressV6,
+  isMapped,
+  networkOf,
+  parseCidr,
+  parseIpAddress,
+} from '../../../base/ip-address.ts';
 import type { FunctionTable } from './function-table.ts';
 import { EvaluationError, noOverload, Thing } from './values.ts';
 
@@ -9,15 +19,15 @@ const cidrType = 'net.CIDR';
 class Address extends Thing {
   readonly type = ipType;
   /** The length of the address in bits: 32 or 128. */
-  readonly bits: number;
+  readonly bits: IpAddress['bits'];
   readonly value: bigint;
-  constructor(bits: number, value: bigint) {
+  constructor({ bits, value }: IpAddress) {
     super();
     this.bits = bits;
     this.value = value;
   }
   get identity(): string {
-    return this.bits === 32 ? formatV4(this.value) : formatV6(this.value);
+    return formatIpAddress(this);
   }
 }
 
@@ -35,66 +45,24 @@ class Network extends Thing {
   }
 }
 
-function formatV4(value: bigint): string {
-  return [24n, 16n, 8n, 0n].map((shift) => (value >> shift) & 0xffn).join('.');
-}
-
-/**
- * Formats an IPv6 address. The longest run of zeros becomes `::`; if several are equally long, the first (RFC 5952).
- */
-function formatV6(value: bigint): string {
-  const groups = Array.from({ length: 8 }, (_, index) => ((value >> BigInt(112 - index * 16)) & 0xffffn).toString(16));
-  const text = groups.join(':');
-  const [longest = ''] = [...text.matchAll(/\b0(?::0)+\b/g)]
-    .map(([run]) => run)
-    .sort((left, right) => right.length - left.length);
-  if (longest === '') return text;
-  const start = text.search(new RegExp(`\\b${longest}\\b`));
-  return `${text.slice(0, start).replace(/:$/, '')}::${text.slice(start + longest.length).replace(/^:/, '')}`;
-}
-
-/** Parses four decimal numbers without leading zeros. */
-function parseV4(text: string): bigint | undefined {
-  const parts = text.split('.');
-  if (parts.length !== 4 || !parts.every((part) => /^(?:0|[1-9]\d{0,2})$/.test(part) && Number(part) < 256))
-    return undefined;
-  return parts.reduce((sum, part) => sum * 256n + BigInt(part), 0n);
-}
-
-function parseV6(text: string): bigint | undefined {
-  const [, head = text, tail] = /^(.*:)([\d.]+\.[\d.]+)$/.exec(text) ?? [];
-  const low = tail === undefined ? undefined : parseV4(tail);
-  if (tail !== undefined && low === undefined) return undefined;
-  const full = low === undefined ? text : `${head}${(low >> 16n).toString(16)}:${(low & 0xffffn).toString(16)}`;
-  const halves = full.split('::').map((half) => (half === '' ? [] : half.split(':')));
-  const [before = [], after] = halves;
-  const count = before.length + (after?.length ?? 0);
-  if (halves.length > 2 || (after === undefined ? count !== 8 : count > 7)) return undefined;
-  const groups = [...before, ...Array.from({ length: 8 - count }, () => '0'), ...(after ?? [])];
-  if (!groups.every((group) => /^[0-9a-f]{1,4}$/i.test(group))) return undefined;
-  return groups.reduce((sum, group) => sum * 65_536n + BigInt(`0x${group}`), 0n);
-}
-
 /** Returns the address or an error message. Zones and IPv4-mapped IPv6 addresses are not allowed. */
 function parseAddress(text: string): Address | string {
-  if (text.includes('%') && parseV6(text.slice(0, text.indexOf('%'))) !== undefined) {
+  if (text.includes('%') && isAddressV6(text.slice(0, text.indexOf('%')))) {
     return `IP address ${JSON.stringify(text)} with zone value is not allowed`;
   }
-  const isV6 = text.includes(':');
-  const value = isV6 ? parseV6(text) : parseV4(text);
-  if (value === undefined) {
+  const address = parseIpAddress(text);
+  if (address === undefined) {
     return `IP Address ${JSON.stringify(text)} parse error during conversion from string: ParseAddr(${JSON.stringify(text)}): unable to parse IP`;
   }
-  if (isV6 && value >> 32n === 0xffffn) return `IPv4-mapped IPv6 address ${JSON.stringify(text)} is not allowed`;
-  return new Address(isV6 ? 128 : 32, value);
+  if (isMapped(address)) return `IPv4-mapped IPv6 address ${JSON.stringify(text)} is not allowed`;
+  return new Address(address);
 }
 
 function parseNetwork(text: string): Network | string {
   const slash = text.lastIndexOf('/');
   const address = parseAddress(text.slice(0, Math.max(0, slash)));
-  const length = text.slice(slash + 1);
-  const isGood = typeof address !== 'string' && /^(?:0|[1-9]\d{0,2})$/.test(length) && Number(length) <= address.bits;
-  if (isGood) return new Network(address, Number(length));
+  const cidr = parseCidr(text);
+  if (typeof address !== 'string' && cidr !== undefined) return new Network(address, cidr.length);
   const problem =
     typeof address === 'string' && slash !== -1 ? address : `netip.ParsePrefix(${JSON.stringify(text)}): bad prefix`;
   return `network address parse error during conversion from string: ${problem}`;
@@ -110,16 +78,11 @@ function networkBits({ bits, value }: Address, length: number): bigint {
 }
 
 function masked({ address, length }: Network): Network {
-  const rest = BigInt(address.bits - length);
-  return new Network(new Address(address.bits, (address.value >> rest) << rest), length);
-}
-
-function containsAddress({ address, length }: Network, other: Address): boolean {
-  return address.bits === other.bits && networkBits(address, length) === networkBits(other, length);
+  return new Network(new Address(networkOf(address, length)), length);
 }
 
 function containsNetwork(network: Network, other: Network): boolean {
-  return network.length <= other.length && containsAddress(network, other.address);
+  return network.length <= other.length && contains(network, other.address);
 }
 
 /** Returns a test for the first bits of an address, which differ for IPv4 and IPv6. */
@@ -165,10 +128,10 @@ export const addressFunctions: FunctionTable = {
         const address = parseAddress(text);
         // Kubernetes loses the error of the parser here.
         if (typeof address === 'string') throw noOverload();
-        return containsAddress(network, address);
+        return contains(network, address);
       },
     ],
-    [`${cidrType}.(${ipType}) bool`, containsAddress],
+    [`${cidrType}.(${ipType}) bool`, contains],
   ],
   containsCIDR: [
     [

@@ -1,7 +1,7 @@
 /** The rules for creating and changing Ingresses. Models kubernetes pkg/apis/networking/validation. */
 
+import { parseSloppyAddress } from '../../../base/ip-address.ts';
 import { at, child, type FieldError, invalid, notSupported, required } from '../../api/field-error.ts';
-import { parseSloppyAddress } from '../../api/ip-address.ts';
 import type { Mutable } from '../../api/json/json.ts';
 import { checkPortName, checkPortNumber, checkSubdomain, checkWildcard } from '../../api/names.ts';
 import { annotationsOf } from '../../api/object-meta.ts';

@@ -1,8 +1,9 @@
 /**
  * The rules for creating and changing IPAddresses and ServiceCIDRs. Models kubernetes pkg/apis/networking/validation.
  */
+
+import { parseSloppyCidr } from '../../../base/ip-address.ts';
 import { at, child, type FieldError, invalid, required } from '../../api/field-error.ts';
-import { parseSloppyCidr } from '../../api/ip-address.ts';
 import { checkPathSegment, checkSubdomain } from '../../api/names.ts';
 import type { KubeObject } from '../../api/object-meta.ts';
 import { checkCanonicalAddress, checkCanonicalCidr } from '../address-checks.ts';

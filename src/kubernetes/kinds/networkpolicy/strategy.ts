@@ -3,8 +3,8 @@
  * validation.
  */
 
+import { contains, parseSloppyCidr } from '../../../base/ip-address.ts';
 import { at, child, type FieldError, forbiddenField, invalid, notSupported, required } from '../../api/field-error.ts';
-import { contains, parseSloppyCidr } from '../../api/ip-address.ts';
 import { setDefault } from '../../api/json/json.ts';
 import { checkPortNumber } from '../../api/names.ts';
 import type { KubeObject } from '../../api/object-meta.ts';

@@ -1,5 +1,6 @@
 /** The rules for creating and changing Nodes. Models kubernetes pkg/registry/core/node/strategy.go. */
 
+import { parseSloppyCidr } from '../../../base/ip-address.ts';
 import { duplicatesIn } from '../../../base/repeats.ts';
 import {
   at,
@@ -10,7 +11,6 @@ import {
   internalFieldError,
   invalid,
 } from '../../api/field-error.ts';
-import { parseSloppyCidr } from '../../api/ip-address.ts';
 import { equalSemantic, type Mutable, setDefault } from '../../api/json/json.ts';
 import { checkLabelValue, checkQualifiedName } from '../../api/names.ts';
 import type { KubeObject } from '../../api/object-meta.ts';

@@ -1,5 +1,6 @@
 /** Validates a write to the status of a pod. Models kubernetes pkg/apis/core/validation ValidatePodStatusUpdate. */
 
+import { parseSloppyAddress } from '../../../base/ip-address.ts';
 import { duplicatesIn } from '../../../base/repeats.ts';
 import {
   at,
@@ -10,7 +11,6 @@ import {
   internalFieldError,
   invalid,
 } from '../../api/field-error.ts';
-import { parseSloppyAddress } from '../../api/ip-address.ts';
 import { checkQualifiedName, checkSubdomain } from '../../api/names.ts';
 import { checkedLegacyAddress, isOneForEachFamily } from '../address-checks.ts';
 import { Features } from '../features/features.ts';

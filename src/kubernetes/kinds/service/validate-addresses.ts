@@ -2,8 +2,9 @@
  * Validates the addresses and IP families of a Service, and their changes. Models kubernetes
  * pkg/apis/core/validation ValidateServiceClusterIPsRelatedFields and validateUpgradeDowngradeClusterIPs.
  */
+
+import { ipFamily, parseSloppyAddress } from '../../../base/ip-address.ts';
 import { at, duplicate, type FieldError, invalid, notSupported, required } from '../../api/field-error.ts';
-import { ipFamily, parseSloppyAddress } from '../../api/ip-address.ts';
 import { checkedLegacyAddress } from '../address-checks.ts';
 import type { Features } from '../features/features.ts';
 import { isHeadless } from './needs.ts';

@@ -2,6 +2,8 @@
  * Validates Services. Models kubernetes pkg/apis/core/validation/validation.go ValidateServiceCreate,
  * ValidateServiceUpdate and ValidateLoadBalancerStatus.
  */
+
+import { parseSloppyAddress } from '../../../base/ip-address.ts';
 import {
   at,
   child,
@@ -12,7 +14,6 @@ import {
   notSupported,
   required,
 } from '../../api/field-error.ts';
-import { parseSloppyAddress } from '../../api/ip-address.ts';
 import { checkLabel, checkQualifiedName, checkSubdomain } from '../../api/names.ts';
 import { annotationsOf } from '../../api/object-meta.ts';
 import { validateLabels } from '../../api/selectors/label-selector.ts';

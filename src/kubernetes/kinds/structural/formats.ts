@@ -3,9 +3,10 @@
  * apiextensions-apiserver pkg/apiserver/validation/formats.go.
  */
 
+import { isAddressV4, isAddressV6 } from '../../../base/ip-address.ts';
 import { parseTimestamp, timestampSeconds } from '../../../base/time.ts';
 import { parseLooseDuration } from '../../api/cel/times.ts';
-import { checkLabel, checkSubdomain, isAddressV4, isAddressV6 } from '../../api/names.ts';
+import { checkLabel, checkSubdomain } from '../../api/names.ts';
 
 type FormatCheck = (text: string) => boolean;
 

@@ -11,7 +11,7 @@ import {
   parseIpAddress,
   parseSloppyAddress,
   parseSloppyCidr,
-} from '../../api/ip-address.ts';
+} from '../../../base/ip-address.ts';
 
 const soonInvalid = 'will be considered invalid in a future Kubernetes release';
 

@@ -1,6 +1,5 @@
 /** The names of addresses in questions for PTR records: `4.3.2.1.in-addr.arpa`, and 32 digits before `ip6.arpa`. */
-import { formatIpAddress, parseIpAddress } from '../../../kubernetes/api/ip-address.ts';
-import { isAddressV4 } from '../../../kubernetes/api/names.ts';
+import { formatIpAddress, isAddressV4, parseIpAddress } from '../../../base/ip-address.ts';
 
 /** Returns the address in a lower-case reverse name; undefined for any other name. */
 export function addressOfReverseName(name: string): string | undefined {

@@ -9,7 +9,7 @@
  *
  * Models coredns plugin/kubernetes/kubernetes.go findServices and findPods, with `pods insecure` as kubeadm has it.
  */
-import { isAddressV4, isAddressV6 } from '../../../kubernetes/api/names.ts';
+import { isAddressV4, isAddressV6 } from '../../../base/ip-address.ts';
 import type { Endpoint, EndpointSlice } from '../../../kubernetes/kinds/endpointslice/types.ts';
 import type { Service } from '../../../kubernetes/kinds/service/types.ts';
 import { clusterAddressesOf, type Directory, endpointsOf, isReady } from './directory.ts';

@@ -10,8 +10,8 @@
  */
 
 import type { WallMs } from '../../../../base/brand.ts';
+import { type Cidr, formatNetwork } from '../../../../base/ip-address.ts';
 import { timestampSeconds } from '../../../../base/time.ts';
-import { type Cidr, formatNetwork } from '../../../../kubernetes/api/ip-address.ts';
 import { equalJson } from '../../../../kubernetes/api/json/json.ts';
 import type { ConfigMap } from '../../../../kubernetes/kinds/configmap/strategy.ts';
 import { defaultClassMarks } from '../../../../kubernetes/kinds/default-class.ts';

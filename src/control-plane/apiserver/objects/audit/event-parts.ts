@@ -1,6 +1,6 @@
 /** The parts of an Event of audit.k8s.io/v1 that describe a request and its response. Models apiserver pkg/audit. */
 import { utf8Text } from '../../../../base/bytes.ts';
-import { parseIpAddress } from '../../../../kubernetes/api/ip-address.ts';
+import { parseIpAddress } from '../../../../base/ip-address.ts';
 import { isJsonObject, type Json, type JsonObject } from '../../../../kubernetes/api/json/json.ts';
 import { readJson } from '../../../../kubernetes/api/json/json-text.ts';
 import { valuesOf } from '../../../../kubernetes/http/query.ts';

@@ -4,8 +4,6 @@
  * pkg/registry/core/service/storage/alloc.go.
  */
 
-import { defaultServiceNetwork } from '../../../../base/service-network.ts';
-import { invalid } from '../../../../kubernetes/api/field-error.ts';
 import {
   type Cidr,
   contains,
@@ -13,7 +11,9 @@ import {
   ipFamily,
   parseCidr,
   parseSloppyAddress,
-} from '../../../../kubernetes/api/ip-address.ts';
+} from '../../../../base/ip-address.ts';
+import { defaultServiceNetwork } from '../../../../base/service-network.ts';
+import { invalid } from '../../../../kubernetes/api/field-error.ts';
 import { cloneJson, type Mutable } from '../../../../kubernetes/api/json/json.ts';
 import type { AnyObject } from '../../../../kubernetes/api/object-meta.ts';
 import { internalError } from '../../../../kubernetes/api/status-errors.ts';

@@ -4,8 +4,8 @@
  * servers never allocate the same address.
  */
 
+import { formatIpAddress, parseSloppyAddress } from '../../../../base/ip-address.ts';
 import { type FieldError, invalid } from '../../../../kubernetes/api/field-error.ts';
-import { formatIpAddress, parseSloppyAddress } from '../../../../kubernetes/api/ip-address.ts';
 import type { AnyObject } from '../../../../kubernetes/api/object-meta.ts';
 import { internalError, invalidObject } from '../../../../kubernetes/api/status-errors.ts';
 import type { ServiceSpec } from '../../../../kubernetes/kinds/service/types.ts';

@@ -3,8 +3,8 @@
  * pkg/registry/core/service/ipallocator and portallocator.
  */
 import { must } from '../../../../base/assert.ts';
+import { type Cidr, formatIpAddress, networkOf, parseCidr } from '../../../../base/ip-address.ts';
 import { balancerOffsetMin, defaultServiceNetwork } from '../../../../base/service-network.ts';
-import { type Cidr, formatIpAddress, networkOf, parseCidr } from '../../../../kubernetes/api/ip-address.ts';
 import type { ApiServerSettings } from '../settings.ts';
 
 /** Numbers from `min` to `max`. Those below `preferredMin` are left to clients, as long as others are free. */

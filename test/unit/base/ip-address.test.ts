@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { formatIpAddress, networkOf, parseIpAddress } from '../../../src/kubernetes/api/ip-address.ts';
+import { formatIpAddress, networkOf, parseIpAddress } from '../../../src/base/ip-address.ts';
 
 test.each([
   ['10.0.0.1', '10.0.0.1'],

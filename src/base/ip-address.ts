@@ -1,15 +1,23 @@
-/** IPv4 and IPv6 addresses as numbers, and their canonical text form (RFC 5952). */
-import { isAddressV4, isAddressV6 } from './names.ts';
+/** Parses and formats IPv4 and IPv6 addresses and networks. The canonical form is that of RFC 5952. */
 
 export interface IpAddress {
   readonly bits: 32 | 128;
   readonly value: bigint;
 }
 
-/** Returns undefined if the text is not an address. */
+/** Parses an address strictly: no leading zeros in IPv4, and no zone. Returns undefined for any other string. */
 export function parseIpAddress(text: string): IpAddress | undefined {
-  if (isAddressV4(text)) return { bits: 32, value: valueOfV4(text) };
-  return isAddressV6(text) ? { bits: 128, value: valueOfV6(text) } : undefined;
+  const bits = text.includes(':') ? 128 : 32;
+  const value = bits === 32 ? parseV4(text) : parseV6(text);
+  return value === undefined ? undefined : { bits, value };
+}
+
+export function isAddressV4(text: string): boolean {
+  return parseV4(text) !== undefined;
+}
+
+export function isAddressV6(text: string): boolean {
+  return parseIpAddress(text)?.bits === 128;
 }
 
 export function formatIpAddress({ bits, value }: IpAddress): string {
@@ -22,18 +30,24 @@ export function networkOf({ bits, value }: IpAddress, length: number): IpAddress
   return { bits, value: (value >> rest) << rest };
 }
 
-function valueOfV4(text: string): bigint {
-  return text.split('.').reduce((sum, part) => sum * 256n + BigInt(part), 0n);
+function parseV4(text: string): bigint | undefined {
+  const parts = text.split('.');
+  const isValid = parts.length === 4 && parts.every((part) => /^(?:0|[1-9]\d{0,2})$/.test(part) && Number(part) < 256);
+  return isValid ? BigInt(parts.reduce((sum, part) => sum * 256 + Number(part), 0)) : undefined;
 }
 
-function valueOfV6(text: string): bigint {
-  const embedded = /^(.*:)(\d+\.\d+\.\d+\.\d+)$/.exec(text);
-  const last = embedded === null ? 0n : valueOfV4(embedded[2] as string);
-  const plain =
-    embedded === null ? text : `${embedded[1]}${(last >> 16n).toString(16)}:${(last & 0xffffn).toString(16)}`;
-  const [head = [], tail = []] = plain.split('::').map((half) => (half === '' ? [] : half.split(':')));
-  const zeros = new Array<string>(8 - head.length - tail.length).fill('0');
-  return [...head, ...zeros, ...tail].reduce((sum, group) => (sum << 16n) + BigInt(`0x${group}`), 0n);
+function parseV6(text: string): bigint | undefined {
+  const lastStart = text.lastIndexOf(':') + 1;
+  // The last two groups can be written as an IPv4 address.
+  const embedded = parseV4(text.slice(lastStart));
+  const plain = embedded === undefined ? text : `${text.slice(0, lastStart)}0:0`;
+  const halves = plain.split('::').map((half) => (half === '' ? [] : half.split(':')));
+  const [head = [], tail = []] = halves;
+  const omitted = 8 - head.length - tail.length;
+  if (halves.length > 2 || (halves.length === 1 ? omitted !== 0 : omitted < 1)) return undefined;
+  const groups = [...head, ...new Array<string>(omitted).fill('0'), ...tail];
+  if (!groups.every((group) => /^[0-9a-f]{1,4}$/i.test(group))) return undefined;
+  return groups.reduce((sum, group) => (sum << 16n) + BigInt(`0x${group}`), 0n) + (embedded ?? 0n);
 }
 
 function formatV4(value: bigint): string {
