@@ -21,15 +21,15 @@
  * not wait. In a simulated cluster, it must also not read the clock or use random numbers, so that runs are repeatable.
  * Errors of a plugin are reported in the pod's FailedScheduling event and in the log.
  */
-import type { SchedulerPlugins, Verdict } from 'threemaster';
+import type { PluginStatus, SchedulerPlugins } from 'threemaster/scheduler';
 
-const fits: Verdict = { type: 'success' };
+const fits: PluginStatus = { type: 'success' };
 
 export const plugins: SchedulerPlugins = {
   /** Allows pods with a team only on nodes of that team. */
   TeamNodes({ label = 'team' }) {
     if (typeof label !== 'string') throw new Error('label must be a string');
-    const foreign: Verdict = {
+    const foreign: PluginStatus = {
       type: 'unschedulableAndUnresolvable',
       reasons: [`node(s) belonged to another ${label}`],
     };

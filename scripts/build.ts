@@ -128,6 +128,7 @@ await build({
     ...poolEntries,
     index: 'src/index.ts',
     lab: 'src/lab/index.ts',
+    scheduler: 'src/scheduler.ts',
     vitest: 'src/lab/vitest.ts',
     command: 'src/cli/command.ts',
     standby: 'src/cli/standby/waiting-process.ts',

@@ -29,7 +29,7 @@ function flagLines(rows: Rows, page?: string): readonly Line[] {
 const rows = Object.entries<Row>(clusterOptions);
 const tables = [
   {
-    page: 'docs/reference/library.md',
+    page: 'docs/reference/options.md',
     title: 'option',
     lines: rows.map(([name, row]) => line(name, helpText(row), row.page)),
   },

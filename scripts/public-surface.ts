@@ -16,13 +16,9 @@ import {
 } from 'typescript/unstable/sync';
 import { addCommands } from '../src/cli/core/command-line.ts';
 import { addCompletionCommands } from '../src/cli/core/completion-commands.ts';
+import { entryPoints } from './entry-points.ts';
 
 const surfaceFile = 'test/public-surface.txt';
-const entries = {
-  threemaster: 'src/index.ts',
-  'threemaster/lab': 'src/lab/index.ts',
-  'threemaster/vitest': 'src/lab/vitest.ts',
-};
 /** How far the members of members are followed, if their types have no export of their own. */
 const depthMax = 2;
 
@@ -33,8 +29,8 @@ export function recordedSurface(): readonly string[] {
 }
 
 /**
- * Returns the lines. `recorded` has each member once. `reachable` also follows the types that have lines of their own, so
- * that a line does not vanish when its type gets an export.
+ * Returns the lines. `recorded` has each member once. `reachable` also follows the types that have lines of their own,
+ * so that a line does not vanish when its type gets an export.
  */
 export function publicSurface(extent: Extent): readonly string[] {
   const program = new Command('threemaster');
@@ -126,7 +122,7 @@ function withExports<Result>(read: (checker: Checker, exported: readonly Export[
     const [project] = api.updateSnapshot({ openProjects: [resolve('tsconfig.build.json')] }).getProjects();
     if (project === undefined) throw new Error('tsconfig.build.json cannot be read');
     const { checker, program } = project;
-    const exported = Object.entries(entries).flatMap(([entry, file]) => {
+    const exported = Object.entries(entryPoints).flatMap(([entry, file]) => {
       const source = program.getSourceFile(resolve(file));
       const module = source && checker.getSymbolAtLocation(source);
       const namespace = module && checker.getTypeOfSymbol(module);

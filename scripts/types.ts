@@ -7,8 +7,9 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { dirname, join, posix } from 'node:path';
 import { promisify } from 'node:util';
+import { entryPoints } from './entry-points.ts';
 
-const entries = ['src/index.d.ts', 'src/lab/index.d.ts', 'src/lab/vitest.d.ts'];
+const entries = Object.values(entryPoints).map((file) => file.replace(/ts$/, 'd.ts'));
 /** Newer compilers load the types of Node.js only if a file refers to them. */
 const nodeTypes = '/// <reference types="node" />\n';
 /** Matches `from './x.ts'`, and `import("./x.ts")`, which the compiler adds for types that the source does not name. */

@@ -117,41 +117,15 @@ export type {
 } from './cluster/servers/webhooks.ts';
 export type { SpawnedActor, TypedActor } from './cluster/spawned-actor.ts';
 export type {
-  ClusterEvent as SchedulingEvent,
-  ClusterEventType as SchedulingEventType,
-  NodeChangeType,
-  PlacedPodChangeType,
-} from './control-plane/scheduler/cluster-event.ts';
-export type {
   ConfigurablePoint,
   PluginReference,
   PluginSet,
   ProfileConfiguration,
   SchedulerConfiguration,
 } from './control-plane/scheduler/configuration.ts';
-export type { DevicePlan, DevicePlans, PlannedDevice } from './control-plane/scheduler/device-plans.ts';
-export type { Listers, Listers as Surroundings } from './control-plane/scheduler/listers.ts';
-export type { MatchCounts, MatchScope } from './control-plane/scheduler/match-index.ts';
-export type { NodeInfo } from './control-plane/scheduler/node-info.ts';
-export type { Nominations } from './control-plane/scheduler/nominations.ts';
-export type * from './control-plane/scheduler/plugin.ts';
-/** `Verdict` is the former name of `PluginStatus`. */
-export type {
-  PluginStatus,
-  PluginStatus as Verdict,
-  Rejection,
-  RejectionType,
-} from './control-plane/scheduler/plugin-status.ts';
-export type { HostPort, PodInfo } from './control-plane/scheduler/pod-info.ts';
-export type { PluginArguments, PluginFactory, SchedulerPlugins } from './control-plane/scheduler/registry.ts';
-export type { Amounts } from './control-plane/scheduler/resources.ts';
-export type { Placement, Snapshot } from './control-plane/scheduler/snapshot.ts';
-export type { Tally } from './control-plane/scheduler/tally.ts';
-export type { PlacedTerm, TermGroup, TermIndex } from './control-plane/scheduler/term-index.ts';
-export type { VolumePlan, VolumePlans } from './control-plane/scheduler/volume-plans.ts';
-export type { Writer } from './control-plane/scheduler/writer.ts';
 export type { SpentTime } from './control-plane/why/spent-time.ts';
 export type { Why, WhyStep } from './control-plane/why/why.ts';
+export type * from './deprecated.ts';
 export type { Json, JsonObject } from './kubernetes/api/json/json.ts';
 export type {
   KubernetesObject,

@@ -3,7 +3,16 @@
  * output that the pages show. Usage: npm run manual -- [--record] [--slow] [PAGE... | examples]
  */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -87,10 +96,13 @@ function runExamples(): readonly string[] {
   return runScript(folder, 'vitest run --silent=true calls.test.ts');
 }
 
-/** Makes a folder with the examples of the package, and with the blocks that are files. */
+/** Makes a project that has the package, and the blocks that are files. */
 function folderWith(blocks: readonly Block[]): string {
   const folder = mkdtempSync(join(project, 'page-'));
-  cpSync(join(project, 'node_modules/threemaster/examples'), join(folder, 'examples'), { recursive: true });
+  mkdirSync(join(folder, 'node_modules'));
+  for (const name of ['threemaster', '.bin']) {
+    symlinkSync(join(project, 'node_modules', name), join(folder, 'node_modules', name));
+  }
   for (const block of blocks) {
     const name = fileNameOf(block);
     if (name === undefined) continue;

@@ -250,7 +250,7 @@ fileRule('the asap, async and animationFrame schedulers of RxJS are used nowhere
 });
 
 const topLevel =
-  /^(package(-lock)?\.json|tsconfig(\.[a-z]+)?\.json|rooms\.json|biome\.json|vitest\.config\.ts|README\.md|CHANGELOG\.md|CONTRIBUTING\.md|LICENSE|src|actors|test|benchmarks|docs|examples|scripts|\..*|node_modules|dist|coverage|reference)$/;
+  /^(package(-lock)?\.json|tsconfig(\.[a-z]+)?\.json|rooms\.json|biome\.json|vitest\.config\.ts|README\.md|CHANGELOG\.md|CONTRIBUTING\.md|LICENSE|src|actors|test|benchmarks|docs|examples|scripts|\..*|node_modules|dist|coverage)$/;
 
 rule('the top level holds only what the design names', {
   inputs: () => readdirSync('.'),

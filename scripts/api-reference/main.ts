@@ -1,0 +1,119 @@
+/** Writes docs/reference/api from the doc comments. A test checks that it is up to date. `npm run docs`. */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { entryPoints } from '../entry-points.ts';
+import { type Export, exportsOf } from './exports.ts';
+import { isDeprecated, type LinkOf, prose, section } from './markdown.ts';
+
+interface Page {
+  readonly name: string;
+  readonly title: string;
+  readonly entry: keyof typeof entryPoints;
+  /** An export is on the last page of its entry whose pattern matches the declaring file. */
+  readonly files?: RegExp;
+  /** The exports that come first. The others follow in alphabetical order, values before types. */
+  readonly first?: readonly string[];
+}
+
+const folder = 'docs/reference/api';
+const notice = '<!-- Generated from the doc comments by `npm run docs`. -->';
+const pages: readonly Page[] = [
+  { name: 'cluster', title: 'Clusters', entry: 'threemaster', first: ['Cluster', 'Member', 'ClusterOptions'] },
+  {
+    name: 'kubernetes',
+    title: 'Kubernetes API client',
+    entry: 'threemaster',
+    files: /src\/kubernetes\/|\/api\/(api-|apply-|wait|why|metric)|\/why\/|\/servers\/|simulated-(ext|web)/,
+    first: ['ApiClient'],
+  },
+  {
+    name: 'store',
+    title: 'Store, locks and elections',
+    entry: 'threemaster',
+    files: /src\/store\/|\/api\/(store-|transaction-|coordination)/,
+    first: ['StoreClient', 'LockHandle'],
+  },
+  {
+    name: 'actors',
+    title: 'Actors',
+    entry: 'threemaster',
+    files: /\/actor-api\/|src\/runtime\/actor\/|spawned-actor|custom-actors|host-world/,
+    first: ['defineActor', 'ActorBehaviour', 'ActorContext'],
+  },
+  { name: 'faults', title: 'Faults', entry: 'threemaster', files: /\/faults[/.]/, first: ['FaultPlans', 'FaultPlan'] },
+  {
+    name: 'containers',
+    title: 'Containers and images',
+    entry: 'threemaster',
+    files: /src\/(programs|node\/images)\/|programs-port/,
+    first: ['ContainerMain', 'Container'],
+  },
+  { name: 'vitest', title: 'Vitest integration', entry: 'threemaster/vitest' },
+  { name: 'lab', title: 'The lab', entry: 'threemaster/lab', first: ['stress', 'fuzz', 'replay'] },
+  { name: 'scheduler', title: 'Scheduler plugins', entry: 'threemaster/scheduler', first: ['SchedulerPlugins'] },
+];
+
+const commentsOf = (each: Export): readonly string[] => [each.comment, each.declarations[0]?.comment ?? ''];
+const deprecationOf = (each: Export): string | undefined => commentsOf(each).find(isDeprecated);
+/** Kubernetes documents the fields of its own kinds. */
+const isKind = ({ file }: Export): boolean => file.startsWith('src/kubernetes/kinds/');
+
+function exportsOn(page: Page): readonly Export[] {
+  const pageOf = ({ file }: Export): Page | undefined =>
+    pages.findLast(({ entry, files }) => entry === page.entry && (files?.test(file) ?? true));
+  const { first = [] } = page;
+  const rank = ({ name, declarations }: Export): number => {
+    const isType = declarations.every(({ source }) => /^(interface|type) /.test(source));
+    return first.includes(name) ? first.indexOf(name) : first.length + Number(isType);
+  };
+  return exportsOf(entryPoints[page.entry])
+    .filter((each) => pageOf(each) === page)
+    .toSorted((left, right) => rank(left) - rank(right) || left.name.localeCompare(right.name, 'en'));
+}
+
+function indexPage(sections: ReadonlyMap<Page, readonly Export[]>, linkOf: LinkOf): string {
+  const lists = [...sections].map(([{ name: page, title, entry }, exported]) => {
+    const links = exported.map(({ name }) => `[${name}](${page}.md#${name.toLowerCase().replace('$', '')})`);
+    return `## [${title}](${page}.md)\n\nFrom \`${entry}\`: ${links.join(', ')}.`;
+  });
+  const all = pages.flatMap((page) => exportsOn(page).map((each) => ({ ...each, entry: page.entry })));
+  const notes = new Map<string, string[]>();
+  for (const each of all.filter((one) => deprecationOf(one) !== undefined)) {
+    const note = prose((deprecationOf(each) ?? '').replace(/[^]*@deprecated/, ''), linkOf).replaceAll(/\s*\n\s*/g, ' ');
+    const row = `\`${each.entry}\` | ${note}`;
+    notes.set(row, [...(notes.get(row) ?? []), each.name]);
+  }
+  const names = (list: readonly string[]): string => list.map((name) => `\`${name}\``).join(', ');
+  return [
+    '# API reference',
+    ...lists,
+    '## Kubernetes kinds',
+    `\`threemaster\` also exports types for these Kubernetes objects: ${names(all.filter(isKind).map(({ name }) => name))}.`,
+    '## Deprecated names',
+    'These names keep working, but new code should not use them.',
+    [
+      '| names | entry | instead |\n| --- | --- | --- |',
+      ...[...notes].map(([row, list]) => `| ${names(list)} | ${row} |`),
+    ].join('\n'),
+  ].join('\n\n');
+}
+
+/** Returns the text of each page by its path. It needs a current build. */
+export function apiPages(): ReadonlyMap<string, string> {
+  const hasSection = (each: Export): boolean => deprecationOf(each) === undefined && !isKind(each);
+  const sections = new Map(pages.map((page) => [page, exportsOn(page).filter(hasSection)]));
+  const linkOf: LinkOf = (name) => {
+    const page = pages.find((each) => sections.get(each)?.some((exported) => exported.name === name));
+    return page && `${page.name}.md#${name.toLowerCase().replace('$', '')}`;
+  };
+  const texts = [...sections].map(([{ name, title, entry }, exported]) => {
+    const head = `# ${title}\n\nImport these from \`${entry}\`. The [index](README.md) lists all names.`;
+    return [name, [head, ...exported.map((each) => section(each, linkOf))].join('\n\n')] as const;
+  });
+  const all = [['README', indexPage(sections, linkOf)] as const, ...texts];
+  return new Map(all.map(([name, text]) => [`${folder}/${name}.md`, `${notice}\n\n${text}\n`]));
+}
+
+if (process.argv[1]?.endsWith('main.ts')) {
+  mkdirSync(folder, { recursive: true });
+  for (const [path, text] of apiPages()) writeFileSync(path, text);
+}
