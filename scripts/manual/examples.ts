@@ -30,9 +30,11 @@ const preparations: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /replay\(|shrink\(/,
-    `const plan = (await import('./seats.mjs')).default.faults;
+    `const delay = { delay: 'every master', by: ['1ms', '20ms'], for: '2s' };
+    const plan = { steps: [delay, { at: '1s', kill: 'leader', for: '500ms' }] };
+    const failing = { module: 'seats.mjs', faults: plan, failureFile: 'failure.json' };
     let seed = 1;
-    while ((await stress({ module: 'seats.mjs', simulated: { seed }, failureFile: 'failure.json' })).ok) seed += 1;`,
+    while ((await stress({ ...failing, simulated: { seed } })).ok) seed += 1;`,
   ],
 ];
 
