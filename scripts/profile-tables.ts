@@ -12,11 +12,21 @@ import { repositoryText } from './repository-text.ts';
 
 const path = 'docs/reference/profiles.md';
 
+/** The page shows these rows of each scenario, and every row that differs from the real programs. */
+const headlineRows: ReadonlySet<string> = new Set([
+  'gap in writes, ms',
+  'time of a write, ms',
+  'until the controllers act, ms',
+  'a write',
+  'errors',
+]);
+
 function linesOf(scenario: Scenario): readonly (readonly string[])[] {
   const rounds = sides.map((side) => recorded(side, scenario.name));
   const isUsual = (row: string): boolean => rounds.some((each) => each.every((findings) => row in findings));
+  const differs = (row: string): boolean => rounds.some((each) => differingRows(scenario, each).includes(row));
   return rowsOf(...rounds)
-    .filter(isUsual)
+    .filter((row) => isUsual(row) && (headlineRows.has(row) || differs(row)))
     .map((row, index) => [
       index === 0 ? scenario.name : '',
       row,

@@ -2,7 +2,7 @@
  * Experiments from the view of users: the examples, and all programs on the pages about them, in separate processes.
  */
 import { execFile } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
@@ -12,21 +12,18 @@ import type { BugName } from '../../../src/base/bugs.ts';
 
 /** What the programs of each page print, in their order. */
 const printed = {
-  'docs/reference/workloads.md': [/^OK after/, /\nstale-api .* \d+\nnone +nobody/, /^OK after/, /^\[\]\n$/],
+  'docs/reference/workloads.md': [/^OK after/, /^OK after/, /^\[\]\n$/, /\nstale-api .* \d+\nnone +nobody/],
   'docs/reference/lab.md': [
-    /message \d+/,
     /VIOLATED +cluster: nobody has two seats/,
+    /message \d+/,
     /^without master-0, master-[12] leads\n/,
     /killed/,
   ],
-  'docs/guides/compare-designs.md': [
-    /\n3 voters [^]*\n3 \+ learner /,
-    /\nkill +3 masters +\d+/,
-    /\nkill +near [^]*\nkill +far /,
-  ],
+  'docs/guides/compare-designs.md': [/\n3 voters [^]*\n3 \+ learner /],
+  'docs/reference/experiments.md': [/\nkill +3 masters +\d+/, /\nkill +near [^]*\nkill +far /],
   'docs/reference/lab-operator.md': [/^The program survives/],
   'docs/guides/operators.md': [/^The controller survives/, /^node-0\n$/],
-  'docs/reference/profiles.md': [/^etcdserver: request timed out\n$/],
+  'docs/concepts/profiles.md': [/^etcdserver: request timed out\n$/],
   'docs/reference/control-planes.md': [/store: 'master-[0-4]',\s+controllers: 'master-[56]'/],
 };
 const pages = Object.keys(printed);
@@ -40,7 +37,11 @@ let folder: string;
 beforeAll(() => {
   // In the repository, where the package is found by its own name.
   folder = mkdtempSync('.run-lab-');
-  for (const page of pages) writeNamedFiles(page);
+  for (const page of ['docs/tutorials/find-and-replay-a-bug.md', ...pages]) writeNamedFiles(page);
+  // The pages name the examples by their path in a project that has installed the package.
+  const installed = join(folder, 'node_modules/threemaster');
+  mkdirSync(installed, { recursive: true });
+  symlinkSync(resolve('examples'), join(installed, 'examples'), 'junction');
 });
 
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
