@@ -1,6 +1,7 @@
 /** Sends requests and watches to the API server that the load balancer chooses, as if each had a new connection. */
 import { defer, switchMap } from 'rxjs';
 import { type ActorRef, actorAt, type Protocol } from '../../runtime/actor/protocol.ts';
+import { Deadline, type WaitClock } from '../../waiting/deadline.ts';
 import type { ActorCalls } from '../fabric/client-bridge.ts';
 import { apiServerPath, balancerPath } from '../topology/names.ts';
 
@@ -9,7 +10,7 @@ export const balancedAddress = apiServerPath(balancerPath);
 
 const connectTimeoutMs = 5_000;
 
-export function balancedCalls(calls: ActorCalls): ActorCalls {
+export function balancedCalls(calls: ActorCalls, clock: WaitClock): ActorCalls {
   const connect = async <P extends Protocol>(to: ActorRef<P>, timeoutMs = Infinity): Promise<ActorRef<P>> => {
     const outcome = await calls.ask(
       balancerPath,
@@ -24,7 +25,11 @@ export function balancedCalls(calls: ActorCalls): ActorCalls {
       return calls.isClosed;
     },
     closed$: calls.closed$,
-    ask: async (to, body, timeoutMs) => calls.ask(await connect(to, timeoutMs), body, timeoutMs),
+    async ask(to, body, timeoutMs) {
+      const deadline = new Deadline(clock, timeoutMs);
+      const server = await connect(to, timeoutMs);
+      return calls.ask(server, body, Math.max(1, Math.ceil(deadline.remainingMs)));
+    },
     stream: (to, body) => defer(() => connect(to)).pipe(switchMap((server) => calls.stream(server, body))),
   };
 }

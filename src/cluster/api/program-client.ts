@@ -40,7 +40,7 @@ export class ProgramClient {
     this.parts = { bridge: this.#bridge, fabric, random };
     this.store = new StoreClient(this.#bridge, fabric, () => this.#bridge.usable(replicas()));
     this.api = isBalanced
-      ? new ApiClient({ ...this.parts, bridge: balancedCalls(this.#bridge) }, () => [balancedAddress])
+      ? new ApiClient({ ...this.parts, bridge: balancedCalls(this.#bridge, fabric) }, () => [balancedAddress])
       : new ApiClient(this.parts, () => this.#bridge.usable(apiServers()));
   }
 

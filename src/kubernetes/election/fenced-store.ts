@@ -10,7 +10,7 @@ import { type Flow, sleep } from '../../runtime/actor/flow.ts';
 import type { Revision } from '../../store/mvcc/key-value.ts';
 import { type OperationResult, putOperation, type Transaction } from '../../store/mvcc/transaction.ts';
 import { type Fence, readWhileHeld, whileHeld } from '../../store/replica/recipes/election.ts';
-import { electionAskTimeoutMs, electionRetryMs, heldWriteTimeoutMsMax, heldWriteTriesMax } from './limits.ts';
+import { electionAskTimeoutMs, electionRetryMs, heldWriteDeadlineMs, heldWriteTimeoutMsMax } from './limits.ts';
 import type { StoreRequests, StoreResponse } from './store-requests.ts';
 
 /** A write that did not succeed. `lockLost`: the lock or the leadership is lost, and nothing was written. */
@@ -37,14 +37,14 @@ export interface HeldResult {
 export class FencedStore {
   readonly #fence: Fence;
   readonly #store: StoreRequests;
-  readonly #run$: StreamContext['run$'];
+  readonly #context: Pick<StreamContext, 'run$' | 'now'>;
   readonly #onRefused: () => void;
 
   /** `onRefused` is called after a write has failed with `lockLost`. */
-  constructor(fence: Fence, store: StoreRequests, { run$ }: Pick<StreamContext, 'run$'>, onRefused: () => void) {
+  constructor(fence: Fence, store: StoreRequests, context: Pick<StreamContext, 'run$' | 'now'>, onRefused: () => void) {
     this.#fence = fence;
     this.#store = store;
-    this.#run$ = run$;
+    this.#context = context;
     this.#onRefused = onRefused;
   }
 
@@ -61,26 +61,29 @@ export class FencedStore {
   }
 
   #write$(inner: Partial<Transaction>, isRepeatable: boolean): Observable<HeldResult> {
-    return this.#run$(() => this.#transact(inner, isRepeatable)).pipe(
-      catchError((error: unknown) => {
-        const isRefused = error instanceof HeldWriteError && error.code === 'lockLost';
-        // The writer gets its error first, because the loss usually unsubscribes it.
-        return throwError(() => error).pipe(finalize(() => isRefused && this.#onRefused()));
-      }),
-    );
+    return this.#context
+      .run$(() => this.#transact(inner, isRepeatable))
+      .pipe(
+        catchError((error: unknown) => {
+          const isRefused = error instanceof HeldWriteError && error.code === 'lockLost';
+          // The writer gets its error first, because the loss usually unsubscribes it.
+          return throwError(() => error).pipe(finalize(() => isRefused && this.#onRefused()));
+        }),
+      );
   }
 
   *#transact(inner: Partial<Transaction>, isRepeatable: boolean): Flow<HeldResult> {
     const transaction = whileHeld(this.#fence, inner);
+    const endMs = this.#context.now().monotonicMs + heldWriteDeadlineMs;
+    const remainingMs = (): number => Math.ceil(endMs - this.#context.now().monotonicMs);
+    let isIndeterminate = false;
     for (let tries = 1; ; tries += 1) {
-      const reply = yield* this.#store.send(
-        { type: 'transaction', transaction },
-        heldWriteTimeoutMs(tries, isRepeatable),
-      );
+      const timeoutMs = Math.max(1, Math.min(remainingMs(), heldWriteTimeoutMs(tries, isRepeatable)));
+      const reply = yield* this.#store.send({ type: 'transaction', transaction }, timeoutMs);
       if (reply.type !== 'failed') return this.#resultOf(reply);
-      const { code, definite } = reply;
-      if ((!definite && !isRepeatable) || tries === heldWriteTriesMax)
-        throw new HeldWriteError(code, definite, `the store did not answer: ${code}`);
+      isIndeterminate ||= !reply.definite;
+      if ((isIndeterminate && !isRepeatable) || remainingMs() <= electionRetryMs)
+        throw new HeldWriteError(reply.code, !isIndeterminate, `the store did not reply: ${reply.code}`);
       yield* sleep(electionRetryMs);
     }
   }

@@ -15,9 +15,9 @@ export const electionRetryMs = 100;
  */
 export const standbyPollMs = 5_000;
 
-/** How often a write to the store that depends on a lock or a leadership is tried. */
-export const heldWriteTriesMax = 50;
-/** The longest time limit of one of these tries. */
+/** How long a write to the store that depends on a lock or a leadership is retried. */
+export const heldWriteDeadlineMs = 30_000;
+/** The longest timeout of one attempt. */
 export const heldWriteTimeoutMsMax = 5_000;
 
 /** A waiter for a lock reads the queue at this interval, in case its watch reports nothing. */

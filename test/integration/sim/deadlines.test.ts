@@ -11,6 +11,15 @@ test.each(conditions)('%s: each call ends as its row says', async (condition) =>
   expect(await violations(rows, condition, setting)).toEqual([]);
 });
 
+test('a call through a load balancer gives the request only the time that the connection has left', async () => {
+  await using cluster = await Cluster.start({ masters: 3, nodes: 0, loadBalancer: {}, simulated: { seed: 1 } });
+  await cluster.disturb({ from: '*', to: 'balancer', delayMinMs: 900, delayMaxMs: 900 });
+  for (const master of cluster.masters()) await cluster.pause(master);
+  const startMs = cluster.nowMs();
+  await expect(cluster.api.get('namespace/default', { timeoutMs: 1_000 })).rejects.toThrow();
+  expect(cluster.nowMs() - startMs).toBeLessThan(1_050);
+});
+
 test('each call with options obeys an aborted signal, or says that it takes none', async () => {
   expect(await violationsOfSignals(rows, setting)).toEqual([]);
 });
