@@ -18,7 +18,8 @@ export interface Reply {
 
 /** The interval at which envtest asks. */
 const pollMs = 100;
-const startTimeoutMs = 20_000;
+/** Longer than the 20 s of envtest, because other tests share the CPUs. The benchmarks measure the start. */
+const startTimeoutMs = 90_000;
 
 export class TestPrograms implements AsyncDisposable {
   readonly folder = mkdtempSync(join(tmpdir(), 'threemaster-envtest-'));
@@ -74,7 +75,7 @@ export class TestEnvironment implements AsyncDisposable {
   static async start(programs: TestPrograms, flags: Readonly<Record<string, string>> = {}): Promise<TestEnvironment> {
     const port = await freePort();
     const environment = new TestEnvironment(programs, port);
-    await until(() => ask(`http://127.0.0.1:${port}/health`));
+    await untilHealthy(environment.#etcd, `http://127.0.0.1:${port}/health`);
     await environment.#makeCertificates();
     await environment.startServer(flags);
     return environment;
@@ -115,7 +116,7 @@ export class TestEnvironment implements AsyncDisposable {
       this.stderr += String(text);
     });
     this.#server = server;
-    await until(() => ask(`https://127.0.0.1:${this.port}/healthz`));
+    await untilHealthy(server, `https://127.0.0.1:${this.port}/healthz`);
   }
 
   /** Sends a request as a member of system:masters. */
@@ -162,14 +163,21 @@ async function end(child: ChildProcess, signal: NodeJS.Signals): Promise<number 
   return code;
 }
 
-async function until(question: () => Promise<Reply>): Promise<void> {
+/** Polls until a program is healthy. Fails at once if it exits. */
+async function untilHealthy(program: ChildProcess, url: string): Promise<void> {
+  let stderr = '';
+  program.stderr?.on('data', (text) => {
+    stderr += String(text);
+  });
   const endMs = performance.now() + startTimeoutMs;
-  while (performance.now() < endMs) {
-    const reply = await question().catch(() => null);
-    if (reply?.status === 200) return;
+  let last = '';
+  while (performance.now() < endMs && program.exitCode === null) {
+    const reply = await ask(url).catch((error: Error) => ({ status: 0, body: error.message }));
+    if (reply.status === 200) return;
+    last = `${reply.status} ${reply.body}`;
     await new Promise((resolve) => setTimeout(resolve, pollMs));
   }
-  throw new Error(`the program did not answer within ${startTimeoutMs} ms`);
+  throw new Error(`${url} is not healthy (last response: ${last}; exit code: ${program.exitCode})\n${stderr}`);
 }
 
 interface Options {
