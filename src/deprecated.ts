@@ -37,6 +37,8 @@ export type {
   /** @deprecated Import it from `threemaster/scheduler`. */
   Nominations,
 } from './control-plane/scheduler/nominations.ts';
+/** @deprecated These values never existed at run time; only their types are exported. */
+export type * from './control-plane/scheduler/plugin.ts';
 export type {
   /** @deprecated Import it from `threemaster/scheduler`. */
   AnyPlugin,
@@ -48,12 +50,8 @@ export type {
   DeadEnd,
   /** @deprecated Import it from `threemaster/scheduler`. */
   FilterPlugin,
-  /** @deprecated Only the type of this value was ever exported. */
-  judging,
   /** @deprecated Import it from `threemaster/scheduler`. */
   Nomination,
-  /** @deprecated Only the type of this value was ever exported. */
-  normalizeByHighest,
   /** @deprecated Import it from `threemaster/scheduler`. */
   PermitPlugin,
   /** @deprecated Import it from `threemaster/scheduler`. */
@@ -80,8 +78,6 @@ export type {
   ScorePlugin,
   /** @deprecated Import it from `threemaster/scheduler`. */
   Scorer,
-  /** @deprecated Only the type of this value was ever exported. */
-  skip,
 } from './control-plane/scheduler/plugin.ts';
 export type {
   /** @deprecated Import it from `threemaster/scheduler`. */

@@ -1,4 +1,4 @@
-/** Reads the exports of an entry point, with their doc comments, from the declarations in dist/types. */
+/** Reads the exports of an entry point, with their doc comments, from the declarations that `writeTypes` writes. */
 import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { type Comment, parseSync, type Span, type Statement } from 'oxc-parser';
@@ -15,15 +15,13 @@ export interface Documented {
 
 export interface Export {
   readonly name: string;
-  /** The file that declares it, relative to the repository. */
+  /** The file that declares it. */
   readonly file: string;
   /** The comment of the `export` statement, which can deprecate just this name. */
   readonly comment: string;
   /** Several for overloads, and for a type and a value of one name. */
   readonly declarations: readonly Documented[];
 }
-
-const folder = 'dist/types';
 
 class DeclarationFile {
   static readonly #parsed = new Map<string, DeclarationFile>();
@@ -40,7 +38,7 @@ class DeclarationFile {
 
   private constructor(file: string) {
     this.#file = file;
-    this.#text = readFileSync(posix.join(folder, file), 'utf8').replaceAll('\r\n', '\n');
+    this.#text = readFileSync(file, 'utf8').replaceAll('\r\n', '\n');
     const { program, comments } = parseSync(file, this.#text);
     this.#statements = program.body;
     this.#comments = comments;
@@ -48,7 +46,10 @@ class DeclarationFile {
 
   exports(): readonly Export[] {
     const all = this.#statements.flatMap((statement) => {
-      if (statement.type === 'ExportAllDeclaration') return this.#imported(statement.source.value).exports();
+      if (statement.type === 'ExportAllDeclaration') {
+        const exported = this.#imported(statement.source.value).exports();
+        return exported.map((each) => ({ ...each, comment: each.comment || this.#commentBefore(statement) }));
+      }
       if (statement.type !== 'ExportNamedDeclaration') return [];
       const own = this.#declared(statement).map(({ name }) => this.#resolve(name));
       const from = statement.source === null ? this : this.#imported(statement.source.value);
@@ -118,7 +119,7 @@ class DeclarationFile {
   }
 }
 
-/** `entry` is a source file, such as `src/index.ts`. */
-export function exportsOf(entry: string): readonly Export[] {
-  return DeclarationFile.of(entry.replace(/\.ts$/, '.d.ts')).exports();
+/** `entry` is a source file, such as `src/index.ts`. `types` is the folder of the declarations. */
+export function exportsOf(types: string, entry: string): readonly Export[] {
+  return DeclarationFile.of(posix.join(types.replaceAll('\\', '/'), entry.replace(/\.ts$/, '.d.ts'))).exports();
 }

@@ -55,9 +55,9 @@ const pages: readonly Page[] = [
 const commentsOf = (each: Export): readonly string[] => [each.comment, each.declarations[0]?.comment ?? ''];
 const deprecationOf = (each: Export): string | undefined => commentsOf(each).find(isDeprecated);
 /** Kubernetes documents the fields of its own kinds. */
-const isKind = ({ file }: Export): boolean => file.startsWith('src/kubernetes/kinds/');
+const isKind = ({ file }: Export): boolean => file.includes('/src/kubernetes/kinds/');
 
-function exportsOn(page: Page): readonly Export[] {
+function exportsOn(page: Page, types: string): readonly Export[] {
   const pageOf = ({ file }: Export): Page | undefined =>
     pages.findLast(({ entry, files }) => entry === page.entry && (files?.test(file) ?? true));
   const { first = [] } = page;
@@ -65,17 +65,17 @@ function exportsOn(page: Page): readonly Export[] {
     const isType = declarations.every(({ source }) => /^(interface|type) /.test(source));
     return first.includes(name) ? first.indexOf(name) : first.length + Number(isType);
   };
-  return exportsOf(entryPoints[page.entry])
+  return exportsOf(types, entryPoints[page.entry])
     .filter((each) => pageOf(each) === page)
     .toSorted((left, right) => rank(left) - rank(right) || left.name.localeCompare(right.name, 'en'));
 }
 
-function indexPage(sections: ReadonlyMap<Page, readonly Export[]>, linkOf: LinkOf): string {
+function indexPage(sections: ReadonlyMap<Page, readonly Export[]>, linkOf: LinkOf, types: string): string {
   const lists = [...sections].map(([{ name: page, title, entry }, exported]) => {
     const links = exported.map(({ name }) => `[${name}](${page}.md#${name.toLowerCase().replace('$', '')})`);
     return `## [${title}](${page}.md)\n\nFrom \`${entry}\`: ${links.join(', ')}.`;
   });
-  const all = pages.flatMap((page) => exportsOn(page).map((each) => ({ ...each, entry: page.entry })));
+  const all = pages.flatMap((page) => exportsOn(page, types).map((each) => ({ ...each, entry: page.entry })));
   const notes = new Map<string, string[]>();
   for (const each of all.filter((one) => deprecationOf(one) !== undefined)) {
     const note = prose((deprecationOf(each) ?? '').replace(/[^]*@deprecated/, ''), linkOf).replaceAll(/\s*\n\s*/g, ' ');
@@ -97,10 +97,10 @@ function indexPage(sections: ReadonlyMap<Page, readonly Export[]>, linkOf: LinkO
   ].join('\n\n');
 }
 
-/** Returns the text of each page by its path. It needs a current build. */
-export function apiPages(): ReadonlyMap<string, string> {
+/** Returns the text of each page by its path. `types` is the folder of the declarations. */
+export function apiPages(types: string): ReadonlyMap<string, string> {
   const hasSection = (each: Export): boolean => deprecationOf(each) === undefined && !isKind(each);
-  const sections = new Map(pages.map((page) => [page, exportsOn(page).filter(hasSection)]));
+  const sections = new Map(pages.map((page) => [page, exportsOn(page, types).filter(hasSection)]));
   const linkOf: LinkOf = (name) => {
     const page = pages.find((each) => sections.get(each)?.some((exported) => exported.name === name));
     return page && `${page.name}.md#${name.toLowerCase().replace('$', '')}`;
@@ -109,11 +109,11 @@ export function apiPages(): ReadonlyMap<string, string> {
     const head = `# ${title}\n\nImport these from \`${entry}\`. The [index](README.md) lists all names.`;
     return [name, [head, ...exported.map((each) => section(each, linkOf))].join('\n\n')] as const;
   });
-  const all = [['README', indexPage(sections, linkOf)] as const, ...texts];
+  const all = [['README', indexPage(sections, linkOf, types)] as const, ...texts];
   return new Map(all.map(([name, text]) => [`${folder}/${name}.md`, `${notice}\n\n${text}\n`]));
 }
 
 if (process.argv[1]?.endsWith('main.ts')) {
   mkdirSync(folder, { recursive: true });
-  for (const [path, text] of apiPages()) writeFileSync(path, text);
+  for (const [path, text] of apiPages('dist/types')) writeFileSync(path, text);
 }

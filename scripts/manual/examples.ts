@@ -18,7 +18,7 @@ const preparations: readonly (readonly [RegExp, string])[] = [
   [/promoteMaster/, 'await cluster.addMaster({ learner: true });'],
   [/cluster\.recover/, `await cluster.kill('master-0'); await cluster.kill('master-1');`],
   [/cluster\.actor/, `await cluster.spawn('counter', './counter.ts');`],
-  [/pushImage/, `cpSync('examples/masters', 'web', { recursive: true });`],
+  [/pushImage/, `cpSync('node_modules/threemaster/examples/masters', 'web', { recursive: true });`],
   [
     /history\.jsonl/,
     `await stress(cluster, { workloads: ['registers'], seconds: 0.1, historyFile: 'history.jsonl' });`,

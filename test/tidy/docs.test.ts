@@ -1,7 +1,6 @@
 /** Checks the documentation: its tables equal those in the sources, and what it names is there. */
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { apiPages } from '../../scripts/api-reference/main.ts';
 import { limitsPage } from '../../scripts/limits.ts';
 import { pagesWithOptionTables } from '../../scripts/option-tables.ts';
 import { profilesPage } from '../../scripts/profile-tables.ts';
@@ -19,8 +18,6 @@ generatedRule('the pages have the table of options; otherwise run npm run docs',
 generatedRule('docs/reference/profiles.md has the shortcuts and the figures; otherwise run npm run docs', () => [
   profilesPage(),
 ]);
-
-generatedRule('the API reference has the doc comments; otherwise run npm run docs', () => [...apiPages()]);
 
 function anchorsOf(markdown: string): string[] {
   return matches(markdown, /^#+ (.*)/gm).map((title) =>

@@ -206,7 +206,7 @@ const knownGlobals = new Set([
   'src/base/bugs.ts present',
   'src/base/marks.ts listener',
   'src/control-plane/apiserver/background/bootstrap/bootstrap.ts flows',
-  'src/control-plane/apiserver/background/bootstrap/bootstrap.ts rights',
+  'src/control-plane/apiserver/background/bootstrap/bootstrap.ts permissions',
   'src/control-plane/apiserver/objects/storage/ensure.ts entriesByObject',
   'src/kubernetes/api/cel/check.ts foundTypes',
   'src/kubernetes/api/cel/functions.ts known',

@@ -8,7 +8,9 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { apiPages } from '../../../scripts/api-reference/main.ts';
 import { docExamples } from '../../../scripts/manual/examples.ts';
+import { repositoryText } from '../../../scripts/repository-text.ts';
 import { writeTypes } from '../../../scripts/types.ts';
 import { unexportedTypes } from '../../unexported-types.ts';
 
@@ -68,6 +70,12 @@ test('the examples in the documentation of public calls pass the compiler', asyn
   writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(config));
   const compiled = promisify(execFile)(process.execPath, ['node_modules/typescript/bin/tsc', '-p', folder]);
   expect((await compiled.catch((error) => error)).stdout).toBe('');
+});
+
+test('the API reference has the current doc comments; otherwise run npm run docs', () => {
+  const pages = [...apiPages(join(folder, 'types'))];
+  expect(pages.length).toBeGreaterThan(0);
+  expect(pages.filter(([path, text]) => repositoryText(path) !== text).map(([path]) => path)).toEqual([]);
 });
 
 test('every type in a signature can be imported, and none needs a package that is not installed with ours', async () => {
