@@ -94,9 +94,9 @@ function* send(group: readonly ApiCall[], writer: Writer): Flow<readonly Result[
   const again = group.filter((_write, index) => isUnsent(first[index]));
   const second = again.length === 0 ? [] : yield* ask(again, writer);
   const responses = new Map(again.map((write, index) => [write, second[index]]));
-  const sent = group.map((write, index) => must(responses.get(write) ?? first[index], 'an answer per write'));
+  const sent = group.map((write, index) => must(responses.get(write) ?? first[index], 'a response per write'));
   const settled = yield* retryCreations(group, sent, (writes) => ask(writes, writer, retryTimeoutMs));
-  return group.map((write, index) => interpret(write, must(settled[index], 'an answer per write')));
+  return group.map((write, index) => interpret(write, must(settled[index], 'a response per write')));
 }
 
 /**

@@ -69,6 +69,6 @@ function complaint(attempt: Attempt, { address, port }: DnsArgs): Effect {
     error,
     remedy: 'if the system forbids it, run as root or set net.ipv4.ip_unprivileged_port_start to 53',
   };
-  const message = `names are answered at ${address}:${port} only, which pods know: port 53 is not to be had`;
+  const message = `port 53 is not available, so DNS is served at ${address}:${port}, which pods are configured to use`;
   return { type: 'log', level: 'info', message, fields };
 }

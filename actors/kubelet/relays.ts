@@ -30,7 +30,7 @@ import type { Subscription } from '../../src/runtime/actor/serving.ts';
 const unanswered: RuntimeFailure = {
   type: 'failed',
   code: 'timedOut',
-  message: 'nobody took the input of the session',
+  message: 'the input of the session was not read in time',
 };
 
 export class Relays {

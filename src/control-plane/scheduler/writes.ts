@@ -187,5 +187,5 @@ function* lookUp(api: ApiServerClient, pod: Pod, nodeName: string): Flow<BindOut
     if (response.type === 'refused') return { type: 'failed', message: response.status.message ?? '' };
     yield* sleep(retryMs * attempt);
   }
-  return { type: 'failed', message: 'nobody knows whether the binding was taken' };
+  return { type: 'failed', message: 'the outcome of the binding is unknown' };
 }

@@ -66,7 +66,7 @@ export class ProtobufReader {
     try {
       return utf8TextStrict(bytes);
     } catch {
-      throw malformed('a text is not valid UTF-8');
+      throw malformed('a string is not valid UTF-8');
     }
   }
 

@@ -34,7 +34,7 @@ export class Attempts {
    */
   #unknown: ApiResponse | null = null;
   /** The refusal of a retried creation. While it is not null, the request reads the object that has the name. */
-  #refusal: { readonly answer: ApiResponse; readonly uid: string } | null = null;
+  #refusal: { readonly response: ApiResponse; readonly uid: string } | null = null;
   #pauseMs = retryDelayMs;
 
   /**
@@ -69,40 +69,43 @@ export class Attempts {
   take(server: string, outcome: AskOutcome<ApiResponse>, nowMs: number): ApiResponse | null {
     const request = this.#request;
     const end = attemptEnd(request.type === 'resource' ? request.subresource : '', outcome);
-    const answer = replyOf(outcome);
+    const response = replyOf(outcome);
     if (end !== 'answered') this.#servers.next(server);
-    if (end === 'answered') return this.#read(answer);
-    if (end !== 'notDone' && !isRead(request)) this.#unknown ??= answer;
-    this.#pauseMs = answer.status === 429 ? overloadDelayMs : retryDelayMs;
-    if (nowMs + this.#pauseMs >= this.#endMs) return this.#timedOut(this.#unknown ?? answer);
-    return mayRetry(request, end) ? null : (this.#unknown ?? answer);
+    if (end === 'answered') return this.#read(response);
+    if (end !== 'notDone' && !isRead(request)) this.#unknown ??= response;
+    this.#pauseMs = response.status === 429 ? overloadDelayMs : retryDelayMs;
+    if (nowMs + this.#pauseMs >= this.#endMs) return this.#timedOut(this.#unknown ?? response);
+    return mayRetry(request, end) ? null : (this.#unknown ?? response);
   }
 
   /** Returns the last response, with a message that says what was awaited. */
-  #timedOut(answer: ApiResponse): ApiResponse {
-    if (answer.contentType !== 'application/json' || answer.status < 500) return answer;
-    const status = JSON.parse(utf8Text(answer.bytes)) as { readonly message?: string };
+  #timedOut(response: ApiResponse): ApiResponse {
+    if (response.contentType !== 'application/json' || response.status < 500) return response;
+    const status = JSON.parse(utf8Text(response.bytes)) as { readonly message?: string };
     const message = timedOutText(this.#timeoutMs, awaitedBy(this.#request), `${status.message}. ${majorityAdvice}`);
-    return { ...answer, bytes: utf8(JSON.stringify({ ...status, message })) };
+    return { ...response, bytes: utf8(JSON.stringify({ ...status, message })) };
   }
 
   /** Returns the response to the request, or null if it takes another request to find out. */
-  #read(answer: ApiResponse): ApiResponse | null {
+  #read(response: ApiResponse): ApiResponse | null {
     const request = this.#request;
-    if (this.#refusal !== null) return this.#confirmed(answer, this.#refusal);
-    if (this.#unknown === null || !mayBeOwnDoing(answer)) return answer;
+    if (this.#refusal !== null) return this.#confirmed(response, this.#refusal);
+    if (this.#unknown === null || !mayBeOwnDoing(response)) return response;
     if (request.type !== 'resource' || request.verb !== 'create' || request.uid === undefined) return this.#unknown;
-    this.#refusal = { answer, uid: request.uid };
+    this.#refusal = { response, uid: request.uid };
     const { name } = (bodyOf(request)['metadata'] ?? {}) as { readonly name?: string };
     this.#request = { ...request, verb: 'get', name: name ?? '', parameters: {}, body: null };
     return null;
   }
 
   /** Returns the object as the response to its creation if an earlier attempt has created it. */
-  #confirmed(found: ApiResponse, refusal: { readonly answer: ApiResponse; readonly uid: string }): ApiResponse | null {
+  #confirmed(
+    found: ApiResponse,
+    refusal: { readonly response: ApiResponse; readonly uid: string },
+  ): ApiResponse | null {
     if (found.status !== 200) return this.#unknown;
     const { metadata } = JSON.parse(utf8Text(found.bytes)) as { readonly metadata: { readonly uid?: string } };
-    return metadata.uid === refusal.uid ? { ...found, status: 201 } : refusal.answer;
+    return metadata.uid === refusal.uid ? { ...found, status: 201 } : refusal.response;
   }
 
   /**

@@ -79,7 +79,7 @@ export function selectorForNames(names: readonly string[], fieldSelector = ''): 
 /** Finds the resource of an object. Throws an error if there is none. */
 export function findKindOf(kinds: KindRegistry, { apiVersion, kind }: TypeMeta): ResourceInfo {
   if (apiVersion === undefined || kind === undefined) {
-    throw badRequest('the object says no apiVersion and kind, which tell what it is');
+    throw badRequest('the object must have an apiVersion and a kind');
   }
   if (typeof apiVersion !== 'string' || typeof kind !== 'string') {
     throw badRequest(`apiVersion and kind must be texts, not ${shown(apiVersion)} and ${shown(kind)}`);

@@ -11,7 +11,7 @@ export interface ExposedInformer {
     readonly indexer: { values(): Iterable<KubeObject> };
   };
   /** The objects as the subscriber knows them from the changes. */
-  readonly told: ReadonlyMap<string, KubeObject>;
+  readonly emitted: ReadonlyMap<string, KubeObject>;
 }
 
 /** Exposes the informer while its changes have a subscriber. */
@@ -19,8 +19,8 @@ export function exposeInformer<T extends KubeObject>(
   informer: Informer<T>,
   exposed: Map<object, string>,
 ): MonoTypeOperatorFunction<readonly Change<T>[]> {
-  const told = new Map(Array.from(informer.indexer.values(), (object) => [objectKey(object), object]));
-  const shown: ExposedInformer = { informer, told };
+  const emitted = new Map(Array.from(informer.indexer.values(), (object) => [objectKey(object), object]));
+  const shown: ExposedInformer = { informer, emitted };
   return tap({
     subscribe: () => exposed.set(shown, 'informer'),
     finalize: () => exposed.delete(shown),
@@ -28,11 +28,11 @@ export function exposeInformer<T extends KubeObject>(
       for (const { type, object } of changes) {
         const key = objectKey(object);
         const revision = revisionOf(object);
-        const known = told.get(key);
+        const known = emitted.get(key);
         const isNews = type === 'deleted' || known === undefined || revision === 0 || revision > revisionOf(known);
         assert(isNews, 'an informer tells of each version once, and in order', { key, revision });
-        if (type === 'deleted') told.delete(key);
-        else told.set(key, object);
+        if (type === 'deleted') emitted.delete(key);
+        else emitted.set(key, object);
       }
     },
   });

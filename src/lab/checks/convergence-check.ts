@@ -273,7 +273,7 @@ export class ConvergenceCheck {
   #pendingInformerWork(members: ReadonlySet<string>): readonly PendingWork[] {
     const { model } = this.#sources;
     if (model === null) return [];
-    return model.informers().flatMap(({ path, informer, told }) => {
+    return model.informers().flatMap(({ path, informer, emitted }) => {
       const isDue = informer.revision > 0 && members.has(memberOf(path));
       const view = isDue ? viewOf(model.log, model.objects, informer.selection) : null;
       if (view === null) return [];
@@ -281,7 +281,7 @@ export class ConvergenceCheck {
       const problemOf = (objects: Iterable<KubeObject>): string | null =>
         versionsProblem(versionsOf(view.prefix, objects), stored);
       const cached = problemOf(informer.indexer.values());
-      const known = problemOf(told.values());
+      const known = problemOf(emitted.values());
       const text = `${cached === null ? 'the subscriber of ' : ''}an informer of ${path} ${cached ?? known}`;
       return known === null && cached === null
         ? []

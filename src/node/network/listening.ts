@@ -68,7 +68,7 @@ function messageFor(protocol: string, place: string, advice: string): string {
     case 'sctp':
       return `${place} (SCTP) carries nothing: Node.js does not speak SCTP. Other ports of the Service are not concerned.`;
     case 'http':
-      return `${place}, the healthCheckNodePort, tells no load balancer whether this node has pods of the Service: ${advice}.`;
+      return `${place}, the healthCheckNodePort, cannot report to load balancers whether this node has pods of the Service: ${advice}.`;
     default:
       return `${place} (${protocol}) leads nowhere for programs of this machine: ${advice}. Pods of the runtime "worker" reach the Service all the same.`;
   }

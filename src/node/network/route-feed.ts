@@ -35,17 +35,17 @@ export class RouteFeed<State extends { readonly key: string }> {
     const removed: string[] = [];
     for (const key of touched) {
       const route: ServiceRoute | undefined = this.#claims.get(key)?.values().next().value;
-      const told = this.#reported.get(key);
+      const previous = this.#reported.get(key);
       if (route === undefined) {
         if (this.#reported.delete(key)) removed.push(key);
-      } else if (!equalJson(told, route)) {
+      } else if (!equalJson(previous, route)) {
         this.#reported.set(key, route);
         set.push(route);
       }
     }
     const claimed = this.#claims.size;
-    const told = this.#reported.size;
-    assert(claimed === told, 'each address that a Service claims has one route', { claimed, told });
+    const previous = this.#reported.size;
+    assert(claimed === previous, 'each address that a Service claims has one route', { claimed, previous });
     const isWhole = !this.#hasReported;
     this.#hasReported = true;
     return set.length + removed.length === 0 && !isWhole ? null : { isWhole, set, removed };

@@ -24,7 +24,9 @@ export function taking(min: number, max: number, run: TemplateFunction): Templat
 
 export function textAt({ args, fail }: Call, index: number): string {
   const value = args[index];
-  return typeof value === 'string' ? value : fail(`wants a text as argument ${index + 1}, not ${typeNameOf(value)}`);
+  return typeof value === 'string'
+    ? value
+    : fail(`expects a string as argument ${index + 1}, not ${typeNameOf(value)}`);
 }
 
 /**
@@ -59,5 +61,5 @@ export function boundedList(list: readonly Json[], { fail }: Call): readonly Jso
 
 /** Fails if a string with this number of characters would be too long. */
 export function checkLength(characters: number, { fail }: Call): void {
-  if (characters > templateOutputMax) fail(`makes a text of more than ${templateOutputMax} characters`);
+  if (characters > templateOutputMax) fail(`produces a string of more than ${templateOutputMax} characters`);
 }

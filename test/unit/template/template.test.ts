@@ -128,7 +128,7 @@ describe('is bounded', () => {
     ['recursion', '{{ define "x" }}{{ template "x" }}{{ end }}{{ template "x" }}', /call each other 50 deep at most/],
     ['loops', '{{ range 1000000 }}{{ range 1000000 }}{{ end }}{{ end }}', /takes more than \d+ steps/],
     ['output', '{{ range 200000 }}0123456789{{ end }}', /writes more than \d+ characters|takes more than/],
-    ['long texts', '{{ repeat 100000000 "abc" }}', /makes a text of more than/],
+    ['long texts', '{{ repeat 100000000 "abc" }}', /produces a string of more than/],
     ['long lists', '{{ until 1000000000 }}', /makes a list of more than/],
     [
       'values that double',

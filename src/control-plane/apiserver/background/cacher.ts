@@ -162,7 +162,7 @@ export class Cacher {
   /** Creates the initial objects once the cache is complete for the first time, then the default roles. */
   bootstrap(): readonly Effect[] {
     const environment = this.#environment;
-    if (environment.hasRights || this.#isBootstrapping) return [];
+    if (environment.hasPermissions || this.#isBootstrapping) return [];
     this.#isBootstrapping = true;
     const { isBootstrapped } = environment;
     const flow = isBootstrapped
@@ -172,7 +172,7 @@ export class Cacher {
       this.#isBootstrapping = false;
       if (end.type !== 'returned') return retryBootstrap(end);
       if (isBootstrapped) {
-        environment.hasRights = true;
+        environment.hasPermissions = true;
         return [
           ...this.#runner.signal(permissionsSignal),
           ...this.#definitions.work(),

@@ -67,7 +67,7 @@ export function makeEnvironment(settings: ApiServerSettings, random: Random, sta
     random,
     defaultsSince: Number.POSITIVE_INFINITY,
     isBootstrapped: false,
-    hasRights: false,
+    hasPermissions: false,
     permissionsRevision: 0,
     eventLease: new EventLease(),
     writeTurns: new WriteQueue(),

@@ -253,7 +253,9 @@ function responseOf(
   const { result } = end;
   if (result.type === 'complete') return result.response;
   const needsUpgrade = result.type === 'session' || result.type === 'upgrade';
-  const message = needsUpgrade ? 'Upgrade request required' : 'the answer is a stream: open it as one';
+  const message = needsUpgrade
+    ? 'Upgrade request required'
+    : 'the response is a stream, so the request must open a stream';
   return statusResponse(badRequest(message).status);
 }
 

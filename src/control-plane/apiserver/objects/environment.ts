@@ -51,7 +51,7 @@ export interface ObjectEnvironment {
   /** True once the initial objects exist. */
   isBootstrapped: boolean;
   /** True once the default roles exist. The cache contains them from `rightsRevision` on. */
-  hasRights: boolean;
+  hasPermissions: boolean;
   permissionsRevision: number;
   /** The time of the input that is being handled. The actor sets it with each input. */
   stamp: ClockReading;

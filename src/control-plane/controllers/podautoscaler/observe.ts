@@ -37,7 +37,7 @@ export interface AutoscalerObserved {
   readonly pods: readonly Pod[];
   /** The resource of the target; an error message if there is no such resource. */
   readonly target: GroupVersionResource | string;
-  readonly questions: readonly Query[];
+  readonly requests: readonly Query[];
   /** The other autoscalers of the namespace, by uid. */
   readonly others: readonly string[];
   readonly autoscalers: Cache<HorizontalPodAutoscaler>;
@@ -69,14 +69,14 @@ export function observeAutoscaler(
     autoscaler,
     pods: caches.pods.by('namespace', namespace),
     target,
-    questions: typeof target === 'string' ? [] : requestsOf(autoscaler, target, resourceOfKind),
+    requests: typeof target === 'string' ? [] : requestsOf(autoscaler, target, resourceOfKind),
     others,
     autoscalers: caches.autoscalers,
   };
 }
 
-export function autoscalerReads({ questions }: AutoscalerObserved): readonly RequestSubject[] {
-  return questions.map(({ subject }) => subject);
+export function autoscalerReads({ requests }: AutoscalerObserved): readonly RequestSubject[] {
+  return requests.map(({ subject }) => subject);
 }
 
 /** Returns the resource of a built-in or custom kind; an error message if there is none. */
@@ -107,18 +107,18 @@ function requestsOf(
   const namespace = namespaceOf(autoscaler);
   const { scaleTargetRef, metrics = [] } = autoscaler.spec;
   const place = { namespace, name: scaleTargetRef.name };
-  const questions: Query[] = [
+  const requests: Query[] = [
     { purpose: { type: 'scale' }, subject: { verb: 'get', resource: target, subresource: 'scale', ...place } },
   ];
   if (metrics.some(({ type }) => type === 'Resource' || type === 'ContainerResource')) {
     const subject: RequestSubject = { verb: 'list', resource: metricsResource, namespace };
-    questions.push({ purpose: { type: 'podMetrics' }, subject });
+    requests.push({ purpose: { type: 'podMetrics' }, subject });
   }
   for (const [index, metric] of metrics.entries()) {
     const subject = metricSubject(metric, namespace, resourceOfKind);
-    if (subject !== null) questions.push({ purpose: { type: 'metric', index }, subject });
+    if (subject !== null) requests.push({ purpose: { type: 'metric', index }, subject });
   }
-  return questions;
+  return requests;
 }
 
 function metricSubject(metric: MetricSpec, namespace: string, resourceOfKind: FindResource): RequestSubject | null {

@@ -121,9 +121,9 @@ function draftOf({ status }: HorizontalPodAutoscaler, { wallMs }: Context): Draf
 }
 
 /** Returns an error message if there is no scale, and `later` if the API server did not answer. */
-function scaleResponse({ target, questions }: AutoscalerObserved, { responses }: Context): Scale | string {
+function scaleResponse({ target, requests }: AutoscalerObserved, { responses }: Context): Scale | string {
   if (typeof target === 'string') return target;
-  const response = responses[questions.findIndex(({ purpose }) => purpose.type === 'scale')];
+  const response = responses[requests.findIndex(({ purpose }) => purpose.type === 'scale')];
   if (response === undefined || response.type === 'unanswered') return 'later';
   return response.type === 'refused'
     ? (response.status.message ?? 'refused')
@@ -354,10 +354,10 @@ function toleranceOf(rules: ScalingRules | undefined): number {
   return quantity === undefined ? defaultTolerance : milliValueOf(quantity) / 1000;
 }
 
-function answersOf({ questions }: AutoscalerObserved, responses: readonly ApiOutcome[]): MetricResponses {
+function answersOf({ requests }: AutoscalerObserved, responses: readonly ApiOutcome[]): MetricResponses {
   let podMetrics: ApiOutcome | null = null;
   const values = new Map<number, ApiOutcome>();
-  for (const [position, { purpose }] of questions.entries()) {
+  for (const [position, { purpose }] of requests.entries()) {
     const response = responses[position];
     if (response === undefined) continue;
     if (purpose.type === 'podMetrics') podMetrics = response;

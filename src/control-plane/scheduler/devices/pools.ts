@@ -14,7 +14,7 @@ export interface DevicePool {
   /** `driver/pool`. */
   readonly key: string;
   /** Why the pool cannot be used: ResourceSlices are missing or inconsistent. */
-  readonly fault: 'incomplete' | 'invalid' | null;
+  readonly problem: 'incomplete' | 'invalid' | null;
   readonly counterSets: ReadonlyMap<string, CounterSet>;
   /** All of its devices that consume shared counters, on any node. */
   readonly consumers: readonly OfferedDevice[];
@@ -119,7 +119,7 @@ function poolOf(key: string, slices: readonly ResourceSlice[], offered: readonly
     new Set(offered.map((each) => each.key)).size === offered.length &&
     counterSets.size === sets.length &&
     consumers.every(({ device }) => hasCounters(device, counterSets));
-  return { key, fault: isWhole ? (isSound ? null : 'invalid') : 'incomplete', counterSets, consumers };
+  return { key, problem: isWhole ? (isSound ? null : 'invalid') : 'incomplete', counterSets, consumers };
 }
 
 function hasCounters({ consumesCounters = [] }: Device, sets: ReadonlyMap<string, CounterSet>): boolean {

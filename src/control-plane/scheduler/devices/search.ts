@@ -64,7 +64,7 @@ export class DeviceSearch {
       return { type: 'found', picks: this.#picks };
     }
     if (this.#steps > allocationStepsMax) return { type: 'nothing', message: 'timed out trying to allocate devices' };
-    const isInvalid = this.#offers.some(({ pool }) => pool.fault === 'invalid');
+    const isInvalid = this.#offers.some(({ pool }) => pool.problem === 'invalid');
     return {
       type: 'nothing',
       message: isInvalid ? 'invalid resource pools were encountered' : 'cannot allocate all claims',
@@ -104,9 +104,9 @@ export class DeviceSearch {
   }
 
   #takeAll(demand: Demand, serveRest: () => boolean): boolean {
-    const faulty = this.#offers.find(({ pool }) => pool.fault !== null)?.pool;
-    if (faulty !== undefined) {
-      this.#failure = complaintAbout(faulty, demand);
+    const unusable = this.#offers.find(({ pool }) => pool.problem !== null)?.pool;
+    if (unusable !== undefined) {
+      this.#failure = complaintAbout(unusable, demand);
       return false;
     }
     const selected = this.#selectedBy(demand);
@@ -160,7 +160,7 @@ export class DeviceSearch {
     const known = this.#selected.get(demand);
     if (known !== undefined) return known;
     const selected = this.#offers.filter(({ pool, offered }) => {
-      if (pool.fault !== null) return false;
+      if (pool.problem !== null) return false;
       const verdict = this.#selection.judge(demand, offered);
       if (verdict.type === 'failed') this.#failure ??= verdict.message;
       return verdict.type === 'chosen';
@@ -198,8 +198,8 @@ function countLeft(
   return count;
 }
 
-function complaintAbout({ key, fault }: DevicePool, { claim, name }: Demand): string {
-  const state = fault === 'incomplete' ? 'being updated' : 'invalid';
+function complaintAbout({ key, problem }: DevicePool, { claim, name }: Demand): string {
+  const state = problem === 'incomplete' ? 'being updated' : 'invalid';
   return `${claimWord(claim)}, request ${name}: asks for all devices, but resource pool ${key} is currently ${state}`;
 }
 

@@ -74,7 +74,7 @@ export function* bindClaims(
   if (own !== null && demand !== null) {
     const extendedResourceClaimStatus = { requestMappings: demand.mappings, resourceClaimName: nameOf(own) };
     const reported = yield* patchStatus(writer, pod.pod, { extendedResourceClaimStatus });
-    if (reported.type !== 'done') return unschedulable(`the pod could not be told of claim ${wordOf(own)}`);
+    if (reported.type !== 'done') return unschedulable(`could not record claim ${wordOf(own)} in the pod status`);
   }
   // This waits until the cache shows the claims. Otherwise, when the plan is deleted, their devices would seem to be
   // free.

@@ -56,21 +56,21 @@ const anything: AccessRequest = {
 class Check extends Thing {
   readonly type: string;
   readonly judge: Judge;
-  readonly question: AccessRequest;
+  readonly request: AccessRequest;
 
   constructor(type: string, judge: Judge, query: AccessRequest) {
     super();
     this.type = type;
     this.judge = judge;
-    this.question = query;
+    this.request = query;
   }
 
   get identity(): string {
-    return JSON.stringify(this.question);
+    return JSON.stringify(this.request);
   }
 
   with(type: string, known: Partial<AccessRequest>): Check {
-    return new Check(type, this.judge, { ...this.question, ...known });
+    return new Check(type, this.judge, { ...this.request, ...known });
   }
 }
 
@@ -89,13 +89,13 @@ class Authorizer extends Check {
 
 class Decision extends Thing {
   readonly type = decision;
-  readonly answer: AccessDecision;
-  constructor(answer: AccessDecision) {
+  readonly decision: AccessDecision;
+  constructor(decision: AccessDecision) {
     super();
-    this.answer = answer;
+    this.decision = decision;
   }
   get identity(): string {
-    return JSON.stringify(this.answer);
+    return JSON.stringify(this.decision);
   }
 }
 
@@ -124,7 +124,7 @@ function accountOf({ judge }: Check, namespace: string, name: string): CelValue 
   return new Authorizer(judge.ofAccount(namespace, name), anything);
 }
 
-const checked = (check: Check, verb: string): CelValue => new Decision(check.judge.decide({ ...check.question, verb }));
+const checked = (check: Check, verb: string): CelValue => new Decision(check.judge.decide({ ...check.request, verb }));
 const narrowed = (name: 'subresource' | 'namespace' | 'name' | 'fieldSelector' | 'labelSelector') =>
   [
     [
@@ -160,6 +160,6 @@ export const authorizerFunctions: FunctionTable = {
   // Roles are in memory, so a check never fails.
   errored: [[`${decision}.() bool`, () => false]],
   error: [[`${decision}.() string`, () => '']],
-  allowed: [[`${decision}.() bool`, ({ answer }: Decision) => answer.isAllowed]],
-  reason: [[`${decision}.() string`, ({ answer }: Decision) => answer.reason]],
+  allowed: [[`${decision}.() bool`, (made: Decision) => made.decision.isAllowed]],
+  reason: [[`${decision}.() string`, (made: Decision) => made.decision.reason]],
 };

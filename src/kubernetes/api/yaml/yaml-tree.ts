@@ -149,7 +149,7 @@ class Converter {
 
   #key(node: Node): { readonly name: string; readonly type: string } {
     if (isAlias(node)) return this.#aliased(node, (target) => this.#key(target));
-    if (!isScalar(node)) throw this.#error('invalid map key: it must be a text or a number', node);
+    if (!isScalar(node)) throw this.#error('invalid map key: it must be a string or a number', node);
     const value = this.#scalar(node);
     return { name: this.#checked(node, () => nameOfKey(value, textOf(node))), type: typeof value };
   }

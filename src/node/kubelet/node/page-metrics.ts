@@ -88,7 +88,7 @@ export function kubeletMetrics({ node, pods, runtimeCalls }: PageSource): string
     ]),
     family('kubelet_running_containers', 'gauge', 'Number of containers by their state', containers),
     family('kubelet_container_restarts', 'gauge', 'How often the containers of a pod were started again', restarts),
-    family('kubelet_runtime_operations_total', 'counter', 'Questions to the runtime by their type', calls),
+    family('kubelet_runtime_operations_total', 'counter', 'Number of runtime operations by operation type', calls),
   ].join('');
 }
 

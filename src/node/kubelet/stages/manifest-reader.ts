@@ -50,7 +50,7 @@ export class ManifestReader {
 
   text(fallback?: string): string {
     if (!this.isPresent && fallback !== undefined) return fallback;
-    return typeof this.value === 'string' ? this.value : this.fail('must be a text');
+    return typeof this.value === 'string' ? this.value : this.fail('must be a string');
   }
 
   flag(): boolean {

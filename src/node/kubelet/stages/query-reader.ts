@@ -175,6 +175,6 @@ function constant(value: Json): Filter {
 /** Parses a string in quotes. Interpolation by `\(` is not supported. */
 function textOf(word: string): string {
   if (/\\(?!["\\/bfnrt]|u[\da-fA-F]{4})/.test(word.replaceAll('\\\\', ''))) throw new QueryError(`cannot read ${word}`);
-  if (/\p{Cc}/u.test(word)) throw new QueryError('a text has no control characters');
+  if (/\p{Cc}/u.test(word)) throw new QueryError('a string must not contain control characters');
   return JSON.parse(word) as string;
 }

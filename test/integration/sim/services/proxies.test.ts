@@ -163,6 +163,8 @@ test('a taken port of a health check and a port of SCTP have an event on their S
   expect(told.map(({ involvedObject }) => involvedObject.name)).toEqual(['web', 'web']);
   expect(told.map(({ message }) => message).toSorted()).toEqual([
     expect.stringContaining(`${clusterIP}:82 (SCTP) carries nothing`),
-    expect.stringContaining(`127.1.0.1:${healthCheckNodePort}, the healthCheckNodePort, tells no load balancer`),
+    expect.stringContaining(
+      `127.1.0.1:${healthCheckNodePort}, the healthCheckNodePort, cannot report to load balancers`,
+    ),
   ]);
 });

@@ -42,7 +42,7 @@ describe('reading', () => {
   test.each<[string, unknown, string]>([
     ['no object', 7, 'it must be an object'],
     ['another kind', { apiVersion: 'v1', kind: 'Pod' }, 'it must be a Stage of kwok.x-k8s.io/v1alpha1'],
-    ['no kind', manifest('a', { resourceRef: {} }), 'spec.resourceRef.kind must be a text'],
+    ['no kind', manifest('a', { resourceRef: {} }), 'spec.resourceRef.kind must be a string'],
     ['an unknown field', manifest('a', { nxt: {} }), 'spec has no field nxt; there are resourceRef'],
     ['both shapes', manifest('a', { next: {}, steps: [] }), 'spec has next and steps'],
     [

@@ -25,7 +25,7 @@ const withoutSideEffects: ReadonlySet<string | undefined> = new Set(['None', 'No
 
 export interface AdmissionCall {
   readonly webhook: AdmissionWebhook;
-  readonly question: WebhookRequest;
+  readonly webhookRequest: WebhookRequest;
   readonly uid: string;
   /** The version of AdmissionReview. */
   readonly version: string;
@@ -54,7 +54,7 @@ export function admissionCall(
   }
   const uid = newUid(random);
   const review = admissionReview(uid, version, attributes, match, objects);
-  return { webhook, question: { client, review, timeoutMs: timeoutSeconds * 1_000 }, uid, version };
+  return { webhook, webhookRequest: { client, review, timeoutMs: timeoutSeconds * 1_000 }, uid, version };
 }
 
 /**

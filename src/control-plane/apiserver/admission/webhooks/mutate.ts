@@ -70,7 +70,7 @@ function* changedBy(
   const oldObject = yield* inVersion(environment, attributes.oldObject, attributes, match);
   const call = admissionCall(environment, attributes, webhook, match, { object, oldObject });
   if (call === null) return null;
-  const [reply] = yield* callWebhooks(environment, [call.question]);
+  const [reply] = yield* callWebhooks(environment, [call.webhookRequest]);
   const verdict = conclusionOf(call, reply as WebhookReply, true, attributes.warnings);
   const patch = verdict === null ? null : patchOf(webhook, verdict);
   if (patch === null) return null;

@@ -34,7 +34,7 @@ export function* callValidatingWebhooks(
   if (calls.length === 0) return;
   const replies = yield* callWebhooks(
     environment,
-    calls.map(({ question }) => question),
+    calls.map(({ webhookRequest }) => webhookRequest),
   );
   for (const [index, call] of calls.entries()) {
     conclusionOf(call, replies[index] as WebhookReply, false, attributes.warnings);

@@ -80,7 +80,7 @@ export class CrdController {
   /** Creates the missing APIServices of custom groups, and deletes those that are no longer served. */
   #register(): readonly Effect[] {
     const environment = this.#environment;
-    if (this.#isRegistering || !environment.hasRights || !areRegistrationsDue(environment)) return [];
+    if (this.#isRegistering || !environment.hasPermissions || !areRegistrationsDue(environment)) return [];
     this.#isRegistering = true;
     return this.#runner.start(updateRegistrations(environment), requestTimeoutMs, () => {
       this.#isRegistering = false;

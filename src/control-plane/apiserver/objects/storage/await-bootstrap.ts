@@ -15,6 +15,6 @@ export function* awaitBootstrap(environment: ObjectEnvironment): Flow<void> {
 
 /** Waits until the cache contains the default roles. */
 export function* awaitPermissions(environment: ObjectEnvironment): Flow<void> {
-  while (!environment.hasRights) yield* waitFor(permissionsSignal);
+  while (!environment.hasPermissions) yield* waitFor(permissionsSignal);
   yield* waitForCache(environment, environment.permissionsRevision);
 }

@@ -37,7 +37,7 @@ export function cleanObject(object: Json | undefined): JsonObject | null {
 /** Returns the checked answer. Throws StatusError if it is not an object, or not a list of objects. */
 export function cleanResponse(verb: Verb, response: ApiResponse): ApiResponse {
   const tree = jsonIn(response.bytes);
-  const none = unreachable('the answer is no object');
+  const none = unreachable('the response is not an object');
   if (verb === 'list') {
     // A server in Go sends null for an empty list.
     const items = tree === undefined ? undefined : (fieldOf(tree, 'items') ?? []);

@@ -76,7 +76,7 @@ function* watchForCache(
     const reply = 'type' in list ? list : yield* forward(environment, list);
     if (reply.type !== 'complete' || reply.response.status !== 200) return reply;
     const events = initialEventsIn(reply.response.bytes, keepOf(request));
-    if (events === null) return refused(unreachable('the answer is no list'));
+    if (events === null) return refused(unreachable('the response is not a list'));
     [initial, watch] = [events.events, watchBehind(request, events.resourceVersion)];
   }
   const order = orderFor(environment, watch, user, extension);

@@ -27,7 +27,7 @@ const etcd: Check = { name: 'etcd', isPassed: hasStore, asksStore: true };
 const startChecks: readonly Check[] = [
   { name: 'informer-sync', isPassed: ({ cache }) => cache.isSynced },
   { name: 'poststarthook/bootstrap-objects', isPassed: ({ isBootstrapped }) => isBootstrapped },
-  { name: 'poststarthook/rbac/bootstrap-roles', isPassed: ({ hasRights }) => hasRights },
+  { name: 'poststarthook/rbac/bootstrap-roles', isPassed: ({ hasPermissions }) => hasPermissions },
 ];
 const roots = ['healthz', 'livez', 'readyz'];
 

@@ -38,7 +38,7 @@ export function metricsPage(environment: RequestEnvironment): string {
     metricText(
       'apiserver_request_duration_seconds',
       'histogram',
-      'Time from the arrival of a request to its answer in seconds. Watches and sessions count until their end.',
+      'Time from the arrival of a request to its response in seconds. Watches and sessions count until their end.',
       all.flatMap(durations),
     ),
   ].join('');

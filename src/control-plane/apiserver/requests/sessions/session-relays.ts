@@ -45,7 +45,7 @@ const unknownCode = 0;
 const unanswered: RuntimeFailure = {
   type: 'failed',
   code: 'timedOut',
-  message: 'nobody took the input of the session',
+  message: 'the input of the session was not read in time',
 };
 
 export class SessionRelays {
