@@ -1,11 +1,10 @@
 /**
- * Your own scheduler plugins. Compile this file to JavaScript (`tsc`, or `esbuild examples/scheduler-plugins.ts
- * --outfile=plugins.mjs`), then:
+ * Your own scheduler plugins. Copy this file into your project, then:
  *
  *     await Cluster.start({
  *       nodes: 3,
  *       scheduler: {
- *         modules: [new URL('./plugins.mjs', import.meta.url)],
+ *         modules: [new URL('./scheduler-plugins.ts', import.meta.url)],
  *         profiles: [
  *           {}, // The default scheduler without changes.
  *           {
@@ -17,9 +16,9 @@
  *       },
  *     });
  *
- * The second profile schedules pods with `schedulerName: thrifty`. The module runs on the scheduler's thread, so it must
- * not wait. In a simulated cluster, it must also not read the clock or use random numbers, so that runs are repeatable.
- * Errors of a plugin are reported in the pod's FailedScheduling event and in the log.
+ * The second profile schedules pods with `schedulerName: thrifty`. The module runs on the scheduler's thread, so it
+ * must not wait. In a simulated cluster, it must also not read the clock or use random numbers, so that runs are
+ * repeatable. Errors of a plugin are reported in the pod's FailedScheduling event and in the log.
  */
 import type { PluginStatus, SchedulerPlugins } from 'threemaster/scheduler';
 

@@ -49,7 +49,12 @@ const pages: readonly Page[] = [
   },
   { name: 'vitest', title: 'Vitest integration', entry: 'threemaster/vitest' },
   { name: 'lab', title: 'The lab', entry: 'threemaster/lab', first: ['stress', 'fuzz', 'replay'] },
-  { name: 'scheduler', title: 'Scheduler plugins', entry: 'threemaster/scheduler', first: ['SchedulerPlugins'] },
+  {
+    name: 'scheduler',
+    title: 'Scheduler plugins',
+    entry: 'threemaster/scheduler',
+    first: ['SchedulerPlugins', 'Plugin', 'FilterPlugin', 'ScorePlugin', 'PluginStatus', 'PodInfo', 'NodeInfo'],
+  },
 ];
 
 const commentsOf = (each: Export): readonly string[] => [each.comment, each.declarations[0]?.comment ?? ''];

@@ -1,6 +1,6 @@
 /** Checks the documentation: its tables equal those in the sources, and what it names is there. */
 import { existsSync, readdirSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, posix } from 'node:path';
 import { limitsPage } from '../../scripts/limits.ts';
 import { pagesWithOptionTables } from '../../scripts/option-tables.ts';
 import { profilesPage } from '../../scripts/profile-tables.ts';
@@ -43,6 +43,16 @@ fileRule('links between the pages lead somewhere', {
   files: pages,
   problems: brokenLinks,
   bad: ['README.md', '# A b\n[](#b)', '[](none.md)', '[](README.md#none)'],
+});
+
+fileRule('pages that ship link only to files that ship', {
+  files: /^(README\.md|CHANGELOG\.md|docs\/(?!internals\/).*\.md)$/,
+  problems: ({ path, text }) =>
+    matches(text, /\]\((?!https?:)([^)#]+)/g).filter(
+      (link) =>
+        !/^(README\.md|CHANGELOG\.md|examples\/|docs\/(?!internals\/))/.test(posix.join(posix.dirname(path), link)),
+    ),
+  bad: ['docs/guides/new.md', '[](../internals/architecture.md)', '[](../../CONTRIBUTING.md)'],
 });
 
 fileRule('files that the pages name are there', {
