@@ -31,7 +31,7 @@ export function accepting(expected: string, isRight: (value: unknown) => boolean
 }
 
 /** `expected` describes the text, with an example if possible. */
-export function text(expected = 'a text'): Check {
+export function text(expected = 'a string'): Check {
   return accepting(expected, (value) => typeof value === 'string');
 }
 
@@ -46,7 +46,7 @@ export const pathOrUrl: Check = accepting(
 );
 
 export function wholeNumber(min: number, max: number): Check {
-  return numberWithin(`a whole number from ${min} to ${max}`, { type: 'integer', minimum: min, maximum: max });
+  return numberWithin(`an integer from ${min} to ${max}`, { type: 'integer', minimum: min, maximum: max });
 }
 
 export function numberFrom(min: number): Check {
@@ -220,7 +220,7 @@ export function shown(value: unknown): string {
   try {
     return clipped(JSON.stringify(value));
   } catch {
-    return 'an object that JSON cannot express';
+    return 'an object that cannot be serialized as JSON';
   }
 }
 

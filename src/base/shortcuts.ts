@@ -17,15 +17,15 @@ export const shortcutTable = {
     real: 'They stay as they are, so a busy machine has elections.',
   },
   asyncStorage: {
-    taken: 'A replica goes on while its disk syncs. The two fastest disks of three commit a write.',
+    taken: 'A replica keeps working while its disk syncs. The two fastest disks of three commit a write.',
     real: 'A replica waits for each sync. A slow disk of the leader delays all writes, and its heartbeats.',
   },
   repeatedWrites: {
-    taken: 'A write that was lost with a leader is found out and repeated. One with an unknown outcome gets 504.',
+    taken: 'A write that was lost with a leader is detected and retried. One with an indeterminate outcome gets 504.',
     real: 'It fails after 7 s with 500 `etcdserver: request timed out`, and its outcome is unknown.',
   },
   repeatedReads: {
-    taken: 'A read that times out gets `Retry-After`, so that client libraries repeat it.',
+    taken: 'A read that times out gets `Retry-After`, so that client libraries retry it.',
     real: 'It gets a plain 504.',
   },
   earlyCompaction: {
@@ -37,8 +37,8 @@ export const shortcutTable = {
     real: 'As with kubeadm, they use those of their own master, if it has them.',
   },
   preferredReplica: {
-    taken: 'An API server with several replicas uses one of them, and leaves it after 2 s of silence.',
-    real: 'It uses them in turn, and leaves one out after 40 s of silence.',
+    taken: 'An API server with several replicas uses one of them, and fails over after 2 s of silence.',
+    real: 'It uses them round-robin, and drops one after 40 s of silence.',
   },
   lenientHealth: {
     taken: '`/livez` and `/healthz` pass without the store. `/readyz` fails after 3 s without it.',
@@ -53,8 +53,8 @@ export const shortcutTable = {
     real: 'They poll a Lease through the API, and wait until it expires. Only a stopping scheduler releases it.',
   },
   informedBalancer: {
-    taken: 'The address of the cluster leads to the leader of the store, and leaves a dead master at once.',
-    real: 'It leads to the masters in turn, until one has failed three health checks, as with HAProxy.',
+    taken: 'The cluster endpoint routes to the store leader, and drops a dead master immediately.',
+    real: 'It routes to the masters round-robin, until one has failed three health checks, as with HAProxy.',
   },
   nextEndpoint: {
     taken: 'If a pod of a Service or of a webhook refuses a connection, the next pod gets it.',

@@ -55,7 +55,7 @@ function encodingOf(bytes: Uint8Array): Encoding {
 
 /** Describes the first line that is not valid UTF-8. */
 function foreignBytes(bytes: Uint8Array): string {
-  if (bytes.includes(0)) return 'is no text';
+  if (bytes.includes(0)) return 'is not a text file';
   const lines = new TextDecoder().decode(bytes).split('\n');
   const at = lines.findIndex((line) => line.includes('\uFFFD'));
   const shown = JSON.stringify(lines[at]?.trim().slice(0, shownMax));

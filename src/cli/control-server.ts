@@ -114,7 +114,9 @@ async function carryOut(cluster: Cluster, command: PlainCommand): Promise<object
     case 'status':
       // The time of a paused cluster stands still, so the response would come only after `resume`. A watch can wait.
       if (command.rollouts !== true && cluster.inspection.faults.isClusterPaused) {
-        throw new ClusterOptionsError(`the whole cluster is paused: threemaster resume cluster --name ${cluster.name}`);
+        throw new ClusterOptionsError(
+          `the whole cluster is paused; resume it with: threemaster resume cluster --name ${cluster.name}`,
+        );
       }
       return command.rollouts === true
         ? { ...(await cluster.status()), rollouts: await rolloutsOf(cluster.inspection.observer.api) }

@@ -136,13 +136,13 @@ export async function control(
   if (command.type === 'stop') await awaitEnd(name, record.running.process);
   const isLost =
     summary.dataDirectory === null && record.options.etcd === undefined && record.options.joined === undefined;
-  if (command.type === 'stop' && isLost) terminal.warn(lostNote);
   if (command.type === 'saveSnapshot' && reply.survivor !== undefined) {
     terminal.warn(
-      `no majority of the masters answers: these are the data of ${reply.survivor}, and the last writes can be missing`,
+      `no majority of the masters is responding, so the snapshot was taken from ${reply.survivor} and may lack the latest writes`,
     );
   }
   printResult(terminal, output, doneText(name, command, reply), { name, ok: true, command, ...reply });
+  if (command.type === 'stop' && isLost) terminal.warn(lostNote);
   return 0;
 }
 
@@ -160,12 +160,12 @@ export async function deleteCluster(
   if (options.kubeconfigFile !== null) await removeFromFile(options.kubeconfigFile, entryNames(name));
   if (options.dataDirectory !== null) await removeDataFolder(options.dataDirectory);
   await home.remove(name);
-  if (options.etcd !== undefined) terminal.warn('its objects are still in the etcd');
   printResult(terminal, output, `cluster ${name} is deleted`, { name, ok: true, command: { type: 'delete' } });
+  if (options.etcd !== undefined) terminal.warn(`the objects of cluster ${name} remain in etcd`);
   return 0;
 }
 
-const lostNote = 'its objects are lost; use --data-dir next time to keep them';
+const lostNote = 'the cluster had no data directory, so its objects are lost; use --data-dir next time to keep them';
 
 /** Ends the process of a cluster that is still starting, by force if it does not react. Returns true if it ended. */
 async function endStart(name: string, starting: ProcessIdentity, terminal: Terminal): Promise<boolean> {
@@ -200,7 +200,7 @@ async function kill(name: string, identity: ProcessIdentity, reason: string, ter
 function hasEnded(name: string, identity: ProcessIdentity, terminal: Terminal): boolean {
   if (!isProcessRunning(identity)) return true;
   terminal.warn(
-    `process ${identity.pid} is left alone, because it may be another program by now; if it is cluster ${name}, end it yourself`,
+    `process ${identity.pid} was not killed, because its PID may have been reused; if it is cluster ${name}, kill it yourself`,
   );
   return false;
 }
@@ -210,8 +210,9 @@ export async function mustRead(home: Home, name: string): Promise<ClusterRecord>
   if (record !== null) return record;
   const names: string[] = [];
   for (const each of await home.names()) if ((await home.read(each)) !== null) names.push(each);
-  const known = names.length === 0 ? 'you have no clusters' : `your clusters: ${names.join(', ')}`;
-  throw new CommandError(`no cluster ${name}; ${known}`);
+  const known =
+    names.length === 0 ? 'start one with: threemaster start --detach' : `your clusters: ${names.join(', ')}`;
+  throw new CommandError(`cluster ${name} not found; ${known}`);
 }
 
 /** Resolves with the cluster's response to a command. Rejects with CommandError. */
@@ -220,7 +221,7 @@ export async function send(name: string, place: Running, command: ControlCommand
   const response = await post(name, place, command, signal);
   const body = (await response.json()) as { readonly error?: string };
   if (!response.ok || body.error !== undefined)
-    throw new CommandError(body.error ?? `cluster ${name} answered ${response.status}`);
+    throw new CommandError(body.error ?? `cluster ${name} responded with HTTP ${response.status}`);
   return body;
 }
 
@@ -238,7 +239,7 @@ export async function post(
     signal,
   }).catch((error: Error) => {
     const cause = error.cause instanceof Error ? error.cause.message : error.message;
-    throw new CommandError(`cluster ${name} does not answer: ${cause}`);
+    throw new CommandError(`cluster ${name} is not responding: ${cause}`);
   });
 }
 
@@ -248,7 +249,7 @@ function timeoutMsOf({ type }: ControlCommand): number {
 
 async function awaitEnd(name: string, identity: ProcessIdentity): Promise<void> {
   if (await waitForEnd(identity, stopTimeoutMs)) return;
-  throw new CommandError(`cluster ${name} did not end within ${stopTimeoutMs / 1000} s`);
+  throw new CommandError(`cluster ${name} did not stop within ${stopTimeoutMs / 1000} s`);
 }
 
 interface Reply {
@@ -292,7 +293,7 @@ function doneText(name: string, command: Order, { member: added = '', url, finge
     case 'addNode':
       return `${added} has joined`;
     case 'promoteMaster':
-      return `${command.member} has a vote now`;
+      return `${command.member} is now a voting member`;
     case 'removeMaster':
     case 'removeNode':
       return `${command.member} has left`;

@@ -15,7 +15,7 @@ export async function readEtcdOptions({
 }: EtcdRequest): Promise<EtcdOptions> {
   const read = (file: string): Promise<string> =>
     readTextFile(file).catch((error: Error) => {
-      throw new CommandError(`a file for the etcd cannot be read: ${error.message}`);
+      throw new CommandError(`cannot read an etcd TLS file: ${error.message}`);
     });
   return {
     endpoints: servers,

@@ -21,7 +21,7 @@ const readyPlans: ReadonlyMap<string, FaultPlan> = new Map(Object.entries(readyF
 export function listFaultPlans({ terminal }: CommandContext, output: OutputFormat): number {
   const plans = [...readyPlans].map(([name, { description = '' }]) => ({ name, description }));
   const rows = plans.map(({ name, description }) => [name, description]);
-  printResult(terminal, output, alignedColumns([['NAME', 'WHAT HAPPENS'], ...rows]), { plans });
+  printResult(terminal, output, alignedColumns([['NAME', 'DESCRIPTION'], ...rows]), { plans });
   return 0;
 }
 
@@ -32,7 +32,7 @@ export function listFaultKinds({ terminal }: CommandContext, output: OutputForma
     fields.map((field) => (field.isNeeded ? field.name : `[${field.name}]`)).join(' '),
     help,
   ]);
-  printResult(terminal, output, alignedColumns([['KIND', 'FIELDS', 'WHAT HAPPENS'], ...rows]), { kinds });
+  printResult(terminal, output, alignedColumns([['KIND', 'FIELDS', 'DESCRIPTION'], ...rows]), { kinds });
   return 0;
 }
 
@@ -72,9 +72,7 @@ export async function faultPlanNamed(wanted: string): Promise<FaultPlan> {
 async function planIn(path: string): Promise<FaultPlan> {
   const text = await readTextFile(path).catch((error: Error) => {
     const ready = [...readyPlans.keys()].join(', ');
-    throw new CommandError(
-      `${path} is neither a built-in plan (${ready}) nor a file that can be read: ${error.message}`,
-    );
+    throw new CommandError(`${path} is neither a built-in plan (${ready}) nor a readable file: ${error.message}`);
   });
   const read = readStrictYaml(text);
   if (read.type === 'malformed') throw new CommandError(`${path}: ${read.message}`);
@@ -97,5 +95,5 @@ function reportText({ faults, fromMs, seed }: FaultReport): string {
     seconds(when.untilMs - fromMs),
     prevented ?? '-',
   ]);
-  return `${alignedColumns([['FAULT', 'TARGETS', 'FROM', 'UNTIL', 'TROUBLE'], ...rows])}\nseed ${seed}`;
+  return `${alignedColumns([['FAULT', 'TARGETS', 'FROM', 'UNTIL', 'PROBLEM'], ...rows])}\nseed ${seed}`;
 }

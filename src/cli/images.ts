@@ -48,7 +48,7 @@ async function carryOut(
   }
   if (own === null) {
     throw new CommandError(
-      `cluster ${name} does not run, or has no registry: start it with \`threemaster start --name ${name} --registry\``,
+      `cluster ${name} is not running, or has no registry: start it with \`threemaster start --name ${name} --registry\``,
     );
   }
   if (request.type === 'load') {

@@ -27,7 +27,7 @@ export async function holdLock(
   response: ServerResponse,
 ): Promise<void> {
   const left = new AbortController();
-  response.on('close', () => left.abort(new Error('the client has left')));
+  response.on('close', () => left.abort(new Error('the client disconnected')));
   const sign = setInterval(() => response.write('\n'), signMs);
   response.write('\n');
   const tell = (news: LockNews): void => void response.write(`${JSON.stringify(news)}\n`);
@@ -124,7 +124,7 @@ async function exitCodeOf(child: ChildProcess): Promise<number> {
 
 /** Yields the lines of the response as they arrive. */
 async function* newsOf(name: string, response: Response): AsyncGenerator<LockNews, undefined> {
-  if (!response.ok) throw new CommandError(`cluster ${name} answered ${response.status}`);
+  if (!response.ok) throw new CommandError(`cluster ${name} responded with HTTP ${response.status}`);
   let text = '';
   for await (const chunk of (response.body ?? []) as AsyncIterable<Uint8Array>) {
     text += Buffer.from(chunk).toString('latin1');
@@ -136,5 +136,5 @@ async function* newsOf(name: string, response: Response): AsyncGenerator<LockNew
 }
 
 function goneText(name: string): string {
-  return `cluster ${name} has ended`;
+  return `cluster ${name} has stopped`;
 }

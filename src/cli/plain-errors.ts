@@ -37,7 +37,7 @@ export function plainMessageOf(error: unknown, homePath: string): string | null 
   const [, listener, address] = /(\S+) cannot listen: .*?(?:EADDRINUSE|EACCES)\b.*?([\d.]+:\d+)/.exec(message) ?? [];
   if (listener !== undefined) {
     const option = listener.includes('registry') ? '--registry' : '--port';
-    const reason = message.includes('EACCES') ? 'is not allowed for this user' : 'is taken by another program';
+    const reason = message.includes('EACCES') ? 'cannot be bound by this user' : 'is already in use';
     return `${address} ${reason}: choose another port with ${option}`;
   }
   // Any other failure of a file or a socket is the machine's, too.

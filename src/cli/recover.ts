@@ -32,5 +32,5 @@ async function folderIfStopped({ home }: CommandContext, name: string): Promise<
   const { state, dataDirectory } = home.summaryOf(name, await mustRead(home, name));
   if (state === 'running') return null;
   if (dataDirectory !== null) return dataDirectory;
-  throw new CommandError(`cluster ${name} does not run and has no data directory, so there is nothing to recover`);
+  throw new CommandError(`cluster ${name} is not running and has no data directory, so there is nothing to recover`);
 }

@@ -111,7 +111,7 @@ export async function serve(
   const locked = await lockFolder(folder);
   if (locked.type === 'taken') {
     throw new CommandError(
-      `cluster ${name} runs already, in ${locked.holder}; use another --name, or ${locked.remedy}`,
+      `cluster ${name} is already running in ${locked.holder}; use another --name, or ${locked.remedy}`,
     );
   }
   const signals = new EndSignals();
@@ -226,7 +226,7 @@ async function libraryOptions(kept: KeptOptions): Promise<ClusterOptions> {
 
 function readStages(path: string): Promise<string> {
   return readTextFile(path).catch((error: Error) => {
-    throw new CommandError(`the file with stages cannot be read: ${error.message}`);
+    throw new CommandError(`cannot read the --stages file: ${error.message}`);
   });
 }
 

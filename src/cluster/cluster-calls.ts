@@ -44,7 +44,7 @@ export const faultRule: Check = exactFields(
   },
 );
 const layer = {
-  files: recordOf(either('a text or a Uint8Array', text(), bytes)),
+  files: recordOf(either('a string or a Uint8Array', text(), bytes)),
   directory: text(),
   removed: listOf(text()),
 };
@@ -167,14 +167,17 @@ const requestFields = { timeoutMs: number, replica: text('the path of a replica 
 const requestOptions = options(requestFields);
 const key = text('a key');
 const lease = number;
-const range = fields({ start: text(), end: either('a text or null', text(), exactly(null)) }, 'a range { start, end }');
+const range = fields(
+  { start: text(), end: either('a string or null', text(), exactly(null)) },
+  'a range { start, end }',
+);
 
 export const storeCalls = {
   get: rejects({ key, options: requestOptions }),
   range: rejects({ range, options: requestOptions }),
   put: rejects({
     key,
-    value: either('a text or a Uint8Array', text(), bytes),
+    value: either('a string or a Uint8Array', text(), bytes),
     options: options({ lease, ...requestFields }),
   }),
   delete: rejects({ key, options: requestOptions }),

@@ -15,7 +15,7 @@ export async function openDashboard(cluster: RunningCluster, { port = 0 }: Dashb
   if (there !== undefined) {
     const dashboard = await there;
     if (port === 0 || port === dashboard.port) return dashboard;
-    throw new ClusterOptionsError(`the dashboard is at port ${dashboard.port} already`);
+    throw new ClusterOptionsError(`the dashboard is already running on port ${dashboard.port}`);
   }
   const opening = start(cluster, port);
   open.set(cluster, opening);
@@ -27,7 +27,7 @@ async function start(cluster: RunningCluster, askedPort: number): Promise<Dashbo
   const { identity } = cluster.parts;
   if (identity === null)
     throw new ClusterOptionsError(
-      'a simulated cluster has no dashboard: its time stands still while nobody waits for it; record a Timeline instead',
+      'a simulated cluster has no dashboard: its virtual clock only advances while your code awaits it; record a Timeline instead',
     );
   const { serveDashboard } = await import('./server.ts');
   const { port, token, close } = await serveDashboard(cluster, identity.certificates, askedPort);

@@ -100,7 +100,7 @@ export const rows: Readonly<Record<string, Row>> = {
     { slowDisk: fails('WaitTimeoutError', timeoutMs, /nobody has requested its deletion/) },
   ),
   'Cluster.settled': wait('the cluster to settle')(({ cluster }, options) => cluster.settled(options), {
-    slowDisk: fails('WaitTimeoutError', timeoutMs, /to settle: deployments\//),
+    slowDisk: fails('WaitTimeoutError', timeoutMs, /to settle: deployment default\//),
   }),
   'Cluster.leader': wait('the store to elect a leader', 10_000)(({ cluster }) => cluster.leader()),
   'Cluster.waitForNewLeader': wait('a store leader other than', 10_000)(

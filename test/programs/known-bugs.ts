@@ -26,4 +26,4 @@ await rejects(
   /bugs\[\d\] must be one of stale-follower, .* not "lost-sock"/,
 );
 const etcd = { endpoints: ['http://127.0.0.1:1'] };
-await rejects(Cluster.start({ bugs: ['lost-update'], etcd }), /bugs and etcd exclude each other/);
+await rejects(Cluster.start({ bugs: ['lost-update'], etcd }), /bugs and etcd are mutually exclusive/);

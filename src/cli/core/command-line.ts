@@ -66,7 +66,7 @@ export function addCommands(program: Command, version: string, take: Take): void
     take({ type: 'start', name, output, isDetached, request }),
   );
   common(program.command('token'))
-    .description('print the command with which another machine joins the cluster; its token is valid for a day')
+    .description('print a `join` command for another machine; its token is valid for 24 hours')
     .action(({ name, output }: Common) => take({ type: 'control', name, output, command: { type: 'joinToken' } }));
   addPush(program, take);
   addImageCommands(program, common, ({ name, output }, request) => take({ type: 'image', name, output, request }));
@@ -80,10 +80,10 @@ export function addCommands(program: Command, version: string, take: Take): void
   addWatchingCommands(control, take);
   addFaultCommands(control, asControl);
   addMembershipCommands(control, asControl);
-  control('recover', 'make a new cluster of a surviving master, when the majority is lost for good; writes can be lost')
-    .option('--data-dir <folder>', 'the data directory of a cluster that does not run')
-    .option('--dry-run', 'change nothing, and name what would be lost')
-    .option('--survivor <master>', 'take the data of this master, even if others have newer ones')
+  control('recover', 'rebuild the cluster from a surviving master after a permanent loss of quorum; writes can be lost')
+    .option('--data-dir <folder>', 'the data directory of a stopped cluster')
+    .option('--dry-run', 'report what would be lost, without changing anything')
+    .option('--survivor <master>', 'recover from this master, even if others have newer data')
     .action(({ name, output, dataDir, ...options }: Common & RecoveryOptions & { readonly dataDir?: string }) =>
       take({ type: 'recover', name, output, options, dataDirectory: dataDir ?? null }),
     );
@@ -93,7 +93,7 @@ export function addCommands(program: Command, version: string, take: Take): void
   control('stop', 'stop the cluster, and keep its data directory').action((options: Common) =>
     asControl(options, { type: 'stop' }),
   );
-  control('delete', 'stop the cluster if it runs, and delete all its files, also its data directory').action(
+  control('delete', 'stop the cluster if it runs, and delete all its files, including its data directory').action(
     ({ name, output }: Common) => take({ type: 'delete', name, output }),
   );
   addOutput(program.command('list'))
@@ -101,9 +101,9 @@ export function addCommands(program: Command, version: string, take: Take): void
     .allowExcessArguments(false)
     .action(({ output }: Common) => take({ type: 'list', output }));
   addOutput(program.command('envtest'))
-    .description('print a folder with the programs that envtest starts, for KUBEBUILDER_ASSETS')
+    .description('print the path of the envtest binaries, for KUBEBUILDER_ASSETS')
     .argument('[version]', 'the version of Kubernetes, 1.33 to 1.36, such as 1.34 or 1.34.1', 'latest')
-    .option('--bin-dir <folder>', 'put the programs into FOLDER/k8s/VERSION-OS-ARCH, as setup-envtest does')
+    .option('--bin-dir <folder>', 'install the binaries in FOLDER/k8s/VERSION-OS-ARCH, as setup-envtest does')
     .allowExcessArguments(false)
     .action((kubernetesVersion: string, { output, binDir }: Common & { readonly binDir?: string }) =>
       take({ type: 'envtest', kubernetesVersion, binDir: binDir ?? null, output }),
@@ -129,17 +129,17 @@ interface RestoreCommandOptions extends Common {
 
 function addSnapshot(program: Command, take: TakeControl, takeRestore: Take): void {
   const { masters } = startOptions;
-  const snapshot = program.command('snapshot').description('save and restore a backup, in the format of etcd');
+  const snapshot = program.command('snapshot').description('save and restore backups as etcd snapshots');
   common(snapshot.command('save'))
-    .description('save a backup of the data, which this command and etcd can restore')
+    .description('save a snapshot that threemaster and etcd can restore')
     .argument('<file>', 'the file to write')
     .action((path: string, options: Common) => take(options, { type: 'saveSnapshot', path }));
   addOutput(snapshot.command('restore'))
-    .description('make a data directory from a backup of a cluster or an etcd; then start with --data-dir')
+    .description('create a data directory from a threemaster or etcd snapshot, for `start --data-dir`')
     .argument('<file>', 'the file to read')
     .requiredOption('--data-dir <folder>', 'the new data directory')
     .option('--masters <count>', masters.help, parser(masters), masters.flag.default)
-    .option('--etcd-prefix <path>', 'the beginning of all keys of the cluster in the etcd', '/registry')
+    .option('--etcd-prefix <path>', 'the etcd key prefix of the cluster in the snapshot', '/registry')
     .allowExcessArguments(false)
     .action((path: string, { output, dataDir, masters: count, etcdPrefix: prefix }: RestoreCommandOptions) =>
       takeRestore({ type: 'restoreSnapshot', output, path, dataDirectory: dataDir, masters: count, prefix }),
@@ -147,7 +147,7 @@ function addSnapshot(program: Command, take: TakeControl, takeRestore: Take): vo
 }
 
 function addFaults(program: Command, take: Take): void {
-  const faults = program.command('faults').description('run fault plans, from a file or built-in ones');
+  const faults = program.command('faults').description('inject faults and run fault plans');
   common(faults.command('run'))
     .description('run a fault plan against a cluster, and return when all faults have ended; Ctrl-C ends them at once')
     .argument('<plan>', 'a YAML file, or a name that `faults list` prints')
@@ -163,7 +163,7 @@ function addFaults(program: Command, take: Take): void {
     .description('inject one fault of any kind, and return when it has ended; Ctrl-C ends it at once')
     .argument('<kind>', 'a name that `faults kinds` prints')
     .argument('<target>', "such as master-0, leader or 'random node'")
-    .argument('[fields...]', 'the other fields of its step in a plan, such as for=3s by=50ms')
+    .argument('[fields...]', 'the parameters of the fault, as in a plan step, such as for=3s by=50ms')
     .action((kind: string, target: string, fields: readonly string[], { name, output }: Common) => {
       take({ type: 'injectFault', name, output, command: { type: 'injectFault', kind, target, fields } });
     });
@@ -182,9 +182,9 @@ function addStart(program: Command, take: Take): void {
   const request = addOptionFlags(start, startOptions);
   groupHelp(start, startFlagGroups);
   start
-    .summary('start a cluster, and run until Ctrl-C or in the background')
+    .summary('start a cluster in the foreground, or in the background with --detach')
     .description(
-      'start a cluster and run until Ctrl-C, or with --detach, return when it is ready. A cluster that ran before starts with the same options as last time',
+      'start a cluster and run until Ctrl-C, or with --detach, return when it is ready. An existing cluster restarts with its previous options',
     )
     .option('--detach', 'return when the cluster is ready, and keep it running in the background', false)
     .action(({ name, output, detach }: Common & { readonly detach: boolean }) =>
@@ -202,7 +202,7 @@ interface PushOptions extends Common {
 function addPush(program: Command, take: Take): void {
   common(program.command('push'))
     .description(
-      "make an image from a folder, and push it to the registry in the image name, or else to the cluster's registry",
+      "create an image from a folder, and push it to the registry in the image name, or else to the cluster's registry",
     )
     .argument('<image>', 'a name such as shop/web:v1, or with a registry: 127.0.0.1:5000/shop/web:v1')
     .argument('<folder>', 'the folder that becomes the root of the image')
@@ -237,9 +237,7 @@ function common(command: Command): Command {
 
 function addOutput(command: Command): Command {
   return command.addOption(
-    new Option('-o, --output <format>', 'output format: text for people, json for programs')
-      .choices(['text', 'json'])
-      .default('text'),
+    new Option('-o, --output <format>', 'output format').choices(['text', 'json']).default('text'),
   );
 }
 

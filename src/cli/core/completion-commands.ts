@@ -8,9 +8,7 @@ const shells = ['bash', 'zsh', 'fish', 'powershell'];
 export function addCompletionCommands(program: Command, take: (invocation: Invocation) => void): void {
   program
     .command('completion')
-    .description(
-      'print the script with which a shell completes commands, such as: source <(threemaster completion bash)',
-    )
+    .description('print a shell completion script; load it with: source <(threemaster completion bash)')
     .addArgument(new Argument('<shell>').choices(shells))
     .allowExcessArguments(false)
     .action((shell: string) => take({ type: 'completion', shell }));

@@ -151,7 +151,7 @@ function parseFields(fields: Record<string, unknown>): ParsedControlCommand {
             type: 'command',
             command: { type, lock, ttlSeconds, waits, ...(fields['renewals'] === true && { renewals: true }) },
           }
-        : malformed('lock must be a name, and ttlSeconds a whole number greater than zero');
+        : malformed('lock must be a name, and ttlSeconds a positive integer');
     case 'dashboard':
       return port === null || (typeof port === 'number' && Number.isInteger(port) && port > 0 && port < 65_536)
         ? { type: 'command', command: { type, port } }
@@ -168,7 +168,7 @@ function parseFields(fields: Record<string, unknown>): ParsedControlCommand {
 function parseFault({ kind, target, fields }: Record<string, unknown>): ParsedControlCommand {
   return isText(kind) && isText(target) && Array.isArray(fields) && fields.every(isText)
     ? { type: 'command', command: { type: 'injectFault', kind, target, fields } }
-    : malformed('kind and target must be texts, and fields a list of texts such as for=3s');
+    : malformed('kind and target must be strings, and fields a list of strings such as for=3s');
 }
 
 function parseWhy({ object, namespace = null, sinceMs = null }: Record<string, unknown>): ParsedControlCommand {

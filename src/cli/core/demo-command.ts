@@ -36,9 +36,7 @@ export function addDemo(program: Command, take: (request: DemoRequest) => void):
   const { masters, nodes, runtime } = demoOptions;
   const usual = { masters: masters.flag.default, nodes: nodes.flag.default, runtime: runtime.default };
   demo
-    .description(
-      'start a cluster, kill its leading master under load, check that nothing was lost, and run until Ctrl-C',
-    )
+    .description('start a cluster, kill the leader under load, check that nothing was lost, and run until Ctrl-C')
     .option(
       '--once',
       'exit after the checks, and print a JSON summary as the last line; the exit code is 0 only if all checks passed',

@@ -9,7 +9,7 @@ export const commandGroups: Groups = {
   'Stress concurrency and failover:': 'lab kill restart pause resume partition disturb heal faults lock',
   'Experiment with several masters:':
     'dashboard add-master promote-master remove-master add-node remove-node recover snapshot',
-  'Images and further machines:': 'image push token join',
+  'Images and multi-machine clusters:': 'image push token join',
   'Other commands:': 'standby completion version help',
 };
 
@@ -19,7 +19,7 @@ export const startFlagGroups: Groups = {
   'The Kubernetes API:': 'emulated-version feature-gates runtime-config controllers',
   'Failover and Raft:': 'profile pre-vote check-quorum read-mode serve-fault-plans bug',
   'Containers and their network:': 'runtime stages registry registry-mirror publish cni-conf-dir cni-bin-dir',
-  'etcd and further machines:': 'serve-etcd etcd-servers etcd-cafile etcd-certfile etcd-keyfile etcd-prefix bind',
+  'etcd and multi-machine clusters:': 'serve-etcd etcd-servers etcd-cafile etcd-certfile etcd-keyfile etcd-prefix bind',
 };
 
 /** Groups the help of a command. What no group names keeps its usual heading. */

@@ -45,8 +45,8 @@ export function addImageCommands(
   const image = program.command('image').description("manage the images in the cluster's registry");
   common(image.command('load'))
     .description("copy the images of an archive to the cluster's registry, and print their names for pods")
-    .argument('<file>', 'an archive of `docker save` or `podman save`, also compressed by gzip')
-    .option('--as <image>', 'the name for the only image of the archive, such as shop/web:v1')
+    .argument('<file>', 'an archive of `docker save` or `podman save`, optionally gzipped')
+    .option('--as <image>', 'the name to give the image of a single-image archive, such as shop/web:v1')
     .action((file: string, options: Common & { as?: string }) =>
       take(options, { type: 'load', file, as: options.as ?? null }),
     );
@@ -63,11 +63,11 @@ export function addImageCommands(
     .option('--build-arg <name=value>', 'the value of an ARG; can be repeated', buildArgument)
     .option('--target <stage>', 'the stage that becomes the image (default: the last one)')
     .addOption(
-      new Option('--network <network>', 'the network of RUN: that of this machine, or only loopback')
+      new Option('--network <network>', 'the network for RUN steps: the host network, or loopback only')
         .choices(['host', 'none'])
         .default('host'),
     )
-    .option('--no-cache', 'repeat all steps, also those that have not changed')
+    .option('--no-cache', 'do not use the build cache')
     .action((directory: string, options: Common & BuildFlags) => {
       const { tag, file = null, buildArg = {}, target = null, network, cache } = options;
       const built = { dockerfile: file, arguments: buildArg, target, network, usesCache: cache };

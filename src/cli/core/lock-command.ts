@@ -17,14 +17,14 @@ export interface LockRequest {
 const ttlSecondsDefault = 10;
 
 export function addLockCommand(add: AddCommand, take: (options: Common, request: LockRequest) => void): void {
-  add('lock', 'wait for a lock of the cluster, run a command while holding the lock, and exit with its exit code')
+  add('lock', 'acquire a distributed lock, run a command while holding it, and exit with its exit code')
     .usage('[options] <lock> -- <command...>')
     .argument('<lock>', 'name of the lock')
     .argument('<command...>', 'a program and its arguments')
-    .option('--try', 'exit with 1 at once if the lock is taken', false)
+    .option('--try', 'exit with 1 immediately if the lock is already held', false)
     .option(
       '--ttl <seconds>',
-      'how long the lock stays taken after this process was killed',
+      'the lease TTL: how long the lock remains held if this process is killed',
       wholeNumber(1, 86_400),
       ttlSecondsDefault,
     )

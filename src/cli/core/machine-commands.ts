@@ -23,10 +23,10 @@ const joinOptions = {
     ...count(0, 1_000),
     flag: { usage: nodes.flag.usage, help: 'the number of worker nodes, 0 to 1000, on this machine' },
   },
-  bind: { ...bind, help: 'the address at which the others reach this machine (default: the one that reaches them)' },
+  bind: { ...bind, help: 'the address that this machine advertises (default: the one on the route to --server)' },
   dataDirectory: {
     ...dataDirectory,
-    help: 'keeps the certificate of this machine, and persistent volumes, in this folder',
+    help: 'the folder for the certificate and persistent volumes of this machine',
   },
   runtime,
   kubeconfigFile,
@@ -39,13 +39,11 @@ type TakeStart = (options: Common, isDetached: boolean, request: StartRequest) =
 export function addJoin(command: Command, take: TakeStart): void {
   const given = addOptionFlags(command, joinOptions);
   command
-    .description(
-      'join a cluster on other machines, with masters and nodes of this one; they share the etcd of that cluster',
-    )
-    .requiredOption('--server <url>', 'the API of the cluster: https://10.0.0.1:6443')
-    .option('--token <token>', 'what `threemaster token` printed there (default: THREEMASTER_TOKEN)')
-    .option('--discovery-token-ca-cert-hash <hash>', 'the hash by which this machine recognizes the cluster')
-    .option('--certificate-key <key>', 'the key that decrypts what the masters share')
+    .description('add masters and nodes on this machine to a remote cluster that uses an external etcd')
+    .requiredOption('--server <url>', 'the API server URL of the cluster, such as https://10.0.0.1:6443')
+    .option('--token <token>', 'the join token from `threemaster token` (default: THREEMASTER_TOKEN)')
+    .option('--discovery-token-ca-cert-hash <hash>', 'the hash of the cluster CA, used to verify the server')
+    .option('--certificate-key <key>', 'the key that decrypts the shared control-plane certificates')
     .option('--detach', 'return when the machine is ready, and keep it running in the background', false)
     .action((options: JoinCommandOptions) => {
       const { discoveryTokenCaCertHash: caCertHash, certificateKey } = options;

@@ -12,23 +12,23 @@ export interface Common {
 export type AddCommand = (name: string, description: string) => Command;
 export type TakeControl = (options: Common, command: Exclude<PlainCommand, { readonly type: 'recover' }>) => void;
 
-const memberHelp = 'a master or node, or a part of one: master-0, node-2, master-0/apiserver';
+const memberHelp = 'a master, a node or one of their components: master-0, node-2, master-0/apiserver';
 
 /** Adds the commands for faults. */
 export function addFaultCommands(add: AddCommand, take: TakeControl): void {
-  add('kill', 'end a member or a part of one at once, like kill -9; `restart` starts it again')
+  add('kill', 'kill a master, a node or one of their components, like kill -9; `restart` starts it again')
     .argument('<member>', memberHelp)
     .action((member: string, options: Common) => take(options, { type: 'kill', member }));
-  add('pause', 'pause a member or a part of one')
+  add('pause', 'pause a master, a node or one of their components, like SIGSTOP')
     .argument('<member>', memberHelp)
     .option('--for <duration>', 'resume it after this time, such as 500ms, 5s or 1m', duration)
     .action((member: string, options: Common & { for?: number }) =>
       take(options, { type: 'pause', member, forMs: options.for ?? null }),
     );
-  add('resume', 'resume a paused member or part of one')
+  add('resume', 'resume a paused master, node or component')
     .argument('<member>', memberHelp)
     .action((member: string, options: Common) => take(options, { type: 'resume', member }));
-  add('restart', 'restart a member or a part of one; parts that still run are killed first')
+  add('restart', 'restart a master, a node or one of their components, killing it first if it is running')
     .argument('<member>', memberHelp)
     .action((member: string, options: Common) => take(options, { type: 'restart', member }));
   add('partition', 'disconnect groups of members from each other, or a single group from all others')
@@ -37,7 +37,9 @@ export function addFaultCommands(add: AddCommand, take: TakeControl): void {
       take(options, { type: 'partition', groups: groups.map((group) => group.split(',').filter(Boolean)) }),
     );
   addDisturb(add, take);
-  add('heal', 'end all partitions and disturbances').action((options: Common) => take(options, { type: 'heal' }));
+  add('heal', 'remove all partitions, and the network faults of `disturb`').action((options: Common) =>
+    take(options, { type: 'heal' }),
+  );
 }
 
 interface DisturbOptions extends Common {
@@ -54,10 +56,10 @@ function addDisturb(add: AddCommand, take: TakeControl): void {
     .argument('<member>', memberHelp)
     .argument('[other]', 'the other end of the link (default: all others)', '*')
     .option('--delay <duration>', 'delay each message by this time', duration)
-    .option('--jitter <duration>', 'delay each message by up to this time more, at random', duration)
+    .option('--jitter <duration>', 'add a random delay of up to this time to each message', duration)
     .option('--drop <probability>', 'drop messages with this probability, such as 0.2 or 20%', probability)
-    .option('--duplicate <probability>', 'duplicate messages that expect no answer, with this probability', probability)
-    .option('--reorder <probability>', 'reorder messages that expect no answer, with this probability', probability)
+    .option('--duplicate <probability>', 'duplicate one-way messages (tells) with this probability', probability)
+    .option('--reorder <probability>', 'reorder one-way messages (tells) with this probability', probability)
     .option('--one-way', 'disturb only messages from the member, not messages to it', false)
     .action((member: string, other: string, options: DisturbOptions, command: Command) => {
       const trouble = troubleOf(options);
@@ -83,14 +85,17 @@ function troubleOf({ delay, jitter, drop, duplicate, reorder }: DisturbOptions):
 /** Adds the commands that add and remove masters and nodes. */
 export function addMembershipCommands(add: AddCommand, take: TakeControl): void {
   add('add-master', 'add a master, and return when it is a member of the cluster')
-    .option('--learner', 'add it without a vote; `promote-master` gives it one', false)
+    .option('--learner', 'add it as a non-voting learner; see `promote-master`', false)
     .action((options: Common & { learner: boolean }) =>
       take(options, options.learner ? { type: 'addMaster', learner: true } : { type: 'addMaster' }),
     );
-  add('promote-master', 'give a vote to a master that was added as a learner')
+  add('promote-master', 'promote a learner to a voting member')
     .argument('<master>', 'master-3')
     .action((member: string, options: Common) => take(options, { type: 'promoteMaster', member }));
-  add('remove-master', 'remove a master permanently, running or not; a majority of the remaining masters must run')
+  add(
+    'remove-master',
+    'remove a master permanently, running or not; a majority of the remaining masters must be running',
+  )
     .argument('<master>', 'master-1')
     .action((member: string, options: Common) => take(options, { type: 'removeMaster', member }));
   add('add-node', 'add a worker node')

@@ -13,23 +13,27 @@ export function addWatchingCommands(add: AddCommand, take: (invocation: Invocati
         watch ? { type: 'watchStatus', name, output } : { type: 'control', name, output, command: { type: 'status' } },
       ),
     );
-  add('why', 'explain why an object is in its present state: the cause, and the steps that led to it')
+  add('why', 'explain the current state of an object: its cause, and the changes that led to it')
     .argument('<object>', 'such as pod/web-1 or deployment/web')
     .option('-n, --namespace <namespace>', 'the namespace of the object (default: default)')
-    .option('--since <duration>', 'only the steps of this last time, such as 10s or 5m', duration)
+    .option('--since <duration>', 'only show steps newer than this duration, such as 10s or 5m', duration)
     .action((object: string, options: Common & { namespace?: string; since?: number }) => {
       const { name, output, namespace = null, since: sinceMs = null } = options;
       take({ type: 'control', name, output, command: { type: 'why', object, namespace, sinceMs } });
     });
-  add('logs', 'print what the members of a detached cluster have reported')
-    .argument('[member]', 'a master or node, or a part of one, such as master-0/store')
-    .option('-f, --follow', 'continue with new lines until the cluster ends, or until Ctrl-C', false)
-    .option('--tail <count>', 'the number of last lines (default: all)', wholeNumber(0, Number.MAX_SAFE_INTEGER))
+  add('logs', 'print the logs of a cluster that was started with --detach')
+    .argument('[member]', 'a master, a node or one of their components, such as master-0/store')
+    .option('-f, --follow', 'stream new lines until the cluster stops, or until Ctrl-C', false)
+    .option(
+      '--tail <count>',
+      'the number of recent lines to show (default: all)',
+      wholeNumber(0, Number.MAX_SAFE_INTEGER),
+    )
     .action((member: string | undefined, options: Common & { follow: boolean; tail?: number }) => {
       const { name, output, follow, tail = null } = options;
       take({ type: 'logs', name, output, request: { member: member ?? null, follow, tail } });
     });
-  add('dashboard', 'print the address of a page that shows the cluster and can cause faults')
+  add('dashboard', 'print the URL of a web dashboard that shows the cluster and can inject faults')
     .option('--port <port>', 'port on loopback (default: any free port)', wholeNumber(1, 65_535))
     .action(({ name, output, port }: Common & { port?: number }) =>
       take({ type: 'control', name, output, command: { type: 'dashboard', port: port ?? null } }),

@@ -49,5 +49,5 @@ export function busyMachine(): string | null {
   const [load = 0] = loadavg();
   const processors = availableParallelism();
   if (load <= busyLoad * processors) return null;
-  return `This machine is busy: ${load.toFixed(0)} threads compete for ${processors} processors. End other programs, and try again.`;
+  return `This machine is busy: ${load.toFixed(0)} threads compete for ${processors} CPUs. Close other programs, and try again.`;
 }

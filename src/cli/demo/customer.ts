@@ -55,7 +55,7 @@ export async function untilOpen(shop: string): Promise<void> {
       failure = await failureOf('GET', new URL(path, shop));
       return failure === null;
     });
-    if (!isOpen) throw new Error(`${path} of the shop does not answer: ${failure}`);
+    if (!isOpen) throw new Error(`${path} of the shop is not responding: ${failure}`);
   }
 }
 

@@ -118,7 +118,7 @@ async function show(cluster: Cluster, options: DemoOptions, checks: Checks): Pro
     return findings;
   }
   findings.shop = shop.url;
-  options.print(`the shop runs at ${shop.url}, and a client buys from it all the time`);
+  options.print(`the shop runs at ${shop.url}, and a client places orders continuously`);
   try {
     await failOver(cluster, options.print, checks, findings);
     await checkShop(cluster, shop, checks, findings);
@@ -175,7 +175,7 @@ async function failOver(
   await checks.make('the killed master was restarted', async () => {
     await killed.restart();
     await cluster.ready();
-    return `${killed.name} has all writes again`;
+    return `${killed.name} has caught up`;
   });
 }
 

@@ -27,7 +27,7 @@ export async function runEtcd(given: readonly string[], place: EtcdAddress): Pro
   const { channel } = await cluster.catch((error: Error) => leave(`etcd: ${error.message}\n`, 1));
   channel.send({ type: 'hold', ineffective: ineffectiveEtcdFlags(flags.values) });
   await channel.closed;
-  leave('etcd: the cluster has ended\n', 1);
+  leave('etcd: the cluster has stopped\n', 1);
 }
 
 export function leave(text: string, code: number): never {

@@ -8,7 +8,7 @@ export const socketPath = '/threemaster/socket';
 
 const usualUrl = 'http://localhost:2379';
 const clientProblem =
-  'this etcd of threemaster has no data: its cluster keeps them in another process; use `threemaster start --serve-etcd`';
+  'this etcd is a threemaster stub that holds no data; for a working etcd API, use `threemaster start --serve-etcd`';
 
 /** Returns the URLs at which etcd is to listen. */
 export function clientUrlsOf(flags: FlagValues): readonly string[] {

@@ -123,7 +123,7 @@ export class HostedCluster {
 
   async #serve(visitor: ProgramChannel, request: ServerRequest): Promise<void> {
     if (this.#server !== undefined) {
-      throw new Error('a kube-apiserver runs already with this etcd; THREEMASTER_MASTERS=3 starts several');
+      throw new Error('a kube-apiserver is already running with this etcd; THREEMASTER_MASTERS=3 starts several');
     }
     this.#server = visitor;
     const apiServer = await settingsOf(

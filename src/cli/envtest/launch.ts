@@ -35,5 +35,5 @@ export async function openCluster(program: string, key: string): Promise<Taken<F
   const deadline = new Deadline(realTime, connectTimeoutMs);
   const channel = await waitUntil(deadline, () => connectIn<FromCluster, ToCluster>('.', socketName(pid)));
   if (channel !== null) return { channel, pid };
-  throw new Error(`the process of the cluster does not answer: see ${logIn(process.cwd())}`);
+  throw new Error(`the cluster process is not responding: see ${logIn(process.cwd())}`);
 }

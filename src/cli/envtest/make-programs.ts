@@ -55,7 +55,9 @@ function askedVersion(text: string): AskedVersion {
 
 async function writePrograms(folder: string, files: readonly ProgramFile[]): Promise<void> {
   if (existsSync(join(folder, 'kube-apiserver')) && !existsSync(join(folder, 'kube-apiserver.help'))) {
-    throw new CommandError(`${folder} has other programs, such as the real ones; remove it, or use another --bin-dir`);
+    throw new CommandError(
+      `${folder} already contains other binaries, such as the real ones; remove it, or use another --bin-dir`,
+    );
   }
   try {
     await mkdir(folder, { recursive: true, mode: 0o700 });
@@ -63,7 +65,7 @@ async function writePrograms(folder: string, files: readonly ProgramFile[]): Pro
     for (const file of files.filter(({ isProgram }) => !isProgram)) await write(folder, file);
     for (const file of files.filter(({ isProgram }) => isProgram)) await write(folder, file);
   } catch (error) {
-    throw new CommandError(`the programs cannot be written to ${folder}: ${(error as Error).message}`);
+    throw new CommandError(`the binaries cannot be written to ${folder}: ${(error as Error).message}`);
   }
 }
 

@@ -31,7 +31,7 @@ export async function runServer(given: readonly string[], place: EtcdAddress, ty
     if (message.type === 'log') process.stderr.write(`${message.text}\n`);
     if (message.type === 'ended') process.exit(0);
   });
-  void channel.closed.then(() => (isEnding ? process.exit(0) : leave('kube-apiserver: the cluster has ended\n', 1)));
+  void channel.closed.then(() => (isEnding ? process.exit(0) : leave('kube-apiserver: the cluster has stopped\n', 1)));
   if (isOwn) channel.send({ type: 'hold', ineffective: [] });
   channel.send({ type: 'serve', request });
   const end = (): void => {
@@ -56,7 +56,7 @@ async function clusterOf(
   // The whole path can be too long for a socket.
   process.chdir(dirname(path));
   const channel = await connectIn<FromCluster, ToCluster>('.', basename(path));
-  if (channel === null) throw new Error(`the cluster of the etcd at ${servers[0]} has ended`);
+  if (channel === null) throw new Error(`the cluster behind the etcd at ${servers[0]} has stopped`);
   return { channel, isOwn: false };
 }
 
@@ -75,7 +75,7 @@ async function awaitEtcd(servers: readonly string[], beforeWaiting: () => Promis
   };
   const respond = (await firstResponse()) ?? (await beforeWaiting().then(() => waitUntil(deadline, firstResponse)));
   if (respond !== null) return /^HTTP\/1\.1 200 [\s\S]*?\r\n\r\n(\/.+)$/.exec(respond)?.[1] ?? null;
-  throw new Error(`no etcd listens at ${servers.join(', ')} after ${etcdTimeoutMs / 1000} s; start etcd, too`);
+  throw new Error(`no etcd is listening at ${servers.join(', ')} after ${etcdTimeoutMs / 1000} s; start etcd as well`);
 }
 
 /** Asks an etcd for the socket of its cluster. Resolves with what it answers, or with null if nothing listens. */

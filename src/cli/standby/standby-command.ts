@@ -55,7 +55,8 @@ async function switchOn(folder: string): Promise<void> {
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   chmodSync(folder, 0o700);
   writeFileSync(switchIn(folder), '');
-  if (folderInUse() === null) throw new CommandError(`standby cannot be switched on: ${folder} is not yours alone`);
+  if (folderInUse() === null)
+    throw new CommandError(`standby cannot be switched on: ${folder} is not private to your user`);
   const isOfUse = (notice: PidFile): boolean =>
     notice.fingerprint === ownFingerprint() && isProcessRunning(notice.process);
   for (const notice of pidFilesIn(folder)) if (!isOfUse(notice)) stopWaiting(folder, notice);
@@ -65,7 +66,7 @@ async function switchOn(folder: string): Promise<void> {
     states().includes('warming') || (child?.exitCode === null && child.signalCode === null);
   await waitUntil(new Deadline(realTime, warmTimeoutMs), () => states().includes('ready') || !isWarming());
   if (states().includes('ready')) return;
-  throw new CommandError(`standby is on, but its process did not get ready; see ${logIn(folder)}`);
+  throw new CommandError(`standby is on, but its process did not become ready; see ${logIn(folder)}`);
 }
 
 /** Resolves when the waiting processes have ended, also those for envtest. */

@@ -33,7 +33,7 @@ export interface CustomArgs extends ModulesArgs {
 
 const effectTypes: ReadonlySet<unknown> = new Set<CustomEffect['type']>(['log', 'send', 'reply']);
 
-export const noApiServer = 'this cluster has no API server: give a master the part apiserver';
+export const noApiServer = 'this cluster has no API server: add apiserver to the parts of a master';
 
 export const hostActor: Actor<CustomArgs, AnyProtocol, { readonly modules: ModulesEvent }> = (inputs$, given) => {
   const context = tracedContext(given);

@@ -27,11 +27,12 @@ export class Inbox {
   take(input: Input): readonly Effect[] {
     if (input.type !== 'tell' && input.type !== 'ask' && input.type !== 'cancelled') return [];
     if (this.#waiting !== null) {
-      if (this.#waiting.push(input) > mailboxInputsMax) throw new RangeError('too many messages wait for the module');
+      if (this.#waiting.push(input) > mailboxInputsMax)
+        throw new RangeError('too many messages are queued while the actor starts');
       return [];
     }
     if (input.type === 'ask' && !this.#answered.includes(input.body.type)) {
-      const message = `it has no answer to "${input.body.type}"; it answers ${this.#answered.join(', ') || 'nothing'}`;
+      const message = `it has no handler for "${input.body.type}"; it handles ${this.#answered.join(', ') || 'no requests'}`;
       const cause = { name: 'TypeError', message, stack: `TypeError: ${message}` };
       return [{ type: 'refuse', request: input.request, code: 'unknownQuestion', cause }];
     }
@@ -51,7 +52,7 @@ export class Inbox {
     const reply$ = (request: unknown): Observable<unknown> =>
       defer(() => respond(decodePayload(request) as never)).pipe(
         map((reply) => {
-          requireArgument(`the answer to ${type}`, plainData, reply);
+          requireArgument(`the reply to ${type}`, plainData, reply);
           return encodePayload(reply);
         }),
       );

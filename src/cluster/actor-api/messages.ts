@@ -30,11 +30,11 @@ const checks: Readonly<Record<CustomEffect['type'], Check>> = { send: message, r
 /** Throws an ArgumentError if the request cannot be asked. */
 export function checkRequest(asked: AskRequest): void {
   const problem = query(asked);
-  if (problem !== null) throw new ArgumentError(describeProblem('the question of ask$', problem));
+  if (problem !== null) throw new ArgumentError(describeProblem('the argument of ask$', problem));
   const { to, body } = asked;
   if (!to.includes('/')) return;
   const wrong = problemForMember(to, body);
-  if (wrong !== null) throw new ArgumentError(`${to} cannot be asked this: ${wrong}`);
+  if (wrong !== null) throw new ArgumentError(`invalid request to ${to}: ${wrong}`);
 }
 
 /** Throws an ArgumentError if the effect is malformed or goes to an actor of the cluster itself. */
@@ -42,7 +42,7 @@ export function checkEffect(effect: CustomEffect): void {
   const problem = checks[effect.type](effect);
   if (problem !== null) throw new ArgumentError(describeProblem(`the effect ${effect.type}`, problem));
   if (effect.type === 'send' && effect.to.includes('/'))
-    throw new ArgumentError(`${effect.to} belongs to the cluster: an actor can tell only spawned actors something`);
+    throw new ArgumentError(`${effect.to} is a built-in actor: tell can only send to spawned actors`);
 }
 
 function problemForMember(to: string, { type, request }: Body): string | null {
@@ -52,5 +52,5 @@ function problemForMember(to: string, { type, request }: Body): string | null {
     return problem === null ? null : describeProblem('the request', problem);
   }
   if (to.endsWith('/store') && type === 'request') return requestProblem(request as StoreRequest);
-  return 'it belongs to the cluster; use `api` for objects';
+  return 'it is a built-in actor; use `api` for objects';
 }

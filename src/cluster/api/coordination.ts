@@ -156,7 +156,7 @@ class ProgramHold {
   /** Fails when the wait is aborted or has timed out. */
   #givenUp$({ signal, timeoutMs = Infinity }: CoordinationOptions): Observable<never> {
     const aborted$ = signal === undefined ? NEVER : fromEvent(signal, 'abort').pipe(map(() => signal.reason));
-    const why = 'another client has it, or the store does not answer';
+    const why = 'another client holds it, or the store is unavailable';
     const late$ = (timeoutMs === Infinity ? NEVER : timer(timeoutMs, this.#context.scheduler)).pipe(
       map(() => new WaitTimeoutError(`the ${this.#title}`, timeoutMs, undefined, why)),
     );

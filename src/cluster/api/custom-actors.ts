@@ -119,7 +119,9 @@ export class CustomActors {
   mustKnow(name: string): void {
     if (this.#spawned.has(name)) return;
     const names = this.names().join(', ');
-    throw new ClusterOptionsError(`no actor ${name} was spawned; there ${names === '' ? 'is none' : `are ${names}`}`);
+    throw new ClusterOptionsError(
+      `no actor ${name} was spawned; ${names === '' ? 'call cluster.spawn first' : `the actors are ${names}`}`,
+    );
   }
 
   /** Stops an actor and removes it from the list. */
@@ -163,17 +165,17 @@ export class CustomActors {
     if (!machineForm.test(member))
       throw new ClusterOptionsError(`member must be a master or a node, such as node-0, not ${JSON.stringify(member)}`);
     if (!this.#parts.faults.isRunning(member))
-      throw new ClusterOptionsError(`${member} does not run: restart or resume it before you spawn an actor there`);
+      throw new ClusterOptionsError(`${member} is not running: restart or resume it before you spawn an actor there`);
   }
 
   #checkName(name: string): void {
     if (!nameForm.test(name)) {
       throw new ClusterOptionsError(
-        `the name of an actor must be of lower-case letters, digits and hyphens, not ${JSON.stringify(name)}`,
+        `the name of an actor must consist of lower-case letters, digits and hyphens, not ${JSON.stringify(name)}`,
       );
     }
     if (findTarget(this.#parts.launcher.topology, name) !== undefined || machineForm.test(name)) {
-      throw new ClusterOptionsError(`${name} is the name of something else in the cluster`);
+      throw new ClusterOptionsError(`the name ${name} is already in use in this cluster: choose another one`);
     }
   }
 }

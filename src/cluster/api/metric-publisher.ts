@@ -73,7 +73,9 @@ export class MetricPublisher {
   ): Promise<{ readonly key: string; readonly kind: string; readonly apiVersion: string }> {
     const { name, of, namespace = 'default', labels = {} } = metric;
     if (!nameForm.test(name))
-      throw new ArgumentError(`the name of a metric has letters, digits, dots, dashes and underscores, not ${name}`);
+      throw new ArgumentError(
+        `a metric name must consist of letters, digits, dots, dashes and underscores, not ${name}`,
+      );
     if (of === undefined) return { key: externalPrefix(namespace, name) + labelsKey(labels), kind: '', apiVersion: '' };
     const { info, name: object, apiVersion } = await this.#api.referenceOf(of);
     const prefix = customPrefix(info.isNamespaced ? namespace : '', formatGroupResource(info), name);

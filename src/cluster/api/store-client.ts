@@ -266,7 +266,7 @@ function isElsewhereBetter(request: StoreRequest, { code, definite }: StoreReque
 /** Completes "waiting for". */
 function awaitedBy(request: StoreRequest): string {
   if (request.type === 'leaseKeepAlive') return 'the store to renew a lease';
-  return isRead(request) ? 'the store to answer a read' : 'the store to commit a write';
+  return isRead(request) ? 'the store to serve a read' : 'the store to commit a write';
 }
 
 function isRead(request: StoreRequest): boolean {

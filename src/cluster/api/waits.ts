@@ -24,7 +24,7 @@ export interface WaitOptions extends Reference {
 export type WaitCondition<T = KubernetesObject> = string | ((object: T) => boolean);
 
 const waitTimeoutMs = 60_000;
-const noReply = 'no API server has answered';
+const noReply = 'no API server has responded';
 
 /** Resolves with the object when the condition is met. Rejects with WaitTimeoutError. */
 export async function waitForObject(
@@ -85,7 +85,8 @@ export function waitUntilSettled(client: ProgramClient, options: Pick<WaitOption
     for (const resource of settlingResources) {
       const objects = await client.api.list(resource, remainderOf(deadline));
       const why = unsettled(resource, objects as readonly KubeObject[]);
-      if (why !== null) return { why };
+      // `pods/a in default` becomes `pod default/a`.
+      if (why !== null) return { why: why.replace(/^(\w+)s\/(\S+) in (\S+)/, '$1 $3/$2') };
     }
     return null;
   });

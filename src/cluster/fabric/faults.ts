@@ -173,7 +173,7 @@ export class Faults {
     const target = this.target(name);
     if (target.type === 'actors')
       throw new ClusterOptionsError(
-        `${name} shares the thread ${target.thread.name} with others, which would be slow, too`,
+        `${name} shares the thread ${target.thread.name} with other members, which would also be slowed down`,
       );
     await this.#endSlowness(name);
     const faults = { processors: this.slowProcessors([name], { runMs, ofMs }) };
@@ -404,9 +404,9 @@ export class Faults {
     if (this.#roster.isRetired(memberOf(name))) throw replacedError(memberOf(name));
     const members = membersOf(topology);
     if (members.includes(memberOf(name)))
-      throw new ClusterOptionsError(`no member ${name}; there are ${this.partsOf(memberOf(name)).join(', ')}`);
+      throw new ClusterOptionsError(`no member ${name}; the components are ${this.partsOf(memberOf(name)).join(', ')}`);
     throw new ClusterOptionsError(
-      `no member ${name}; there are ${members.join(', ')}, and parts such as ${members[0]}/store`,
+      `no member ${name}; the members are ${members.join(', ')}, with components such as ${members[0]}/store`,
     );
   }
 
@@ -419,14 +419,14 @@ export class Faults {
   #assertReplica(name: string): void {
     if (this.#hasReplicas || name !== storePath(memberOf(name))) return;
     throw new ClusterOptionsError(
-      `${name} has no data to lose: they are in an etcd outside of the cluster. Stop or pause a member of the etcd instead`,
+      `${name} has no data to lose, because the cluster uses an external etcd. Stop or pause an etcd member instead`,
     );
   }
 
   #assertDisk(store: string): void {
     if (this.#hasReplicas) return;
     throw new ClusterOptionsError(
-      `${store} has no disk: the data are in an etcd outside of the cluster. Disturb the disk of that etcd instead`,
+      `${store} has no disk, because the cluster uses an external etcd. Inject the disk fault into that etcd instead`,
     );
   }
 
@@ -444,7 +444,7 @@ export class Faults {
 
 function replacedError(master: string): ClusterOptionsError {
   return new ClusterOptionsError(
-    `${master} belongs to the cluster before the recovery. It cannot come back, because its log contradicts that of the new cluster. Add a new master instead`,
+    `${master} was replaced by a recovery. It cannot rejoin, because its log conflicts with that of the new cluster. Add a new master instead`,
   );
 }
 

@@ -33,7 +33,7 @@ export class HeldMembers {
   async kill(name: string): Promise<void> {
     const isOurs = this.#killed.some((held) => this.#covers(held, name));
     if (!isOurs && this.#faults.downParts(name).length === this.#faults.partsOf(name).length) {
-      throw new Error(`${name} is down already`);
+      throw new Error(`${name} is already down`);
     }
     this.#killed.push(name);
     if (!isOurs) await this.#faults.kill(name);

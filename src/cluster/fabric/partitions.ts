@@ -53,7 +53,7 @@ export function checkGroups(groups: readonly (readonly string[])[]): void {
       const twin = others.find((other) => isWithin(name, other) || isWithin(other, name));
       if (twin === undefined) continue;
       const found = twin === name ? `${name} is in two groups` : `${name} and ${twin} are in different groups`;
-      throw new ClusterOptionsError(`${found}: nobody can be cut off from himself`);
+      throw new ClusterOptionsError(`${found}: a member cannot be partitioned from itself`);
     }
   });
 }

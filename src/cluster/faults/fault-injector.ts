@@ -209,7 +209,8 @@ export class FaultInjector {
   async #disturbDisks(targets: readonly string[], fault: Omit<DiskFault, 'of'>): Promise<Heal> {
     const { faults } = this.#sources;
     const stores = targets.flatMap((name) => faults.partsOf(name).filter((path) => path === storePath(memberOf(path))));
-    if (stores.length === 0) throw new NotInjectedError(`${targets[0]} has no disk: only the stores of masters have`);
+    if (stores.length === 0)
+      throw new NotInjectedError(`${targets[0]} has no disk: only the store replicas of masters have one`);
     const { slowerByMs, isFull, failure } = fault;
     const heal = await this.#disturbHosts({ disks: stores.map((of) => ({ of, slowerByMs, isFull, failure })) });
     return async (world) => {

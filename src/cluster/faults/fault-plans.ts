@@ -290,7 +290,7 @@ export class FaultPlans {
 function planOf(text: string): unknown {
   const read = readStrictYaml(text);
   if (read.type === 'read') return read.value;
-  throw new FaultPlanError('', 'YAML', `a text that is none: ${read.message}`);
+  throw new FaultPlanError('', 'YAML', `a syntax error: ${read.message}`);
 }
 
 checkCalls(FaultPlans, (message) => new ClusterOptionsError(message), planCalls);

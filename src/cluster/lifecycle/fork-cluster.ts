@@ -36,13 +36,10 @@ export async function forkCluster(
 ): Promise<RunningCluster> {
   const { fabric, options } = original.parts;
   if (seed !== undefined && !(Number.isSafeInteger(seed) && seed >= 0)) {
-    throw new ClusterOptionsError(`seed must be a whole number from 0 to ${Number.MAX_SAFE_INTEGER}, not ${seed}`);
+    throw new ClusterOptionsError(`seed must be an integer from 0 to ${Number.MAX_SAFE_INTEGER}, not ${seed}`);
   }
   if (!(fabric instanceof SimulatedFabric) || options.simulatedSeed === null) {
-    throw new ForkError(
-      'notSimulated',
-      'threads cannot be copied: only a cluster with the option simulated can be forked',
-    );
+    throw new ForkError('notSimulated', 'only a simulated cluster can be forked: start it with the option simulated');
   }
   const { simulatedSeed } = options;
   return fabric.whileStill(() => {
@@ -52,14 +49,14 @@ export async function forkCluster(
 }
 
 function checkIsIdle({ isStopping, masters, faultPlans }: RunningCluster): void {
-  if (isStopping) throw new ForkError('stopped', 'the cluster has been stopped: fork it before');
+  if (isStopping) throw new ForkError('stopped', 'the cluster has been stopped: fork it before you call stop');
   const busy = masters.isChanging
-    ? 'a master joins or leaves'
+    ? 'a master is joining or leaving'
     : faultPlans.isChanging
-      ? 'a fault of a plan begins or ends'
+      ? 'a fault plan is injecting or healing a fault'
       : null;
   if (busy === null) return;
-  throw new ForkError('busy', `${busy}, which the program of the original carries out: fork a moment later`);
+  throw new ForkError('busy', `the cluster cannot be forked while ${busy}: retry a moment later`);
 }
 
 async function copy(
@@ -72,7 +69,7 @@ async function copy(
   const { platform, options, roster } = original.parts;
   const history = from.history();
   if (history === null) {
-    throw new ForkError('tooLong', 'more has been done to this cluster than it remembers: fork it earlier');
+    throw new ForkError('tooLong', 'the history of this cluster is too long to replay: fork it earlier');
   }
   let cluster: RunningCluster | undefined;
   const events: FabricEvents = {
@@ -84,7 +81,7 @@ async function copy(
   if (!(await fabric.follow(history, (task) => cluster?.run(task)))) {
     throw new ForkError(
       'diverged',
-      'the same seed and the same calls have led to another state: something in the cluster does not follow from them, such as an actor or a scheduler plugin of your own that uses Math.random, the time of day or a real timer',
+      'replaying the same seed and calls led to a different state, so something in the cluster is not deterministic: check your actors and scheduler plugins for Math.random, Date.now and real timers',
     );
   }
   // Subscribers of messages observe the original, not the fork.

@@ -244,7 +244,7 @@ export class RunningCluster {
       add: (group) => this.nodes.add(group),
       remove: (name) => this.nodes.remove(name),
       onError: ({ message, stack = '' }) =>
-        this.reports.log('node-groups', 'error', 'node groups cannot be looked after', { message, stack }),
+        this.reports.log('node-groups', 'error', 'node group autoscaling failed', { message, stack }),
     });
   }
 
@@ -346,7 +346,10 @@ export class RunningCluster {
 
   /** See Cluster.access. */
   mustHaveAccess(): Access {
-    if (this.access === null) throw new ClusterOptionsError('this cluster has no address: it is simulated');
+    if (this.access === null)
+      throw new ClusterOptionsError(
+        'a simulated cluster has no address or kubeconfig: use cluster.api, or start it without the option simulated',
+      );
     return this.access;
   }
 
@@ -367,7 +370,8 @@ export class RunningCluster {
   /** See Cluster.saveSnapshot. */
   async saveSnapshot(path: string): Promise<SavedSnapshot> {
     const { options } = this.parts;
-    if (options.etcd !== null) throw new ClusterOptionsError('the data are in an etcd: use `etcdctl snapshot save`');
+    if (options.etcd !== null)
+      throw new ClusterOptionsError('the cluster uses an external etcd: use `etcdctl snapshot save`');
     return this.services('saveSnapshot').saveSnapshot(this, path);
   }
 

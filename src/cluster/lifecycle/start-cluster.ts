@@ -25,7 +25,7 @@ import { simulatedBackend } from './simulated-backend.ts';
 export type { StartVariant };
 
 const cutDamagedLogError =
-  'cutDamagedLog is for a cluster of one master; of several, the others have what one has lost, and a new master can take its place';
+  'cutDamagedLog only applies to a single-master cluster; with several masters the others still have the data, so replace the damaged master';
 
 /** Starts a cluster, or this machine's part of one. Resolves when it is ready. */
 export async function startCluster(
@@ -146,7 +146,7 @@ function rosterOf(
   const held = roster.masters.filter(({ phase }) => phase === 'member').length;
   if (asked === undefined || asked === held) return roster;
   throw new ClusterOptionsError(
-    `${path} holds a cluster of ${held} masters, not ${asked}; leave masters out, or say ${held}`,
+    `${path} holds a cluster of ${held} masters, not ${asked}; omit masters, or set it to ${held}`,
   );
 }
 
@@ -163,7 +163,7 @@ async function adoptControlPlane(
     .map((name) => describe(roster.optionsOf(name)))
     .join(' ');
   if (held !== asked.map(describe).join(' '))
-    throw new ClusterOptionsError(`${path} holds other masters than controlPlane has: ${held}; leave controlPlane out`);
+    throw new ClusterOptionsError(`${path} holds masters that do not match controlPlane: ${held}; omit controlPlane`);
   for (const [index, name] of roster.members().entries()) {
     const version = asked[index]?.emulatedVersion;
     if (version !== undefined) await roster.setVersion(name, version);

@@ -138,7 +138,7 @@ export class Masters {
       this.#assertReplica(roster.optionsOf(name));
       await this.#assertQuorum();
       const plan: Planner = (statuses) => joinStep(replicaIdOf(name), statuses);
-      await this.#carryOut(plan, { what: `${name} to get a vote`, deadline: this.#deadline(joinTimeoutMs) });
+      await this.#carryOut(plan, { what: `${name} to become a voter`, deadline: this.#deadline(joinTimeoutMs) });
     });
   }
 
@@ -158,7 +158,7 @@ export class Masters {
       return step.type === 'wait' ? { type: 'done' } : step;
     };
     const deadline = this.#deadline(this.#sources.options.timing.writeTimeoutMs);
-    await this.#carryOut(plan, { what: `${name} to hand over`, deadline }).catch(ignoreTimeout);
+    await this.#carryOut(plan, { what: `${name} to transfer leadership`, deadline }).catch(ignoreTimeout);
   }
 
   optionsOf(name: string): MasterOptions {
@@ -171,11 +171,11 @@ export class Masters {
       const { roster } = this.#sources;
       if (roster.isFormer(name)) return;
       if (roster.phaseOf(name) === undefined) {
-        throw new ClusterOptionsError(`no master ${name}; there are ${roster.members().join(', ')}`);
+        throw new ClusterOptionsError(`no master ${name}; the masters are ${roster.members().join(', ')}`);
       }
       const isUnderWay = roster.in('leaving', 'abandoned').includes(name);
       if (!isUnderWay && roster.members().length === 1) {
-        throw new MembershipError('lastMaster', `${name} is the last master: a cluster has at least one`);
+        throw new MembershipError('lastMaster', `${name} is the last master: a cluster needs at least one`);
       }
       if (!isUnderWay) this.#assertPartsRemain(name);
       if (!isUnderWay && roster.has(name, 'store')) await this.#assertDispensable(name);
@@ -197,7 +197,7 @@ export class Masters {
       const { roster, warn } = this.#sources;
       for (const name of roster.in('joining', 'promoting')) {
         await this.#join(name, joinTimeoutMs).catch((error: Error) => {
-          warn('a master that was joining is taken back', { master: name, reason: error.message });
+          warn('rolling back the join of a master', { master: name, reason: error.message });
         });
       }
       await this.#finishPending();
@@ -228,7 +228,8 @@ export class Masters {
 
   #assertMember(name: string): void {
     const members = this.#sources.roster.members();
-    if (!members.includes(name)) throw new ClusterOptionsError(`no master ${name}; there are ${members.join(', ')}`);
+    if (!members.includes(name))
+      throw new ClusterOptionsError(`no master ${name}; the masters are ${members.join(', ')}`);
   }
 
   #assertValid(master: MasterOptions): void {
@@ -244,9 +245,12 @@ export class Masters {
   }
 
   #assertReplica(master: MasterOptions): void {
-    if (!hasPart(master, 'store')) throw new ClusterOptionsError('a master without a store is no learner and no voter');
+    if (!hasPart(master, 'store'))
+      throw new ClusterOptionsError('a master without a store cannot be a learner or a voter');
     if (this.#sources.hasReplicas) return;
-    throw new ClusterOptionsError('there are no learners: the data are in an etcd, so no master has a vote');
+    throw new ClusterOptionsError(
+      'there are no learners: the cluster uses an external etcd, so its masters are not Raft members',
+    );
   }
 
   async #assertQuorum(): Promise<void> {
@@ -254,7 +258,7 @@ export class Masters {
     await this.#until('noQuorum', 'a majority that can accept the change', deadline, async (remainingMs) => {
       const timeoutMs = Math.min(remainingMs, requestTimeoutMs);
       const outcome = await this.#sources.store.revision({ timeoutMs }).catch(storeFailure);
-      return outcome instanceof StoreRequestError ? `no majority of the masters answers (${outcome.code})` : null;
+      return outcome instanceof StoreRequestError ? `no majority of the masters is responding (${outcome.code})` : null;
     });
   }
 
@@ -348,7 +352,7 @@ export class Masters {
     const { roster, warn } = this.#sources;
     const attempt = async (name: string, run: () => Promise<void>): Promise<void> => {
       await run().catch((error: Error) => {
-        if (!this.#isOver) warn('a master is not gone yet', { master: name, reason: error.message });
+        if (!this.#isOver) warn('the removal of a master is not complete yet', { master: name, reason: error.message });
         this.#finishLater();
       });
     };
@@ -388,7 +392,7 @@ export class Masters {
   finish(): void {
     this.#isFinishDue = false;
     void this.inTurn(() => this.#finishPending()).catch(({ message }: Error) => {
-      this.#sources.warn('what masters left cannot be cleared away', { reason: message });
+      this.#sources.warn('cleanup after removed masters failed', { reason: message });
     });
   }
 

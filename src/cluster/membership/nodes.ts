@@ -156,7 +156,7 @@ export class Nodes {
   async #removeForeign(name: string): Promise<void> {
     const { api, options } = this.#sources;
     const node = options.bind === null ? null : await api.get(`node/${name}`).catch(nullIfNotFound);
-    if (node === null) throw new ClusterOptionsError(`no node ${name}; there are ${this.names().join(', ')}`);
+    if (node === null) throw new ClusterOptionsError(`no node ${name}; the nodes are ${this.names().join(', ')}`);
     if (hasCondition(node, 'Ready')) {
       throw new ClusterOptionsError(`${name} is Ready and runs on another machine: remove it on that machine`);
     }

@@ -89,11 +89,11 @@ export class Refusals {
     // A first start that fails keeps no options.
     const folder = this.#dataDirectory === null ? '' : ` --data-dir ${quoted(this.#dataDirectory, this.#shell)}`;
     const command = `threemaster start --name ${this.#cluster} --cut-damaged-log${folder}`;
-    return `${remedy}. Or go on with what can be saved (${extentOf(remains)}): ${command}`;
+    return `${remedy}. Or continue with what can be salvaged (${extentOf(remains)}): ${command}`;
   }
 
   #recovery(): string {
-    const start = 'To go on with the newest log that is left,';
+    const start = 'To continue from the newest remaining log,';
     if (this.#dataDirectory === null) return `${start} use: threemaster recover --name ${this.#cluster}`;
     return `${start} stop the cluster and use \`threemaster recover --data-dir ${quoted(this.#dataDirectory, this.#shell)}\``;
   }
@@ -112,7 +112,7 @@ export class Refusals {
     return [
       ...refused.map(
         (master) =>
-          `${this.#describe(master)}. The cluster runs without this replica; have a new master in its place: ${inSequence(`threemaster remove-master ${master} ${name}`, `threemaster add-master ${name}`, this.#shell)}`,
+          `${this.#describe(master)}. The cluster runs without this replica; replace the master with: ${inSequence(`threemaster remove-master ${master} ${name}`, `threemaster add-master ${name}`, this.#shell)}`,
       ),
       ...stopped.map(
         ({ master, reason }) =>

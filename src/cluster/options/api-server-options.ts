@@ -69,7 +69,7 @@ export interface CheckedApiServer {
 }
 
 const seconds = wholeNumber(0, Number.MAX_SAFE_INTEGER);
-const pem = secret(text('the text of a PEM file'));
+const pem = secret(text('the contents of a PEM file'));
 
 const fields: Readonly<Record<keyof ApiServerOptions, Check>> = {
   host: text('an address'),
@@ -79,7 +79,7 @@ const fields: Readonly<Record<keyof ApiServerOptions, Check>> = {
   tokenKey: pem,
   acceptedTokenKeys: secret(listOf(pem)),
   tokens: secret(listOf(exactFields({ token: text(), user: text(), groups: listOf(text()) }, { uid: text() }))),
-  serviceNetwork: textMatching(/^\d{1,3}\.\d{1,3}$/, 'the first two numbers of an address, such as 10.0'),
+  serviceNetwork: textMatching(/^\d{1,3}\.\d{1,3}$/, 'the first two octets of an IPv4 address, such as 10.0'),
   certificateFolder: text('the path of a folder'),
   isAlone: trueOrFalse,
   disabledAdmission: listOf(oneOf(...admissionPlugins)),
@@ -113,7 +113,7 @@ export function checkApiServerOptions(
   const { host, certificate, key, clientAuthorities, tokenKey, acceptedTokenKeys, tokens, ...others } = options;
   const { serviceNetwork, certificateFolder, ...flags } = others;
   if ((certificate === undefined) !== (key === undefined)) {
-    return 'apiServer.certificate and apiServer.key belong together: give both or none';
+    return 'apiServer.certificate and apiServer.key must be set together';
   }
   const problem = checkFeatureSettings(flags) ?? checkServiceRanges(flags.serviceRanges);
   if (problem !== null) return problem;
@@ -143,7 +143,7 @@ function completedFlags(flags: FlagSettings, os: OperatingSystem | null): FlagSe
   const { audit } = flags;
   const gates = ineffectiveGates(flags).join(', ');
   return {
-    ...(gates === '' ? {} : { warnings: [`feature gates without effect in threemaster: ${gates}`] }),
+    ...(gates === '' ? {} : { warnings: [`feature gates ignored by threemaster: ${gates}`] }),
     ...flags,
     ...(audit === undefined
       ? {}
@@ -160,7 +160,7 @@ function isPortRange(value: unknown): boolean {
 function checkedServing(certificate: string, key: string, reader: PemReader): NonNullable<CheckedApiServer['serving']> {
   named('certificate', () => reader.checkCertificate(certificate));
   const isOwn = named('key', () => reader.isKeyOf(certificate, key));
-  if (!isOwn) throw new Error('apiServer.key is not the key of apiServer.certificate');
+  if (!isOwn) throw new Error('apiServer.key does not match apiServer.certificate');
   return { certificate, key };
 }
 

@@ -27,7 +27,7 @@ export interface CheckedEtcd {
 }
 
 const pem = secret(
-  textMatching(/^$|-----BEGIN /, 'the text of a PEM file, which has a line that starts with -----BEGIN'),
+  textMatching(/^$|-----BEGIN /, 'the contents of a PEM file, which has a line that starts with -----BEGIN'),
 );
 const checkFields = exactFields({ endpoints: anything }, { ca: pem, cert: pem, key: pem, prefix: text() });
 const etcdPort = '2379';
@@ -47,7 +47,7 @@ export function checkEtcdOptions(options: EtcdOptions, reader: PemReader): Check
   if (wrong !== -1) {
     return `etcd.endpoints must have URLs such as https://10.0.0.1:2379, not ${JSON.stringify(endpoints[wrong])}`;
   }
-  if ((cert === '') !== (key === '')) return 'etcd.cert and etcd.key belong together: give both or none';
+  if ((cert === '') !== (key === '')) return 'etcd.cert and etcd.key must be set together';
   const problem = certificateProblem({ ca, cert, key }, reader);
   if (problem !== null) return problem;
   const parts = prefix.split('/').filter((part) => part !== '');

@@ -25,7 +25,7 @@ export type MachineProfile = Partial<Omit<NodeDescription, 'name' | 'address'>> 
   readonly runtime?: RuntimeHandler;
 };
 
-const word = accepting('a text that is not empty', (value) => typeof value === 'string' && value !== '');
+const word = accepting('a non-empty string', (value) => typeof value === 'string' && value !== '');
 
 export const resourceList: Check = recordOf(
   accepting(

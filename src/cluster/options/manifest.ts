@@ -61,7 +61,7 @@ export async function manifestText(manifest: Manifest, os: OperatingSystem | nul
 function textOfObjects(objects: ManifestObject | readonly ManifestObject[]): string {
   if (typeof objects === 'object' && objects !== null)
     return textOfData({ kind: 'List', items: [objects].flat() }, jsonText);
-  throw badRequest(`a manifest is a text, a path, a URL, bytes or objects, not ${String(objects)}`);
+  throw badRequest(`a manifest must be a string, a path, a URL, bytes or objects, not ${String(objects)}`);
 }
 
 /**
@@ -88,7 +88,7 @@ function refuseForeignSpaces(documents: readonly Json[], text: string): void {
   if (key === undefined) return;
   const line = text.split('\n').findIndex((each) => each.replace(/^ */, '').startsWith(key)) + 1;
   throw malformed(
-    `line ${line} is indented with a space that YAML does not know, such as a no-break space; use plain ones`,
+    `line ${line} is indented with a character that YAML does not allow, such as a no-break space; use plain spaces`,
   );
 }
 

@@ -8,7 +8,7 @@ export function masterProblem(master: MasterOptions, options: CheckedOptions): s
   const { apiServer, etcd } = options;
   const { parts, replicas, emulatedVersion } = master;
   if (etcd !== null && (parts !== undefined || replicas !== undefined))
-    return 'with an etcd, the masters have no store of their own: leave out parts and replicas';
+    return 'with an external etcd, the masters have no store of their own: omit parts and replicas';
   if (!neededParts(options).some((part) => hasPart(master, part)))
     return `a master has only ${parts?.join(' and ')}, which this cluster does not run`;
   if (replicas === 'own' && !(hasPart(master, 'store') && hasPart(master, 'apiserver')))

@@ -33,7 +33,7 @@ export function checkNodeGroups(groups: readonly NodeGroupOptions[]): readonly N
   if (wrong !== null) return wrong;
   const checked: NodeGroup[] = [];
   for (const { name, min, max, capacity, labels, zone } of groups) {
-    if (checked.some((each) => each.name === name)) return `there are two node groups ${name}`;
+    if (checked.some((each) => each.name === name)) return `duplicate node group ${name}`;
     if (min > max) return `min of node group ${name} must not be above its max, but ${min} is above ${max}`;
     const zoned = zone === undefined ? {} : { 'topology.kubernetes.io/zone': zone };
     checked.push({

@@ -337,7 +337,7 @@ export function checkAgainstTable(options: ClusterOptions): ClusterOptions {
     Array.isArray(given[name]) ? given[name].length > 0 : Boolean(given[name]);
   for (const [name, { excludes = {} }] of Object.entries(rows)) {
     const other = isUsed(name) ? Object.keys(excludes).find(isUsed) : undefined;
-    if (other !== undefined) refuse(`${name} and ${other} exclude each other: ${excludes[other]}`);
+    if (other !== undefined) refuse(`${name} and ${other} are mutually exclusive: ${excludes[other]}`);
   }
   return given;
 }

@@ -21,7 +21,7 @@ export function masterThreadsOf(options: ClusterOptions, processors: number): nu
   const { mastersPerThread = 1, threadsPerMaster } = options;
   if (mastersPerThread === 1) return threadsPerMaster ?? usualThreads(options, processors);
   if ((threadsPerMaster ?? 1) === 1) return 1;
-  throw new ClusterOptionsError('masters that share a thread have no others: leave out threadsPerMaster');
+  throw new ClusterOptionsError('masters that share a thread cannot have threads of their own: omit threadsPerMaster');
 }
 
 export function usualNodesPerThread(nodes: number, options: ClusterOptions, processors: number): number {

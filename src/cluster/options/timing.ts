@@ -185,7 +185,7 @@ export function timingOf(name: ProfileName, options: TimingOptions): TimingProfi
 
 function problemOf(name: keyof TimingOptions, value: number, min: number, max: number, unit = 1): string | null {
   if (Number.isSafeInteger(value) && value >= min && value <= max && value % unit === 0) return null;
-  const numbers = unit === 1 ? 'a whole number' : `a multiple of ${unit}`;
+  const numbers = unit === 1 ? 'an integer' : `a multiple of ${unit}`;
   return `timing.${name} must be ${numbers} from ${min} to ${max}, not ${String(value)}`;
 }
 

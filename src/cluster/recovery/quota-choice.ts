@@ -26,7 +26,7 @@ export function chooseFormerQuota(
   const named = options.formerQuotaBytes === undefined ? undefined : wholeQuota(options.formerQuotaBytes);
   if (typeof recorded === 'number' && named !== undefined && named !== recorded) {
     throw new ClusterOptionsError(
-      `formerQuotaBytes is ${named}, but the cluster has already gone on with ${recorded}. Leave the option out, or use it with a copy of the data directory from before the upgrade`,
+      `formerQuotaBytes is ${named}, but the cluster has already continued with ${recorded}. Leave the option out, or use it with a copy of the data directory from before the upgrade`,
     );
   }
   if (recorded !== undefined || named !== undefined)

@@ -23,7 +23,8 @@ export async function recoverRunning(
   { dryRun = false, survivor }: RecoveryOptions,
 ): Promise<RecoveryReport> {
   const { options, roster, fabric } = cluster.parts;
-  if (options.etcd !== null) throw new ClusterOptionsError('the data are in an etcd: recover that with its own tools');
+  if (options.etcd !== null)
+    throw new ClusterOptionsError('the cluster uses an external etcd: recover it with the etcd tools');
   const report = await cluster.masters.inTurn(async () => {
     const former = roster.record.masters.map(({ name }) => name);
     const candidates = survivor === undefined ? await findSurvivors(cluster) : [survivor];
@@ -68,7 +69,7 @@ async function findSurvivors(cluster: RunningCluster): Promise<readonly string[]
   if (areMajority) {
     throw new RecoveryError(
       'hasQuorum',
-      `there is nothing to recover: a majority of the masters runs (${survivors.join(', ')}). If they cannot reach each other, heal the network`,
+      `there is nothing to recover: a majority of the masters is running (${survivors.join(', ')}). If they cannot reach each other, heal the network`,
     );
   }
   if (survivors.length > 0) return [...new Set([...survivors, ...livingMasters(cluster)])];

@@ -18,7 +18,7 @@ export function missingNodes(names: readonly string[], troubles: NodeTroubles): 
 }
 
 export function nodeTrouble(troubles: NodeTroubles, name: string): string | null {
-  if (troubles === null) return 'no API server answers';
+  if (troubles === null) return 'no API server is responding';
   const trouble = troubles.get(name);
   return trouble === undefined ? 'it has no Node object' : trouble;
 }

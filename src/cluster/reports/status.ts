@@ -165,7 +165,7 @@ export class StatusReader {
     const furthest = furthestAmong(stores);
     const kept = furthest === undefined ? '' : ` ${furthest.name} has the data up to revision ${furthest.revision}.`;
     return [
-      `No majority of the masters runs, so the cluster serves no requests.${kept} Restart or resume ${lost.join(' or ')}. If that is not possible: threemaster recover --name ${name}`,
+      `No majority of the masters is running, so the cluster serves no requests.${kept} Restart or resume ${lost.join(' or ')}. If that is not possible: threemaster recover --name ${name}`,
     ];
   }
 
@@ -247,7 +247,7 @@ export class StatusReader {
     const links = disturbedLinks(faults.rules(), [...masters(), ...nodes()]);
     const memberStatus = memberStatuses({ fabric, designs, reports, stores, links, masters: masters() });
     const masterStatuses = masters().map((name) => {
-      if (divergence?.masters.includes(name)) return memberStatus(name, 'its data differ');
+      if (divergence?.masters.includes(name)) return memberStatus(name, 'its data has diverged');
       const isFull = stores.some((store) => store.name === name && store.isFull);
       const refusal = leader === undefined ? noLeader : isFull ? 'refuses writes' : null;
       return memberStatus(name, this.#masterTrouble(name, stores, servers) ?? refusal);
@@ -318,7 +318,7 @@ export class StatusReader {
     const stores = await look.stores();
     if (leaderAmong(stores) === undefined) {
       if (etcd === null) return noLeader;
-      return `no etcd with a leader answers at ${etcd.join(', ')}${await this.#etcdProblem()}`;
+      return `no etcd with a leader is reachable at ${etcd.join(', ')}${await this.#etcdProblem()}`;
     }
     const servers = await look.servers();
     for (const master of masters()) {
@@ -354,7 +354,7 @@ export class StatusReader {
     if (!roster.has(master, 'store') || !faults.isRunning(storePath(master))) return null;
     const leader = leaderAmong(stores);
     const replica = stores.find(({ name }) => name === master);
-    if (replica === undefined && this.#sources.etcd !== null) return 'the etcd does not answer';
+    if (replica === undefined && this.#sources.etcd !== null) return 'etcd is not responding';
     const isCaughtUp = replica !== undefined && (leader === undefined || hasCaughtUp(replica, leader));
     return isCaughtUp ? null : `${storePath(master)} has not caught up`;
   }

@@ -42,7 +42,7 @@ export class ClusterExtensions {
     const { identity } = this.#running.parts;
     if (identity === null) {
       throw new ClusterOptionsError(
-        'a simulated cluster has no sockets: extensions.handle puts a function in the place of a server',
+        'a simulated cluster has no sockets: use extensions.handle to replace the server with a function',
       );
     }
     if (options.host?.includes(':')) {
@@ -75,7 +75,7 @@ export class ClusterExtensions {
     const { fabric } = this.#running.parts;
     if (!(fabric instanceof SimulatedFabric)) {
       throw new ClusterOptionsError(
-        'only a simulated cluster has functions for extension API servers: use extensions.install, and a server',
+        'extensions.handle needs a simulated cluster: use extensions.install and run a real server',
       );
     }
     return fabric.servers.handleExtension(origin, extension);

@@ -57,7 +57,7 @@ export class ClusterWebhooks {
     const { parts } = this.#running;
     if (parts.identity === null) {
       throw new ClusterOptionsError(
-        'a simulated cluster has no sockets: webhooks.handle puts a function in the place of a server',
+        'a simulated cluster has no sockets: use webhooks.handle to replace the server with a function',
       );
     }
     const services = this.#running.services('webhooks.install');
@@ -79,7 +79,7 @@ export class ClusterWebhooks {
     const { fabric } = this.#running.parts;
     if (!(fabric instanceof SimulatedFabric)) {
       throw new ClusterOptionsError(
-        'only a simulated cluster has functions for webhooks: use webhooks.install, and a server',
+        'webhooks.handle needs a simulated cluster: use webhooks.install and run a real server',
       );
     }
     return fabric.servers.handleWebhook(webhookUrl(url), webhook);

@@ -35,7 +35,7 @@ export function podProblem(evidence: Evidence, known: KnownObject): PodProblem |
 function unscheduled(evidence: Evidence, known: KnownObject, scheduled: Condition | undefined): PodProblem {
   const pod = known.object as unknown as Pod;
   const gates = (pod.spec.schedulingGates ?? []).map(({ name }) => name);
-  if (gates.length > 0) return end(`it waits until somebody removes its scheduling gates: ${gates.join(', ')}`);
+  if (gates.length > 0) return end(`it is blocked by its scheduling gates: ${gates.join(', ')}`);
   if (evidence.scheduler.type === 'disabled') return end('this cluster was started without a scheduler');
   if (evidence.scheduler.type === 'nobody') return end(noScheduler);
   if (scheduled?.status === 'False') return rejected(evidence, pod, scheduled);

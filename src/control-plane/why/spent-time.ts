@@ -22,6 +22,13 @@ interface Milestone {
 
 const rest = 'everything else';
 const partsMax = 3;
+/** How the text describes the parts whose names do not explain themselves. */
+const partTexts: ReadonlyMap<string, string> = new Map([
+  ['controllers', 'in controllers'],
+  ['no node', 'waiting for a node'],
+  ['image', 'pulling images'],
+  ['not ready after its start', 'waiting for readiness'],
+]);
 
 /** `objects`: the object in question, and those that have the cause. The others wait for the last one. */
 export function spentTime(
@@ -127,6 +134,8 @@ export function spentText({ wholeMs, isOver, parts }: SpentTime): string {
   }
   const shown = (units: number): string =>
     unitMs === 1 ? `${units} ms` : unitMs === 100 ? `${(units / 10).toFixed(1)} s` : `${units} s`;
-  const list = shares.filter(({ units }) => units > 0).map(({ what, units }) => `${shown(units)} ${what}`);
+  const list = shares
+    .filter(({ units }) => units > 0)
+    .map(({ what, units }) => `${shown(units)} ${partTexts.get(what) ?? what}`);
   return list.length === 0 ? '' : `Of ${shown(whole)} ${isOver ? 'until Ready' : 'so far'}: ${list.join(', ')}.`;
 }

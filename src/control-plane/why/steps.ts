@@ -32,9 +32,11 @@ export interface Step {
   readonly after: string | null;
 }
 
-const forgotten = 'before this cluster remembers';
+/** The `after` of a step that a timer triggered, such as the end of a grace period. */
+export const afterTimer = 'a wait';
+const forgotten = 'before the retained history begins';
 /** The creation can be in the memory of an API server that does not answer. */
-const unheard = 'and no API server that answers knows by whom';
+const unheard = 'but no reachable API server has a record of it';
 /** Events that repeat what the writes say. */
 const repeated: ReadonlySet<string> = new Set([
   'Scheduled',
@@ -53,12 +55,18 @@ export function stepsOf(evidence: Evidence, place: ObjectPlace, objects: readonl
   // The loop also visits the writes that it adds.
   for (const write of chosen) for (const cause of causesOf(evidence, write)) chosen.add(cause);
   const shown = new Set([...chosen].map(({ revision }) => revision));
-  const steps = [...chosen]
-    .sort((left, right) => left.revision - right.revision)
-    .map((write) => stepOfWrite(evidence, write, shown));
+  const lost = objects.filter((known) => !own.some((write) => write.action === 'created' && isSamePlace(write, known)));
+  const inOrder = [
+    ...Array.from(chosen, (write) => ({ revision: write.revision, step: stepOfWrite(evidence, write, shown) })),
+    ...lost.map((known) => ({ revision: known.createRevision, step: lostStep(evidence, known) })),
+  ].sort((left, right) => left.revision - right.revision);
+  const steps: Step[] = [];
+  for (const { step } of inOrder) {
+    // A creationTimestamp is rounded down to seconds, so it can lie before the step that precedes the creation.
+    const earliestMs = step.who === null ? (steps.at(-1)?.wallMs ?? 0) : 0;
+    steps.push(step.wallMs < earliestMs ? { ...step, wallMs: earliestMs } : step);
+  }
   for (const known of objects) {
-    const isKnown = own.some((write) => write.action === 'created' && isSamePlace(write, known));
-    if (!isKnown) steps.push(lostStep(evidence, known));
     for (const reported of summed(evidence.eventsAbout(known))) steps.push(stepOfEvent(evidence, known, reported));
   }
   return steps.sort((left, right) => left.wallMs - right.wallMs);
@@ -115,7 +123,7 @@ function stepOfWrite(evidence: Evidence, write: RememberedWrite, shown: Readonly
     revision: action === 'refused' ? null : revision,
     because: causesShown(evidence, write, shown),
     after:
-      because.failure !== undefined ? `an error: ${because.failure}` : because.hasWaited === true ? 'a wait' : null,
+      because.failure !== undefined ? `an error: ${because.failure}` : because.hasWaited === true ? afterTimer : null,
   };
 }
 

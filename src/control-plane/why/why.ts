@@ -9,7 +9,7 @@ import { depthMax, stepsMax } from './limits.ts';
 import { conditionsOf, join } from './pod-problem.ts';
 import { problemOf } from './problem.ts';
 import { type SpentTime, spentText, spentTime } from './spent-time.ts';
-import { type Step, stepsOf } from './steps.ts';
+import { afterTimer, type Step, stepsOf } from './steps.ts';
 import { actionOf, asksForDeletion, duration, trimmed, writerOf } from './wording.ts';
 
 export interface WhyStep {
@@ -75,7 +75,7 @@ export function explain(
   const shown = recent.map((step): WhyStep => whyStep(step, startMs));
   const headline = headlineOf(place, target, cause);
   const notes = evidence.silent.map(
-    (server) => `${server} does not answer, so the writes that it remembers are missing.`,
+    (server) => `${server} is not responding, so the writes that it handled are missing from this history.`,
   );
   if (!evidence.hasStore) notes.push(noStoreAdvice);
   const last = spent === null ? '' : spentText(spent);
@@ -107,7 +107,7 @@ function lastWord({ writes, asker }: Evidence, place: ObjectPlace): string | nul
   const why = reason === null ? '' : ` (${reason})`;
   const asked = writes.findLast((write) => isSamePlace(write, place) && asksForDeletion(write));
   if (last.action !== 'deleted' || asked === undefined) return `${who} ${actionOf(last)}${why}`;
-  return `${writerOf(asked, asker)} asked for its deletion${why}`;
+  return `${writerOf(asked, asker)} requested its deletion${why}`;
 }
 
 /** Returns the reason that was written into the status of a pod before its end, such as `Evicted`. */
@@ -167,15 +167,15 @@ function tableOf(steps: readonly WhyStep[], known: ReadonlySet<number | null>): 
   const whoWidth = Math.max(0, ...shown.map(({ who }) => (who ?? unknown).length));
   const whatWidth = Math.min(whatWidthMax, Math.max(0, ...shown.map(({ what }) => what.length)));
   const lines = shown.map(({ afterMs, who, what, revision, because, after }) => {
-    const lost = because.every((each) => known.has(each)) ? '' : ', which nobody remembers';
-    const causes = because.length === 0 ? '' : `because of ${because.join(', ')}${lost}`;
-    const waited = after === null ? '' : `after ${after}`;
+    const lost = because.every((each) => known.has(each)) ? '' : ' (no longer in the history)';
+    const causes = because.length === 0 ? '' : `caused by ${because.join(', ')}${lost}`;
+    const waited = after === null ? '' : `after ${after === afterTimer ? 'a timer expired' : after}`;
     const numbers = [revision === null ? '' : `revision ${revision}`, causes, waited]
       .filter((text) => text !== '')
       .join(', ');
     return `${timeText(afterMs)}  ${(who ?? unknown).padEnd(whoWidth)}  ${what.padEnd(whatWidth)}  ${numbers}`.trimEnd();
   });
-  if (isLong) lines.splice(half, 0, `           (${steps.length - stepsMax} further steps)`);
+  if (isLong) lines.splice(half, 0, `           (${steps.length - stepsMax} more steps)`);
   return lines;
 }
 

@@ -49,7 +49,7 @@ export function actionOf(write: RememberedWrite): string {
   if (cordon !== undefined && write.resource === 'nodes') {
     return `${cordon.to === 'true' ? 'cordoned' : 'uncordoned'} ${reference}`;
   }
-  if (asksForDeletion(write)) return `asked for the deletion of ${reference}`;
+  if (asksForDeletion(write)) return `requested deletion of ${reference}`;
   const state = write.resource === 'pods' && write.group === '' ? podState(write.changes) : null;
   if (state !== null) return `reported that ${reference} ${state}`;
   return `changed ${listed(write.changes.map(changeText))} of ${reference}`;
@@ -68,7 +68,7 @@ function podState(changes: readonly FieldChange[]): string | null {
   const reason = find('status.reason');
   if (isTerminalPhase(phase)) return `has ${phase.toLowerCase()}${reason === null ? '' : ` (${reason})`}`;
   if (find('status.conditions[DisruptionTarget].status') === 'True') {
-    return `has to go (${find('status.conditions[DisruptionTarget].reason') ?? 'DisruptionTarget'})`;
+    return `is being disrupted (${find('status.conditions[DisruptionTarget].reason') ?? 'DisruptionTarget'})`;
   }
   if (ready === 'True') return 'is ready';
   if (phase !== null) return `is ${phase}${ready === 'False' ? ', but not ready' : ''}`;

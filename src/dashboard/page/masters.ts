@@ -71,7 +71,7 @@ export function showCluster(cluster: ClusterView): void {
   const isDegraded = cluster.impaired.length > 0;
   state.className = `state ${cluster.ready ? (isDegraded ? 'poor' : 'good') : 'bad'}`;
   setText(state, cluster.ready ? (isDegraded ? 'degraded' : 'ready') : 'not ready');
-  const reason = cluster.missing ?? (isDegraded ? `trouble with ${cluster.impaired.join(', ')}` : '');
+  const reason = cluster.missing ?? (isDegraded ? `problems with ${cluster.impaired.join(', ')}` : '');
   setText(byId('missing'), [reason, ...cluster.notes].filter(Boolean).join('. '));
   setText(byId('term'), cluster.leader === null ? 'no leader' : `${cluster.leader} leads in term ${cluster.term}`);
   byId<HTMLButtonElement>('kill-leader').disabled = cluster.leader === null;

@@ -63,7 +63,7 @@ function connect(): void {
   source.addEventListener('error', () => {
     const state = byId('state');
     state.className = 'state bad';
-    state.textContent = source.readyState === EventSource.CLOSED ? 'the cluster has ended' : 'no connection';
+    state.textContent = source.readyState === EventSource.CLOSED ? 'the cluster has stopped' : 'no connection';
   });
 }
 

@@ -11,7 +11,7 @@ function show(rates: readonly MessageRate[]): void {
     messagesPerSecond.toLocaleString('en'),
     `${(bytesPerSecond / 1_000).toFixed(1)} kB`,
   ]);
-  byId('rate-table').replaceChildren(table(['From', 'To', 'Messages a second', 'Bytes a second'], rows));
+  byId('rate-table').replaceChildren(table(['From', 'To', 'Messages per second', 'Bytes per second'], rows));
 }
 
 export function listenToRates(): void {

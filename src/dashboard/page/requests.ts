@@ -30,6 +30,6 @@ export async function command(body: object, doing: string, done: string): Promis
   say(doing);
   const headers = { 'content-type': 'application/json' };
   const response = await fetch('/control', { method: 'POST', headers, body: JSON.stringify(body) }).catch(() => null);
-  if (response === null) say('the cluster does not answer');
+  if (response === null) say('the cluster is not responding');
   else say(response.ok ? done : (await response.text()).trim());
 }

@@ -91,10 +91,10 @@ export async function saveImage(
 ): Promise<{ readonly name: string | null; readonly digest: string }> {
   const isWhole = parseReference(name) !== null;
   if (!isWhole && own === null) {
-    throw new ClusterOptionsError(`${JSON.stringify(name)} tells no registry, and the cluster has none of its own`);
+    throw new ClusterOptionsError(`${JSON.stringify(name)} names no registry, and the cluster has none of its own`);
   }
   const reference = parseReference(isWhole ? name : `${own?.registry}/${name}`);
-  if (reference === null) throw new ClusterOptionsError(`${JSON.stringify(name)} is no name of an image`);
+  if (reference === null) throw new ClusterOptionsError(`${JSON.stringify(name)} is not a valid image name`);
   const { registry, repository } = reference;
   const isOwn = own !== null && onThisMachine(registry) === onThisMachine(own.registry);
   const place = placeOf(registry, isOwn ? own.owner : null, `repository:${repository}:pull`);

@@ -30,12 +30,12 @@ export function placeForImage(
   const isWhole = parseReference(name) !== null;
   if (!isWhole && registry === null) {
     throw new ClusterOptionsError(
-      `${JSON.stringify(name)} tells no registry, and the cluster has none of its own: start it with registry: true, or with --registry`,
+      `${JSON.stringify(name)} names no registry, and the cluster has none of its own: start it with registry: true, or with --registry`,
     );
   }
   const image = isWhole ? name : `${registry}/${name}`;
   const reference = parseReference(image);
-  if (reference === null) throw new ClusterOptionsError(`${JSON.stringify(name)} is no name of an image`);
+  if (reference === null) throw new ClusterOptionsError(`${JSON.stringify(name)} is not a valid image name`);
   const isOwn = registry !== null && owner !== null && onThisMachine(reference.registry) === onThisMachine(registry);
   return { reference, image, credentials: isOwn ? [owner] : [] };
 }

@@ -17,7 +17,10 @@ const roles: ReadonlySet<string> = new Set(['apiserver', 'gateway', 'balancer'])
 /** Resolves when clients can connect at the new port. Rejects with ClusterOptionsError for invalid settings. */
 export async function restartApiServers(cluster: RunningCluster, { port, apiServer }: Serving): Promise<void> {
   const { options, identity, launcher, listeners, roster, redesign } = cluster.parts;
-  if (identity === null) throw new ClusterOptionsError('this cluster has no address: it is simulated');
+  if (identity === null)
+    throw new ClusterOptionsError(
+      'a simulated cluster has no address or kubeconfig: use cluster.api, or start it without the option simulated',
+    );
   const checked = checkApiServerOptions(apiServer, nodeSystem);
   if (typeof checked === 'string') throw new ClusterOptionsError(checked);
   const { kubeconfigPath, etcd } = must(cluster.access, 'a cluster that was started has an address');

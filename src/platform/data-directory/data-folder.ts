@@ -191,7 +191,7 @@ async function refuseInterruptedRestore(path: string, written: ClusterFile | nul
   const command = await interruptedRestore(path, written !== null);
   if (command === null) return;
   throw new ClusterOptionsError(
-    `the restore of a snapshot into ${path} was interrupted, so its data are incomplete. Run it again: ${command}`,
+    `the restore of a snapshot into ${path} was interrupted, so its data is incomplete. Run it again: ${command}`,
   );
 }
 
@@ -213,7 +213,7 @@ export async function checkRestorable(path: string): Promise<void> {
   const remains = clusterRemains(await readdir(path).catch(() => []));
   if (written?.isFounded !== true && remains.length === 0) return;
   const found = [...(written === null ? [] : [clusterFileName]), ...remains].join(', ');
-  throw new ClusterOptionsError(`${path} has a cluster already (${found}): use another folder`);
+  throw new ClusterOptionsError(`${path} already contains a cluster (${found}): use another folder`);
 }
 
 /**
@@ -264,7 +264,7 @@ async function mustLock(path: string): Promise<{ release(): Promise<void> }> {
 function checkStore(path: string, { store, clusterId }: ClusterFile, etcd: DataElsewhere | null): void {
   if (etcd === null && store === 'etcd') {
     throw new ClusterOptionsError(
-      `${path} belongs to a cluster whose data are in an etcd: name the servers of that etcd`,
+      `${path} belongs to a cluster that uses an external etcd: specify the endpoints of that etcd`,
     );
   }
   // A cluster that has moved to the etcd with a snapshot keeps its certificates, tokens and ports.

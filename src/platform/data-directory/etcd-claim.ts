@@ -140,7 +140,7 @@ export class EtcdClaim {
       if (problem !== null) throw this.#error(`cannot be used: ${problem}`);
       return;
     }
-    throw new ClusterOptionsError(`no etcd answers at ${failures.join(', ')}`);
+    throw new ClusterOptionsError(`no etcd is reachable at ${failures.join(', ')}`);
   }
 
   async #ask<Request, Reply>(

@@ -3,7 +3,7 @@ import { ClusterOptionsError } from '../../cluster/options/options-error.ts';
 import { isNoSpace } from '../io/disk/no-space.ts';
 
 export function fullMessage(path: string): string {
-  return `the disk of ${path} is full. The data are whole; free some space and try again`;
+  return `the disk of ${path} is full. The data is intact; free some space and try again`;
 }
 
 /** Returns a handler that throws an error again, with a remedy if the disk is full. */

@@ -23,7 +23,7 @@ type KeptIdentity = Pick<ClusterIdentity, 'certificates' | 'adminToken' | 'ports
 const subjectKeyIdentifier = Buffer.from('0603551d0e', 'hex');
 const fileName = 'identity.json';
 const renewal =
-  'remove it and the file kubeconfig beside it: then the cluster gets a new authority and new tokens, and every kubeconfig of before is refused';
+  'remove it and the file kubeconfig beside it: then the cluster gets a new CA and new tokens, and existing kubeconfigs stop working';
 
 /** Makes a new identity. `address` is the address of the Service `kubernetes`. */
 export async function makeIdentity(address?: string): Promise<ClusterIdentity> {
@@ -128,7 +128,7 @@ function checkCertificates(path: string, { authority, authorityKey, server, serv
     // If it cannot be parsed, it is damaged, too.
   }
   throw new ClusterOptionsError(
-    `${path} is damaged: its certificates and keys do not fit. Put it back from a copy of the data directory, or ${renewal}`,
+    `${path} is damaged: its certificates and keys do not match. Put it back from a copy of the data directory, or ${renewal}`,
   );
 }
 

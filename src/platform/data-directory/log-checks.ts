@@ -36,7 +36,7 @@ export async function checkLogs(
   { clusterId, roster, formerQuotaBytes }: StoredCluster,
   options: CheckedOptions,
 ): Promise<LogVerdict> {
-  const remedy = `Go on with the newest log: threemaster recover --data-dir ${typedWord(path)}`;
+  const remedy = `Continue from the newest log: threemaster recover --data-dir ${typedWord(path)}`;
   const unlisted = await unlistedMasters(path, clusterId, roster);
   if (unlisted.length > 0) {
     throw new ClusterOptionsError(

@@ -18,7 +18,7 @@ export class TextFileError extends Error {
 const reasons: Readonly<Record<string, string>> = {
   ENOENT: 'there is no such file',
   EISDIR: 'is a folder, not a file',
-  EACCES: 'may not be read by you',
+  EACCES: 'permission denied',
 };
 
 /** Returns why a file cannot be read, behind its path. */

@@ -38,14 +38,22 @@ export const sendFailures: { readonly [Code in SendFailureCode]: SendFailure & {
  */
 export type StreamEndReason = 'completed' | 'rejected' | 'overflow' | 'gap' | 'peerFailed' | 'noSuchActor';
 
-/** An ask that got no reply. If the asked actor has thrown an error, that is the `cause`. */
+/** What the codes mean that come without an error or other details. */
+const explanations: Partial<Record<SendFailureCode, string>> = {
+  peerFailed: 'the actor has stopped or is unreachable',
+  noSuchActor: 'no actor with this name is running',
+};
+
+/** An `ask` got no reply. If the target actor threw an error, that error is the `cause`. */
 export class AskFailedError extends Error {
   readonly failure: SendFailure;
 
   constructor(to: string, failure: SendFailure, detail = '') {
     const { code, cause } = failure;
-    const reason = [code, cause?.message ?? detail].filter((part) => part !== '').join(': ');
-    super(`${to} did not answer: ${reason}`, cause && { cause: reviveError(cause) });
+    const reason = [code, cause?.message ?? (detail || (explanations[code] ?? ''))]
+      .filter((part) => part !== '')
+      .join(': ');
+    super(`request to ${to} failed: ${reason}`, cause && { cause: reviveError(cause) });
     this.name = 'AskFailedError';
     this.failure = failure;
   }

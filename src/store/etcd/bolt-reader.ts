@@ -31,7 +31,7 @@ function newestMeta(view: DataView): Meta {
   const first = metaAt(view, 0);
   const second = metaAt(view, first?.pageBytes ?? 4096);
   const newest = (second?.transaction ?? -1) > (first?.transaction ?? -1) ? second : first;
-  if (newest === null) throw new RangeError('it is no database of etcd');
+  if (newest === null) throw new RangeError('it is not a bbolt database');
   return newest;
 }
 
@@ -66,7 +66,7 @@ class Pages {
 
   *#page(start: number, depth: number): Iterable<BoltEntry> {
     const view = this.#view;
-    if (depth > depthMax) throw new RangeError('its pages form a circle');
+    if (depth > depthMax) throw new RangeError('its pages form a cycle');
     const type = view.getUint16(start + 8, true);
     const count = view.getUint16(start + 10, true);
     for (let index = 0; index < count; index += 1) {
@@ -85,7 +85,7 @@ class Pages {
     ];
     const key = at + position;
     const value = at + position + keyBytes;
-    if (value + valueBytes > this.#bytes.length) throw new RangeError('it is cut short');
+    if (value + valueBytes > this.#bytes.length) throw new RangeError('it is truncated');
     return { key: this.#bytes.subarray(key, value), value: this.#bytes.subarray(value, value + valueBytes) };
   }
 }

@@ -111,15 +111,13 @@ function rangeProblem(range: KeyRange): Problem {
 }
 
 function keyProblem(key: unknown): Problem {
-  if (typeof key !== 'string') return expected('a key', 'a text', key);
+  if (typeof key !== 'string') return expected('a key', 'a string', key);
   if (!noByte.test(key)) return null;
   return `a key has one character for each byte, and not ${shown(key)}; use Buffer.from(key).toString('latin1')`;
 }
 
 function numberProblem(name: string, value: unknown): Problem {
-  return Number.isSafeInteger(value) && (value as number) >= 0
-    ? null
-    : expected(name, 'a whole number from 0 on', value);
+  return Number.isSafeInteger(value) && (value as number) >= 0 ? null : expected(name, 'a non-negative integer', value);
 }
 
 function bytesProblem(name: string, value: unknown): Problem {
@@ -140,5 +138,5 @@ function isObject(value: unknown): boolean {
 }
 
 function expected(name: string, form: string, found: unknown): string {
-  return `${name} is ${form}, and not ${shown(found)}`;
+  return `${name} must be ${form}, not ${shown(found)}`;
 }

@@ -205,7 +205,7 @@ describe.skipIf(skipped !== null)(`Containment ${skipped === null ? '' : `(skipp
     await apply('neighbour', { command: ['sleep', '1000'] });
     await cluster.waitFor('pod/neighbour', 'Ready');
     await apply('message', { command: ['ls'], terminationMessagePath: '/..' });
-    await expect.poll(() => kubectl.ok('events --for pod/message')).toContain('"/.." is no file');
+    await expect.poll(() => kubectl.ok('events --for pod/message')).toContain('"/.." is not a file');
     expect(await kubectl.ok('exec neighbour -- echo here')).toBe('here\n');
     await kubectl.ok('delete pod neighbour message');
   });

@@ -132,7 +132,7 @@ describe.skipIf(!hasEtcd)('a cluster on an etcd of three members', () => {
   test('lets writes wait while the whole etcd is down, and then continues', async () => {
     const members = [0, 1, 2];
     await Promise.all(members.map((member) => etcd.kill(member)));
-    await expect.poll(async () => (await cluster.status()).missing).toMatch(/^no etcd with a leader answers/);
+    await expect.poll(async () => (await cluster.status()).missing).toMatch(/^no etcd with a leader is reachable/);
     const written = cluster.api.create(configMap('patient'));
     for (const member of members) etcd.run(member);
     await written;
@@ -140,7 +140,9 @@ describe.skipIf(!hasEtcd)('a cluster on an etcd of three members', () => {
   });
 
   test('refuses faults of a store that it does not have', async () => {
-    await expect(cluster.pause('master-0/store')).rejects.toThrow('in an etcd outside of the cluster');
+    await expect(cluster.pause('master-0/store')).rejects.toThrow(
+      'has no data to lose, because the cluster uses an external etcd',
+    );
     await expect(cluster.addMaster({ learner: true })).rejects.toThrow('etcd');
   });
 });
@@ -165,7 +167,7 @@ test.skipIf(!hasEtcd)('a cluster moves to an etcd with a snapshot, and keeps its
   expect({ metadata, spec }).toEqual({ metadata: created.metadata, spec: created.spec });
   const later = await second.api.create(configMap('later'));
   await second.stop();
-  await expect(Cluster.start({ dataDirectory })).rejects.toThrow('whose data are in an etcd');
+  await expect(Cluster.start({ dataDirectory })).rejects.toThrow('belongs to a cluster that uses an external etcd');
 
   const back = join(folder, 'back');
   await etcd.ctl('snapshot', 'save', `${back}.db`);
@@ -215,10 +217,12 @@ describe.skipIf(!hasEtcd)('an etcd with TLS', () => {
     expect(await refusal({ etcd: { ...secure, prefix: '/theirs' } })).toMatch(
       /has data of another program under \/theirs/,
     );
-    expect(await refusal({ etcd: { endpoints: ['http://127.0.0.1:1'] } })).toMatch(/no etcd answers at .*ECONNREFUSED/);
-    expect(await refusal({ etcd: { endpoints } })).toMatch(/no etcd answers at .*certificate/);
+    expect(await refusal({ etcd: { endpoints: ['http://127.0.0.1:1'] } })).toMatch(
+      /no etcd is reachable at .*ECONNREFUSED/,
+    );
+    expect(await refusal({ etcd: { endpoints } })).toMatch(/no etcd is reachable at .*certificate/);
     const [ca = ''] = [etcd.tls?.ca];
-    expect(await refusal({ etcd: { endpoints, ca } })).toMatch(/no etcd answers at .*refuses the certificate/);
+    expect(await refusal({ etcd: { endpoints, ca } })).toMatch(/no etcd is reachable at .*refuses the certificate/);
     const { key } = await etcd.clientOf('other');
     expect(await refusal({ etcd: { ...secure, key } })).toMatch(/etcd.key is not the key of etcd.cert/);
     expect(await etcd.ctl('get', '', '--prefix', '--write-out=json')).toBe(before);

@@ -331,7 +331,7 @@ describe.skipIf(!hasMachines)('a cluster of several machines', () => {
     const { code, stderr } = await second.run(
       `join --name other --server https://${network.address(0)}:6443 --token ${wrong}`,
     );
-    expect([code, stderr]).toEqual([1, expect.stringContaining('it has another certificate authority')]);
+    expect([code, stderr]).toEqual([1, expect.stringContaining('it has a different CA')]);
   });
 
   test('lets another machine join after the first one has failed', async () => {

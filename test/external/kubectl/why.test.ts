@@ -28,7 +28,7 @@ describe.skipIf(binary === undefined)(`kubectl ${(binary ?? none).version}`, () 
     const text = await kubectl.ok(`get --raw ${path}`);
     expect(text).toMatch(/^pod\/web is Running\.\n/);
     expect(text).toMatch(/ you +created pod\/web +revision \d+\n/);
-    expect(text).toMatch(/ scheduler +chose node-0 +revision \d+, because of \d+\n/);
+    expect(text).toMatch(/ scheduler +chose node-0 +revision \d+, caused by \d+\n/);
     const why = JSON.parse(await kubectl.ok(`get --raw ${path}?output=json`));
     expect(why).toMatchObject({ object: 'pod/web', cause: null });
   });

@@ -27,7 +27,7 @@ async function run(seed: number): Promise<string | null> {
   cluster = await Cluster.start({ simulated: { seed }, masters: 3, nodes: 1 });
   const { api } = cluster;
   await expect(cluster.extensions.install([])).rejects.toThrow(
-    'extensions.handle puts a function in the place of a server',
+    'use extensions.handle to replace the server with a function',
   );
   const server = new FlunderStore();
   const users = new Set<unknown>();

@@ -69,6 +69,6 @@ test('a webhook behind a Service is asked while a pod of it is ready', async () 
 test('a server cannot be installed for a simulated cluster', async () => {
   cluster = await Cluster.start({ simulated: { seed: 1 }, masters: 1, nodes: 0 });
   await expect(cluster.webhooks.install([])).rejects.toThrow(
-    'webhooks.handle puts a function in the place of a server',
+    'use webhooks.handle to replace the server with a function',
   );
 });

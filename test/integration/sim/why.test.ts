@@ -99,7 +99,7 @@ test('a write that no API server remembers is not explained', async () => {
   const [pod] = await started.api.list('pods');
   const { steps, text } = await started.why(`pod/${pod?.metadata.name}`);
   expect(steps[0]).toMatchObject({ who: null, because: [] });
-  expect(text).toContain('before this cluster remembers');
+  expect(text).toContain('before the retained history begins');
 });
 
 test('an API server that does not answer is named, because its writes are missing', async () => {
@@ -108,7 +108,7 @@ test('an API server that does not answer is named, because its writes are missin
   await started.waitFor('deployment/web', 'Available');
   await started.kill('master-2/apiserver');
   const { text } = await started.why('deployment/web');
-  expect(text).toContain('master-2/apiserver does not answer');
+  expect(text).toContain('master-2/apiserver is not responding');
 });
 
 test('an unknown object is an error, and a wrong argument says what was expected', async () => {

@@ -135,7 +135,7 @@ describe.each([
     expect(await near.ask('count')).toBe(2);
     await cluster.kill('node-0');
     await expect(near.ask('count')).rejects.toThrow(/peerFailed|noSuchActor/);
-    await expect(spawn('late', { member: 'node-0' })).rejects.toThrow('node-0 does not run');
+    await expect(spawn('late', { member: 'node-0' })).rejects.toThrow('node-0 is not running');
     await cluster.restart('node-0');
     expect(await near.ask('count', null, patient)).toBe(1);
   });

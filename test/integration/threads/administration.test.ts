@@ -106,7 +106,7 @@ test('the former quota can be named for the copy from before the upgrade, but no
   const folder = await onceFull();
   const named = { store: { formerQuotaBytes: 2e6 } };
   await run(folder, expectWhole);
-  await expect(run(folder, expectWhole, named)).rejects.toThrow('the cluster has already gone on with');
+  await expect(run(folder, expectWhole, named)).rejects.toThrow('the cluster has already continued with');
   await run(join(folder, 'before-upgrade'), expectWhole, named);
 });
 

@@ -34,7 +34,10 @@ test('a detached cluster answers its user from anywhere, and leaves nothing when
   expect(started).toMatchObject({ name: 'lab', ready: true, masters: 3, nodes: 1 });
   expect(statSync(started.kubeconfig).mode & 0o077).toBe(0);
   const twice = await command.run('start --detach --name lab');
-  expect([twice.code, twice.stderr]).toEqual([1, expect.stringContaining(`runs already, in process ${started.pid}`)]);
+  expect([twice.code, twice.stderr]).toEqual([
+    1,
+    expect.stringContaining(`is already running in process ${started.pid}`),
+  ]);
 
   const status = (await command.json('status --name lab')) as ClusterStatus & Summary;
   expect(status).toMatchObject({ state: 'running', ready: true, leaders: { store: status.leader } });
@@ -56,7 +59,10 @@ test('a detached cluster answers its user from anywhere, and leaves nothing when
   expect((await command.run('remove-node node-1 --name lab')).stdout).toBe('node-1 has left\n');
   expect((await command.run('pause node-0/kubelet --for 50ms --name lab')).code).toBe(0);
   const wrong = await command.run('kill master-9 --name lab');
-  expect([wrong.code, wrong.stderr]).toEqual([1, expect.stringContaining('no member master-9; there are master-0')]);
+  expect([wrong.code, wrong.stderr]).toEqual([
+    1,
+    expect.stringContaining('no member master-9; the members are master-0'),
+  ]);
 
   const { stdout: log } = await command.run('logs --name lab');
   expect(log).toContain('elected to run the scheduler');
@@ -99,7 +105,7 @@ test('messages name the option that helps, and a dead master shows in the exit c
   const { port } = new URL(url);
   expect(await command.run(`start --name second --masters 1 --nodes 0 --port ${port}`)).toMatchObject({
     code: 1,
-    stderr: expect.stringContaining(`127.0.0.1:${port} is taken by another program: choose another port with --port`),
+    stderr: expect.stringContaining(`127.0.0.1:${port} is already in use: choose another port with --port`),
   });
   expect((await command.run('status --name first')).code).toBe(0);
   await command.run('kill master-1 --name first');
@@ -131,7 +137,7 @@ test('a folder is pushed to the registry of a cluster', async () => {
   const shop = mkdtempSync(join(tmpdir(), 'threemaster-shop-'));
   writeFileSync(join(shop, 'main.mjs'), 'console.log(1)');
   const nowhere = await command.run(`push shop:v1 ${shop} --name lab`);
-  expect([nowhere.code, nowhere.stderr]).toEqual([1, expect.stringContaining('"shop:v1" tells no registry')]);
+  expect([nowhere.code, nowhere.stderr]).toEqual([1, expect.stringContaining('"shop:v1" names no registry')]);
   await command.json<Started>('start --detach --name lab --masters 1 --nodes 0 --registry');
   const pushed = await command.json<{ image: string }>(`push shop:v1 ${shop} --cmd /main.mjs --name lab`);
   expect(pushed.image).toMatch(/^127\.0\.0\.1:\d+\/shop:v1$/);
@@ -142,7 +148,10 @@ test('a folder is pushed to the registry of a cluster', async () => {
   expect([missing.code, missing.stderr]).toEqual([1, expect.stringContaining('is not a folder')]);
   await command.run('delete --name lab');
   const gone = await command.run('delete --name lab');
-  expect([gone.code, gone.stderr]).toEqual([1, 'threemaster: no cluster lab; you have no clusters\n']);
+  expect([gone.code, gone.stderr]).toEqual([
+    1,
+    expect.stringMatching(/^threemaster: cluster lab not found; start one with: .+ start --detach\n$/),
+  ]);
   rmSync(shop, { recursive: true });
 });
 

@@ -32,7 +32,9 @@ test('connections go to the API servers in turn, whose versions are kept', async
     await cluster.restart('master-1', { emulatedVersion: '1.35' });
     await expect.poll(() => versionsOf(cluster)).toEqual(['34', '35']);
   }
-  await expect(Cluster.start({ ...common, controlPlane: [{ count: 3 }] })).rejects.toThrow('holds other masters');
+  await expect(Cluster.start({ ...common, controlPlane: [{ count: 3 }] })).rejects.toThrow(
+    'holds masters that do not match',
+  );
   await using cluster = await Cluster.start({ ...common, loadBalancer: { intervalMs: 500 } });
   await expect.poll(() => versionsOf(cluster)).toEqual(['34', '35']);
   await cluster.kill('master-2');

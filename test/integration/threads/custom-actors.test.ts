@@ -92,15 +92,19 @@ test('messages reach an actor, what it throws begins it anew, and a stopped one 
   expect(await failure).toMatchObject({ fault: { error: { message: 'as told' } } });
   expect(await actor.ask('heard')).toBe('nothing');
   await actor.stop();
-  await expect(actor.ask('heard', null, { timeoutMs: 100 })).rejects.toThrow('echo did not answer');
+  await expect(actor.ask('heard', null, { timeoutMs: 100 })).rejects.toThrow('request to echo failed');
   await expect(cluster.spawn('echo', echo, { args: { first: 'again' } })).resolves.toBeDefined();
 });
 
 test('what cannot be an actor is refused in one line', async () => {
   await using cluster = await Cluster.start({ nodes: 1, simulated: { seed: 1 } });
   const spawn = (name: string, module: string | URL, args?: unknown) => cluster.spawn(name, module, { args });
-  await expect(spawn('One', census)).rejects.toThrow('must be of lower-case letters, digits and hyphens, not "One"');
-  await expect(spawn('node-0', census)).rejects.toThrow('node-0 is the name of something else in the cluster');
+  await expect(spawn('One', census)).rejects.toThrow(
+    'must consist of lower-case letters, digits and hyphens, not "One"',
+  );
+  await expect(spawn('node-0', census)).rejects.toThrow(
+    'the name node-0 is already in use in this cluster: choose another one',
+  );
   await expect(spawn('one', 'file:///nowhere.mjs')).rejects.toThrow('file:///nowhere.mjs cannot be imported');
   await expect(spawn('one', moduleOf('none.mjs', 'export const x = 1;'))).rejects.toThrow('must be a function');
   await expect(spawn('one', census, { run: () => {} })).rejects.toThrow('args of an actor must be plain data');

@@ -35,14 +35,14 @@ test.runIf(has('shell'))(
     expect((await programs.run('etcd', '--help')).stdout).toMatch(/^\s*--unsafe-no-fsync\b/m);
     expect((await programs.run('kube-apiserver', '--help')).stdout).not.toMatch(/^\s*--insecure-port\b/m);
     await using environment = await TestEnvironment.start(programs, { 'event-ttl': '1h' });
-    expect(environment.stderr).toBe('kube-apiserver: warning: without effect in threemaster: --event-ttl\n');
+    expect(environment.stderr).toBe('kube-apiserver: warning: ignored by threemaster: --event-ttl\n');
     const client = connect(environment.etcdUrl);
     const [reply] = (await once(
       client.request({ ':method': 'POST', ':path': '/etcdserverpb.KV/Range' }),
       'response',
     )) as [Record<string, string>];
     client.close();
-    expect(decodeURI(reply['grpc-message'] ?? '')).toContain('this etcd of threemaster has no data');
+    expect(decodeURI(reply['grpc-message'] ?? '')).toContain('this etcd is a threemaster stub that holds no data');
     expect(await environment.names('/api/v1/services')).toEqual(['kubernetes']);
     expect(await environment.names('/api/v1/serviceaccounts')).toEqual([]);
     expect(await environment.names('/api/v1/nodes')).toEqual([]);

@@ -62,11 +62,11 @@ test('bad files are refused with what was expected', async () => {
     );
   expect(await refusal()).toMatch('there is no such file');
   await writeFile(file, 'hello');
-  expect(await refusal()).toMatch(/is no complete tar archive .*: expected an archive of `docker save`/);
+  expect(await refusal()).toMatch(/is not a complete tar archive .*: expected an archive of `docker save`/);
   await writeFile(file, gzipSync(randomBytes(1_000)).subarray(0, 500));
-  expect(await refusal()).toMatch('is no complete gzip archive');
+  expect(await refusal()).toMatch('is not a complete gzip archive');
   const whole = await archive();
   await truncate(whole, 5_000_000);
-  await expect(loadImages(own, whole, null)).rejects.toThrow('is no complete tar archive');
-  await expect(loadImages(own, folder, null)).rejects.toThrow('is no regular file');
+  await expect(loadImages(own, whole, null)).rejects.toThrow('is not a complete tar archive');
+  await expect(loadImages(own, folder, null)).rejects.toThrow('is not a regular file');
 });

@@ -229,5 +229,5 @@ test('a process killed amid a join or a leave leaves a cluster that starts again
   const { member } = await command.json<{ readonly member: string }>('add-master --name kept');
   expect((await command.run(`remove-master ${member} --name kept`)).stdout).toBe(`${member} has left\n`);
   const last = await command.run('remove-master master-77 --name kept');
-  expect([last.code, last.stderr]).toEqual([1, expect.stringContaining('no master master-77; there are')]);
+  expect([last.code, last.stderr]).toEqual([1, expect.stringContaining('no master master-77; the masters are')]);
 }, 240_000);

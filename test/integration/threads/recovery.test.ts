@@ -16,17 +16,17 @@ test('the command saves and recovers a running cluster, which keeps its address 
   await using command = new CommandLine();
   const [data, file, restored] = ['data', 'last.db', 'restored'].map((name) => join(command.folder, name));
   const { url } = await command.start(`--masters 3 --nodes 1 --data-dir ${data}`);
-  expect((await command.run('recover')).stderr).toContain('a majority of the masters runs');
+  expect((await command.run('recover')).stderr).toContain('a majority of the masters is running');
   await command.run('kill master-0');
   await command.run('kill master-1');
-  expect((await command.run(`snapshot save ${file}`)).stderr).toContain('these are the data of master-2');
+  expect((await command.run(`snapshot save ${file}`)).stderr).toContain('the snapshot was taken from master-2');
   expect((await command.run('status')).stdout).toContain('recover --name default');
   const report = await command.json<RecoveryReport>('recover');
   expect(report).toMatchObject({ master: 'master-3', survivor: 'master-2', oldFiles: `${data}/master-2` });
   expect((await command.run('add-master')).stdout).toContain('master-4 has joined');
   await command.killProcess();
   expect(await command.start('--nodes 1')).toMatchObject({ url, masters: 2 });
-  expect((await command.run('restart master-1')).stderr).toContain('belongs to the cluster before the recovery');
+  expect((await command.run('restart master-1')).stderr).toContain('was replaced by a recovery');
   await command.killProcess();
 
   await command.json(`snapshot restore ${file} --data-dir ${restored} --masters 1`);

@@ -56,7 +56,7 @@ test('a waiting process runs a detached cluster as if the command had started it
   expect((await line.run('logs')).stdout).toContain('master-0');
   const look = async () => (await line.json<StandbySummary>('standby')).processes[0]?.pid;
   const successor = await vi.waitUntil(look, { timeout: 60_000, interval: 300 });
-  expect((await line.run('standby off')).stdout).toBe('standby is off\nno process waits\n');
+  expect((await line.run('standby off')).stdout).toBe('standby is off\nno standby process is running\n');
   expect([isRunning(successor), isRunning(pid)]).toEqual([false, true]);
 });
 
@@ -86,7 +86,7 @@ test('a command ends as the process of its cluster does, and reports a failed st
   const first = await line.switchOn();
   expect(await line.run('start --detach --stages /missing.yaml')).toMatchObject({
     code: 1,
-    stderr: expect.stringMatching(/^threemaster: the file with stages cannot be read/m),
+    stderr: expect.stringMatching(/^threemaster: cannot read the --stages file/m),
   });
   await expect.poll(() => isRunning(first)).toBe(false);
   const second = await line.switchOn();

@@ -91,7 +91,7 @@ test('an election is won by one, and by another when the first resigns', async (
 
 test('wrong options are refused with what is allowed, before anything starts', async () => {
   const refusal = (options: object): Promise<Cluster> => Cluster.start(options);
-  await expect(refusal({ masters: 0 })).rejects.toThrow('masters must be a whole number from 1 to 7, not 0');
+  await expect(refusal({ masters: 0 })).rejects.toThrow('masters must be an integer from 1 to 7, not 0');
   await expect(refusal({ mastres: 3 })).rejects.toThrow('unknown option mastres');
   await expect(refusal({ name: 'No Way' })).rejects.toBeInstanceOf(ClusterOptionsError);
   await expect(refusal({ profile: 'slow' })).rejects.toThrow('profile must be "fast" or "kubernetes", not "slow"');

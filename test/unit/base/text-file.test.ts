@@ -31,7 +31,7 @@ describe('no text that could be told', () => {
     ['UTF-32', Buffer.from([0xff, 0xfe, 0, 0, 0x61, 0, 0, 0]), 'is UTF-32; save it as UTF-8'],
     ['UTF-32 without a mark', Buffer.from([0x61, 0, 0, 0, 0x62, 0, 0, 0]), 'is UTF-32; save it as UTF-8'],
     ['half a character of UTF-16', utf16('\uFEFFab').subarray(0, 5), 'is cut off or damaged: it begins as UTF-16LE'],
-    ['a program', Buffer.from([0x7f, 0x45, 0x4c, 0x46, 0x02, 0x00, 0xff]), 'is no text'],
+    ['a program', Buffer.from([0x7f, 0x45, 0x4c, 0x46, 0x02, 0x00, 0xff]), 'is not a text file'],
   ];
   test.each(cases)('%s', (_, bytes, reason) => {
     expect(decodeText(bytes)).toEqual({ type: 'refused', reason: expect.stringContaining(reason) });

@@ -256,18 +256,18 @@ describe('what is asked for', () => {
 
 describe('what is wrong is said in a line that says what is allowed', () => {
   const cases: readonly (readonly [line: string, text: string])[] = [
-    ['demo --masters 8', 'Must be a whole number from 1 to 7.'],
-    ['demo --nodes many', 'Must be a whole number from 0 to 1000.'],
+    ['demo --masters 8', 'Must be an integer from 1 to 7.'],
+    ['demo --nodes many', 'Must be an integer from 0 to 1000.'],
     ['demo --mastres 3', "unknown option '--mastres'"],
     ['demo now', 'too many arguments'],
     ['frobnicate', "unknown command 'frobnicate'"],
-    ['start --masters 8', 'Must be a whole number from 1 to 7.'],
+    ['start --masters 8', 'Must be an integer from 1 to 7.'],
     ['start --name Big', 'Must be 1 to 40 lower-case letters, digits or dashes.'],
-    ['start --port 0', 'Must be a whole number from 1 to 65535.'],
+    ['start --port 0', 'Must be an integer from 1 to 65535.'],
     ['start --profile slow', 'Allowed choices are fast, kubernetes.'],
     ['start --publish web', 'Must be PORT:SERVICE or PORT:SERVICE:PORT, such as 8080:web:80.'],
     ['start --registry-mirror docker.io', 'Must be FROM=TO, such as docker.io=127.0.0.1:5000.'],
-    ['start --registry x', 'Must be a whole number from 1 to 65535.'],
+    ['start --registry x', 'Must be an integer from 1 to 65535.'],
     ['push shop:v1 . --env A', 'Must be NAME=VALUE.'],
     ['start --runtime docker', 'Allowed choices are simulated, worker, process, containers.'],
     ['start extra', 'too many arguments'],

@@ -49,10 +49,7 @@ test.each([
   ['{"type":"why"}', 'object must be a reference such as pod/web'],
   ['{"type":"why","object":"pod/web","sinceMs":0}', 'sinceMs must be greater than zero'],
   ['{"type":"runFaults"}', 'plan must be an object'],
-  [
-    '{"type":"holdLock","lock":"a","ttlSeconds":0}',
-    'lock must be a name, and ttlSeconds a whole number greater than zero',
-  ],
+  ['{"type":"holdLock","lock":"a","ttlSeconds":0}', 'lock must be a name, and ttlSeconds a positive integer'],
   ['{"type":"addNode","group":1}', 'group must be a name'],
 ])('%s is refused: %s', (text, message) => {
   expect(parseControlCommand(text)).toEqual({ type: 'malformed', message });

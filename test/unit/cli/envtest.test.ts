@@ -179,7 +179,7 @@ test.each<readonly [Record<string, string>, EnvtestOptions | string]>([
     { THREEMASTER_CONTROLLERS: 'garbage-collector-controller,namespace-controller' },
     { ...alone, controllers: ['garbage-collector-controller', 'namespace-controller'] },
   ],
-  [{ THREEMASTER_MASTERS: 'three' }, 'THREEMASTER_MASTERS must be a whole number from 1 to 7, not "three"'],
+  [{ THREEMASTER_MASTERS: 'three' }, 'THREEMASTER_MASTERS must be an integer from 1 to 7, not "three"'],
   [
     { THREEMASTER_NAME: 'My test' },
     'THREEMASTER_NAME must be 1 to 40 lower-case letters, digits or dashes, not "My test"',

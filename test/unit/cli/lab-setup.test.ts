@@ -18,10 +18,10 @@ test('a set-up has timings, learners and regions', () => {
 
 test.each([
   ['masters=3,region=eu', 'Must be one or more settings'],
-  ['masters=3,learners=3', 'Must be a whole number from 0 to 2'],
+  ['masters=3,learners=3', 'Must be an integer from 0 to 2'],
   ['regions=eu/US', 'lower-case letters'],
   ['regions=eu/us,rtt=eu:us', 'two regions and the milliseconds'],
-  ['regions=eu/us,rtt=eu:us:far', 'Must be a whole number from 0 to 60000'],
+  ['regions=eu/us,rtt=eu:us:far', 'Must be an integer from 0 to 60000'],
 ])('%s is refused', (text, message) => {
   expect(() => labSetups(text)).toThrow(message);
 });

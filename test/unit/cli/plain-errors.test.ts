@@ -16,7 +16,7 @@ test.each([
   [fileError('EROFS', join(tmpdir(), 'threemaster-a')), has('shell') ? 'set TMPDIR' : 'set TEMP'],
   [fileError('EACCES', '/data'), 'EACCES: no'],
   [new Error('balancer cannot listen: listen EADDRINUSE: address already in use 127.0.0.1:6443'), '--port'],
-  [new Error('balancer cannot listen: listen EACCES: permission denied 127.0.0.1:443'), 'not allowed for this user'],
+  [new Error('balancer cannot listen: listen EACCES: permission denied 127.0.0.1:443'), 'cannot be bound by this user'],
   [new Error('registry cannot listen: listen EADDRINUSE: address already in use 127.0.0.1:5000'), '--registry'],
   [new CommandError('no cluster a'), 'no cluster a'],
 ])('%s names what helps', (error, want) => {

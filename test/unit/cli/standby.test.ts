@@ -102,7 +102,7 @@ test('the report has a line for each process', () => {
   ] as const;
   expect(standbyReport({ on: true, processes }).split('\n')).toEqual([
     'standby is on',
-    'process 7 is warming up for the next start; it ends within 30 min',
-    'process 8 waits for the next test with envtest; it ends within 1 min',
+    'process 7 is warming up for the next start; it exits within 30 min',
+    'process 8 waits for the next test with envtest; it exits within 1 min',
   ]);
 });

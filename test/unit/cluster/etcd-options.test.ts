@@ -21,8 +21,8 @@ test.each([
   [{ endpoints: 'https://a' }, 'etcd.endpoints must be a list'],
   [{ endpoints: ['10.0.0.1:2379'] }, 'not "10.0.0.1:2379"'],
   [{ endpoints: ['https://a/v3'] }, 'not "https://a/v3"'],
-  [{ endpoints, ca: '/etc/ca.crt' }, 'etcd.ca must be the text of a PEM file'],
-  [{ endpoints, cert: pem }, 'give both or none'],
+  [{ endpoints, ca: '/etc/ca.crt' }, 'etcd.ca must be the contents of a PEM file'],
+  [{ endpoints, cert: pem }, 'must be set together'],
   [{ endpoints, prefix: '/' }, 'etcd.prefix must be a path'],
   [{ endpoints, user: 'a' }, 'unknown option etcd.user'],
 ])('%j is refused', (options, expected) => {
@@ -35,5 +35,5 @@ test.each<ClusterOptions>([
   { simulated: { seed: 1 } },
   { store: {} },
 ])('%j does not go with an etcd', (options) => {
-  expect(() => checkOptions({ ...options, etcd: { endpoints } })).toThrow('and etcd exclude each other');
+  expect(() => checkOptions({ ...options, etcd: { endpoints } })).toThrow('and etcd are mutually exclusive');
 });

@@ -59,7 +59,7 @@ test('the certificates of an identity without a checksum are checked by themselv
   const middle = Math.floor(authority.length / 2);
   const changed = authority.slice(0, middle) + (authority[middle] === 'A' ? 'B' : 'A') + authority.slice(middle + 1);
   writeFileSync(path, JSON.stringify({ ...identity, certificates: { ...others, authority: changed } }));
-  await expect(loadIdentity(folder)).rejects.toThrow(`${path} is damaged: its certificates and keys do not fit`);
+  await expect(loadIdentity(folder)).rejects.toThrow(`${path} is damaged: its certificates and keys do not match`);
 });
 
 test('a cluster file with a changed byte is refused, and no log is removed', async () => {

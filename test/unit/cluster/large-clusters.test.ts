@@ -54,5 +54,5 @@ test('the networks of pods begin with those of earlier releases, and avoid those
 
 test('a start that waits for many nodes names their number and a cause', () => {
   const names = ['a', 'b', 'c', 'd', 'e'];
-  expect(missingNodes(names, null)).toBe('a is not Ready (no API server answers), and neither are 4 other nodes');
+  expect(missingNodes(names, null)).toBe('a is not Ready (no API server is responding), and neither are 4 other nodes');
 });

@@ -36,7 +36,7 @@ test('objects are taken as they are, one or several', async () => {
   );
   for (const none of [null, undefined, 7])
     await expect(manifestText(none)).rejects.toThrow(
-      `a manifest is a text, a path, a URL, bytes or objects, not ${none}`,
+      `a manifest must be a string, a path, a URL, bytes or objects, not ${none}`,
     );
 });
 
@@ -52,7 +52,7 @@ describe('what is malformed is said with its line', () => {
     ['a tab', yaml.replace('  name', '\tname'), 'line 4 is indented with a tab; use spaces'],
     ['a fence before it', `\`\`\`yaml\n${yaml}`, 'line 1 is ```yaml, which is Markdown'],
     ['a fence behind it', `${yaml}\`\`\`\n`, 'line 5 is ```, which is Markdown'],
-    ['no-break spaces', yaml.replace('  name', '\u00A0\u00A0name'), 'line 4 is indented with a space that YAML'],
+    ['no-break spaces', yaml.replace('  name', '\u00A0\u00A0name'), 'line 4 is indented with a character that YAML'],
     [
       'a no-break space behind a colon',
       yaml.replace('kind: ', 'kind:\u00A0'),

@@ -33,7 +33,7 @@ test.each([
   [{ profile: 'constructor' }, 'profile must be "fast" or "kubernetes", not "constructor"'],
   [{ machines: [{ taints: [{ key: 'a', efect: 'NoSchedule' }] }] }, 'unknown option machines[0].taints[0].efect'],
   [{ bind: '10.0.0.256' }, 'bind must be an IPv4 address'],
-  [{ bind: '10.0.0.1', simulated: { seed: 1 } }, 'bind and simulated exclude each other'],
+  [{ bind: '10.0.0.1', simulated: { seed: 1 } }, 'bind and simulated are mutually exclusive'],
   [{ bind: '10.0.0.1', log: null, store: defaultReplicaSettings }, 'accepted'],
 ])('%j: %s', (options, message) => {
   expect(refusal(options)).toContain(message);

@@ -33,10 +33,10 @@ test('what is said goes before, if it is allowed', () => {
     nodesPerThread: 7,
   });
   expect(() => checkOptions({ threadsPerMaster: 4 as never })).toThrow(
-    'threadsPerMaster must be a whole number from 1 to 3',
+    'threadsPerMaster must be an integer from 1 to 3',
   );
   expect(checkOptions({ mastersPerThread: 2, simulated })).toMatchObject({ threadsPerMaster: 1, mastersPerThread: 2 });
-  expect(() => checkOptions({ mastersPerThread: 2, threadsPerMaster: 3 })).toThrow('leave out threadsPerMaster');
+  expect(() => checkOptions({ mastersPerThread: 2, threadsPerMaster: 3 })).toThrow('omit threadsPerMaster');
 });
 
 test('timings replace those of the profile, in ticks that fit them', () => {
@@ -68,7 +68,7 @@ test('without an election timeout, it leaves room for five heartbeats', () => {
 test.each<[TimingOptions, string]>([
   [{ heartbeatMs: 15 }, 'timing.heartbeatMs must be a multiple of 10 from 10 to 12000, not 15'],
   [{ electionTimeoutMs: 100 }, 'timing.electionTimeoutMs must be a multiple of 10 from 200 to 60000, not 100'],
-  [{ nodeGraceMs: 1_000 }, 'timing.nodeGraceMs must be a whole number from 2000 to'],
+  [{ nodeGraceMs: 1_000 }, 'timing.nodeGraceMs must be an integer from 2000 to'],
   [
     { election: 300 } as TimingOptions,
     'unknown option timing.election; the options are heartbeatMs, electionTimeoutMs,',
@@ -79,5 +79,5 @@ test.each<[TimingOptions, string]>([
 
 test('a master at least has a vote', () => {
   expect(checkOptions({ masters: 3, learners: 2 }).learners).toBe(2);
-  expect(() => checkOptions({ masters: 3, learners: 3 })).toThrow('learners must be a whole number from 0 to 2, not 3');
+  expect(() => checkOptions({ masters: 3, learners: 3 })).toThrow('learners must be an integer from 0 to 2, not 3');
 });

@@ -11,15 +11,15 @@ test.each([
   [null, ''],
   [
     { keptIndex: 90, lostEntries: 0 },
-    `. Or go on with what can be saved (every known entry of the log, up to 90; a missing or truncated file can have had more): ${command}`,
+    `. Or continue with what can be salvaged (every known entry of the log, up to 90; a missing or truncated file can have had more): ${command}`,
   ],
   [
     { keptIndex: 90, lostEntries: 1 },
-    `. Or go on with what can be saved (the log up to entry 90; at least 1 later entry is lost): ${command}`,
+    `. Or continue with what can be salvaged (the log up to entry 90; at least 1 later entry is lost): ${command}`,
   ],
   [
     { keptIndex: 90, lostEntries: 7 },
-    `. Or go on with what can be saved (the log up to entry 90; at least 7 later entries are lost): ${command}`,
+    `. Or continue with what can be salvaged (the log up to entry 90; at least 7 later entries are lost): ${command}`,
   ],
 ])('with %j left of the log', async (remains, choice) => {
   const refusals = new Refusals('lab', { replicas: () => ['master-0'] } as never);

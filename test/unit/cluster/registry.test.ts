@@ -14,15 +14,15 @@ test.each([
 });
 
 test.each([
-  [{ registry: { port: 70_000 } }, 'registry.port must be a whole number from 0 to 65535'],
+  [{ registry: { port: 70_000 } }, 'registry.port must be an integer from 0 to 65535'],
   [{ registry: { users: { 'a:b': 'c' } } }, 'registry.users must be an object with a password'],
   [{ registry: { users: { a: '' } } }, 'registry.users must be an object with a password'],
-  [{ registry: true, simulated: { seed: 1 } }, 'registry and simulated exclude each other'],
+  [{ registry: true, simulated: { seed: 1 } }, 'registry and simulated are mutually exclusive'],
 ])('%j is refused', (options, complaint) => {
   expect(() => checkOptions(options)).toThrow(complaint);
 });
 
 test('a name that tells no registry needs one of the cluster’s own', async () => {
-  await expect(pushTo(null, 'shop:v1', {})).rejects.toThrow('"shop:v1" tells no registry, and the cluster has none');
-  await expect(pushTo('127.0.0.1:5000', 'Shop', {})).rejects.toThrow('"Shop" is no name of an image');
+  await expect(pushTo(null, 'shop:v1', {})).rejects.toThrow('"shop:v1" names no registry, and the cluster has none');
+  await expect(pushTo('127.0.0.1:5000', 'Shop', {})).rejects.toThrow('"Shop" is not a valid image name');
 });

@@ -44,7 +44,7 @@ test('a damaged file, and one that is no snapshot, are refused', () => {
   const damaged = saved();
   damaged[20_000] = (damaged[20_000] ?? 0) ^ 1;
   expect(() => readSnapshotFile(damaged)).toThrow('its hash is wrong');
-  expect(() => readSnapshotFile(utf8('no database'))).toThrow('it is no database of etcd');
+  expect(() => readSnapshotFile(utf8('no database'))).toThrow('it is not a bbolt database');
 });
 
 test('leases, users, the id of the cluster and a revision after the last key are kept', () => {

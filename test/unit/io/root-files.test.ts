@@ -24,7 +24,7 @@ afterEach(() => {
 });
 
 test.each(['/..', '..', '/a/..', '/', '/./', '/etc/../..', ''])('%j is no file', async (path) => {
-  await expect(writeRootFiles(root, [{ path, text: 'x' }])).rejects.toThrow(`${JSON.stringify(path)} is no file`);
+  await expect(writeRootFiles(root, [{ path, text: 'x' }])).rejects.toThrow(`${JSON.stringify(path)} is not a file`);
   expect(readdirSync(root)).toEqual(['etc']);
 });
 

@@ -47,5 +47,7 @@ test('each kind of fault can be typed', () => {
   });
   expect(planOfTyped({ kind: 'addMasters', target: '2', fields: [] }).steps).toEqual([{ addMasters: 2 }]);
   expect(() => planOfTyped({ kind: 'kill', target: 'leader', fields: ['3s'] })).toThrow('fields such as for=3s');
-  expect(() => planOfTyped({ kind: 'burn', target: 'leader', fields: [] })).toThrow('one fault of kill, pause');
+  expect(() => planOfTyped({ kind: 'burn', target: 'leader', fields: [] })).toThrow(
+    'exactly one of the faults kill, pause',
+  );
 });

@@ -15,21 +15,21 @@ const transaction = (change: object): object => ({
 const compare = { type: 'version', range: singleKey('key'), operator: '=', operand: 0 };
 
 const malformed: readonly (readonly [unknown, string])[] = [
-  [undefined, 'a request is an object with a type, and not undefined'],
+  [undefined, 'a request is an object with a type, not undefined'],
   [{ type: 'nonsense' }, 'there is no request of the type "nonsense"'],
-  [{ type: 'range', query: {} }, 'a range is { start, end }, and not undefined'],
-  [{ type: 'range', query: rangeQuery({ prefix: 'a' } as never) }, 'a range is { start, end }, and not {"prefix":"a"}'],
-  [{ type: 'range', query: { ...rangeQuery(everyKey), revision: 1.5 } }, 'a revision is a whole number from 0 on'],
-  [{ type: 'transaction', transaction: { success: [put] } }, 'the compares of a transaction is a list'],
+  [{ type: 'range', query: {} }, 'a range is { start, end }, not undefined'],
+  [{ type: 'range', query: rangeQuery({ prefix: 'a' } as never) }, 'a range is { start, end }, not {"prefix":"a"}'],
+  [{ type: 'range', query: { ...rangeQuery(everyKey), revision: 1.5 } }, 'a revision must be a non-negative integer'],
+  [{ type: 'transaction', transaction: { success: [put] } }, 'the compares of a transaction must be a list'],
   [transaction({ success: [{ type: 'delete' }] }), 'there is no operation of the type "delete"'],
   [transaction({ success: [{ ...put, key: 'ключ' }] }), "use Buffer.from(key).toString('latin1')"],
-  [transaction({ failure: [{ ...put, value: 'text' }] }), 'a value is a Uint8Array, and not "text"'],
+  [transaction({ failure: [{ ...put, value: 'text' }] }), 'a value is a Uint8Array, not "text"'],
   [transaction({ compares: [{ ...compare, operator: '==' }] }), 'the operator of a compare is =, !=, < or >'],
-  [transaction({ compares: [{ ...compare, type: 'value' }] }), 'the operand of a compare is a Uint8Array, and not 0'],
-  [transaction({ success: [transaction({ success: [null] })] }), 'an operation is an object, and not null'],
-  [{ type: 'leaseRevoke', id: 'x' }, 'a lease is a whole number from 0 on, and not "x"'],
-  [{ type: 'compact', revision: -1 }, 'a revision is a whole number from 0 on, and not -1'],
-  [{ type: 'memberAdd', replica: -5, learner: false }, 'a replica is a whole number from 0 on, and not -5'],
+  [transaction({ compares: [{ ...compare, type: 'value' }] }), 'the operand of a compare is a Uint8Array, not 0'],
+  [transaction({ success: [transaction({ success: [null] })] }), 'an operation is an object, not null'],
+  [{ type: 'leaseRevoke', id: 'x' }, 'a lease must be a non-negative integer, not "x"'],
+  [{ type: 'compact', revision: -1 }, 'a revision must be a non-negative integer, not -1'],
+  [{ type: 'memberAdd', replica: -5, learner: false }, 'a replica must be a non-negative integer, not -5'],
 ];
 
 test('each malformed request is refused with the expected form, and harms no other client', () => {

@@ -56,5 +56,5 @@ export function ineffectiveEtcdFlags(values: FlagValues): readonly string[] {
 
 /** Returns the text for the log and for `Warning` headers. */
 export function warningText(flags: readonly string[]): string {
-  return `without effect in threemaster: ${flags.join(', ')}`;
+  return `ignored by threemaster: ${flags.join(', ')}`;
 }

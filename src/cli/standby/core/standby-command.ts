@@ -22,9 +22,9 @@ export interface StandbySummary {
 
 export function addStandby(command: Command, take: (request: StandbyRequest, output: OutputFormat) => void): void {
   command
-    .description('keep a process with warm code in the background, so that `start` and `demo` are ready sooner')
+    .description('keep a prewarmed process in the background, so that `start` and `demo` are ready sooner')
     .addArgument(
-      new Argument('[action]', 'on keeps such a process, off ends all of them, status shows them')
+      new Argument('[action]', 'on starts a standby process, off stops all of them, status lists them')
         .choices(['status', 'on', 'off'])
         .default('status'),
     )
@@ -36,13 +36,15 @@ const purposeTexts = { start: 'the next start', envtest: 'the next test with env
 const stateTexts = {
   warming: 'is warming up for',
   ready: 'waits for',
-  different: 'has another build or other settings than this command, and waits for',
+  different: 'has a different build or settings than this CLI, and waits for',
 } as const;
 
 export function standbyReport({ on, processes }: StandbySummary): string {
   const lines = processes.map(({ pid, purpose, state, leftMs }) => {
     const minutes = Math.max(1, Math.ceil(leftMs / 60_000));
-    return `process ${pid} ${stateTexts[state]} ${purposeTexts[purpose]}; it ends within ${minutes} min`;
+    return `process ${pid} ${stateTexts[state]} ${purposeTexts[purpose]}; it exits within ${minutes} min`;
   });
-  return [`standby is ${on ? 'on' : 'off'}`, ...(lines.length === 0 ? ['no process waits'] : lines)].join('\n');
+  return [`standby is ${on ? 'on' : 'off'}`, ...(lines.length === 0 ? ['no standby process is running'] : lines)].join(
+    '\n',
+  );
 }

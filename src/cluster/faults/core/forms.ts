@@ -118,11 +118,7 @@ export const trigger = reference('trigger');
 export const offset = durationForm('a duration such as 500ms or -30s', signedForm, { minimum: -daysMs });
 
 export const durations: Form<readonly [number, number]> = form(
-  either(
-    'a duration such as 50ms, or a list of the shortest and the longest',
-    duration.check,
-    listBetween(2, 2, moment.check),
-  ),
+  either('a duration such as 50ms, or a range [min, max]', duration.check, listBetween(2, 2, moment.check)),
   { anyOf: [duration.schema, { type: 'array', items: moment.schema, minItems: 2, maxItems: 2 }] },
   (value: unknown) => {
     const ends = [value].flat().map(moment.convert);
@@ -132,14 +128,14 @@ export const durations: Form<readonly [number, number]> = form(
 
 export const chance = numberForm('a probability above 0, up to 1', { exclusiveMinimum: 0, maximum: 1 });
 export const rate = numberForm('a rate from 0.1 to 10, such as 1.05', { minimum: 0.1, maximum: 10 });
-const seed = numberForm('a whole number from 0', { type: 'integer', minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
+const seed = numberForm('a non-negative integer', { type: 'integer', minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
 
 export function count(max: number): Form<number> {
-  return numberForm(`a whole number from 1 to ${max}`, { type: 'integer', minimum: 1, maximum: max });
+  return numberForm(`an integer from 1 to ${max}`, { type: 'integer', minimum: 1, maximum: max });
 }
 
 export const flag: Form<boolean> = form(trueOrFalse, { type: 'boolean' });
-const text: Form<string> = form(textMatching(/./s, 'a text'), { type: 'string', minLength: 1 });
+const text: Form<string> = form(textMatching(/./s, 'a string'), { type: 'string', minLength: 1 });
 export const history = wordForm('the word history', ['history']);
 /** In YAML, a version without quotes is a number. */
 const versions: readonly unknown[] = [...emulatedVersions, ...emulatedVersions.map(Number)];

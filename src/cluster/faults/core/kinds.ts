@@ -82,7 +82,7 @@ function messageKind(name: 'drop' | 'duplicate' | 'reorder', help: string, weigh
 
 export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
   kill: kind({
-    help: 'ends the targets like kill -9, and restarts them at the end',
+    help: 'kills the targets like kill -9, and restarts them at the end',
     subject: forms.target,
     needs: lasts,
     action: (targets) => ({ type: 'kill', targets }),
@@ -98,7 +98,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     draw: (pause, duration) => ({ pause, for: duration }),
   }),
   slow: kind({
-    help: 'lets the targets run only for a part of each period',
+    help: 'throttles the targets, so that they run for only part of each period',
     subject: forms.target,
     needs: { ...lasts, run: forms.duration, of: forms.duration },
     action: (targets, { run, of }) => ({ type: 'slow', targets, runMs: run, ofMs: of }),
@@ -143,10 +143,10 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
   }),
   drop: messageKind('drop', 'drops messages', { master: 3, actor: 8 }),
   // Spawned actors are promised each message at most once and in order, so a search leaves theirs alone.
-  duplicate: messageKind('duplicate', 'duplicates messages that expect no answer', { master: 2 }),
-  reorder: messageKind('reorder', 'reorders messages that expect no answer', { master: 2 }),
+  duplicate: messageKind('duplicate', 'duplicates one-way messages (tells)', { master: 2 }),
+  reorder: messageKind('reorder', 'reorders one-way messages (tells)', { master: 2 }),
   slowDisk: kind({
-    help: 'makes each disk command take longer',
+    help: 'adds latency to each disk operation',
     subject: forms.target,
     needs: { ...lasts, by: forms.duration },
     action: (targets, { by }) => ({ ...healthyDisk, targets, slowerByMs: by }),
@@ -154,7 +154,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     draw: (slowDisk, duration, random) => ({ slowDisk, by: random.pick(['20ms', '100ms']), for: duration }),
   }),
   fullDisk: kind({
-    help: 'makes the disks full',
+    help: 'fills the disks',
     subject: forms.target,
     needs: lasts,
     action: (targets) => ({ ...healthyDisk, targets, isFull: true }),
@@ -162,7 +162,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     draw: (fullDisk, duration) => ({ fullDisk, for: duration }),
   }),
   failingDisk: kind({
-    help: 'makes disk writes fail, which stops the store until the end',
+    help: 'makes disk writes fail, which stops the store replica until the fault ends',
     subject: forms.target,
     needs: byChance,
     action: (targets, { chance }) => ({ ...healthyDisk, targets, failure: chance }),
@@ -170,7 +170,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     draw: (failingDisk, duration) => ({ failingDisk, chance: 0.2, for: duration }),
   }),
   skewClock: kind({
-    help: 'sets the wall clocks wrong',
+    help: 'shifts the wall clocks',
     subject: forms.target,
     needs: { ...lasts, by: forms.offset },
     action: (targets, { by }) => ({ type: 'clock', targets, offsetMs: by, rate: 1 }),
@@ -204,7 +204,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     }),
   }),
   delayWatches: kind({
-    help: 'delays the watches that the API servers of the targets serve, but not their answers',
+    help: 'delays watch events from the API servers of the targets, but not other responses',
     subject: forms.target,
     needs: { ...lasts, by: forms.durations },
     action: (targets, { by }) => ({ type: 'delayWatches', targets, minMs: by[0], maxMs: by[1] }),
@@ -216,7 +216,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     }),
   }),
   compact: kind({
-    help: 'discards the history of the store, so that watches which are behind must list again',
+    help: 'compacts the store, so that lagging watchers must relist',
     subject: forms.history,
     action: () => ({ type: 'compact' }),
     weights: { master: 6 },

@@ -76,10 +76,10 @@ function parseStep(step: Values, index: number, names: readonly unknown[]): Plan
   }
   const { run, of } = values;
   if (fault === 'slow' && (run as number) >= (of as number))
-    throw new FaultPlanError(`${path}.run`, `a time shorter than ${shown(step['of'])}`, shown(step['run']));
+    throw new FaultPlanError(`${path}.run`, `a duration shorter than ${shown(step['of'])}`, shown(step['run']));
   const planned = action(values[fault] as never, values as never);
   if (values['when'] === undefined && choicesOf(planned).some(({ type }) => type === 'concerned'))
-    throw new FaultPlanError(`${path}.when`, "the moment that 'that member' refers to", 'nothing');
+    throw new FaultPlanError(`${path}.when`, "the trigger that 'that member' refers to", 'nothing');
   return { index, fault, action: planned, ...timingOf(values, path, index, names) };
 }
 
@@ -88,7 +88,7 @@ function faultOf(step: Values, path: string): FaultName {
   const [fault] = named;
   if (fault !== undefined && named.length === 1) return fault;
   const came = named.length === 0 ? `only ${Object.keys(step).join(', ') || 'an empty step'}` : named.join(' and ');
-  throw new FaultPlanError(path, `one fault of ${faultNames.join(', ')}`, came);
+  throw new FaultPlanError(path, `exactly one of the faults ${faultNames.join(', ')}`, came);
 }
 
 /** Fields that are undefined count as absent. */
@@ -102,7 +102,7 @@ function readFields(
   for (const [name, value] of Object.entries(values)) {
     if (value === undefined) continue;
     const form = Object.hasOwn(fields, name) ? fields[name] : undefined;
-    if (form === undefined) throw new FaultPlanError(path, `fields of ${known.join(', ')}`, name);
+    if (form === undefined) throw new FaultPlanError(path, `one of the fields ${known.join(', ')}`, name);
     if (form.check(value) !== null) throw new FaultPlanError(join(path, name), form.expected, shown(value));
     read[name] = form.convert(value);
   }
@@ -123,12 +123,13 @@ function timingOf(
   const excluded = exclusiveFields.find((pair) => pair.every((name) => values[name] !== undefined));
   if (excluded !== undefined) throw new FaultPlanError(path, `${excluded.join(' or ')}`, 'both');
   const repeats = every ?? within;
-  if (times === undefined && repeats !== undefined) throw new FaultPlanError(`${path}.times`, 'how often', 'nothing');
+  if (times === undefined && repeats !== undefined)
+    throw new FaultPlanError(`${path}.times`, 'the number of faults', 'nothing');
   if (times !== undefined && repeats === undefined && when === undefined) {
-    throw new FaultPlanError(path, 'every, within or when beside times', 'none of them');
+    throw new FaultPlanError(path, 'every, within or when together with times', 'none of them');
   }
   if (values['until'] !== undefined && values['for'] === undefined)
-    throw new FaultPlanError(`${path}.for`, 'the longest duration beside until', 'nothing');
+    throw new FaultPlanError(`${path}.for`, 'a maximum duration, which until requires', 'nothing');
   const number = values['message'] as number | undefined;
   return {
     anchor:
@@ -156,5 +157,5 @@ function anchorOf(
   if (after === undefined) return { type: 'start' };
   const step = index === 0 ? -1 : names.lastIndexOf(after, index - 1);
   if (step !== -1) return { type: 'step', step };
-  throw new FaultPlanError(`${path}.after`, 'the name of a step before it', shown(after));
+  throw new FaultPlanError(`${path}.after`, 'the name of an earlier step', shown(after));
 }

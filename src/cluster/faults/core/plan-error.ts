@@ -8,7 +8,7 @@ export class FaultPlanError extends Error {
   readonly came: string;
 
   constructor(path: string, expected: string, came: string) {
-    super(`${path === '' ? 'the fault plan' : `${path} of the fault plan`}: expected ${expected}, not ${came}`);
+    super(`invalid fault plan: ${path === '' ? '' : `${path}: `}expected ${expected}, but got ${came}`);
     this.name = 'FaultPlanError';
     this.path = path;
     this.expected = expected;

@@ -39,7 +39,7 @@ export const readyFaultPlans = {
     ],
   },
   'stalling-leader': {
-    description: 'pauses the leader for short times, so that it may still believe that it leads',
+    description: 'pauses the leader briefly, so that it may resume as a stale leader',
     steps: [{ at: '1s', every: '2s', times: 5, pause: 'leader', for: '700ms' }],
   },
   'slow-leader': {

@@ -200,9 +200,9 @@ function reasonOf(choice: TargetChoice): string {
   if (choice.type === 'leader')
     return choice.of === 'store' ? 'the store has no leader' : `no master leads the ${choice.of}`;
   if (choice.type === 'name') return `there is no ${choice.name}`;
-  if (choice.type === 'concerned') return 'the moment of the step is about no member';
+  if (choice.type === 'concerned') return 'the trigger of the step refers to no member';
   if (choice.type === 'site') return `no member is in the site ${choice.name}`;
   if (choice.type === 'actor') return `no actor ${choice.actor} was spawned`;
   const labelled = choice.labels === null ? '' : ` with ${formatLabelSelector(choice.labels)}`;
-  return `there is no ${choice.of}${labelled} that could be chosen`;
+  return `there is no ${choice.of}${labelled} to choose from`;
 }

@@ -35,7 +35,7 @@ export interface MasterGroup extends MasterOptions {
 export const masterFields: Readonly<Record<keyof MasterOptions, Check>> = {
   parts: listBetween(1, masterParts.length, oneOf(...masterParts), `a list with some of ${masterParts.join(', ')}`),
   replicas: oneOf('own', 'all'),
-  emulatedVersion: text("a text such as '1.34'"),
+  emulatedVersion: text("a string such as '1.34'"),
 };
 
 export const masterGroups: Check = listOf(

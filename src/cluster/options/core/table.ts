@@ -51,26 +51,26 @@ const registryFields = exactFields(
   'true, false or an object',
 );
 const noSockets = { simulated: 'a simulated cluster has no sockets' };
-const ownStore = { etcd: 'with an etcd, the masters have no store of their own' };
+const ownStore = { etcd: 'with an external etcd, the masters have no store of their own' };
 
 /** The options of `Cluster.start`, in the order of the manual. */
 export const clusterOptions = {
   masters: {
     ...count(1, mastersMax),
     default: 1,
-    help: `the number of masters, 1 to ${mastersMax}`,
+    help: `the number of masters that each run a store replica, 1 to ${mastersMax}`,
     flag: { usage: '--masters <count>', default: 3 },
     variable: { name: 'THREEMASTER_MASTERS', default: 1, help: 'with 3, a master can fail while your operator runs' },
   },
   learners: {
     check: wholeNumber(0, mastersMax - 1),
     default: 0,
-    help: 'the number of masters without a vote. They serve requests, and writes do not wait for them',
+    help: 'the number of non-voting masters. They serve requests, and writes do not wait for them',
     excludes: ownStore,
   },
   controlPlane: {
     check: masterGroups,
-    help: 'groups of masters with chosen `parts`, `replicas` and `emulatedVersion`, such as an external etcd or an arbiter',
+    help: 'groups of masters with chosen `parts`, `replicas` and `emulatedVersion`, such as an external etcd topology or an arbiter. Up to 12 masters, of which up to 7 have a store',
     page: 'control-planes.md',
   },
   loadBalancer: {
@@ -83,7 +83,7 @@ export const clusterOptions = {
       failures: wholeNumber(1, 100),
       successes: wholeNumber(1, 100),
     }),
-    help: 'a load balancer like HAProxy before the API servers: `healthPath`, `intervalMs`, `failures` and `successes`',
+    help: 'a load balancer like HAProxy in front of the API servers: `healthPath`, `intervalMs`, `failures` and `successes`',
     page: 'control-planes.md#the-load-balancer',
   },
   nodes: {
@@ -95,17 +95,17 @@ export const clusterOptions = {
   },
   threadsPerMaster: {
     check: wholeNumber(1, 3),
-    help: 'the threads of each master. The default depends on the number of CPUs',
+    help: 'the number of threads per master. The default depends on the number of CPUs',
     page: '../internals/adr/0022-threads-of-a-master.md',
   },
   mastersPerThread: {
     check: wholeNumber(1, mastersMax),
     default: 1,
-    help: 'the masters that share a thread. 3 halves the CPU time of three masters on few CPUs',
+    help: 'the number of masters that share a thread. 3 halves the CPU time of three masters on few CPUs',
   },
   nodesPerThread: {
     check: wholeNumber(1, nodesMax),
-    help: 'the nodes that share a thread. The default depends on the number of CPUs',
+    help: 'the number of nodes that share a thread. The default depends on the number of CPUs',
   },
   machines: {
     check: listOf(object(), 'a list of profiles'),
@@ -143,14 +143,14 @@ export const clusterOptions = {
   },
   dataDirectory: {
     ...path,
-    help: 'a folder that keeps every acknowledged write. Without it, the data is lost when the cluster stops',
+    help: 'the data directory, which persists every acknowledged write. Without it, the data is lost when the cluster stops',
     excludes: { simulated: 'the disks of a simulated cluster are simulated too' },
     flag: { usage: '--data-dir <folder>' },
   },
   cutDamagedLog: {
     ...onOrOff,
     default: false,
-    help: 'starts a single master whose log is damaged, with all data that can be read',
+    help: 'starts a single-master cluster whose log is damaged by truncating the log at the damage; later writes are lost',
     page: 'data-directories.md#damaged-data-directories',
     excludes: ownStore,
     flag: { usage: '--cut-damaged-log', isTransient: true },
@@ -158,7 +158,7 @@ export const clusterOptions = {
   bugs: {
     ...commaList(choice(bugNames)),
     default: [],
-    help: 'gives the masters known bugs of control planes, as `threemaster lab score` names them',
+    help: 'injects known control-plane bugs into the masters; `threemaster lab score` lists them',
     page: 'workloads.md#would-it-notice-a-bug',
     excludes: { etcd: 'most of the bugs are in the store of the masters' },
     flag: { usage: '--bugs, --bug <names>', isTransient: true },
@@ -166,33 +166,33 @@ export const clusterOptions = {
   profile: {
     ...choice(['fast', 'kubernetes']),
     default: 'fast',
-    help: '`fast` gets over faults at once, and `kubernetes` has the times and errors of Kubernetes',
+    help: '`fast` recovers from faults in under a second; `kubernetes` has the timeouts and errors of real Kubernetes',
     page: 'profiles.md',
     flag: { usage: '--profile <timing>', default: 'fast' },
   },
   timing: {
     check: object(),
     default: {},
-    help: 'times such as `electionTimeoutMs` and `roleLeaseSeconds`, instead of those of the profile',
+    help: 'overrides timings of the profile, such as `electionTimeoutMs` and `roleLeaseSeconds`',
     page: 'profiles.md#times',
   },
   preVote: {
     ...onOrOff,
-    help: 'a master asks the others whether it could win before it begins an election (default: true)',
+    help: 'Raft PreVote: a master checks that it could win before it starts an election (default: true)',
     page: 'raft.md',
     excludes: ownStore,
-    flag: { usage: '--pre-vote', negation: { value: false, help: 'lets masters begin elections without a pre-vote' } },
+    flag: { usage: '--pre-vote', negation: { value: false, help: 'disables Raft PreVote' } },
   },
   checkQuorum: {
     ...onOrOff,
-    help: 'a leader steps down without a majority, and its followers ignore other candidates (default: true)',
+    help: 'Raft CheckQuorum: a leader steps down when it loses its quorum, and its followers ignore other candidates (default: true)',
     page: 'raft.md',
     excludes: ownStore,
-    flag: { usage: '--check-quorum', negation: { value: false, help: 'lets a leader go on without a majority' } },
+    flag: { usage: '--check-quorum', negation: { value: false, help: 'disables Raft CheckQuorum' } },
   },
   readMode: {
     ...choice(['readIndex', 'lease', 'local']),
-    help: 'how the store serves reads: it asks a majority (`readIndex`, the default), or trusts the `lease` of its leader or the `local` replica',
+    help: 'how the store serves reads: confirmed by a quorum (`readIndex`, the default), under the leader `lease`, or from the `local` replica, which may be stale',
     page: 'raft.md',
     excludes: ownStore,
     flag: { usage: '--read-mode <mode>' },
@@ -222,7 +222,7 @@ export const clusterOptions = {
   },
   emulatedVersion: {
     ...matching(/^1\.\d+$/, 'a release of Kubernetes such as 1.34'),
-    help: 'the release of Kubernetes whose APIs and default feature gates the cluster has, 1.33 to 1.36 (default)',
+    help: 'the Kubernetes version whose APIs and default feature gates are emulated, 1.33 to 1.36 (default)',
     page: 'versions.md',
     flag: { usage: '--emulated-version <version>' },
   },
@@ -265,7 +265,7 @@ export const clusterOptions = {
     parse: addMirror,
     form: 'FROM=TO, such as docker.io=127.0.0.1:5000',
     default: {},
-    help: 'pulls the images of a registry from its mirror first',
+    help: 'tries this mirror first when pulling from a registry',
     page: 'images.md#mirrors',
     flag: {
       usage: '--registry-mirror <from=to>',
@@ -300,7 +300,7 @@ export const clusterOptions = {
   serveFaultPlans: {
     ...onOrOff,
     default: false,
-    help: 'serves the kind FaultPlan, with which kubectl and other clients can cause faults',
+    help: 'serves the kind FaultPlan, so that kubectl and other clients can inject faults',
     page: 'faults.md#plans-as-objects',
     excludes: { simulated: 'call cluster.faults.run' },
     flag: { usage: '--serve-fault-plans', negation: { value: false, help: 'stops serving the kind FaultPlan' } },
@@ -315,22 +315,22 @@ export const clusterOptions = {
   },
   etcd: {
     check: secret(object()),
-    help: 'keeps the data in an etcd that you run',
+    help: 'stores the data in an external etcd',
     page: 'external-etcd.md',
     fieldFlags: {
       servers: {
         ...commaList(matching(/^https?:\/\/[^/]/, 'a URL such as https://10.0.0.1:2379')),
         isRequired: true,
-        help: "keeps the data in this etcd: URLs such as https://10.0.0.1:2379, separated by commas, or '' for none",
+        help: "stores the data in an external etcd: URLs such as https://10.0.0.1:2379, separated by commas, or '' for none",
         flag: { usage: '--etcd-servers <urls>' },
       },
-      caFile: { ...path, help: 'the CA certificate of the etcd', flag: { usage: '--etcd-cafile <file>' } },
-      certFile: { ...path, help: 'the client certificate for the etcd', flag: { usage: '--etcd-certfile <file>' } },
-      keyFile: { ...path, help: 'the key of that certificate', flag: { usage: '--etcd-keyfile <file>' } },
+      caFile: { ...path, help: 'the CA certificate for etcd', flag: { usage: '--etcd-cafile <file>' } },
+      certFile: { ...path, help: 'the client certificate for etcd', flag: { usage: '--etcd-certfile <file>' } },
+      keyFile: { ...path, help: 'the client key for etcd', flag: { usage: '--etcd-keyfile <file>' } },
       prefix: {
         ...anyText,
         default: '/registry',
-        help: 'the prefix of all keys of the cluster in the etcd',
+        help: 'the prefix of all keys of the cluster in etcd',
         flag: { usage: '--etcd-prefix <path>' },
       },
     },
@@ -341,7 +341,7 @@ export const clusterOptions = {
       /^(?!0\.0\.0\.0$|127\.0\.0\.1$)((25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(\.(?!$)|$)){4}$/,
       'an IPv4 address at which other machines reach this one, such as 10.0.0.1',
     ),
-    help: 'also listens at this IPv4 address, for other machines. With an etcd, they can join the cluster',
+    help: 'also listens on this IPv4 address, so that other machines can connect. With an external etcd, they can also join',
     page: '../guides/several-machines.md',
     excludes: noSockets,
     flag: { usage: '--bind <address>' },
@@ -371,7 +371,7 @@ export const clusterOptions = {
     excludes: { etcd: noSockets.simulated },
   },
   log: { check: callback, help: 'a function that receives the log entries of the actors' },
-  progress: { check: callback, default: (): void => {}, help: 'a function that is told what the start is waiting for' },
+  progress: { check: callback, default: (): void => {}, help: 'a callback that reports what startup is waiting for' },
 } as const satisfies Rows;
 
 /** The options of `threemaster start`: those of the library, and its own. */

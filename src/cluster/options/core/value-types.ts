@@ -69,7 +69,7 @@ export function commaList<Item>(item: ValueType<Item>): ValueType<readonly Item[
     const items = given.split(',').flatMap((each) => (each === '' ? [] : [item.parse(each)]));
     return items.includes(undefined) ? undefined : (items as Item[]);
   };
-  return { check: listOf(item.check), parse, form: `${item.form}, or several with commas between them` };
+  return { check: listOf(item.check), parse, form: `${item.form}, or a comma-separated list` };
 }
 
 /** Returns the type of names that are on or off, written as `a=true,b=false`. A repeated flag adds names. */
@@ -81,7 +81,7 @@ export function switches(example: string): ValueType<Readonly<Record<string, boo
       if (pairs.includes(null)) return undefined;
       return { ...former, ...Object.fromEntries(pairs.map((pair) => [pair?.[1], pair?.[2] === 'true'])) };
     },
-    form: `NAME=true or NAME=false, or several with commas between them, such as ${example}`,
+    form: `NAME=true or NAME=false, or a comma-separated list, such as ${example}`,
   };
 }
 

@@ -36,11 +36,13 @@ export function recoveryText(facts: Omit<RecoveryReport, 'text'>): string {
   return [
     ...(dryRun ? ['This is a dry run, and nothing was changed. A recovery does this:'] : []),
     `${master} replaces ${replaced.join(', ')}. It has the data of ${survivor}, up to revision ${keptRevision}.`,
-    `Writes that were acknowledged with a higher revision are lost. Revisions continue at ${revision}, and all watches list again.`,
+    `Writes that were acknowledged with a higher revision are lost. Revisions continue at ${revision}, and all watchers must relist.`,
     lostKeys.length === 0
-      ? 'No other log that can be read has later writes.'
+      ? 'No other readable log has later writes.'
       : `The last writes of these keys are lost: ${firstFew(lostKeys)}.`,
-    ...(unreadable.length === 0 ? [] : [`The logs of ${unreadable.join(', ')} are not whole, and may have had more.`]),
+    ...(unreadable.length === 0
+      ? []
+      : [`The logs of ${unreadable.join(', ')} are incomplete, and may have held later writes.`]),
     ...(oldFiles === null ? [] : [`The old files are kept in ${oldFiles}.`]),
   ].join('\n');
 }

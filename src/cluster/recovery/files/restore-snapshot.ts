@@ -72,7 +72,7 @@ export async function restoreSnapshot(
     ...(etcdUsers.length === 0
       ? []
       : [`the users and roles of etcd are left out; add them again: ${etcdUsers.join(', ')}`]),
-    ...(renumberedLeases === 0 ? [] : [`leases with an id above 2^53 have a new one: ${renumberedLeases}`]),
+    ...(renumberedLeases === 0 ? [] : [`leases with an ID above 2^53 were given a new ID: ${renumberedLeases}`]),
     ...leftOut.map(({ key, reason }) => `${key} ${reason}, and is left out`),
   ];
   return { keys: keyValues.length, leases: leases.length, ignored: leftOut.map(({ key }) => key), warnings };
@@ -85,7 +85,7 @@ async function read(file: string): Promise<SavedState> {
   try {
     return readSnapshotFile(bytes);
   } catch (error) {
-    throw new ClusterOptionsError(`${file} is no snapshot of an etcd: ${(error as Error).message}`);
+    throw new ClusterOptionsError(`${file} is not an etcd snapshot: ${(error as Error).message}`);
   }
 }
 

@@ -29,7 +29,7 @@ export interface Findings {
   readonly refused: readonly string[];
 }
 
-const stateTexts = { down: 'is down', paused: 'is paused', silent: 'does not answer' } as const;
+const stateTexts = { down: 'is down', paused: 'is paused', silent: 'is not responding' } as const;
 
 export function problemsOf(findings: Findings): readonly Problem[] {
   const { members, crashLoops, machines } = findings;
@@ -78,7 +78,7 @@ function memberProblems(member: MemberStatus, { threadOf, refused }: Findings): 
   }
   if (cutOffFrom.length + disturbedWith.length === 0) return [];
   const description = cutOffFrom.length > 0 ? `${name} is cut off` : `${name} has disturbed links (${trouble})`;
-  return [{ description, remedy: 'End the network faults', commands: ['heal'] }];
+  return [{ description, remedy: 'Heal the network', commands: ['heal'] }];
 }
 
 /** Returns the names that `restart` or `resume` needs for all parts of a member that are in a state. */

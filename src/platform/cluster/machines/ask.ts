@@ -28,7 +28,7 @@ export function ask<T>(server: string, path: string, options: RequestOptions, bo
         )
         .catch(failed);
     });
-    sent.on('timeout', () => sent.destroy(new Error(`no answer within ${timeoutMs / 1_000} s`)));
+    sent.on('timeout', () => sent.destroy(new Error(`no response within ${timeoutMs / 1_000} s`)));
     sent.on('error', failed);
     sent.end(body === undefined ? undefined : JSON.stringify(body));
   });

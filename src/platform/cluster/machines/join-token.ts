@@ -64,7 +64,7 @@ export function flagsOfToken(text: string): Required<JoinFlags> {
 export function tokenOfFlags({ token, caCertHash, certificateKey }: JoinFlags): string {
   if (caCertHash === undefined && certificateKey === undefined) return token;
   const { hash = '' } = /^sha256:(?<hash>[\da-f]{64})$/i.exec(caCertHash ?? '')?.groups ?? {};
-  if (hash === '') throw new ClusterOptionsError('the hash of the authority must be sha256: and 64 hexadecimal digits');
+  if (hash === '') throw new ClusterOptionsError('the CA certificate hash must be sha256: and 64 hexadecimal digits');
   if (!/^[\da-f]{64}$/i.test(certificateKey ?? '')) {
     throw new ClusterOptionsError('the certificate key must be 64 hexadecimal digits');
   }

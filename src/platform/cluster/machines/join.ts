@@ -69,7 +69,7 @@ export async function makeToken({ parts, api }: RunningCluster): Promise<string>
   const { bind, etcd } = options;
   if (bind === null || etcd === null || identity === null) {
     throw new ClusterOptionsError(
-      'other machines can join only a cluster whose data are in an etcd, and which they can reach: start it with --etcd-servers and --bind, or with the options `etcd` and `bind`',
+      'other machines can only join a cluster that uses an external etcd and listens on a reachable address: start it with --etcd-servers and --bind, or with the options `etcd` and `bind`',
     );
   }
   const { authority, authorityKey } = identity.certificates;

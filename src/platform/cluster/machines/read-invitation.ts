@@ -41,7 +41,7 @@ export async function readInvitation(server: string, token: JoinToken): Promise<
   const { status, object, ownAddress } = await ask<DataObject>(server, invitationPath, { ca, headers });
   if (status === 401) {
     throw new ClusterOptionsError(
-      `${server} does not know this token any more; make a new one with \`threemaster token\``,
+      `${server} no longer accepts this token; create a new one with \`threemaster token\``,
     );
   }
   const { invitation = '' } = object.data ?? {};
@@ -60,9 +60,7 @@ async function readAuthority(server: string, { authorityHash }: JoinToken): Prom
   if (status !== 200 || text === undefined) throw unexpected(server, { status, object });
   const authority = Buffer.from(String(findFirst(authorityField, readDocument(text).tree)), 'base64').toString();
   if (hashOfAuthority(authority).equals(authorityHash)) return authority;
-  throw new ClusterOptionsError(
-    `${server} is not the cluster that has made this token: it has another certificate authority`,
-  );
+  throw new ClusterOptionsError(`${server} did not issue this token: it has a different CA`);
 }
 
 function unexpected(
@@ -70,5 +68,5 @@ function unexpected(
   { status, object }: Pick<Reply<DataObject>, 'status' | 'object'>,
 ): ClusterOptionsError {
   const reason = object.message ?? 'without a reason';
-  return new ClusterOptionsError(`${server} does not let machines join: it answers ${status}, ${reason}`);
+  return new ClusterOptionsError(`${server} does not let machines join: it responded with ${status}, ${reason}`);
 }

@@ -33,14 +33,14 @@ export async function requestCertificate(
   const created = await ask<CertificateSigningRequest>(server, path, options, body);
   const issued = ({ status, object }: typeof created): string | null => {
     const refusal = status >= 400 ? object : object.status?.conditions?.find(({ type }) => type !== 'Approved');
-    if (refusal !== undefined) throw unsigned(server, refusal.message ?? `it answers ${status}`);
+    if (refusal !== undefined) throw unsigned(server, refusal.message ?? `it responded with ${status}`);
     return object.status?.certificate || null;
   };
   const read = async (): Promise<string | null> =>
     issued(await ask<CertificateSigningRequest>(server, `${path}/${created.object.metadata.name}`, options));
   const certificate = issued(created) ?? (await waitUntil(new Deadline(realTime, maxWaitMs), read));
   if (certificate !== null) return { certificate: Buffer.from(certificate, 'base64').toString(), key };
-  throw unsigned(server, `no certificate within ${maxWaitMs / 1_000} s; the controllers for certificates must run`);
+  throw unsigned(server, `no certificate within ${maxWaitMs / 1_000} s; the certificate controllers must be running`);
 }
 
 function unsigned(server: string, reason: string): ClusterOptionsError {

@@ -18,7 +18,7 @@ const { signal } = new AbortController();
 /** `registry` is asked first for images of docker.io. Rejects with a message for users. */
 export async function pullBase(image: string, registry: string | null, cache: BuildCache): Promise<BuiltImage> {
   const reference = parseReference(withRegistry(image));
-  if (reference === null) throw new Error(`${JSON.stringify(image)} is no name of an image`);
+  if (reference === null) throw new Error(`${JSON.stringify(image)} is not a valid image name`);
   const source = async (each: ImageReference) => ({ reference: each, credentials: await storedCredentials(each) });
   const near = registry === null ? [] : namesInMirror(reference, { 'docker.io': registry });
   const flow = pullFromSources(await source(reference), await Promise.all(near.map(source)), ownArchitecture);

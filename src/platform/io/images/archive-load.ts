@@ -70,7 +70,7 @@ function withNames(file: string, images: readonly ArchivedImage[], name: string 
   const [first, ...others] = images;
   if (name !== null) {
     const asked = nameInRegistry(name);
-    if (asked === null) throw new Error(`--as ${JSON.stringify(name)} is no name such as shop/web:v1`);
+    if (asked === null) throw new Error(`--as ${JSON.stringify(name)} is not a valid image name such as shop/web:v1`);
     if (first === undefined || others.some(({ blobs }) => blobs.join() !== first.blobs.join())) {
       throw new Error(`${file} has ${images.length} images, and --as can name only one: leave it out`);
     }

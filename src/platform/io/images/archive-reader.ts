@@ -38,7 +38,7 @@ export async function* readPieces(file: string): AsyncGenerator<ArchivePiece, vo
     },
   });
   const check = (): void => {
-    if (problem !== null) throw new Error(`${file} is no complete tar archive (${problem}): ${expected}`);
+    if (problem !== null) throw new Error(`${file} is not a complete tar archive (${problem}): ${expected}`);
   };
   try {
     // The parser emits everything before `write` returns, because all entries are consumed at once.
@@ -50,7 +50,9 @@ export async function* readPieces(file: string): AsyncGenerator<ArchivePiece, vo
   } catch (error) {
     const { code = '' } = error as NodeJS.ErrnoException;
     if (!code.startsWith('Z_')) throw error;
-    throw new Error(`${file} is no complete gzip archive (${(error as Error).message}): ${expected}`, { cause: error });
+    throw new Error(`${file} is not a complete gzip archive (${(error as Error).message}): ${expected}`, {
+      cause: error,
+    });
   }
   parser.end();
   check();

@@ -22,7 +22,7 @@ const { signal } = new AbortController();
 export async function saveArchive(place: RegistryPlace, reference: ImageReference, file: string): Promise<SavedImage> {
   const there = await stat(file).catch(() => null);
   if (there !== null && !there.isFile())
-    throw new Error(`${file} is no regular file, so no archive can be saved there`);
+    throw new Error(`${file} is not a regular file, so no archive can be saved there`);
   prepareOutputFile(file);
   const draft = `${file}.draft`;
   try {

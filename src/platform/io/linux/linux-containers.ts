@@ -81,7 +81,7 @@ export class LinuxContainers implements ProgramRuntime {
 
   async findImage({ image, credentials }: FindImage): Promise<FoundImage> {
     const reference = parseReference(withRegistry(image));
-    if (reference === null) throw new Error(`${JSON.stringify(image)} is no name of an image`);
+    if (reference === null) throw new Error(`${JSON.stringify(image)} is not a valid image name`);
     const outcome = await this.#images.pull(reference, credentials);
     if (outcome.type === 'failed') throw new Error(outcome.message);
     return { imageId: outcome.imageId, sizeBytes: outcome.sizeBytes, note: '' };
@@ -170,7 +170,7 @@ export class LinuxContainers implements ProgramRuntime {
 
   /** Starts the program of a container, or another command in it. Throws an error with a message for users. */
   start(program: number, spec: ProgramSpec, listener: ProgramListener): Program {
-    if (spec.type !== 'containers') throw new Error(`a program of the type ${spec.type} is no Linux container`);
+    if (spec.type !== 'containers') throw new Error(`a program of the type ${spec.type} is not a Linux container`);
     const { linux } = spec;
     const container = this.#containers.get(spec.container);
     const place = this.#sandboxes.get(linux.sandbox);

@@ -115,5 +115,5 @@ function withoutTag(image: string): string {
 function listOf(images: Readonly<Record<string, string>>): string {
   const own = [...ownImages, 'node'].map((name) => `threemaster/${name}`);
   const all = [...own, ...Object.keys(library), ...Object.keys(images)].join(', ');
-  return `the runtime "worker" runs JavaScript modules; there are ${all}, the images of Kubernetes' own tests, file: URLs of modules, and images of registries that the name tells, as in 127.0.0.1:5000/shop:v1`;
+  return `the runtime "worker" runs JavaScript modules; there are ${all}, the images of Kubernetes' own tests, file: URLs of modules, and images whose name includes a registry, as in 127.0.0.1:5000/shop:v1`;
 }

@@ -13,7 +13,7 @@ import { linksMax } from './limits.ts';
 export async function writeRootFiles(root: string, files: readonly ContainerFile[]): Promise<void> {
   for (const { path, text, head = '', machineFile } of files) {
     const clean = ContainerPath.of(path);
-    if (clean.isRoot) throw new Error(`${JSON.stringify(path)} is no file`);
+    if (clean.isRoot) throw new Error(`${JSON.stringify(path)} is not a file`);
     const folder = throughLinks(root, clean.parent).below(root);
     const file = clean.from(clean.parent).below(folder);
     await mkdir(folder, { recursive: true });

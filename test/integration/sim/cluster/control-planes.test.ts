@@ -20,7 +20,7 @@ test.each([{}, { threadsPerMaster: 1 }, { mastersPerThread: 3, loadBalancer: {} 
     await using original = await Cluster.start({ controlPlane: external, simulated, ...layout });
     await using cluster = await original.fork();
     expect((await cluster.storeStatuses()).map(({ membership }) => membership.voters.length)).toEqual([5, 5, 5, 5, 5]);
-    expect(() => cluster.apiOf('master-0')).toThrow('no member master-0/apiserver; there are master-0/store');
+    expect(() => cluster.apiOf('master-0')).toThrow('no member master-0/apiserver; the components are master-0/store');
     const { faults } = await cluster.faults.run({ steps: [{ kill: 'every master/apiserver', for: '100ms' }] });
     expect(faults[0]?.targets).toEqual(['master-5/apiserver', 'master-6/apiserver', 'master-7/apiserver']);
     for (const number of [0, 1, 5, 6]) await cluster.kill(`master-${number}`);
@@ -109,7 +109,7 @@ test.each<[ClusterOptions, string]>([
   [{ controlPlane: [{}, { parts: ['apiserver'], replicas: 'own' }] }, "'own' needs the parts store and apiserver"],
   [{ controlPlane: [{ count: 8 }] }, 'at most 7 masters with a store'],
   [{ controlPlane: [{ count: 2 }], masters: 3 }, 'masters is 3, but controlPlane has 2'],
-  [{ controlPlane: external, learners: 5 }, 'learners must be a whole number from 0 to 4'],
+  [{ controlPlane: external, learners: 5 }, 'learners must be an integer from 0 to 4'],
   [{ loadBalancer: { healthPath: '/ready' } }, 'loadBalancer.healthPath must be /readyz'],
 ])('%j is refused', async (options, message) => {
   await expect(Cluster.start({ ...options, simulated })).rejects.toThrow(message);

@@ -54,7 +54,7 @@ test('the survivor with the newest log is chosen, with its leases, and old maste
   await cluster.heal();
   expect(await cluster.recover()).toMatchObject({ master: 'master-5', survivor: 'master-4' });
   expect(await keys(cluster)).toEqual(['kept']);
-  await expect(cluster.restart('master-0')).rejects.toThrow('master-0 belongs to the cluster before the recovery');
+  await expect(cluster.restart('master-0')).rejects.toThrow('master-0 was replaced by a recovery');
   await using fork = await cluster.fork();
   await fork.store.revokeLease(lease);
   expect(await keys(fork)).toEqual([]);

@@ -88,5 +88,5 @@ test('only a pause can have clients as targets', async () => {
   const run = (step: object) => cluster.faults.run({ steps: [step as never] });
   await expect(run({ kill: 'program', for: '1s' })).rejects.toThrow('a member of the cluster');
   const { faults } = await run({ pause: 'random client', for: '1s' });
-  expect(faults[0]?.prevented).toBe('there is no client that could be chosen');
+  expect(faults[0]?.prevented).toBe('there is no client to choose from');
 });

@@ -47,7 +47,7 @@ test('a state that holds counts at once, and one that never comes is reported', 
     'pod/none in shop is deleted did not happen',
     expect.stringContaining('nosuch'),
     expect.stringContaining('nosuch'),
-    'the moment of the step is about no member',
+    'the trigger of the step refers to no member',
   ]);
 });
 

@@ -119,7 +119,7 @@ test('wrong designs and options are refused before the first run', async () => {
   const designs = { one: { masters: 1 } };
   const { regions = { roundTripMs: {} } } = options;
   await expect(compare({})).rejects.toThrow('at least one design');
-  await expect(compare(designs, { seeds: 0 })).rejects.toThrow('seeds must be a whole number from 1 to 10000, not 0');
+  await expect(compare(designs, { seeds: 0 })).rejects.toThrow('seeds must be an integer from 1 to 10000, not 0');
   await expect(compare(designs, { regions, clients: { mars: 1 } })).rejects.toThrow(
     'the region mars; there is eu, us, asia',
   );

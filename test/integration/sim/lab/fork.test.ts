@@ -163,7 +163,7 @@ test('a function in the place of a webhook is not asked again, and answers forks
 
 test('a cluster that cannot be forked says why', async () => {
   await using original = await Cluster.start({ simulated: { seed: 10 } });
-  await expect(original.fork({ seed: -1 })).rejects.toThrow('seed must be a whole number from 0 to');
+  await expect(original.fork({ seed: -1 })).rejects.toThrow('seed must be an integer from 0 to');
   const joining = original.addMaster();
   await expect(original.fork()).rejects.toMatchObject({ code: 'busy' });
   await joining;

@@ -180,7 +180,7 @@ test('wrong options are said in a line', async () => {
   expect(await refused({ workloads: ['pods'], faults: { steps: [{ kill: 'leader' }] } })).toContain('for');
   expect(await refused({ workloads: ['pods'], seconds: 0 })).toBe('seconds must be a finite number above 0, not 0');
   expect(await refused({ workloads: [{ run: 'pods', clients: 0 }] })).toBe(
-    'workloads[0].clients must be a whole number from 1 to 10000, not 0',
+    'workloads[0].clients must be an integer from 1 to 10000, not 0',
   );
   expect(await refused({ workloads: [{ run: 'pods', rate: -1 }] })).toBe(
     'workloads[0].rate must be a number above 0, not -1',

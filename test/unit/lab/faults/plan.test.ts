@@ -44,25 +44,40 @@ describe('what is wrong is said with its place, what was expected and what came'
     [{}, 'steps', 'a list of steps', 'nothing'],
     [{ steps: [] }, 'steps', 'a list of steps', '[]'],
     [{ steps: [kill, 'kill'] }, 'steps[1]', 'an object', '"kill"'],
-    [{ sed: 1, steps: [kill] }, '', 'fields of name, description, seed, timeout, patience, steps', 'sed'],
-    [{ seed: -1, steps: [kill] }, 'seed', 'a whole number from 0', '-1'],
+    [{ sed: 1, steps: [kill] }, '', 'one of the fields name, description, seed, timeout, patience, steps', 'sed'],
+    [{ seed: -1, steps: [kill] }, 'seed', 'a non-negative integer', '-1'],
     [{ steps: [{ kill: 'leader' }] }, 'steps[0].for', 'a duration such as 500ms, 3s or 1m', 'nothing'],
     [{ steps: [{ kill: 'leader', for: '3 s' }] }, 'steps[0].for', 'a duration such as 500ms, 3s or 1m', '"3 s"'],
     [
       { steps: [{ ...kill, pause: 'leader' }] },
       'steps[0]',
-      expect.stringMatching(/^one fault of kill/) as never,
+      expect.stringMatching(/^exactly one of the faults kill/) as never,
       'kill and pause',
     ],
-    [{ steps: [{ at: '1s' }] }, 'steps[0]', expect.stringMatching(/^one fault of kill/) as never, 'only at'],
-    [{ steps: [{ ...kill, chance: 1 }] }, 'steps[0]', expect.stringMatching(/^fields of name, at/) as never, 'chance'],
-    [{ steps: [{ ...kill, every: '1s' }] }, 'steps[0].times', 'how often', 'nothing'],
-    [{ steps: [{ ...kill, times: 2 }] }, 'steps[0]', 'every, within or when beside times', 'none of them'],
-    [{ steps: [{ addMasters: 1, until: 'nodeLost' }] }, 'steps[0].for', 'the longest duration beside until', 'nothing'],
+    [
+      { steps: [{ at: '1s' }] },
+      'steps[0]',
+      expect.stringMatching(/^exactly one of the faults kill/) as never,
+      'only at',
+    ],
+    [
+      { steps: [{ ...kill, chance: 1 }] },
+      'steps[0]',
+      expect.stringMatching(/^one of the fields name, at/) as never,
+      'chance',
+    ],
+    [{ steps: [{ ...kill, every: '1s' }] }, 'steps[0].times', 'the number of faults', 'nothing'],
+    [{ steps: [{ ...kill, times: 2 }] }, 'steps[0]', 'every, within or when together with times', 'none of them'],
+    [
+      { steps: [{ addMasters: 1, until: 'nodeLost' }] },
+      'steps[0].for',
+      'a maximum duration, which until requires',
+      'nothing',
+    ],
     [
       { steps: [{ ...kill, kill: 'that member' }] },
       'steps[0].when',
-      "the moment that 'that member' refers to",
+      "the trigger that 'that member' refers to",
       'nothing',
     ],
     [
@@ -71,7 +86,7 @@ describe('what is wrong is said with its place, what was expected and what came'
       expect.stringContaining('or a state') as never,
       '"web is Ready"',
     ],
-    [{ steps: [{ ...kill, after: 'x' }] }, 'steps[0].after', 'the name of a step before it', '"x"'],
+    [{ steps: [{ ...kill, after: 'x' }] }, 'steps[0].after', 'the name of an earlier step', '"x"'],
     [
       { steps: [{ ...kill, when: 'soon' }] },
       'steps[0].when',
@@ -194,7 +209,7 @@ describe('targets', () => {
     ['every node with zone=a', ['node-1', 'node-3']],
     ['every node/kubelet with !zone', ['node-0/kubelet', 'node-2/kubelet']],
     ['100% of nodes with zone in (a,b),topology.kubernetes.io/region', ['node-3']],
-    ['random node with zone=b', 'there is no node with zone=b that could be chosen'],
+    ['random node with zone=b', 'there is no node with zone=b to choose from'],
   ])('%s is %j', (text, want) => {
     expect(chosen(text)).toEqual(want);
   });
@@ -208,7 +223,7 @@ describe('targets', () => {
     expect(chosen('30% of nodes')).toHaveLength(2);
     expect(chosen('majority of masters')).toHaveLength(2);
     expect(new Set(chosen('random master', 'random master', 'random master') as string[]).size).toBe(3);
-    expect(chosen('every master', 'random master')).toBe('there is no master that could be chosen');
+    expect(chosen('every master', 'random master')).toBe('there is no master to choose from');
   });
 });
 
