@@ -7,7 +7,7 @@ import type { Credential } from '../node/images/challenge.ts';
 
 /** The address and credentials of a cluster for clients outside this process. */
 export interface Access {
-  /** The URL of the balancer. It works as long as any master serves. */
+  /** The URL of the load balancer, which works as long as any master is serving. */
   readonly url: string;
   /** The URL for other machines; null if the cluster listens on loopback only. */
   readonly machineUrl: string | null;
@@ -21,20 +21,19 @@ export interface Access {
    * registry.
    */
   readonly registry: string | null;
-  /** Where etcd's API is served, for clients such as etcdctl. Null: it is not. */
+  /** The endpoints and credentials of the etcd API, for clients such as etcdctl. Null if it is not served. */
   readonly etcd: EtcdAccess | null;
   /** Ports by actor path: `master-0/gateway`, `balancer`. */
   readonly ports: Readonly<Record<string, number>>;
   /**
-   * Makes a kubeconfig (YAML) for `user` in `groups`. It contains a client certificate that the certificate authority
-   * of the cluster has signed.
+   * Creates a kubeconfig (YAML) for `user` in `groups`. It contains a client certificate signed by the cluster's CA.
    */
   readonly kubeconfigFor: (user: string, groups: readonly string[]) => Promise<string>;
 }
 
-/** How clients of etcd reach the store. The files are PEM, and go with the cluster. */
+/** The connection settings for etcd clients. The files are PEM, and share the lifetime of the cluster. */
 export interface EtcdAccess {
-  /** `https://127.0.0.1:PORT` of each master that serves now. */
+  /** `https://127.0.0.1:PORT` of each master that is currently serving. */
   readonly endpoints: readonly string[];
   readonly caFile: string;
   readonly certFile: string;

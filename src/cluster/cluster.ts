@@ -57,17 +57,22 @@ import { ClusterExtensions } from './servers/extensions.ts';
 import { ClusterWebhooks } from './servers/webhooks.ts';
 import { SpawnedActor, type TypedActor } from './spawned-actor.ts';
 
+/**
+ * A Kubernetes-compatible cluster that runs in this process, on worker threads or in a deterministic simulation. Create
+ * one with `Cluster.start`. A member is a master or a node, such as `master-0`; a component (or part) is one of its
+ * actors, such as `master-0/store`.
+ */
 export class Cluster implements AsyncDisposable {
   static #defaultPlatform: Platform | undefined;
 
   readonly name: string;
   /** The replicated store: keys, transactions, watches, leases. */
   readonly store: StoreClient;
-  /** The client of the Kubernetes API, without HTTP. */
+  /** An in-process client for the Kubernetes API, which bypasses HTTP. */
   readonly api: ApiClient;
-  /** Your own metrics, for autoscalers. */
+  /** Publishes custom and external metrics for autoscalers. */
   readonly metrics: MetricPublisher;
-  /** Fault plans, which inject faults at given times. */
+  /** Runs fault plans, which inject faults on a schedule. */
   readonly faults: FaultPlans;
   /** Admission and conversion webhooks in your own process. */
   readonly webhooks: ClusterWebhooks;
@@ -80,8 +85,8 @@ export class Cluster implements AsyncDisposable {
   #inspection: Inspection | undefined;
 
   /**
-   * Starts a cluster and resolves when it is ready. Rejects with ClusterOptionsError for invalid options. If the start
-   * fails, everything that was started is stopped again.
+   * Starts a cluster and resolves when it is ready. Rejects with ClusterOptionsError for invalid options. If startup
+   * fails, everything that was already started is stopped.
    * @example await using cluster = await Cluster.start({ masters: 3, nodes: 2 });
    */
   static async start(options: ClusterOptions = {}): Promise<Cluster> {
@@ -89,7 +94,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Joins a cluster that runs on other machines, with masters and nodes of this one. Resolves when they are ready. See
+   * Adds masters and nodes on this machine to a cluster that runs on other machines. Resolves when they are ready. See
    * docs/guides/several-machines.md.
    * @example await Cluster.join({ server: 'https://10.0.0.1:6443', token: await cluster.joinToken() });
    */
@@ -126,7 +131,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Resolves with a token with which other machines can join this cluster for a day. It needs `etcd` and `bind`.
+   * Resolves with a join token for other machines, which is valid for 24 hours. Requires the options `etcd` and `bind`.
    * @example const token = await cluster.joinToken();
    */
   async joinToken(): Promise<string> {
@@ -142,7 +147,7 @@ export class Cluster implements AsyncDisposable {
   // --- The Kubernetes API --------------------------------------------------------------------------------------------
 
   /**
-   * Creates or changes the objects of a manifest; see ApiClient.apply.
+   * Creates or updates the objects in a manifest; see {@link ApiClient.apply}.
    * @example await cluster.apply('web.yaml');
    */
   apply(manifest: Manifest, options?: ApplyOptions): Promise<Applied[]> {
@@ -150,7 +155,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Returns a client that uses only the API server of one master. Its data can be older than that of others.
+   * Returns a client that is pinned to the API server of one master, which may lag behind the others.
    * @example await cluster.apiOf('master-1').get('deployment/web');
    */
   apiOf(master: string): ApiClient {
@@ -178,8 +183,8 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Resolves when the cluster has reached its desired state: all workloads have all their pods, each pod is ready or
-   * has ended, and no deletion is in progress. Rejects with WaitTimeoutError. Its message names what is missing.
+   * Resolves when the cluster has converged: every workload has all its pods, every pod is ready or has terminated, and
+   * no deletion is in progress. Rejects with a WaitTimeoutError that names an object that has not converged.
    * @example await cluster.settled({ timeoutMs: 10_000 });
    */
   settled(options?: Pick<WaitOptions, 'timeoutMs'>): Promise<void> {
@@ -187,7 +192,8 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Resolves with the cause of the current state of an object, and the steps that led to it; see docs/reference/why.md.
+   * Explains the current state of an object: resolves with its cause and the changes that led to it. See
+   * docs/reference/why.md.
    * @example console.log((await cluster.why('deployment/web')).text);
    */
   async why(reference: string, options: WhyOptions = {}): Promise<Why> {
@@ -199,13 +205,16 @@ export class Cluster implements AsyncDisposable {
     return this.#running.mustHaveAccess();
   }
 
-  /** The path of a file for `kubectl --kubeconfig`. Without a data directory, it is deleted when the cluster stops. */
+  /**
+   * The path of the kubeconfig file, for `kubectl --kubeconfig`. Without a data directory, it is deleted when the
+   * cluster stops.
+   */
   get kubeconfigPath(): string {
     return this.access.kubeconfigPath;
   }
 
   /**
-   * Resolves with a kubeconfig (YAML) for a user other than the administrator. Roles decide what this user can do.
+   * Resolves with a kubeconfig (YAML) for a user other than the administrator. RBAC determines what this user may do.
    * @example const yaml = await cluster.kubeconfigFor('jane', ['dev']);
    */
   async kubeconfigFor(user: string, groups: readonly string[] = []): Promise<string> {
@@ -221,11 +230,11 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Resolves when all members run and serve, except for those that you have stopped. Then the store has a leader and
-   * its replicas have caught up, each API server is ready, controllers and scheduler have a leader, and each node is
-   * Ready. Rejects after 30 s with a WaitTimeoutError that says what is missing. The time limit is longer for clusters
-   * with many nodes or a large store.
-   * `progress` is called with a description of what is missing, each time the description changes.
+   * Resolves when all members are running and serving, except those that you have stopped: the store has a leader and
+   * its replicas have caught up, every API server is ready, the controllers and the scheduler have a leader, and every
+   * node is Ready. Rejects after 30 s with a WaitTimeoutError that says what is missing; the timeout is longer for
+   * clusters with many nodes or a large store. `progress` is called with a description of what is missing whenever that
+   * changes.
    * @example await cluster.ready(console.log);
    */
   ready(progress: (text: string) => void = () => {}): Promise<void> {
@@ -233,9 +242,9 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Makes an image from files and pushes it. If `name` contains no registry, the image goes to the registry of this
-   * cluster. Resolves with two names for pods: one with the tag and one with the digest. Rejects if the name is
-   * invalid, or with the error of the registry.
+   * Builds an image from files and pushes it. If `name` contains no registry, the image goes to the registry of this
+   * cluster. Resolves with two image references for pod specs: one with the tag and one with the digest. Rejects if the
+   * name is invalid, or with the error of the registry.
    * @example await cluster.pushImage('web:v1', { directory: './web', entrypoint: ['node', '/main.mjs'] });
    */
   async pushImage(name: string, content: ImageContent): Promise<PushedImage> {
@@ -243,9 +252,9 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Publishes a Service at a port of this machine: `await cluster.publish('web', { port: 8080 })`. The port stays open
-   * until you withdraw it or the cluster stops. Connections are refused while the Service has no endpoint. Rejects with
-   * ClusterOptionsError if the port is taken.
+   * Publishes a Service on a local port: `await cluster.publish('web', { port: 8080 })`. The port stays open until you
+   * withdraw it or the cluster stops. Connections are refused while the Service has no endpoint. Rejects with
+   * ClusterOptionsError if the port is in use.
    * @example await cluster.publish('web', { port: 8080 });
    */
   publish(service: string, options: PublishOptions = {}): Promise<Published> {
@@ -253,8 +262,9 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Saves all data as a file for `etcdctl snapshot restore`. A cluster that is started on that etcd continues with the
-   * same objects. See docs/reference/external-etcd.md. Throws ClusterOptionsError if the data are in an etcd already.
+   * Saves all data as an etcd snapshot, for `etcdctl snapshot restore`. A cluster that is started on the restored etcd
+   * continues with the same objects; see docs/reference/external-etcd.md. Throws ClusterOptionsError if the cluster
+   * already uses an external etcd.
    * @example await cluster.saveSnapshot('backup.db');
    */
   saveSnapshot(path: string): Promise<SavedSnapshot> {
@@ -264,20 +274,24 @@ export class Cluster implements AsyncDisposable {
   // --- Members -------------------------------------------------------------------------------------------------------
 
   /**
-   * Returns the masters that serve, without those that are joining or leaving.
+   * Returns the names of the masters, excluding those that are joining or leaving.
    * @example for (const master of cluster.masters()) await cluster.restart(master);
    */
   masters(): string[] {
     return this.#running.parts.roster.members();
   }
 
-  /** @example await cluster.partition(cluster.masters(), cluster.nodes()); */
+  /**
+   * Returns the names of the worker nodes.
+   * @example await cluster.partition(cluster.masters(), cluster.nodes());
+   */
   nodes(): string[] {
     return this.#running.nodes.names();
   }
 
   /**
-   * Returns a member or a part of one. Throws ClusterOptionsError if the cluster has no member with that name.
+   * Returns the handle of a master, a node or one of their components. Throws ClusterOptionsError if the cluster has no
+   * member with that name.
    * @example await cluster.member('master-0/store').pause();
    */
   member(name: string): Member {
@@ -295,8 +309,8 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Resolves with the leader when a master other than `former` leads the store. Use it when `former` fails. `api` and
-   * `store` then continue at the new leader.
+   * Resolves with the leader when a master other than `former` leads the store. Use it after a fault on `former`; `api`
+   * and `store` then fail over to the new leader.
    * @example const { name } = await cluster.waitForNewLeader('master-0');
    */
   async waitForNewLeader(former: Member | string): Promise<Member> {
@@ -308,7 +322,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Resolves with the state of each store replica that answers.
+   * Resolves with the status of each store replica that responds.
    * @example const terms = (await cluster.storeStatuses()).map(({ term }) => term);
    */
   storeStatuses(): Promise<StoreMemberStatus[]> {
@@ -316,7 +330,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Resolves with the state of the cluster within about a second, even if most masters are down.
+   * Resolves with the status of the cluster within about a second, even if most masters are down.
    * @example const { ready, missing } = await cluster.status();
    */
   async status(): Promise<ClusterStatus> {
@@ -326,7 +340,7 @@ export class Cluster implements AsyncDisposable {
   // --- Faults --------------------------------------------------------------------------------------------------------
 
   /**
-   * Kills a member, or a part of one, at once. It stays down until `restart`.
+   * Kills a member or one of its components immediately, like `kill -9`. It stays down until `restart`.
    * @example await cluster.kill('master-0/apiserver');
    */
   kill(name: string): Promise<void> {
@@ -334,7 +348,8 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Pauses a member, a part of one, or your `program`. With `forMs`, it resumes after that time.
+   * Pauses a member, one of its components, or your own `program`, like SIGSTOP. With `forMs`, it resumes after that
+   * time.
    * @example await cluster.pause('master-0', { forMs: 3_000 });
    */
   pause(name: string, options?: { readonly forMs?: number }): Promise<void> {
@@ -342,7 +357,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Makes a member slow, but not dead: it runs for `runMs` of every `ofMs` milliseconds, until `resume`.
+   * Throttles a member, so that it runs for only `runMs` out of every `ofMs` milliseconds, until `resume`.
    * @example await cluster.slow('master-0', { runMs: 10, ofMs: 200 });
    */
   slow(name: string, options: SlownessOptions): Promise<void> {
@@ -350,7 +365,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Ends the pause or the slowness of a member, or of a part of one.
+   * Resumes a paused or throttled member or component.
    * @example await cluster.resume('master-0');
    */
   resume(name: string): Promise<void> {
@@ -358,8 +373,8 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Starts a member, or a part of one, again. Parts that are running are killed first, or stopped with `graceful`.
-   * With `emulatedVersion`, a master returns with this release of Kubernetes.
+   * Restarts a member or one of its components. Running components are killed first, or shut down cleanly with
+   * `graceful`. With `emulatedVersion`, a master comes back emulating that Kubernetes version.
    * @example await cluster.restart('master-1', { emulatedVersion: '1.35' });
    */
   restart(name: string, options: MemberRestartOptions = {}): Promise<void> {
@@ -367,9 +382,9 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Separates groups of members in both directions, until `heal`. Members that are in no group can reach all others. A
-   * single group is separated from all other members. Replaces an earlier partition; without groups, only ends it.
-   * Throws ClusterOptionsError if a member is in two groups.
+   * Partitions groups of members from each other in both directions, until `heal`. Members that are in no group can
+   * reach all others, and a single group is isolated from all other members. Replaces any earlier partition; a call
+   * without groups only removes it. Throws ClusterOptionsError if a member is in two groups.
    * @example await cluster.partition(['master-0'], ['master-1', 'master-2']);
    */
   partition(...groups: readonly (readonly string[])[]): Promise<void> {
@@ -377,7 +392,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Separates a member from all others, until `heal` or another partition.
+   * Isolates a member from all others, until `heal` or another partition.
    * @example await cluster.isolate('master-0');
    */
   isolate(name: string): Promise<void> {
@@ -385,8 +400,8 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Disturbs the links between members with delay, loss, duplication, reordering or one-way cuts. The rules replace
-   * earlier ones; a call without rules removes them.
+   * Injects network faults between members: latency, message loss, duplication, reordering or one-way partitions. The
+   * rules replace earlier ones; a call without rules removes them.
    * @example await cluster.disturb({ from: 'master-0', to: 'master-1', delayMinMs: 20, drop: 0.1 });
    */
   disturb(...rules: readonly FaultRule[]): Promise<void> {
@@ -394,7 +409,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Ends partitions and disturbances, except for those of fault plans.
+   * Removes partitions and the network faults of `disturb`. Faults injected by fault plans are not affected.
    * @example await cluster.heal();
    */
   heal(): Promise<void> {
@@ -404,10 +419,11 @@ export class Cluster implements AsyncDisposable {
   // --- Add and remove masters and nodes ------------------------------------------------------------------------------
 
   /**
-   * Adds a master and resolves with its handle when it serves. Then its replica has caught up and has a vote, its API
+   * Adds a master and resolves with its handle once it is serving: its replica has caught up and is a voter, its API
    * server is ready, and its controllers and scheduler take part in leader elections. Rejects with MembershipError if
-   * no majority of the masters is running, or if the master does not serve within 30 s; the master is then removed
-   * again. With `learner`, the new replica has no vote until `promoteMaster`, so it does not count for the majority.
+   * no majority of the masters is running, or if the master is not serving within 30 s, in which case the join is
+   * rolled back. With `learner`, the new replica is non-voting until `promoteMaster`, so it does not count towards the
+   * quorum.
    * @example const { name } = await cluster.addMaster({ learner: true });
    */
   async addMaster({
@@ -418,9 +434,8 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Gives the replica of a learner a vote, and resolves when it has one. Does nothing if the replica has a vote
-   * already. Rejects with MembershipError if no majority of the masters is running, or if the replica does not catch up
-   * within 30 s.
+   * Promotes a learner, and resolves when it is a voting member. Does nothing if it already is one. Rejects with
+   * MembershipError if no majority of the masters is running, or if the replica does not catch up within 30 s.
    * @example await cluster.promoteMaster('master-3');
    */
   async promoteMaster(name: string): Promise<void> {
@@ -428,10 +443,11 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Removes a master permanently, even if it is down. Its leaderships are handed over first. Resolves when its vote and
-   * all its actors are removed. Rejects with MembershipError, and changes nothing, if it is the last master, or if the
-   * other running masters are not a majority. If the others have not confirmed the removal within 15 s, rejects with
-   * the code `timeout`; its replica then keeps running until they have. Does nothing if the master was removed before.
+   * Removes a master permanently, even if it is down. Any leadership that it holds is transferred first. Resolves when
+   * it has left the Raft group and all its actors are removed. Rejects with MembershipError, and changes nothing, if it
+   * is the last master, or if the other running masters are not a majority. If the others have not confirmed the
+   * removal within 15 s, rejects with the code `timeout`; its replica then keeps running until they have. Does nothing
+   * if the master was removed before.
    * @example await cluster.removeMaster('master-0');
    */
   async removeMaster(name: string): Promise<void> {
@@ -439,9 +455,9 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Replaces all masters by one with the newest data of those that run or are paused, when the majority is lost for
-   * good. Rejects with RecoveryError while a majority runs. Acknowledged writes can be lost; see
-   * docs/reference/recovery.md.
+   * Recovers from a permanent loss of quorum by replacing all masters with a single one, which gets the newest data
+   * among the running or paused masters. Rejects with RecoveryError while a majority is running. Acknowledged writes
+   * can be lost; see docs/reference/recovery.md.
    * @example console.log((await cluster.recover({ dryRun: true })).text);
    */
   recover(options: RecoveryOptions = {}): Promise<RecoveryReport> {
@@ -508,8 +524,9 @@ export class Cluster implements AsyncDisposable {
 
   /**
    * Starts an actor on its own thread and resolves with its handle. Pass the result of `defineActor`, or the path or
-   * URL of a module whose default export is an actor. It runs until you stop it or the cluster stops. In a simulated
-   * cluster it is simulated, too. Rejects with ClusterOptionsError if the name is taken or the module has no actor.
+   * URL of a module whose default export is an actor. The actor runs until you stop it or the cluster stops. In a
+   * simulated cluster it runs inside the simulation. Rejects with ClusterOptionsError if the name is taken or the
+   * module does not export an actor.
    * @example const counter = await cluster.spawn('counter', './counter.ts');
    */
   spawn<Args, Behaviour extends ActorBehaviour>(
@@ -544,7 +561,8 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Waits for a fair lock in the store. The lock is held until it is released or its lease is lost.
+   * Acquires a fair distributed lock, waiting for it if necessary. The lock is held until it is released or its lease
+   * is lost.
    * @example await using lock = await cluster.acquireLock('printer', { ttlSeconds: 5 });
    */
   async acquireLock(name: string, options?: CoordinationOptions): Promise<Held> {
@@ -552,7 +570,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Takes the lock if no client holds it or waits for it. Otherwise resolves with null.
+   * Acquires the lock if no client holds it or is waiting for it. Otherwise resolves with null.
    * @example const isFree = (await cluster.tryLock('printer')) !== null;
    */
   tryLock(name: string, options?: CoordinationOptions): Promise<Held | null> {
@@ -561,7 +579,8 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Joins the leader election `name`, and resolves when this candidate leads. Others see the name `candidate`.
+   * Campaigns in the leader election `name`, and resolves when this candidate becomes the leader. Observers see it
+   * under the name `candidate`.
    * @example await using leadership = await cluster.winElection('report', 'ann');
    */
   async winElection(name: string, candidate: string, options?: CoordinationOptions): Promise<Held> {
@@ -569,7 +588,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Emits the leader of the election `name`, or null if there is none: now, and after each change.
+   * Emits the current leader of the election `name`, or null if there is none, and then each change.
    * @example cluster.leaderOf$('report').subscribe(console.log);
    */
   leaderOf$(name: string): Observable<string | null> {
@@ -588,7 +607,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Resolves after `durationMs` of the cluster's time. In a simulated cluster this is virtual time.
+   * Resolves after `durationMs` on the cluster's clock. In a simulated cluster this is virtual time.
    * @example await cluster.sleep(60_000);
    */
   sleep(durationMs: number): Promise<void> {
@@ -596,7 +615,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Returns the milliseconds of the cluster's time since an arbitrary origin.
+   * Returns the time on the cluster's clock, in milliseconds since an arbitrary origin.
    * @example const startMs = cluster.nowMs();
    */
   nowMs(): number {
@@ -604,8 +623,8 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Returns a digest of all messages between threads so far. It is equal for equal seeds and equal calls. Returns null
-   * if the cluster is not simulated.
+   * Returns a digest of all messages between threads so far. The same seed and the same calls give the same digest.
+   * Returns null if the cluster is not simulated.
    * @example const isEqual = cluster.traceHash() === (await cluster.fork()).traceHash();
    */
   traceHash(): string | null {
@@ -613,9 +632,9 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Stops everything that the cluster has started: the servers for clients first, the store last. If no actor ends for
-   * a second, or if some are still running after three seconds, the remaining ones are killed. Observables complete. A
-   * second call waits for the first one.
+   * Stops everything that the cluster has started: client-facing servers first, the store last. If no actor terminates
+   * for a second, or if some are still running after three seconds, the remaining ones are killed. Observables
+   * complete. A second call waits for the first one.
    * @example await cluster.stop();
    */
   stop(): Promise<void> {
@@ -627,7 +646,7 @@ export class Cluster implements AsyncDisposable {
   }
 }
 
-/** The methods of `Cluster` that concern its masters and nodes. */
+/** The methods of `Cluster` that manage its masters and nodes. */
 export type ClusterMembers = Pick<
   Cluster,
   | 'addMaster'

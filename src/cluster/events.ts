@@ -38,9 +38,9 @@ export interface Leadership {
   /** Member name: `master-1`. */
   readonly leader: string;
   readonly term: number;
-  /** The time at which this program received the news, as in events. */
+  /** The wall-clock time at which your program learned of this leader, as in events. */
   readonly wallMs: number;
-  /** The same moment in the time of the cluster, as `cluster.nowMs()` returns it. Use it to measure durations. */
+  /** The same moment on the cluster's clock, as `cluster.nowMs()` returns it. Use it to measure durations. */
   readonly atMs: number;
 }
 

@@ -9,6 +9,7 @@ import { ClusterOptionsError } from './options/options.ts';
 
 type MemberFaults = Pick<Faults, 'kill' | 'pause' | 'slow' | 'resume' | 'restart'>;
 
+/** The handle of a master, a node or one of their components, for injecting faults. */
 export class Member {
   readonly name: string;
   readonly #faults: MemberFaults;
@@ -18,30 +19,30 @@ export class Member {
     this.name = name;
   }
 
-  /** Ends the threads of this member at once, like `kill -9`. They stay down until `restart`. */
+  /** Kills the threads of this member immediately, like `kill -9`. They stay down until `restart`. */
   kill(): Promise<void> {
     return this.#faults.kill(this.name);
   }
 
   /**
-   * Stops this member at once, like SIGSTOP. The other members are not notified. With `forMs`, it resumes after that
-   * time.
+   * Pauses this member immediately, like SIGSTOP. The other members are not notified. With `forMs`, it resumes after
+   * that time.
    */
   pause(options: { readonly forMs?: number } = {}): Promise<void> {
     return this.#faults.pause(this.name, options);
   }
 
-  /** Makes this member slow, but not dead: it runs for `runMs` of every `ofMs` milliseconds, until `resume`. */
+  /** Throttles this member, so that it runs for only `runMs` out of every `ofMs` milliseconds, until `resume`. */
   slow(options: SlownessOptions): Promise<void> {
     return this.#faults.slow(this.name, options);
   }
 
-  /** Ends the pause or the slowness of this member. */
+  /** Resumes this member if it is paused or throttled. */
   resume(): Promise<void> {
     return this.#faults.resume(this.name);
   }
 
-  /** Starts this member again after a kill. If it is running, it is killed first. */
+  /** Restarts this member. If it is running, it is killed first. */
   restart(): Promise<void> {
     return this.#faults.restart(this.name);
   }

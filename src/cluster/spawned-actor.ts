@@ -14,7 +14,7 @@ import type { RunningCluster } from './lifecycle/running-cluster.ts';
 import { Member } from './member.ts';
 import { ClusterOptionsError } from './options/options.ts';
 
-/** The handle of an actor of `defineActor`. `Actor` is the type of its definition. */
+/** The typed handle of an actor created with `defineActor`. `Actor` is the type of its definition. */
 export type TypedActor<Actor> = Omit<SpawnedActor, 'tell' | 'ask'> & ActorMessages<Actor>;
 
 export class SpawnedActor extends Member {
@@ -27,12 +27,15 @@ export class SpawnedActor extends Member {
     this.#client = client;
   }
 
-  /** The errors that have ended incarnations of this actor: the last hundred, the oldest first. A kill is no crash. */
+  /** The last 100 errors that crashed this actor, oldest first. A kill does not count as a crash. */
   get crashes(): readonly Error[] {
     return this.#cluster.customActors.crashesOf(this.name);
   }
 
-  /** Sends the actor a message, which arrives in its `tells$(type)`. Delivery is not confirmed. */
+  /**
+   * Sends the actor a message, which arrives in its `tells$(type)`. Delivery is not acknowledged, so the message can be
+   * lost.
+   */
   tell(type: string, message?: unknown): void {
     this.#cluster.parts.bridge.tell(actorAt<AnyProtocol>(this.name), { type, message: encodePayload(message) });
   }

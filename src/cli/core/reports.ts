@@ -66,7 +66,7 @@ export function statusReport({ name, url, kubeconfig, status }: NamedStatus): st
     `  kubeconfig  ${kubeconfig}`,
     `  store       ${storeText(status)}, term ${term}, commit index ${commitIndex}, revision ${revision}`,
     '',
-    alignedColumns([['MEMBER', 'STATE', 'LEADER OF', 'PROBLEMS'], ...members]),
+    alignedColumns([['MEMBER', 'STATE', 'LEADS', 'PROBLEMS'], ...members]),
     ...machinesText(machines),
     ...remediesText(name, status),
     ...notes.flatMap((note) => ['', note]),

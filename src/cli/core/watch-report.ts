@@ -22,7 +22,7 @@ export function watchReport(name: string, status: ClusterStatus): string {
     `cluster ${name}: ${readinessOf(status)}`,
     `store: ${storeText(status)}, term ${term}, revision ${revision}`,
     '',
-    alignedColumns([['MASTER', 'STATE', 'LEADER OF', 'COMMITTED', 'APPLIED', 'LAST', 'PROBLEMS'], ...rows]),
+    alignedColumns([['MASTER', 'STATE', 'LEADS', 'COMMITTED', 'APPLIED', 'LAST', 'PROBLEMS'], ...rows]),
     '',
     `nodes: ${nodes.length - troubled.length} of ${nodes.length} ready`,
     ...troubled.slice(0, troubledNodesMax).map((node) => `  ${node.name}: ${troubleOf(node)}`),

@@ -51,8 +51,8 @@ export interface ActorWatchOptions extends ActorReference {
 
 export interface ActorApplyOptions extends ActorReference {
   /**
-   * The owner of the applied fields. A field that the same owner applied before and leaves out now is removed. Default:
-   * the name of the actor.
+   * The field manager for server-side apply. A field that the same manager applied before and now omits is removed.
+   * Default: the name of the actor.
    */
   readonly fieldManager?: string;
 }
@@ -94,7 +94,7 @@ export class ActorApi {
 
   /**
    * Emits the existing objects of a resource, and then each change, while there is a subscriber. The watch continues
-   * when an API server fails: no change is lost or repeated. The objects are frozen.
+   * when an API server fails: no change is lost or duplicated. The objects are frozen.
    */
   watch$<T = KubernetesObject>(resource: string, options: ActorWatchOptions = {}): Observable<ObjectChange<T>> {
     const { namespace = '', selector = '', fieldSelector = '' } = options;
@@ -130,7 +130,7 @@ export class ActorApi {
     );
   }
 
-  /** Changes the fields in the patch, and emits the whole object. */
+  /** Patches an object, and emits the whole updated object. */
   patch$<T = KubernetesObject>(reference: string, patch: object, options: ActorPatchOptions = {}): Observable<T> {
     const { type = 'merge', subresource = '' } = options;
     return this.#find$(findReference, reference).pipe(
@@ -140,7 +140,7 @@ export class ActorApi {
     );
   }
 
-  /** Creates or changes an object by server-side apply. Takes over fields that have another owner. */
+  /** Creates or updates an object with server-side apply, forcing conflicts with other field managers. */
   apply$<T = KubernetesObject>(object: NewObject | TypedObject, options: ActorApplyOptions = {}): Observable<T> {
     const { fieldManager = this.#context.self.path } = options;
     const { name = '' } = object.metadata ?? {};

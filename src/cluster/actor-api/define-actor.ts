@@ -3,16 +3,21 @@ import type { Observable } from 'rxjs';
 import { callback, requireArgument, textMatching } from '../../base/argument-checks.ts';
 import type { CustomActorContext } from './custom-actor.ts';
 
-/** Functions by the name of their message. Each takes the payload. */
+/** Handlers by message type. Each receives the payload of the message. */
 export type MessageHandlers = Readonly<Record<string, (payload: never) => unknown>>;
 
-/** What an actor does in one incarnation. */
+/** The message handlers and background work of an actor. They are created anew on each restart. */
 export interface ActorBehaviour {
-  /** Handle the messages of `tell`. A Promise or an Observable runs to its end. An error is a crash of the actor. */
+  /**
+   * Handlers for `tell` messages. A returned Promise or Observable runs to completion, and an error crashes the actor.
+   */
   readonly tells?: MessageHandlers;
-  /** Answer `ask` with a value, a Promise, or the first value of an Observable. An error goes to the asker. */
+  /**
+   * Handlers for `ask` requests. Each replies with a value, a Promise, or the first value of an Observable. An error is
+   * returned to the caller.
+   */
   readonly asks?: MessageHandlers;
-  /** The work that the actor does by itself. A Promise or an Observable runs to its end. An error is a crash. */
+  /** Background work of the actor. A Promise or an Observable runs to completion, and an error crashes the actor. */
   readonly run?: () => unknown;
 }
 
@@ -22,12 +27,12 @@ export type ActorContext<Args = unknown> = Pick<
 >;
 
 export interface ActorDefinition<Args = unknown, Behaviour extends ActorBehaviour = ActorBehaviour> {
-  /** The URL of the module whose default export this is. */
+  /** The URL of the module that has this definition as its default export. */
   readonly module: string;
   readonly start: (context: ActorContext<Args>) => Behaviour | Promise<Behaviour>;
 }
 
-/** The handlers of one kind. `Actor` is the type of a definition or of a behaviour. */
+/** The `tells` or `asks` handlers of an actor. `Actor` is the type of a definition or of a behaviour. */
 export type HandlersOf<Actor, Kind extends 'tells' | 'asks'> = Actor extends {
   readonly start: (context: never) => infer Behaviour;
 }
@@ -41,7 +46,7 @@ export interface AskOptions {
   readonly timeoutMs?: number;
 }
 
-/** The arguments of `tell` or `ask` after the name of the message. */
+/** The arguments of `tell` or `ask` after the message type. */
 export type PayloadOf<Handler, Options = never> = Handler extends (...payload: infer Payload) => unknown
   ? [] extends Payload
     ? [payload?: Payload[0], options?: Options]
@@ -52,9 +57,9 @@ export type AnswerOf<Handler> = Handler extends (payload: never) => infer Reply 
 
 export type FirstValue<Reply> = Reply extends Observable<infer Value> ? Value : Reply;
 
-/** The messages to an actor. `Actor` is the type of its definition or of its behaviour. */
+/** The typed `tell` and `ask` of an actor. `Actor` is the type of its definition or of its behaviour. */
 export interface ActorMessages<Actor> {
-  /** Sends a message. Its delivery is not confirmed. */
+  /** Sends a one-way message. Delivery is not acknowledged, so the message can be lost. */
   tell<Type extends keyof HandlersOf<Actor, 'tells'>>(
     type: Type,
     ...rest: PayloadOf<HandlersOf<Actor, 'tells'>[Type]>
@@ -66,14 +71,15 @@ export interface ActorMessages<Actor> {
   ): Promise<AnswerOf<HandlersOf<Actor, 'asks'>[Type]>>;
 }
 
-/** An actor of which nothing is known. */
+/** The behaviour of an actor whose message types are unknown. */
 export type UntypedBehaviour = Record<'tells' | 'asks', Record<string, (payload?: unknown) => unknown>>;
 
 export const askTimeoutMs = 5_000;
 
 /**
- * Defines an actor, which must be the default export of its module. `module` is `import.meta.url`, from where each
- * incarnation loads the code anew. `start` is called once for each incarnation, and messages wait until it has ended.
+ * Defines an actor, which must be the default export of its module. Pass `import.meta.url` as `module`: the code is
+ * reloaded from there on each restart. `start` is called once per incarnation, and messages are queued until it has
+ * finished.
  * @example const greeter = defineActor(import.meta.url, () => ({ asks: { greet: (name: string) => `Hi ${name}` } }));
  */
 export function defineActor<Args, Behaviour extends ActorBehaviour>(

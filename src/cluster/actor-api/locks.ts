@@ -40,13 +40,13 @@ import type { Fence as StoreFence } from '../../store/replica/recipes/election.t
 import { ActorApi } from './actor-api.ts';
 import { traced } from './call-sites.ts';
 
-/** A lock or a leadership that an actor has. Its writes are refused after it was lost. */
+/** The handle of a lock or leadership that an actor holds. Its writes are fenced, so they fail once it is lost. */
 export interface Hold extends Pick<FencedStore, 'put$' | 'transaction$'> {
-  /** The Kubernetes API. Its writes fail with a Conflict after the loss. */
+  /** A fenced Kubernetes API client, whose writes fail with a Conflict once the lock or leadership is lost. */
   readonly api: ActorApi;
-  /** The condition that the lock or leadership is still held: its key has this create revision. */
+  /** The fencing token: the lock or leadership is held as long as its key has this create revision. */
   readonly fence: Fence;
-  /** Aborted when the lock or leadership is lost or given up. */
+  /** Aborted when the lock or leadership is lost or released. */
   readonly signal: AbortSignal;
 }
 

@@ -208,7 +208,7 @@ export class ApiClient {
   }
 
   /**
-   * Changes the fields in the patch and resolves with the whole object.
+   * Patches an object and resolves with the whole updated object.
    * @example await cluster.api.patch('configmap/lamp', { data: { is: 'bright' } });
    */
   patch(reference: string, patch: Json | object, options?: PatchOptions): Promise<KubernetesObject>;
@@ -225,23 +225,26 @@ export class ApiClient {
   }
 
   /**
-   * Calls `attempt` again, up to five times with growing pauses, while it fails with a Conflict. `attempt` has to read
-   * the object, change it and update it. Resolves with the result of `attempt`. Rejects with the last Conflict, or at
-   * once with any other error.
+   * Retries `attempt` up to five times with backoff while it fails with a Conflict. `attempt` must read, modify and
+   * update the object. Resolves with the result of `attempt`. Rejects with the last Conflict, or at once with any other
+   * error.
    * @example await cluster.api.retryOnConflict(async () => cluster.api.update(await cluster.api.get('pod/a')));
    */
   async retryOnConflict<T>(attempt: () => Promise<T>): Promise<T> {
     return retry(new Deadline(this.#fabric, Infinity), () => attempt(), onConflict);
   }
 
-  /** @example await cluster.api.scale('deployment/web', 5); */
+  /**
+   * Sets the number of replicas through the `scale` subresource.
+   * @example await cluster.api.scale('deployment/web', 5);
+   */
   scale(reference: string, replicas: number, options: Reference & CallOptions = {}): Promise<KubernetesObject> {
     return this.patch(reference, { spec: { replicas } }, { ...options, subresource: 'scale' });
   }
 
   /**
-   * Deletes an object. Rejects with StatusError NotFound if it does not exist. This can also happen if a server deleted
-   * it for this request, and failed before it answered.
+   * Deletes an object. Rejects with StatusError NotFound if it does not exist. This can also happen if an API server
+   * performed the deletion but failed before it responded.
    * @example await cluster.api.delete('deployment/web');
    */
   async delete(reference: string, options: DeleteOptions = {}): Promise<KubernetesObject> {
@@ -292,9 +295,9 @@ export class ApiClient {
   }
 
   /**
-   * Creates the objects of a manifest, or changes the fields that differ. Fields that an earlier manifest set and this
+   * Creates the objects of a manifest, or updates the fields that differ. Fields that an earlier manifest set and this
    * one does not have are removed. A manifest is YAML or JSON with one or more documents, given as the path of a file,
-   * its text or its bytes. Resolves with a result for each object, in order. Rejects at the first error.
+   * a string or bytes. Resolves with a result for each object, in order. Rejects at the first error.
    * @example const [applied] = await cluster.api.apply('web.yaml', { validate: 'strict' });
    */
   async apply(manifest: Manifest, options: ApplyOptions = {}): Promise<Applied[]> {
@@ -314,9 +317,9 @@ export class ApiClient {
   }
 
   /**
-   * Watches a resource, beginning with the objects that exist. Emits the types of Kubernetes: `ADDED`, `MODIFIED` and
-   * `DELETED`, and one `BOOKMARK` without a name after the objects that exist. If an API server fails, the watch
-   * continues at another one. It completes when the cluster stops.
+   * Watches a resource, starting with the existing objects. Emits the Kubernetes event types `ADDED`, `MODIFIED` and
+   * `DELETED`, and one `BOOKMARK` without a name after the existing objects. If an API server fails, the watch resumes
+   * on another one. It completes when the cluster stops.
    * @example cluster.api.watch('pods').subscribe(({ type, object }) => console.log(type, object.metadata.name));
    */
   watch(resource: string, options?: WatchOptions): Observable<ApiEvent>;
@@ -333,8 +336,8 @@ export class ApiClient {
   }
 
   /**
-   * Watches a resource as the `api.watch$` of actors does, so that both can use the same code. Emits the objects that
-   * exist as `added`, and then each change, with the former object. The objects are frozen.
+   * Watches a resource like `api.watch$` in an actor, so that both can share code. Emits the existing objects as
+   * `added`, and then each change, with the previous object. The objects are frozen.
    * @example cluster.api.watch$('pods').subscribe(({ type, object }) => console.log(type, object.metadata.name));
    */
   watch$<T = KubernetesObject>(resource: string, options: WatchOptions = {}): Observable<ObjectChange<T>> {
@@ -346,7 +349,9 @@ export class ApiClient {
     );
   }
 
-  /** Opens one typed watch at one server and emits its events. Completes when the watch ends, for any reason. */
+  /**
+   * Opens one typed watch on a single API server and emits its events. Completes when the watch ends, for any reason.
+   */
   stream(sent: ApiRequest): Observable<ApiEvent | WatchError> {
     return defer(() => {
       const request = completed(sent);
@@ -373,7 +378,7 @@ export class ApiClient {
     return objectIn(await this.send(request, options));
   }
 
-  /** Sends any typed request and resolves with the response, also if it is an error. */
+  /** Sends any typed request and resolves with the response, even if it is an error. */
   async send(sent: ApiRequest, { timeoutMs }: CallOptions = {}): Promise<ApiResponse> {
     const request = completed(sent);
     return this.#gate.call(request, () => this.#fabric.drive(this.#sendUntilAnswered(request, timeoutMs)));

@@ -16,8 +16,8 @@ export interface CallOptions {
 
 export interface ReadOptions extends CallOptions {
   /**
-   * `0`: any version from the cache of an API server, which can be old; informers use it. Another version: that version
-   * or a later one. Default: the latest version.
+   * `0`: any version from the cache of an API server, which may be stale, as informers request it. Another version:
+   * that version or a later one. Default: the latest version.
    */
   readonly resourceVersion?: string;
 }

@@ -14,11 +14,11 @@ import { type CallOptions } from './api-options.ts';
 import { buildRequest, objectIn, type RequestDetails } from './build-request.ts';
 
 export interface ApplyOptions extends CallOptions {
-  /** For objects that name no namespace. Default: `default`. */
+  /** The namespace for objects that do not specify one. Default: `default`. */
   readonly namespace?: string;
   /**
    * What happens to unknown fields, as with `kubectl apply --validate`. `strict` rejects with a StatusError. `warn`
-   * drops them, and reports them in the result and as warnings of the process. `ignore` drops them. Default: `warn`.
+   * drops them, and reports them in the result and as Node.js process warnings. `ignore` drops them. Default: `warn`.
    */
   readonly validate?: 'strict' | 'warn' | 'ignore';
 }

@@ -37,12 +37,13 @@ import { StoreRequestError, storeCancelled } from './store-request-error.ts';
 import { valueOf$ } from './wait-for-keys.ts';
 import { WaitTimeoutError } from './wait-timeout-error.ts';
 
+/** The handle of a lock or leadership that you hold. Its writes are fenced, so they fail once it is lost. */
 export interface Held extends AsyncDisposable {
-  /** The condition that the lock or leadership is still held: its key has this create revision. */
+  /** The fencing token: the lock or leadership is held as long as its key has this create revision. */
   readonly fence: Fence;
   /**
-   * Emits once when the lock or leadership is lost, also to later subscribers, and completes. Unless the program is
-   * paused or a clock is wrong, it emits before another client can take over. After `release`, it only completes.
+   * Emits once when the lock or leadership is lost, including to late subscribers, and completes. Unless your program
+   * is paused or a clock is skewed, it emits before another client can take over. After `release`, it only completes.
    */
   readonly lost$: Observable<void>;
   /** Aborted when `lost$` emits, and by `release`. The reason is a StoreRequestError with the code `lockLost`. */
@@ -59,12 +60,15 @@ export interface Held extends AsyncDisposable {
    * with the code `lockLost`.
    */
   transaction(transaction: Partial<Transaction>): Promise<StoreReplyOf<'transaction'>>;
-  /** Rejects with StoreRequestError if the store does not confirm it within 15 s. The lease then expires by itself. */
+  /**
+   * Releases the lock or leadership. Rejects with StoreRequestError if the store does not confirm the release within 15
+   * s; the lease then expires on its own.
+   */
   release(): Promise<void>;
 }
 
 export interface CoordinationOptions {
-  /** How long the lock or leadership stays with a holder that no longer responds. At least 1. Default: 5. */
+  /** The lease TTL: how long an unresponsive holder keeps the lock or leadership. At least 1. Default: 5. */
   readonly ttlSeconds?: number;
   /** Stops waiting when the signal is aborted. The call then rejects with the reason of the signal. */
   readonly signal?: AbortSignal;

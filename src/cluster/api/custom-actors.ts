@@ -20,9 +20,14 @@ import { findTarget, type ThreadDesign } from '../topology/topology.ts';
 export interface SpawnOptions<Args = unknown> {
   /** The value of `context.args` in the actor. It must be plain data, because it is copied. */
   readonly args?: Args;
-  /** What follows a crash. An object changes the times and limits of `restart`, which is the default. */
+  /**
+   * The supervision strategy after a crash. The default is `restart`; pass an object to tune its backoff and limits.
+   */
   readonly supervision?: 'restart' | 'stop' | 'escalate' | RestartOptions;
-  /** The master or node on which the actor lives, and whose faults it shares. Default: it is a member by itself. */
+  /**
+   * The master or node that hosts the actor, so that faults on that member also hit the actor. Default: the actor is a
+   * member of its own.
+   */
   readonly member?: string;
 }
 
@@ -31,9 +36,9 @@ export interface RestartOptions {
   readonly backoffMinMs?: number;
   /** Default: 5,000. */
   readonly backoffMaxMs?: number;
-  /** The random share of the delay, from 0 to 1. Default: 0.2. */
+  /** The randomized fraction of the delay, from 0 to 1. Default: 0.2. */
   readonly jitter?: number;
-  /** After this time without a crash, the delay starts again at its minimum. Default: 30,000. */
+  /** After this time without a crash, the delay is reset to its minimum. Default: 30,000. */
   readonly resetAfterMs?: number;
   /** After more restarts than this within `windowMs`, the crash is escalated. Default: 10. */
   readonly restartsMax?: number;

@@ -6,10 +6,10 @@ export interface DashboardOptions {
 }
 
 export interface Dashboard extends AsyncDisposable {
-  /** The URL, including the access token. The token gives the same permissions as the cluster's administrator has. */
+  /** The URL, including the access token. The token grants the permissions of the cluster's administrator. */
   readonly url: string;
   readonly port: number;
-  /** The SHA-256 fingerprint of the dashboard's certificate, in the notation of browsers. */
+  /** The SHA-256 fingerprint of the dashboard's certificate, formatted as browsers show it. */
   readonly fingerprint: string;
   /** Closes the dashboard and the connections of all open pages. */
   close(): Promise<void>;

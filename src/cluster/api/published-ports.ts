@@ -5,7 +5,7 @@ import { ClusterOptionsError } from '../options/options.ts';
 import { listenHost } from '../topology/names.ts';
 
 export interface PublishOptions {
-  /** The port of this machine. Default, and for 0: any free port. */
+  /** The local port. Default, and for 0: any free port. */
   readonly port?: number;
   /** Default: 127.0.0.1, which other machines cannot reach. */
   readonly address?: string;
@@ -15,7 +15,7 @@ export interface PublishOptions {
   readonly namespace?: string;
 }
 
-/** A Service that is published at a port of this machine. */
+/** A Service that is published on a local port. */
 export interface Published {
   readonly address: string;
   readonly port: number;

@@ -31,7 +31,7 @@ import { resumingWatch, type WatchSources } from './store-watch.ts';
 export interface StoreRequestOptions {
   /** The timeout of the whole request, including retries. Default: 5 s. */
   readonly timeoutMs?: number;
-  /** The path of the replica to ask. Default: the replica that answered last. */
+  /** The path of the replica to send the request to. Default: the replica that replied last. */
   readonly replica?: string;
 }
 
@@ -115,6 +115,7 @@ export class StoreClient {
   }
 
   /**
+   * Runs an etcd-style transaction atomically: `success` if all compares hold, and `failure` otherwise.
    * @example
    * await cluster.store.transaction({ compares: [isAbsent('seat')], success: [putKey('seat', 'ann')], failure: [] });
    */
@@ -122,18 +123,27 @@ export class StoreClient {
     return this.request({ type: 'transaction', transaction }, 'transaction', options);
   }
 
-  /** @example await cluster.store.put('alive', 'ann', { lease: await cluster.store.grantLease(5) }); */
+  /**
+   * Grants a lease with this TTL and resolves with its ID.
+   * @example await cluster.store.put('alive', 'ann', { lease: await cluster.store.grantLease(5) });
+   */
   async grantLease(ttlSeconds: number, options?: StoreRequestOptions): Promise<LeaseId> {
     const request: StoreRequest = { type: 'leaseGrant', id: noLease, ttlSeconds };
     return (await this.request(request, 'leaseGranted', options)).id;
   }
 
-  /** @example await cluster.store.revokeLease(await cluster.store.grantLease(5)); */
+  /**
+   * Revokes a lease, which deletes the keys that are attached to it.
+   * @example await cluster.store.revokeLease(await cluster.store.grantLease(5));
+   */
   async revokeLease(id: LeaseId, options?: StoreRequestOptions): Promise<void> {
     await this.request({ type: 'leaseRevoke', id }, 'leaseRevoked', options);
   }
 
-  /** @example await cluster.store.keepLease(await cluster.store.grantLease(5)); */
+  /**
+   * Renews a lease once, like a single etcd keep-alive.
+   * @example await cluster.store.keepLease(await cluster.store.grantLease(5));
+   */
   async keepLease(id: LeaseId, options?: StoreRequestOptions): Promise<void> {
     await this.request({ type: 'leaseKeepAlive', id }, 'leaseKept', options);
   }
@@ -149,8 +159,9 @@ export class StoreClient {
 
   /**
    * Watches a range, or all keys with a prefix. Emits the events from `fromRevision` on (0: from now on), in order and
-   * without gaps. It continues at another replica after a failover, and errors with the code `compacted` if the history
-   * that it needs is gone. With the option `replica`, it errors with StreamEndedError when that replica dies.
+   * without gaps. It resumes on another replica after a failover, and errors with the code `compacted` if the history
+   * that it needs has been compacted. With the option `replica`, it errors with StreamEndedError when that replica
+   * dies.
    * @example cluster.store.watch('seat/').subscribe(console.log);
    */
   watch(range: KeyRange | string, fromRevision = 0, options?: StoreRequestOptions): Observable<Event> {
@@ -165,7 +176,7 @@ export class StoreClient {
     return this.#fabric.observable(items.pipe(concatMap((item) => eventsOf(item))));
   }
 
-  /** Sends any request of the store. Resolves with the reply or rejects with StoreRequestError. */
+  /** Sends a raw store request. Resolves with the reply or rejects with StoreRequestError. */
   async request<Type extends StoreReply['type']>(
     request: StoreRequest,
     expected: Type,

@@ -3,10 +3,10 @@
 import { stoppedText } from '../../base/wait-messages.ts';
 import type { StoreError } from '../../store/replica/store-error.ts';
 
-/** The store refused a request, or no replica answered in time. */
+/** The store rejected a request, or no replica replied in time. */
 export class StoreRequestError extends Error {
   readonly code: string;
-  /** True if the request certainly had no effect. */
+  /** True if the request definitely had no effect. Otherwise its outcome is indeterminate. */
   readonly definite: boolean;
 
   constructor({ code, definite, message }: Pick<StoreError, 'definite' | 'message'> & { readonly code: string }) {

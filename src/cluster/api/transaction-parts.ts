@@ -5,7 +5,7 @@ import type { LeaseId } from '../../store/mvcc/key-value.ts';
 import { type Compare, type Operation, putOperation, rangeQuery } from '../../store/mvcc/transaction.ts';
 
 /**
- * Writes a key.
+ * Returns a transaction operation that writes a key.
  * @example
  * await cluster.store.transaction({ compares: [], success: [putKey('a', '1'), putKey('b', '2')], failure: [] });
  */
@@ -14,7 +14,7 @@ export function putKey(key: string, value: string | Uint8Array, options: { reado
 }
 
 /**
- * Deletes a key if it exists.
+ * Returns a transaction operation that deletes a key if it exists.
  * @example await cluster.store.transaction({ compares: [], success: [deleteKey('a'), deleteKey('b')], failure: [] });
  */
 export function deleteKey(key: string): Operation {
@@ -22,7 +22,7 @@ export function deleteKey(key: string): Operation {
 }
 
 /**
- * Reads a key.
+ * Returns a transaction operation that reads a key.
  * @example await cluster.store.transaction({ compares: [], success: [readKey('a'), readKey('b')], failure: [] });
  */
 export function readKey(key: string): Operation {
@@ -30,7 +30,7 @@ export function readKey(key: string): Operation {
 }
 
 /**
- * Is true if the key has this value.
+ * Returns a transaction compare that holds if the key has this value.
  * @example
  * await cluster.store.transaction({ compares: [valueIs('a', '1')], success: [putKey('a', '2')], failure: [] });
  */
@@ -39,7 +39,7 @@ export function valueIs(key: string, value: string | Uint8Array): Compare {
 }
 
 /**
- * Is true if the key does not exist.
+ * Returns a transaction compare that holds if the key does not exist.
  * @example await cluster.store.transaction({ compares: [isAbsent('a')], success: [putKey('a', '1')], failure: [] });
  */
 export function isAbsent(key: string): Compare {

@@ -5,7 +5,7 @@ import { redactSecret } from '../../kubernetes/api/redaction.ts';
 
 /** The awaited condition was not met in time. */
 export class WaitTimeoutError extends Error {
-  /** The last known state of the object, or undefined if it was never seen. A Secret has no values here. */
+  /** The last known state of the object, or undefined if it was never seen. The values of a Secret are redacted. */
   readonly last: KubernetesObject | undefined;
 
   /** `what` completes "waiting for". Without `why`, the message ends with the status of `last`. */

@@ -6,7 +6,7 @@ import { type CallOptions, type Reference, remainderOf } from './api-options.ts'
 import { buildRequest } from './build-request.ts';
 
 export interface WhyOptions extends Reference, CallOptions {
-  /** Only the steps of this last time. Default: all that the cluster remembers. */
+  /** Only includes the steps of the last `sinceMs` milliseconds. Default: the whole retained history. */
   readonly sinceMs?: number;
 }
 

@@ -30,14 +30,14 @@ interface FaultyClient {
 /** The program, and clients in it that can be paused or cut off by themselves, by name. */
 export type FaultyClients = ReadonlyMap<string, FaultyClient>;
 
-/** How much a slow member works: for `runMs` in each period of `ofMs`. */
+/** The duty cycle of a throttled member: it runs for `runMs` out of every `ofMs`. */
 export interface Slowness {
   readonly runMs: number;
   readonly ofMs: number;
 }
 
 export interface SlownessOptions extends Slowness {
-  /** The member is as fast as before after this time. Default: after `resume`. */
+  /** Ends the throttling after this time. Default: it lasts until `resume`. */
   readonly forMs?: number;
 }
 

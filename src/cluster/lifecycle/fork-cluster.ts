@@ -19,7 +19,7 @@ import { simulatedFabric } from './simulated-backend.ts';
 
 export interface ForkOptions {
   /**
-   * The seed for all random numbers after the fork. Default: that of the original. The fork then has the same future as
+   * The seed for all random numbers after the fork. Default: that of the original. The fork then behaves exactly like
    * the original, as long as both receive the same calls.
    */
   readonly seed?: number;

@@ -83,7 +83,10 @@ export interface ClusterParts {
 }
 
 export interface MemberRestartOptions extends Pick<MasterOptions, 'emulatedVersion'> {
-  /** The parts are asked to stop, as by SIGTERM. They answer open requests, and the leader of the store hands over. */
+  /**
+   * Shuts the components down gracefully, as on SIGTERM: they finish in-flight requests, and the store leader transfers
+   * leadership.
+   */
   readonly graceful?: boolean;
 }
 

@@ -2,9 +2,8 @@
 
 /**
  * `noQuorum`: no majority of the masters is running. `lastMaster`: it is the only master. `tooMany`: the cluster has
- * the maximum number of masters.
- * `timeout`: the change took too long; a join is undone, a removal continues in the background. `failed`: any other
- * error.
+ * the maximum number of masters. `timeout`: the change took too long; a join is rolled back, a removal continues in the
+ * background. `failed`: any other error.
  */
 export type MembershipErrorCode = 'noQuorum' | 'lastMaster' | 'tooMany' | 'timeout' | 'failed';
 

@@ -32,25 +32,22 @@ import { needed } from './environment.ts';
 export interface ApiServerOptions extends FlagSettings {
   /** The address at which the cluster listens. Default: `127.0.0.1`. */
   readonly host?: string;
-  /**
-   * The certificate that the cluster shows to its clients, and its key, as PEM. Default: a certificate of the cluster's
-   * own authority.
-   */
+  /** The serving certificate and its key, as PEM. Default: a certificate signed by the cluster's own CA. */
   readonly certificate?: string;
   readonly key?: string;
-  /** PEM. Client certificates of these authorities are accepted, as well as those of the cluster's own. */
+  /** Additional CAs for client certificates, as PEM. The cluster's own CA is always accepted. */
   readonly clientAuthorities?: string;
   /** The private key that signs the tokens of service accounts, as PEM. Default: a key of the cluster. */
   readonly tokenKey?: string;
-  /** PEM strings with more keys, whose tokens are accepted. */
+  /** Additional keys that verify service account tokens, as PEM strings. */
   readonly acceptedTokenKeys?: readonly string[];
-  /** More bearer tokens, and their users. */
+  /** Additional bearer tokens, and their users. */
   readonly tokens?: readonly TokenUser[];
-  /** The first two numbers of the addresses of Services: `10.0`. Default: a network of the cluster's own. */
+  /** The first two octets of the Service IP range, such as `10.0`. Default: a range of the cluster's own. */
   readonly serviceNetwork?: string;
   /**
-   * A folder that keeps the cluster's own certificates for the next clusters, because making them takes a tenth of a
-   * second. Default: each cluster without a data directory makes its own.
+   * A folder that caches the cluster's certificates for later clusters, because generating them takes about 100 ms.
+   * Default: each cluster without a data directory generates its own.
    */
   readonly certificateFolder?: string;
 }

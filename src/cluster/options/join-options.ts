@@ -19,7 +19,7 @@ export const clusterWideOptions = [
 export interface JoinOptions extends Omit<ClusterOptions, (typeof clusterWideOptions)[number]> {
   /** The URL of the API at any machine of the cluster: `https://10.0.0.1:6443`. */
   readonly server: string;
-  /** What `cluster.joinToken()` or `threemaster token` has printed at a machine of the cluster. */
+  /** The token from `cluster.joinToken()` or `threemaster token` on any machine of the cluster. */
   readonly token: string;
   /** Default: the address from which this machine reaches `server`. */
   readonly bind?: string;

@@ -15,7 +15,7 @@ import type { OperatingSystem } from './environment.ts';
 import { needed } from './environment.ts';
 import { yamlErrorText } from './yaml-error-text.ts';
 
-/** The text of a manifest, the path or URL of a file, its bytes, or the objects themselves. */
+/** A manifest: a YAML or JSON string, the path or URL of a file, its bytes, or the objects themselves. */
 export type Manifest = string | URL | Uint8Array | ManifestObject | readonly ManifestObject[];
 /** An object of any kind, also with the types of @kubernetes/client-node. */
 type ManifestObject = NewObject | TypedObject;

@@ -33,51 +33,50 @@ export { ClusterOptionsError, type LoadBalancerOptions };
 export interface ClusterOptions {
   /**
    * The number of masters, 1 to 7. Each has a store replica, an API server, controllers and a scheduler. Default: 1, or
-   * the number in the data directory.
+   * the number in the data directory. With `controlPlane`, masters without a store can bring the total to 12.
    */
   readonly masters?: number;
   /**
-   * The number of masters without a vote in the store: the last ones. They serve requests and can run the controllers.
-   * Writes do not wait for them, and they never lead the store. Default: 0. In an existing data directory, the saved
-   * members count instead.
+   * The number of non-voting masters (Raft learners), counted from the last master. They serve requests and can run the
+   * controllers. Writes do not wait for them, and they never lead the store. Default: 0. In an existing data directory,
+   * the saved membership takes precedence.
    */
   readonly learners?: number;
   /**
-   * Groups of masters that differ, in the order of their numbers. It replaces `masters`. See
-   * docs/reference/control-planes.md. Default: each master has all parts.
+   * Groups of differently configured masters, numbered in this order. Replaces `masters`. See
+   * docs/reference/control-planes.md. Default: each master runs all components.
    */
   readonly controlPlane?: readonly MasterGroup[];
   /**
-   * A load balancer like HAProxy, for `api` and for clients outside. It passes connections to the API servers in turn,
-   * and learns of failures only by its health checks. Default: connections go to the leader, and failures are known at
-   * once.
+   * A load balancer like HAProxy, for `api` and for external clients. It distributes connections to the API servers
+   * round-robin, and detects failures only through its health checks. Default: connections go to the leader, and
+   * failures are detected immediately.
    */
   readonly loadBalancer?: LoadBalancerOptions;
   /**
-   * The number of worker nodes, 0 to 5,000. Default: 1. A cluster with a data directory or an etcd keeps its nodes,
-   * with those that were added and without those that were removed, unless this differs from its last value.
+   * The number of worker nodes, 0 to 5,000. Default: 1. A cluster with a data directory or an etcd keeps its nodes
+   * across restarts, including later additions and removals, unless you change this option.
    */
   readonly nodes?: number;
   /**
    * The number of worker threads of a master. 3: one for the store, one for the API server, one for controllers and
    * scheduler. 2: the store and the API server share a thread. This makes requests faster, but a long request can delay
-   * the store. 1: all share one. Default: 3. On a machine with up to two processors: 2 for a single master, and 1 for
-   * each of several. A simulated cluster always defaults to 3.
+   * the store. 1: all share one. Default: 3. On a machine with up to two CPUs: 2 for a single master, and 1 for each of
+   * several. A simulated cluster always defaults to 3.
    */
   readonly threadsPerMaster?: 1 | 2 | 3;
   /**
    * The number of masters that share a worker thread, 1 to 7. The balancer is on the first of these threads. On a
-   * machine with few processors, sharing halves the processor time of several masters. `kill` and `pause` always affect
-   * a single master, but if the thread blocks or runs out of memory, all its masters fail. Default: 1.
+   * machine with few CPUs, sharing halves the CPU time of several masters. `kill` and `pause` always affect a single
+   * master, but if the thread blocks or runs out of memory, all its masters fail. Default: 1.
    */
   readonly mastersPerThread?: number;
   /**
    * The number of nodes that share a worker thread. Default: 1 for up to 4 nodes, if the machine has more than two
-   * processors. Otherwise the nodes are divided among as many threads as the machine has processors, less one, but at
-   * most four. With more than 4,000 nodes, there is a thread for each 1,000. In a simulated cluster, up to 32 nodes
-   * have a thread each, and more nodes share four threads.
-   * `kill` and `pause` always affect a single node, but if a shared thread blocks or runs out of memory, all its nodes
-   * fail.
+   * CPUs. Otherwise the nodes are divided among as many threads as the machine has CPUs, less one, but at most four.
+   * With more than 4,000 nodes, there is a thread for each 1,000. In a simulated cluster, up to 32 nodes have a thread
+   * each, and more nodes share four threads. `kill` and `pause` always affect a single node, but if a shared thread
+   * blocks or runs out of memory, all its nodes fail.
    */
   readonly nodesPerThread?: number;
   /**
@@ -88,15 +87,19 @@ export interface ClusterOptions {
   /** The name of the cluster, in lower case. Default: `default`. */
   readonly name?: string;
   readonly profile?: ProfileName;
-  /** Timings that decide how long a failover takes. They replace those of the profile. */
+  /** Timeouts and intervals that determine how long a failover takes. They override those of the profile. */
   readonly timing?: TimingOptions;
-  /** A master asks the others whether it could win before it begins an election. Default: true. */
+  /** Raft PreVote: a master checks that it could win before it starts an election. Default: true. */
   readonly preVote?: boolean;
-  /** A leader steps down without a majority, and its followers ignore other candidates. Default: true. */
+  /**
+   * Raft CheckQuorum: a leader steps down when it loses its quorum, and its followers ignore other candidates. Default:
+   * true.
+   */
   readonly checkQuorum?: boolean;
   /**
-   * How the store serves reads. `readIndex` asks a majority. `lease` trusts the clock of the leader. `local` trusts the
-   * replica that gets the read, whose reply can be old. Default: `readIndex`.
+   * How the store serves reads. `readIndex` confirms each read with a quorum. `lease` relies on the leader's lease, and
+   * so on its clock. `local` reads from the replica that receives the request, which may be stale. Default:
+   * `readIndex`.
    */
   readonly readMode?: RaftSettings['readMode'];
   /**
@@ -105,12 +108,12 @@ export interface ClusterOptions {
    */
   readonly dataDirectory?: string;
   /**
-   * Starts the cluster even if the log of its only master is damaged. The log is cut at the damage. Writes after that
-   * point are lost, but the old log is kept in the data directory. Default: the cluster does not start.
+   * Starts the cluster even if the log of its only master is damaged. The log is truncated at the damage. Writes after
+   * that point are lost, but the old log is kept in the data directory. Default: the cluster does not start.
    */
   readonly cutDamagedLog?: boolean;
   /**
-   * Known bugs of control planes, which all masters then have. So you see whether your own program would survive them.
+   * Known control-plane bugs to inject into all masters, so that you can test whether your own code survives them.
    * `threemaster lab score` describes them.
    */
   readonly bugs?: readonly BugName[];
@@ -137,9 +140,9 @@ export interface ClusterOptions {
    */
   readonly store?: StoreOptions;
   /**
-   * The controllers that run, in the form of the flag --controllers of kube-controller-manager: `['*',
-   * '-job-controller']` means all but one, `[]` none. Default: all. Without `serviceaccount-controller`, new namespaces
-   * have no service account, and pods that name no service account are refused.
+   * The controllers that run, in the syntax of kube-controller-manager's --controllers flag: `['*', '-job-controller']`
+   * means all but one, `[]` none. Default: all. Without `serviceaccount-controller`, new namespaces have no service
+   * account, and pods that name no service account are rejected.
    */
   readonly controllers?: readonly string[];
   /**
@@ -147,9 +150,9 @@ export interface ClusterOptions {
    * plugins. `false`: no scheduler runs.
    */
   readonly scheduler?: SchedulerOptions | false;
-  /** What kube-apiserver takes as flags. Default: the settings of this project. */
+  /** Settings that kube-apiserver takes as flags. Default: Threemaster's own. */
   readonly apiServer?: ApiServerOptions;
-  /** The release of Kubernetes whose APIs and default feature gates the cluster has: `1.33` to `1.36` (default). */
+  /** The Kubernetes version whose APIs and default feature gates are emulated: `1.33` to `1.36` (default). */
   readonly emulatedVersion?: string;
   /**
    * Feature gates of the API servers, such as `{ MaxUnavailableStatefulSet: true }`. See docs/reference/versions.md.
@@ -161,7 +164,7 @@ export interface ClusterOptions {
   readonly nodeGroups?: readonly NodeGroupOptions[];
   /**
    * How pods without a RuntimeClass run: `simulated` (default), with a `worker` thread for each container, with a
-   * `process` of this machine for each container, or with `containers` of Linux. See docs/reference/runtimes.md.
+   * `process` of this machine for each container, or as Linux `containers`. See docs/reference/runtimes.md.
    */
   readonly runtime?: RuntimeHandler;
   /**
@@ -180,17 +183,17 @@ export interface ClusterOptions {
    */
   readonly registry?: boolean | RegistryOptions;
   /**
-   * Registries from which the images of others are pulled first: `{ 'docker.io': '127.0.0.1:5000' }`. They apply to the
+   * Mirrors that are tried first when pulling from a registry: `{ 'docker.io': '127.0.0.1:5000' }`. They apply to the
    * runtimes `worker` and `containers`.
    */
   readonly registryMirrors?: RegistryMirrors;
   /**
-   * Connects Linux containers to a network of your own, which plugins of the Container Network Interface set up.
-   * Default: the built-in network. See docs/reference/network.md.
+   * Connects Linux containers to a network of your own, which CNI plugins set up. Default: the built-in network. See
+   * docs/reference/network.md.
    */
   readonly cni?: CniOptions;
   /**
-   * Serves etcd's v3 API on loopback, one server for each master, which `access.etcd` names. Default false. See
+   * Serves etcd's v3 API on loopback, with one endpoint per master; see `access.etcd`. Default false. See
    * docs/reference/etcd-api.md.
    */
   readonly serveEtcd?: boolean;
@@ -200,17 +203,15 @@ export interface ClusterOptions {
    */
   readonly serveFaultPlans?: boolean;
   /**
-   * An etcd that has the data of the cluster. Without it, the masters have a store of their own. See
+   * An external etcd that stores the cluster's data. Without it, the masters run their own replicated store. See
    * docs/reference/external-etcd.md.
    */
   readonly etcd?: EtcdOptions;
   /** Runs the cluster on a virtual clock, a simulated network and simulated disks, on the calling thread. */
   readonly simulated?: { readonly seed: number };
-  /** Is called with each log entry of the actors, also during the start. It must not throw. */
+  /** Called with each log entry of the actors, including during startup. It must not throw. */
   readonly log?: (entry: LogEntry) => void;
-  /**
-   * Is called with a line of text about the progress of the start, such as what the start waits for. It must not throw.
-   */
+  /** Called with a line of text about the progress of startup, such as what it is waiting for. It must not throw. */
   readonly progress?: (text: string) => void;
 }
 

@@ -14,11 +14,11 @@ import type { RaftSettings, RaftTiming } from '../../store/raft/timing.ts';
 
 export type ProfileName = 'fast' | 'kubernetes';
 
-/** Each field replaces the value of the profile. */
+/** Each field overrides the value of the profile. */
 export interface TimingOptions {
   /**
-   * The time between two heartbeats of the store's leader: a multiple of 10. With the default, heartbeats are less
-   * frequent while the store is idle.
+   * The heartbeat interval of the store leader, a multiple of 10. With the default, heartbeats are less frequent while
+   * the store is idle.
    */
   readonly heartbeatMs?: number;
   /**
@@ -27,7 +27,7 @@ export interface TimingOptions {
    * cluster. A multiple of 10, and at least five heartbeats.
    */
   readonly electionTimeoutMs?: number;
-  /** How long the leader of the controllers or of the scheduler keeps its lease without renewal. */
+  /** The lease duration for the leader election of the controllers and of the scheduler. */
   readonly roleLeaseSeconds?: number;
   /**
    * A node without a heartbeat for this time counts as not ready. At least two heartbeats: 2,000 with the profile
@@ -38,11 +38,11 @@ export interface TimingOptions {
   /** How long pods stay on a node that is not ready, unless their tolerations say otherwise. */
   readonly evictionSeconds?: number;
   /**
-   * A write through the API fails if the store has not committed it in this time. The profile `kubernetes` has that of
-   * etcd: 5 s and two election timeouts.
+   * A write through the API fails if the store has not committed it in this time. The profile `kubernetes` uses etcd's
+   * value: 5 s plus two election timeouts.
    */
   readonly writeTimeoutMs?: number;
-  /** A read through the API fails if no majority of the store has confirmed it in this time. */
+  /** A read through the API fails if no quorum has confirmed it in this time. */
   readonly readTimeoutMs?: number;
 }
 

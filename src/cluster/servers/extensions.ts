@@ -33,10 +33,10 @@ export class ClusterExtensions {
   }
 
   /**
-   * Applies APIServices and their Services. The Services are changed so that they lead to one port of this machine.
-   * Resolves when all API servers know the APIServices. Start your server with the returned certificate, before or
-   * after that, and then wait for the condition Available. Rejects with StatusError for an invalid manifest, and with
-   * ClusterOptionsError in a simulated cluster.
+   * Applies APIServices and their Services. The Services are rewritten to point to one local port. Resolves when all
+   * API servers know the APIServices. Start your server with the returned certificate, before or after that, and then
+   * wait for the condition Available. Rejects with StatusError for an invalid manifest, and with ClusterOptionsError in
+   * a simulated cluster.
    */
   async install(files: InstallFiles, options: InstallOptions = {}): Promise<InstalledServer> {
     const { identity } = this.#running.parts;

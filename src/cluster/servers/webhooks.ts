@@ -48,10 +48,10 @@ export class ClusterWebhooks {
   }
 
   /**
-   * Applies webhook configurations and CustomResourceDefinitions. All their webhooks are changed so that they lead to
-   * one port of this machine, also those that name a Service. Resolves when all API servers know them. Start your
-   * server with the returned certificate, before or after that. Rejects with StatusError for an invalid manifest, and
-   * with ClusterOptionsError in a simulated cluster.
+   * Applies webhook configurations and CustomResourceDefinitions. All their webhooks are rewritten to point to one
+   * local port, including those that reference a Service. Resolves when all API servers know them. Start your server
+   * with the returned certificate, before or after that. Rejects with StatusError for an invalid manifest, and with
+   * ClusterOptionsError in a simulated cluster.
    */
   async install(files: InstallFiles, options: InstallOptions = {}): Promise<InstalledServer> {
     const { parts } = this.#running;

@@ -8,9 +8,9 @@ import { eventTime, type Step } from './steps.ts';
 
 export interface SpentTime {
   readonly wholeMs: number;
-  /** The object became ready at the end. False: it still is not, so the time ends now. */
+  /** True if the object became ready. Otherwise it is still not ready, and the time is measured until now. */
   readonly isOver: boolean;
-  /** The longest part first. */
+  /** The phases that the time was spent on, longest first. */
   readonly parts: readonly { readonly what: string; readonly ms: number }[];
 }
 

@@ -24,21 +24,23 @@ export interface WhyStep {
   readonly object: string;
   /** The resourceVersion that the step led to; null if it changed no object. */
   readonly revision: number | null;
-  /** The resourceVersions of the changes that the step was a reaction to. */
+  /** The resourceVersions of the changes that caused this step. */
   readonly because: readonly number[];
-  /** What the step had waited for, such as the end of a grace period; null if it followed at once. */
+  /**
+   * What delayed the step: `a wait` for a timer such as a grace period, or an error. Null if it followed immediately.
+   */
   readonly after: string | null;
 }
 
 export interface Why {
-  /** The cause, the steps and the times, for people. */
+  /** The cause, the steps and the timings as human-readable text. */
   readonly text: string;
   /** Such as `pod/web-1`. */
   readonly object: string;
   /** What keeps the object from being ready; null if nothing does. */
   readonly cause: string | null;
   readonly steps: readonly WhyStep[];
-  /** Null if there are no steps. */
+  /** Where the time went. Null if there are no steps. */
   readonly spent: SpentTime | null;
 }
 

@@ -12,9 +12,9 @@ export type SendFailureCode =
 
 export interface SendFailure {
   readonly code: SendFailureCode;
-  /** True if the request certainly had no effect, so that it can be retried safely. */
+  /** True if the request definitely had no effect, so that it can be retried safely. */
   readonly definite: boolean;
-  /** The error of the reply, or the error that has ended the asked actor. */
+  /** The error that the handler threw, or the error that crashed the target actor. */
   readonly cause?: ThrownError;
 }
 
@@ -59,7 +59,7 @@ export class AskFailedError extends Error {
   }
 }
 
-/** A stream that ended for another reason than `completed`. */
+/** A stream ended for a reason other than `completed`. */
 export class StreamEndedError extends Error {
   readonly reason: StreamEndReason;
 

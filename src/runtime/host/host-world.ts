@@ -6,14 +6,14 @@ import type { ThrownError } from '../actor/thrown.ts';
 import type { LogEntry } from './cell.ts';
 import type { Batch } from './packing.ts';
 
-/** The report of a fault: the actor, the phase, the type of the input, and the error as data. */
+/** The report of an actor crash: the actor, the phase, the input type, and the serialized error. */
 export interface ActorFault {
   readonly path: string;
   readonly incarnation: number;
   readonly phase: 'init' | 'step' | 'flush' | 'port';
   readonly inputType: string;
   readonly error: ThrownError;
-  /** The number of faults of this actor within the window of its supervision. */
+  /** The number of crashes of this actor within its supervision window. */
   readonly recent: number;
   readonly decision: 'restart' | 'stop' | 'escalate';
 }

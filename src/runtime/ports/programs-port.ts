@@ -33,7 +33,7 @@ export interface ContainerPrivileges {
   readonly appArmor?: SecurityProfile;
 }
 
-/** The user whom a worker program sees. Files belong to root nevertheless. */
+/** The user that a worker container appears to run as. Files still belong to root. */
 export interface ProgramUser {
   readonly uid: number;
   readonly gid: number;

@@ -26,8 +26,8 @@ export type StoreRequest =
    */
   | { readonly type: 'range'; readonly query: RangeQuery; readonly serializable: boolean }
   /**
-   * A read-only transaction is not written to the log. A vital one is carried out even if there is hardly any space,
-   * because the cluster needs it to continue or to free space.
+   * A read-only transaction is not written to the log. A vital one is executed even if the store is almost out of
+   * space, because the cluster needs it to continue or to free space.
    */
   | { readonly type: 'transaction'; readonly transaction: Transaction; readonly isVital?: boolean }
   /** With id 0, the store chooses the id. */
@@ -98,9 +98,9 @@ export interface StoreStatus {
   readonly compactRevision: Revision;
   readonly bytes: number;
   readonly quotaBytes: number;
-  /** Whether new data are refused because there is no space for them. */
+  /** Whether new data is rejected because the store is out of space. */
   readonly isFull: boolean;
-  /** The reason why the store does not work as it should, in words for people, or null. */
+  /** A human-readable reason why the store is unhealthy, or null. */
   readonly trouble: string | null;
   readonly keys: number;
   readonly leases: number;

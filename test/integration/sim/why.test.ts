@@ -102,6 +102,19 @@ test('a write that no API server remembers is not explained', async () => {
   expect(text).toContain('before the retained history begins');
 });
 
+test('creations without a record are listed after the writes that precede them', async () => {
+  const started = await start();
+  await started.apply(manifest);
+  await started.waitFor('deployment/web', 'Available');
+  for (const master of started.masters()) {
+    await started.restart(`${master}/apiserver`);
+    await started.ready();
+    const { steps } = await started.why('deployment/web');
+    const revisions = steps.flatMap(({ revision }) => revision ?? []);
+    expect(revisions).toEqual(revisions.toSorted((left, right) => left - right));
+  }
+});
+
 test('an API server that does not answer is named, because its writes are missing', async () => {
   const started = await start();
   await started.apply(manifest);

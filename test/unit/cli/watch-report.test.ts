@@ -24,7 +24,7 @@ test('masters have their logs, and of the nodes only those with trouble are name
   expect(watchReport('a', status)).toBe(`cluster a: not ready, node-1 is not Ready
 store: leader master-0, term 3, revision 8
 
-MASTER     STATE   LEADER OF     COMMITTED   APPLIED   LAST   PROBLEMS
+MASTER     STATE   LEADS         COMMITTED   APPLIED   LAST   PROBLEMS
 master-0   ready   store         9           8         10     -
 master-1   ready   controllers   -           -         -      -
 

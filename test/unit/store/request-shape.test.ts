@@ -15,18 +15,21 @@ const transaction = (change: object): object => ({
 const compare = { type: 'version', range: singleKey('key'), operator: '=', operand: 0 };
 
 const malformed: readonly (readonly [unknown, string])[] = [
-  [undefined, 'a request is an object with a type, not undefined'],
+  [undefined, 'a request must be an object with a type, not undefined'],
   [{ type: 'nonsense' }, 'there is no request of the type "nonsense"'],
-  [{ type: 'range', query: {} }, 'a range is { start, end }, not undefined'],
-  [{ type: 'range', query: rangeQuery({ prefix: 'a' } as never) }, 'a range is { start, end }, not {"prefix":"a"}'],
+  [{ type: 'range', query: {} }, 'a range must be { start, end }, not undefined'],
+  [
+    { type: 'range', query: rangeQuery({ prefix: 'a' } as never) },
+    'a range must be { start, end }, not {"prefix":"a"}',
+  ],
   [{ type: 'range', query: { ...rangeQuery(everyKey), revision: 1.5 } }, 'a revision must be a non-negative integer'],
   [{ type: 'transaction', transaction: { success: [put] } }, 'the compares of a transaction must be a list'],
   [transaction({ success: [{ type: 'delete' }] }), 'there is no operation of the type "delete"'],
   [transaction({ success: [{ ...put, key: 'ключ' }] }), "use Buffer.from(key).toString('latin1')"],
-  [transaction({ failure: [{ ...put, value: 'text' }] }), 'a value is a Uint8Array, not "text"'],
-  [transaction({ compares: [{ ...compare, operator: '==' }] }), 'the operator of a compare is =, !=, < or >'],
-  [transaction({ compares: [{ ...compare, type: 'value' }] }), 'the operand of a compare is a Uint8Array, not 0'],
-  [transaction({ success: [transaction({ success: [null] })] }), 'an operation is an object, not null'],
+  [transaction({ failure: [{ ...put, value: 'text' }] }), 'a value must be a Uint8Array, not "text"'],
+  [transaction({ compares: [{ ...compare, operator: '==' }] }), 'the operator of a compare must be =, !=, < or >'],
+  [transaction({ compares: [{ ...compare, type: 'value' }] }), 'the operand of a compare must be a Uint8Array, not 0'],
+  [transaction({ success: [transaction({ success: [null] })] }), 'an operation must be an object, not null'],
   [{ type: 'leaseRevoke', id: 'x' }, 'a lease must be a non-negative integer, not "x"'],
   [{ type: 'compact', revision: -1 }, 'a revision must be a non-negative integer, not -1'],
   [{ type: 'memberAdd', replica: -5, learner: false }, 'a replica must be a non-negative integer, not -5'],
@@ -50,5 +53,7 @@ test('requests of the right form have no problem', () => {
   const nested = transaction({ success: [{ type: 'deleteRange', range: everyKey, previous: true }] });
   expect(requestProblem(transaction({ success: [put, nested] }) as StoreRequest)).toBeNull();
   expect(watchProblem({ range: everyKey, startRevision: 0 as never })).toBeNull();
-  expect(watchProblem({ range: { prefix: 'a' }, startRevision: 0 } as never)).toContain('a range is { start, end }');
+  expect(watchProblem({ range: { prefix: 'a' }, startRevision: 0 } as never)).toContain(
+    'a range must be { start, end }',
+  );
 });

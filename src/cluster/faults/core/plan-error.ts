@@ -1,10 +1,12 @@
 import { shown as shownValue } from '../../../base/argument-checks.ts';
 
-/** An invalid fault plan. The message has the place, the expected form and the actual value. */
+/** An invalid fault plan. The message gives the location, the expected form and the actual value. */
 export class FaultPlanError extends Error {
-  /** The place in the plan, such as `steps[2].for`. Empty for the plan as a whole. */
+  /** The location in the plan, such as `steps[2].for`. Empty for the plan as a whole. */
   readonly path: string;
+  /** A description of the expected value. */
   readonly expected: string;
+  /** A description of the actual value. */
   readonly came: string;
 
   constructor(path: string, expected: string, came: string) {

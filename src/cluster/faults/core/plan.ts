@@ -9,11 +9,11 @@ import { type Mark } from '../../../base/marks.ts';
 export type FaultDuration = string | number;
 
 /**
- * The target of a fault. It is the name of a member (`master-0`) or of a part (`master-0/store`), or a choice that is
- * made when the fault begins: `leader`, `controllers leader`, `scheduler leader`, `follower`, `random master`, `random
- * node`, `every follower`, `every node`, `30% of nodes`, `majority of masters`. A part can follow each of them:
- * `leader/store`. Nodes can be chosen by their labels: `random node with zone=a`. In `compare`, `site eu` means
- * all members of a region. `that member` is the one that `when` is about. A list combines targets.
+ * The target of a fault. It is the name of a member (`master-0`) or of a component (`master-0/store`), or a selector
+ * that is resolved when the fault begins: `leader`, `controllers leader`, `scheduler leader`, `follower`, `random
+ * master`, `random node`, `every follower`, `every node`, `30% of nodes`, `majority of masters`. Each can be followed
+ * by a component: `leader/store`. Nodes can be chosen by their labels: `random node with zone=a`. In `compare`, `site
+ * eu` means all members of a region. `that member` is the member that triggered `when`. A list combines targets.
  */
 export type FaultTarget = string | readonly string[];
 
@@ -23,7 +23,7 @@ export type FaultTarget = string | readonly string[];
  */
 export type FaultPods = string | readonly string[];
 
-/** A moment that a step can wait for: a new leader of the store, or an event of `cluster.events$`. */
+/** An event that a step can wait for: a new leader of the store, or an event of `cluster.events$`. */
 export type FaultMoment = (typeof faultMoments)[number];
 
 export const faultMoments = [
@@ -43,8 +43,8 @@ export const faultMoments = [
 ] as const;
 
 /**
- * An event, a mark such as `nodeLost`, or a state of an object: `node/node-0 is not Ready`, `any pod with app=web in
- * shop is Running`, `job/backup is deleted`.
+ * What a step can wait for: an event, a mark (a named point in a recovery path) such as `nodeLost`, or the state of an
+ * object: `node/node-0 is not Ready`, `any pod with app=web in shop is Running`, `job/backup is deleted`.
  */
 export type FaultTrigger = FaultMoment | Mark | `${string} is ${string}`;
 
@@ -52,7 +52,7 @@ export type FaultTrigger = FaultMoment | Mark | `${string} is ${string}`;
 export interface FaultTiming {
   /** The name by which `after` in other steps refers to this step. */
   readonly name?: string;
-  /** The delay after the start of the plan, or after the moment of `when` or `after`. */
+  /** The delay after the start of the plan, or after `when` or `after` has fired. */
   readonly at?: FaultDuration;
   /** The step waits until this happens. */
   readonly when?: FaultTrigger;
@@ -64,7 +64,7 @@ export interface FaultTiming {
   /** The step waits until the last fault of the step with this name has ended. */
   readonly after?: string;
   /**
-   * The number of faults: one after each `every`, at random times `within` a duration, or one each time `when` happens.
+   * The number of faults: one per `every` interval, at random times `within` a duration, or one each time `when` fires.
    */
   readonly times?: number;
   readonly every?: FaultDuration;
@@ -94,13 +94,11 @@ export type FaultAction =
    * pauses your own program, and `random client` a client of a stress test.
    */
   | ({ readonly pause: FaultTarget } & Lasting)
-  /**
-   * Makes the targets slow, but not dead: in each period `of`, they run only for the time `run`, as on a busy machine.
-   */
+  /** Throttles the targets, as on an overloaded machine: they run for only `run` out of every `of`. */
   | ({ readonly slow: FaultTarget; readonly run: FaultDuration; readonly of: FaultDuration } & Lasting)
   /**
    * Disconnects the targets, as one group, from all others. With `oneWay`, only messages from the targets are lost.
-   * `program` and `random client` are targets, too.
+   * `program` and `random client` are also valid targets.
    */
   | ({ readonly isolate: FaultTarget; readonly oneWay?: boolean } & Lasting)
   /**
@@ -111,13 +109,13 @@ export type FaultAction =
   | ({ readonly delay: FaultTarget; readonly by: FaultDuration | readonly FaultDuration[] } & OnLinks)
   /** Drops messages with this probability, 0 to 1. */
   | ({ readonly drop: FaultTarget; readonly chance: number } & OnLinks)
-  /** Duplicates messages that expect no reply, with this probability. */
+  /** Duplicates one-way messages (tells) with this probability. */
   | ({ readonly duplicate: FaultTarget; readonly chance: number } & OnLinks)
-  /** Reorders messages that expect no reply, with this probability. */
+  /** Reorders one-way messages (tells) with this probability. */
   | ({ readonly reorder: FaultTarget; readonly chance: number } & OnLinks)
   /** Adds this duration to each read and write of the targets' disks. */
   | ({ readonly slowDisk: FaultTarget; readonly by: FaultDuration } & Lasting)
-  /** Makes the targets' disks full. */
+  /** Fills the targets' disks. */
   | ({ readonly fullDisk: FaultTarget } & Lasting)
   /** Makes writes to the targets' disks fail with this probability. */
   | ({ readonly failingDisk: FaultTarget; readonly chance: number } & Lasting)
@@ -127,9 +125,9 @@ export type FaultAction =
   | ({ readonly driftClock: FaultTarget; readonly rate: number } & Lasting)
   /** Makes the API servers of these masters refuse writes with this probability, with status 500. */
   | ({ readonly refuseWrites: FaultTarget; readonly chance: number } & Lasting)
-  /** Delays the watches of these masters' API servers, but not their replies. Each watch has a delay of its own. */
+  /** Delays watch events from these masters' API servers, but not other responses. Each watch gets its own delay. */
   | ({ readonly delayWatches: FaultTarget; readonly by: FaultDuration | readonly FaultDuration[] } & Lasting)
-  /** Compacts the store up to its newest revision. Watches that are behind must list again. */
+  /** Compacts the store up to its newest revision. Lagging watchers must relist. */
   | { readonly compact: 'history' }
   /** Deletes pods at once, like `kubectl delete --force`. Their controllers replace them. */
   | { readonly deletePods: FaultPods }
@@ -147,9 +145,9 @@ export interface FaultPlan {
   readonly description?: string;
   /** The seed of all random choices in the plan. Default: 1. */
   readonly seed?: number;
-  /** How long steps wait for `when` after all other steps have ended. Default: 30 s. */
+  /** How long steps wait for their `when` trigger after all other steps have ended. Default: 30 s. */
   readonly timeout?: FaultDuration;
-  /** Another name for `timeout`. */
+  /** @deprecated Use {@link FaultPlan.timeout}. */
   readonly patience?: FaultDuration;
   readonly steps: readonly FaultStep[];
 }

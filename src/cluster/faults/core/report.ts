@@ -6,9 +6,9 @@ export interface InjectedFault {
   /** The index of its step in the plan, from 0. */
   readonly step: number;
   readonly fault: FaultName;
-  /** The affected members or parts, or the names of masters that joined or left. */
+  /** The affected members or components, or the names of masters that joined or left. */
   readonly targets: readonly string[];
-  /** When the fault began and when it had ended, in the time of the cluster (`cluster.nowMs()`). */
+  /** When the fault began and ended, on the cluster's clock (`cluster.nowMs()`). */
   readonly fromMs: number;
   readonly untilMs: number;
   /** The reason why the fault did not begin or did not end as planned, or null. */
@@ -29,6 +29,6 @@ export interface FaultReport {
   readonly untilMs: number;
   /** True if the signal ended the plan early. */
   readonly isAborted: boolean;
-  /** In the order of their beginnings. */
+  /** The faults, in the order in which they began. */
   readonly faults: readonly InjectedFault[];
 }

@@ -18,7 +18,10 @@ export const masterParts = ['store', 'apiserver', 'controllers', 'scheduler'] as
 export type MasterPart = (typeof masterParts)[number];
 
 export interface MasterOptions {
-  /** Default: all four. A master with only a `store` is a member of an external etcd, or an arbiter. */
+  /**
+   * The components that the master runs. Default: all four. A master with only a `store` models a member of an external
+   * etcd, or an arbiter.
+   */
   readonly parts?: readonly MasterPart[];
   /** The replicas of the store that its API server uses. Default: `all`, but `own` with the profile `kubernetes`. */
   readonly replicas?: 'own' | 'all';
@@ -26,7 +29,7 @@ export interface MasterOptions {
   readonly emulatedVersion?: string;
 }
 
-/** Masters that are alike. */
+/** A group of identically configured masters. */
 export interface MasterGroup extends MasterOptions {
   /** Default: 1. */
   readonly count?: number;

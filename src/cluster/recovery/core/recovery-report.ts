@@ -4,16 +4,16 @@ import { firstFew } from '../../../base/first-few.ts';
 export interface RecoveryOptions {
   /** Changes nothing, and only reports what a recovery would keep and lose. */
   readonly dryRun?: boolean;
-  /** Takes the data of this master, even if others have newer ones or are a majority. */
+  /** Recovers from this master, even if others have newer data or form a majority. */
   readonly survivor?: string;
 }
 
 export interface RecoveryReport {
   /** The only master of the new cluster. */
   readonly master: string;
-  /** The old master whose data are kept. */
+  /** The old master whose data is kept. */
   readonly survivor: string;
-  /** All masters of the old cluster. They cannot come back. */
+  /** All masters of the old cluster. They cannot rejoin. */
   readonly replaced: readonly string[];
   /** The last revision that is kept. Writes with a higher one are lost, even if they were acknowledged. */
   readonly keptRevision: number;
@@ -27,7 +27,7 @@ export interface RecoveryReport {
   readonly unreadable: readonly string[];
   /** True if nothing was changed. */
   readonly dryRun: boolean;
-  /** The same for people. */
+  /** The report as human-readable text. */
   readonly text: string;
 }
 
@@ -48,11 +48,12 @@ export function recoveryText(facts: Omit<RecoveryReport, 'text'>): string {
 }
 
 export interface SavedSnapshot {
-  /** The revision of the store that the file has. */
+  /** The store revision of the snapshot. */
   readonly revision: number;
   readonly keys: number;
   /**
-   * Present if no majority of the masters answered: the master whose data were saved. The last writes can be missing.
+   * Present if no majority of the masters responded: the master from which the snapshot was taken. It may lack the
+   * latest writes.
    */
   readonly survivor?: string;
 }

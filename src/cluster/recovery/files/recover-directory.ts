@@ -21,10 +21,10 @@ import { inheritPorts, planRecovery, refuseIfStartable, replaceMasters, reportRe
 const optionsCheck = optionsOf({ ...recoveryChecks, formerQuotaBytes: numberFrom(1) });
 
 /**
- * Does the same as `cluster.recover` for a cluster that does not run. The survivors are the masters whose logs can be
- * read. This also works if `cluster.json` is lost. Rejects with RecoveryError if they could start or if there is none,
- * and with ClusterOptionsError if the directory has no cluster or is in use. `formerQuotaBytes` is the same as in the
- * option `store`.
+ * Recovers the data directory of a stopped cluster, like `cluster.recover`. The survivors are the masters whose logs
+ * can be read. This also works if `cluster.json` is lost. Rejects with RecoveryError if the survivors could start
+ * without a recovery, or if there are none, and with ClusterOptionsError if the directory has no cluster or is in use.
+ * `formerQuotaBytes` is the same as in the option `store`.
  * @example console.log((await recoverDataDirectory('./data')).text);
  */
 export async function recoverDataDirectory(

@@ -1,6 +1,6 @@
 /** The status of a cluster. It is plain data, and is sent as JSON. */
 
-/** `silent` means that it should run, but does not answer. */
+/** The state of an actor or thread. `silent` means that it should be running, but is not responding. */
 export type LifeState = 'running' | 'paused' | 'down' | 'silent';
 
 export interface ThreadStatus {
@@ -31,25 +31,28 @@ export interface LogPositions {
 export interface MemberStatus {
   readonly name: string;
   /**
-   * True if all parts run, and the member serves. For a master: its API server and its replica are ready, and no fault
-   * cuts it off from the leader. For a node: its Node object is Ready.
+   * True if all components are running and the member is serving. For a master: its API server and its replica are
+   * ready, and no fault partitions it from the leader. For a node: its Node object is Ready.
    */
   readonly ready: boolean;
-  /** The reason why the member is not ready although its parts run. Null if there is no such reason. */
+  /** The reason why the member is not ready although its components are running. Null if there is no such reason. */
   readonly trouble: string | null;
   /**
-   * Members to which a fault cuts the connection, in one or both directions. `*` means all others. Absent if there are
+   * Members from which this one is partitioned, in one or both directions. `*` means all others. Absent if there are
    * none.
    */
   readonly cutOffFrom?: readonly string[];
-  /** Members with disturbed links: messages are delayed, lost, duplicated or reordered. Same format as `cutOffFrom`. */
+  /**
+   * Members whose links to this one have injected faults: messages are delayed, lost, duplicated or reordered. Same
+   * format as `cutOffFrom`.
+   */
   readonly disturbedWith?: readonly string[];
   /**
    * How long a request to this member waits on average until it is handled, in milliseconds. Present if the member is
    * slow.
    */
   readonly waitMs?: number;
-  /** Present for a master whose replica answers. */
+  /** Present for a master whose replica responds. */
   readonly log?: LogPositions;
   readonly parts: readonly PartStatus[];
   readonly threads: readonly ThreadStatus[];
@@ -67,17 +70,20 @@ export interface ClusterStatus {
   readonly ready: boolean;
   /** The first reason why the cluster is not ready, or null if it is ready. */
   readonly missing: string | null;
-  /** The master whose replica leads the store, or null. With an etcd, the first master that runs. */
+  /** The master whose replica leads the store, or null. With an external etcd, the first running master. */
   readonly leader: string | null;
-  /** The members of the etcd that has the data. Absent if the masters have a store of their own. */
+  /** The endpoints of the external etcd. Absent if the masters run their own store. */
   readonly etcdServers?: readonly string[];
-  /** The leader of each role. Null if there is none, or if the store does not answer. `store` equals `leader`. */
+  /** The leader of each role. Null if there is none, or if the store is unavailable. `store` equals `leader`. */
   readonly leaders: {
     readonly store: string | null;
     readonly controllers: string | null;
     readonly scheduler: string | null;
   };
-  /** Of the store's leader. Without one, of the replica that has applied the most entries; 0 if none answers. */
+  /**
+   * The Raft term of the store leader or, without a leader, of the replica that has applied the most entries. 0 if no
+   * replica responds.
+   */
   readonly term: number;
   readonly commitIndex: number;
   readonly revision: number;
@@ -87,20 +93,20 @@ export interface ClusterStatus {
   /** All machines with nodes. Absent if other machines cannot join. */
   readonly machines?: readonly MachineStatus[];
   /**
-   * Problems that the user should solve although the cluster runs, one or two sentences each. Absent in the status of
-   * earlier versions.
+   * Problems that the user should solve even though the cluster is running, one or two sentences each. Absent in the
+   * status of earlier versions.
    */
   readonly notes?: readonly string[];
   /**
-   * Members and parts that are down, paused, cut off or keep crashing, also on purpose. The cluster can be `ready`
-   * without them. Absent in the status of earlier versions.
+   * Members and components that are down, paused, partitioned or crash-looping, including through injected faults. The
+   * cluster can be `ready` without them. Absent in the status of earlier versions.
    */
   readonly problems?: readonly {
     /** What is wrong, such as `node-0 is down`. */
     readonly description: string;
     /** What to do, as a sentence without its full stop. */
     readonly remedy: string;
-    /** The commands of the CLI that do it, such as `restart node-0`. */
+    /** The CLI commands that fix it, such as `restart node-0`. */
     readonly commands: readonly string[];
   }[];
   /** Workloads whose rollout is not complete, a few words each. Absent if they were not requested. */

@@ -19,7 +19,7 @@ import {
   type Transaction,
 } from '../../mvcc/transaction.ts';
 
-/** Proves leadership or the possession of a lock. It is valid while the key has this createRevision. */
+/** A fencing token for a lock or leadership. It is valid while the key has this createRevision. */
 export interface Fence {
   readonly key: string;
   readonly createRevision: Revision;
