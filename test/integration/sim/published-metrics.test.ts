@@ -108,5 +108,5 @@ test('values are served in the forms of both APIs, and gone when they are withdr
   const external = { group: 'external.metrics.k8s.io', version: 'v1beta1', verb: 'list', resource: 'queue' } as const;
   expect(((await cluster.api.request(read(external))) as Json).items).toEqual([]);
   await expect(cluster.metrics.publish({ name: 'queue', value: 'much' })).rejects.toThrow('must be a quantity');
-  await expect(cluster.metrics.publish({ name: 'a/b', value: '1' })).rejects.toThrow('the name of a metric');
+  await expect(cluster.metrics.publish({ name: 'a/b', value: '1' })).rejects.toThrow('a metric name must consist of');
 });
