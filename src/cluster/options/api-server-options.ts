@@ -32,25 +32,22 @@ import { needed } from './environment.ts';
 export interface ApiServerOptions extends FlagSettings {
   /** The address at which the cluster listens. Default: `127.0.0.1`. */
   readonly host?: string;
-  /**
-   * The certificate that the cluster shows to its clients, and its key, as PEM. Default: a certificate of the cluster's
-   * own authority.
-   */
+  /** The serving certificate and its key, as PEM. Default: a certificate signed by the cluster's own CA. */
   readonly certificate?: string;
   readonly key?: string;
-  /** PEM. Client certificates of these authorities are accepted, as well as those of the cluster's own. */
+  /** Additional CAs for client certificates, as PEM. The cluster's own CA is always accepted. */
   readonly clientAuthorities?: string;
   /** The private key that signs the tokens of service accounts, as PEM. Default: a key of the cluster. */
   readonly tokenKey?: string;
-  /** PEM strings with more keys, whose tokens are accepted. */
+  /** Additional keys that verify service account tokens, as PEM strings. */
   readonly acceptedTokenKeys?: readonly string[];
-  /** More bearer tokens, and their users. */
+  /** Additional bearer tokens, and their users. */
   readonly tokens?: readonly TokenUser[];
-  /** The first two numbers of the addresses of Services: `10.0`. Default: a network of the cluster's own. */
+  /** The first two octets of the Service IP range, such as `10.0`. Default: a range of the cluster's own. */
   readonly serviceNetwork?: string;
   /**
-   * A folder that keeps the cluster's own certificates for the next clusters, because making them takes a tenth of a
-   * second. Default: each cluster without a data directory makes its own.
+   * A folder that caches the cluster's certificates for later clusters, because generating them takes about 100 ms.
+   * Default: each cluster without a data directory generates its own.
    */
   readonly certificateFolder?: string;
 }
@@ -69,7 +66,7 @@ export interface CheckedApiServer {
 }
 
 const seconds = wholeNumber(0, Number.MAX_SAFE_INTEGER);
-const pem = secret(text('the text of a PEM file'));
+const pem = secret(text('the contents of a PEM file'));
 
 const fields: Readonly<Record<keyof ApiServerOptions, Check>> = {
   host: text('an address'),
@@ -79,7 +76,7 @@ const fields: Readonly<Record<keyof ApiServerOptions, Check>> = {
   tokenKey: pem,
   acceptedTokenKeys: secret(listOf(pem)),
   tokens: secret(listOf(exactFields({ token: text(), user: text(), groups: listOf(text()) }, { uid: text() }))),
-  serviceNetwork: textMatching(/^\d{1,3}\.\d{1,3}$/, 'the first two numbers of an address, such as 10.0'),
+  serviceNetwork: textMatching(/^\d{1,3}\.\d{1,3}$/, 'the first two octets of an IPv4 address, such as 10.0'),
   certificateFolder: text('the path of a folder'),
   isAlone: trueOrFalse,
   disabledAdmission: listOf(oneOf(...admissionPlugins)),
@@ -113,7 +110,7 @@ export function checkApiServerOptions(
   const { host, certificate, key, clientAuthorities, tokenKey, acceptedTokenKeys, tokens, ...others } = options;
   const { serviceNetwork, certificateFolder, ...flags } = others;
   if ((certificate === undefined) !== (key === undefined)) {
-    return 'apiServer.certificate and apiServer.key belong together: give both or none';
+    return 'apiServer.certificate and apiServer.key must be set together';
   }
   const problem = checkFeatureSettings(flags) ?? checkServiceRanges(flags.serviceRanges);
   if (problem !== null) return problem;
@@ -143,7 +140,7 @@ function completedFlags(flags: FlagSettings, os: OperatingSystem | null): FlagSe
   const { audit } = flags;
   const gates = ineffectiveGates(flags).join(', ');
   return {
-    ...(gates === '' ? {} : { warnings: [`feature gates without effect in threemaster: ${gates}`] }),
+    ...(gates === '' ? {} : { warnings: [`feature gates ignored by threemaster: ${gates}`] }),
     ...flags,
     ...(audit === undefined
       ? {}
@@ -160,7 +157,7 @@ function isPortRange(value: unknown): boolean {
 function checkedServing(certificate: string, key: string, reader: PemReader): NonNullable<CheckedApiServer['serving']> {
   named('certificate', () => reader.checkCertificate(certificate));
   const isOwn = named('key', () => reader.isKeyOf(certificate, key));
-  if (!isOwn) throw new Error('apiServer.key is not the key of apiServer.certificate');
+  if (!isOwn) throw new Error('apiServer.key does not match apiServer.certificate');
   return { certificate, key };
 }
 

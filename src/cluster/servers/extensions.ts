@@ -33,16 +33,16 @@ export class ClusterExtensions {
   }
 
   /**
-   * Applies APIServices and their Services. The Services are changed so that they lead to one port of this machine.
-   * Resolves when all API servers know the APIServices. Start your server with the returned certificate, before or
-   * after that, and then wait for the condition Available. Rejects with StatusError for an invalid manifest, and with
-   * ClusterOptionsError in a simulated cluster.
+   * Applies APIServices and their Services. The Services are rewritten to point to one local port. Resolves when all
+   * API servers know the APIServices. Start your server with the returned certificate, before or after that, and then
+   * wait for the condition Available. Rejects with StatusError for an invalid manifest, and with ClusterOptionsError in
+   * a simulated cluster.
    */
   async install(files: InstallFiles, options: InstallOptions = {}): Promise<InstalledServer> {
     const { identity } = this.#running.parts;
     if (identity === null) {
       throw new ClusterOptionsError(
-        'a simulated cluster has no sockets: extensions.handle puts a function in the place of a server',
+        'a simulated cluster has no sockets: use extensions.handle to replace the server with a function',
       );
     }
     if (options.host?.includes(':')) {
@@ -75,7 +75,7 @@ export class ClusterExtensions {
     const { fabric } = this.#running.parts;
     if (!(fabric instanceof SimulatedFabric)) {
       throw new ClusterOptionsError(
-        'only a simulated cluster has functions for extension API servers: use extensions.install, and a server',
+        'extensions.handle needs a simulated cluster: use extensions.install and run a real server',
       );
     }
     return fabric.servers.handleExtension(origin, extension);

@@ -48,16 +48,16 @@ export class ClusterWebhooks {
   }
 
   /**
-   * Applies webhook configurations and CustomResourceDefinitions. All their webhooks are changed so that they lead to
-   * one port of this machine, also those that name a Service. Resolves when all API servers know them. Start your
-   * server with the returned certificate, before or after that. Rejects with StatusError for an invalid manifest, and
-   * with ClusterOptionsError in a simulated cluster.
+   * Applies webhook configurations and CustomResourceDefinitions. All their webhooks are rewritten to point to one
+   * local port, including those that reference a Service. Resolves when all API servers know them. Start your server
+   * with the returned certificate, before or after that. Rejects with StatusError for an invalid manifest, and with
+   * ClusterOptionsError in a simulated cluster.
    */
   async install(files: InstallFiles, options: InstallOptions = {}): Promise<InstalledServer> {
     const { parts } = this.#running;
     if (parts.identity === null) {
       throw new ClusterOptionsError(
-        'a simulated cluster has no sockets: webhooks.handle puts a function in the place of a server',
+        'a simulated cluster has no sockets: use webhooks.handle to replace the server with a function',
       );
     }
     const services = this.#running.services('webhooks.install');
@@ -79,7 +79,7 @@ export class ClusterWebhooks {
     const { fabric } = this.#running.parts;
     if (!(fabric instanceof SimulatedFabric)) {
       throw new ClusterOptionsError(
-        'only a simulated cluster has functions for webhooks: use webhooks.install, and a server',
+        'webhooks.handle needs a simulated cluster: use webhooks.install and run a real server',
       );
     }
     return fabric.servers.handleWebhook(webhookUrl(url), webhook);

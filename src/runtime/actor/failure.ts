@@ -12,9 +12,9 @@ export type SendFailureCode =
 
 export interface SendFailure {
   readonly code: SendFailureCode;
-  /** True if the request certainly had no effect, so that it can be retried safely. */
+  /** True if the request definitely had no effect, so that it can be retried safely. */
   readonly definite: boolean;
-  /** The error of the reply, or the error that has ended the asked actor. */
+  /** The error that the handler threw, or the error that crashed the target actor. */
   readonly cause?: ThrownError;
 }
 
@@ -38,20 +38,28 @@ export const sendFailures: { readonly [Code in SendFailureCode]: SendFailure & {
  */
 export type StreamEndReason = 'completed' | 'rejected' | 'overflow' | 'gap' | 'peerFailed' | 'noSuchActor';
 
-/** An ask that got no reply. If the asked actor has thrown an error, that is the `cause`. */
+/** What the codes mean that come without an error or other details. */
+const explanations: Partial<Record<SendFailureCode, string>> = {
+  peerFailed: 'the actor has stopped or is unreachable',
+  noSuchActor: 'no actor with this name is running',
+};
+
+/** An `ask` got no reply. If the target actor threw an error, that error is the `cause`. */
 export class AskFailedError extends Error {
   readonly failure: SendFailure;
 
   constructor(to: string, failure: SendFailure, detail = '') {
     const { code, cause } = failure;
-    const reason = [code, cause?.message ?? detail].filter((part) => part !== '').join(': ');
-    super(`${to} did not answer: ${reason}`, cause && { cause: reviveError(cause) });
+    const reason = [code, cause?.message ?? (detail || (explanations[code] ?? ''))]
+      .filter((part) => part !== '')
+      .join(': ');
+    super(`request to ${to} failed: ${reason}`, cause && { cause: reviveError(cause) });
     this.name = 'AskFailedError';
     this.failure = failure;
   }
 }
 
-/** A stream that ended for another reason than `completed`. */
+/** A stream ended for a reason other than `completed`. */
 export class StreamEndedError extends Error {
   readonly reason: StreamEndReason;
 
