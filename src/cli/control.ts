@@ -14,7 +14,7 @@ import {
   signalProcess,
   waitForEnd,
 } from '../platform/data-directory/process-identity.ts';
-import { directFetch } from '../platform/system/direct-fetch.ts';
+import { type JsonResponse, requestJson } from '../platform/system/json-request.ts';
 import { typedWord } from '../platform/system/user-shell.ts';
 import { CommandError } from './command-error.ts';
 import type { ControlCommand, PlainCommand } from './core/control.ts';
@@ -220,26 +220,21 @@ export async function send(name: string, place: Running, command: ControlCommand
   const signal = command.type === 'runFaults' ? null : AbortSignal.timeout(timeoutMsOf(command));
   const response = await post(name, place, command, signal);
   const body = (await response.json()) as { readonly error?: string };
-  if (!response.ok || body.error !== undefined)
+  if (response.status !== 200 || body.error !== undefined)
     throw new CommandError(body.error ?? `cluster ${name} responded with HTTP ${response.status}`);
   return body;
 }
 
-/** Sends a command and resolves when the cluster begins to answer. */
+/** Sends a command and resolves when the response begins. */
 export async function post(
   name: string,
   { controlUrl, controlToken }: Running,
   command: ControlCommand,
   signal: AbortSignal | null,
-): Promise<Response> {
-  return directFetch(controlUrl, {
-    method: 'POST',
-    headers: { Authorization: `Bearer ${controlToken}`, 'Content-Type': 'application/json' },
-    body: JSON.stringify(command),
-    signal,
-  }).catch((error: Error) => {
-    const cause = error.cause instanceof Error ? error.cause.message : error.message;
-    throw new CommandError(`cluster ${name} is not responding: ${cause}`);
+): Promise<JsonResponse> {
+  const headers = { authorization: `Bearer ${controlToken}` };
+  return requestJson(controlUrl, { headers, signal: signal ?? undefined }, command).catch((error: Error) => {
+    throw new CommandError(`cluster ${name} is not responding: ${error.message}`);
   });
 }
 

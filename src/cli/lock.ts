@@ -11,6 +11,7 @@ import { constants } from 'node:os';
 import { take } from 'rxjs';
 import { timerMsMax } from '../base/timer-limit.ts';
 import type { Cluster } from '../cluster/cluster.ts';
+import type { JsonResponse } from '../platform/system/json-request.ts';
 import { startProgram, stopProgram } from '../platform/system/processes.ts';
 import { CommandError } from './command-error.ts';
 import { type CommandContext, post, running } from './control.ts';
@@ -123,11 +124,11 @@ async function exitCodeOf(child: ChildProcess): Promise<number> {
 }
 
 /** Yields the lines of the response as they arrive. */
-async function* newsOf(name: string, response: Response): AsyncGenerator<LockNews, undefined> {
-  if (!response.ok) throw new CommandError(`cluster ${name} responded with HTTP ${response.status}`);
+async function* newsOf(name: string, response: JsonResponse): AsyncGenerator<LockNews, undefined> {
+  if (response.status !== 200) throw new CommandError(`cluster ${name} responded with HTTP ${response.status}`);
   let text = '';
-  for await (const chunk of (response.body ?? []) as AsyncIterable<Uint8Array>) {
-    text += Buffer.from(chunk).toString('latin1');
+  for await (const chunk of response.body) {
+    text += chunk.toString('latin1');
     const lines = text.split('\n');
     text = lines.pop() ?? '';
     for (const line of lines) if (line !== '') yield JSON.parse(line) as LockNews;
