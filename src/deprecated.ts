@@ -1,5 +1,13 @@
 /** Types that earlier releases exported from `threemaster`, and that now have another name or entry. */
 export type {
+  /** @deprecated Use `ActorLockHandle`. */
+  ActorLockHandle as Hold,
+} from './cluster/actor-api/locks.ts';
+export type {
+  /** @deprecated Use `LockHandle`. */
+  LockHandle as Held,
+} from './cluster/api/coordination.ts';
+export type {
   /** @deprecated Import it from `threemaster/scheduler`. */
   ClusterEvent as SchedulingEvent,
   /** @deprecated Import it from `threemaster/scheduler`. */

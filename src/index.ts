@@ -28,7 +28,7 @@ export {
   type PayloadOf,
   type UntypedBehaviour,
 } from './cluster/actor-api/define-actor.ts';
-export type { Hold, Hold as ActorLockHandle } from './cluster/actor-api/locks.ts';
+export type { ActorLockHandle } from './cluster/actor-api/locks.ts';
 export {
   type ApiClient,
   type ApiEvent,
@@ -48,7 +48,7 @@ export type {
   WatchOptions,
 } from './cluster/api/api-options.ts';
 export type { Applied, ApplyOptions } from './cluster/api/apply-manifest.ts';
-export type { CoordinationOptions, Held, Held as LockHandle } from './cluster/api/coordination.ts';
+export type { CoordinationOptions, LockHandle } from './cluster/api/coordination.ts';
 export type { RestartOptions, SpawnOptions } from './cluster/api/custom-actors.ts';
 export type { Dashboard, DashboardOptions } from './cluster/api/dashboard.ts';
 export type { MetricPublisher, MetricReference, MetricValue } from './cluster/api/metric-publisher.ts';

@@ -15,7 +15,7 @@ import { checkCalls } from './actor-api/checked-calls.ts';
 import { type ActorBehaviour, type ActorDefinition } from './actor-api/define-actor.ts';
 import type { ApiClient } from './api/api-client.ts';
 import type { Applied, ApplyOptions } from './api/apply-manifest.ts';
-import { acquire, type CoordinationOptions, type Held, leaderOf$, tryLockTimeoutMs } from './api/coordination.ts';
+import { acquire, type CoordinationOptions, type LockHandle, leaderOf$, tryLockTimeoutMs } from './api/coordination.ts';
 import type { SpawnOptions } from './api/custom-actors.ts';
 import type { Dashboard, DashboardOptions } from './api/dashboard.ts';
 import { MetricPublisher } from './api/metric-publisher.ts';
@@ -565,7 +565,7 @@ export class Cluster implements AsyncDisposable {
    * is lost.
    * @example await using lock = await cluster.acquireLock('printer', { ttlSeconds: 5 });
    */
-  async acquireLock(name: string, options?: CoordinationOptions): Promise<Held> {
+  async acquireLock(name: string, options?: CoordinationOptions): Promise<LockHandle> {
     return must(await acquire(this.#client, lockContest(name, { waits: true }), options), 'a waiter gets the lock');
   }
 
@@ -573,7 +573,7 @@ export class Cluster implements AsyncDisposable {
    * Acquires the lock if no client holds it or is waiting for it. Otherwise resolves with null.
    * @example const isFree = (await cluster.tryLock('printer')) !== null;
    */
-  tryLock(name: string, options?: CoordinationOptions): Promise<Held | null> {
+  tryLock(name: string, options?: CoordinationOptions): Promise<LockHandle | null> {
     const timeoutMs = options?.timeoutMs ?? tryLockTimeoutMs;
     return acquire(this.#client, lockContest(name, { waits: false }), { ...options, timeoutMs });
   }
@@ -583,7 +583,7 @@ export class Cluster implements AsyncDisposable {
    * under the name `candidate`.
    * @example await using leadership = await cluster.winElection('report', 'ann');
    */
-  async winElection(name: string, candidate: string, options?: CoordinationOptions): Promise<Held> {
+  async winElection(name: string, candidate: string, options?: CoordinationOptions): Promise<LockHandle> {
     return must(await acquire(this.#client, electionContest(name, candidate), options), 'a candidate waits to lead');
   }
 

@@ -126,11 +126,11 @@ export const rows: Readonly<Record<string, Row>> = {
     timeoutMs,
     storeStopped,
   )(({ cluster }, options) => cluster.winElection('c', 'ann', options), { aborted: 'rejects' }),
-  'Held.put': store(5_000)(({ locks }) => locks[0].put('key', 'value'), { stopped: lockLost }),
-  'Held.transaction': store(5_000)(({ locks }) => locks[0].transaction({ success: [putKey('key', 'value')] }), {
+  'LockHandle.put': store(5_000)(({ locks }) => locks[0].put('key', 'value'), { stopped: lockLost }),
+  'LockHandle.transaction': store(5_000)(({ locks }) => locks[0].transaction({ success: [putKey('key', 'value')] }), {
     stopped: lockLost,
   }),
-  'Held.release': store(15_000)(({ locks }) => locks[1].release()),
+  'LockHandle.release': store(15_000)(({ locks }) => locks[1].release()),
 
   'Cluster.addMaster': membership(({ cluster }) => cluster.addMaster(), alone),
   'Cluster.promoteMaster': membership(({ cluster }) => cluster.promoteMaster('master-0'), alone),

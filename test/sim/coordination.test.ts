@@ -4,7 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import { utf8 } from '../../src/base/bytes.ts';
-import { Cluster, type Held } from '../../src/index.ts';
+import { Cluster, type LockHandle } from '../../src/index.ts';
 import { putOperation } from '../../src/store/mvcc/transaction.ts';
 
 function start(seed: number): Promise<Cluster> {
@@ -26,7 +26,7 @@ test.each([
   async (what, fault, pauseMs) => {
     await using cluster = await start(2);
     const first = await contests[what](cluster, 'ann');
-    let second: Held | null = null;
+    let second: LockHandle | null = null;
     const waiting = contests[what](cluster, 'bob').then((held) => (second = held));
     await cluster.sleep(pauseMs);
     const leader = await cluster.leader();
@@ -144,7 +144,7 @@ test('a reply that comes after its lease has expired makes nobody a holder', asy
   await using cluster = await start(8);
   const { cluster: late } = cluster.inspection.openClient({ name: 'client-0' });
   const first = await cluster.acquireLock('x');
-  let second: Held | null = null;
+  let second: LockHandle | null = null;
   const waiting = late.acquireLock('x', { ttlSeconds: 1 }).then((held) => (second = held));
   await cluster.sleep(100);
   // The store makes the waiter the holder, but its reply is slow.

@@ -4,7 +4,7 @@ import type { StreamContext } from '../../runtime/actor/actor.ts';
 import type { Effect } from '../../runtime/actor/effect.ts';
 import type { ActorApi } from './actor-api.ts';
 import { type ActorMessages, type UntypedBehaviour } from './define-actor.ts';
-import type { Hold } from './locks.ts';
+import type { ActorLockHandle } from './locks.ts';
 
 /**
  * An actor: a function that takes a context and returns a stream of effects. `Cluster.spawn` starts the default export
@@ -43,12 +43,12 @@ export interface CustomActorContext<Args = unknown>
    * Writes through the handle's `api`, `put$` and `transaction$` are fenced, so they fail once leadership is lost.
    * `Cluster.winElection` uses the same elections.
    */
-  readonly leadership$: (name: string) => Observable<Hold | null>;
+  readonly leadership$: (name: string) => Observable<ActorLockHandle | null>;
   /**
    * Acquires a lock while subscribed. Emits a handle while this actor holds the lock, and null otherwise. The lock is
    * released when you unsubscribe. `Cluster.acquireLock` uses the same locks.
    */
-  readonly lock$: (name: string) => Observable<Hold | null>;
+  readonly lock$: (name: string) => Observable<ActorLockHandle | null>;
   /**
    * Returns an effect that sends a message to another spawned actor, where it arrives in `tells$(type)`. The message is
    * sent when this actor emits the effect. Delivery is not acknowledged, so the message can be lost.

@@ -41,7 +41,7 @@ import { ActorApi } from './actor-api.ts';
 import { traced } from './call-sites.ts';
 
 /** The handle of a lock or leadership that an actor holds. Its writes are fenced, so they fail once it is lost. */
-export interface Hold extends Pick<FencedStore, 'put$' | 'transaction$'> {
+export interface ActorLockHandle extends Pick<FencedStore, 'put$' | 'transaction$'> {
   /** A fenced Kubernetes API client, whose writes fail with a Conflict once the lock or leadership is lost. */
   readonly api: ActorApi;
   /** The fencing token: the lock or leadership is held as long as its key has this create revision. */
@@ -120,12 +120,12 @@ export class ActorLocks {
   }
 
   /** Emits the leadership while this actor has it, and null while it does not. */
-  leadership$(name: string): Observable<Hold | null> {
+  leadership$(name: string): Observable<ActorLockHandle | null> {
     return this.#holds$(this.#election(name));
   }
 
   /** Emits the lock while this actor has it, and null while it waits. */
-  lock$(name: string): Observable<Hold | null> {
+  lock$(name: string): Observable<ActorLockHandle | null> {
     return this.#holds$(lockContest(name, { waits: true }));
   }
 
@@ -133,7 +133,7 @@ export class ActorLocks {
     return electionContest(name, this.#context.self.path);
   }
 
-  #holds$(contest: Contest): Observable<Hold | null> {
+  #holds$(contest: Contest): Observable<ActorLockHandle | null> {
     return defer(() => {
       let ending: AbortController | null = null;
       const end = (): void => ending?.abort(new Error(`the ${contest.title} is not held any more`));
@@ -175,7 +175,7 @@ export class ActorLocks {
     });
   }
 
-  #holdOf(fence: StoreFence, signal: AbortSignal): Hold {
+  #holdOf(fence: StoreFence, signal: AbortSignal): ActorLockHandle {
     const refused = (): void => this.#refused$.next(fence);
     const store = new FencedStore(fence, this.#store, this.#context, refused);
     return {

@@ -38,7 +38,7 @@ import { valueOf$ } from './wait-for-keys.ts';
 import { WaitTimeoutError } from './wait-timeout-error.ts';
 
 /** The handle of a lock or leadership that you hold. Its writes are fenced, so they fail once it is lost. */
-export interface Held extends AsyncDisposable {
+export interface LockHandle extends AsyncDisposable {
   /** The fencing token: the lock or leadership is held as long as its key has this create revision. */
   readonly fence: Fence;
   /**
@@ -85,7 +85,7 @@ export async function acquire(
   client: ProgramClient,
   contest: Contest,
   options: CoordinationOptions = {},
-): Promise<Held | null> {
+): Promise<LockHandle | null> {
   options.signal?.throwIfAborted();
   return client.parts.fabric.drive(new ProgramHold(client, contest, options).acquired);
 }
@@ -99,7 +99,7 @@ export function leaderOf$(store: StoreClient, fabric: Fabric, name: string): Obs
 }
 
 class ProgramHold {
-  readonly acquired: Promise<Held | null>;
+  readonly acquired: Promise<LockHandle | null>;
   readonly #client: ProgramClient;
   readonly #title: string;
   readonly #context: ContenderContext;
@@ -110,7 +110,7 @@ class ProgramHold {
   readonly #won$ = new Subject<void>();
   readonly #over$ = new Subject<void>();
   readonly #ending = new AbortController();
-  #held: Held | null = null;
+  #held: LockHandle | null = null;
   #isLost = false;
 
   constructor(client: ProgramClient, contest: Contest, options: CoordinationOptions) {
@@ -145,7 +145,7 @@ class ProgramHold {
     );
   }
 
-  #take(event: HoldEvent): Held | null {
+  #take(event: HoldEvent): LockHandle | null {
     if (event.type === 'taken') this.#leave();
     // The lease is left to expire, which gives the holder a little time to end its work.
     else if (event.type === 'lost') this.#end(event.reason, true);
@@ -217,7 +217,7 @@ class ProgramHold {
     return new StoreRequestError({ code: 'lockLost', definite: true, message });
   }
 
-  #handle(fence: Fence): Held {
+  #handle(fence: Fence): LockHandle {
     const release = (): Promise<void> => this.#release();
     return {
       fence,

@@ -85,8 +85,7 @@ export function waitUntilSettled(client: ProgramClient, options: Pick<WaitOption
     for (const resource of settlingResources) {
       const objects = await client.api.list(resource, remainderOf(deadline));
       const why = unsettled(resource, objects as readonly KubeObject[]);
-      // `pods/a in default` becomes `pod default/a`.
-      if (why !== null) return { why: why.replace(/^(\w+)s\/(\S+) in (\S+)/, '$1 $3/$2') };
+      if (why !== null) return { why };
     }
     return null;
   });

@@ -30,7 +30,7 @@ export function chooseControllers(selectors: readonly string[]): readonly string
   const asked = selectors.map(ownSelector);
   const unknown = asked.find((each) => each !== all && !controllerNames.includes(withoutSign(each) as ControllerName));
   if (unknown !== undefined) {
-    return `controllers must be *, names, or names behind a minus, not ${JSON.stringify(unknown)}; there are ${controllerNames.join(', ')}`;
+    return `controllers must be *, NAME or -NAME, not ${JSON.stringify(unknown)}; the controllers are ${controllerNames.join(', ')}`;
   }
   return controllerNames.filter((name) => {
     const first = asked.find((each) => each !== all && withoutSign(each) === name);

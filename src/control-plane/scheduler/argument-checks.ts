@@ -74,7 +74,7 @@ function oneOf(name: string, value: unknown, allowed: readonly string[]): string
 function numberOf(name: string, args: PluginArguments, min: number, max: number): string | null {
   const value = args[name];
   if (value === undefined || isBetween(value, min, max)) return null;
-  return `${name} must be a whole number from ${min} to ${max}, not ${String(value)}`;
+  return `${name} must be an integer from ${min} to ${max}, not ${String(value)}`;
 }
 
 function isBetween(value: unknown, min: number, max: number): boolean {

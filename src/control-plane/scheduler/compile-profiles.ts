@@ -239,7 +239,7 @@ function checkKeys(path: string, value: object, known: readonly string[]): void 
 
 function checkNumber(path: string, value: number, min: number, max: number): number {
   if (Number.isSafeInteger(value) && value >= min && value <= max) return value;
-  return refuse(`${path} must be a whole number from ${min} to ${max}, not ${String(value)}`);
+  return refuse(`${path} must be an integer from ${min} to ${max}, not ${String(value)}`);
 }
 
 function secondsOr(path: string, seconds: number | undefined, otherwiseMs: number): number {

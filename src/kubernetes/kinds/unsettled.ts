@@ -20,13 +20,13 @@ type Check<T extends KubeObject> = (object: T) => string | null;
 const checks = {
   deployments: ({ spec, status = {} }: Deployment) =>
     countProblem(spec.replicas ?? 1, {
-      there: status.replicas,
+      existing: status.replicas,
       updated: status.updatedReplicas,
       available: status.availableReplicas,
     }),
   statefulsets: ({ spec, status }: StatefulSet) =>
     countProblem(spec.replicas ?? 1, {
-      there: status?.replicas,
+      existing: status?.replicas,
       updated: status?.updatedReplicas,
       ready: status?.readyReplicas,
     }),
@@ -37,10 +37,10 @@ const checks = {
     }),
   jobs: ({ spec, status }: Job) => {
     const isOver = ['Complete', 'Failed', 'Suspended'].some((type) => isConditionTrue(status?.conditions, type));
-    return isOver || spec.suspend === true ? null : 'has not ended';
+    return isOver || spec.suspend === true ? null : 'has not finished';
   },
   replicasets: ({ spec, status }: ReplicaSet) =>
-    countProblem(spec.replicas ?? 1, { there: status?.replicas, ready: status?.readyReplicas }),
+    countProblem(spec.replicas ?? 1, { existing: status?.replicas, ready: status?.readyReplicas }),
   pods: ({ status }: Pod) => {
     const hasEnded = isTerminalPhase(status?.phase);
     return hasEnded || isConditionTrue(status?.conditions, 'Ready') ? null : 'is not ready';
@@ -65,7 +65,7 @@ export function allUnsettled(
   const found: string[] = [];
   for (const object of objects) {
     const problem = isBeingDeleted(object) ? 'is being deleted' : (observationProblem(object) ?? check(object));
-    if (problem !== null) found.push(`${resource}/${nameOf(object)} in ${namespaceOf(object)} ${problem}`);
+    if (problem !== null) found.push(`${resource.slice(0, -1)} ${namespaceOf(object)}/${nameOf(object)} ${problem}`);
     if (found.length === countMax) break;
   }
   return found;
@@ -76,11 +76,11 @@ function observationProblem(object: KubeObject): string | null {
     (object as { readonly status?: { readonly observedGeneration?: number } }).status ?? {};
   // Objects without a controller have no observedGeneration.
   const isNoticed = observedGeneration === undefined || observedGeneration >= (object.metadata.generation ?? 0);
-  return isNoticed ? null : 'has changed, and its controller has not looked yet';
+  return isNoticed ? null : 'has a change that its controller has not observed yet';
 }
 
 function countProblem(wanted: number, counts: Readonly<Record<string, number | undefined>>): string | null {
   const isAsAsked = Object.values(counts).every((count = 0) => count === wanted);
   const description = Object.entries(counts).map(([name, count = 0]) => `${count} ${name}`);
-  return isAsAsked ? null : `wants ${wanted} and has ${description.join(', ')}`;
+  return isAsAsked ? null : `has ${description.join(', ')} of ${wanted} desired replicas`;
 }

@@ -17,7 +17,7 @@ const status: ClusterStatus = {
   revision: 8,
   masters: [member('master-0', { log: { committed: 9, applied: 8, last: 10 } }), member('master-1')],
   nodes: [member('node-0'), member('node-1', { ready: false, trouble: 'NodeStatusUnknown' })],
-  rollouts: ['deployments/web in default wants 5 and has 3 there'],
+  rollouts: ['deployment default/web has 3 ready of 5 desired replicas'],
 };
 
 test('masters have their logs, and of the nodes only those with trouble are named', () => {
@@ -31,7 +31,7 @@ master-1   ready   controllers   -           -         -      -
 nodes: 1 of 2 ready
   node-1: NodeStatusUnknown
 rollouts in progress:
-  deployments/web in default wants 5 and has 3 there`);
+  deployment default/web has 3 ready of 5 desired replicas`);
 });
 
 test('of many nodes with trouble a few are named', () => {

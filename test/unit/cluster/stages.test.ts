@@ -14,7 +14,7 @@ test.each<[string, unknown, string]>([
   [
     'a wrong field in the second document',
     `${stage('good', 'weight: 1')}---\n${stage('bad', 'weight: -1')}`,
-    'stages[1] (bad): spec.weight must be a whole number, at least 0',
+    'stages[1] (bad): spec.weight must be an integer, at least 0',
   ],
   [
     'a function that is not known',

@@ -24,5 +24,5 @@ test.each<[asked: readonly string[], chosen: readonly string[]]>([
 
 test.each(['jobs', '-jobs', '', '-', '-*', '**'])('%j is refused, and told what there is', (selector) => {
   const complaint = chooseControllers(['*', selector]);
-  expect(complaint).toContain(`not ${JSON.stringify(selector)}; there are replicaset-controller, `);
+  expect(complaint).toContain(`not ${JSON.stringify(selector)}; the controllers are replicaset-controller, `);
 });

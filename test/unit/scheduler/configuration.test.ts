@@ -112,10 +112,7 @@ describe('profiles', () => {
     [{ profiles: [] }, 'scheduler.profiles must be a list of at least one'],
     [{ profiles: [{}, {}] }, 'scheduler.profiles must have different schedulerNames'],
     [{ profiles: [{ schedulerName: '' }] }, 'scheduler.profiles[0].schedulerName must not be empty'],
-    [
-      { percentageOfNodesToScore: 101 },
-      'scheduler.percentageOfNodesToScore must be a whole number from 0 to 100, not 101',
-    ],
+    [{ percentageOfNodesToScore: 101 }, 'scheduler.percentageOfNodesToScore must be an integer from 0 to 100, not 101'],
     [
       withPlugins({ filter: { enabled: [{ name: 'Nonsense' }] } }),
       'scheduler.profiles[0].plugins.filter: unknown plugin Nonsense; there are',
@@ -123,7 +120,7 @@ describe('profiles', () => {
     [withPlugins({ filter: { enabled: [{ name: 'ImageLocality' }] } }), 'ImageLocality does not implement filter'],
     [
       withPlugins({ score: { enabled: [{ name: 'ImageLocality', weight: 101 }] } }),
-      'weight of ImageLocality must be a whole number from 1 to 100, not 101',
+      'weight of ImageLocality must be an integer from 1 to 100, not 101',
     ],
     [withPlugins({ preFilter: {} }), 'scheduler.profiles[0].plugins.preFilter: here it is one point with filter'],
     [
@@ -145,7 +142,7 @@ describe('profiles', () => {
     ],
     [
       { profiles: [{ pluginConfig: [{ name: 'InterPodAffinity', args: { hardPodAffinityWeight: -1 } }] }] },
-      'hardPodAffinityWeight must be a whole number from 0 to 100, not -1',
+      'hardPodAffinityWeight must be an integer from 0 to 100, not -1',
     ],
   ])('%j is refused', (configuration, message) => {
     expect(() => compile(configuration as SchedulerConfiguration)).toThrow(message);

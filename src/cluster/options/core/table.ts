@@ -96,7 +96,7 @@ export const clusterOptions = {
   threadsPerMaster: {
     check: wholeNumber(1, 3),
     help: 'the number of threads per master. The default depends on the number of CPUs',
-    page: '../internals/adr/0022-threads-of-a-master.md',
+    page: '../concepts/actors-and-threads.md',
   },
   mastersPerThread: {
     check: wholeNumber(1, mastersMax),
@@ -159,7 +159,7 @@ export const clusterOptions = {
     ...commaList(choice(bugNames)),
     default: [],
     help: 'injects known control-plane bugs into the masters; `threemaster lab score` lists them',
-    page: 'workloads.md#would-it-notice-a-bug',
+    page: 'workloads.md#known-bugs',
     excludes: { etcd: 'most of the bugs are in the store of the masters' },
     flag: { usage: '--bugs, --bug <names>', isTransient: true },
   },
@@ -174,7 +174,7 @@ export const clusterOptions = {
     check: object(),
     default: {},
     help: 'overrides timings of the profile, such as `electionTimeoutMs` and `roleLeaseSeconds`',
-    page: 'profiles.md#times',
+    page: 'profiles.md#timing',
   },
   preVote: {
     ...onOrOff,
@@ -213,7 +213,7 @@ export const clusterOptions = {
   scheduler: {
     check: either('false or a configuration', object(), exactly(false)),
     default: {},
-    help: 'profiles of KubeSchedulerConfiguration v1, modules with plugins (`examples/scheduler-plugins.ts`), or `false` for none',
+    help: 'profiles of KubeSchedulerConfiguration v1, modules with plugins, or `false` for none',
   },
   apiServer: {
     check: secret(object()),

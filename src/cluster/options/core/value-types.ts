@@ -17,7 +17,7 @@ export interface ValueType<Value = unknown> {
   readonly check: Check;
   /** Returns undefined if the text is malformed. `former` is the value so far of a flag that is repeated. */
   parse(text: string, former?: Value): Value | undefined;
-  /** Describes a well-formed text: `a whole number from 1 to 7`. */
+  /** Describes a well-formed value: `an integer from 1 to 7`. */
   readonly form: string;
   readonly choices?: readonly string[];
   /** Relative paths are resolved at once, because the next start can be in another folder. */

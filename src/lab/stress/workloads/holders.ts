@@ -8,7 +8,7 @@ import { utf8 } from '../../../base/bytes.ts';
 import { Random } from '../../../base/random.ts';
 import type { RequestDetails } from '../../../cluster/api/build-request.ts';
 import { buildRequest } from '../../../cluster/api/build-request.ts';
-import type { Held } from '../../../cluster/api/coordination.ts';
+import type { LockHandle } from '../../../cluster/api/coordination.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { putOperation } from '../../../store/mvcc/transaction.ts';
 import { type Fence, fenced } from '../../../store/replica/recipes/election.ts';
@@ -46,11 +46,11 @@ export class Locks extends Workload {
     return 'holder';
   }
 
-  protected win(cluster: Cluster, lock: string, _contender: string): Promise<Held> {
+  protected win(cluster: Cluster, lock: string, _contender: string): Promise<LockHandle> {
     return cluster.acquireLock(lock, { ttlSeconds });
   }
 
-  async operate(client: number, random: Random): Promise<Attempt<Held>> {
+  async operate(client: number, random: Random): Promise<Attempt<LockHandle>> {
     const cluster = this.#clusters[client] as Cluster;
     const lock = `${this.prefix}-${Math.floor(client / contendersPerLock)}`;
     const holder = `${this.name}-${client}`;
@@ -100,7 +100,7 @@ export class Locks extends Workload {
   }
 
   /** Notes a new holder. One that is paused cannot be told anything. */
-  #believe(believer: Believer, held: Held): Believer {
+  #believe(believer: Believer, held: LockHandle): Believer {
     const next = believer.holding;
     for (const { holding: last, cluster } of this.#believers)
       if (last.lock === next.lock && !cluster.inspection.isClientPaused()) this.#surprises.push({ last, next });
@@ -143,7 +143,7 @@ export class Elections extends Locks {
     return 'leader';
   }
 
-  protected override win(cluster: Cluster, election: string, candidate: string): Promise<Held> {
+  protected override win(cluster: Cluster, election: string, candidate: string): Promise<LockHandle> {
     return cluster.winElection(election, candidate, { ttlSeconds });
   }
 }

@@ -61,7 +61,7 @@ export class ManifestReader {
   whole(): number {
     const { value } = this;
     if (typeof value === 'number' && Number.isSafeInteger(value) && value >= 0) return value;
-    return this.fail('must be a whole number, at least 0');
+    return this.fail('must be an integer, at least 0');
   }
 
   texts(): readonly string[] {

@@ -70,9 +70,9 @@ describe('reading', () => {
     [
       'a delay',
       manifest('a', { delay: { durationMilliseconds: -1 } }),
-      'spec.delay.durationMilliseconds must be a whole number',
+      'spec.delay.durationMilliseconds must be an integer',
     ],
-    ['a weight', manifest('a', { weight: 'x' }), 'spec.weight must be a whole number'],
+    ['a weight', manifest('a', { weight: 'x' }), 'spec.weight must be an integer'],
     [
       'an event',
       manifest('a', { next: { event: { type: 'Bad' } } }),
@@ -118,7 +118,7 @@ describe('reading', () => {
     const twice = readStages([manifest('a', {}), manifest('a', {})]);
     expect(twice).toEqual({ type: 'malformed', message: 'there are two stages a' });
     const wrong = readStages([manifest('a', {}), manifest('b', { weight: -1 })]);
-    expect(wrong).toMatchObject({ message: 'stages[1] (b): spec.weight must be a whole number, at least 0' });
+    expect(wrong).toMatchObject({ message: 'stages[1] (b): spec.weight must be an integer, at least 0' });
   });
 });
 
