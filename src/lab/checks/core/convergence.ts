@@ -71,7 +71,7 @@ const busyAfterMs = 3_000;
 /**
  * Tracks since when each item of work has been pending. A cluster that keeps getting work, from CronJobs or from
  * other clients, always has new work. So checks are grouped in rounds: a round ends when all items of its first check
- * are paid.
+ * are done.
  */
 export class PendingWorkTracker {
   #open = new Map<string, PendingWork & { readonly sinceMs: number }>();
