@@ -6,5 +6,5 @@ import { writeFileSync } from 'node:fs';
 import { measureFailover } from 'threemaster/lab';
 
 const report = await measureFailover({ masters: [1, 3, 5], rounds: 3, cluster: { simulated: { seed: 1 } } });
-console.log(report.toText());
+console.log(report.text);
 writeFileSync('failover.html', report.toHtml());

@@ -8,5 +8,5 @@ const report = await sweep(
   { electionTimeoutMs: [50, 300, 2_000] },
   { faults: { steps: [{ at: '1s', pause: 'leader', for: '4s' }] }, seconds: 6, seeds: 10, clients: { here: 3 } },
 );
-console.log(report.toText());
+console.log(report.text);
 writeFileSync('election-timeout.html', report.toHtml());

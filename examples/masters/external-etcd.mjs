@@ -10,5 +10,5 @@ const external = { controlPlane: [store, store, store, store, store, rest, rest]
 const steps = [0, 1].map((index) => ({ at: `${1 + 2 * index}s`, kill: `master-${index}/store`, for: '4s' }));
 const load = { faults: { steps }, clients: { here: 3 }, seconds: 8, seeds: 2 };
 const report = await compare({ stacked, arbiter, external }, load);
-console.log(report.toText());
+console.log(report.text);
 writeFileSync('external-etcd.html', report.toHtml());

@@ -10,5 +10,5 @@ const designs = {
 };
 const faults = { steps: [{ at: '1s', kill: 'master-2/store', for: '14s' }] };
 const report = await compare(designs, { faults, clients: { here: 1 }, seconds: 20, seeds: 2 });
-console.log(report.toText());
+console.log(report.text);
 writeFileSync('load-balancer.html', report.toHtml());

@@ -9,5 +9,5 @@ const report = await compare(
   { 'one site': design('eu'), 'two sites': design('eu', 'us'), 'three sites': design('eu', 'us', 'asia') },
   { regions, faults, clients: { eu: 3, us: 3 }, seconds: 8, seeds: 3 },
 );
-console.log(report.toText());
+console.log(report.text);
 writeFileSync('sites.html', report.toHtml());

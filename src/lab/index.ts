@@ -76,6 +76,7 @@ export type { Controller, ControllerContext } from './operators/simulated/contro
 export type { RunChange } from './replay/core/changed-trial.ts';
 export { again, Run, replay } from './replay/replay.ts';
 export type { LatencySummary } from './reports/core/latencies.ts';
+export type { LabReport } from './reports/core/report.ts';
 export type { Distribution } from './reports/core/statistics.ts';
 export type { TimelineEntry } from './reports/core/timeline/entry.ts';
 export { Timeline, type TimelineOptions } from './reports/timeline.ts';

@@ -12,7 +12,7 @@ import type { LabSetup } from '../core/lab-setup.ts';
 import { progressLine } from '../core/progress-line.ts';
 import { faultPlanNamed } from '../fault-plans.ts';
 import type { Terminal } from '../terminal.ts';
-import { writeReports } from './reports.ts';
+import { printReport } from './reports.ts';
 
 /** Ctrl-C ends the comparison after the current run, and the runs until then are reported. */
 export async function runDesigns(request: DesignsRequest, terminal: Terminal): Promise<number> {
@@ -32,9 +32,7 @@ export async function runDesigns(request: DesignsRequest, terminal: Terminal): P
     signal: interrupt.signal,
     onProgress: ({ done, runs }) => terminal.progress(progressLine(done, runs, performance.now() - startedMs)),
   });
-  terminal.progress('');
-  terminal.print(report.toText());
-  await writeReports(reports, report, terminal);
+  await printReport(report, terminal, reports);
   return 0;
 }
 

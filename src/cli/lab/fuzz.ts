@@ -5,6 +5,7 @@ import { fuzz } from '../../lab/fuzz/fuzz.ts';
 import type { FuzzRequest } from '../core/lab-fuzz.ts';
 import { EndSignals } from '../end-signals.ts';
 import type { Terminal } from '../terminal.ts';
+import { printReport } from './reports.ts';
 
 /** Returns 0 only if faults happened, and all runs have passed. Ctrl-C ends the search with the report so far. */
 export async function runFuzz(request: FuzzRequest, terminal: Terminal): Promise<number> {
@@ -22,7 +23,6 @@ export async function runFuzz(request: FuzzRequest, terminal: Terminal): Promise
     ...(failuresMax === null ? {} : { failuresMax }),
     onProgress: (figures) => terminal.progress(progressText(figures)),
   }).finally(() => signals.close());
-  terminal.progress('');
-  terminal.print(report.text);
+  await printReport(report, terminal);
   return report.ok ? 0 : 1;
 }

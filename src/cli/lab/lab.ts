@@ -20,7 +20,7 @@ import { delayedLinks, runDesigns } from './designs.ts';
 import { runFuzz } from './fuzz.ts';
 import { testOperator } from './operator.ts';
 import { runReplay } from './replay.ts';
-import { writeReports } from './reports.ts';
+import { printReport } from './reports.ts';
 import { runScore } from './score.ts';
 
 /** The number of nodes of each cluster in a comparison. */
@@ -62,8 +62,7 @@ async function runStress(request: StressRequest, terminal: Terminal): Promise<nu
   const verdict = await (module === null
     ? stress({ ...options, workloads: known ?? [] })
     : stress({ ...options, module, ...(known === undefined ? {} : { workloads: known }) }));
-  terminal.progress('');
-  terminal.print(verdict.text);
+  await printReport(verdict, terminal);
   return verdict.ok ? 0 : 1;
 }
 
@@ -87,9 +86,7 @@ async function runFailovers(request: FailoverRequest, terminal: Terminal): Promi
           cluster: { ...cluster, profile: request.profile ?? 'fast' },
         })
       : await compare(setupOf(request.setups[0], cluster), setupOf(request.setups[1], cluster), options);
-  terminal.progress('');
-  terminal.print(report.toText());
-  await writeReports(request.reports, report, terminal);
+  await printReport(report, terminal, request.reports);
   return 0;
 }
 

@@ -13,6 +13,7 @@ import type { ReplayRequest } from '../core/lab-replay.ts';
 import { progressLine } from '../core/progress-line.ts';
 import type { Terminal } from '../terminal.ts';
 import { ownCommand } from '../typed-command.ts';
+import { printReport } from './reports.ts';
 
 const defaultSearchFile = 'search-operator.jsonl';
 /** How often a log gets a line with the progress. A terminal shows it all the time. */
@@ -26,7 +27,7 @@ export async function testOperator(request: OperatorRequest, terminal: Terminal)
   const report = await exploreOperator(options, (faults) => commandFor(request, faults)).finally(() =>
     terminal.progress(''),
   );
-  terminal.print(report.text);
+  await printReport(report, terminal);
   if (report.omitted + report.unsteady.length > 0 && request.only === null)
     terminal.print(`To try the rest, run the same command with --continue ${typedWord(options.searchFile)}`);
   return report.ok ? 0 : 1;
@@ -89,7 +90,7 @@ export async function replayOperator(failure: Failure, request: ReplayRequest, t
     throw new CommandError(`${file} is of a program, whose run has no messages to change or show: give only the file`);
   terminal.warn(`running ${(failure.options['program'] as readonly string[]).map(typedWord).join(' ')}`);
   const report = await replayProgram(failure, `${ownCommand()} lab replay ${typedWord(file)}`, interruption());
-  terminal.print(report.text);
+  await printReport(report, terminal);
   return report.ok ? 0 : 1;
 }
 

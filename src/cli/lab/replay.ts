@@ -1,11 +1,11 @@
 /** Runs `threemaster lab replay`: prints what led to a violation, and what would have prevented it. */
 
-import { writeFile } from 'node:fs/promises';
 import { readFailure } from '../../lab/engine/failure-file.ts';
 import { type Run, replay } from '../../lab/replay/replay.ts';
 import type { ReplayRequest } from '../core/lab-replay.ts';
 import type { Terminal } from '../terminal.ts';
 import { replayOperator } from './operator.ts';
+import { printReport } from './reports.ts';
 
 /** Returns 0 if the failure is not found any more, as after a correction of the test. */
 export async function runReplay(request: ReplayRequest, terminal: Terminal): Promise<number> {
@@ -21,15 +21,12 @@ export async function runReplay(request: ReplayRequest, terminal: Terminal): Pro
   terminal.progress('');
   if (!original.isSame)
     terminal.warn('This is not the run that failed: the test or the release has changed since the file was written.');
-  if (original.search !== null) terminal.print(original.search.text);
-  else if (!original.isSame) terminal.print('It still fails with the saved faults.');
-  if (changes.length > 0) terminal.print(`${original.compare(run).text}\n`);
+  if (original.search === null && !original.isSame) terminal.print('It still fails with the saved faults.');
   const isUsual = changes.length === 0 && about === null && until === null;
-  if (!isUsual || run.search === null || run.violation !== null) terminal.print(requestedTrace(run, request));
-  if (html !== null) {
-    await writeFile(html, run.toHtml());
-    terminal.warn(`wrote ${html}`);
-  }
+  if (!isUsual && original.search !== null) terminal.print(original.search.text);
+  if (changes.length > 0) terminal.print(`${original.compare(run).text}\n`);
+  const report = isUsual ? run : { text: requestedTrace(run, request), toHtml: () => run.toHtml() };
+  await printReport(report, terminal, html === null ? [] : [html]);
   if (run.violation !== null && tries && isUsual) await tryChanges(run, terminal);
   return run.outcome === 'ok' ? 0 : 1;
 }
@@ -40,9 +37,8 @@ function requestedTrace(run: Run, { about, until }: ReplayRequest): string {
 }
 
 async function tryChanges(run: Run, terminal: Terminal): Promise<void> {
-  const { text } = await run.preventions({
+  const preventions = await run.preventions({
     onProgress: ({ done, runs }) => terminal.progress(`tried ${done} of ${runs} changes`),
   });
-  terminal.progress('');
-  terminal.print(text);
+  await printReport(preventions, terminal);
 }

@@ -3,6 +3,7 @@
 import { score } from '../../lab/score/score.ts';
 import type { ScoreRequest } from '../core/lab-commands.ts';
 import type { Terminal } from '../terminal.ts';
+import { printReport } from './reports.ts';
 
 /** Returns 0 only if each bug was seen, and nothing without a bug. */
 export async function runScore({ bugs, seeds, control }: ScoreRequest, terminal: Terminal): Promise<number> {
@@ -12,7 +13,6 @@ export async function runScore({ bugs, seeds, control }: ScoreRequest, terminal:
     control,
     onProgress: ({ bug, seen }) => terminal.progress(`${bug ?? 'no bug'}: ${seen === null ? 'nothing seen' : 'seen'}`),
   });
-  terminal.progress('');
-  terminal.print(report.text);
+  await printReport(report, terminal);
   return report.ok ? 0 : 1;
 }

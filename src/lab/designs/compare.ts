@@ -11,7 +11,7 @@ import { comparisonOptions, validSetup } from './options.ts';
 
 /**
  * Makes the leading master fail in two setups. Simulated setups with the same seed get the same random numbers.
- * @example console.log((await compare({ three: { masters: 3 }, five: { masters: 5 } })).toText());
+ * @example console.log((await compare({ three: { masters: 3 }, five: { masters: 5 } })).text);
  */
 export function compare(one: Setup, other: Setup, options?: ComparisonOptions): Promise<FailoverReport>;
 /** Measures simulated clusters under the same load and the same faults, by name. See docs/guides/compare-designs.md. */

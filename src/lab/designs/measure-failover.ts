@@ -17,7 +17,7 @@ import { openService } from './traffic.ts';
 /**
  * Makes the leading master fail repeatedly, in clusters with different numbers of masters. Resolves with the times of
  * each phase.
- * @example console.log((await measureFailover({ masters: [3, 5], faults: ['kill'] })).toText());
+ * @example console.log((await measureFailover({ masters: [3, 5], faults: ['kill'] })).text);
  */
 export async function measureFailover(given: FailoverOptions = {}): Promise<FailoverReport> {
   checkArguments({ options: [given, failoverOptions] });

@@ -26,6 +26,7 @@ import { type ReplayOptions, type ReplaySearch, searchAgain } from '../fuzz/sear
 import { importTest } from '../fuzz/setups.ts';
 import { htmlPage } from '../reports/core/html.ts';
 import { withoutChecks } from '../reports/core/picture/recording.ts';
+import type { LabReport } from '../reports/core/report.ts';
 import type { StressVerdict } from '../stress/core/verdict.ts';
 import { clusterAt } from './cluster-at.ts';
 import { changedTrial, placeOfChange, type RunChange } from './core/changed-trial.ts';
@@ -86,7 +87,7 @@ export async function replay(file: string, given: ReplayOptions = {}): Promise<R
 /** @deprecated Use `replay`. */
 export const again: typeof replay = replay;
 
-export class Run implements Disposable {
+export class Run implements LabReport, Disposable {
   readonly verdict: StressVerdict;
   /** The digest of all messages between threads. Equal runs have equal digests. */
   readonly trace: string;
@@ -124,6 +125,13 @@ export class Run implements Disposable {
   /** That of the search, if there was one. */
   get outcome(): StressVerdict['outcome'] {
     return (this.search ?? this.verdict).outcome;
+  }
+
+  /** The result of the search, if there was one, and the trace that led to the first violation. */
+  get text(): string {
+    const { search, violation } = this;
+    if (search === null) return this.before(violation).text;
+    return violation === null ? search.text : `${search.text}\n${this.before(violation).text}`;
   }
 
   /** All messages, in the order in which they were sent. */

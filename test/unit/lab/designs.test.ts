@@ -53,11 +53,11 @@ test('a row has the median of all seeds, a margin, the worst outage and what eve
       sites: [],
     },
   ]);
-  expect(report.toText()).toMatch(
+  expect(report.text).toMatch(
     /one <b> +11\.0 ±3\.0 \/ 11\.0 ±3\.0 +- +0\.20 ±0\.30 s +0\.30 s +6\.0 ±0\.0 +1 master down/,
   );
   expect(figureOf([5])).toEqual({ median: 5, margin: null });
-  expect(new DesignReport(['one'], [run('one', 1, 10)]).toText()).toContain('Use more seeds');
+  expect(new DesignReport(['one'], [run('one', 1, 10)]).text).toContain('Use more seeds');
 });
 
 test('the page has a line for each seed and region with operations, and the table has a line for each run', () => {
@@ -105,4 +105,9 @@ test('alternatives in a set-up give one for each combination', () => {
   ]);
   expect(setups[0]).toMatchObject({ delayMs: 1, delayMaxMs: 70, regions: ['eu', 'eu', 'us'] });
   expect(() => labSetups('readMode=fast')).toThrow('readMode must be readIndex or lease or local');
+});
+
+test('the deprecated toText returns the text, which is no part of the JSON', () => {
+  expect(report.toText()).toBe(report.text);
+  expect(Object.keys(JSON.parse(JSON.stringify(report)))).toEqual(['rows', 'runs']);
 });

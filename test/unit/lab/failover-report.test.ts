@@ -50,6 +50,12 @@ test('the page asks nobody for anything, and takes names as text', () => {
   expect(page).not.toMatch(/<b>|<script|https?:|src=|@import|NaN|undefined/);
 });
 
+test('the deprecated toText returns the text, which is no part of the JSON', () => {
+  expect(report.text).toContain('REQUESTS LOST');
+  expect(report.toText()).toBe(report.text);
+  expect(Object.keys(JSON.parse(JSON.stringify(report)))).toEqual(['setups', 'rows', 'traffic', 'rounds']);
+});
+
 test('JSON holds the rounds and what follows from them', () => {
   const { rounds, rows } = JSON.parse(JSON.stringify(report));
   expect([rounds.length, rows.length]).toEqual([4, 10]);

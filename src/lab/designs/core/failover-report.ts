@@ -11,6 +11,7 @@ import {
   tableText,
 } from '../../reports/core/format.ts';
 import { escapeHtml, htmlPage, htmlTable, type Pictures } from '../../reports/core/html.ts';
+import type { LabReport } from '../../reports/core/report.ts';
 import { type Distribution, distributionOf } from '../../reports/core/statistics.ts';
 import {
   type FailoverFault,
@@ -48,7 +49,7 @@ const faultTitles: Readonly<Record<FailoverFault, string>> = {
   partition: 'The leading master is disconnected from the others',
 };
 
-export class FailoverReport {
+export class FailoverReport implements LabReport {
   readonly setups: readonly FailoverSetup[];
   readonly rounds: readonly FailoverRound[];
   readonly #pictures: Pictures;
@@ -70,8 +71,8 @@ export class FailoverReport {
     return this.#series().map(trafficOf);
   }
 
-  /** Returns a table for people: medians, with p99 in brackets. */
-  toText(): string {
+  /** A table of medians, with p99 in parentheses. */
+  get text(): string {
     const timesText = ({ times }: FailoverRow): string =>
       times === null ? '-' : `${times.median.toFixed(0)} (${times.p99.toFixed(0)})`;
     const table = tableOf(this.#series(), [
@@ -87,6 +88,11 @@ export class FailoverReport {
       this.#profileNote(),
     ];
     return `${legend.join('\n')}\n\n${tableText(table)}`;
+  }
+
+  /** @deprecated Use {@link FailoverReport.text}. */
+  toText(): string {
+    return this.text;
   }
 
   /** Returns one line for each round. */

@@ -2,12 +2,13 @@
 
 import { csvQuoted, csvText, tableText } from '../../reports/core/format.ts';
 import type { Pictures } from '../../reports/core/html.ts';
+import type { LabReport } from '../../reports/core/report.ts';
 import { type DesignRow, rowOf } from './figures.ts';
 import { designsPage } from './page.ts';
 import { type DesignRun } from './run.ts';
 import { designsTable, tableLegend } from './table.ts';
 
-export class DesignReport {
+export class DesignReport implements LabReport {
   readonly designs: readonly string[];
   /** One run for each design and seed. */
   readonly runs: readonly DesignRun[];
@@ -28,9 +29,14 @@ export class DesignReport {
     });
   }
 
-  /** Returns a table for people. */
-  toText(): string {
+  /** A table with a row for each design. */
+  get text(): string {
     return `${tableLegend(this.runs)}\n\n${tableText(designsTable(this.rows()))}`;
+  }
+
+  /** @deprecated Use {@link DesignReport.text}. */
+  toText(): string {
+    return this.text;
   }
 
   /** Returns one line for each design and seed. */

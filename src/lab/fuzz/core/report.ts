@@ -4,6 +4,7 @@ import type { FaultPlan, FaultStep } from '../../../cluster/faults/core/plan.ts'
 import { replayAdvice } from '../../engine/core/failure.ts';
 import { countText, profileNote } from '../../reports/core/format.ts';
 import { outcomeOf } from '../../reports/core/outcome.ts';
+import type { TextReport } from '../../reports/core/report.ts';
 import { excerptOf, type SourceLine } from '../../stress/core/source-line.ts';
 import type { RareSituation } from './rare-situations.ts';
 
@@ -43,7 +44,7 @@ export interface FuzzGaps {
   readonly doubts: readonly string[];
 }
 
-export interface FuzzReport extends FuzzGaps {
+export interface FuzzReport extends FuzzGaps, TextReport {
   /** True if the outcome is `ok`. */
   readonly ok: boolean;
   /** `unknown`: nothing was violated, but runs were undecided, or there are doubts. */
@@ -54,7 +55,6 @@ export interface FuzzReport extends FuzzGaps {
   readonly runs: number;
   /** The number of coverage points that the runs have reached. */
   readonly situations: number;
-  readonly text: string;
 }
 
 export interface FuzzProgress {

@@ -3,6 +3,7 @@
 import { groupBy } from '../../common/core/collections.ts';
 import { countText } from '../../reports/core/format.ts';
 import { outcomeOf } from '../../reports/core/outcome.ts';
+import type { TextReport } from '../../reports/core/report.ts';
 import { excerptOf, type SourceLine } from '../../stress/core/source-line.ts';
 import { type CrashPoint, crashGrammar } from './crash-point.ts';
 
@@ -22,7 +23,7 @@ export interface CrashRun {
   readonly source?: SourceLine | undefined;
 }
 
-export interface CrashReport {
+export interface CrashReport extends TextReport {
   /** True if the outcome is `ok`. */
   readonly ok: boolean;
   /** `unknown` if there are doubts, but no failures. */
@@ -36,7 +37,6 @@ export interface CrashReport {
   readonly omitted: number;
   /** The failed runs, the shortest first. */
   readonly failures: readonly CrashRun[];
-  readonly text: string;
 }
 
 /** What is known of some faults. */

@@ -4,6 +4,7 @@ import { alignedColumns } from '../../../base/aligned-columns.ts';
 import type { BugName } from '../../../base/bugs.ts';
 import { replayAdvice } from '../../engine/core/failure.ts';
 import { countText, profileNote } from '../../reports/core/format.ts';
+import type { TextReport } from '../../reports/core/report.ts';
 import { knownBugs } from './known-bugs.ts';
 
 /** The faults of `score` are made for the times of this profile. */
@@ -33,12 +34,11 @@ export interface ControlFailure {
   readonly file: string | null;
 }
 
-export interface ScoreReport {
+export interface ScoreReport extends TextReport {
   /** True if each bug was seen, and nothing without a bug. */
   readonly ok: boolean;
   readonly bugs: readonly BugScore[];
   readonly failures: readonly ControlFailure[];
-  readonly text: string;
 }
 
 export function scoreReport(bugs: readonly BugScore[], failures: readonly ControlFailure[]): ScoreReport {

@@ -7,6 +7,7 @@ import type { FaultReport, InjectedFault } from '../../../cluster/faults/core/re
 import type { HistoryRecord } from '../../checks/core/linearizability/history.ts';
 import { profileNote, secondsText } from '../../reports/core/format.ts';
 import { outcomeOf } from '../../reports/core/outcome.ts';
+import type { TextReport } from '../../reports/core/report.ts';
 import type { MeterReading, OutcomeKind } from './meter.ts';
 import { excerptOf, type SourceLine } from './source-line.ts';
 
@@ -58,7 +59,7 @@ export interface SlowMaster {
   readonly isLeader: boolean;
 }
 
-export interface StressVerdict {
+export interface StressVerdict extends TextReport {
   /** True if all claims hold. */
   readonly ok: boolean;
   /** `unknown` means that no claim is violated, but at least one could not be decided. */
@@ -79,8 +80,6 @@ export interface StressVerdict {
   readonly history: readonly HistoryRecord[];
   /** A mistake of the test that makes its result doubtful, such as a timer in real time. Absent if there is none. */
   readonly warning?: string;
-  /** The verdict as a string for people. */
-  readonly text: string;
 }
 
 const detailsShown = 5;

@@ -95,7 +95,7 @@ test('each role is measured in the rounds in which it moved, also if it is not w
   expect(times['written']).toMatchObject({ count: 1 });
   expect(times['written']?.min).toBeGreaterThan(100);
   for (const phase of ['controlled', 'scheduled']) expect(times[phase]?.min).toBeGreaterThan(1_000);
-  expect(report.toText()).toContain('Profile: fast. Real clusters are slower');
+  expect(report.text).toContain('Profile: fast. Real clusters are slower');
 });
 
 test.each<[ClusterOptions, string]>([

@@ -42,6 +42,7 @@ test('a failed run is the same again, and its file says so', () => {
 test('the story of a violation has the write without an answer, the kill, and the second write', () => {
   const [, customer = '', first = '', second = ''] = /(customer-\d+) has (\S+) and (\S+)/.exec(verdict.text) ?? [];
   const { text, messages } = run.before(run.violation);
+  expect(run.text).toBe(text);
   const [one, other] = [first, second]
     .map((seat) =>
       messages.find(({ type, names }) => type === 'put' && names.includes(seat) && names.includes(customer)),

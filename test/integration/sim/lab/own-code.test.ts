@@ -38,6 +38,7 @@ test.each([
   edit(/\(true\);/, '(false);');
   using corrected = await replay(failures[0].file, { runs });
   expect(corrected.search?.text).toContain(`not found in ${runs} runs`);
+  expect(corrected.text).toBe(corrected.search?.text);
 });
 
 test.each(['0.2.0', '0.3.0', '0.3.0-ccece23b'].flatMap((version) => [`${version}/pages`, `${version}/seats`]))(
