@@ -64,7 +64,7 @@ export function clusterTest(
       async ({ cluster, onTestFailed }, use) => {
         using timeline = new Timeline(cluster);
         onTestFailed(({ task }) => {
-          console.error(`What happened to the cluster of "${task.name}":\n${timeline.toText()}`);
+          console.error(`Cluster timeline of "${task.name}":\n${timeline.toText()}`);
         });
         const crashes = cluster.inspection.events$.subscribe((event) => {
           if (event.type === 'actorFailed') console.error(`${event.fault.path} crashed: ${event.fault.error.stack}`);

@@ -95,7 +95,7 @@ interface GivenOptions {
 /** Adds the commands to `lab`. `take` is called with the parsed command. */
 export function addLabCommands(lab: Command, take: (request: LabRequest) => void): void {
   withProfile(withCommon(lab.command('failover')))
-    .description('make the leading master fail repeatedly, and measure how long each part of the failover takes')
+    .description('make the leading master fail repeatedly, and measure each phase of the failover')
     .option(
       '--masters <counts>',
       'numbers of masters, separated by commas; each number is measured with its own cluster',
@@ -112,20 +112,20 @@ export function addLabCommands(lab: Command, take: (request: LabRequest) => void
     );
   addCompareCommand(lab, take);
   withProfile(withSeed(lab.command('stress')))
-    .description('load a cluster while faults happen; the exit code is 0 only if all checks passed')
-    .argument('[module]', 'a file that exports a test of your own: { masters: 3, workloads: [buy] }')
+    .description('run workloads under injected faults, and check invariants; exits with 0 only if all hold')
+    .argument('[module]', 'a module that exports your own test: { masters: 3, workloads: [buy] }')
     .option('--masters <count>', 'number of masters, 1 to 7', wholeNumber(1, 7), 3)
     .option('--nodes <count>', 'number of worker nodes', wholeNumber(1, 1_000), 3)
     .option('--seconds <count>', 'how long clients start new operations', wholeNumber(1, 86_400), 20)
-    .option(
-      '--workloads <list>',
-      'workloads of the clients, separated by commas; docs/reference/workloads.md lists all',
-      words,
-      ['counters', 'registers', 'locks', 'pods'],
-    )
+    .option('--workloads <list>', 'built-in workloads, separated by commas; see docs/reference/workloads.md', words, [
+      'counters',
+      'registers',
+      'locks',
+      'pods',
+    ])
     .option('--faults <plan>', 'a fault plan: a file, or one of `threemaster faults list`')
-    .option('--html, --report <file>', 'write an HTML page with the picture of the run')
-    .option('--save <file>', 'the file for `lab replay` if a simulated run fails (default: failure-SEED.json)')
+    .option('--html, --report <file>', 'write an HTML report with a timeline of the run')
+    .option('--save <file>', 'where to save a failed simulated run for `lab replay` (default: failure-SEED.json)')
     .allowExcessArguments(false)
     .action((module: string | undefined, given: StressOptionsGiven, command: Command) => {
       const { faults, simulated, save, ...rest } = given;
@@ -136,10 +136,10 @@ export function addLabCommands(lab: Command, take: (request: LabRequest) => void
     });
   lab
     .command('score')
-    .description('plant known bugs in simulated clusters, and tell which of them the checks of `lab stress` notice')
+    .description('plant known bugs in simulated clusters, and report which of them `lab stress` detects')
     .option('--bug, --bugs <list>', 'the bugs, separated by commas (default: all)', bugs)
     .option('--seeds <count>', 'number of seeds for each bug', wholeNumber(1, 1_000_000), 20)
-    .option('--control <count>', 'number of seeds without a bug', wholeNumber(0, 1_000_000), 20)
+    .option('--control <count>', 'number of control runs without a bug', wholeNumber(0, 1_000_000), 20)
     .allowExcessArguments(false)
     .action(({ bugs: chosen, ...rest }: Omit<ScoreRequest, 'type' | 'bugs'> & { readonly bugs?: readonly BugName[] }) =>
       take({ type: 'score', bugs: chosen ?? null, ...rest }),
@@ -158,8 +158,8 @@ interface ComparisonGiven extends Omit<GivenOptions, 'faults'> {
 }
 
 const designsHelp = `
-Without --seeds, --seconds, --clients and --regions, two set-ups are compared by the times of their failovers. Otherwise any
-number of simulated designs is compared under the same load and the same faults.
+Without --seeds, --seconds, --clients and --regions, this compares the failover times of two setups. With any of them,
+it compares any number of simulated designs under the same load and faults.
 
 Example:
   threemaster lab compare masters=3 masters=5 masters=4,learners=1 --regions r.yaml --clients eu:10,asia:10 --seeds 20`;
@@ -167,7 +167,7 @@ Example:
 /** Two setups without an option of designs are compared by their failovers. */
 function addCompareCommand(lab: Command, take: (request: LabRequest) => void): void {
   withRounds(withSeed(lab.command('compare')))
-    .description('compare failovers of two set-ups, or any number of designs under load')
+    .description('compare failovers of two setups, or any number of designs under load')
     .argument('<setups...>', setupHelp, (text: string, former: readonly LabSetup[] = []) => [
       ...former,
       ...labSetups(text),
@@ -177,9 +177,9 @@ function addCompareCommand(lab: Command, take: (request: LabRequest) => void): v
       `failovers: ${labFaults.join(', ')} (default: all); designs: a fault plan, as for \`stress\``,
     )
     .option('--seeds <count>', 'number of runs of each design (default: 10)', wholeNumber(1, 10_000))
-    .option('--seconds <count>', 'how long the clients of each run work (default: 10)', wholeNumber(1, 86_400))
+    .option('--seconds <count>', 'duration of the load in each run (default: 10)', wholeNumber(1, 86_400))
     .option('--clients <list>', 'number of clients in each region: eu:10,asia:10 (default: 10 in each)', clientList)
-    .option('--regions <file>', 'YAML with roundTripMs: the milliseconds between regions')
+    .option('--regions <file>', 'a YAML file with roundTripMs, the round-trip times between regions')
     .addHelpText('after', designsHelp)
     .action((setups: readonly LabSetup[], given: ComparisonGiven, command: Command) => {
       const [one, other, ...more] = setups as readonly [LabSetup, ...LabSetup[]];
@@ -190,7 +190,7 @@ function addCompareCommand(lab: Command, take: (request: LabRequest) => void): v
         return take({ type: 'compare', setups: [one, other], ...commonOf({ ...given, faults: chosen }) });
       }
       if (command.getOptionValueSource('rounds') === 'cli')
-        command.error("error: option '--rounds' is for failovers of two set-ups. Use --seeds for designs.");
+        command.error("error: option '--rounds' is for failovers of two setups. Use --seeds for designs.");
       take({
         type: 'designs',
         setups,
@@ -206,7 +206,7 @@ function addCompareCommand(lab: Command, take: (request: LabRequest) => void): v
 }
 
 function withProfile(command: Command): Command {
-  const help = 'kubernetes has the times and errors of real clusters (default: fast)';
+  const help = 'timing profile; kubernetes models the timeouts and errors of real clusters (default: fast)';
   return command.addOption(command.createOption('--profile <name>', help).choices(['fast', 'kubernetes']));
 }
 
@@ -260,10 +260,10 @@ function withCommon(command: Command): Command {
 
 function withRounds(command: Command): Command {
   return command
-    .option('--rounds <count>', 'number of rounds for each set-up and fault', wholeNumber(1, 10_000), 10)
+    .option('--rounds <count>', 'number of rounds for each setup and fault', wholeNumber(1, 10_000), 10)
     .option(
       '--html, --report <file>',
-      'write a report file: .html with plots, .csv or .json with figures; can be repeated',
+      'write a report file: .html with plots, .csv or .json with the data; can be repeated',
       report,
     )
     .allowExcessArguments(false);

@@ -31,20 +31,20 @@ export function addFuzzCommand(lab: Command, take: (request: FuzzRequest) => voi
   lab
     .command('fuzz')
     .alias('hunt')
-    .description('search for failures with all processors; the exit code is 0 only if all runs have passed')
+    .description('fuzz a test with random faults in simulation; exits with 0 only if all runs pass')
     .argument(
       '[module]',
-      'a file that exports a test: { masters: 3, workloads: [buy] } or { controller, scenario, check } (default: built-in workloads)',
+      'a module that exports a test: { masters: 3, workloads: [buy] } or { controller, scenario, check } (default: built-in workloads)',
     )
     .option('--minutes <count>', 'how long to search (default: 5, or no limit with --runs)', wholeNumber(1, 100_000))
     .option('--runs <count>', 'the number of runs, however long they take', wholeNumber(1, 1_000_000_000))
-    .option('--failures <count>', 'end after this number of different failures', wholeNumber(1, 1_000))
+    .option('--failures <count>', 'stop after this many distinct failures', wholeNumber(1, 1_000))
     .option(
       '--threads <count>',
-      'with 1, the same seed gives the same search (default: one for each CPU)',
+      'worker threads; with 1, the search is deterministic (default: one for each CPU)',
       wholeNumber(1, 1_024),
     )
-    .option('--seed <number>', 'the seed of the choices', wholeNumber(0, Number.MAX_SAFE_INTEGER), 1)
+    .option('--seed <number>', 'the random seed of the search', wholeNumber(0, Number.MAX_SAFE_INTEGER), 1)
     .option(
       '--bug, --bugs <list>',
       'plant known bugs of `lab score`, separated by commas, to see whether they are found',

@@ -22,7 +22,7 @@ export interface OperatorRequest {
   readonly junit?: string;
   /** Continues a search: from this file, or with true from the default one. */
   readonly continue?: string | true;
-  /** Files or folders with manifests that are applied before the program starts. */
+  /** Files or folders with manifests that are applied before the operator starts. */
   readonly prepare: readonly string[];
   /** The faults of a report that are repeated, or null to try all. */
   readonly only: string | null;
@@ -57,12 +57,12 @@ interface Given
 }
 
 const example = `
---scenario, --exec and --until count in their order. Manifests are applied as with \`kubectl apply\`, and objects with
-the field \`$patch: delete\` are deleted. The program and the commands find the cluster through the variable KUBECONFIG.
+--scenario, --exec and --until run in the given order. Manifests are applied as with \`kubectl apply\`, and objects with
+the field \`$patch: delete\` are deleted. The operator and the commands find the cluster through KUBECONFIG.
 
-In the arguments of the program:
+Placeholders in the operator's arguments:
   {kubeconfig}  the path of its kubeconfig
-  {port}        a free port; {port:9443} takes the place of that port of its container
+  {port}        a free port; {port:9443} replaces that port of its container
   {root}        the folder with the files of its pod
   {args}        the arguments of its container
   {replica}     1 or 2
@@ -78,7 +78,7 @@ export function addOperatorCommand(lab: Command, take: (request: OperatorRequest
   const scenario: StepArgument[] = [];
   const command = lab
     .command('operator')
-    .description('find the crash, refusal, stale cache or failover that an operator in any language does not survive')
+    .description('test an operator in any language against crashes, API errors, stale caches and failovers')
     .usage('[options] --scenario <files> -- <program...>')
     .argument('<program...>', 'the operator and its arguments')
     .option(
@@ -93,47 +93,43 @@ export function addOperatorCommand(lab: Command, take: (request: OperatorRequest
     )
     .option(
       '--until <command>',
-      'the step before lasts until this command succeeds',
+      'the previous step lasts until this command succeeds',
       (text) => void scenario.push({ until: text }),
     )
-    .option('--manifests <files>', 'the manifests or folders that install the operator; - is the standard input', files)
+    .option('--manifests <files>', 'the manifests or folders that install the operator; - reads standard input', files)
     .option('--deployment <name>', 'the operator among several workloads of the manifests: NAME or NAME/CONTAINER')
-    .option('--isolate', 'give the program the files and ports of a pod (default: with --manifests on Linux)')
-    .option('--no-isolate', 'let the program use the network of this machine')
-    .option('--namespace <name>', 'for objects of --scenario and --prepare that name none (default: default)')
-    .option('--prepare <files>', 'manifests or folders to apply before the program starts, such as its CRDs', files)
+    .option('--isolate', "give the operator a pod's files and ports (default: with --manifests on Linux)")
+    .option('--no-isolate', 'run the operator on the host network')
+    .option('--namespace <name>', 'for objects of --scenario and --prepare without one (default: default)')
+    .option('--prepare <files>', 'manifests or folders to apply before the operator starts, such as its CRDs', files)
     .option('--replicas <count>', 'with 2, test the failover between two replicas that share a Lease', one, 1)
     .option(
       '--ignore <patterns>',
       'objects and fields that are not compared, as in site/shop:status.attempts',
       patterns,
     )
-    .option('--only <faults>', 'repeat only these faults, as a report names them')
-    .option('--save <file>', 'the file for `lab replay` if the program fails', 'failure-operator.json')
+    .option('--only <faults>', 'inject only these faults, written as in a report')
+    .option('--save <file>', 'where to save a failure for `lab replay`', 'failure-operator.json')
     .option('--junit <file>', 'also write the report as JUnit XML')
     .option('--continue [file]', 'continue a search that was cut short')
-    .option(
-      '--jobs <count>',
-      'the number of runs at the same time (default: up to 8 for each CPU)',
-      wholeNumber(1, 256),
-    )
-    .option('--faults-per-run <count>', 'with 2, also try pairs of faults if the program survives each one', one, 1)
-    .option('--runs <count>', 'the largest number of faults to try (default: all)', wholeNumber(1, 100_000))
-    .option('--minutes <count>', 'begin no further run after this time', wholeNumber(1, 10_000), 60)
+    .option('--jobs <count>', 'the number of concurrent runs (default: up to 8 for each CPU)', wholeNumber(1, 256))
+    .option('--faults-per-run <count>', 'with 2, also try pairs of faults if the operator survives each one', one, 1)
+    .option('--runs <count>', 'the maximum number of faults to try (default: all)', wholeNumber(1, 100_000))
+    .option('--minutes <count>', 'start no new run after this time', wholeNumber(1, 10_000), 60)
     .addOption(
-      new Option('--quiet <duration>', 'a step does not end before nothing has changed for this time')
+      new Option('--quiet <duration>', 'a step ends only after this long without changes')
         .argParser(duration)
         .default(700, '700ms'),
     )
     .addOption(
-      new Option('--settle <duration>', 'how long the program may take to react to a step or a fault')
+      new Option('--settle <duration>', 'how long the operator may take to react to a step or a fault')
         .argParser(duration)
         .default(10_000, '10s'),
     )
     .option('--masters <count>', 'number of masters, 1 to 7 (default: 1, or 3 with two replicas)', wholeNumber(1, 7))
     .option('--nodes <count>', 'number of worker nodes (default: 1, or 3 with --manifests)', wholeNumber(0, 1_000))
     .option(controllers.flag.usage, controllers.flag.help.replaceAll('`', ''), parser(controllers))
-    .option('--no-scheduler', 'run no scheduler, because the program is one')
+    .option('--no-scheduler', 'run no scheduler, because the operator is one')
     .option('--bugs, --bug <names>', 'give the masters these known bugs, as `threemaster lab score` names them', bugs)
     .addHelpText('after', example);
   command.action((program: readonly string[], { exec: _exec, until: _until, ...given }: Given) => {

@@ -24,7 +24,7 @@ export interface LabSetup {
 }
 
 export const setupHelp =
-  'one or more settings, separated by commas: masters=3, learners=1, profile=kubernetes, heartbeat=50, election=300 (ms), lease=2 (s), delay=40 or delay=1-70 (ms between masters), preVote=false, checkQuorum=false, readMode=lease, regions=eu/us with rtt=eu:us:80 (ms). Alternatives such as election=200/600 give a set-up each';
+  'one or more settings, separated by commas: masters=3, learners=1, profile=kubernetes, heartbeat=50, election=300 (ms), lease=2 (s), delay=40 or delay=1-70 (ms between masters), preVote=false, checkQuorum=false, readMode=lease, regions=eu/us with rtt=eu:us:80 (ms). Alternatives such as election=200/600 give one setup each';
 
 const readModes = ['readIndex', 'lease', 'local'] as const;
 type ReadMode = (typeof readModes)[number];

@@ -39,7 +39,9 @@ export async function runDesigns(request: DesignsRequest, terminal: Terminal): P
 function designOf(setup: LabSetup): Design {
   const { name, masters, learners, profile, timing, raft, regions, roundTripMs } = setup;
   if (Object.keys(roundTripMs).length > 0)
-    throw new CommandError(`${name}: all designs have the round-trip times of the option --regions`);
+    throw new CommandError(
+      `${name}: rtt cannot be set for one design; all designs share the round-trip times of --regions`,
+    );
   const sites = regions.length === 0 ? {} : { sites: regions };
   return { masters, learners, profile, timing, ...raft, ...sites, links: delayedLinks(setup) };
 }

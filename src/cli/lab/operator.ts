@@ -65,7 +65,9 @@ async function optionsOf(request: OperatorRequest): Promise<ProgramCrashOptions 
 
 async function standardInput(): Promise<string> {
   if (process.stdin.isTTY)
-    throw new CommandError('--manifests - reads the standard input: begin the line with `kustomize build FOLDER |`');
+    throw new CommandError(
+      '--manifests - reads standard input: pipe the manifests in, as with `kustomize build FOLDER |`',
+    );
   return `${await manifestText(await buffer(process.stdin), null)}\n`;
 }
 
@@ -87,7 +89,9 @@ function showingProgress(terminal: Terminal): (progress: CrashProgress) => void 
 export async function replayOperator(failure: Failure, request: ReplayRequest, terminal: Terminal): Promise<number> {
   const { file, changes, about, until, html } = request;
   if (changes.length > 0 || (about ?? until ?? html) !== null)
-    throw new CommandError(`${file} is of a program, whose run has no messages to change or show: give only the file`);
+    throw new CommandError(
+      `${file} is from an operator test, which records no messages to change or show: pass only the file`,
+    );
   terminal.warn(`running ${(failure.options['program'] as readonly string[]).map(typedWord).join(' ')}`);
   const report = await replayProgram(failure, `${ownCommand()} lab replay ${typedWord(file)}`, interruption());
   await printReport(report, terminal);

@@ -12,10 +12,10 @@ export async function runReplay(request: ReplayRequest, terminal: Terminal): Pro
   const { file, changes, about, until, html, tries } = request;
   const failure = await readFailure(file);
   if (failure.subject === 'program') return replayOperator(failure, request, terminal);
-  terminal.progress(`repeating the run of ${file}`);
+  terminal.progress(`replaying ${file}`);
   using original = await replay(file, {
     ...(request.runs === undefined ? {} : { runs: request.runs }),
-    onProgress: ({ done, runs }) => terminal.progress(`tried ${done} of ${runs} runs around the saved faults`),
+    onProgress: ({ done, runs }) => terminal.progress(`tried ${done} of ${runs} variations of the saved faults`),
   });
   const run = changes.length === 0 ? original : await original.change(...changes);
   terminal.progress('');

@@ -11,7 +11,8 @@ export async function runScore({ bugs, seeds, control }: ScoreRequest, terminal:
     ...(bugs === null ? {} : { bugs }),
     seeds,
     control,
-    onProgress: ({ bug, seen }) => terminal.progress(`${bug ?? 'no bug'}: ${seen === null ? 'nothing seen' : 'seen'}`),
+    onProgress: ({ bug, seen }) =>
+      terminal.progress(`${bug ?? 'no bug'}: ${seen === null ? 'nothing detected' : 'detected'}`),
   });
   await printReport(report, terminal);
   return report.ok ? 0 : 1;

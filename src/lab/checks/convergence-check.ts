@@ -131,7 +131,10 @@ export class ConvergenceCheck {
       const own = lasting.filter((work) => work.claim === name);
       if (etcd !== null && name === 'progress' && own[0]) return [unknownFinding('cluster', text, own[0].text)];
       for (const work of own)
-        claim.note(duringFaults ? `${work.text}, while faults of a minority last` : work.text, explained.get(work));
+        claim.note(
+          duringFaults ? `${work.text}, while faults affect only a minority of the masters` : work.text,
+          explained.get(work),
+        );
       return own.length > 0 || this.#tested.has(name as PendingWork['claim']) ? [claim.finding()] : [];
     });
   }
@@ -144,7 +147,7 @@ export class ConvergenceCheck {
       const revision = model?.log.revision ?? (await this.#cluster.store.revision());
       return { revision: revision as Revision, keyValues: await this.#read(everyKey, revision) };
     });
-    if (read.type !== 'done') return [work('progress', 'the store does not answer', read.error.message)];
+    if (read.type !== 'done') return [work('progress', 'the store does not respond', read.error.message)];
     const { revision, keyValues } = read.value;
     const stored = keyValues.filter(({ key }) => key.startsWith('/registry/'));
     const state = this.#stateOf(stored, core);
@@ -227,7 +230,8 @@ export class ConvergenceCheck {
   async #pendingNodeWork(node: string, state: ClusterState): Promise<readonly PendingWork[]> {
     const { actors, clock } = this.#cluster.inspection;
     const outcome = await clock.drive(actors.ask(runtimeOf(node), { type: 'list', request: null }, replyWithinMs));
-    if (outcome.type !== 'reply') return [work('pods', `the runtime of ${node} does not answer`, outcome.failure.code)];
+    if (outcome.type !== 'reply')
+      return [work('pods', `the runtime of ${node} does not respond`, outcome.failure.code)];
     const changes = this.#sources.model?.log.between(0, Infinity, '/registry/pods/') ?? [];
     const deleted = changes.flatMap(({ type, previous }) =>
       type === 'delete' && previous ? [this.#objects.of(previous) as Pod] : [],
@@ -259,7 +263,8 @@ export class ConvergenceCheck {
         if (hasReplicas) digests.add((await store.request({ type: 'hash', revision }, 'hash', options)).digest);
         return new Set((await store.request({ type: 'leaseList' }, 'leases', options)).ids);
       });
-      if (read.type !== 'done') return [work('progress', `${options.replica} does not serve`, read.error.message)];
+      if (read.type !== 'done')
+        return [work('progress', `${options.replica} does not serve requests`, read.error.message)];
       const stray = keyValues.filter(({ lease }) => lease !== 0 && !read.value.has(lease));
       return stray.map(({ key, lease }) => work('leases', key, `its lease ${lease} is gone at ${master}`));
     });

@@ -17,7 +17,7 @@ export async function explainPendingWork(
   const { key, object } = work;
   const debtor = work.actor ?? (await actorOf(cluster, work));
   const caches = others.filter(({ actor, text }) => actor !== undefined && actor === debtor && text !== work.text);
-  const notes = caches.slice(0, 2).map(({ text }) => `Its cache is wrong: ${text}.`);
+  const notes = caches.slice(0, 2).map(({ text }) => `Its cache differs from the store: ${text}.`);
   if (object !== undefined) {
     const { name, namespace = 'default' } = object.metadata;
     const kind = kindOf(object).split('/').toReversed().join('.').toLowerCase();

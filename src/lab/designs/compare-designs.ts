@@ -12,7 +12,7 @@ import { functionIn } from '../engine/failure-file.ts';
 import { runWork } from '../engine/run-trial.ts';
 import { runEach } from '../engine/search.ts';
 import { rethrowTyped } from '../engine/trial-pool.ts';
-import { placeDesign, regionNames } from './core/regions.ts';
+import { onlyRegion, placeDesign, regionNames } from './core/regions.ts';
 import { DesignReport } from './core/report.ts';
 import type { DesignRun } from './core/run.ts';
 import { memberNames } from './layout.ts';
@@ -21,9 +21,6 @@ import { type Design, type DesignOptions, designOptions, validDesigns } from './
 
 /** The designs whose first run has a picture in the report. Each picture can take megabytes. */
 const picturesMax = 12;
-
-/** The name of the only region if there are none. */
-const onlyRegion = 'here';
 
 /** Rejects with ClusterOptionsError or FaultPlanError, before the first run, for invalid designs or options. */
 export async function compareDesigns(
@@ -65,7 +62,9 @@ export function runDesign(task: DesignTask): Promise<Measurement> {
 
 function planOf(name: string, design: Design, options: DesignOptions): Omit<DesignTask, 'seed' | 'isDrawn'> {
   if ('simulated' in design)
-    throw new ClusterOptionsError(`the design ${name} cannot have the option simulated: all get the same seeds`);
+    throw new ClusterOptionsError(
+      `the design ${name} cannot have the option simulated, because all designs run with the same seeds; use seeds and firstSeed`,
+    );
   const { links = [], faults: own, sites, ...given } = design;
   const cluster = { ...(given.controlPlane ? {} : { masters: 3 }), nodes: 0, ...checkAgainstTable(given) };
   const regions = placeDesign(options.regions, memberNames(mastersOf(cluster).length, cluster.nodes), sites);
@@ -88,6 +87,10 @@ function clientsIn(known: readonly string[], given: DesignOptions['clients']): r
   if (counts.length === 0) throw new ClusterOptionsError('clients must name at least one region');
   return counts.flatMap(([region, length]) => {
     if (known.includes(region)) return Array.from({ length }, () => region);
-    throw new ClusterOptionsError(`clients names the region ${region}; there is ${known.join(', ')}`);
+    const remedy =
+      known.join() === onlyRegion
+        ? `define it in regions (--regions), or use the default region "${onlyRegion}"`
+        : `the regions are ${known.join(', ')}`;
+    throw new ClusterOptionsError(`clients names the unknown region ${region}; ${remedy}`);
   });
 }

@@ -25,6 +25,6 @@ export async function compare(
   checkArguments({ one: [first, validSetup], other: [second, validSetup], options: [options, comparisonOptions] });
   const setups = [first, second] as Setup[];
   if (setups.every(({ name }) => name === first.name))
-    throw new ClusterOptionsError(`two set-ups need different names; both are called ${first.name}`);
+    throw new ClusterOptionsError(`two setups need different names; both are called ${first.name}`);
   return measureSetups(setups, options);
 }

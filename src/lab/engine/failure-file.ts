@@ -30,8 +30,8 @@ const leftOut: ReadonlySet<string> = new Set([
 export function checkSavable(file: string, given: object): void {
   const place = functionIn(plainOptions(given), 'options');
   if (place === null) return prepareOutputFile(file);
-  const remedy = "export them from a module by default, and pass its name: module: './my-test.mjs'";
-  throw new ClusterOptionsError(`failureFile needs options without functions, but ${place} has one; ${remedy}`);
+  const remedy = "make the options the default export of a module, and pass its path: module: './my-test.mjs'";
+  throw new ClusterOptionsError(`failureFile needs options without functions, but ${place} is a function; ${remedy}`);
 }
 
 /** Returns the part of a trial that names the test which a user has given. */
@@ -64,7 +64,7 @@ function writeAt(file: string, failure: Failure): string {
 export async function readFailure(file: string): Promise<Failure> {
   const text = await readTextFile(file).catch(({ code, message }: TextFileError) => {
     const reason = code === 'ENOENT' ? `${file} does not exist` : message;
-    throw new FailureFileError(`${reason}; a violated simulated run of \`threemaster lab stress\` writes such a file`);
+    throw new FailureFileError(`${reason}; \`threemaster lab stress\` saves a failure file when a simulated run fails`);
   });
   const failure = parseFailure(text, file);
   return failure.module === null ? failure : { ...failure, module: resolve(dirname(file), failure.module) };

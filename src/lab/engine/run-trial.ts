@@ -84,7 +84,7 @@ function firstFlood(cluster: Cluster, interceptor: MessageInterceptor, seed: num
       if (!meter.isFlood(message)) return;
       interceptor.onMessage = () => {};
       const { number, from, to, atMs } = message;
-      const detail = `members send messages again and again, such as ${from} to ${to}`;
+      const detail = `members are caught in a message loop, for example from ${from} to ${to}`;
       const finding = findingOf('cluster', 'it does not flood itself with messages', [detail]);
       clock.afterMessage(number + 1, () => {
         const verdict = bareVerdict([{ ...finding, seen: [{ atMs, names: [from, to] }] }], seed, atMs);

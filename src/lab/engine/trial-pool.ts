@@ -27,7 +27,7 @@ export class TrialPool implements Disposable {
       return await this.#pool.run<TrialTask, RecordedTrial>('recordTrial', task, runMaxMs);
     } catch (caught: unknown) {
       if ((caught as Error).name !== 'AbortError') rethrowTyped(caught as Error);
-      const reason = 'the run was given up after two minutes; the test may contain a loop';
+      const reason = 'the run timed out after two minutes; the test may contain an infinite loop';
       const verdict = bareVerdict([unknownFinding('cluster', 'a run ends', reason)], task.trial.seed ?? 0, 0);
       return { verdict, trace: null };
     }

@@ -61,6 +61,6 @@ async function trySaved(file: string, runner: TrialRunner): Promise<string | nul
   if (again?.failing === null) return again.result.outcome === 'ok' ? null : `${file}: ${again.result.text}`;
   const { verdict, log } = await runner.run({ trial: again?.failing ?? failure, record: 'messages' });
   const [violation] = violationsOf(verdict);
-  const trace = violation && log ? traceOf(log, violation).text : 'A run failed, but not when it was repeated.';
+  const trace = violation && log ? traceOf(log, violation).text : 'A run failed, but passed when it was replayed.';
   return `${trace}\nThe saved failure ${file} still fails.`;
 }

@@ -58,9 +58,9 @@ export async function searchAgain(
   if (done < runsMin) doubts.push(`a search needs at least ${runsMin} runs`);
   const outcome = outcomeOf(failed, doubts);
   const text = {
-    violated: `It still fails: found again in ${counted} around the saved faults.`,
-    ok: `The failure was not found in ${counted} around the saved faults.`,
-    unknown: `UNKNOWN after ${counted} around the saved faults: ${doubts.join('; ')}.`,
+    violated: `It still fails: reproduced in ${counted} with variations of the saved faults.`,
+    ok: `The failure was not found in ${counted} with variations of the saved faults.`,
+    unknown: `UNKNOWN after ${counted} with variations of the saved faults: ${doubts.join('; ')}.`,
   }[outcome];
   return { result: { outcome, runs: done, text }, failing: failed[0] ?? null };
 }

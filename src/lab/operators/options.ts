@@ -144,7 +144,7 @@ const oneOrTwo = accepting('1 or 2', (value) => value === 1 || value === 2);
 
 const sharedFields = {
   cluster: clusterOf,
-  only: text('faults in the form of the report'),
+  only: text('faults as a report prints them'),
   faultsPerRun: oneOrTwo,
   settleMs: numberFrom(0),
   failureFile: file,

@@ -68,9 +68,13 @@ export async function replay(file: string, given: ReplayOptions = {}): Promise<R
   checkArguments({ file: [file, text('the path of a failure file')], options: [given, replayOptions] });
   const failure = await readFailure(file);
   if (failure.subject === 'program')
-    throw new FailureFileError(`${file} is of a program, whose run has no messages: use \`threemaster lab replay\``);
+    throw new FailureFileError(
+      `${file} is from an operator test, which records no messages: use \`threemaster lab replay\``,
+    );
   if (failure.inline !== undefined)
-    throw new FailureFileError(`${file} belongs to the test "${failure.inline}": run Vitest, which tries it first`);
+    throw new FailureFileError(
+      `${file} belongs to the test "${failure.inline}": run that test with Vitest, which replays the file first`,
+    );
   const pool = new TrialPool();
   const task: TrialTask = { trial: failure, record: 'messages' };
   const saved = await pool.run(task);

@@ -115,11 +115,12 @@ export class Histories {
     this.#judged += records.length;
     if (verdict.type !== 'OK' || this.#options.keepsAll) this.kept.push(...records);
     if (verdict.type === 'ILLEGAL') this.#addIllegal(key, verdict.stuck);
-    if (verdict.type === 'UNKNOWN') this.#undecided.push(`${key}: too many of its operations overlap to be judged`);
+    if (verdict.type === 'UNKNOWN')
+      this.#undecided.push(`${key}: too many concurrent operations to check linearizability`);
   }
 
   #addIllegal(key: string, stuck: HistoryRecord): void {
-    this.#illegal.push(`${key}: nothing explains ${JSON.stringify(stuck)}`);
+    this.#illegal.push(`${key}: no linearization explains ${JSON.stringify(stuck)}`);
     const atMs = this.#options.startMs + (stuck.return_ns ?? stuck.call_ns) / nanosecondsPerMs;
     this.#seen.push({ atMs, names: [key] });
   }

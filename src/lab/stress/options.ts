@@ -160,7 +160,9 @@ function checkWorkload({ run, name, clients, rate }: WorkloadOptions): CheckedWo
       rate: rate ?? null,
     };
   if (!Object.hasOwn(catalog, run))
-    throw new ClusterOptionsError(`there is no workload ${JSON.stringify(run)}; there are ${workloadNames}`);
+    throw new ClusterOptionsError(
+      `unknown workload ${JSON.stringify(run)}; the built-in workloads are ${workloadNames}`,
+    );
   const known = catalog[run];
   return { make: known.make, name: name ?? run, clients: clients ?? known.clients, rate: rate ?? known.rate };
 }

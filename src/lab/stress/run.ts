@@ -178,7 +178,7 @@ export class StressRun {
     const invariant = new WorkloadInvariant('check', 'the final state is right', () => cluster.nowMs());
     const look = () => this.#inTime(attempt(async () => check(cluster)));
     const outcome = await poll(cluster, look, (each) => each?.type === 'done' || this.#hasEnded, settleMs);
-    if (outcome === null) invariant.doubt = 'the check did not end in time';
+    if (outcome === null) invariant.doubt = 'the check timed out';
     else if (outcome.type !== 'done') invariant.note(String(outcome.error), { source: sourceOf(outcome.error) });
     this.#add(invariant.finding());
   }
@@ -311,7 +311,7 @@ export class StressRun {
     for (const [index, clients] of working.entries()) {
       const name = this.#workloads[index]?.name ?? '';
       if ((await this.#inTime(clients.then(() => true))) === null)
-        this.#add(unknownFinding(name, 'its clients end', 'some clients still wait for an answer'));
+        this.#add(unknownFinding(name, 'its clients end', 'some clients are still waiting for a response'));
     }
     return faults?.type === 'done' ? faults.value : undefined;
   }

@@ -42,7 +42,7 @@ export async function stress(
     checkArguments({ options: [options, stressOptions] });
     if (options.failureFile !== undefined)
       throw new ClusterOptionsError(
-        'failureFile needs a run from the start: leave out the cluster, and pass its options to stress',
+        'failureFile cannot be used with a running cluster: pass the cluster options to stress instead',
       );
     const run = new StressRun(given, options);
     const reported = await withReport(options.reportFile, (onCluster) => {
@@ -56,7 +56,7 @@ export async function stress(
   const { failureFile } = given;
   if (failureFile !== undefined && given.simulated === undefined && module === null)
     throw new ClusterOptionsError(
-      'failureFile needs a simulated run, because only such a run can be repeated: add simulated: { seed: 1 }',
+      'failureFile (--save) needs a simulated run, because only those can be replayed: add simulated: { seed: 1 } (--simulated)',
     );
   if (failureFile !== undefined) checkSavable(failureFile, given);
   const complete = await completeTest(module, own);
@@ -90,7 +90,7 @@ async function withReport<Result extends SubjectResult>(
 }
 
 const shrinkingAdvice =
-  'shrink(plan, fails) of threemaster/lab finds the smallest fault plan that still does this: docs/reference/workloads.md';
+  'To find a minimal fault plan that still fails, use shrink(plan, fails) of threemaster/lab; see docs/reference/workloads.md';
 
 function canShrink({ faults }: TestOptions): boolean {
   return typeof faults === 'object';

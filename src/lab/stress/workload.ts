@@ -122,7 +122,7 @@ export abstract class Workload {
     const invariant = this.invariant(claim);
     const look = async (): Promise<string | null> => {
       const found = await this.read(problemOf);
-      if (found === null) invariant.doubt = 'the cluster does not answer';
+      if (found === null) invariant.doubt = 'the cluster does not respond';
       return found?.value ?? null;
     };
     const problem = await this.settle(look, withinMs);
@@ -178,7 +178,7 @@ export abstract class Workload {
   /** Waits until `follow` has passed on all that was committed. If that fails, all claims are undecided. */
   async catchUp(): Promise<boolean> {
     const isReached = this.isSimulated || (await this.read(() => feedsCaughtUp(this.cluster))) !== null;
-    const doubt = this.#lostFeed ?? (isReached ? null : 'the store does not answer');
+    const doubt = this.#lostFeed ?? (isReached ? null : 'the store does not respond');
     for (const invariant of this.#invariants) invariant.doubt ??= doubt;
     return doubt === null;
   }

@@ -38,7 +38,7 @@ test
       // The webhook refuses step 2 until the program is back.
       only: 'crash after create secrets default/sites-shop in step 1 until step 2',
     });
-    expect(report.text).toMatch(/^The program survives.*started again.*you created configmaps default\/blog/s);
+    expect(report.text).toMatch(/^The operator survives.*restarted.*you created configmaps default\/blog/s);
     expect(existsSync('/etc/sites')).toBe(false);
   });
 
@@ -48,7 +48,9 @@ test.concurrent('a search that was cut short is undecided, and finds the mistake
   const files = { searchFile: join(folder, 'search.json'), junitFile: join(folder, 'junit.xml') };
   const careless = { ...options, ...files, program: [...options.program, 'careless'], runsMax: 1 };
   expect(await exploreCrashes(careless)).toMatchObject({ outcome: 'unknown', points: 1, omitted: 4 });
-  await expect(exploreCrashes({ ...options, ...files, resume: true })).rejects.toThrow('it is of another program');
+  await expect(exploreCrashes({ ...options, ...files, resume: true })).rejects.toThrow(
+    'it belongs to a different operator',
+  );
   const report = await exploreCrashes({ ...careless, resume: true });
   expect(report).toMatchObject({ outcome: 'violated', points: 2, omitted: 3 });
   expect(report.text).toMatch(/survive: refusal of create.*secret\/sites-shop is missing.*its log:\n {2}500 /s);
@@ -78,7 +80,7 @@ test.concurrent('a program with a fixed port gets one run at a time', { timeout 
     jobs: 2,
     runsMax: 0,
   });
-  expect(report.text).toContain('warning: two runs at the same time have disturbed each other');
+  expect(report.text).toContain('warning: two concurrent runs interfered with each other');
 });
 
 const script = join(folder, 'step.mjs');

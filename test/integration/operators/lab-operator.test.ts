@@ -45,10 +45,12 @@ test('the command tells how an old API server makes an operator delete the wrong
   const scenario = `--scenario ${create},${remove},${create} --settle 1s --nodes 0 --controllers garbage-collector-controller --save ${join(folder, 'volume.json')}`;
   const line = `${process.execPath} dist/command.js lab operator ${scenario} --only '${fault}' -- node ${program}`;
   const { code, stdout } = await command.type(line);
-  expect(stdout).toContain(`The program does not survive: ${fault}\n`);
+  expect(stdout).toContain(`The operator does not survive: ${fault}\n`);
   expect(stdout).toMatch(/list configmaps default: old, still has the former configmap\/shop, which is being deleted/);
-  expect(stdout).toMatch(/In the end: secret\/shop-volume was deleted in step 3, and created again/);
-  expect(stdout).toMatch(/happened in 2 of 2 runs\. Again: .*lab operator --scenario .* --only 'old cache.* -- node/);
+  expect(stdout).toMatch(/Final state: secret\/shop-volume was deleted in step 3, and created again/);
+  expect(stdout).toMatch(
+    /happened in 2 of 2 runs\. Run it again: .*lab operator --scenario .* --only 'old cache.* -- node/,
+  );
   expect(stdout).toMatch(/lab (again|replay) .*volume\.json/);
   expect(code).toBe(1);
 });
@@ -86,7 +88,7 @@ test('an operator that ends with its Lease survives a failover of each kind', as
       'cut off leader at update secrets default/shop in step 2',
     ].join(', then '),
   });
-  expect(report.text).toMatch(/^The program survives.*master-\d, which leads the masters, was killed/s);
+  expect(report.text).toMatch(/^The operator survives.*the leading master, master-\d, was killed/s);
   const [killed, paused, , cutOff] = report.failovers[0]?.times ?? [];
   for (const times of [killed, paused, cutOff]) expect(times?.takeoverMs).toEqual(expect.any(Number));
   expect(report.failovers[0]?.writes).toContainEqual(
@@ -144,10 +146,10 @@ test('a fault after a requeue is found, the exit that it causes is reported, and
     only: 'lost answer to create secrets default/key in step 1',
     failureFile,
   };
-  await expect(exploreCrashes({ ...options, check: () => {} })).rejects.toThrow(/options\.check has one/);
+  await expect(exploreCrashes({ ...options, check: () => {} })).rejects.toThrow(/options\.check is a function/);
   const report = await exploreCrashes({ ...options, module });
-  expect(report).toMatchObject({ outcome: 'violated', exits: [expect.stringMatching(/^lost answer .*exit code 3/)] });
-  await expect(replay(failureFile)).rejects.toThrow('is of a program');
+  expect(report).toMatchObject({ outcome: 'violated', exits: [expect.stringMatching(/^lost answer .*with code 3/)] });
+  await expect(replay(failureFile)).rejects.toThrow('is from an operator test');
   await using command = new CommandLine();
   const { code, stdout } = await command.type(`${process.execPath} dist/command.js lab replay ${failureFile}`);
   expect(stdout).toMatch(/the connection broke.*secret\/certificate is missing.*It failed again in 2 of 2 runs/s);
@@ -161,14 +163,18 @@ test('a program that changes nothing is not tested, and one that waits for a Lea
   const waiting = scripted('').map((word) =>
     word.replace('await core.list', "await leases.readNamespacedLease({ namespace, name: 'lock' }).catch(() => {});$&"),
   );
-  await expect(exploreCrashes({ program: waiting, ...options })).rejects.toThrow('waits for the Lease default/lock');
+  await expect(exploreCrashes({ program: waiting, ...options })).rejects.toThrow(
+    'could not acquire the Lease default/lock',
+  );
   await expect(exploreCrashes({ program: waiting, only: 'kill leader before step 1', ...options })).rejects.toThrow(
     "'kill leader before step 1' needs 2 replicas, not 1",
   );
 });
 
 test('a program that cannot be run is an error, and so is a scenario without steps', async () => {
-  await expect(exploreCrashes({ program: ['./nothing'], scenario: [site] })).rejects.toThrow(/cannot be run: .*ENOENT/);
+  await expect(exploreCrashes({ program: ['./nothing'], scenario: [site] })).rejects.toThrow(
+    /cannot be started: .*ENOENT/,
+  );
   await expect(exploreCrashes({ program: ['node'], scenario: [] })).rejects.toThrow('scenario must have at least one');
 });
 

@@ -25,8 +25,8 @@ test('the store keeps its promises under faults, for seeds 1 to 12', async () =>
 test.for<[BugName, RegExp]>([
   ['stale-follower', /was committed before the request/],
   ['stuck-lease', /a key is gone when its lease has ended\n.* still exists/],
-  ['early-lease', /before the end of its lease/],
-  ['no-fence', /misjudges the compare/],
+  ['early-lease', /before its lease expires/],
+  ['no-fence', /wrongly evaluates the compare/],
   ['lost-event', /but has skipped/],
   ['early-answer', /without a majority/],
 ])('the scenario notices %s', async ([bug, violation]) => {

@@ -58,7 +58,7 @@ test('an error in a timer violates the workload', async () => {
 test('without the option, the verdict says where the test uses the real time', async () => {
   const run: OwnWorkload = ({ cluster }) => cluster.store.put('now', String(Date.now()));
   const { warning } = await stress({ ...options, seconds: 0.1, workloads: [run] });
-  expect(warning).toMatch(/^fake-timers\S+:\d+ uses a clock of the real time.* fakeTimers: true/);
+  expect(warning).toMatch(/^fake-timers\S+:\d+ uses a clock in real time.* fakeTimers: true/);
 });
 
 test('a crash ends the timers of a controller', async () => {

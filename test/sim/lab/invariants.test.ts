@@ -54,7 +54,7 @@ test('a claim of one’s own is broken by the item that is named, and again with
   };
   const text = await run();
   expect(text).toMatch(
-    /^no second pod: it satisfies the predicate, which must never happen at [\d.]+ ms, seed 12; put of default\/b at revision \d+, item \d+$/,
+    /^Invariant "no second pod" was violated by pod\/b \(written at revision \d+\) at [\d.]+ ms \(seed 12\)\.$/,
   );
   expect(await run()).toBe(text);
 });
@@ -79,8 +79,8 @@ test('deadlines are those of the virtual clock', async () => {
   await cluster.store.put('signal/on', 'answer 2');
   const violations = await watch.violations();
   expect(violations.map(({ invariant, reason }) => `${invariant}: ${reason}`)).toEqual([
-    'each question is answered: the expected item did not come within 10s',
-    'it never comes: the expected item did not come within 30s',
+    'each question is answered: the expected item did not arrive within 10s',
+    'it never comes: the expected item did not arrive within 30s',
   ]);
   expect(violations[0]).toMatchObject({ number: 3, item: { value: 'question 2' } });
 });
@@ -90,5 +90,7 @@ test('a message is named by its ends, its operation and its number', async () =>
   const watch = watchInvariants(cluster, { silence: never(cluster.messages$, ({ to }) => to.endsWith('/store')) });
   await cluster.store.put('key', 'value');
   const [violation] = await watch.violations();
-  expect(violation?.text).toMatch(/^silence: .* at [\d.]+ ms, seed 14; from \S+ to master-0\/store: ask.*, item \d+$/);
+  expect(violation?.text).toMatch(
+    /^Invariant "silence" was violated by a message from \S+ to master-0\/store: ask.* at [\d.]+ ms \(seed 14\)\.$/,
+  );
 });

@@ -45,12 +45,12 @@ test('a story has the messages about the violation, and says who got no answer',
   const violation = { claim: 'cluster: one seat', text: 'ann has two', atMs: 5.5, names: ['seat/2', 'ann'] };
   expect(traceOf({ messages, events }, violation).text.split('\n')).toEqual([
     'VIOLATED  cluster: one seat, at 0.0055 s: ann has two',
-    expect.stringContaining('Messages by number and time'),
+    expect.stringContaining('Trace (message number, time'),
     ' 1  0.0010 s  client          > master-0/store  put seat/1 = ann',
     ' 2  0.0020 s  master-0/store  > master-1/store  append seat/1 = ann (and 1 more)',
-    '    0.0030 s  master-0                          killed; client gets no answer to 1',
+    '    0.0030 s  master-0                          killed; client gets no reply to 1',
     ' 4  0.0040 s  client          > master-1/store  put seat/2 = ann',
-    ' 5  0.0050 s  master-1/store  > client          answer to 4',
+    ' 5  0.0050 s  master-1/store  > client          reply to 4',
   ]);
 });
 
@@ -90,13 +90,13 @@ test('the three likeliest preventions are told: passing runs, then messages with
     { changes: [{ lose: 5 }], isOk: true },
   ];
   expect(preventionOf(found, story, subject, 12).text.split('\n')).toEqual([
-    'It passes if message 2 arrives at once (master-0/store > master-1/store: append seat/1).',
-    'It passes if message 5 is lost (master-1/store > client: answer to put seat/2).',
-    'It passes if message 4 arrives at once (client > master-1/store: put seat/2).',
+    'The test passes if message 2 arrives without delay (master-0/store > master-1/store: append seat/1).',
+    'The test passes if message 5 is lost (master-1/store > client: reply to put seat/2).',
+    'The test passes if message 4 arrives without delay (client > master-1/store: put seat/2).',
     '6 of 12 tried changes prevent this violation. Some may only shift the timing.',
   ]);
   expect(preventionOf(found.slice(0, 1), story, subject, 12).text).toBe(
-    'It fails in another way if message 6 is lost (client > master-1/store: put seat/3).',
+    'The test fails differently if message 6 is lost (client > master-1/store: put seat/3).',
   );
 });
 

@@ -54,7 +54,7 @@ test('a pod must leave a node that has a taint or is gone', () => {
   const tolerant = pod('b', { nodeName: 'n1', tolerations: [{ operator: 'Exists' }] });
   const plain = pod('a', { nodeName: 'n1' });
   expect(pendingWorkOf('node-controller', tainted, plain, tolerant)).toBe(
-    'Pod default/a stays in spite of the taint own',
+    'Pod default/a is not evicted despite the taint own',
   );
   expect(pendingWorkOf('pod-garbage-collector', tainted, plain)).toBe('');
   expect(pendingWorkOf('pod-garbage-collector', plain)).toBe('Pod default/a outlives its node n1');
@@ -64,7 +64,7 @@ test('a finished Job must go after a short time to live', () => {
   const complete = { conditions: [{ type: 'Complete', status: 'True' }] };
   const pending = (ttlSecondsAfterFinished: number): string =>
     pendingWorkOf('ttl-after-finished-controller', job({ ttlSecondsAfterFinished }, complete));
-  expect([pending(1), pending(600)]).toEqual(['Job default/work outlives its time to live', '']);
+  expect([pending(1), pending(600)]).toEqual(['Job default/work outlives its TTL', '']);
 });
 
 test('a CronJob with a short schedule must start Jobs, and must forget those that are gone', () => {

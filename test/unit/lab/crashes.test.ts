@@ -81,12 +81,12 @@ test('a report shows the earliest failure, and names the others', () => {
     [
       'The controller does not survive: crash after request 1',
       '    1  create pods default/web',
-      'In the end: no pod',
-      "Again: exploreCrashes({ ..., only: 'crash after request 1' })",
+      'Final state: no pod',
+      "Run it again: exploreCrashes({ ..., only: 'crash after request 1' })",
       'It does not survive these either:',
       '  refusal of request 3: two pods',
       'Seed 7.',
-      '2 of 3 faults happened.',
+      '2 of 3 faults were injected.',
     ].join('\n'),
   );
 });
@@ -100,11 +100,11 @@ test('of two faults the earliest pair is shown, and what was left out is said', 
   const { text, omitted } = crashReport(runs, 1, 40);
   expect(text).toMatch(/^The controller does not survive: crash before request 2, then refusal of request 3\n/);
   expect(text).toContain("only: 'crash before request 2, then refusal of request 3'");
-  expect(text).toMatch(/2 of 2 faults happened, 40 were left out.$/);
+  expect(text).toMatch(/2 of 2 faults were injected, 40 were skipped.$/);
   expect(omitted).toBe(40);
 });
 
 test('a controller that fails without any fault is told apart', () => {
-  expect(crashReport([runOf(null, 'no pod')], 1).text).toMatch(/^The controller fails even if nothing goes wrong:/);
+  expect(crashReport([runOf(null, 'no pod')], 1).text).toMatch(/^The controller fails even without faults:/);
   expect(crashReport([runOf(null, null)], 1)).toMatchObject({ ok: false, outcome: 'unknown' });
 });

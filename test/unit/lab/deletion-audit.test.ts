@@ -111,5 +111,5 @@ test.each<readonly [component: string, victim: Made, reason: Made[], none: Made[
 
 test('a user needs no reason, but the request must be for this object', () => {
   expect(objection('user', pod, [])).toBeNull();
-  expect(objection('user', pod, [], 'former')).toContain('nobody has asked');
+  expect(objection('user', pod, [], 'former')).toContain('no client requested it');
 });

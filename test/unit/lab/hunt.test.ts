@@ -168,13 +168,13 @@ test('a report names what no run has tried or reached', () => {
   expect(neverTried).toContain('pause of a client');
   expect(neverTried).not.toContain('compact');
   expect(text).toMatch(
-    /^60 s, 2 threads: 1,240 runs, 3 coverage points.*\nnever tried: .*\nnever reached: .*\nNo failure.$/,
+    /^60 s, 2 threads: 1,240 runs, 3 coverage points.*\nfaults and setups never tried: .*\nrare paths never reached: .*\nNo failure found.$/,
   );
 });
 
 test('a search proves nothing without a fault, or if a workload was never served', () => {
   const unserved = { faults: ['compact'], findings: [unknownFinding('pods', 'it was tested', 'nothing succeeded')] };
-  expect(reportAfter({ faults: [] })).toMatchObject({ outcome: 'unknown', doubts: ['no fault happened'] });
+  expect(reportAfter({ faults: [] })).toMatchObject({ outcome: 'unknown', doubts: ['no fault was injected'] });
   expect(reportAfter(unserved)).toMatchObject({ ok: false, text: expect.not.stringContaining('No failure') });
   expect(reportAfter(unserved, { faults: [] }).ok).toBe(true);
 });
@@ -194,6 +194,6 @@ test('an undecided run makes the search undecided', () => {
   expect(outcome).toBe('unknown');
   expect(text.split('\n').slice(1)).toEqual([
     'UNDECIDED  cluster: a run ends (2 runs). A loop.',
-    'again: threemaster lab replay a.json',
+    'Run it again: threemaster lab replay a.json',
   ]);
 });

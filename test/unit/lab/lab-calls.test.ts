@@ -18,7 +18,7 @@ test.each<readonly [() => unknown, string]>([
   [() => stress(), 'the options must be an object'],
   [() => stress({ workloads: ['counters'], secnds: 1 }), 'unknown option secnds; the options are workloads, seconds'],
   [() => stress({ workloads: [{ run: 'counters', client: 2 }] }), 'unknown option workloads[0].client'],
-  [() => stress({ workloads: ['constructor'] }), 'there is no workload "constructor"'],
+  [() => stress({ workloads: ['constructor'] }), 'unknown workload "constructor"'],
   [() => stress({ workloads: ['counters'], seconds: '5' }), 'seconds must be a finite number above 0, not "5"'],
   [() => hunt(5), 'module must be a path, a URL or null, not 5'],
   [() => hunt(null, { threads: 0 }), 'threads must be a whole number from 1'],
@@ -58,6 +58,6 @@ test('a failure is written to a new folder, or to a temporary one if its own can
 
 test('the command that replays a failure works as it is typed', () => {
   expect(asTyped(replayAdvice("-Ann's run.json"), () => 'npx threemaster', 'sh')).toBe(
-    "again: npx threemaster lab replay './-Ann'\\''s run.json'",
+    "Run it again: npx threemaster lab replay './-Ann'\\''s run.json'",
   );
 });

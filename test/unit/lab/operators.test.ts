@@ -94,13 +94,13 @@ test('a breach names the item, its place, and why', () => {
     always(new Observable<string>((subscriber) => ['g', 'b'].forEach((item) => subscriber.next(item))), isGood),
     scheduler,
   ]);
-  expect(breaches).toEqual([{ item: 'b', number: 2, reason: 'it does not satisfy the predicate' }]);
+  expect(breaches).toEqual([{ item: 'b', number: 2, reason: 'the predicate of always() returned false' }]);
 });
 
 test('a stream that fails and a predicate that throws break the claim', () => {
   const failing = throwError(() => new Error('gone'));
   expect(breachesOf((scheduler) => [never(failing, isBad), scheduler])).toMatchObject([
-    { reason: 'the claim cannot be checked any more: Error: gone' },
+    { reason: 'its stream or predicate failed: Error: gone' },
   ]);
 });
 

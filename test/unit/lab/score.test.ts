@@ -14,9 +14,9 @@ test('a report is ok if each bug was seen, and nothing without one', () => {
   const { ok, text } = scoreReport([planted, control], []);
   expect(ok).toBe(true);
   expect(text.split('\n').map((line) => line.trim().split(/ {2,}/))).toEqual([
-    ['BUG', 'WHAT HAPPENS', 'SEEN BY', 'FIRST SEED'],
-    ['stale-api', 'an API server answers from its old cache', 'objects', '2'],
-    ['none', 'nobody (3 seeds)'],
+    ['BUG', 'EFFECT', 'DETECTED BY', 'FIRST SEED'],
+    ['stale-api', 'an API server serves reads from a stale cache', 'objects', '2'],
+    ['none', 'not detected (3 seeds)'],
     [expect.stringMatching(/^Profile: fast\./)],
   ]);
   expect(scoreReport([{ ...planted, seen: null }, control], []).ok).toBe(false);
@@ -24,7 +24,7 @@ test('a report is ok if each bug was seen, and nothing without one', () => {
   expect(failed.ok).toBe(false);
   expect(failed.text.split('\n').slice(4)).toEqual([
     'VIOLATED  objects: 40 operations are linearizable, without a bug, at seed 2',
-    'again: threemaster lab replay score-2.json',
+    'Run it again: threemaster lab replay score-2.json',
   ]);
 });
 

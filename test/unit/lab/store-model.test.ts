@@ -43,7 +43,7 @@ test('a wrong former state and a wrong count of deleted keys are found', () => {
   };
   const replace = putOperation('a', utf8('z'), { previous: true });
   expect(faultOf(replace, { type: 'put', previous: changes[0].keyValue })).toBeNull();
-  expect(faultOf(replace, { type: 'put', previous: null })).toContain('as the former state of a write');
+  expect(faultOf(replace, { type: 'put', previous: null })).toContain('as the previous value of a write');
   const remove = { type: 'deleteRange', range: singleKey('a') };
   expect(faultOf(remove, { type: 'deleteRange', deleted: 2 })).toContain('miscounts the 1 keys');
 });
@@ -82,8 +82,8 @@ test('a write that is applied twice, or although it was refused, is found', () =
   const ledger = new StoreLedger();
   const [first, second] = [ledger.asked(write('a', 'x'), 0), ledger.asked(write('a', 'x'), 0)];
   expect(ledger.committed(changes[0], 0) ?? first(null)).toBeNull();
-  expect(second(null)).toBe('refuses a write of a that is in the log');
-  expect(ledger.committed(put(3, 'a', 'x'), 0)).toContain('again');
+  expect(second(null)).toBe('rejects a write of a that is in the log');
+  expect(ledger.committed(put(3, 'a', 'x'), 0)).toContain('twice');
 });
 
 test('a lease that ends early is found, unless a client has asked for that', () => {
@@ -94,7 +94,7 @@ test('a lease that ends early is found, unless a client has asked for that', () 
     return ledger.committed({ ...changes[0], type: 'delete', previous: put(2, 'a', 'x', 7).keyValue }, atMs);
   };
   expect(end(1_500)).toBeNull();
-  expect(end(1_400)).toBe('deletes a 100 ms before the end of its lease');
+  expect(end(1_400)).toBe('deletes a 100 ms before its lease expires');
   expect(end(1_400, { type: 'leaseRevoke', id: 7 })).toBeNull();
   expect(end(1_400, transaction({ type: 'deleteRange', range: everyKey }))).toBeNull();
 });
@@ -127,7 +127,7 @@ test('a replica that has forgotten its term or an acknowledged entry is found', 
     model.sent(message as never, () => status as never);
   expect(model.restarted({ ...status, lastIndex: 3 } as never)).toBeNull();
   expect(model.restarted({ ...status, lastIndex: 2 } as never)).toContain('has acknowledged 3');
-  expect(model.restarted({ ...status, term: 1 } as never)).toContain('has answered in term 2');
+  expect(model.restarted({ ...status, term: 1 } as never)).toContain('has replied in term 2');
 });
 
 test('a read is wrong if its leader has not asked a follower since, or had a successor before', () => {
@@ -135,10 +135,10 @@ test('a read is wrong if its leader has not asked a follower since, or had a suc
   const leader = { ...status, role: 'leader' } as never;
   model.sent(append(2, 1) as never, () => leader);
   const early = model.asked();
-  expect(early(leader)).toBe('answers without a confirmation that it still leads');
+  expect(early(leader)).toBe('replies without confirming that it is still the leader');
   for (const message of [acknowledge(2, 1), append(3, 1, { from: 3 })]) model.sent(message as never, () => leader);
   expect(early(leader)).toBeNull();
-  expect(model.asked()(leader)).toBe('answers in term 2, although term 3 had a leader before the request');
+  expect(model.asked()(leader)).toBe('replies in term 2, although term 3 had a leader before the request');
 });
 
 test('a forgotten vote is found, and a vote for a candidate that lacks committed entries', () => {
@@ -158,7 +158,7 @@ test('a key without a lease that vanishes is found', () => {
   const ledger = new StoreLedger();
   const deletion = { ...changes[2], type: 'delete', previous: changes[0].keyValue } as const;
   ledger.asked(write('a', 'x'), 0);
-  expect(ledger.committed(deletion, 0)).toContain('nobody has asked');
+  expect(ledger.committed(deletion, 0)).toContain('no client requested it');
   ledger.asked(transaction({ type: 'deleteRange', range: singleKey('a') }), 0);
   expect(ledger.committed(deletion, 0)).toBeNull();
 });

@@ -103,7 +103,7 @@ test.each<[string, readonly (readonly [number, boolean])[], string | null]>([
   const seen = new Sightings();
   const faults = sightings.flatMap(([number, isListed]) => seen.take({ key: 'k', number, isListed }) ?? []);
   expect(faults).toEqual(fault === null ? [] : [fault]);
-  expect(seen.difference(new Map([['k', 9]]))).toContain('k: version 9 stands');
+  expect(seen.difference(new Map([['k', 9]]))).toContain('k: the current version is 9, but');
 });
 
 test('what must hold in every cluster finds its breaks', () => {
@@ -111,7 +111,7 @@ test('what must hold in every cluster finds its breaks', () => {
   expect(leads({ leader: 'a', term: 1 }) ?? leads({ leader: 'b', term: 2 }) ?? leads({ leader: 'a', term: 1 })).toBe(
     null,
   );
-  expect(leads({ leader: 'b', term: 1 })).toBe('a and b both lead in term 1');
+  expect(leads({ leader: 'b', term: 1 })).toBe('a and b are both leader in term 1');
   const bound = boundOnce();
   const pod = (nodeName: string) => ({
     type: 'put' as const,

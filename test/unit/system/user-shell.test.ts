@@ -33,7 +33,7 @@ test.each([
 test('lines for PowerShell', () => {
   expect(exportLine({ A: 'C:\\a b', B: '3' }, 'powershell')).toBe("$env:A = 'C:\\a b'; $env:B = '3'");
   const typed = (text: string): string => asTyped(text, () => 'node c.js', 'powershell');
-  expect(typed(replayAdvice("Ann's run.json"))).toBe("again: node c.js lab replay 'Ann''s run.json'");
+  expect(typed(replayAdvice("Ann's run.json"))).toBe("Run it again: node c.js lab replay 'Ann''s run.json'");
   expect(typed(`try: ${inSequence('threemaster stop', 'threemaster start', 'powershell')}`)).toBe(
     'try: node c.js stop; if ($?) { node c.js start }',
   );

@@ -127,8 +127,8 @@ export class ApiModel {
     if (this.#pages.size >= tokensMax) this.#pages.clear();
     if (metadata.continue) this.#pages.set(asked + metadata.continue, { revision, last });
     const shown = versionsOf(view.prefix, items);
-    const problem = shown.size < items.length ? 'has an object twice' : versionsProblem(shown, wanted);
-    if (problem !== null) return `gives a list at revision ${revision} that ${problem}`;
+    const problem = shown.size < items.length ? 'contains an object twice' : versionsProblem(shown, wanted);
+    if (problem !== null) return `returns a list at revision ${revision} that ${problem}`;
     const stored = (item: KubeObject): KeyValue => this.#log.at(keyOf(view.prefix, item), revision) as KeyValue;
     return items.map((item) => this.#contentProblem(request, item, stored(item))).find((each) => each !== null) ?? null;
   }
@@ -142,7 +142,7 @@ export class ApiModel {
     const hasDeleted = request.verb !== 'get' && isBeingDeleted(object) && finalizersOf(object).length === 0;
     if (hasDeleted || Math.max(revision, oldest) <= log.base) return null;
     const stored = log.at(key, Math.max(revision, oldest));
-    const shown = `answers a ${request.verb} with ${key} of revision ${revision}`;
+    const shown = `responds to a ${request.verb} with ${key} of revision ${revision}`;
     if (stored?.modRevision !== revision)
       return `${shown}, ${revision < oldest ? `which was outdated at revision ${oldest}` : 'which the log does not have'}`;
     const { fence } = request;
@@ -160,7 +160,7 @@ export class ApiModel {
     const isGone = (state: KeyValue | null): boolean =>
       state === null || (code !== 404 && isBeingDeleted(this.#objects.of(state)));
     if (this.#log.statesSince(key, oldest).some(isGone)) return null;
-    return `answers a ${verb} as if ${key} were gone, although it has been there since revision ${oldest}`;
+    return `responds to a ${verb} as if ${key} did not exist, although it has existed since revision ${oldest}`;
   }
 
   /**
@@ -181,7 +181,7 @@ export class ApiModel {
       return isMetadataForm(output) ? metadata : { ...object, apiVersion: '', kind: '', metadata };
     };
     if (equalJson(content(shown), content(stored))) return null;
-    return `shows ${keyValue.key} of revision ${keyValue.modRevision} with another content than the store has`;
+    return `shows ${keyValue.key} of revision ${keyValue.modRevision} with content that differs from the store`;
   }
 }
 

@@ -73,7 +73,7 @@ export class DeletionAudit {
       return null;
     const [rule] = rules;
     return rule === undefined
-      ? ', although nobody has asked for that'
+      ? ', although no client requested it'
       : ` by ${rule.component}, although ${rule.objection}`;
   }
 }

@@ -39,23 +39,23 @@ export interface DeletionRule {
 }
 
 export const deletionReasons: readonly DeletionRule[] = [
-  rule('garbage-collector', '*', 'it has no owner, or one that stays', isGarbage),
-  rule('namespace-controller', '*', 'its namespace stays', isInDeletedNamespace),
-  rule('replicaset-controller', 'Pod', 'its ReplicaSet never had too many', byController(isSurplusReplica)),
+  rule('garbage-collector', '*', 'it has no owner, or its owner is not being deleted', isGarbage),
+  rule('namespace-controller', '*', 'its namespace is not being deleted', isInDeletedNamespace),
+  rule('replicaset-controller', 'Pod', 'its ReplicaSet never had surplus pods', byController(isSurplusReplica)),
   rule('deployment-controller', 'ReplicaSet', 'it is within the history limit', byController(isOldHistory)),
   rule('statefulset-controller', 'Pod', 'it is wanted, and not due for an update', byController(isUnwantedOrdinal)),
   rule('daemonset-controller', 'Pod', 'its node needs it', byController(isUnwantedDaemon)),
   rule('job-controller', 'Pod', 'its Job needs it', byController(isUnwantedWorker)),
   rule('cronjob-controller', 'Job', 'it is neither replaced nor beyond the history limit', byController(isOldJob)),
-  rule('ttl-after-finished-controller', 'Job', 'it has no time to live, or still runs', isExpired),
+  rule('ttl-after-finished-controller', 'Job', 'it has no TTL, or is still running', isExpired),
   rule('node-controller', 'Pod', 'it tolerates the taints of its node', isIntolerant),
   rule('pod-garbage-collector', 'Pod', 'its node exists', isStray),
   rule('persistentvolume-provisioner', 'PersistentVolume', 'its claim exists, or it is retained', isReclaimed),
-  rule('kube-scheduler', 'Pod', 'no pod of higher priority has waited', isVictim),
+  rule('kube-scheduler', 'Pod', 'no pod of higher priority was pending', isVictim),
   rule(
     'kubelet',
     'Pod',
-    'nobody has asked it to end',
+    'its deletion was never requested',
     ({ object }) => 'kubernetes.io/config.mirror' in annotationsOf(object),
   ),
 ];

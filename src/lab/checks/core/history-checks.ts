@@ -166,7 +166,7 @@ function checkRestart(pod: Pod, { object, previous }: Entry): Violation | null {
   const before = previous as Pod;
   const node = pod.spec.nodeName ?? '';
   const where = `${nameOf(pod)} on ${node}`;
-  if (hasEnded(before) && pod.status?.phase !== before.status?.phase) return `${where} had ended already`;
+  if (hasEnded(before) && pod.status?.phase !== before.status?.phase) return `${where} had already terminated`;
   const statusesOf = ({ status }: Pod) => [
     ...(status?.containerStatuses ?? []),
     ...(status?.initContainerStatuses ?? []),
@@ -277,7 +277,7 @@ function evictionProblem(pod: Pod, before: Pod, budget: PodDisruptionBudget | un
   // A pod that is being deleted already needs no grant.
   if (isBeingDeleted(before)) return null;
   if (budget === undefined || nameOf(pod) in (budget.status?.disruptedPods ?? {})) return null;
-  return `${nameOf(pod)} was evicted without a grant of its budget`;
+  return `${nameOf(pod)} was evicted although its disruption budget did not allow it`;
 }
 
 /** A disk is at no two nodes at once, and is never handed from one claim to another. */

@@ -23,7 +23,7 @@ export function checkGrace(graceMs: number): HistoryCheck {
     if (resource === 'leases') renewedMs.set(node, previous === null ? atMs - graceMs / 2 : atMs);
     const isLost = (each: Node): boolean => findCondition(each.status?.conditions, 'Ready')?.status === 'Unknown';
     if (previous === null || isLost(previous as Node) || !isLost(object as Node)) return null;
-    const text = `${node} counts as lost, although it has renewed its Lease in time`;
+    const text = `${node} was marked unreachable, although it renewed its Lease in time`;
     return wereSilent.has(node) || !renewedMs.has(node) ? null : { text, node, ifNodeIs: 'timed' };
   };
 }
@@ -53,7 +53,7 @@ export function checkTolerations(): HistoryCheck {
       };
       return atMs - known.sinceMs >= tolerationSeconds * 1_000 * certainPart;
     };
-    const text = `${nameOf(object)} was evicted from ${node} before the end of its toleration`;
+    const text = `${nameOf(object)} was evicted from ${node} before its toleration expired`;
     return [...known.taints.values()].some(isOver) ? null : { text, node, ifNodeIs: 'timed' };
   };
 }

@@ -60,7 +60,7 @@ function propagationProblem(object: KubeObject, state: ClusterState): string | n
   if (!isBeingDeleted(object)) return null;
   if (hasFinalizer(object, 'orphan')) return 'keeps the finalizer orphan';
   if (!hasFinalizer(object, 'foregroundDeletion')) return null;
-  return state.dependents(object).some(isBeingDeleted) ? null : 'stays in foreground deletion';
+  return state.dependents(object).some(isBeingDeleted) ? null : 'is stuck in foreground deletion';
 }
 
 function namespaceProblem(
@@ -70,7 +70,7 @@ function namespaceProblem(
   if (!isBeingDeleted(namespace) || !namespace.spec?.finalizers?.includes('kubernetes')) return null;
   const hasExtensions = state.all<KubeObject & { spec?: { service?: object } }>('apiregistration.k8s.io/APIService');
   const waits = state.all('*').some((each) => namespaceOf(each) === nameOf(namespace) && isBeingDeleted(each));
-  return waits || hasExtensions.some(({ spec }) => spec?.service) ? null : 'stays in deletion';
+  return waits || hasExtensions.some(({ spec }) => spec?.service) ? null : 'is stuck terminating';
 }
 
 function protectionProblem(claim: KubeObject, state: ClusterState): string | null {
@@ -78,7 +78,7 @@ function protectionProblem(claim: KubeObject, state: ClusterState): string | nul
   const uses = ({ spec }: Pod): boolean =>
     spec.volumes?.some((volume) => volume.ephemeral || volume.persistentVolumeClaim?.claimName === nameOf(claim)) ??
     false;
-  return state.beside<Pod>(claim, 'Pod').some(uses) ? null : 'stays in deletion, although no pod uses it';
+  return state.beside<Pod>(claim, 'Pod').some(uses) ? null : 'is stuck terminating, although no pod uses it';
 }
 
 function releaseProblem({ spec, status }: PersistentVolume, state: ClusterState): string | null {
@@ -107,7 +107,7 @@ function attachmentProblem(attachment: KubeObject & VolumeAttachment, state: Clu
     pod.spec.volumes?.some(
       ({ name, persistentVolumeClaim }) => (persistentVolumeClaim?.claimName ?? `${nameOf(pod)}-${name}`) === claim,
     ) ?? false;
-  return state.podsOn(nodeName).some(uses) ? null : `stays at ${nodeName}, where no pod uses it`;
+  return state.podsOn(nodeName).some(uses) ? null : `stays attached to ${nodeName}, where no pod uses it`;
 }
 
 function sliceProblem(service: Service, state: ClusterState): string | null {

@@ -39,12 +39,12 @@ export const podRules: readonly Rule[] = [
 
 function liveNodeProblem(node: Node, state: ClusterState): string | null {
   const isDue = state.healthOf(nameOf(node)) === 'live' && state.facts.hasSimulatedContainers;
-  return isDue && !isConditionTrue(node.status?.conditions, 'Ready') ? 'works, but is not Ready' : null;
+  return isDue && !isConditionTrue(node.status?.conditions, 'Ready') ? 'is healthy, but not Ready' : null;
 }
 
 function nodeConditionProblem(node: Node, state: ClusterState): string | null {
   if (!isConditionTrue(node.status?.conditions, 'Ready')) return null;
-  if (state.healthOf(nameOf(node)) === 'dead') return 'is dead, but Ready';
+  if (state.healthOf(nameOf(node)) === 'dead') return 'is down, but still Ready';
   const taint = node.spec?.taints?.find(({ key }) => /^node.kubernetes.io\/(not-ready|unreachable)$/.test(key));
   return taint === undefined || state.healthOf(nameOf(node)) !== 'live'
     ? null
@@ -60,7 +60,7 @@ function bindingProblem(pod: Pod, state: ClusterState): string | null {
   const node = isSimple ? state.all<Node>('Node').find(canRun) : undefined;
   if (node !== undefined) return `is not bound, although ${nameOf(node)} can run it`;
   const hasReason = findCondition(pod.status?.conditions, 'PodScheduled') !== undefined;
-  return hasReason || !isSimple ? null : 'is not bound, and does not say why';
+  return hasReason || !isSimple ? null : 'is not bound, and its status gives no reason';
 }
 
 function hasOnlyPlainNeeds({ spec }: Pod): boolean {
@@ -148,16 +148,16 @@ function kubeletProblem(pod: Pod, state: ClusterState): string | null {
     const isDue =
       (parseTimestamp(pod.metadata.deletionTimestamp ?? '') ?? 0) < state.facts.wallMs + shortSeconds * 1_000;
     if (!isDue && !(isPlain && spec.containers.every(({ lifecycle }) => lifecycle === undefined))) return null;
-    return hasEnded(pod) && finalizersOf(pod).length > 0 ? null : 'stays in deletion';
+    return hasEnded(pod) && finalizersOf(pod).length > 0 ? null : 'is stuck terminating';
   }
-  if (hasEnded(pod)) return isReady(pod) ? 'has ended, but is Ready' : null;
-  if (status.startTime === undefined) return `is not taken up by the kubelet of ${spec.nodeName}`;
+  if (hasEnded(pod)) return isReady(pod) ? 'has terminated, but is still Ready' : null;
+  if (status.startTime === undefined) return `is not picked up by the kubelet of ${spec.nodeName}`;
   if (!isPlain) return null;
   if (states.length === 0 || states.some(({ waiting }) => waiting?.reason === 'ContainerCreating'))
     return 'does not start';
   if (annotationsOf(pod)['threemaster.dev/run-ms'] !== undefined)
-    return spec.restartPolicy === 'Never' ? 'does not end' : null;
-  if (states.every(({ terminated }) => terminated) && spec.restartPolicy === 'Never') return 'has no final phase';
+    return spec.restartPolicy === 'Never' ? 'does not terminate' : null;
+  if (states.every(({ terminated }) => terminated) && spec.restartPolicy === 'Never') return 'has no terminal phase';
   const isRunning = states.every(({ running }) => running);
   return isRunning && !(isReady(pod) && status.phase === 'Running') ? 'runs, but is not Ready' : null;
 }
@@ -218,8 +218,8 @@ function evictionProblem(pod: Pod, state: ClusterState): string | null {
   const isAlone =
     nodes.length > 1 && nodes.every((node) => nameOf(node) === nodeName || state.healthOf(nameOf(node)) === 'live');
   if (!isAlone || nodes.some((node) => 'topology.kubernetes.io/zone' in labelsOf(node))) return null;
-  if (isReady(pod)) return `is Ready on the dead ${nodeName}`;
-  return mayStay(pod, unreachable) ? null : `is not evicted from the dead ${nodeName}`;
+  if (isReady(pod)) return `is Ready on ${nodeName}, which is down`;
+  return mayStay(pod, unreachable) ? null : `is not evicted from ${nodeName}, which is down`;
 }
 
 /** The taints of a live node are those of a user. */
@@ -228,7 +228,7 @@ function taintProblem(pod: Pod, state: ClusterState): string | null {
   const { taints = [] } = state.get<Node>('Node', nodeName)?.spec ?? {};
   const taint = taints.find((each) => each.effect === 'NoExecute' && !mayStay(pod, each));
   return taint && isActive(pod) && state.healthOf(nodeName) === 'live'
-    ? `stays in spite of the taint ${taint.key}`
+    ? `is not evicted despite the taint ${taint.key}`
     : null;
 }
 

@@ -43,10 +43,10 @@ export class RaftModel {
     const newest = this.#term;
     const replies = this.#replies;
     return ({ term, role, membership }) => {
-      if (term < newest) return `answers in term ${term}, although term ${newest} had a leader before the request`;
+      if (term < newest) return `replies in term ${term}, although term ${newest} had a leader before the request`;
       // One of two voters may have got its vote after the request.
       const mustAsk = role === 'leader' && membership.voters.length > 2;
-      return mustAsk && replies === this.#replies ? 'answers without a confirmation that it still leads' : null;
+      return mustAsk && replies === this.#replies ? 'replies without confirming that it is still the leader' : null;
     };
   }
 
@@ -71,7 +71,7 @@ export class RaftModel {
   /** Returns what a replica has forgotten in a restart, or null. */
   restarted({ id, term, lastIndex }: StoreStatus, votedFor: number): string | null {
     const promised = this.#promised.get(id) ?? 0;
-    if (term < promised) return `is back in term ${term} after a restart, but has answered in term ${promised}`;
+    if (term < promised) return `is back in term ${term} after a restart, but has replied in term ${promised}`;
     if ((this.#votes.get(`${id} ${term}`) ?? votedFor) !== votedFor && term === promised)
       return `has forgotten its vote of term ${term} in a restart`;
     const reign = this.#reigns.get(promised);

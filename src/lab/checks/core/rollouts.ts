@@ -77,7 +77,9 @@ function noteReplicaSet(rollout: Rollout, set: ReplicaSet, isGone: boolean, atMs
   if (size > before) {
     const total = [...rollout.sizes.values()].reduce((sum, one) => sum + one, 0);
     const ceiling = Math.max(...rollout.ceiling.at(atMs));
-    return total > ceiling ? `grew from ${before} to ${size}, which makes ${total} of at most ${ceiling}` : null;
+    return total > ceiling
+      ? `grew from ${before} to ${size}, which makes ${total} pods where the maximum is ${ceiling}`
+      : null;
   }
   const floor = Math.min(...rollout.floor.at(atMs));
   const lefts = beliefs.map((belief) => availableOf(rollout, atMs, belief));
@@ -85,7 +87,7 @@ function noteReplicaSet(rollout: Rollout, set: ReplicaSet, isGone: boolean, atMs
   if (size === before || isScaling || left >= floor) return null;
   // What was unavailable by something it could know, it may take away.
   if (lefts.some((after, index) => after >= (availableBefore[index] ?? 0))) return null;
-  return `shrank from ${before} to ${size}, which leaves ${left} available of at least ${floor}`;
+  return `shrank from ${before} to ${size}, which leaves ${left} available where the minimum is ${floor}`;
 }
 
 /** The most and the fewest available pods that were known of late: a controller may have believed either. */

@@ -40,11 +40,11 @@ export function checkMetadata({ resource, object, previous }: Entry): Violation 
   return firstProblem(now, {
     'has changed its identity':
       uidOf(now) !== uidOf(before) || now.metadata.creationTimestamp !== before.metadata.creationTimestamp,
-    'is back from its deletion': isBeingDeleted(before) && !isBeingDeleted(now),
+    'is no longer terminating': isBeingDeleted(before) && !isBeingDeleted(now),
     'has an earlier generation': generationOf(now) < generationOf(before),
-    'has a new spec in its old generation':
+    'has a new spec without a new generation':
       isWorkload && generationOf(now) === generationOf(before) && !equalSemantic(now.spec, before.spec),
-    'has observed a future generation': observed > generationOf(now),
+    'has an observedGeneration above its generation': observed > generationOf(now),
     'has a status of an earlier generation than before':
       isWorkload && observed < (before.status?.observedGeneration ?? 0),
     'was taken from its controller':
@@ -83,11 +83,12 @@ export function checkPodMemory({ resource, object, previous }: Entry): Violation
   const [former] = before.containerStatuses ?? [];
   const goesOn = container?.state?.running && container.containerID === former?.containerID && !hasEnded(object as Pod);
   const text = firstProblem(object, {
-    'has another start time': before.startTime && now.startTime !== before.startTime,
+    'has changed its startTime': before.startTime && now.startTime !== before.startTime,
     'is Pending again': before.phase === 'Running' && now.phase === 'Pending',
-    'has another address': goesOn && before.podIP && now.podIP !== before.podIP,
+    'has changed its IP address': goesOn && before.podIP && now.podIP !== before.podIP,
     'has a container that is no longer ready': goesOn && former?.ready && !container.ready && !now.reason,
-    'has run, and is refused for lack of room': before.phase === 'Running' && now.reason?.startsWith('OutOf'),
+    'was Running, and is now rejected for insufficient resources':
+      before.phase === 'Running' && now.reason?.startsWith('OutOf'),
   });
   return text === null ? null : { text, node: spec.nodeName ?? '', ifNodeIs: 'punctual' };
 }
@@ -112,7 +113,7 @@ export function checkJobEnds(): HistoryCheck {
     return firstProblem(object, {
       'counts more failed pods than it had': failed > failures && reason === undefined,
       'counts fewer failed pods than before': failed < ((previous as Job).status?.failed ?? 0),
-      'runs again after its end': hasFinished(previous as Job) && !hasFinished(object as Job),
+      'runs again after it finished': hasFinished(previous as Job) && !hasFinished(object as Job),
       'is complete and has failed': isConditionTrue(conditions, 'Complete') && reason,
       'fails by a deadline that it does not have':
         reason === 'DeadlineExceeded' && spec.activeDeadlineSeconds === undefined,
@@ -155,7 +156,7 @@ export function checkRetention({ resource, object, history }: Entry): Violation 
   const isRetained = set?.spec.persistentVolumeClaimRetentionPolicy?.whenDeleted === 'Retain';
   return firstProblem(object, {
     'must be retained, but is owned by its StatefulSet': isRetained && uidOf(set) === owner?.uid,
-    'has lost its protection':
+    'has lost its protection finalizer':
       !isBeingDeleted(object) && !finalizersOf(object).includes('kubernetes.io/pvc-protection'),
   });
 }

@@ -45,15 +45,15 @@ export class StoreLedger {
     const { key, modRevision } = keyValue;
     if (type === 'put') {
       const isWanted = this.#take(writeOf(keyValue)) || this.#keys.has(`= ${key}`);
-      return isWanted ? null : `writes ${key} at revision ${modRevision} again, or after it has refused that`;
+      return isWanted ? null : `writes ${key} at revision ${modRevision} twice, or after it rejected the write`;
     }
     const lease = previous?.lease ?? 0;
     const earlyMs = (this.#promisedMs.get(lease) ?? 0) - nowMs;
     if (this.#keys.has(key) || this.#ranges.some((range) => containsKey(range, key))) return null;
     const isWatched = previous !== null && !this.#hasForgotten && this.#open.has(writeOf(previous));
-    if (lease === 0 && isWatched) return `deletes ${key}, which has no lease, although nobody has asked for that`;
+    if (lease === 0 && isWatched) return `deletes ${key}, which has no lease, although no client requested it`;
     if (earlyMs <= 0 || this.#revoked.has(lease)) return null;
-    return `deletes ${key} ${Math.ceil(earlyMs)} ms before the end of its lease`;
+    return `deletes ${key} ${Math.ceil(earlyMs)} ms before its lease expires`;
   }
 
   /** Must be called while a clock runs too fast. Leases then end early. */
@@ -77,7 +77,7 @@ export class StoreLedger {
 
   #refuse(writes: readonly string[]): string | null {
     const applied = writes.filter((write) => !this.#take(write)).map((write) => write.replace(/ \S+$/, ''));
-    return applied.length === 0 ? null : `refuses a write of ${applied.join(', ')} that is in the log`;
+    return applied.length === 0 ? null : `rejects a write of ${applied.join(', ')} that is in the log`;
   }
 
   /** Returns false if each request for this write has had its effect or its refusal. An unknown one may be older. */

@@ -57,7 +57,9 @@ export class ReplicaFollower {
       change.type === 'delete'
         ? previous !== null
         : version === (previous?.version ?? 0) + 1 && createRevision === (previous?.createRevision ?? modRevision);
-    return follows ? null : `has a ${change.type} of ${key} at revision ${modRevision} that does not follow its past`;
+    return follows
+      ? null
+      : `has a ${change.type} of ${key} at revision ${modRevision} that is inconsistent with its history`;
   }
 }
 
@@ -144,7 +146,7 @@ function transactionProblem(
   const changes = new Map(log.between(before, revision).map((change) => [change.keyValue.key, change]));
   if (succeeded !== (failed === undefined)) {
     const effect = hasWritten ? `, and writes ${[...changes.keys()].join(', ')}` : '';
-    return `misjudges the compare of ${(failed ?? compares[0])?.range.start} at revision ${before}${effect}`;
+    return `wrongly evaluates the compare of ${(failed ?? compares[0])?.range.start} at revision ${before}${effect}`;
   }
   const written = new Set<string>();
   for (const [index, operation] of (succeeded ? success : failure).entries()) {
@@ -157,7 +159,7 @@ function transactionProblem(
         return `acknowledges a write of ${key} at revision ${revision}, which the log does not have`;
       const reported = result?.type === 'put' && result.previous ? [result.previous] : [];
       const problem = operation.previous ? difference(reported, previous ? [previous] : []) : null;
-      if (problem !== null) return `${problem}, as the former state of a write at revision ${revision}`;
+      if (problem !== null) return `${problem}, as the previous value of a write at revision ${revision}`;
       written.add(key);
     } else if (operation.type === 'deleteRange') {
       const deleted = log.range(operation.range, before).filter(({ key }) => !written.has(key));
@@ -192,7 +194,7 @@ function difference(shown: readonly KeyValue[], wanted: readonly KeyValue[], wit
     const one = shown[index];
     const other = wanted[index];
     if (one !== undefined && other !== undefined && isSame(one, other, withValues)) continue;
-    return `has ${text(one)} where the log has ${text(one) === text(other) ? 'another content' : text(other)}`;
+    return `has ${text(one)} where the log has ${text(one) === text(other) ? 'different content' : text(other)}`;
   }
   return null;
 }

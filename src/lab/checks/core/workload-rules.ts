@@ -182,13 +182,13 @@ function jobProblem({ spec, status = {} }: Job, pods: readonly Pod[]): string | 
   const { succeeded = 0, failed = 0, uncountedTerminatedPods: uncounted } = status;
   const has = (type: string): boolean => isConditionTrue(status.conditions, type);
   const active = pods.filter(isActive).length;
-  if (uncounted?.succeeded?.length || uncounted?.failed?.length) return 'does not count its ended pods';
+  if (uncounted?.succeeded?.length || uncounted?.failed?.length) return 'does not count its finished pods';
   if (has('Complete') && succeeded < (completions ?? 1)) return `is complete with ${succeeded} of ${completions} pods`;
   if (has('Complete') || has('Failed') || suspend)
     return active > 0 ? 'keeps its pods' : countProblem(status, { active });
   if ((spec.activeDeadlineSeconds ?? Infinity) <= shortSeconds && active > 0) return 'runs past its deadline';
   const isDecided = has('FailureTarget') || failed > backoffLimit || succeeded >= (completions ?? 1);
-  if (isDecided && pods.every(hasEnded)) return 'does not end';
+  if (isDecided && pods.every(hasEnded)) return 'does not finish';
   const isWaiting = isDecided || failed > failuresAwaited || pods.some((pod) => isBeingDeleted(pod) && !hasEnded(pod));
   const wanted = Math.min(parallelism, (completions ?? parallelism) - succeeded);
   return isWaiting || active === wanted ? countProblem(status, { active }) : `has ${active} pods instead of ${wanted}`;
@@ -221,7 +221,7 @@ export function hasFinished(job: Job): boolean {
 
 function expiryProblem(job: Job): string | null {
   const isDue = hasFinished(job) && (job.spec.ttlSecondsAfterFinished ?? Infinity) <= shortSeconds;
-  return isDue && !isBeingDeleted(job) ? 'outlives its time to live' : null;
+  return isDue && !isBeingDeleted(job) ? 'outlives its TTL' : null;
 }
 
 function trackingProblem(pod: Pod, state: ClusterState): string | null {

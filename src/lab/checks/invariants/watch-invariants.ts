@@ -7,7 +7,7 @@ import type { ObservedMessage } from '../../../cluster/events.ts';
 import { redacted, redactSecret } from '../../../kubernetes/api/redaction.ts';
 import { operation } from '../../../runtime/host/envelope.ts';
 import { checkArguments, runningCluster } from '../../common/argument-checks.ts';
-import type { Breach, Invariant } from '../core/invariants/operators.ts';
+import { type Breach, type Invariant, predicateReasons } from '../core/invariants/operators.ts';
 import { schedulerOf } from './clock.ts';
 import { feedsCaughtUp } from './feed.ts';
 import type { ObjectsSeen } from './streams.ts';
@@ -73,18 +73,24 @@ export function watchInvariants(cluster: Cluster, invariants: Readonly<Record<st
 
 function violationOf(invariant: string, breach: Breach, atMs: number, seed: number | null): Violation {
   const { item, number, reason } = breach;
-  const what = number === 0 ? '' : `; ${describe(item)}, item ${number}`;
-  const where = `at ${atMs.toFixed(1)} ms${seed === null ? '' : `, seed ${seed}`}`;
-  return { ...breach, invariant, atMs, seed, text: `${invariant}: ${reason} ${where}${what}` };
+  const when = `at ${atMs.toFixed(1)} ms${seed === null ? '' : ` (seed ${seed})`}`;
+  const isOfPredicate = reason === predicateReasons.always || reason === predicateReasons.never;
+  const how = isOfPredicate
+    ? `by ${describe(item)} ${when}.`
+    : `${when}: ${reason}.${number === 0 ? '' : ` Stream item ${number}: ${describe(item)}`}`;
+  return { ...breach, invariant, atMs, seed, text: `Invariant "${invariant}" was violated ${how}` };
 }
 
 const describedMax = 300;
 
 function describe(item: unknown): string {
-  if (isMessage(item)) return `from ${item.from} to ${item.to}: ${nameOf(item.operation)} ${item.body}`.trimEnd();
+  if (isMessage(item))
+    return `a message from ${item.from} to ${item.to}: ${nameOf(item.operation)} ${item.body}`.trimEnd();
   if (isObjectSeen(item)) {
     const { namespace = '', name = '' } = item.object.metadata;
-    return `${item.type} of ${[namespace, name].filter((part) => part !== '').join('/')} at revision ${item.revision}`;
+    const reference = `${item.object.kind?.toLowerCase() ?? 'object'}/${name}`;
+    const place = namespace === '' || namespace === 'default' ? '' : ` in namespace ${namespace}`;
+    return `${reference}${place} (${item.type === 'put' ? 'written' : 'deleted'} at revision ${item.revision})`;
   }
   const text = JSON.stringify(item, withoutSecrets) ?? String(item);
   return text.length > describedMax ? `${text.slice(0, describedMax)}…` : text;

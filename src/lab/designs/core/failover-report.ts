@@ -84,7 +84,7 @@ export class FailoverReport implements LabReport {
     ]);
     const legend = [
       'Milliseconds from the fault to each phase: median (p99)',
-      'MOVED counts the rounds in which store/controllers/scheduler had to move. Each phase is from those of its role.',
+      'MOVED: rounds in which the leader of the store/controllers/scheduler changed. A phase counts only the rounds in which its leader changed.',
       this.#profileNote(),
     ];
     return `${legend.join('\n')}\n\n${tableText(table)}`;
@@ -112,14 +112,14 @@ export class FailoverReport implements LabReport {
     const byFault = groupBy(this.#series(), ({ fault }) => fault);
     const traffic = tableOf(this.traffic(), [
       ['Fault', ({ fault }) => faultTitles[fault]],
-      ['Set-up', ({ setup }) => setup],
+      ['Setup', ({ setup }) => setup],
       ['Sent', ({ sent }) => String(sent)],
       ['Failed', ({ failed }) => String(failed)],
-      ['Longest time without an answer', ({ longestGapMs }) => durationText(longestGapMs)],
+      ['Longest downtime', ({ longestGapMs }) => durationText(longestGapMs)],
     ]);
     return htmlPage(
       'Failovers of the leading master',
-      `<p class="note">Time from the fault to the end of each phase. The expected times follow from the configured timings. Each phase is from the rounds in which the lost master led its role: the store, the controllers or the scheduler. ${this.#profileNote()}</p>
+      `<p class="note">Time from the fault to the end of each phase. The expected times follow from the configured timings. A phase counts only the rounds in which the failed master was the leader for it: of the store, the controllers or the scheduler. ${this.#profileNote()}</p>
 ${Array.from(byFault, ([fault, all]) => faultSection(fault, all, this.#pictures)).join('\n')}
 <h2>Requests to a Service during the failovers</h2>
 ${htmlTable(traffic)}`,
@@ -176,6 +176,6 @@ function faultSection(fault: FailoverFault, all: readonly Series[], pictures: Pi
     return picture === undefined ? '' : `<h3>The first round of ${escapeHtml(name)}</h3>\n${picture}`;
   });
   return `<h2>${faultTitles[fault]}</h2>
-${htmlTable([['Until', 'Set-up', 'Rounds', 'Median', 'p90', 'p99', 'Longest', 'Expected', 'Did not happen'], ...rows])}
+${htmlTable([['Until', 'Setup', 'Rounds', 'Median', 'p90', 'p99', 'Longest', 'Expected', 'Did not happen'], ...rows])}
 ${firstRounds.join('\n')}`;
 }

@@ -10,11 +10,11 @@ import type { Recording } from '../../reports/core/picture/recording.ts';
 export type FailoverFault = 'kill' | 'pause' | 'partition';
 
 export const failoverPhases = {
-  noticed: 'another master knows that the leader is gone',
+  noticed: 'another master has detected the failure',
   elected: 'the store has a leader again',
   written: 'a write through the API is acknowledged',
-  controlled: 'a controller has made a pod',
-  scheduled: 'the scheduler has given a pod a node',
+  controlled: 'a controller has created a pod',
+  scheduled: 'the scheduler has bound a pod',
 } as const;
 
 export type FailoverPhase = keyof typeof failoverPhases;

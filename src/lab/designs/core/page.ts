@@ -9,6 +9,7 @@ import { durationText } from '../../reports/core/format.ts';
 import { escapeHtml, htmlPage, htmlTable, type Pictures, seriesColors } from '../../reports/core/html.ts';
 import { quantile, rounded } from '../../reports/core/statistics.ts';
 import type { DesignRow } from './figures.ts';
+import { onlyRegion } from './regions.ts';
 import { type DesignRun, type FailedOperation, gapsOf, type Operation } from './run.ts';
 import { designsTable, tableLegend } from './table.ts';
 import { tradeOffPlot } from './trade-offs.ts';
@@ -35,7 +36,8 @@ interface Axes {
 export function designsPage(rows: readonly DesignRow[], runs: readonly DesignRun[], pictures: Pictures): string {
   const axes = axesOf(runs);
   const key = Object.keys(rows[0]?.latency ?? {}).map(
-    (region, index) => `<span><i style="background:${colorOf(index)}"></i>${escapeHtml(region)}</span>`,
+    (region, index) =>
+      `<span><i style="background:${colorOf(index)}"></i>${region === onlyRegion ? 'all clients' : escapeHtml(region)}</span>`,
   );
   const plots = rows.map(({ design }) => {
     const own = runs.filter((run) => run.design === design);
@@ -51,7 +53,7 @@ ${picture === undefined ? '' : `<details><summary>The first run in detail</summa
 ${htmlTable(designsTable(rows))}
 <p class="note">${tableLegend(runs)}</p>
 ${tradeOffPlot(rows)}
-<p class="note">The plots show the latency of operations at their ends, by the region of the clients. Each thin line is one run. It has a gap, and a bar below, where no operation succeeded. Shaded areas are faults. × marks failed operations, and ? unclear ones. The scale is logarithmic.</p>
+<p class="note">The plots show the latency of each operation at its completion time, by client region. Each thin line is one run. It has a gap, and a bar below, where no operation succeeded. Shaded areas are faults. × marks failed operations, and ? indeterminate ones. The scale is logarithmic.</p>
 <p class="key">${key.join('')}</p>
 ${plots.join('\n')}`,
   );
@@ -99,7 +101,7 @@ function runMarks(run: DesignRun, count: number, { x, y }: Axes): string {
   const outages = gaps.filter(([fromMs, untilMs]) => untilMs - fromMs > shortestMs);
   const bars = outages.map(
     ([fromMs, untilMs]) =>
-      `<rect class="outage" ${area(fromMs, untilMs, bottom - 6, 1)} fill="currentColor"><title>no service for ${durationText(untilMs - fromMs)}</title></rect>`,
+      `<rect class="outage" ${area(fromMs, untilMs, bottom - 6, 1)} fill="currentColor"><title>unavailable for ${durationText(untilMs - fromMs)}</title></rect>`,
   );
   const outagesBefore = ({ atMs }: Operation): number =>
     countUpTo(outages, atMs, ([from, until]) => (from + until) / 2);

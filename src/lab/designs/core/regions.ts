@@ -1,6 +1,14 @@
 /** Where the masters, nodes and clients of a measurement are, and how long messages travel between them. */
 import type { FaultRule } from '../../../runtime/host/faults.ts';
 
+/** The name of the implicit region of a comparison without regions. It appears in JSON and CSV. */
+export const onlyRegion = 'here';
+
+/** Returns the end of a heading such as `Latency in eu`. The implicit region needs no mention. */
+export function inRegion(region: string): string {
+  return region === onlyRegion ? '' : ` in ${region}`;
+}
+
 export interface Regions {
   /** The masters and nodes of each region. A member that is in no region has no delays. */
   readonly members: Readonly<Record<string, readonly string[]>>;

@@ -1,6 +1,7 @@
 /** The table of designs, for the text and the page. */
 import { type Column, countText, profileNote, secondsText, type Table, tableOf } from '../../reports/core/format.ts';
 import type { DesignRow, Figure, LatencyFigures } from './figures.ts';
+import { inRegion } from './regions.ts';
 import { type DesignRun } from './run.ts';
 
 /** With fewer runs, all of them can have had the same luck, such as the same leader after a fault. */
@@ -8,7 +9,7 @@ const certainSeeds = 10;
 
 export function designsTable(rows: readonly DesignRow[]): Table {
   const latencies = Object.keys(rows[0]?.latency ?? {}).map((region): Column<DesignRow> => {
-    return [`Latency in ${region}`, ({ latency }) => latencyText(latency[region] ?? null)];
+    return [`Latency${inRegion(region)}`, ({ latency }) => latencyText(latency[region] ?? null)];
   });
   const ofProfile: Column<DesignRow> = ['Profile', ({ profile = '' }) => profile];
   const ofSites: readonly Column<DesignRow>[] = [
@@ -22,12 +23,12 @@ export function designsTable(rows: readonly DesignRow[]): Table {
     ['Design', ({ design }) => design],
     ...(new Set(rows.map(({ profile }) => profile)).size > 1 ? [ofProfile] : []),
     ...latencies,
-    ['Without service', ({ withoutService }) => `${figureText(withoutService, 2, 1_000)} s`],
-    ['Worst', ({ withoutService }) => secondsText(withoutService.worst, 2)],
-    ['Messages a write', ({ messagesPerWrite }) => figureText(messagesPerWrite)],
-    ['Still writes with', survivalText],
-    ['Failed (unclear)', ({ failed, unclear }) => `${failed.median.toFixed(0)} (${unclear.median.toFixed(0)})`],
-    ['Needless elections', ({ needlessElections }) => figureText(needlessElections, 0)],
+    ['Downtime', ({ withoutService }) => `${figureText(withoutService, 2, 1_000)} s`],
+    ['Max downtime', ({ withoutService }) => secondsText(withoutService.worst, 2)],
+    ['Messages/write', ({ messagesPerWrite }) => figureText(messagesPerWrite)],
+    ['Tolerates', survivalText],
+    ['Failed (indeterminate)', ({ failed, unclear }) => `${failed.median.toFixed(0)} (${unclear.median.toFixed(0)})`],
+    ['Spurious elections', ({ needlessElections }) => figureText(needlessElections, 0)],
     ...(rows.some(({ sites }) => sites.length > 0) ? ofSites : []),
   ]);
 }
@@ -36,10 +37,10 @@ export function designsTable(rows: readonly DesignRow[]): Table {
 export function tableLegend(runs: readonly DesignRun[]): string {
   const seeds = new Set(runs.map(({ seed }) => seed)).size;
   const profiles = profileNote(runs.map(({ profile }) => profile));
-  const figures = `${profiles}\nLatency of operations: p50 / p99 in milliseconds, the median of ${countText(seeds, 'run')}.`;
-  if (seeds < 2) return `${figures}\nOne run does not show how much is chance. Use more seeds to compare designs.`;
-  const doubt = seeds < certainSeeds ? ` With fewer than ${certainSeeds} runs, others may be equal, too.` : '';
-  return `${figures}\nThe number after ± is how far other seeds can move the figure. Designs whose ranges overlap may be equal.${doubt}`;
+  const figures = `${profiles}\nLatency: p50 / p99 in milliseconds. Downtime: the longest gap between successful operations. Medians of ${countText(seeds, 'run')}.`;
+  if (seeds < 2) return `${figures}\nOne run does not show the variance. Use more seeds to compare designs.`;
+  const doubt = seeds < certainSeeds ? ` With fewer than ${certainSeeds} runs, the margins may be too small.` : '';
+  return `${figures}\n± is the margin of error across seeds. Designs whose ranges overlap may not differ.${doubt}`;
 }
 
 function survivalText({ survives, unusableRuns }: DesignRow): string {

@@ -3,6 +3,7 @@
 import { durationText } from '../../reports/core/format.ts';
 import { escapeHtml, seriesColors } from '../../reports/core/html.ts';
 import { type DesignRow, type Figure } from './figures.ts';
+import { inRegion } from './regions.ts';
 
 const rowHeight = 26;
 const labelWidth = 240;
@@ -19,9 +20,9 @@ interface Panel {
 export function tradeOffPlot(rows: readonly DesignRow[]): string {
   const [region = ''] = Object.keys(rows[0]?.latency ?? {});
   const panels: readonly Panel[] = [
-    { title: 'Without service', figureOf: (row) => row.withoutService, text: durationText },
-    { title: 'Needless elections', figureOf: (row) => row.needlessElections, text: (count) => count.toFixed(0) },
-    { title: `Median latency in ${region}`, figureOf: (row) => row.latency[region]?.p50, text: durationText },
+    { title: 'Downtime', figureOf: (row) => row.withoutService, text: durationText },
+    { title: 'Spurious elections', figureOf: (row) => row.needlessElections, text: (count) => count.toFixed(0) },
+    { title: `Median latency${inRegion(region)}`, figureOf: (row) => row.latency[region]?.p50, text: durationText },
   ];
   const labels = rows.map(({ design }, index) => {
     const name = design.length > 36 ? `…${design.slice(-35)}` : design;

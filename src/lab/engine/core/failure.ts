@@ -34,7 +34,7 @@ export class FailureFileError extends Error {
 
 /** Returns the line of a report with the command that replays a failure. */
 export function replayAdvice(file: string): string {
-  return `again: threemaster lab replay ${quoted(file.startsWith('-') ? `./${file}` : file)}`;
+  return `Run it again: threemaster lab replay ${quoted(file.startsWith('-') ? `./${file}` : file)}`;
 }
 
 export function failureText(failure: Failure): string {
@@ -45,7 +45,9 @@ export function failureText(failure: Failure): string {
 export function parseFailure(text: string, file: string): Failure {
   const { checksum, ...failure } = objectOf(text, file);
   if (typeof checksum !== 'string' || typeof failure.trace !== 'string')
-    throw new FailureFileError(`${file} is not a failure file: \`stress\` writes one with the option failureFile`);
+    throw new FailureFileError(
+      `${file} is not a failure file; use a file that \`lab stress\`, \`lab fuzz\` or the option failureFile has saved`,
+    );
   if (checksum !== checksumOf(failure))
     throw new FailureFileError(
       `${file} was changed after it was written, so it does not describe the failed run: use the original file`,

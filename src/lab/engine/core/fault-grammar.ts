@@ -61,9 +61,7 @@ export class FaultGrammar<Fault extends object> {
         return { ...fixed, ...Object.fromEntries(values) };
     }
     const forms = this.#forms.map(([form]) => `'${this.#fill(form, ({ example }) => example)}'`).join(',\n  ');
-    throw new RangeError(
-      `'${text}' is not a fault of a run; use one of ${forms},\nor several joined by '${separator}'`,
-    );
+    throw new RangeError(`'${text}' is not a valid fault; use one of ${forms},\nor several joined by '${separator}'`);
   }
 
   #fill(form: string, textOf: (field: Field, name: string) => string): string {

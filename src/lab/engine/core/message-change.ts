@@ -5,7 +5,7 @@ export type MessageChange =
   | { readonly lose: number }
   /** The message arrives later. Later messages between the same two actors wait for it. */
   | { readonly late: number; readonly byMs: number }
-  /** The message arrives at once, before others that are on their way to its receiver. */
+  /** The message arrives without delay, before others that are on their way to its receiver. */
   | { readonly first: number };
 
 /** Returns the number of the message that a change concerns. */
@@ -24,5 +24,5 @@ export function changesText(changes: readonly MessageChange[]): string {
 function changeText(change: MessageChange): string {
   if ('lose' in change) return `message ${change.lose} is lost`;
   if ('late' in change) return `message ${change.late} arrives ${change.byMs} ms later`;
-  return `message ${change.first} arrives at once`;
+  return `message ${change.first} arrives without delay`;
 }

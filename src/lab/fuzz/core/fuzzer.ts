@@ -81,8 +81,8 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
       profiles: [...this.#profiles],
       warnings: [...this.#warnings],
       doubts: [
-        ...(this.#hasFaults || !needsFaults ? [] : ['no fault happened']),
-        ...untested.map((workload) => `the workload ${workload} was not served in any run`),
+        ...(this.#hasFaults || !needsFaults ? [] : ['no fault was injected']),
+        ...untested.map((workload) => `the workload ${workload} made no progress in any run`),
       ],
     };
   }

@@ -40,7 +40,7 @@ export interface FuzzGaps {
   readonly profiles?: readonly string[];
   /** The warnings of the verdicts. */
   readonly warnings: readonly string[];
-  /** The reasons why the runs prove nothing, such as `no fault happened`. */
+  /** The reasons why the runs prove nothing, such as `no fault was injected`. */
   readonly doubts: readonly string[];
 }
 
@@ -90,13 +90,13 @@ export function fuzzReport(
   const text = [
     ...failures.map((each) => each.text),
     progressText(progress),
-    ...listed('never tried', gaps.neverTried),
-    ...listed('never reached', gaps.neverReached),
+    ...listed('faults and setups never tried', gaps.neverTried),
+    ...listed('rare paths never reached', gaps.neverReached),
     ...(gaps.profiles?.length ? [profileNote(gaps.profiles)] : []),
     ...gaps.warnings.map((warning) => `warning: ${warning}`),
     ...doubts.map((doubt) => `UNDECIDED  ${doubt}`),
     ...undecided.map((each) => each.text),
-    ...(outcome === 'ok' ? ['No failure.'] : []),
+    ...(outcome === 'ok' ? ['No failure found.'] : []),
   ].join('\n');
   const { runs, situations } = progress;
   return { ok: outcome === 'ok', outcome, failures, undecided, runs, situations, ...gaps, doubts, text };
@@ -109,8 +109,8 @@ export function progressText({ seconds, threads, runs, situations, quietSeconds 
 
 function violationText(found: Found): string {
   const { placed, wrong, error, source } = found;
-  const plan = placed === null ? 'It needs no fault' : `Smallest plan: ${planText(placed)}`;
-  if (source === undefined) return foundText('VIOLATED', found, wrong === undefined ? plan : `In the end: ${wrong}`);
+  const plan = placed === null ? 'It fails without any fault' : `Minimal fault plan: ${planText(placed)}`;
+  if (source === undefined) return foundText('VIOLATED', found, wrong === undefined ? plan : `Final state: ${wrong}`);
   return [error, ...excerptOf(source), foundText('VIOLATED', found, wrong === undefined ? plan : '')].join('\n');
 }
 

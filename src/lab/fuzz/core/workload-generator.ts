@@ -115,7 +115,7 @@ export class WorkloadGenerator implements FuzzGenerator {
 
   /** Earlier setups get their first runs sooner. */
   constructor(setups: readonly Setup[], random: Random) {
-    assert(setups.length > 0, 'a search needs a set-up');
+    assert(setups.length > 0, 'a search needs a setup');
     const empty = { clients: [], actors: [], begun: 0, ended: 0, messages: 0 };
     this.#corpora = setups.map((setup) => ({ setup, known: [], tried: new Map(), ...empty }));
     this.#random = random;

@@ -53,11 +53,19 @@ export const crashKinds: Readonly<
   Record<CrashType, readonly [form: string, verbs: RegExp | null, description: string]>
 > = {
   crashBefore: ['crash before request {number}', /./, 'crash: the request was not sent'],
-  crashAfter: ['crash after request {number}', writes, 'crash: the request was done, its answer never seen'],
-  refusal: ['refusal of request {number}', /./, 'refused without an effect'],
-  lostAnswer: ['lost answer to request {number}', writes, 'done, but the answer was a timeout'],
-  conflict: ['conflict at request {number}', /^update$/, 'refused, as if another client had changed the object'],
-  staleRead: ['stale answer to request {number} by {behind}', null, 'the answer is as things were before'],
+  crashAfter: [
+    'crash after request {number}',
+    writes,
+    'crash: the request took effect, but the response was never seen',
+  ],
+  refusal: ['refusal of request {number}', /./, 'rejected without taking effect'],
+  lostAnswer: ['lost answer to request {number}', writes, 'took effect, but the response was a timeout'],
+  conflict: [
+    'conflict at request {number}',
+    /^update$/,
+    'rejected with a conflict, as if another client had changed the object',
+  ],
+  staleRead: ['stale answer to request {number} by {behind}', null, 'the response is stale'],
   lateWatch: ['late watch {number}', null, 'each change arrives a second late'],
 };
 

@@ -61,7 +61,7 @@ const errorsMax = 8;
 
 /** `advice` tells how to replay a failure. `details` are further lines of the text. */
 export function summaryOf<Result extends Tested>(
-  subject: 'controller' | 'program',
+  subject: 'controller' | 'operator',
   explored: Explored<Result>,
   advice: (failure: Result) => string,
   details: readonly string[],
@@ -74,12 +74,12 @@ export function summaryOf<Result extends Tested>(
   const hit = faulty.filter(({ isHit }) => isHit).length;
   const points = faulty.length;
   const doubts = [...(explored.doubts ?? [])];
-  const idle = points + omitted === 0 ? `the ${subject} changes no object in this scenario` : 'no fault happened';
+  const idle = points + omitted === 0 ? `the ${subject} changes no object in this scenario` : 'no fault was injected';
   if (hit + doubts.length + failures.length === 0) doubts.push(`Nothing was tested: ${idle}.`);
-  if (unsteady.length > 0) doubts.push('Undecided: a run failed, but not when it was repeated.');
+  if (unsteady.length > 0) doubts.push('Undecided: a run failed, but passed when it was rerun.');
   if (omitted > 0) doubts.push(`The search was cut short, with ${countText(omitted, 'fault')} left to try.`);
   const outcome = outcomeOf(failures, doubts);
-  const failure = first?.faults ? `does not survive: ${first.faults}` : 'fails even if nothing goes wrong:';
+  const failure = first?.faults ? `does not survive: ${first.faults}` : 'fails even without faults:';
   // If only one thing was tested, somebody wants to know how it went.
   const shown = first ?? (points === 1 ? faulty[0] : undefined);
   const unknown = doubts.map((doubt) => `UNKNOWN  ${doubt}`).join('\n');
@@ -87,13 +87,13 @@ export function summaryOf<Result extends Tested>(
     { ok: `The ${subject} survives.`, violated: `The ${subject} ${failure}`, unknown }[outcome],
     ...(first?.source === undefined ? [] : [`  ${first.errors[0]}`, ...excerptOf(first.source)]),
     ...indented(shown?.steps ?? []),
-    ...(first === undefined ? [] : [`In the end: ${atMost(errorsMax, first.errors).join('\n            ')}`]),
+    ...(first === undefined ? [] : [`Final state: ${atMost(errorsMax, first.errors).join('\n             ')}`]),
     ...(first?.faults ? [advice(first)] : []),
     ...section('It does not survive these either:', briefLines(others)),
-    ...section('These ended wrong once, but not again:', briefLines(unsteady)),
+    ...section('These failed once, but passed when rerun:', briefLines(unsteady)),
     ...(first === undefined ? [] : (explored.doubts ?? [])),
     ...details,
-    `${hit} of ${points} faults happened${omitted === 0 ? '' : `, ${omitted} were left out`}.`,
+    `${hit} of ${points} faults were injected${omitted === 0 ? '' : `, ${omitted} were skipped`}.`,
   ].join('\n');
   return { ok: outcome === 'ok', outcome, doubts, hit, points, omitted, text };
 }
@@ -101,7 +101,7 @@ export function summaryOf<Result extends Tested>(
 /** Returns a line for each fault. An error is notified once. */
 function briefLines(results: readonly Tested[]): readonly string[] {
   return [...groupBy(results, ({ errors }) => errors[0])].flatMap(([error, same]) =>
-    same.map(({ faults }, index) => `${faults}: ${index === 0 ? error : 'the same'}`),
+    same.map(({ faults }, index) => `${faults}: ${index === 0 ? error : 'same error'}`),
   );
 }
 
@@ -122,7 +122,7 @@ export function crashReport(runs: readonly CrashRun[], seed: number, omitted = 0
   const results = sorted.map(({ points, wrong, ...run }): Tested => {
     return { faults: crashGrammar.text(points), errors: wrong === null ? [] : [wrong], ...run };
   });
-  const advice = ({ faults }: Tested): string => `Again: ${callWith(faults)}`;
+  const advice = ({ faults }: Tested): string => `Run it again: ${callWith(faults)}`;
   const summary = summaryOf('controller', { results, omitted }, advice, [`Seed ${seed}.`]);
   return { ...summary, failures: sorted.filter(({ wrong }) => wrong !== null) };
 }

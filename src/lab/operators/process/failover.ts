@@ -43,13 +43,13 @@ export async function beginFailover(
     await undo();
     const deadlineMs = (): number | null => election.deadlineMs(leader.number);
     await until(context, () => cluster.nowMs() > (deadlineMs() ?? 0), timeoutMs);
-    if (deadlineMs() !== null) trace.note(`replica ${leader.number} must have noticed its loss by now`);
+    if (deadlineMs() !== null) trace.note(`replica ${leader.number} must have noticed by now that it lost the Lease`);
     return times;
   };
 }
 
 async function killMaster({ cluster, trace }: RunContext, master: string): Promise<() => Promise<void>> {
-  trace.note(`${master}, which leads the masters, was killed`);
+  trace.note(`the leading master, ${master}, was killed`);
   await cluster.kill(master);
   return () => cluster.restart(master);
 }

@@ -173,7 +173,7 @@ export class OperatorGate {
     const isHeld = (): boolean => replica.isCutOff || (isWork && this.delayed === replica.number);
     if (!isHeld()) return;
     while (isHeld()) await new Promise<void>((resolve) => this.#waiting.push(resolve));
-    if (exchange.isAbandoned) throw Object.assign(new Error('the program has gone'), { code: 'ECONNRESET' });
+    if (exchange.isAbandoned) throw Object.assign(new Error('the operator has disconnected'), { code: 'ECONNRESET' });
   }
 
   #faultAt(point: InjectionPoint): FaultAtRequest | undefined {
@@ -220,7 +220,7 @@ export class OperatorGate {
     if (fault?.type === 'refusal' || fault?.type === 'throttling') return this.#refuse(call, entry, fault);
     if (fault?.type === 'conflict') await this.#touch(asked);
     if (fault?.type === 'failover') await this.#onFault(fault, replica);
-    if (replica.isCutOff || this.delayed === replica.number) entry.annotation = 'held up';
+    if (replica.isCutOff || this.delayed === replica.number) entry.annotation = 'delayed';
     await this.#untilConnected(call, true);
     sent(cluster.nowMs());
     const outcome = entry.annotation === '' ? entry : this.#trace(call, ' arrives');

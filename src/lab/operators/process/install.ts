@@ -28,7 +28,7 @@ export async function install(context: RunContext): Promise<Installed> {
   else await applyAll(cluster, prepare, setup.namespace);
   const foreign = await withoutDefinition(cluster, objects);
   for (const { kind, apiVersion } of foreign)
-    if (!apiVersion.startsWith('cert-manager.io/')) warnings.add(`${kind} has no CRD, so its objects are left out`);
+    if (!apiVersion.startsWith('cert-manager.io/')) warnings.add(`${kind} has no CRD, so its objects are skipped`);
   const known = objects.filter((object) => !foreign.includes(object));
   await applyAll(
     cluster,

@@ -50,5 +50,5 @@ async function kustomized(folder: string): Promise<readonly AnyObject[]> {
 }
 
 function unrendered(problem: string, command: string): ClusterOptionsError {
-  return new ClusterOptionsError(`${problem}; run \`${command} > rendered.yaml\`, and give that file`);
+  return new ClusterOptionsError(`${problem}; run \`${command} > rendered.yaml\`, and pass that file`);
 }

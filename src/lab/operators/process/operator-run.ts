@@ -41,12 +41,12 @@ type StaleFault = Extract<OperatorFault, { readonly after: number }>;
 
 const lookAgainMs = 250;
 const faultNotes = {
-  crashBefore: 'the program crashed: the request was not sent',
-  crashAfter: 'the program crashed: the request was done',
-  lostAnswer: 'the connection broke: the request was done, the program does not know',
+  crashBefore: 'the operator crashed: the request was not sent',
+  crashAfter: 'the operator crashed: the request took effect',
+  lostAnswer: 'the connection broke: the request took effect, but the response was lost',
   refusal: 'the API server failed: the request had no effect',
   throttling: 'the API server was overloaded: the request had no effect',
-  conflict: 'somebody else had changed the object: the request had no effect',
+  conflict: 'another client had changed the object: the request had no effect',
 } as const;
 
 export class OperatorRun {
@@ -185,7 +185,7 @@ export class OperatorRun {
     this.#requireLease();
     if (!gate.hasWorked)
       throw new Error(`${silence}; it finds the cluster through KUBECONFIG, or {kubeconfig} in an argument`);
-    const remedy = 'turn on their leader election, as with --leader-elect';
+    const remedy = 'enable leader election, for example with --leader-elect';
     throw new Error(`the replicas have not competed for a Lease in ${startMs / 1_000} s; ${remedy}`);
   }
 
@@ -230,7 +230,7 @@ export class OperatorRun {
     const leases = this.#replicas.flatMap((replica) => [...replica.leases]);
     if (leases.length === 0 || leases.some(([, isOwn]) => isOwn)) return;
     const awaited = `the Lease ${[...new Map(leases).keys()].join(' and ')}`;
-    throw new Error(`the program waits for ${awaited}, and has not got it; give it a Lease that nobody else holds`);
+    throw new Error(`the operator could not acquire ${awaited}; give it a Lease that nobody else holds`);
   }
 
   async #step(step: number, content: ReadStep): Promise<void> {
@@ -246,7 +246,7 @@ export class OperatorRun {
     activity.begin(clock.nowMs);
     for (const fault of this.#faults) {
       if (fault.type !== 'droppedEvents' || fault.from !== step) continue;
-      trace.note(`from now on, the program hears nothing of ${fault.resource}`);
+      trace.note(`from now on, the operator's watch events for ${fault.resource} are dropped`);
       gate.dropped.add(fault.resource);
     }
     // The writes of the leader wait for a former leader, which could otherwise find nothing left to do.
@@ -275,7 +275,7 @@ export class OperatorRun {
     };
     work.then(done, done);
     while (!(await until(this.#context, () => isDone, lookAgainMs))) {
-      if (deadline.hasPassed) throw new Error(`the step has not ended in ${secondsText(timeoutMs, 0)}`);
+      if (deadline.hasPassed) throw new Error(`the step did not finish within ${secondsText(timeoutMs, 0)}`);
       if (!canWait || !this.#pace.isQuiet) continue;
       this.#gate.delayed = null;
       this.#gate.update();
@@ -297,7 +297,7 @@ export class OperatorRun {
     const remaining = (): readonly ObjectState[] =>
       history.objects.filter(({ object }) => isBeingDeleted(object) && wanted.has(idOf(object)));
     if (remaining().length === 0) return;
-    trace.note(`you wait until ${remaining().map(({ name }) => name)} is gone`);
+    trace.note(`the scenario waits until ${remaining().map(({ name }) => name)} is gone`);
     this.#endFaults(Number.POSITIVE_INFINITY);
     await until(this.#context, () => remaining().length === 0, startMs + setup.settleMs);
     await this.#pace.rest();
@@ -320,7 +320,7 @@ export class OperatorRun {
     for (const fault of this.#faults) {
       if (fault.type === 'droppedEvents' && fault.to <= step && this.#gate.dropped.has(fault.resource)) {
         this.#triggered.add(fault);
-        this.#context.trace.note(`the program hears of ${fault.resource} again, but not what it has missed`);
+        this.#context.trace.note(`watch events for ${fault.resource} resume, without the dropped ones`);
         this.#gate.endDropping(fault.resource);
         hasEnded = true;
       } else if (fault.type === 'crashAfter' && (fault.downUntil ?? step + 1) <= step && replica?.state === 'down') {
@@ -340,7 +340,9 @@ export class OperatorRun {
     if (gate.stale === null) return;
     this.#triggered.add(fault);
     const { resource } = gate.stale;
-    trace.note(`the program crashed, and reaches an API server with an old cache${resource ? ` of ${resource}` : ''}`);
+    trace.note(
+      `the operator crashed, and reconnects to an API server with a stale cache${resource ? ` of ${resource}` : ''}`,
+    );
     this.#pace.disturb();
     replica?.crash();
     replica?.restart();

@@ -14,7 +14,7 @@ import { type RunContext, startMs, until } from './run-context.ts';
 
 /** A step in which new things happen all the time ends this long after the operator should be done. */
 const stepMs = 180_000;
-export const silence = `the program has asked its cluster for nothing in ${startMs / 1_000} s`;
+export const silence = `the operator sent no request to the cluster within ${startMs / 1_000} s`;
 
 export class Pace {
   /** As in `Reference`. */
@@ -75,7 +75,7 @@ export class Pace {
       // The silence can have been that of a slow cluster.
       await feedsCaughtUp(cluster);
     } while (isOver && !this.isQuiet);
-    if (!isOver) warnings.add(`step ${history.step} has not come to rest in ${secondsText(timeoutMs, 0)}`);
+    if (!isOver) warnings.add(`step ${history.step} did not settle within ${secondsText(timeoutMs, 0)}`);
     this.pausesMs[history.step] = activity.pauseMs;
     if (setup.reference !== null) return;
     const unready = this.#unready();
@@ -96,7 +96,7 @@ export class Pace {
     const isComputing = (): boolean => this.#replicas.some((replica) => replica.isComputing);
     if (this.#replicas.some(({ state }) => state === 'starting')) {
       if (this.#disturbedMs >= 0) this.#disturbedMs = clock.nowMs;
-      if (this.#idleMs > startMs && !isComputing()) throw new Error(`${silence} after a start`);
+      if (this.#idleMs > startMs && !isComputing()) throw new Error(`${silence} of starting`);
       return false;
     }
     if (!this.isQuiet || clock.nowMs - this.#disturbedMs < setup.settleMs) return false;

@@ -11,7 +11,7 @@ import { type OperatorProxy, openProxy } from './proxy.ts';
 import type { RunContext } from './run-context.ts';
 import { Workspace } from './workspace.ts';
 
-/** An operator that ends by itself is started again after a pause, as in a cluster, but not for ever. */
+/** An operator that ends by itself is restarted after a pause, as in a cluster, but not for ever. */
 const pauseMs = 1_000;
 const exitsMax = 5;
 
@@ -101,7 +101,7 @@ export class Replica {
       if (setup.replicas === 1) await this.#deleteLeases();
       // A last renewal of the former process can have arrived after its end.
       election.ended(this.number);
-      trace.note(setup.replicas === 1 ? 'started again' : `replica ${this.number} started again`);
+      trace.note(setup.replicas === 1 ? 'restarted' : `replica ${this.number} restarted`);
       await this.#spawn();
     });
   }
@@ -122,7 +122,7 @@ export class Replica {
     activity.begin(clock.nowMs);
     this.#child = child;
     child.once('exit', (code) => {
-      if (this.#child === child) this.#exited(code === null ? 'by a signal' : `with exit code ${code}`);
+      if (this.#child === child) this.#exited(code === null ? 'on a signal' : `with code ${code}`);
     });
   }
 
@@ -136,13 +136,13 @@ export class Replica {
   #exited(how: string): void {
     const { setup, election, trace } = this.#context;
     const reason = `${how}: ${shortened(this.output.at(-1) ?? '', 240)}`;
-    trace.note(`${setup.replicas === 1 ? 'the program' : `replica ${this.number}`} ended ${reason}`);
+    trace.note(`${setup.replicas === 1 ? 'the operator' : `replica ${this.number}`} exited ${reason}`);
     if (!this.isCutOff && election.deadlineMs(this.number) === null) this.exits.push(reason);
     this.#child = null;
     this.#noteEnd();
     this.#exitCount += 1;
     if (this.#exitCount === exitsMax)
-      this.#context.error ??= new Error(`the program ended ${exitsMax} times, the last time ${reason}`);
+      this.#context.error ??= new Error(`the operator exited ${exitsMax} times, the last time ${reason}`);
     if (!this.isCutOff) this.restart(pauseMs);
   }
 

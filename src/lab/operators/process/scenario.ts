@@ -19,7 +19,8 @@ export async function readScenario(items: readonly ScenarioStep[]): Promise<read
   const steps: ReadStep[] = [];
   for (const item of items) {
     if (!has(item, 'until')) steps.push({ action: await readAction(item), conditions: [] });
-    else if (steps.length === 0) throw new ClusterOptionsError('a condition must follow the step that it ends');
+    else if (steps.length === 0)
+      throw new ClusterOptionsError('an `until` condition must follow the step that it ends');
     else steps.at(-1)?.conditions.push(typeof item.until === 'function' ? item.until : checked(item.until));
   }
   return steps;
@@ -65,6 +66,6 @@ function checked(command: ScenarioCommand): ScenarioCommand {
   const words: readonly unknown[] = [command].flat();
   if (words[0] && words.every((word) => typeof word === 'string')) return command;
   throw new ClusterOptionsError(
-    `a command must be a line for the shell or a list of words, not ${JSON.stringify(command)}`,
+    `a command must be a shell command line or a list of arguments, not ${JSON.stringify(command)}`,
   );
 }

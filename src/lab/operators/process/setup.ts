@@ -20,9 +20,12 @@ const bytesPerJob = 768 * 1024 * 1024;
 export async function setupOf(options: ProgramCrashOptions): Promise<OperatorSetup> {
   const { program, replicas = 1, quietMs = 700, settleMs = 10_000, prepare = [], check, signal } = options;
   const { namespace = 'default', ignore = [], jobs = defaultJobs(options) } = options;
-  if (program.length === 0) throw new ClusterOptionsError('program must name a program, and not be empty');
+  if (program.length === 0)
+    throw new ClusterOptionsError('program must not be empty: pass the executable of the operator and its arguments');
   if (options.cluster?.simulated !== undefined)
-    throw new ClusterOptionsError('a program needs a cluster on threads: remove `simulated` from `cluster`');
+    throw new ClusterOptionsError(
+      'an operator process cannot connect to a simulated cluster: remove `simulated` from `cluster`',
+    );
   const scenario = await readScenario(options.scenario);
   const manifests = await readObjects(options.manifests ?? []);
   const shipped = checkedInstallation(manifests, options);
@@ -57,7 +60,7 @@ function checkedInstallation(
   { program, deployment, manifests = [] }: ProgramCrashOptions,
 ): Installation {
   if (manifests.length > 0 && objects.length === 0)
-    throw new ClusterOptionsError('the manifests have no objects; has the command that writes them failed?');
+    throw new ClusterOptionsError('the manifests have no objects; did the command that generates them fail?');
   try {
     return installationOf(objects, program[0] ?? '', deployment);
   } catch (error) {
@@ -68,7 +71,7 @@ function checkedInstallation(
 function isIsolated(wish: boolean | undefined, { operator }: Installation): boolean {
   if (!(wish ?? operator !== null)) return false;
   const obstacle = sandboxObstacle();
-  if (wish && obstacle !== null) throw new ClusterOptionsError(`the program cannot be isolated: ${obstacle}`);
+  if (wish && obstacle !== null) throw new ClusterOptionsError(`the operator cannot be isolated: ${obstacle}`);
   return obstacle === null;
 }
 

@@ -66,7 +66,7 @@ export class User {
     else if ('command' in action) await this.#run(action.command);
     else return this.#apply(action);
     if (this.#requestCount === requestCount && history.changes.length === changeCount)
-      this.#refuseIdleStep('it sends the cluster no request');
+      this.#refuseIdleStep('it sends no request to the cluster');
   }
 
   /** Resolves when the conditions of a step hold. Rejects if that takes too long. */
@@ -105,7 +105,7 @@ export class User {
         );
     }
     if (changes.filter((change) => change === 'unchanged').length === objects.length)
-      this.#refuseIdleStep('its objects are already as it describes them');
+      this.#refuseIdleStep('its objects already match its manifests');
   }
 
   async #delete({ apiVersion, kind, metadata }: AnyObject): Promise<void> {

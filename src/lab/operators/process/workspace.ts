@@ -54,7 +54,7 @@ export class Workspace {
     };
     for (const stream of [child.stdout, child.stderr]) stream?.setEncoding('utf8').on('data', collect);
     await once(child, 'spawn').catch(({ message }: Error) => {
-      throw new ClusterOptionsError(`the program cannot be run: ${message}`);
+      throw new ClusterOptionsError(`the operator cannot be started: ${message}`);
     });
     const group = must(child.pid, 'a program that runs has an id');
     this.#guard.add(group);

@@ -24,8 +24,8 @@ export interface Learnt {
 const offsetMs = 1_500;
 const differencesMax = 10;
 const sequential =
-  'two runs at the same time have disturbed each other, so the search made one after the other. ' +
-  'If the program has fixed ports, use {port} in its arguments, or --isolate';
+  'two concurrent runs interfered with each other, so the search ran sequentially. ' +
+  'If the operator listens on fixed ports, use {port} in its arguments, or --isolate';
 
 /** Rejects with ClusterOptionsError if the operator fails without faults. */
 export async function learn(runner: Runner, first: OperatorSetup): Promise<Learnt> {
@@ -48,12 +48,12 @@ export function controlDoubts({ errors }: OperatorResult, { differences }: Noise
     .slice(0, differencesMax)
     .map((pattern) => ` --ignore ${typedWord(pattern)}`)
     .join('');
-  const texts = Array.from(differences.values(), ({ text }) => text.replace('if nothing goes wrong', 'in other runs'));
+  const texts = Array.from(differences.values(), ({ text }) => text.replace('in a fault-free run', 'in other runs'));
   const lines = section(
-    'A control run without faults has ended differently:',
+    'A control run without faults reached a different final state:',
     atMost(differencesMax, [...errors, ...texts]),
   );
-  const advice = `If the program needs more time, raise --settle.${flags && ` If the differences mean nothing, add${flags}`}`;
+  const advice = `If the operator needs more time, raise --settle.${flags && ` If the differences are harmless, add${flags}`}`;
   return lines.length === 0 ? [] : [[...lines, advice].join('\n')];
 }
 
@@ -93,12 +93,12 @@ function checked(setup: OperatorSetup, run: RunResult): RunResult {
   } = run.result;
   if (error === undefined || setup.signal?.aborted === true) return run;
   const refused = section(
-    'RBAC has refused these requests:',
+    'RBAC denied these requests:',
     forbidden.filter((text) => !error.includes(text)),
   );
   const hasPodTrouble = !setup.isolate && (exits.length > 0 || error.includes('calling webhook'));
   const lines = [error, ...refused, ...logLines(output), ...(hasPodTrouble ? podAdvice() : [])];
-  throw new ClusterOptionsError(`without any fault, the run already fails: ${lines.join('\n')}`);
+  throw new ClusterOptionsError(`the scenario fails even without faults: ${lines.join('\n')}`);
 }
 
 function podAdvice(): readonly string[] {
@@ -107,7 +107,7 @@ function podAdvice(): readonly string[] {
     'In its arguments, {kubeconfig} becomes its kubeconfig, {port} a free port, {port:9443} a free port in place of that',
     'port of its container, and {root} the folder with the files of its pod.',
     obstacle === null
-      ? 'With --isolate, it has these files and ports where a pod has them.'
-      : `If it cannot be told these, run the test where --isolate works, as in a virtual machine: ${obstacle}.`,
+      ? 'With --isolate, it finds these files and ports at the same paths and numbers as in a pod.'
+      : `If it has no flags for these, run the test where --isolate works, such as in a virtual machine: ${obstacle}.`,
   ];
 }

@@ -130,7 +130,7 @@ class OperatorSearch {
 
   /** Returns why runs with faults would say nothing. */
   #doubtsBefore({ control, setup }: Learnt): readonly string[] {
-    if (this.#isAborted) return ['Nothing was tested: the search was ended before the first fault.'];
+    if (this.#isAborted) return ['Nothing was tested: the search was stopped before the first fault.'];
     const { noise } = setup.reference;
     if (control.failed > 0 || noise.isGrave) return controlDoubts(control, noise);
     // Without a check, the objects are all that can go wrong.
@@ -140,7 +140,7 @@ class OperatorSearch {
     const { namespace } = setup.installation;
     const hint =
       namespace === setup.namespace ? '' : ` If it watches only its own namespace, add --namespace ${namespace}`;
-    return [`Nothing was tested: the program changes no object in this scenario.${hint}`];
+    return [`Nothing was tested: the operator changes no object in this scenario.${hint}`];
   }
 
   /** Tries the faults that have no result yet. */

@@ -32,7 +32,7 @@ export class SearchFile {
       // The last line is empty, or was not finished.
       const [test, ...results] = readFileSync(this.path, 'utf8').split('\n').slice(0, -1);
       if (test === this.#test) return results.map((line) => JSON.parse(line)).filter((each) => !isUnsteady(each));
-      throw new Error('it is of another program, scenario or cluster');
+      throw new Error('it belongs to a different operator, scenario or cluster');
     } catch (error) {
       throw new ClusterOptionsError(`the search cannot continue from ${this.path}: ${errorText(error)}`);
     }

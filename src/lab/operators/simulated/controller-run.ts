@@ -139,7 +139,7 @@ export class ControllerRun {
     this.#failures += 1;
     this.#note(`failed: ${errorText(error)}`);
     if (this.#failures < failuresMax) return this.#startAgain();
-    this.#note(`left down after ${failuresMax} failures`);
+    this.#note(`not restarted after ${failuresMax} failures`);
     this.#incarnation.unsubscribe();
   }
 

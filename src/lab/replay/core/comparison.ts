@@ -21,12 +21,12 @@ export function comparisonOf(one: ComparedRun, other: ComparedRun, names: readon
   const { messages } = one;
   const at = messages.findIndex((message, index) => !isSame(message, other.messages[index]));
   if (at === -1 && messages.length === other.messages.length)
-    return { differsAt: null, text: `The runs are equal: ${messages.length} messages, ${one.outcome}.` };
+    return { differsAt: null, text: `The runs are identical: ${messages.length} messages, ${one.outcome}.` };
   const index = at === -1 ? messages.length : at;
   const number = index + 1;
   const atMs = messages[index]?.atMs ?? other.messages[index]?.atMs ?? 0;
   const text = [
-    `The runs are equal up to message ${number}, at ${seconds(atMs)}.`,
+    `The runs are identical up to message ${number}, at ${seconds(atMs)}.`,
     ...sideOf('This run', one, index, names),
     ...sideOf('The other run', other, index, names),
   ];

@@ -15,16 +15,22 @@ export function seconds(ms: number): string {
   return secondsText(ms, 4);
 }
 
+/** Returns the type of a message as a trace prints it. `RunMessage.type` is public, so it keeps the value `answer`. */
+export function typeText({ type }: RunMessage): string {
+  return type.replace(/^answer\b/, 'reply');
+}
+
 /** Returns what a message does, such as `put seat/91 = customer-398`. Parts about the subject are shown first. */
 export function messageText(message: RunMessage, subject: Pick<Subject, 'has'> | null): string {
-  const { type, parts, answers, watch, repeats } = message;
+  const { parts, answers, watch, repeats } = message;
+  const type = typeText(message);
   const known = parts.filter((part) => subject?.has(part));
   const shown = (known.length > 0 ? known : parts).slice(0, partsShown);
   const others = parts.length - shown.length;
   const content = `${shown.map(({ text }) => text).join('; ')}${others > 0 ? ` (and ${others} more)` : ''}`;
   const kind = answers !== undefined ? `${type} to ${answers}` : type === 'events' ? `watch ${watch}` : type;
   const head = kind === type || content === '' ? kind : `${kind}:`;
-  const repetition = repeats === undefined ? '' : `(repeats ${repeats}, whose result is unknown)`;
+  const repetition = repeats === undefined ? '' : `(retry of ${repeats}, whose outcome is indeterminate)`;
   return [head, content, repetition, faultText(message)].filter((text) => text !== '').join(' ');
 }
 
@@ -35,12 +41,13 @@ function faultText({ fault, lateMs }: RunMessage): string {
 
 /** Returns a few words on a message, such as `client > master-0/store: put seat/91`. `others` may have its request. */
 export function briefText(message: RunMessage, subject: Subject, others: readonly RunMessage[]): string {
-  const what = ({ type, parts, watch }: RunMessage): string => {
+  const what = (each: RunMessage): string => {
+    const { parts, watch } = each;
     const { name = '', text = '' } = parts.find((part) => subject.has(part)) ?? parts[0] ?? {};
-    return `${watch === undefined ? type : 'watch event of'} ${name || text}`.trimEnd();
+    return `${watch === undefined ? typeText(each) : 'watch event of'} ${name || text}`.trimEnd();
   };
   const request = others.find(({ number }) => number === message.answers);
-  const content = request === undefined ? what(message) : `${message.type} to ${what(request)}`;
+  const content = request === undefined ? what(message) : `${typeText(message)} to ${what(request)}`;
   return `${placeOf(message.from)} > ${placeOf(message.to)}: ${content}`;
 }
 

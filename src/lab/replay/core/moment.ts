@@ -23,7 +23,8 @@ export function findMoment(record: RunRecord, text: string): FoundMoment | strin
   const atMs = parseDurationMs(text.replace(' ', ''));
   if (atMs !== null) return ofTime(record, atMs);
   const [, name, what] = /^(\S+) (\S.*)$/.exec(text) ?? [];
-  if (name === undefined || what === undefined) return `'${text}' is not a moment; use ${forms}`;
+  if (name === undefined || what === undefined)
+    return `'${text}' does not name a moment of the run; use a form such as ${forms}`;
   const found = name === 'message' ? ofMessage(record, Number(what)) : ofChange(record, name, what);
   return found ?? ofEvent(record, name, what) ?? `this run has no moment '${text}'; moments look like ${forms}`;
 }

@@ -4,7 +4,7 @@
  */
 
 import { escapeHtml, seriesColors } from '../../reports/core/html.ts';
-import { messageText, seconds } from './lines.ts';
+import { messageText, seconds, typeText } from './lines.ts';
 import { memberOf, placeOf } from './places.ts';
 import { inOrder, type RunEvent, type RunMessage, type RunRecord } from './run-message.ts';
 import type { Trace } from './trace.ts';
@@ -62,7 +62,7 @@ function messageMark(message: RunMessage, isShown: boolean, y: number, columnOf:
   const line = `<line x1="${from}" x2="${end}" y1="${y}" y2="${y}" stroke="${colors[look]}" stroke-width="${isShown ? 2 : 1}" marker-end="url(#${look})"><title>${label}</title></line>`;
   if (!isShown) return line;
   // The text above the picture has all names.
-  const short = escapeHtml(`${message.number} ${message.type} ${message.names[0] ?? ''}`);
+  const short = escapeHtml(`${message.number} ${typeText(message)} ${message.names[0] ?? ''}`);
   return `${timeMark(message.atMs, y)}${line}<text x="${(from + to) / 2}" y="${y - 4}" text-anchor="middle">${short}</text>`;
 }
 

@@ -55,7 +55,7 @@ export function preventionOf(
   });
   const shown = best.toSorted((one, other) => Number(other.isOk) - Number(one.isOk)).slice(0, shownMax);
   const lines = shown.map(({ message, changes, isOk }) => {
-    const result = isOk ? 'It passes' : 'It fails in another way';
+    const result = isOk ? 'The test passes' : 'The test fails differently';
     return `${result} if ${changesText(changes)} (${briefText(message, subject, trace.messages)}).`;
   });
   if (found.length > shown.length)

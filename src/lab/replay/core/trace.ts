@@ -27,7 +27,7 @@ const eventsMax = 10;
 const detailMax = 160;
 /** Faults shortly before the first message belong to the trace. */
 const lookBackMs = 500;
-const legend = 'Messages by number and time. Each write has the next revision.';
+const legend = 'Trace (message number, time, sender > receiver). Each write increments the revision.';
 
 /** Events of fault plans that other events or the messages tell more clearly. */
 const repeatedEvent = /^((kill|pause|delay) (begins|ends)|stopped)$/;
@@ -70,7 +70,9 @@ function subjectOf({ names, text, source }: RunViolation, messages: readonly Run
 
 function conclusionOf({ debtor, notes }: Stuck): readonly string[] {
   const owed =
-    debtor === undefined ? 'The checks cannot tell who owes the next step.' : `${placeOf(debtor)} owes the next step.`;
+    debtor === undefined
+      ? 'The checks cannot tell which component should act next.'
+      : `${placeOf(debtor)} should act next.`;
   return [owed, ...notes];
 }
 
@@ -105,7 +107,7 @@ function tell(
   foot: readonly string[] = [],
 ): Trace {
   const { messages, remarks, leftOut } = selection;
-  const note = leftOut > 0 ? [`(${leftOut} earlier messages are left out)`] : [];
+  const note = leftOut > 0 ? [`(${leftOut} earlier messages omitted)`] : [];
   const events = eventsOf(record, selection);
   const rows = inOrder(messages, events).flatMap((each) => {
     const own = remarks.filter(({ about }) => 'number' in each && about === each.number);
@@ -146,6 +148,6 @@ function withUnanswered(event: RunEvent, shown: readonly RunMessage[], { message
     !/^(watch$|tell )/.test(type) &&
     memberOf(to) === memberOf(about) &&
     !answered.has(number);
-  const open = shown.filter(isOpen).map(({ from, number }) => `; ${placeOf(from)} gets no answer to ${number}`);
+  const open = shown.filter(isOpen).map(({ from, number }) => `; ${placeOf(from)} gets no reply to ${number}`);
   return { ...event, text: `${text}${open.join('')}` };
 }

@@ -52,5 +52,5 @@ export function profileNote(profiles: readonly (string | undefined)[]): string {
   const names = [...new Set(profiles.map((profile) => profile ?? 'fast'))];
   const named = `Profile${names.length > 1 ? 's' : ''}: ${names.join(', ')}.`;
   if (!names.includes('fast')) return named;
-  return `${named} Real clusters are slower than fast, and return more errors. The profile kubernetes predicts them.`;
+  return `${named} Real clusters are slower and return more errors; use the profile "kubernetes" to model them.`;
 }

@@ -9,11 +9,11 @@ export interface KnownBug {
 
 export const knownBugs: Readonly<Record<BugName, KnownBug>> = {
   'stale-follower': {
-    effect: 'a follower of the store answers reads itself',
+    effect: 'a store follower serves reads from its local state',
     report: 'https://github.com/etcd-io/etcd/issues/741',
   },
   'stale-api': {
-    effect: 'an API server answers from its old cache',
+    effect: 'an API server serves reads from a stale cache',
     report: 'https://github.com/kubernetes/kubernetes/issues/59848',
   },
   'own-writes': {
@@ -21,11 +21,11 @@ export const knownBugs: Readonly<Record<BugName, KnownBug>> = {
     report: 'https://github.com/kubernetes/kubernetes/issues/129795',
   },
   'stuck-lease': {
-    effect: 'the lease of a dead leader does not end',
+    effect: 'the lease of a dead leader never expires',
     report: 'https://github.com/etcd-io/etcd/issues/9888',
   },
   'early-lease': {
-    effect: 'a lease ends although it was renewed',
+    effect: 'a lease expires although it was renewed',
     report: 'https://github.com/etcd-io/etcd/issues/15247',
   },
   'no-fence': {

@@ -45,11 +45,11 @@ export function scoreReport(bugs: readonly BugScore[], failures: readonly Contro
   const rows = bugs.map(({ bug, seeds, seen }) => [
     bug ?? 'none',
     bug === null ? '' : knownBugs[bug].effect,
-    seen === null ? `nobody (${countText(seeds, 'seed')})` : seen.by,
+    seen === null ? `not detected (${countText(seeds, 'seed')})` : seen.by,
     seen === null ? '' : String(seen.seed),
   ]);
   const ok = bugs.every(({ bug, seen }) => (bug === null) === (seen === null));
-  const table = alignedColumns([['BUG', 'WHAT HAPPENS', 'SEEN BY', 'FIRST SEED'], ...rows]);
+  const table = alignedColumns([['BUG', 'EFFECT', 'DETECTED BY', 'FIRST SEED'], ...rows]);
   return {
     ok,
     bugs,

@@ -27,7 +27,7 @@ export function checkHoldings(holdings: readonly Holding[]): string[] {
   return [...groupBy(proved, ({ lock }) => lock).values()].flatMap((ofLock) => [
     ...overlaps(ofLock, 'fromMs', 'fromMs', 'untilMs').map(
       ([last, next]) =>
-        `${next.holder} got ${next.lock} at ${next.fromMs.toFixed(1)} ms, ${last.holder} had it until ${last.untilMs.toFixed(1)} ms at least`,
+        `${next.holder} acquired ${next.lock} at ${next.fromMs.toFixed(1)} ms, but ${last.holder} held it until at least ${last.untilMs.toFixed(1)} ms`,
     ),
     ...overlaps(ofLock, 'fence', 'firstRevision', 'lastRevision').map(
       ([last, next]) =>

@@ -28,7 +28,8 @@ export class Sightings {
   difference(present: ReadonlyMap<string, number>): string | null {
     for (const [key, number] of present) {
       const seen = this.#numbers.get(key);
-      if (seen !== number) return `${key}: version ${number} stands, ${seen ?? 'none'} was seen last`;
+      if (seen !== number)
+        return `${key}: the current version is ${number}, but the last one seen was ${seen ?? 'none'}`;
     }
     return null;
   }

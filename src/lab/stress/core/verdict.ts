@@ -155,7 +155,7 @@ function faultLines(report: unknown): readonly string[] {
 }
 
 function slowText({ name, waitMs, isLeader }: SlowMaster): string {
-  return `${'slow'.padEnd(10)}${name}${isLeader ? ', while it led the store' : ''}: requests waited ${ms(waitMs)} on average`;
+  return `${'slow'.padEnd(10)}${name}${isLeader ? ', while it was the store leader' : ''}: requests waited ${ms(waitMs)} on average`;
 }
 
 /** Returns the figures of a workload as one line. */
@@ -163,9 +163,9 @@ function figuresText({ workload, rate, outcomes }: Omit<WorkloadFigures, 'client
   const { done, ...others } = outcomes;
   const times = done === undefined ? '' : ` (p50 ${ms(done.p50Ms)}, p99 ${ms(done.p99Ms)}, max ${ms(done.maxMs)})`;
   const rest = (Object.keys(others) as Exclude<OutcomeKind, 'done'>[]).map(
-    (kind) => `, ${others[kind]?.count ?? 0} ${kind}`,
+    (kind) => `, ${others[kind]?.count ?? 0} ${kind === 'unclear' ? 'indeterminate' : kind}`,
   );
-  return `${workload.padEnd(9)} ${done?.count ?? 0} done, ${rate.toFixed(1)} a second${times}${rest.join('')}`;
+  return `${workload.padEnd(9)} ${done?.count ?? 0} done, ${rate.toFixed(1)}/s${times}${rest.join('')}`;
 }
 
 function ms(value: number): string {

@@ -91,7 +91,7 @@ export class Apps extends Workload {
         const admitted = pods.filter(({ status }) => status?.reason !== 'TaintToleration');
         const waiting = admitted.find((pod) => !isReady(pod) && !isBeingDeleted(pod));
         if (waiting !== undefined) return `${nameOf(waiting)} is not Ready`;
-        return this.cluster.nowMs() - this.#createdMs < restMs ? 'pods are created again and again' : null;
+        return this.cluster.nowMs() - this.#createdMs < restMs ? 'pods keep being recreated' : null;
       });
       await attempt(() => this.#fillNodes());
     }

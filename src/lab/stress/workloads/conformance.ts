@@ -81,7 +81,8 @@ export class Conformance extends Workload {
       const invariant = this.invariant(promise);
       for (const { fault } of runs) {
         if (this.faults !== null) invariant.note(fault);
-        else if (fault !== null) invariant.doubt = `${fault}; the faults of a function may explain that, so use a plan`;
+        else if (fault !== null)
+          invariant.doubt = `${fault}; the fault function may have caused this, so use a fault plan to get a definite result`;
       }
     }
   }

@@ -46,7 +46,7 @@ export class Counters extends Workload {
     for (const { name, acknowledged, unclear } of this.#counters) {
       const count = Number((await this.cluster.api.get<Counter>(`configmap/${name}`)).data.count);
       if (count < acknowledged || count > acknowledged + unclear)
-        return `${name} is ${count}: ${acknowledged} increases were acknowledged, and ${unclear} are unclear`;
+        return `${name} is ${count}: ${acknowledged} increments were acknowledged, and ${unclear} are indeterminate`;
     }
     return null;
   }

@@ -83,13 +83,13 @@ export class Locks extends Workload {
   override async judge(): Promise<void> {
     this.#exclusive.conclude(checkHoldings(this.#holdings));
     for (const { last, next } of this.#surprises) {
-      const text = `${next.holder} got ${next.lock} at ${next.fromMs.toFixed(1)} ms, while ${last.holder} believed to have it`;
+      const text = `${next.holder} acquired ${next.lock} at ${next.fromMs.toFixed(1)} ms, while ${last.holder} still believed it held it`;
       // A lease that runs on a fast clock ends early.
       const hadWrongClock = this.faults?.some(
         ({ fault, fromMs, untilMs }) => fault === 'driftClock' && fromMs <= next.fromMs && untilMs >= last.fromMs,
       );
       if (hadWrongClock === false) this.#reported.conclude(text);
-      else this.#reported.doubt = `${text}, but a clock may have been wrong`;
+      else this.#reported.doubt = `${text}, but a clock may have been skewed`;
     }
   }
 

@@ -59,7 +59,7 @@ export class Pods extends Lifecycles {
   override async judge(): Promise<void> {
     if (!(await this.catchUp())) return;
     for (const [name, revision] of this.#acknowledged)
-      this.#kept.conclude(`${name} was acknowledged at revision ${revision}, and never was`);
+      this.#kept.conclude(`${name} was acknowledged at revision ${revision}, but never appeared in the store`);
   }
 }
 

@@ -24,7 +24,7 @@ export class Replicas extends Workload {
   override async judge(): Promise<void> {
     const read = await this.read(() => this.cluster.store.revision());
     this.#invariant.doubt =
-      read === null ? 'the store does not answer' : await this.settle(() => this.#compare(read.value));
+      read === null ? 'the store does not respond' : await this.settle(() => this.#compare(read.value));
   }
 
   /** Compares the replicas that answer. Resolves with the reason why one of them did not, or null. */

@@ -66,5 +66,5 @@ export function rolloutProblem({ metadata, spec, status = {} }: Deployment): str
   if (status.observedGeneration !== metadata.generation) return 'its controller has not seen the last change';
   const { replicas: all = 0, updatedReplicas: updated = 0, availableReplicas: available = 0 } = status;
   if ([all, updated, available].every((count) => count === spec.replicas)) return null;
-  return `of ${spec.replicas} pods there are ${all}, ${updated} are up to date and ${available} available`;
+  return `${spec.replicas} pods desired, ${all} total, ${updated} updated, ${available} available`;
 }

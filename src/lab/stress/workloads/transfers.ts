@@ -35,7 +35,7 @@ export class Transfers extends Workload {
   }
 
   override async judge(): Promise<void> {
-    if ((await this.read(() => this.#readAll())) === null) this.#invariant.doubt = 'the store does not answer';
+    if ((await this.read(() => this.#readAll())) === null) this.#invariant.doubt = 'the store does not respond';
   }
 
   async #readAll(): Promise<readonly KeyValue[]> {

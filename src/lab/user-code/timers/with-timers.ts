@@ -31,7 +31,7 @@ export async function withTimers<Result extends { readonly verdict: StressVerdic
     looks += 1;
     const place = callerOfClock();
     if (place === null) return;
-    warning = `${place} uses ${name} of the real time, but the cluster is simulated: add fakeTimers: true to the test`;
+    warning = `${place} uses ${name} in real time, but the cluster is simulated: add fakeTimers: true to the test`;
   };
   const restore = patchClock();
   try {

@@ -44,7 +44,7 @@ test('a stress run with a slow leader says which master was slow, and one withou
   const verdict = await stress({ ...run, faults: slow });
   expect(verdict.ok).toBe(true);
   expect(verdict.slowMasters).toMatchObject([{ isLeader: true }]);
-  expect(verdict.text).toMatch(/slow {6}master-\d, while it led the store: requests waited \d\d ms on average/);
+  expect(verdict.text).toMatch(/slow {6}master-\d, while it was the store leader: requests waited \d\d ms on average/);
   expect((await stress(run)).slowMasters).toEqual([]);
 });
 

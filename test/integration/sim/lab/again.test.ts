@@ -48,7 +48,7 @@ test('the story of a violation has the write without an answer, the kill, and th
       messages.find(({ type, names }) => type === 'put' && names.includes(seat) && names.includes(customer)),
     )
     .toSorted((left, right) => (left?.number ?? 0) - (right?.number ?? 0));
-  expect(text).toMatch(new RegExp(`killed.*; client-\\d gets no answer to ${one?.number}\\b[^]* ${other?.number} `));
+  expect(text).toMatch(new RegExp(`killed.*; client-\\d gets no reply to ${one?.number}\\b[^]* ${other?.number} `));
   const append = messages.find(({ type, names }) => type === 'append' && names.includes(customer));
   expect(append?.cause).toBe(one?.number);
   expect(run.toHtml()).toContain(`put ${one?.names.join(' = ')}`);
@@ -58,7 +58,7 @@ test('a run without a change is equal, and with the first write in time the cust
   const same = await run.change();
   expect(run.compare(same)).toMatchObject({ differsAt: null });
   const { changes, text } = await run.preventions({ runsMax: 12 });
-  expect(text).toMatch(/It passes if message \d+ /);
+  expect(text).toMatch(/The test passes if message \d+ /);
   const other = await run.change(...(changes[0] ?? []));
   expect(other.verdict.text).not.toContain(run.violation?.names[0]);
   expect(run.compare(other).differsAt).toBe(Math.min(...(changes[0] ?? []).flatMap((each) => Object.values(each)[0])));
@@ -150,7 +150,7 @@ test('a story says that the client library repeats a write to which it got no an
   // Several clients send equal updates. Only those with a new attempt count as repeated, and each of them once.
   expect(new Set(repeating.map(({ repeats }) => repeats)).size).toBe(repeating.length);
   const { text } = traceUntil(log, second, second.names);
-  expect(text).toMatch(new RegExp(` ${second.repeats} [^]* ${second.number} .*\\(repeats ${second.repeats}, `));
+  expect(text).toMatch(new RegExp(` ${second.repeats} [^]* ${second.number} .*\\(retry of ${second.repeats}, `));
 });
 
 test('the failure of a controller is repeated and explained', async () => {

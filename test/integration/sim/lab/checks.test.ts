@@ -65,7 +65,7 @@ test('a list that shows the present as the past is found', async () => {
   const found = await violations({ ...bare, workloads }, () =>
     vi.spyOn(WatchCache.prototype, 'isUnchangedSince').mockReturnValue(true),
   );
-  expect(found[agreement]).toMatch(/master-0\/apiserver gives a list at revision \d+ that lacks \S+note/);
+  expect(found[agreement]).toMatch(/master-0\/apiserver returns a list at revision \d+ that lacks \S+note/);
 });
 
 test('a watch that begins an event too late is found', async () => {
@@ -242,7 +242,7 @@ test('a majority that waits for its paused leader is found, but only with livene
   const noElections = (): unknown => vi.spyOn(Replica.prototype, 'tick').mockReturnValue();
   expect(await violations({ ...options, liveness: true }, () => {})).toEqual({});
   const found = await violations({ ...options, liveness: true }, noElections);
-  expect(found[convergenceClaims.progress]).toContain('while faults of a minority last');
+  expect(found[convergenceClaims.progress]).toContain('while faults affect only a minority of the masters');
   vi.restoreAllMocks();
   expect(await violations(options, noElections)).toEqual({});
 });

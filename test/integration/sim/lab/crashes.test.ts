@@ -52,16 +52,14 @@ test('a controller that fails is started again, and one that always fails is lef
     onProgress: (progress) => told.push(progress),
   });
   expect(ok).toBe(false);
-  expect(text).toMatch(/^The controller fails even if nothing goes wrong:\n +1 {2}get configmaps default\/none +\[/);
+  expect(text).toMatch(/^The controller fails even without faults:\n +1 {2}get configmaps default\/none +\[/);
   expect(text).toContain('failed: configmaps "none" not found\n       started again');
-  expect(text).toContain('left down after 10 failures');
+  expect(text).toContain('not restarted after 10 failures');
   expect(told).toEqual([]);
 });
 
 test('a point that no run has is refused', async () => {
-  await expect(explore(forgottenChild, forgottenChild.right, 'crash at noon')).rejects.toThrow(
-    'is not a fault of a run',
-  );
+  await expect(explore(forgottenChild, forgottenChild.right, 'crash at noon')).rejects.toThrow('is not a valid fault');
 });
 
 test('an operator that takes a conflict for success is found', async () => {
@@ -87,7 +85,9 @@ test('an operator that survives every single fault is found by two: a crash, and
   const found = 'crash after request 5, then stale answer to request 6 by 2';
   const { failures } = await explore(reusedName, wrong, found);
   expect(failures).toMatchObject([{ isHit: true, wrong: 'the orders of the shop are lost' }]);
-  expect((await explore(reusedName, right, found)).text).toMatch(/^The controller survives.*1 of 1 faults happened/s);
+  expect((await explore(reusedName, right, found)).text).toMatch(
+    /^The controller survives.*1 of 1 faults were injected/s,
+  );
 });
 
 test('pairs of faults are tried when single ones are survived, and the shortest is shown', async () => {
@@ -134,5 +134,5 @@ test('only a read that takes what a cache has is answered as things were before'
     });
   expect((await countBy({})).hit).toBe(0);
   const [run] = (await countBy({ resourceVersion: '0' })).failures;
-  expect(run?.steps.join()).toContain('the answer is as things were before');
+  expect(run?.steps.join()).toContain('the response is stale');
 });

@@ -121,7 +121,7 @@ test('wrong designs and options are refused before the first run', async () => {
   await expect(compare({})).rejects.toThrow('at least one design');
   await expect(compare(designs, { seeds: 0 })).rejects.toThrow('seeds must be a whole number from 1 to 10000, not 0');
   await expect(compare(designs, { regions, clients: { mars: 1 } })).rejects.toThrow(
-    'the region mars; there is eu, us, asia',
+    'the unknown region mars; the regions are eu, us, asia',
   );
   await expect(compare(designs, { regions: { roundTripMs: { eu: 80 } as never } })).rejects.toThrow(
     'regions.roundTripMs["eu"] must be milliseconds by region, such as { us: 80',

@@ -28,7 +28,7 @@ test('phases follow each other, no request to a Service is lost, and equal seeds
     pictures.map((picture) => /<rect class="(down|paused|area)" x="[\d.]+" y="\d+" width="\d{3}/.exec(picture)?.[1]),
   ).toEqual(['down', 'paused', 'area']);
   for (const picture of pictures)
-    expect(picture).toMatch(/leader, term \d.*<title>the scheduler has given a pod a node after /s);
+    expect(picture).toMatch(/leader, term \d.*<title>the scheduler has bound a pod after /s);
 });
 
 test('a lone master is started again, and nobody else notices', async () => {

@@ -111,11 +111,11 @@ const watchWithGap: Lie = ({ store }) => {
 };
 
 const lies: readonly (readonly [string, WorkloadName, Lie, string])[] = [
-  ['a stale read', 'registers', staleRead, 'nothing explains'],
-  ['a lost write', 'registers', lostWrite, 'nothing explains'],
-  ['a stale object', 'objects', staleObject, 'nothing explains'],
-  ['a stale answer to an empty patch', 'objects', stalePatch, 'nothing explains'],
-  ['a lost update', 'counters', lostUpdate, 'increases were acknowledged'],
+  ['a stale read', 'registers', staleRead, 'no linearization explains'],
+  ['a lost write', 'registers', lostWrite, 'no linearization explains'],
+  ['a stale object', 'objects', staleObject, 'no linearization explains'],
+  ['a stale answer to an empty patch', 'objects', stalePatch, 'no linearization explains'],
+  ['a lost update', 'counters', lostUpdate, 'increments were acknowledged'],
   ['a lost pod', 'pods', lostPod, 'was acknowledged at revision'],
   ['a watch with a gap', 'watchers', watchWithGap, 'came after'],
 ];
@@ -150,8 +150,8 @@ const toldInTime = 'a holder is told of its loss before the next one takes over'
 
 test('a lock with two holders is found by locks', async () => {
   expect(await violationsOfLocks(twoHolders, [])).toEqual({
-    'one holder at a time': expect.stringContaining('had it until'),
-    [toldInTime]: expect.stringContaining('believed to have it'),
+    'one holder at a time': expect.stringContaining('held it until'),
+    [toldInTime]: expect.stringContaining('still believed it held it'),
   });
 });
 
@@ -175,7 +175,7 @@ test('a holder that is told too late is found by locks, unless it is paused', as
   expect(await violationsOfLocks(() => {}, each('isolate'))).toEqual({});
   expect(await violationsOfLocks(() => {}, each('pause'))).toEqual({});
   expect(await violationsOfLocks(toldLate, each('isolate'))).toEqual({
-    [toldInTime]: expect.stringContaining('believed to have it'),
+    [toldInTime]: expect.stringContaining('still believed it held it'),
   });
 });
 

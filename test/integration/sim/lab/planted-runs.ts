@@ -42,16 +42,17 @@ export function testFor(bug: BugName, seed: number, isPlanted = true): Trial {
 
 /** The message or the decision at the switch of each bug, as a trace tells it. */
 export const atSwitch: Readonly<Record<BugName, RegExp>> = {
-  'stale-follower': /(master-\d\/store) +> client +answer to .*\n.*out of date.* \1 answered from its own copy/,
-  'stale-api': /(master-\d\/apiserver) +> client +.*\n.*out of date.* \1 answered from its own copy/,
+  'stale-follower':
+    /(master-\d\/store) +> client +reply to .*\n.*reply is stale.* \1 served the read from its local state/,
+  'stale-api': /(master-\d\/apiserver) +> client +.*\n.*reply is stale.* \1 served the read from its local state/,
   'own-writes': /replicaset-controller +> .* create pods.*\n.*older than its own last writes/,
-  'stuck-lease': /with (lease \d+).*\n.*although \1 was last renewed .* No master has ended the lease/,
-  'early-lease': /append .*the end of (lease \d+).*\n.*Nobody asked to end \1/,
+  'stuck-lease': /with (lease \d+).*\n.*although \1 was last renewed .* No master has revoked the lease/,
+  'early-lease': /append .*the revocation of (lease \d+).*\n.*No client revoked \1/,
   'no-fence': /(?:if|and) (\S+) still exists[^]*written.*\n.*the condition of \d+ was false: \1 was deleted/,
   'two-leaders': /vote in (term \d+).*\n.*(had already voted in \1|failed when it handled this message)/,
   'lost-event': /master-\d\/store +> .* watch \d+: .*\n.*never shows that change/,
   'unseen-deletion': /MODIFIED .*\n.*does not show it as a deletion/,
-  'early-answer': /answer to \d+.*\n.*acknowledged this write before any other master had confirmed/,
+  'early-answer': /reply to \d+.*\n.*acknowledged this write before any other master had confirmed/,
   'lost-update': /update .* (based on revision \d+)[^]*written.*\n.*was \1, but .* without a conflict/,
   // The decision is to send nothing: the collector sees the object and another owner of the same name.
   'old-owner':

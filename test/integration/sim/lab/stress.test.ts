@@ -175,7 +175,9 @@ test('wrong options are said in a line', async () => {
       () => null,
       (error: Error) => error.message,
     );
-  expect(await refused({ workloads: ['chaos'] })).toMatch(/^there is no workload "chaos"; there are counters, /);
+  expect(await refused({ workloads: ['chaos'] })).toMatch(
+    /^unknown workload "chaos"; the built-in workloads are counters, /,
+  );
   expect(await refused({ workloads: [] })).toMatch(/^workloads must name at least one of counters, /);
   expect(await refused({ workloads: ['pods'], faults: { steps: [{ kill: 'leader' }] } })).toContain('for');
   expect(await refused({ workloads: ['pods'], seconds: 0 })).toBe('seconds must be a finite number above 0, not 0');

@@ -57,7 +57,7 @@ test('a scheduler that forgets a refused binding', async () => {
   expect(text).toMatch(/^Faults: delayWatches .* then refuseWrites/m);
   expect(text).toMatch(/client-0 .* create pods\/default\/web[^]*the last write of pods\/default\/web/);
   expect(text).toMatch(/create binding of .*\n.*refusal \(500.*\n.*of master-0\/scheduler about it was refused/);
-  expect(text).toContain('master-0/scheduler owes the next step');
+  expect(text).toContain('master-0/scheduler should act next');
   expect(text).not.toMatch(/kubelet|-controller/);
 });
 
@@ -69,7 +69,7 @@ test('a scheduler that overlooks the change of a node', async () => {
     await cluster.api.patch('node/node-0', { metadata: { labels } });
   });
   expect(text).toMatch(
-    /No other followed[^]* 0\.4\d+ s .*> master-0\/scheduler .*MODIFIED nodes\/node-0[^]*why: .*didn't match/,
+    /No further request followed[^]* 0\.4\d+ s .*> master-0\/scheduler .*MODIFIED nodes\/node-0[^]*why: .*didn't match/,
   );
 });
 
@@ -78,13 +78,13 @@ test('a scheduler whose bindings are refused for ever is shown to keep trying', 
   vi.spyOn(FaultPlane.prototype, 'refusalOf').mockImplementation((_, request) =>
     request?.subresource === 'binding' ? { reply } : undefined,
   );
-  expect(await story(({ api }) => api.create(pod))).toMatch(/\d+ times in a row \(.*broken\). It keeps trying/);
+  expect(await story(({ api }) => api.create(pod))).toMatch(/\d+ times in a row \(.*broken\). It keeps retrying/);
 });
 
 test('a controller that does not try again', async () => {
   vi.spyOn(WorkQueue.prototype, 'addAfterFailure').mockReturnValue();
   const text = await story(({ api }) => api.create(replicaSet), refusals);
-  expect(text).toMatch(/replicaset-controller about it was refused[^]*replicaset-controller owes/);
+  expect(text).toMatch(/replicaset-controller about it was refused[^]*replicaset-controller should act next/);
 });
 
 test('a controller whose cache keeps a pod after a relist', async () => {
@@ -99,7 +99,7 @@ test('a controller whose cache keeps a pod after a relist', async () => {
     relist(400, 400),
   );
   expect(text).toMatch(
-    /replicaset-controller owes the next step.\nIts cache is wrong: .*pods\/default\/web-\w+, which/,
+    /replicaset-controller should act next.\nIts cache differs from the store: .*pods\/default\/web-\w+, which/,
   );
 });
 
@@ -111,7 +111,9 @@ test('a kubelet that writes no status, while a workload waits for its Deployment
     workloads: [{ run: 'rollouts', clients: 1 }],
   };
   const text = await story(async () => {}, [], options);
-  expect(text).toMatch(/create binding of[^]*node-0\/kubelet is sent that revision[^]*node-0\/kubelet owes/);
+  expect(text).toMatch(
+    /create binding of[^]*node-0\/kubelet receives that revision[^]*node-0\/kubelet should act next/,
+  );
 });
 
 test('the story of a failed check is about the object that it names', async () => {

@@ -77,7 +77,7 @@ test('a standby may write what replicas write at their start, and nothing else',
   election.writeBegun(1, 'create secrets default/ca', 10_000);
   election.started();
   for (const write of ['update secrets default/ca', request]) election.writeBegun(2, write, 11_000);
-  expect(election.standbyErrors).toEqual([`replica 2 began to ${request} while the other one led`]);
+  expect(election.standbyErrors).toEqual([`replica 2 began to ${request} while the other one was the leader`]);
 });
 
 test('a renewal that arrives after it has expired does not make the takeover a theft', () => {
@@ -97,7 +97,7 @@ test('a released Lease is free at once, and its former holder must stop', () => 
 
 test.each([
   ['id-2', ''],
-  ['id-1', ": both call themselves 'id-1'"],
+  ['id-1', ": both use the identity 'id-1'"],
 ])('a Lease that has just been renewed must not be taken by %s', (holder, cause) => {
   const election = led();
   renew(election, 2, 12, holder);

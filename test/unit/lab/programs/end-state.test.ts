@@ -51,13 +51,13 @@ test('missing objects, other counts and other fields are reported', () => {
     [1, 'key-abcde', {}, { generateName: 'key-' }],
   ];
   expect(textsOf(usual, usual)).toEqual([]);
-  expect(textsOf(usual, usual.slice(1))).toEqual(['secret/volume is missing; it exists if nothing goes wrong']);
-  expect(textsOf(usual, [...usual, [1, 'old', {}]])).toEqual(['secret/old exists; it does not if nothing goes wrong']);
+  expect(textsOf(usual, usual.slice(1))).toEqual(['secret/volume is missing; it exists in a fault-free run']);
+  expect(textsOf(usual, [...usual, [1, 'old', {}]])).toEqual(['secret/old exists; it does not in a fault-free run']);
   expect(textsOf(usual, [...usual, [1, 'key-fghij', {}, { generateName: 'key-' }]])).toEqual([
-    'there are 2 secret/key-*; there are 1 if nothing goes wrong',
+    'there are 2 secret/key-*; there are 1 in a fault-free run',
   ]);
   expect(textsOf(usual, [...usual, [1, 'volume', { data: { size: 2 } }]])).toEqual([
-    'data.size of secret/volume is <redacted>; it is different if nothing goes wrong',
+    'data.size of secret/volume is <redacted>; it is different in a fault-free run',
   ]);
 });
 
@@ -66,7 +66,7 @@ test('the status, labels, finalizers and owners count', () => {
   const metadata = { labels: { role: 'primary' }, finalizers: ['a'], ownerReferences: [{ name: 'shop' }] };
   const usual: Step[] = [[1, 'a', { status: { phase: 'Ready', conditions } }, metadata]];
   const found: Step[] = [[1, 'a', { status: { conditions: [{ type: 'Ready', status: 'False' }] } }]];
-  expect(textsOf(usual, found).map((text) => text.replace(' if nothing goes wrong', ''))).toEqual([
+  expect(textsOf(usual, found).map((text) => text.replace(' in a fault-free run', ''))).toEqual([
     'finalizers[0] of secret/a is absent; it is "a"',
     'labels.role of secret/a is absent; it is "primary"',
     'ownerReferences[0].name of secret/a is absent; it is "shop"',
@@ -141,7 +141,7 @@ test('objects of the cluster count only if the program writes them, and former r
   const usual: Step[] = [revision('aaaaaa', 0), revision('bbbbbb', 1), [1, 'EndpointSlice/web', {}], [1, 'Node/a', {}]];
   expect(textsOf(usual, [revision('cccccc', 1)])).toEqual([]);
   expect(textsOf([...usual, [1, 'Node/a', {}, { annotations: { drained: 'yes' } }]], usual)).toEqual([
-    'annotations.drained of node/a is absent; it is "yes" if nothing goes wrong',
+    'annotations.drained of node/a is absent; it is "yes" in a fault-free run',
   ]);
 });
 
@@ -201,7 +201,7 @@ test('an object that is deleted while it should stay has lost its content', () =
     [3, 'volume', {}],
   ];
   expect(textsOf(usual, [...usual, ...again])).toEqual([
-    'secret/volume was deleted in step 3, and created again; it stays if nothing goes wrong',
+    'secret/volume was deleted in step 3, and created again; it stays in a fault-free run',
   ]);
   // In step 2 it should go, however often.
   const twice: Step[] = [
@@ -228,7 +228,7 @@ test('what differs between two runs without faults is ignored later', () => {
   const differences = (steps: readonly Step[]) => comparisonWith(one.changes, other.changes)(historyOf(steps).changes);
   expect(differences(run('z', 's3'))).toEqual([]);
   expect(differences([...run('z', 's3'), [1, 'job-t4', {}]]).map(({ text }) => text)).toEqual([
-    'there are 2 secret/job-*; there are 1 if nothing goes wrong',
+    'there are 2 secret/job-*; there are 1 in a fault-free run',
   ]);
 });
 

@@ -34,24 +34,24 @@ test('a report has the trace of a failure and the command that repeats it', () =
   trace.note('you created sites default/shop');
   trace.request('create secrets default/volume').annotation = '409 Conflict';
   trace.request('create secrets default/volume').annotation = '409 Conflict';
-  const errors = ['secret/volume is missing; it exists if nothing goes wrong'];
+  const errors = ['secret/volume is missing; it exists in a fault-free run'];
   const report = reportOf([{ ...passed, steps: trace.lines, errors, failed: 2, runs: 2 }], 3);
   expect(report).toMatchObject({ outcome: 'violated', ok: false, triggered: 1, hit: 1, points: 1, omitted: 3 });
   expect(report.failures).toMatchObject([{ errors, wrong: errors }]);
   expect(report.text).toBe(`\
-The program does not survive: crash after create secrets default/volume in step 1
+The operator does not survive: crash after create secrets default/volume in step 1
        you created sites default/shop
     1  create secrets default/volume: 409 Conflict (2 times)
-In the end: secret/volume is missing; it exists if nothing goes wrong
-This happened in 2 of 2 runs. Again: again --only 'crash after create secrets default/volume in step 1'
+Final state: secret/volume is missing; it exists in a fault-free run
+This happened in 2 of 2 runs. Run it again: again --only 'crash after create secrets default/volume in step 1'
 ${profileNote(['fast'])}
-1 of 1 faults happened, 3 were left out.`);
+1 of 1 faults were injected, 3 were skipped.`);
 });
 
 test.each<[string, readonly OperatorResult[], number, string]>([
-  ['without a planned fault', [], 0, 'Nothing was tested: the program changes no object'],
-  ['if all faults were left out', [], 4, 'Nothing was tested: no fault happened'],
-  ['if no fault happened', [{ ...passed, isHit: false }], 0, 'Nothing was tested: no fault happened'],
+  ['without a planned fault', [], 0, 'Nothing was tested: the operator changes no object'],
+  ['if all faults were left out', [], 4, 'Nothing was tested: no fault was injected'],
+  ['if no fault happened', [{ ...passed, isHit: false }], 0, 'Nothing was tested: no fault was injected'],
   ['if some faults were left out', [passed], 4, 'UNKNOWN  The search was cut short, with 4 faults left'],
   ['after a single failed run', [passed, { ...passed, errors: ['lost'], failed: 1, runs: 3 }], 0, 'Undecided'],
 ])('the outcome is unknown %s', (_name, results, omitted, headline) => {
@@ -66,7 +66,7 @@ test('a long trace keeps its faults, and tells a repeated request once', () => {
   trace.note('the program crashed');
   for (let turn = 0; turn < 84; turn += 1) trace.request(`create secrets ${turn % 42}`);
   expect(trace.lines.slice(0, 3)).toEqual([
-    '     (without the first 2 requests)',
+    '     (2 earlier requests omitted)',
     '     the program crashed',
     '  3  create secrets 2 (2 times)',
   ]);
@@ -98,14 +98,14 @@ test('exits, the times of failovers and unavoidable writes are facts, and no fai
   const report = reportOf([{ ...passed, ...failover, writes: [write], exits }], 0, ['by a signal: bye']);
   expect(report).toMatchObject({ outcome: 'ok', ok: true, failovers: [{ ...failover, writes: [write] }] });
   expect(report.text).toBe(`\
-The program survives.
+The operator survives.
 Failovers:
   pause leader before step 1
-    the other replica led after 15.2 s; first write after 15.4 s
-    1 write already on the way when the Lease was lost (no failure): create secrets default/a
-The program ended by itself, and was started again:
+    the other replica took over after 15.2 s; first write after 15.4 s
+    1 write already in flight when the Lease was lost (not a failure): create secrets default/a
+The operator exited on its own and was restarted:
   without faults: by a signal: bye
   pause leader before step 1: with exit code 2: panic
 ${profileNote(['fast'])}
-1 of 1 faults happened.`);
+1 of 1 faults were injected.`);
 });

@@ -25,7 +25,7 @@ export function oneLeaderATerm(): (leading: Leading) => string | null {
   return ({ leader, term }) => {
     const known = leaders.get(term) ?? leader;
     leaders.set(term, known);
-    return known === leader ? null : `${known} and ${leader} both lead in term ${term}`;
+    return known === leader ? null : `${known} and ${leader} are both leader in term ${term}`;
   };
 }
 

@@ -34,6 +34,12 @@ import {
 } from '../../../../base/argument-checks.ts';
 import { goDuration, parseGoDuration } from '../../../../base/go-duration.ts';
 
+/** The reasons of `always` and `never`. They add nothing to the statement that an item violated the invariant. */
+export const predicateReasons = {
+  always: 'the predicate of always() returned false',
+  never: 'the predicate of never() returned true',
+} as const;
+
 /** A violation of an invariant. */
 export interface Breach {
   /**
@@ -72,7 +78,7 @@ interface Numbered<T> {
  */
 export function always<T>(stream$: Observable<T>, predicate: (item: T) => boolean): Invariant {
   checkClaim(stream$, { predicate });
-  return each(stream$, (item) => (predicate(item) ? null : 'it does not satisfy the predicate'));
+  return each(stream$, (item) => (predicate(item) ? null : predicateReasons.always));
 }
 
 /**
@@ -81,7 +87,7 @@ export function always<T>(stream$: Observable<T>, predicate: (item: T) => boolea
  */
 export function never<T>(stream$: Observable<T>, predicate: (item: T) => boolean): Invariant {
   checkClaim(stream$, { predicate });
-  return each(stream$, (item) => (predicate(item) ? 'it satisfies the predicate, which must never happen' : null));
+  return each(stream$, (item) => (predicate(item) ? predicateReasons.never : null));
 }
 
 /**
@@ -167,10 +173,10 @@ function unlessMet(
 ): Observable<Breach> {
   const isMet$ = met$.pipe(
     map(() => null),
-    first(null, 'the stream ended before the expected item'),
+    first(null, 'the stream completed before the expected item arrived'),
   );
   const isLate$ = timer(withinMs, scheduler).pipe(
-    map(() => `the expected item did not come within ${goDuration(withinMs)}`),
+    map(() => `the expected item did not arrive within ${goDuration(withinMs)}`),
   );
   return merge(isMet$, isLate$).pipe(
     take(1),
@@ -185,7 +191,7 @@ function numbered<T>(stream$: Observable<T>): Observable<Numbered<T>> {
 
 /** If a stream fails or a predicate throws, the claim cannot be checked any more. */
 function failed(error: unknown): Observable<Breach> {
-  return of({ item: error, number: 0, reason: `the claim cannot be checked any more: ${String(error)}` });
+  return of({ item: error, number: 0, reason: `its stream or predicate failed: ${String(error)}` });
 }
 
 /** Throws ArgumentError. Otherwise a wrong argument would be reported as a violation. */
@@ -202,7 +208,8 @@ function millisecondsOf(deadline: Deadline): number {
   );
   const { within } = deadline;
   const ms = typeof within === 'number' ? within : parseGoDuration(within);
-  if (ms === undefined || !(ms >= 0)) throw new RangeError(`within is a time such as 500 or '5s', not ${within}`);
+  if (ms === undefined || !(ms >= 0))
+    throw new RangeError(`within must be a duration such as 500 or '5s', not ${within}`);
   return ms;
 }
 

@@ -75,7 +75,9 @@ export class Election {
     const work = this.writes.filter(
       ({ type, request }) => type === 'standby' && !this.#startObjects.has(objectOf(request)),
     );
-    const texts = work.map(({ replica, request }) => `replica ${replica} began to ${request} while the other one led`);
+    const texts = work.map(
+      ({ replica, request }) => `replica ${replica} began to ${request} while the other one was the leader`,
+    );
     return [...new Set(texts)].slice(0, lateWritesMax);
   }
 
@@ -109,7 +111,7 @@ export class Election {
     const former = this.#terms.get(this.leader ?? 0);
     // An elector can take over a little early: client-go compares renewals in whole seconds.
     if (former !== undefined && this.leader !== replica && atMs - former.renewedMs < former.durationMs / 3) {
-      const cause = former.holder === record.holder ? `: both call themselves '${record.holder}'` : '';
+      const cause = former.holder === record.holder ? `: both use the identity '${record.holder}'` : '';
       this.#thefts.add(`replica ${replica} took the Lease ${lease} while replica ${this.leader} held it${cause}`);
     }
     if (this.leader !== replica) this.acquiredMs = atMs;

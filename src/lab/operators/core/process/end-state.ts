@@ -54,7 +54,7 @@ export function comparisonWith(first: Changes, second: Changes, ignored: readonl
       .filter((finding) => !isIgnored(finding))
       .map((finding): Difference => {
         const isWritten = [one, found].some((run) => run.get(finding.name).changes.some((change) => change.isWritten));
-        return { ...finding, isWritten, text: `${finding.text} if nothing goes wrong` };
+        return { ...finding, isWritten, text: `${finding.text} in a fault-free run` };
       })
       .toSorted(byGravity);
   };

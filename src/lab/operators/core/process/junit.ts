@@ -30,7 +30,8 @@ export function junitText({ doubts }: ProgramReport, results: readonly OperatorR
 
 function testCase(result: OperatorResult): TestCase {
   const { faults: name, durationMs, errors, steps, output, isHit } = result;
-  if (errors.length === 0) return { name, durationMs, problem: isHit ? null : 'skipped', lines: ['it did not happen'] };
+  if (errors.length === 0)
+    return { name, durationMs, problem: isHit ? null : 'skipped', lines: ['the fault was not injected'] };
   const lines = [...errors, '', ...steps, '', ...output];
   return { name, durationMs, problem: isUnsteady(result) ? 'error' : 'failure', lines };
 }

@@ -56,10 +56,10 @@ export interface Baseline extends Pick<OperatorResult, 'exits' | 'forbidden'> {
 }
 
 const writeTitles: Readonly<Record<UnleasedWrite['type'], string>> = {
-  late: 'begun after the deadline of the former leader',
-  beforeDeadline: 'begun before the former leader had to notice its loss (no failure)',
-  inFlight: 'already on the way when the Lease was lost (no failure)',
-  standby: 'begun by a replica that had not led',
+  late: "started after the former leader's renew deadline",
+  beforeDeadline: "started before the former leader's renew deadline (not a failure)",
+  inFlight: 'already in flight when the Lease was lost (not a failure)',
+  standby: 'started by a replica that was never the leader',
 };
 const listedMax = 3;
 const linesMax = 10;
@@ -92,7 +92,7 @@ export function combined(runs: readonly OperatorResult[]): OperatorResult | null
 /** Returns the end of an operator's output below a title. */
 export function logLines(output: readonly string[]): readonly string[] {
   return section(
-    'The end of its log:',
+    'Last lines of its log:',
     output.slice(-linesMax).map((line) => shortened(line, logWidth)),
   );
 }
@@ -118,12 +118,12 @@ export function operatorReport(
   const forbidden = [...new Set([baseline, ...results].flatMap((run) => run.forbidden))];
   const missed = results.flatMap(({ isHit, faults }) => (isHit ? [] : [faults]));
   const again = ({ faults, failed, runs, output }: OperatorResult): string =>
-    [...logLines(output), `This happened in ${failed} of ${runs} runs. Again: ${advice(faults)}`].join('\n');
-  const summary = summaryOf('program', { ...explored, results }, again, [
+    [...logLines(output), `This happened in ${failed} of ${runs} runs. Run it again: ${advice(faults)}`].join('\n');
+  const summary = summaryOf('operator', { ...explored, results }, again, [
     ...section('Failovers:', failovers.flatMap(failoverLines)),
-    ...section('The program ended by itself, and was started again:', atMost(linesMax, exits)),
-    ...section('RBAC has refused these requests:', atMost(linesMax, forbidden)),
-    ...section('These did not happen, because the program took another way:', atMost(linesMax, missed)),
+    ...section('The operator exited on its own and was restarted:', atMost(linesMax, exits)),
+    ...section('RBAC denied these requests:', atMost(linesMax, forbidden)),
+    ...section('These faults were not injected, because the operator took a different path:', atMost(linesMax, missed)),
     ...baseline.warnings.map((warning) => `warning: ${warning}`),
     profileNote([baseline.profile]),
   ]);
@@ -135,7 +135,7 @@ function failoverLines({ faults, times, writes }: ProgramFailover): readonly str
     const lease =
       takeoverMs === null
         ? 'the Lease stayed with its holder'
-        : `the other replica led after ${secondsText(takeoverMs)}`;
+        : `the other replica took over after ${secondsText(takeoverMs)}`;
     return firstWriteMs === null ? lease : `${lease}; first write after ${secondsText(firstWriteMs)}`;
   });
   const groups = Object.entries(writeTitles).flatMap(([type, title]) => {

@@ -47,6 +47,6 @@ export class Trace {
         ? []
         : `${String(number).padStart(3)}  ${text}${times === 1 ? '' : ` (${times} times)`}`;
     });
-    return hiddenCount > 0 ? [`     (without the first ${countText(hiddenCount, 'request')})`, ...shown] : shown;
+    return hiddenCount > 0 ? [`     (${countText(hiddenCount, 'earlier request')} omitted)`, ...shown] : shown;
   }
 }

@@ -36,7 +36,7 @@ export class OperatorContainer {
     const environment = environmentOf(this.spec, scope);
     if (environment.type === 'missing')
       throw new ClusterOptionsError(
-        `a variable of the operator has no value: ${environment.message}; add it with --prepare`,
+        `an environment variable of the operator cannot be resolved: ${environment.message}; add it with --prepare`,
       );
     const values = environment.type === 'made' ? [...environment.values] : [];
     // The search path is one of the image.

@@ -62,7 +62,7 @@ export class Sandbox {
     const [message, server] = await Promise.race([once(child, 'message'), once(child, 'exit')]);
     if (message === 'listening') return new Sandbox(root, child, server);
     throw new ClusterOptionsError(
-      `the program cannot be isolated; use --no-isolate: ${(await output)?.join('').trim()}`,
+      `the operator cannot be isolated; use --no-isolate: ${(await output)?.join('').trim()}`,
     );
   }
 

@@ -57,6 +57,6 @@ function partsOfEntry({ type, data }: ProposedEntry): readonly Part[] {
     if (command.type === 'transaction') return partsOfTransaction(command.transaction).map(withVerb);
     if (command.type !== 'leaseRevoke') return [];
     const name = leaseName(command.id);
-    return [{ type: 'revocation', name, related: [], text: `the end of ${name}, which deletes its keys` }];
+    return [{ type: 'revocation', name, related: [], text: `the revocation of ${name}, which deletes its keys` }];
   });
 }

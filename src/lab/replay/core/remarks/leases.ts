@@ -16,10 +16,8 @@ export function earlyEnds(evidence: Evidence): readonly Remark[] {
     const last = renewals.get(first.name)?.findLast(({ message }) => message.number < number);
     if (last === undefined || atMs - last.message.atMs > last.ttlMs / 2) return [];
     const since = durationText(atMs - last.message.atMs);
-    const renewed = `${last.message.number} promised ${durationText(last.ttlMs)} only ${since} ago`;
-    return [
-      { about: number, cites: [last.message.number], text: `Nobody asked to end ${first.name}, and ${renewed}.` },
-    ];
+    const renewed = `message ${last.message.number} granted a TTL of ${durationText(last.ttlMs)} only ${since} ago`;
+    return [{ about: number, cites: [last.message.number], text: `No client revoked ${first.name}, and ${renewed}.` }];
   });
 }
 
@@ -32,7 +30,7 @@ export function overdueLeases(evidence: Evidence): readonly Remark[] {
     if (last === undefined || atMs - last.message.atMs < last.ttlMs * overdueFactor) return [];
     const renewed = `${durationText(atMs - last.message.atMs)} ago, for ${durationText(last.ttlMs)} (${last.message.number})`;
     const overdue = `The key still exists, although ${last.name} was last renewed ${renewed}`;
-    const text = `${overdue}. No master has ended the lease.`;
+    const text = `${overdue}. No master has revoked the lease.`;
     return [{ about: number, cites: [last.message.number], text }];
   });
 }

@@ -24,7 +24,7 @@ export function unconfirmedWrites(evidence: Evidence): readonly Remark[] {
     if (confirmed !== undefined && confirmed.message.number < number) return [];
     const isLost = confirmed === undefined || hasOtherLeader(messages.slice(number, confirmed.message.number), from);
     const early = `${placeOf(from)} acknowledged this write before any other master had confirmed that it has a copy.`;
-    const text = isLost ? `${early} No confirmation came while it led.` : early;
+    const text = isLost ? `${early} No confirmation arrived while it was the leader.` : early;
     return [{ about: number, cites: sent.map((entry) => entry.message.number), text, isLost }];
   });
   return found.some(({ isLost }) => isLost) ? found.filter(({ isLost }) => isLost) : found;

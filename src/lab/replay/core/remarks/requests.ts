@@ -28,9 +28,11 @@ export function oldAnswers(evidence: Evidence): readonly Remark[] {
     if (missed === undefined) return [];
     const earlier = missed.message.number;
     const newer = `${earlier} had ${missed.type === 'read' ? 'shown' : 'acknowledged'} revision ${missed.revision}`;
-    const old = `This answer is out of date: ${newer} before the read began.`;
+    const old = `This reply is stale: ${newer} before the read began.`;
     const hasAsked = whileAsked(evidence.messages, message).some((other) => other.from === from && isCheck(other));
-    const alone = hasAsked ? '' : ` ${placeOf(from)} answered from its own copy, and asked nobody for newer data.`;
+    const alone = hasAsked
+      ? ''
+      : ` ${placeOf(from)} served the read from its local state, without checking for newer data.`;
     return [{ about: number, cites: [earlier], text: `${old}${alone}` }];
   });
 }

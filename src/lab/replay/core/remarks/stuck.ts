@@ -81,7 +81,7 @@ function knowledge(
   const { number, watch = 0 } = reported.message;
   const text =
     reported.revision >= revision
-      ? `${placeOf(debtor)} is sent that revision here.`
+      ? `${placeOf(debtor)} receives that revision here.`
       : `No watch sends ${placeOf(debtor)} a later revision of it than this one.`;
   const resource = messages[watch - 1]?.parts[0]?.text;
   const again = messages
@@ -90,7 +90,7 @@ function knowledge(
   const reopened = again && {
     about: again.number,
     cites: [],
-    text: 'It watches anew, and is not sent the object again.',
+    text: 'It restarts its watch, and does not receive the object again.',
   };
   return [{ about: number, cites: [], text }, ...(reopened ? [reopened] : [])];
 }
@@ -99,7 +99,7 @@ function knowledge(
 function freedRoom(events: readonly Said<'event'>[], last: Said<'written' | 'event'>, debtor: string): Remark[] {
   const deletion = events.findLast(({ name, action }) => action === 'deleted' && name.startsWith('pods/'));
   if (!debtor.endsWith('/scheduler') || deletion === undefined || deletion.revision <= last.revision) return [];
-  return [{ about: deletion.message.number, cites: [], text: 'This is the last deletion of a pod that it is sent.' }];
+  return [{ about: deletion.message.number, cites: [], text: 'This is the last deletion of a pod that it receives.' }];
 }
 
 /** Leaves out the reports of kubelets about their nodes, which come every few seconds. */
@@ -117,7 +117,7 @@ function otherChanges(all: readonly Said<'event'>[], messages: readonly RunMessa
       : {
           about: message.number,
           cites: [],
-          text: `This is the last change of ${name} that it is sent${name.startsWith('nodes/') ? ', apart from heartbeats' : ''}.`,
+          text: `This is the last change of ${name} that it receives${name.startsWith('nodes/') ? ', apart from heartbeats' : ''}.`,
         };
   });
 }
@@ -141,7 +141,7 @@ function lastRequest(
     return [{ about, cites: [], text: `${who} has sent no request about it. This is its last request.` }];
   const fate =
     reply === undefined || reply.fault === 'lost'
-      ? 'got no answer'
+      ? 'got no response'
       : reply.type === 'answer'
         ? 'succeeded'
         : 'was refused';
@@ -155,8 +155,8 @@ function lastRequest(
   // A back-off doubles each pause.
   const isTrying = repeated !== '' && silenceMs < 3 * (request.atMs - (own.at(-2)?.atMs ?? 0));
   const since = isTrying
-    ? 'It keeps trying, so the cause can be elsewhere'
-    : `No other followed in ${durationText(silenceMs)}`;
+    ? 'It keeps retrying, so the cause may be elsewhere'
+    : `No further request followed in ${durationText(silenceMs)}`;
   // A read can follow a write, to find out what has become of it.
   const write = own.findLast(({ parts }) => parts[0]?.type === 'write') ?? request;
   const text = `The last request of ${who} about it ${fate}${repeated}${reason}. ${since}.`;

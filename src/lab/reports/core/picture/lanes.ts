@@ -42,7 +42,7 @@ export function lanesMarks(recording: Recording, atMs: number): string {
     axisMarks(recording, bottom, x),
     ...[...roles, ...(clients.length === 0 ? [] : results)].map((name, index) => {
       const left = labelWidth + index * 84;
-      return `<rect class="${name}" x="${left}" y="${bottom + 30}" width="10" height="10"/><text class="soft" x="${left + 14}" y="${bottom + 39}">${name}</text>`;
+      return `<rect class="${name}" x="${left}" y="${bottom + 30}" width="10" height="10"/><text class="soft" x="${left + 14}" y="${bottom + 39}">${name === 'unclear' ? 'indeterminate' : name}</text>`;
     }),
     `<line class="cursor" x1="${x(atMs)}" x2="${x(atMs)}" y1="${top - 4}" y2="${bottom}"/>`,
   ].join('\n');
