@@ -54,7 +54,7 @@ export type {
 export { type SweepValues, sweep } from './designs/sweep.ts';
 export { shrink } from './engine/shrink.ts';
 export type { FuzzFailure, FuzzProgress, FuzzReport } from './fuzz/core/report.ts';
-export { type FuzzOptions, type FuzzOptions as HuntOptions, fuzz, hunt } from './fuzz/fuzz.ts';
+export { type FuzzOptions, fuzz, type HuntOptions, hunt } from './fuzz/fuzz.ts';
 export type { ReplayOptions, ReplaySearch } from './fuzz/search-again.ts';
 export type { LabTest } from './fuzz/setups.ts';
 export { type CrashPoint, type CrashType } from './operators/core/crash-point.ts';

@@ -1,6 +1,6 @@
 /**
  * The entry `threemaster/vitest`: a cluster for each test or for a file. If a test fails, the events of its cluster are
- * printed. `fuzzTest` is a search for faults as a test.
+ * printed. `fuzzTest` runs a fuzz search as a test.
  *
  *   const test = clusterTest({ masters: 3, simulated: { seed: 1 } });
  *   test('another master takes over', async ({ cluster }) => { ... });
@@ -24,7 +24,7 @@ export interface ClusterFixtures {
 }
 
 export interface ClusterTestOptions {
-  /** With `file`, all tests of a file share one cluster with its objects. Default: `test`. */
+  /** With `file`, all tests of a file share one cluster and its objects. Default: `test`. */
   readonly scope?: 'test' | 'file';
   /**
    * The timeout of each test, including the start of its cluster. Default: 60 s, or the timeout that is configured in
@@ -80,15 +80,15 @@ export function clusterTest(
 export interface FuzzTestOptions {
   /** The number of runs, however long they take. Default: 100. */
   readonly runs?: number;
-  /** The seed of the choices. Default: 1. */
+  /** The random seed of the search. Default: 1. */
   readonly seed?: number;
-  /** The folder for the failures of this test. Default: one in `__failures__` beside the test file. */
+  /** The folder for this test's failure files. Default: one in `__failures__` beside the test file. */
   readonly folder?: string;
 }
 
 /**
- * Adds a test that searches for faults, as `fuzz` does. `makeTest` is called for each run, so its variables are new in
- * each. A failure is saved, and tried first from then on. Throws ClusterOptionsError for invalid options.
+ * Adds a test that fuzzes with random faults, as `fuzz` does. `makeTest` is called for each run, so its local state is
+ * reset. A failure is saved, and replayed first from then on. Throws ClusterOptionsError for invalid options.
  * @example fuzzTest('locks exclude', () => ({ masters: 3, workloads: ['locks'] }), { runs: 5 });
  */
 export function fuzzTest(

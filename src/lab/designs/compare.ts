@@ -10,11 +10,12 @@ import type { ComparisonOptions, Design, DesignOptions, Setup } from './options.
 import { comparisonOptions, validSetup } from './options.ts';
 
 /**
- * Makes the leading master fail in two setups. Simulated setups with the same seed get the same random numbers.
+ * Compares the failover times of two setups by making the leading master fail. Simulated setups with the same seed get
+ * the same random numbers.
  * @example console.log((await compare({ three: { masters: 3 }, five: { masters: 5 } })).text);
  */
 export function compare(one: Setup, other: Setup, options?: ComparisonOptions): Promise<FailoverReport>;
-/** Measures simulated clusters under the same load and the same faults, by name. See docs/guides/compare-designs.md. */
+/** Compares named designs as simulated clusters under the same load and faults. See docs/guides/compare-designs.md. */
 export function compare(designs: Readonly<Record<string, Design>>, options?: DesignOptions): Promise<DesignReport>;
 export async function compare(
   first: Setup | Readonly<Record<string, Design>>,

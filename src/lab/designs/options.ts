@@ -54,7 +54,7 @@ export interface FailoverOptions extends ComparisonOptions {
 export interface Setup {
   readonly name: string;
   readonly cluster: ClusterOptions;
-  /** Links that are delayed or lossy all the time. */
+  /** Links that are permanently delayed or lossy. */
   readonly links?: readonly FaultRule[];
   /** The regions of masters and nodes, and the delays between them. */
   readonly regions?: Regions;
@@ -62,10 +62,11 @@ export interface Setup {
 
 /** The options of a cluster. It has no nodes by default. */
 export interface Design extends Omit<ClusterOptions, 'simulated'> {
-  /** Links between members that are slower or lossy all the time, in addition to the delays between regions. */
+  /** Links between members that are permanently delayed or lossy, in addition to the delays between regions. */
   readonly links?: readonly FaultRule[];
   /**
-   * The regions over which its masters and nodes are distributed in turn, such as `['eu', 'eu', 'us']`. Default: all.
+   * The regions over which its masters and nodes are distributed round-robin, such as `['eu', 'eu', 'us']`. Default:
+   * all.
    */
   readonly sites?: readonly string[];
   /** Faults of this design alone, in addition to those of all designs. */
@@ -73,20 +74,22 @@ export interface Design extends Omit<ClusterOptions, 'simulated'> {
 }
 
 export interface DesignOptions {
-  /** The round-trip times between regions. Masters are distributed over the regions in turn. Default: one region. */
+  /**
+   * The round-trip times between regions. Masters are distributed round-robin over the regions. Default: one region.
+   */
   readonly regions?: DesignRegions;
-  /** What each client does again and again. Default: it creates a ConfigMap through the API, without retries. */
+  /** The operation that each client runs in a loop. Default: create a ConfigMap through the API, without retries. */
   readonly workload?: OwnWorkload;
   /** The number of clients in each region. Default: 10 in each. */
   readonly clients?: Readonly<Record<string, number>>;
-  /** Operations a second of each client. Default: 10. */
+  /** Operations per second for each client. Default: 10. */
   readonly rate?: number;
-  /** A client moves to the next master after this time without a reply. Default: 2,000. */
+  /** A client fails over to the next master after this time without a response. Default: 2,000. */
   readonly timeoutMs?: number;
-  /** How long the clients work, in the time of the cluster. Faults end with it. Default: 10. */
+  /** The duration of the load, in cluster time. Faults end with it. Default: 10. */
   readonly seconds?: number;
   readonly faults?: FaultPlan;
-  /** The number of runs of each design, each with another seed. Default: 10. */
+  /** The number of runs of each design, each with a different seed. Default: 10. */
   readonly seeds?: number;
   /** Default: 1. */
   readonly firstSeed?: number;

@@ -8,9 +8,9 @@ import { checkArguments } from '../common/argument-checks.ts';
 import { reduce } from './reduce.ts';
 
 /**
- * Resolves with a plan that fails, but no longer fails if any step is removed or any of its times is halved. `fails`
- * tries a plan. It must always use the same conditions, such as a simulated cluster with one seed. Rejects with
- * RangeError if the plan itself does not fail.
+ * Shrinks a failing fault plan. Resolves with a plan that fails, but passes if any step is removed or any of its times
+ * is halved. `fails` runs a plan and must be deterministic, for example by using a simulated cluster with a fixed seed.
+ * Rejects with RangeError if the given plan does not fail.
  * @example
  * await shrink(plan, async (faults) => !(await stress({ module: 'seats.mjs', simulated: { seed }, faults })).ok);
  */

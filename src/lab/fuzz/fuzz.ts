@@ -29,23 +29,23 @@ export interface FuzzOptions {
   readonly runs?: number | undefined;
   /** How long to search, in real time. Default: 5, or no limit with `runs`. */
   readonly minutes?: number;
-  /** @deprecated Use `minutes`. */
+  /** @deprecated Use {@link FuzzOptions.minutes}. */
   readonly minutesMax?: number;
-  /** Begin no further run after this number. Default: no limit. */
+  /** Start no new run after this many. Default: no limit. */
   readonly runsMax?: number;
-  /** End after this number of different failures. Default: no limit. */
+  /** Stop after this many distinct failures. Default: no limit. */
   readonly failuresMax?: number;
   /** The number of threads. Default: one for each processor. */
   readonly threads?: number | undefined;
-  /** The seed of the choices. With one thread, the same seed gives the same search. Default: 1. */
+  /** The random seed of the search. With one thread, the search is deterministic. Default: 1. */
   readonly seed?: number;
-  /** The folder for the files of failures. Default: the working directory. */
+  /** The folder for failure files. Default: the working directory. */
   readonly folder?: string;
-  /** Known bugs that the clusters have, to see whether the search finds them. */
+  /** Known bugs to plant in the clusters, to see whether the search finds them. */
   readonly bugs?: readonly BugName[];
-  /** Is called after each run. It must not throw. */
+  /** Called after each run. It must not throw. */
   readonly onProgress?: (progress: FuzzProgress) => void;
-  /** Ends the search at once. The report has what was found until then. */
+  /** Stops the search immediately. The report contains what was found until then. */
   readonly signal?: AbortSignal;
 }
 
@@ -64,8 +64,9 @@ const fuzzOptions: Check = options({
 } satisfies Fields<FuzzOptions>);
 
 /**
- * `module` exports the options of a test by default, as for `stress` or for a controller of `exploreCrashes`. Null:
- * the built-in workloads. Rejects with ClusterOptionsError for invalid options.
+ * Runs a test with random faults in simulation, shrinks each failure, and saves it for `replay`. The default export of
+ * `module` holds the options of the test, as for `stress` or for a controller in `exploreCrashes`. Pass null for the
+ * built-in workloads. Rejects with ClusterOptionsError for invalid options.
  * @example console.log((await fuzz('seats.mjs', { runs: 10 })).text);
  */
 export async function fuzz(module: string | URL | null, options: FuzzOptions = {}): Promise<FuzzReport> {
@@ -123,5 +124,8 @@ export async function fuzzWith(
   return fuzzReport([...findings.violated.values()], [...findings.undecided.values()], progress(), { ...gaps, doubts });
 }
 
-/** @deprecated Use `fuzz`. */
+/** @deprecated Use {@link FuzzOptions}. */
+export type HuntOptions = FuzzOptions;
+
+/** @deprecated Use {@link fuzz}. */
 export const hunt: typeof fuzz = fuzz;

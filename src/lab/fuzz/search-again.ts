@@ -11,14 +11,14 @@ import { NearbyGenerator } from './core/nearby-generator.ts';
 import { generatorOf, type LabTest } from './setups.ts';
 
 export interface ReplayOptions {
-  /** The number of runs around the saved faults, if the saved run does not fail any more. Default: 200. */
+  /** How many variations of the saved faults to try if the saved run no longer fails. Default: 200. */
   readonly runs?: number;
-  /** Is called after each of them. It must not throw. */
+  /** Called after each of these runs. It must not throw. */
   readonly onProgress?: (progress: { readonly done: number; readonly runs: number }) => void;
 }
 
 export interface ReplaySearch {
-  /** `violated`: it still fails. `ok`: it was not found. */
+  /** `violated` if the failure was reproduced, and `ok` if it was not. */
   readonly outcome: 'ok' | 'violated' | 'unknown';
   /** The number of runs after the saved one. */
   readonly runs: number;

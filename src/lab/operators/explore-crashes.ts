@@ -28,9 +28,9 @@ import {
 import { exploreOperator } from './search/explore-operator.ts';
 
 /**
- * Resolves with the report. Rejects with ClusterOptionsError for invalid options of the cluster, and with RangeError
- * for an invalid `only`. With `program`, tests a program in any language on real threads, instead of a controller in
- * simulation.
+ * Tests a controller in simulation by injecting a fault at each of its requests. With `program`, tests an operator
+ * process in any language against a cluster on real threads instead. Resolves with the report. Rejects with
+ * ClusterOptionsError for invalid cluster options, and with RangeError for an invalid `only`.
  * @example await exploreCrashes({ program: ['./manager'], scenario: ['create.yaml', 'delete.yaml'] });
  */
 export function exploreCrashes(options: ProgramCrashOptions | ProgramModuleOptions): Promise<ProgramReport>;

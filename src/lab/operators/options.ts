@@ -25,55 +25,59 @@ import type { Controller } from './simulated/controller-run.ts';
 export interface CrashOptions {
   /** The cluster of each run. Default for `simulated`: seed 1. */
   readonly cluster?: ClusterOptions;
-  /** Known bugs that the cluster has. Would the controller survive them? `score` describes them. */
+  /** Known bugs to plant in the cluster, to see whether the controller survives them. `score` describes them. */
   readonly bugs?: readonly BugName[];
   /** Creates what the controller needs before it starts, such as custom resource definitions. */
   readonly setup?: (cluster: Cluster) => unknown;
-  /** @deprecated Use `setup`. */
+  /** @deprecated Use {@link CrashOptions.setup}. */
   readonly prepare?: (cluster: Cluster) => unknown;
   readonly controller: Controller;
-  /** The changes in the cluster while the controller runs. */
+  /** Makes changes to the cluster while the controller runs. */
   readonly scenario: (cluster: Cluster) => unknown;
   /** Throws if the final state of the cluster is wrong. */
   readonly check: (cluster: Cluster) => unknown;
   /**
-   * Gives the controller `setTimeout`, `setInterval`, `Date` and `performance.now` in the time of the cluster. A crash
-   * ends its timers. Default: false.
+   * Makes the controller's `setTimeout`, `setInterval`, `Date` and `performance.now` follow cluster time. A crash
+   * cancels its timers. Default: false.
    */
   readonly fakeTimers?: boolean;
-  /** Runs only these faults, in the form of the report, such as `crash after request 3`. */
+  /** Injects only these faults, written as in the report, such as `crash after request 3`. */
   readonly only?: string;
-  /** With 2, pairs of faults follow if every single fault is survived. Default: 1. */
+  /** With 2, also tries pairs of faults if every single fault is survived. Default: 1. */
   readonly faultsPerRun?: 1 | 2;
-  /** The largest number of pairs. If there are more, the seed chooses. Default: 500. */
+  /** The maximum number of pairs. If there are more, the seed selects a sample. Default: 500. */
   readonly pairsMax?: number;
   /**
-   * How long it may take to reach the right state, in the time of the cluster: a controller after the scenario, and a
-   * program after each step. Default: 10,000.
+   * How long convergence may take, in cluster time: after the scenario for a controller, and after each step for an
+   * operator process. Default: 10,000.
    */
   readonly settleMs?: number;
-  /** Gets the first failure, for `threemaster lab replay`. Options with functions must then come from a `module`. */
+  /**
+   * Where to save the first failure for `threemaster lab replay`. Options with functions must then come from a
+   * `module`.
+   */
   readonly failureFile?: string;
-  /** Is called before each tested fault. It must not throw. */
+  /** Called before each fault is tried. It must not throw. */
   readonly onProgress?: (progress: CrashProgress) => void;
 }
 
 export interface CrashProgress {
-  /** The number of tested faults, and of all faults. Pairs are counted separately. */
+  /** The number of faults tried so far, out of `points`. Pairs are counted separately. */
   readonly done: number;
   readonly points: number;
 }
 
-/** The options that a module exports by default. Other options replace them. */
+/** Takes the options from the default export of a module. Options that you pass directly override them. */
 export type CrashModuleOptions = TestModule & Partial<CrashOptions>;
 
-/** A line for the shell, or a program and its arguments. It finds the cluster through the variable KUBECONFIG. */
+/** A shell command line, or an executable and its arguments. It finds the cluster through KUBECONFIG. */
 export type ScenarioCommand = string | readonly string[];
 export type ScenarioFunction = (context: { readonly api: ApiClient }) => unknown;
 
 /**
- * A manifest, a folder of manifests, a function, or a command that must end with exit code 0. Each must do the same in
- * each run. `until` is no step: the step before lasts until the command succeeds or the function returns true.
+ * A manifest, a folder of manifests, a function, or a command that must exit with 0. Each must do the same in every
+ * run. `until` is not a step of its own: it extends the previous step until the command succeeds or the function
+ * returns true.
  */
 export type ScenarioStep =
   | Manifest
@@ -84,60 +88,62 @@ export type ScenarioStep =
 export interface ProgramCrashOptions
   extends Pick<CrashOptions, 'only' | 'faultsPerRun' | 'settleMs' | 'failureFile' | 'onProgress'> {
   /**
-   * A program and its arguments. It finds its cluster through the variable KUBECONFIG. Arguments can contain
+   * The operator's executable and arguments. It finds its cluster through KUBECONFIG. Arguments can contain
    * `{kubeconfig}`, `{port}`, `{port:NAME}`, `{root}` and `{args}`.
    */
   readonly program: readonly string[];
-  /** The manifests that install the operator. The program takes the place of its container. */
+  /** The manifests that install the operator. `program` runs in place of its container. */
   readonly manifests?: readonly Manifest[];
   /** The operator's workload in `manifests`, as `NAME` or `NAME/CONTAINER`, if there are several. */
   readonly deployment?: string;
   /**
-   * Gives the program the files and the ports of a pod, and no network but the cluster's API. Default: true if
-   * `manifests` have a workload, and the machine has Linux namespaces.
+   * Sandboxes the operator with the files and ports of a pod, and no network except the cluster's API. Default: true if
+   * `manifests` contain a workload and the machine has Linux namespaces.
    */
   readonly isolate?: boolean;
-  /** For the objects of `scenario` and `prepare` that name none. Default: `default`. */
+  /** The namespace for objects of `scenario` and `prepare` that have none. Default: `default`. */
   readonly namespace?: string;
   /** Objects and fields that are not compared, such as `secret/cache`, `status.attempts` or `pod/web-*:restarts`. */
   readonly ignore?: readonly string[];
-  /** The number of runs at the same time. Default: up to 8 for each CPU, or 1 if the test has functions. */
+  /** The number of concurrent runs. Default: up to 8 for each CPU, or 1 if the test has functions. */
   readonly jobs?: number;
-  /** Gets the report as JUnit XML. */
+  /** Where to write the report as JUnit XML. */
   readonly junitFile?: string;
-  /** Gets each result at once. It is removed when the search has decided everything. */
+  /**
+   * A checkpoint file to which each result is appended immediately. It is removed once the search has decided
+   * everything.
+   */
   readonly searchFile?: string;
-  /** Continues the search of `searchFile`. Default: false. */
+  /** Resumes the search from `searchFile`. Default: false. */
   readonly resume?: boolean;
   /**
-   * The changes in the cluster while the program runs. Each one is made when the cluster has come to rest after the one
-   * before.
+   * The changes to make while the operator runs. Each step starts once the cluster has settled after the previous one.
    */
   readonly scenario: readonly ScenarioStep[];
   /**
-   * With 2, the program runs twice and elects its leader with a Lease, and the faults are failovers. `{replica}` in an
+   * With 2, two replicas of the operator elect a leader with a Lease, and the faults are failovers. `{replica}` in an
    * argument becomes 1 or 2. Default: 1.
    */
   readonly replicas?: 1 | 2;
   /** The cluster of each run. It cannot be simulated. */
   readonly cluster?: ClusterOptions;
-  /** Creates what the program needs before it starts, such as CRDs: a function, or manifests. */
+  /** Creates what the operator needs before it starts, such as CRDs: a function, or manifests. */
   readonly prepare?: ((cluster: Cluster) => unknown) | readonly Manifest[];
-  /** Throws if the final state of the cluster is wrong. Default: it must be as without faults. */
+  /** Throws if the final state of the cluster is wrong. By default, the state must match that of a fault-free run. */
   readonly check?: (cluster: Cluster) => unknown;
-  /** The largest number of tested faults and pairs. Default: all. */
+  /** The maximum number of faults and pairs to try. Default: all. */
   readonly runsMax?: number;
-  /** No further run begins after this time. Default: 60. */
+  /** No new run starts after this time. Default: 60. */
   readonly minutes?: number;
-  /** Another name for `minutes`. */
+  /** @deprecated Use {@link ProgramCrashOptions.minutes}. */
   readonly minutesMax?: number;
-  /** A step does not end before nothing has changed for this time. Default: 700. */
+  /** A step ends only after this long without changes. Default: 700. */
   readonly quietMs?: number;
-  /** Ends the test. The report has the faults that were tested until then. */
+  /** Stops the test. The report contains the faults that were tried until then. */
   readonly signal?: AbortSignal;
 }
 
-/** The module exports further options by default. Those beside it take precedence. */
+/** Takes further options from the default export of a module. Options that you pass directly override them. */
 export type ProgramModuleOptions = TestModule & Pick<ProgramCrashOptions, 'program'> & Partial<ProgramCrashOptions>;
 
 const oneOrTwo = accepting('1 or 2', (value) => value === 1 || value === 2);

@@ -39,9 +39,9 @@ import { Subject } from './core/subject.ts';
 import { type Trace, traceAbout, traceOf, traceUntil } from './core/trace.ts';
 
 export interface PreventionOptions {
-  /** The largest number of runs. Default: 40. */
+  /** The maximum number of runs. Default: 40. */
   readonly runsMax?: number;
-  /** Is called after each run. It must not throw. */
+  /** Called after each run. It must not throw. */
   readonly onProgress?: (progress: { readonly done: number; readonly runs: number }) => void;
 }
 
@@ -59,9 +59,9 @@ const runChange: Check = either(
 );
 
 /**
- * Replays the run of a file that `stress`, `fuzz` or `exploreCrashes` has written. Rejects with FailureFileError if
- * the file cannot be used. If the release or the test has changed, and the run does not fail any more, searches around
- * its faults: see `isSame` and `search`.
+ * Replays a failure file that `stress`, `fuzz` or `exploreCrashes` has written. Rejects with FailureFileError if the
+ * file cannot be used. If the run no longer fails because the release or the test has changed, tries variations of its
+ * faults: see `isSame` and `search`.
  * @example using run = await replay('failure.json');
  */
 export async function replay(file: string, given: ReplayOptions = {}): Promise<Run> {
@@ -88,16 +88,20 @@ export async function replay(file: string, given: ReplayOptions = {}): Promise<R
   return new Run(pool, found, await pool.run(found), null, result);
 }
 
-/** @deprecated Use `replay`. */
+/** @deprecated Use {@link replay}. */
 export const again: typeof replay = replay;
 
+/** A replayed run with all its messages, which you can inspect, fork, and rerun with changes. */
 export class Run implements LabReport, Disposable {
   readonly verdict: StressVerdict;
-  /** The digest of all messages between threads. Equal runs have equal digests. */
+  /** The hash of all messages between threads. Identical runs have the same hash. */
   readonly trace: string;
   /** Whether this is the run that failed. Always false for changed runs. */
   readonly isSame: boolean;
-  /** The search around the saved faults, or null if none was needed. If it has found a failure, this is that run. */
+  /**
+   * The search through variations of the saved faults, or null if none was needed. If it found a failure, this is that
+   * run.
+   */
   readonly search: ReplaySearch | null;
   /** The first violation, or null. */
   readonly violation: RunViolation | null;
@@ -126,7 +130,7 @@ export class Run implements LabReport, Disposable {
     this.violation = this.violations[0] ?? null;
   }
 
-  /** That of the search, if there was one. */
+  /** The outcome of the search if there was one, and otherwise that of the verdict. */
   get outcome(): StressVerdict['outcome'] {
     return (this.search ?? this.verdict).outcome;
   }
@@ -143,14 +147,14 @@ export class Run implements LabReport, Disposable {
     return this.#log.messages;
   }
 
-  /** Returns the messages that led to a violation, and the faults and elections between them. */
+  /** Returns the trace of a violation: the messages that led to it, and the faults and elections between them. */
   before(violation: RunViolation | null): Trace {
     if (violation !== null) return traceOf(this.#log, violation);
     return { messages: [], events: [], remarks: [], lines: [], text: this.#withoutViolation() };
   }
 
   /**
-   * Returns the messages that led to a moment; see `at`. They are about the key or object of the moment, or else about
+   * Returns the trace up to a moment, written as for `at`. It follows the key or object that the moment names, or else
    * those of the violation. Throws ClusterOptionsError if the run has no such moment.
    */
   until(moment: string): Trace {
@@ -168,15 +172,15 @@ export class Run implements LabReport, Disposable {
   }
 
   /**
-   * Resolves with a simulated cluster in the state of a moment: `3.040 s`, `message 4711`, `pod/web-1 deleted` or
-   * `master-0 killed`. It is a fork: fault plans continue in it, but the clients of the test do not. Rejects with
+   * Resolves with a simulated cluster in the state at a moment: `3.040 s`, `message 4711`, `pod/web-1 deleted` or
+   * `master-0 killed`. It is a fork, in which fault plans continue but the test's clients do not. Rejects with
    * ClusterOptionsError if the run has no such moment, and with ForkError.
    */
   async at(moment: string): Promise<Cluster> {
     return clusterAt(this.#task.trial, this.#task.delays ?? null, this.#find(moment).atMs);
   }
 
-  /** Returns a page with the picture of the run, and the messages that led to the violation. */
+  /** Returns an HTML page with a timeline of the run and the trace of the violation. */
   toHtml(): string {
     const title = this.violation === null ? `Outcome: ${this.outcome}` : `Violated: "${this.violation.claim}"`;
     const { recordedFromMs } = this.#log;
@@ -209,8 +213,8 @@ export class Run implements LabReport, Disposable {
   }
 
   /**
-   * Tries which single message would have prevented the first violation, by losing it or letting it arrive at once.
-   * This takes some tens of runs, on all processors.
+   * Searches for single messages that prevent the first violation if they are dropped or delivered at a different time.
+   * This takes a few dozen runs, on all CPUs.
    */
   async preventions(options: PreventionOptions = {}): Promise<Prevention> {
     checkArguments({ options: [options, preventionOptions] });
@@ -230,7 +234,7 @@ export class Run implements LabReport, Disposable {
     return preventionOf(found.flat(), story, new Subject(violation.names, story.messages), tries.length);
   }
 
-  /** Ends the threads for changed runs. They also end by themselves when they are idle. */
+  /** Stops the worker threads for changed runs. They also exit on their own when idle. */
   [Symbol.dispose](): void {
     this.#pool[Symbol.dispose]();
   }

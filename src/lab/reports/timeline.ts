@@ -14,7 +14,10 @@ import { mermaidOf } from './core/timeline/mermaid.ts';
 import { perfettoOf } from './core/timeline/perfetto.ts';
 
 export interface TimelineOptions {
-  /** Also records every message between actors. This is costly: there are thousands a second. Default: false. */
+  /**
+   * Also records every message between actors. This is expensive, because there are thousands per second. Default:
+   * false.
+   */
   readonly messages?: boolean;
   /** The number of entries that are kept. The oldest are dropped first. Default: 100,000. */
   readonly entriesMax?: number;
@@ -24,6 +27,7 @@ const operationNames = new Map<number, string>(Object.entries(operation).map(([n
 
 const timelineOptions: Check = options({ messages: trueOrFalse, entriesMax: numberFrom(1) });
 
+/** Records the events of a cluster, and renders them as text, HTML, SVG, Mermaid or a Perfetto trace. */
 export class Timeline implements Disposable {
   readonly #cluster: Cluster;
   readonly #subscription = new Subscription();
@@ -59,13 +63,13 @@ export class Timeline implements Disposable {
     return timelineText(this.#entries);
   }
 
-  /** Returns a page with the picture of the run, in which you can move through time. It needs no other file. */
+  /** Returns a self-contained HTML page with an interactive timeline of the run. */
   toHtml(): string {
     return htmlPage('The run of a cluster', pictureOnPage(this.#recorder.recording()));
   }
 
   /**
-   * Returns the picture as an SVG file, with the cluster at a moment, in milliseconds since the timeline began.
+   * Returns the timeline as SVG, with the state of the cluster at `atMs`, in milliseconds since the recording began.
    * Default: near the end of the longest fault.
    */
   toSvg(atMs?: number): string {

@@ -25,15 +25,15 @@ import { scoreTrials } from './score-trials.ts';
 export interface ScoreOptions {
   /** The bugs to look for. Default: all. */
   readonly bugs?: readonly BugName[];
-  /** The number of seeds for each bug. The first violation ends them. Default: 20. */
+  /** The maximum number of seeds for each bug. The search for a bug stops at its first violation. Default: 20. */
   readonly seeds?: number;
-  /** The number of seeds without a bug, in which nothing must be violated. Default: 20. */
+  /** The number of control runs without a bug, in which nothing may be violated. Default: 20. */
   readonly control?: number;
   /** The number of threads. Default: one for each processor. */
   readonly threads?: number;
-  /** The folder for the files of runs that fail without a bug. Default: the working directory. */
+  /** The folder for the failure files of control runs. Default: the working directory. */
   readonly folder?: string;
-  /** Is called when the result for a bug is known. */
+  /** Called when the result for a bug is known. */
   readonly onProgress?: (score: BugScore) => void;
 }
 
@@ -49,7 +49,8 @@ const scoreOptions: Check = options({
 } satisfies Fields<ScoreOptions>);
 
 /**
- * Rejects with ClusterOptionsError for invalid options.
+ * Plants known bugs in simulated clusters, and reports which of them the checks of `stress` detect. Rejects with
+ * ClusterOptionsError for invalid options.
  * @example console.log((await score({ bugs: ['stale-api'], seeds: 5 })).text);
  */
 export async function score(options: ScoreOptions = {}): Promise<ScoreReport> {

@@ -5,8 +5,8 @@ import type { FaultPlan } from '../../cluster/faults/core/plan.ts';
 import type { FaultReport } from '../../cluster/faults/core/report.ts';
 
 /**
- * A fault plan, or a function that causes any faults. The function should end soon after the signal is aborted, and
- * resolve when all faults have ended. The verdict contains its result.
+ * A fault plan, or a function that injects arbitrary faults. The function should return soon after the signal is
+ * aborted, and resolve once all its faults have ended. The verdict contains its result.
  */
 export type StressFaults = FaultPlan | ((cluster: Cluster, signal: AbortSignal) => Promise<unknown>);
 

@@ -14,7 +14,7 @@ import { attempt, hadNoEffect } from '../common/attempt.ts';
 import { addTo } from '../common/core/collections.ts';
 import { type Finding, findingOf, type Sight, unknownFinding } from './core/verdict.ts';
 
-/** A call for a key. Values should be unique, so that each read identifies the write that it saw. */
+/** An operation on a key. Values should be unique, so that each read identifies the write that it saw. */
 export interface KeyCall {
   readonly op: 'put' | 'get' | 'cas' | 'delete';
   readonly key: string;

@@ -34,7 +34,7 @@ export interface WorkloadOptions {
   readonly name?: string;
   readonly clients?: number;
   /**
-   * Operations a second of all clients together. Default: no limit, but 50 for `watchers`, 25 for `service`, 10 for
+   * Operations per second across all clients. Default: no limit, but 50 for `watchers`, 25 for `service`, 10 for
    * `quotas`, `races`, `reads`, `ranges` and `conformance`, 4 for `apps`, 2 for `masters`, and 1 for `replicas`,
    * `evictions` and `handovers`.
    */
@@ -46,45 +46,48 @@ export interface StressOptions {
   readonly workloads: readonly (WorkloadName | OwnWorkload | WorkloadOptions)[];
   /** Runs before the clients and the faults begin, for example to spawn actors. */
   readonly setup?: (cluster: Cluster) => unknown;
-  /** Throws if the final state is wrong. It runs when all clients and faults have ended, until it passes. */
+  /**
+   * Throws if the final state is wrong. It runs after all clients and faults have ended, and is retried until it
+   * passes.
+   */
   readonly check?: (cluster: Cluster) => unknown;
-  /** How long `check` is repeated. Default: 60,000, because a watch needs 35 s to notice a lost change. */
+  /** How long `check` is retried. Default: 60,000, because a watch needs 35 s to notice a lost change. */
   readonly settleMs?: number;
-  /** How long clients start new operations, in the time of the cluster. Default: 10. */
+  /** How long clients start new operations, in cluster time. Default: 10. */
   readonly seconds?: number;
   /** The faults during the run: a fault plan or a function. */
   readonly faults?: StressFaults;
   /**
-   * With true, faults that are still there when the time is over stay until the rest of the cluster has converged, if
-   * they leave a majority of the masters alone. Default: all faults end before the checks.
+   * With true, faults that are still active when the time is up stay in place until the rest of the cluster has
+   * converged, provided that a majority of the masters is unaffected. By default, all faults end before the checks.
    */
   readonly liveness?: boolean;
   /** Invariants that must hold during the whole run, by name. */
   readonly invariants?: (cluster: Cluster) => Readonly<Record<string, Invariant>>;
   /**
-   * The longest time that a workload may be without a successful operation, in milliseconds. Default: no limit, but the
-   * outcome is `unknown` if nothing succeeded for more than half of the time, although a majority of the masters was
-   * available.
+   * The maximum downtime: how long a workload may go without a successful operation, in milliseconds. Default: no
+   * limit, but the outcome is `unknown` if nothing succeeded for more than half of the time, although a majority of the
+   * masters was available.
    */
   readonly outageMaxMs?: number;
   /**
-   * In simulation, gives your workloads `setTimeout`, `setInterval`, `Date` and `performance.now` in the time of the
-   * cluster. The timers of a paused client wait. Default: false.
+   * In simulation, makes `setTimeout`, `setInterval`, `Date` and `performance.now` in your workloads follow cluster
+   * time. Pausing a client also pauses its timers. Default: false.
    */
   readonly fakeTimers?: boolean;
   /** The seed of the workloads' random choices. Default: the seed of a simulated cluster, or a random one. */
   readonly seed?: number;
-  /** Is called each half second of the cluster's time. It must not throw. */
+  /** Called every half second of cluster time. It must not throw. */
   readonly onProgress?: (progress: StressProgress) => void;
   /** A file for all operations on keys, with one JSON object per line. `checkHistory` reads it. */
   readonly historyFile?: string;
-  /** A file for an HTML page with the picture of the run and its verdict. */
+  /** Where to write an HTML page with a timeline of the run and its verdict. */
   readonly reportFile?: string;
   /** Keeps all operations on keys in the verdict, not only those that are not linearizable. */
   readonly keepHistory?: boolean;
   /**
-   * If a simulated run is violated, a file is written here, with which `replay` and `threemaster lab replay` repeat it.
-   * Options with functions must then come from a `module`.
+   * Where to save a simulated run with a violation, for `replay` and `threemaster lab replay`. Options with functions
+   * must then come from a `module`.
    */
   readonly failureFile?: string;
 }
@@ -92,7 +95,7 @@ export interface StressOptions {
 export interface StressProgress {
   /** The seconds since the clients started. */
   readonly seconds: number;
-  /** The figures of each workload in the last half second. */
+  /** The metrics of each workload in the last half second. */
   readonly workloads: readonly WorkloadFigures[];
 }
 

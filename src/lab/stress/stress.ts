@@ -32,7 +32,7 @@ import { clusterOptionsOf, completeTest, runWorkloads, type TestOptions } from '
 export function stress(cluster: Cluster, options: StressOptions): Promise<StressVerdict>;
 /** Starts a cluster with any options of `Cluster.start`, runs the stress test, and stops the cluster. */
 export function stress(options: StressOptions & ClusterOptions): Promise<StressVerdict>;
-/** The same, with the options that a module exports by default. Other options replace them. */
+/** The same, with the options from the default export of a module. Options that you pass directly override them. */
 export function stress(options: TestModule & Partial<StressOptions> & ClusterOptions): Promise<StressVerdict>;
 export async function stress(
   given: Cluster | (Partial<TestModule & StressOptions> & ClusterOptions),

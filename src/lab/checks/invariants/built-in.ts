@@ -8,7 +8,7 @@ import { keys$ } from './feed.ts';
 import { leaderClaims$, objects$ } from './streams.ts';
 
 /**
- * Returns the claims by name. Watch them alone or together with your own.
+ * Returns the built-in invariants by name. Watch them alone or together with your own.
  * @example const watch = watchInvariants(cluster, builtInInvariants(cluster));
  */
 export function builtInInvariants(cluster: Cluster): Record<string, Invariant> {

@@ -20,13 +20,13 @@ import { checkArguments, runningCluster } from '../../common/argument-checks.ts'
 import { clockOf } from '../../common/attempt.ts';
 import { schedulerOf } from './clock.ts';
 
-/** A change of a key, or an existing key at the beginning. */
+/** A change to a key, or a key that existed at the time of subscription. */
 export interface KeyChange {
   readonly type: 'put' | 'delete';
   readonly key: string;
   /** Null for a deleted key. */
   readonly value: string | null;
-  /** The value before the change. Null if there was none, and for existing keys at the beginning. */
+  /** The value before the change. Null if there was none, and for keys that existed at the time of subscription. */
   readonly previous: string | null;
   readonly revision: number;
 }

@@ -10,7 +10,7 @@ import type { KubernetesObject } from '../../../kubernetes/api/kubernetes-object
 import { checkArguments, runningCluster } from '../../common/argument-checks.ts';
 import { keys$ } from './feed.ts';
 
-/** A change of an object, or an existing object at the beginning. */
+/** A change to an object, or an object that existed at the time of subscription. */
 export interface ObjectsSeen<T = KubernetesObject> {
   readonly type: 'put' | 'delete';
   /** For a deletion: the last state of the object. */
@@ -49,8 +49,8 @@ function readObject<T>(text: string, revision: number): T {
 }
 
 /**
- * Emits whenever a replica of the store reports that it leads. `cluster.storeLeader$` leaves out a second leader in the
- * same term, which must never happen.
+ * Emits whenever a store replica reports that it is the leader. Unlike `cluster.storeLeader$`, it also shows a second
+ * leader in the same term, which must never happen.
  * @example leaderClaims$(cluster).subscribe(({ leader, term }) => console.log(leader, term));
  */
 export function leaderClaims$(cluster: Cluster): Observable<Leadership> {
@@ -58,5 +58,5 @@ export function leaderClaims$(cluster: Cluster): Observable<Leadership> {
   return cluster.inspection.leaderClaims$;
 }
 
-/** @deprecated Use `leaderClaims$`. */
+/** @deprecated Use {@link leaderClaims$}. */
 export const leaders$: typeof leaderClaims$ = leaderClaims$;

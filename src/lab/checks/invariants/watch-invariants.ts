@@ -13,13 +13,13 @@ import { feedsCaughtUp } from './feed.ts';
 import type { ObjectsSeen } from './streams.ts';
 
 export interface Violation extends Breach {
-  /** The name of the claim. */
+  /** The name of the invariant. */
   readonly invariant: string;
-  /** In the time of the cluster; see `cluster.nowMs`. */
+  /** In cluster time; see `cluster.nowMs`. */
   readonly atMs: number;
-  /** The seed that repeats the violation in a simulated cluster. Null on real threads. */
+  /** The seed that reproduces the violation in a simulated cluster. Null on real threads. */
   readonly seed: number | null;
-  /** The violation as a string for people. */
+  /** A human-readable description of the violation. */
   readonly text: string;
 }
 
@@ -27,8 +27,8 @@ export interface InvariantWatch {
   /** Emits the past violations, then each new one. Completes when the watch ends. */
   readonly violations$: Observable<Violation>;
   /**
-   * Ends the watch. Resolves with all violations when everything that was committed before the call has been checked,
-   * and all expected items have arrived or are late.
+   * Ends the watch. Resolves with all violations once everything that was committed before the call has been checked,
+   * and all expected items have arrived or timed out.
    */
   violations(): Promise<readonly Violation[]>;
 }
@@ -37,7 +37,7 @@ export interface InvariantWatch {
 const violationsMax = 100;
 
 /**
- * Starts to watch claims. Their names are the keys.
+ * Starts watching invariants. The keys of `invariants` are their names.
  * @example const violations = await watchInvariants(cluster, builtInInvariants(cluster)).violations();
  */
 export function watchInvariants(cluster: Cluster, invariants: Readonly<Record<string, Invariant>>): InvariantWatch {

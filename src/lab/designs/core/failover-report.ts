@@ -26,7 +26,7 @@ import {
   windowOf,
 } from './failover-round.ts';
 
-/** The times of one phase for one setup and one fault, from the rounds in which its role had to move. */
+/** The times of one phase for one setup and one fault, from the rounds in which the leader for that phase changed. */
 export interface FailoverRow extends Pick<FailoverRound, 'setup' | 'fault'> {
   readonly phase: FailoverPhase;
   /** Milliseconds since the fault. Null if the phase never ended within the limit. */
@@ -54,7 +54,7 @@ export class FailoverReport implements LabReport {
   readonly rounds: readonly FailoverRound[];
   readonly #pictures: Pictures;
 
-  /** The name of a picture is a fault and a setup, such as `kill 3 masters`. */
+  /** `pictures` is keyed by fault and setup, such as `kill 3 masters`. */
   constructor(setups: readonly FailoverSetup[], rounds: readonly FailoverRound[], pictures: Pictures = new Map()) {
     this.setups = setups;
     this.rounds = rounds;
@@ -95,7 +95,7 @@ export class FailoverReport implements LabReport {
     return this.text;
   }
 
-  /** Returns one line for each round. */
+  /** Returns CSV with one line for each round. */
   toCsv(): string {
     const head = ['setup', 'fault', 'round', ...failoverPhaseNames.map((name) => `${name}_ms`)];
     const lines = this.rounds.map(({ setup, fault, round, moved, phases, traffic: { sent, failed, longestGapMs } }) => {
@@ -107,7 +107,7 @@ export class FailoverReport implements LabReport {
     return csvText([[...head, 'requests', 'requests_failed', 'longest_gap_ms', 'moved', 'profile'], ...lines]);
   }
 
-  /** Returns an HTML page with the picture of each first round, which needs no other file. */
+  /** Returns a self-contained HTML page, with a timeline of the first round of each setup and fault. */
   toHtml(): string {
     const byFault = groupBy(this.#series(), ({ fault }) => fault);
     const traffic = tableOf(this.traffic(), [

@@ -4,8 +4,8 @@ import { durationText } from '../../reports/core/format.ts';
 import type { Recording } from '../../reports/core/picture/recording.ts';
 
 /**
- * `kill` ends the leading master at once. `pause` pauses it, and `partition` disconnects it from all others. After a
- * pause or a partition, the others notice the failure only by their timeouts.
+ * `kill` crashes the leading master, `pause` freezes it, and `partition` disconnects it from all others. After a pause
+ * or a partition, the other masters detect the failure only through their timeouts.
  */
 export type FailoverFault = 'kill' | 'pause' | 'partition';
 
@@ -37,9 +37,9 @@ export interface FailoverRound {
   /** The name of the measured setup. */
   readonly setup: string;
   readonly fault: FailoverFault;
-  /** The number of the round within one setup and one fault, from 1. */
+  /** The number of the round within one setup and one fault, starting at 1. */
   readonly round: number;
-  /** The roles that the failed master led. */
+  /** The roles for which the failed master was the leader. */
   readonly moved?: readonly FailoverRole[];
   /**
    * The time when each phase ended. Null if it did not end within the limit, or if the phase cannot happen, as when the
@@ -60,12 +60,12 @@ export interface FailoverSetup {
   /** The timing profile of the cluster. */
   readonly profile?: string;
   readonly timings: {
-    /** A follower starts an election if it has heard nothing for this time, or for up to twice this time. */
+    /** A follower starts an election after one to two times this long without a message from the leader. */
     readonly electionTimeoutMs: number;
     /** How long the leader of the controllers or of the scheduler keeps its lease without renewal. */
     readonly roleLeaseMs: number;
   };
-  /** True for a setup with one master. No other master can take over, so no window applies. */
+  /** True for a setup with one master. No other master can take over, so there are no expected times. */
   readonly isLone: boolean;
 }
 

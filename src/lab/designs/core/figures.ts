@@ -9,7 +9,7 @@ import { type DesignRun, type MasterSite } from './run.ts';
 export interface Figure {
   /** The median over all seeds. */
   readonly median: number;
-  /** How far other seeds can move the median. Null if there was only one seed. */
+  /** The margin of error of the median across seeds. Null if there was only one seed. */
   readonly margin: number | null;
 }
 
@@ -25,17 +25,19 @@ export interface LatencyFigures {
 export interface DesignRow {
   readonly design: string;
   readonly profile?: string;
-  /** The latency of successful operations, by the region of the clients. Null if none succeeded in some run. */
+  /** The latency of successful operations, by client region. Null if there was a run in which none succeeded. */
   readonly latency: Readonly<Record<string, LatencyFigures | null>>;
   readonly withoutService: Figure & { readonly worst: number };
   readonly messagesPerWrite: Figure;
-  /** The number of killed masters with which writes still succeeded, with every seed. */
+  /** The number of masters that could be killed while writes still succeeded, for every seed. */
   readonly survives: number;
-  /** The operations that failed, and those of them that may have had an effect. */
+  /**
+   * The number of failed operations. `unclear` counts the indeterminate ones among them, which may have taken effect.
+   */
   readonly failed: Figure;
   readonly unclear: Figure;
   readonly needlessElections: Figure;
-  /** The number of runs in whose end no write succeeded, although all masters ran. */
+  /** The number of runs at the end of which no write succeeded, although all masters were running. */
   readonly unusableRuns: number;
   /** Empty without regions. */
   readonly sites: readonly MasterSite[];

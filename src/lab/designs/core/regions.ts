@@ -19,8 +19,8 @@ export interface Regions {
 /** The regions of all designs of a comparison. */
 export interface DesignRegions extends Pick<Regions, 'roundTripMs'> {
   /**
-   * The masters and nodes of each region, for designs that have them. All other members are distributed over the
-   * regions in turn.
+   * The masters and nodes of each region, for designs that have them. All other members are distributed round-robin
+   * over the regions.
    */
   readonly members?: Regions['members'];
 }

@@ -39,7 +39,7 @@ export class DesignReport implements LabReport {
     return this.text;
   }
 
-  /** Returns one line for each design and seed. */
+  /** Returns CSV with one line for each design and seed. */
   toCsv(): string {
     const regions = Object.keys(this.rows()[0]?.latency ?? {});
     const columns = regions.flatMap((region) => [`${region}_p50_ms`, `${region}_p99_ms`]);
@@ -55,7 +55,7 @@ export class DesignReport implements LabReport {
     return csvText([head, ...lines]);
   }
 
-  /** Returns an HTML page with plots, which needs no other file. */
+  /** Returns a self-contained HTML page with plots. */
   toHtml(): string {
     return designsPage(this.rows(), this.runs, this.#pictures);
   }

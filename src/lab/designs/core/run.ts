@@ -2,7 +2,7 @@
 import type { InjectedFault } from '../../../cluster/faults/core/report.ts';
 import type { Regions } from './regions.ts';
 
-/** One operation of a client that succeeded. */
+/** A successful client operation. */
 export interface Operation {
   /** When it began, in milliseconds since the start of the load. */
   readonly atMs: number;
@@ -18,7 +18,10 @@ export interface FailedOperation extends Operation {
 export interface MasterSite {
   readonly name: string;
   readonly masters: number;
-  /** True if the other sites have a majority of the voters, and an API server. */
+  /**
+   * True if the cluster survives the loss of this site: the other sites have a majority of the voters and an API
+   * server.
+   */
   readonly mayFail: boolean;
 }
 
@@ -32,21 +35,21 @@ export interface DesignRun {
   readonly profile?: string;
   /** The length of the load, in milliseconds. */
   readonly lastedMs: number;
-  /** The successful operations of the clients in each region, in the order of their ends. */
+  /** The successful operations by client region, in order of completion. */
   readonly operations: Readonly<Record<string, readonly Operation[]>>;
   /** The number of operations that failed. */
   readonly failed: number;
   readonly failures?: readonly FailedOperation[];
-  /** The elections during the load that no fault explains. */
+  /** The number of spurious elections: those during the load that no fault explains. */
   readonly needlessElections?: number;
-  /** True if no write succeeded in the end, although all masters ran. */
+  /** True if no write succeeded at the end, although all masters were running. */
   readonly isUnusable?: boolean;
   readonly sites?: readonly MasterSite[];
-  /** The longest time in which no operation of any client succeeded, in milliseconds. */
+  /** The downtime: the longest period in which no operation of any client succeeded, in milliseconds. */
   readonly withoutServiceMs: number;
-  /** The number of messages between the stores of masters for each write. */
+  /** The number of messages between store replicas per write. */
   readonly messagesPerWrite: number;
-  /** The number of masters that were killed one after another until writes failed, without the last one. */
+  /** The number of masters that could be killed, one after another, while writes still succeeded. */
   readonly survives: number;
   readonly faults: readonly DesignFault[];
 }

@@ -6,18 +6,18 @@ import type { Finding, StressVerdict, Stuck } from '../../stress/core/verdict.ts
 import type { Trial } from './trial.ts';
 
 export interface RunViolation {
-  /** The violated claim, such as `cluster: nobody has two seats`. */
+  /** The violated invariant, such as `cluster: nobody has two seats`. */
   readonly claim: string;
   readonly text: string;
-  /** In the time of the cluster. Null if the violation was only found at the end. */
+  /** In cluster time. Null if the violation was only found at the end. */
   readonly atMs: number | null;
   /** The keys, objects and values that the violation names. */
   readonly names: readonly string[];
-  /** The number of the message that is wrong. Absent if the violation is not about one. */
+  /** The number of the offending message. Absent if the violation is not about a message. */
   readonly message?: number;
-  /** The line of the user that has thrown the error, or has made the claim. */
+  /** The line of your code that threw the error or defined the invariant. */
   readonly source?: SourceLine | undefined;
-  /** Absent unless the violation is that something has not happened. */
+  /** Present only for a liveness violation, in which something failed to happen. */
   readonly stuck?: Stuck;
 }
 

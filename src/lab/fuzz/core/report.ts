@@ -9,45 +9,51 @@ import { excerptOf, type SourceLine } from '../../stress/core/source-line.ts';
 import type { RareSituation } from './rare-situations.ts';
 
 export interface FuzzFailure {
-  /** The violated or undecided claim, such as `cluster: nobody has two seats`. */
+  /** The violated or undecided invariant, such as `cluster: nobody has two seats`. */
   readonly claim: string;
   /** The number of runs with this result. */
   readonly runs: number;
-  /** The number of the first of them. */
+  /** The number of the first such run. */
   readonly firstRun: number;
-  /** The smallest fault plan that still causes it. Null if it needs none. */
+  /** The minimal fault plan that still causes the failure. Null if it needs no fault. */
   readonly placed: FaultPlan | null;
-  /** For a controller: the error of its check. The claim names its faults. For an undecided run: the reason. */
+  /**
+   * For a controller, the error that its `check` threw; `claim` then names the faults. For an undecided run, the
+   * reason.
+   */
   readonly wrong?: string;
-  /** What was wrong in the run with the smallest plan. */
+  /** The violation in the run with the minimal fault plan. */
   readonly error: string;
-  /** The line of the user that has thrown the error, or has made the claim. */
+  /** The line of your code that threw the error or defined the invariant. */
   readonly source?: SourceLine | undefined;
-  /** The messages that led to it, one line each. Empty unless it has a `source`, or something is stuck. */
+  /**
+   * The trace: the messages that led to the failure, one per line. Empty unless there is a `source` or something is
+   * stuck.
+   */
   readonly story: readonly string[];
-  /** The name of the test of Vitest that tries the file. Absent for a test in a module. */
+  /** The name of the Vitest test that replays the file. Absent for a test in a module. */
   readonly inline?: string;
-  /** The file for `replay`. */
+  /** The failure file for `replay`. */
   readonly file: string;
   readonly text: string;
 }
 
 export interface FuzzGaps {
-  /** The faults and the sizes of clusters that no run had. */
+  /** The faults and cluster sizes that no run used. */
   readonly neverTried: readonly string[];
   readonly neverReached: readonly RareSituation[];
-  /** The timing profiles that the runs had. */
+  /** The timing profiles that the runs used. */
   readonly profiles?: readonly string[];
   /** The warnings of the verdicts. */
   readonly warnings: readonly string[];
-  /** The reasons why the runs prove nothing, such as `no fault was injected`. */
+  /** The reasons why the search is inconclusive, such as `no fault was injected`. */
   readonly doubts: readonly string[];
 }
 
 export interface FuzzReport extends FuzzGaps, TextReport {
   /** True if the outcome is `ok`. */
   readonly ok: boolean;
-  /** `unknown`: nothing was violated, but runs were undecided, or there are doubts. */
+  /** `unknown` means that nothing was violated, but some runs were undecided or `doubts` is not empty. */
   readonly outcome: 'ok' | 'violated' | 'unknown';
   readonly failures: readonly FuzzFailure[];
   /** Runs in which nothing was violated, but something could not be decided. */
@@ -61,15 +67,15 @@ export interface FuzzProgress {
   readonly seconds: number;
   readonly threads: number;
   readonly runs: number;
-  /** The number of runs that were given up, because they did not end. */
+  /** The number of runs that timed out. */
   readonly endless: number;
   /** The number of coverage points that the runs have reached. */
   readonly situations: number;
-  /** The time since the last run that reached a new one. */
+  /** The time since a run last reached a new coverage point. */
   readonly quietSeconds: number;
-  /** The rare situations that some run has reached. */
+  /** The rare paths that some run has reached. */
   readonly rare: ReadonlySet<RareSituation>;
-  /** The number of different failures so far. */
+  /** The number of distinct failures so far. */
   readonly failures: number;
 }
 

@@ -4,10 +4,10 @@ import { FaultGrammar, ordinal } from '../../engine/core/fault-grammar.ts';
 /**
  * The type of a fault.
  * - `crashBefore`: the controller dies, and the request is not sent.
- * - `crashAfter`: the request is done, but the controller dies before it gets the reply.
- * - `refusal`: the request fails without an effect.
+ * - `crashAfter`: the request takes effect, but the controller dies before it gets the response.
+ * - `refusal`: the request fails without taking effect.
  * - `conflict`: an update fails because another client changed the object first.
- * - `lostAnswer`: the request is done, but the controller gets an error.
+ * - `lostAnswer`: the request takes effect, but the controller gets an error.
  * - `staleRead`: a get or list that accepts cached data gets an older state.
  * - `lateWatch`: changes reach the watch late, as from a slow API server.
  */
@@ -22,11 +22,11 @@ export type CrashType =
 
 export interface CrashPoint {
   readonly type: CrashType;
-  /** The number of the request or watch in the run, from 1. */
+  /** The number of the request or watch in the run, starting at 1. */
   readonly number: number;
-  /** For a stale read: the number of changes that are missing in the reply. */
+  /** For a stale read: the number of changes that the response lacks. */
   readonly behind?: number;
-  /** For a crash: how long the controller is down. Default: `usualDownMs`. */
+  /** For a crash: how long the controller is down. Default: 1,000. */
   readonly downMs?: number;
 }
 

@@ -7,33 +7,33 @@ import type { TextReport } from '../../reports/core/report.ts';
 import { excerptOf, type SourceLine } from '../../stress/core/source-line.ts';
 import { type CrashPoint, crashGrammar } from './crash-point.ts';
 
-/** One run of the scenario of a controller. */
+/** One run of a controller's scenario. */
 export interface CrashRun {
   /** The first fault of the run, or null for the run without faults. */
   readonly point: CrashPoint | null;
   /** All faults of the run, in order. */
   readonly points: readonly CrashPoint[];
-  /** Whether all faults of the run happened. */
+  /** Whether all faults of the run were injected. */
   readonly isHit: boolean;
   /** The requests and the faults, one line each. */
   readonly steps: readonly string[];
   /** The error of the final check, or null. */
   readonly wrong: string | null;
-  /** The line of the user that has thrown this error. */
+  /** The line of your code that threw this error. */
   readonly source?: SourceLine | undefined;
 }
 
 export interface CrashReport extends TextReport {
   /** True if the outcome is `ok`. */
   readonly ok: boolean;
-  /** `unknown` if there are doubts, but no failures. */
+  /** `unknown` if there are no failures, but `doubts` is not empty. */
   readonly outcome: 'ok' | 'violated' | 'unknown';
-  /** What was not decided, such as a search that a limit has cut short. One sentence each. */
+  /** The reasons why the search is inconclusive, such as a limit that cut it short. One sentence each. */
   readonly doubts: readonly string[];
-  /** The number of tested faults that happened, and the number of all tested faults. Pairs count as one. */
+  /** The number of faults that were actually injected, out of the `points` that were tried. A pair counts as one. */
   readonly hit: number;
   readonly points: number;
-  /** The number of faults that were left out because of a limit. */
+  /** The number of faults that were skipped because of a limit. */
   readonly omitted: number;
   /** The failed runs, the shortest first. */
   readonly failures: readonly CrashRun[];
@@ -41,11 +41,11 @@ export interface CrashReport extends TextReport {
 
 /** What is known of some faults. */
 export interface Tested extends Pick<CrashRun, 'isHit' | 'steps' | 'source'> {
-  /** The faults as text, for `only`. Empty for a run without faults. */
+  /** The faults as a string for `only`. Empty for a run without faults. */
   readonly faults: string;
-  /** What is wrong in the end. */
+  /** What is wrong with the final state. */
   readonly errors: readonly string[];
-  /** True if a run ended wrong, but not again when it was repeated. */
+  /** True if a run failed, but passed when it was rerun. */
   readonly isUnsteady?: boolean;
 }
 
@@ -98,7 +98,7 @@ export function summaryOf<Result extends Tested>(
   return { ok: outcome === 'ok', outcome, doubts, hit, points, omitted, text };
 }
 
-/** Returns a line for each fault. An error is notified once. */
+/** Returns a line for each fault. Each error is printed once. */
 function briefLines(results: readonly Tested[]): readonly string[] {
   return [...groupBy(results, ({ errors }) => errors[0])].flatMap(([error, same]) =>
     same.map(({ faults }, index) => `${faults}: ${index === 0 ? error : 'same error'}`),

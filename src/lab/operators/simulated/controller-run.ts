@@ -26,9 +26,9 @@ import { StaleReads } from './stale-reads.ts';
 export interface ControllerContext {
   /** The same client as `cluster.api`. */
   readonly api: ApiClient;
-  /** @deprecated Use `clientNodeConfig({ api }, KubeConfig)`. */
+  /** @deprecated Use {@link clientNodeConfig}: `clientNodeConfig({ api }, KubeConfig)`. */
   readonly kubeConfig: <Config extends ClientNodeConfig>(KubeConfig: new () => Config) => Config;
-  /** Waits in the time of the cluster. */
+  /** Sleeps in cluster time. */
   readonly sleep: (durationMs: number) => Promise<void>;
   /**
    * Aborted when this incarnation of the controller ends. Later requests have no effect. The controller should release

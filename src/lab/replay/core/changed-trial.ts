@@ -3,7 +3,7 @@ import { type MessageChange, messageOf } from '../../engine/core/message-change.
 import { clusterFaults, type Trial, type TrialStep } from '../../engine/core/trial.ts';
 import type { RunMessage } from './run-message.ts';
 
-/** A change of a run: of a message, or a member that is killed. */
+/** A change to a replayed run: a message is dropped, delayed or delivered first, or a member is killed. */
 export type RunChange =
   | MessageChange
   /** Kills a member when the message with the number `at` has been sent, for `forMs` (default: 1,000). */

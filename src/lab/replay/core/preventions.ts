@@ -39,7 +39,7 @@ export function changesToTry(trace: Evidence): readonly Changes[] {
   });
 }
 
-/** Sums up the changes that have prevented a violation. Those with which the whole test passes are notified first. */
+/** Sums up the changes that have prevented a violation. Those with which the whole test passes are listed first. */
 export function preventionOf(
   found: readonly Preventing[],
   trace: Evidence,

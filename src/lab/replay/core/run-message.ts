@@ -5,7 +5,7 @@ const uidShown = 4;
 export interface RunMessage {
   /** Counts all messages of the run, from 1. Equal runs have equal numbers. */
   readonly number: number;
-  /** When it was sent, in the time of the cluster. */
+  /** When it was sent, in cluster time. */
   readonly atMs: number;
   readonly from: string;
   readonly to: string;
@@ -17,7 +17,7 @@ export interface RunMessage {
   readonly parts: readonly Part[];
   /** The message that its sender was handling, or 0 if a timer, a disk or the program caused it. */
   readonly cause: number;
-  /** The request that this message answers. Absent for others. */
+  /** The request to which this message replies. Absent for others. */
   readonly answers?: number;
   /** The message that opened the watch to which this one belongs. Absent for others. */
   readonly watch?: number;
@@ -25,11 +25,13 @@ export interface RunMessage {
   readonly fault?: 'lost' | 'late';
   /** The delay by a fault, including the wait behind earlier late messages. Absent for messages without a delay. */
   readonly lateMs?: number;
-  /** The earlier attempt with an unknown result that a client library repeats with this write. Absent for others. */
+  /**
+   * The earlier attempt with an indeterminate outcome that a client library retries with this write. Absent for others.
+   */
   readonly repeats?: number;
-  /** The words with which an API server has refused a request. Absent for others, and for Secrets. */
+  /** The error message with which an API server rejected a request. Absent for others, and for Secrets. */
   readonly reason?: string;
-  /** The line of the user that has sent it, such as `worker.ts:12`. Absent for others. */
+  /** The line of your code that sent it, such as `worker.ts:12`. Absent for others. */
   readonly line?: string;
 }
 

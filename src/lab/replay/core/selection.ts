@@ -187,7 +187,7 @@ function withoutGossip(messages: readonly RunMessage[]): readonly RunMessage[] {
   return messages.filter((message) => !repeated.has(message));
 }
 
-/** The lowest rank is notified first. `actors` are those that the remarks are about, or null without remarks. */
+/** The lowest rank is shown first. `actors` are those that the remarks are about, or null without remarks. */
 function rankOf(message: RunMessage, actors: ReadonlySet<string> | null): Rank {
   const { from, to, watch } = message;
   if (isInner(message)) return watch === undefined ? 2 : 3;

@@ -13,13 +13,13 @@ export const scoreProfile = 'fast';
 /** The first violation that a bug has caused. */
 export interface Sighting {
   readonly seed: number;
-  /** The workload whose claim was violated, or `cluster`. */
+  /** The workload whose invariant was violated, or `cluster`. */
   readonly by: string;
   readonly claim: string;
 }
 
 export interface BugScore {
-  /** Null for the runs without a bug. */
+  /** Null for the control runs, which have no bug. */
   readonly bug: BugName | null;
   /** The number of seeds that were run. */
   readonly seeds: number;
@@ -30,12 +30,12 @@ export interface BugScore {
 /** A violation in a cluster without a planted bug. */
 export interface ControlFailure {
   readonly seen: Sighting;
-  /** The file for `again`. Null if the run did not end. */
+  /** The failure file for `replay`. Null if the run timed out. */
   readonly file: string | null;
 }
 
 export interface ScoreReport extends TextReport {
-  /** True if each bug was seen, and nothing without a bug. */
+  /** True if every bug was detected and no control run failed. */
   readonly ok: boolean;
   readonly bugs: readonly BugScore[];
   readonly failures: readonly ControlFailure[];

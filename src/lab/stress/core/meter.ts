@@ -5,9 +5,9 @@ import { Latencies, type LatencySummary } from '../../reports/core/latencies.ts'
  * The outcome of an operation.
  * - `done`: acknowledged.
  * - `conflict`: another client was faster.
- * - `refused`: it certainly had no effect.
- * - `unclear`: it may have had an effect.
- * - `late`: the expected result did not come in time.
+ * - `refused`: it definitely had no effect.
+ * - `unclear`: indeterminate, so it may have taken effect.
+ * - `late`: the expected result did not arrive in time.
  * - `failed`: an error that a client should never see.
  * - `seen`: a change that reached a watcher, with its delay.
  */

@@ -4,7 +4,7 @@ import { shortened } from '../../reports/core/format.ts';
 export interface SourceLine {
   /** Relative to the working directory. */
   readonly file: string;
-  /** From 1. */
+  /** Starting at 1. */
   readonly line: number;
   readonly code: string;
 }

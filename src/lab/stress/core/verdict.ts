@@ -14,34 +14,34 @@ import { excerptOf, type SourceLine } from './source-line.ts';
 export interface Finding {
   /** The name of the workload, or `cluster`. */
   readonly about: string;
-  /** The claim, such as `one holder at a time`. */
+  /** The invariant, such as `one holder at a time`. */
   readonly claim: string;
   readonly outcome: 'holds' | 'violated' | 'unknown';
-  /** The violations, or the reason why the claim could not be decided. */
+  /** The violations, or the reason why the invariant could not be decided. */
   readonly details: readonly string[];
   /** The violations whose times are known, in order. */
   readonly seen?: readonly Sight[];
 }
 
 export interface Sight {
-  /** In the time of the cluster. */
+  /** In cluster time. */
   readonly atMs: number;
   /** The keys, objects and values that the violation names. */
   readonly names: readonly string[];
-  /** The number of the message that is wrong. Absent if the violation is not about one. */
+  /** The number of the offending message. Absent if the violation is not about a message. */
   readonly message?: number;
-  /** The line of the user that has thrown the error, or has made the claim. */
+  /** The line of your code that threw the error or defined the invariant. */
   readonly source?: SourceLine | undefined;
-  /** Absent unless the violation is that something has not happened. */
+  /** Present only for a liveness violation, in which something failed to happen. */
   readonly stuck?: Stuck;
 }
 
 export interface Stuck {
-  /** Such as `pods/default/web`. Absent if a member is stuck, and no object. */
+  /** Such as `pods/default/web`. Absent if a member is stuck rather than an object. */
   readonly object?: string | undefined;
   /** The path of the actor that is responsible for the next step. Absent if that is not known. */
   readonly debtor?: string | undefined;
-  /** Sentences on what else the cluster shows, such as the cause that `why` gives. */
+  /** Further diagnostics from the cluster, such as the cause that `why` reports. */
   readonly notes: readonly string[];
 }
 
@@ -50,25 +50,25 @@ export interface WorkloadFigures extends MeterReading {
   readonly clients: number;
 }
 
-/** A master at which requests had to wait, because it ran only for a part of the time. */
+/** A master at which requests queued up, because it was running only part of the time. */
 export interface SlowMaster {
   readonly name: string;
   /** How long requests waited on average, in the worst second. */
   readonly waitMs: number;
-  /** True if it led the store at that time. Requests of all clients then wait for it. */
+  /** True if it was the store leader at that time, so that the requests of all clients waited for it. */
   readonly isLeader: boolean;
 }
 
 export interface StressVerdict extends TextReport {
-  /** True if all claims hold. */
+  /** True if all invariants hold. */
   readonly ok: boolean;
-  /** `unknown` means that no claim is violated, but at least one could not be decided. */
+  /** `unknown` means that no invariant is violated, but at least one could not be decided. */
   readonly outcome: 'ok' | 'violated' | 'unknown';
   /** The seed of the workloads' random choices. A simulated run with the same seed gives the same result. */
   readonly seed: number;
   /** The timing profile of the cluster. */
   readonly profile?: string;
-  /** How long the clients worked, in the time of the cluster. */
+  /** The duration of the load, in cluster time. */
   readonly seconds: number;
   readonly workloads: readonly WorkloadFigures[];
   readonly findings: readonly Finding[];
@@ -78,7 +78,7 @@ export interface StressVerdict extends TextReport {
   readonly faults: unknown;
   /** Operations on keys that are not linearizable or could not be decided. With `keepHistory`, all operations. */
   readonly history: readonly HistoryRecord[];
-  /** A mistake of the test that makes its result doubtful, such as a timer in real time. Absent if there is none. */
+  /** A mistake in the test that makes its result unreliable, such as a real-time timer. Absent if there is none. */
   readonly warning?: string;
 }
 

@@ -16,20 +16,22 @@ import { Workload } from '../workload.ts';
 
 export interface OwnWorkloadContext {
   readonly cluster: Cluster;
-  /** The number of the client, from 0. */
+  /** The number of the client, starting at 0. */
   readonly client: number;
   /** Seeded random numbers. */
   readonly random: Random;
   /** Aborted at the end of the run. The current call should then end. */
   readonly signal: AbortSignal;
   /**
-   * Runs and records a call that reads or writes one value. All recorded calls together must be linearizable. Returns
-   * the result of the call, and fails like the call.
+   * Runs and records a call that reads or writes one value. The history of all recorded calls must be linearizable.
+   * Resolves or rejects as the call does.
    */
   readonly record: <Reply extends KeyAnswer>(call: KeyCall, run: () => Promise<Reply>) => Promise<Reply>;
 }
 
-/** Does one operation and resolves. Errors of the cluster are counted. Any other error is reported as a finding. */
+/**
+ * Performs one operation and resolves. Errors from the cluster are counted; any other error is reported as a finding.
+ */
 export type OwnWorkload = (context: OwnWorkloadContext) => Promise<unknown>;
 
 export class Own extends Workload {

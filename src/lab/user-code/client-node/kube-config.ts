@@ -54,5 +54,5 @@ export function clientNodeConfig<Config extends ClientNodeConfig>(
   });
 }
 
-/** @deprecated Use `clientNodeConfig`. */
+/** @deprecated Use {@link clientNodeConfig}. */
 export const kubeConfigFor: typeof clientNodeConfig = clientNodeConfig;

@@ -43,11 +43,11 @@ export const predicateReasons = {
 /** A violation of an invariant. */
 export interface Breach {
   /**
-   * The item that violates the claim, or the item that was not followed by an effect. If no item arrived in time, the
-   * last one before that. Undefined if there was none.
+   * The item that violates the invariant, or the cause that was not followed by an effect. If no item arrived in time,
+   * the last item before the deadline. Undefined if there was none.
    */
   readonly item: unknown;
-  /** The number of the item in the stream, from 1. 0 if there was none. */
+  /** The position of the item in the stream, starting at 1. 0 if there was no item. */
   readonly number: number;
   readonly reason: string;
 }
@@ -73,7 +73,7 @@ interface Numbered<T> {
 }
 
 /**
- * Invariants that every item satisfies the predicate.
+ * Returns the invariant that every item satisfies the predicate.
  * @example always(objects$(cluster, 'pods'), ({ all }) => all.size <= 10);
  */
 export function always<T>(stream$: Observable<T>, predicate: (item: T) => boolean): Invariant {
@@ -82,7 +82,7 @@ export function always<T>(stream$: Observable<T>, predicate: (item: T) => boolea
 }
 
 /**
- * Invariants that no item satisfies the predicate.
+ * Returns the invariant that no item satisfies the predicate.
  * @example never(cluster.events$, ({ type }) => type === 'killed');
  */
 export function never<T>(stream$: Observable<T>, predicate: (item: T) => boolean): Invariant {
@@ -91,7 +91,8 @@ export function never<T>(stream$: Observable<T>, predicate: (item: T) => boolean
 }
 
 /**
- * Invariants that no item has a fault. `fault` returns the fault of an item, or null. It can remember earlier items.
+ * Returns an invariant that checks each item with your own function. `fault` describes what is wrong with an item, or
+ * returns null if nothing is. It may keep state across items.
  * @example each(keys$(cluster, 'seat/'), ({ key, value }) => (value === '' ? `${key} is empty` : null));
  */
 export function each<T>(stream$: Observable<T>, fault: (item: T) => string | null): Invariant {
@@ -109,7 +110,8 @@ export function each<T>(stream$: Observable<T>, fault: (item: T) => string | nul
 }
 
 /**
- * Invariants that an item satisfies the predicate within this time after the start of the watch.
+ * Returns the invariant that some item satisfies the predicate within the deadline, counted from the start of the
+ * watch.
  * @example eventually(cluster.storeLeader$, ({ term }) => term > 2, { within: '5s' });
  */
 export function eventually<T>(stream$: Observable<T>, predicate: (item: T) => boolean, deadline: Deadline): Invariant {
@@ -132,8 +134,8 @@ export function eventually<T>(stream$: Observable<T>, predicate: (item: T) => bo
 }
 
 /**
- * Invariants that each cause is followed by an effect within this time, unless the cause is an effect itself. `effect`
- * is called with an item and the cause.
+ * Returns the invariant that each cause is followed by an effect within the deadline. A cause can be its own effect.
+ * `effect` is called with an item and the cause.
  * @example leadsTo(cluster.events$, (e) => e.type === 'killed', (e) => e.type === 'restarted', { within: '5s' });
  */
 export function leadsTo<T>(

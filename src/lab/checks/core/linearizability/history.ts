@@ -28,7 +28,8 @@ export type HistoryVerdict =
   | { readonly type: 'UNKNOWN'; readonly key: string };
 
 /**
- * Checks all keys. A violation takes precedence over a key that could not be decided.
+ * Checks that the history of each key is linearizable. A violation takes precedence over a key that could not be
+ * decided.
  * @example console.log(checkHistory(parseHistory(readFileSync('history.jsonl', 'utf8'))));
  */
 export function checkHistory(records: Iterable<HistoryRecord>, stepsMax?: number): HistoryVerdict {

@@ -9,28 +9,28 @@
  */
 import { secondsText } from '../../../reports/core/format.ts';
 
-/** A write of a replica that does not hold the Lease. */
+/** A write by a replica that does not hold the Lease. */
 export interface UnleasedWrite {
   /**
-   * - `inFlight`: it began while the replica led, and the cluster got it later.
-   * - `beforeDeadline`: it began after the loss of the Lease, but before the replica had to notice that.
-   * - `late`: it began after that deadline. This is a failure.
-   * - `standby`: the replica has not led since its start. This is a failure, unless the write is one of starting.
+   * - `inFlight`: it was sent while the replica was the leader, and reached the cluster later.
+   * - `beforeDeadline`: it was sent after the Lease was lost, but before the replica's renew deadline.
+   * - `late`: it was sent after that deadline. This is a failure.
+   * - `standby`: the replica has never been the leader. This is a failure, unless the write is part of its startup.
    */
   readonly type: 'inFlight' | 'beforeDeadline' | 'late' | 'standby';
-  /** From 1. */
+  /** The number of the replica, starting at 1. */
   readonly replica: number;
   /** Such as `create secrets default/web`. */
   readonly request: string;
-  /** The time since the replica has lost the Lease. 0 for `standby`. */
+  /** The time since the replica lost the Lease. 0 for `standby`. */
   readonly afterLossMs: number;
 }
 
-/** The times from the beginning of a fault. */
+/** Failover times, counted from the start of a fault. */
 export interface FailoverTimes {
   /** Until another replica held the Lease. Null if the leader kept it. */
   readonly takeoverMs: number | null;
-  /** Until the cluster accepted a write of the leader. Null if there was none before the fault was over. */
+  /** Until the cluster accepted a write from the leader. Null if there was none before the fault ended. */
   readonly firstWriteMs: number | null;
 }
 

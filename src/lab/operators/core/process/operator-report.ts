@@ -5,22 +5,22 @@ import { atMost, type CrashReport, type Explored, section, summaryOf, type Teste
 import type { OperatorRecord } from './choose-faults.ts';
 import type { FailoverTimes, UnleasedWrite } from './election.ts';
 
-/** The runs with the same faults. */
+/** A failure of the operator, summarized over all runs with the same faults. */
 export interface ProgramFailure extends Pick<Tested, 'faults' | 'steps' | 'errors'> {
   /** The same as `errors`. */
   readonly wrong: readonly string[];
-  /** How many runs with these faults ended wrong, of how many. */
+  /** The number of runs with these faults that failed, out of `runs`. */
   readonly failed: number;
   readonly runs: number;
-  /** The last lines that the operator has written. */
+  /** The last lines of the operator's log. */
   readonly output: readonly string[];
 }
 
 /** A run with two replicas. */
 export interface ProgramFailover extends Pick<Tested, 'faults'> {
-  /** One item for each fault that happened. */
+  /** One item for each injected fault. */
   readonly times: readonly FailoverTimes[];
-  /** The writes of replicas that did not hold the Lease. */
+  /** The writes by replicas that did not hold the Lease. */
   readonly writes: readonly UnleasedWrite[];
 }
 
@@ -29,13 +29,13 @@ export interface ProgramReport extends Omit<CrashReport, 'failures'> {
   readonly triggered: number;
   /** The faults that the operator does not survive, the most promising first. */
   readonly failures: readonly ProgramFailure[];
-  /** Faults after which a run ended wrong, but not again when it was repeated. */
+  /** Flaky failures: faults with which a run failed once, but passed when it was rerun. */
   readonly unsteady: readonly ProgramFailure[];
   /** Empty with one replica. */
   readonly failovers: readonly ProgramFailover[];
-  /** When and how the operator has ended by itself, one line each. A former leader that ends is not listed. */
+  /** When and how the operator exited on its own, one line each. The exit of a former leader is not listed. */
   readonly exits: readonly string[];
-  /** The requests that RBAC has refused, in the words of the API server. */
+  /** The requests that RBAC denied, as the API server's error messages. */
   readonly forbidden: readonly string[];
 }
 

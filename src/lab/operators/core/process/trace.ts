@@ -27,7 +27,7 @@ export class Trace {
     this.#entries.push({ text, isRequest: false, annotation: '', isIdle: false });
   }
 
-  /** Returns the lines. Between two notes, a retried request is notified once. Only the last requests are shown. */
+  /** Returns the lines. Between two notes, a retried request is listed once. Only the last requests are shown. */
   get lines(): readonly string[] {
     const lines = new Map<string, { readonly text: string; readonly isRequest: boolean; times: number }>();
     let noteCount = 0;

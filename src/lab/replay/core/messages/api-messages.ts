@@ -11,7 +11,7 @@ import type {
 import { shortened } from '../../../reports/core/format.ts';
 import { type Action, type Description, described, mention, type Part, shortUid } from '../run-message.ts';
 
-/** The fields that are notified of any object, list, Status or event. */
+/** The fields that a trace shows of any object, list, Status or event. */
 export interface Document {
   readonly metadata?: ObjectMeta;
   readonly data?: unknown;
