@@ -12,7 +12,7 @@ import type { LabSetup } from '../core/lab-setup.ts';
 import { progressLine } from '../core/progress-line.ts';
 import { faultPlanNamed } from '../fault-plans.ts';
 import type { Terminal } from '../terminal.ts';
-import { writeReports } from './reports.ts';
+import { printReport } from './reports.ts';
 
 /** Ctrl-C ends the comparison after the current run, and the runs until then are reported. */
 export async function runDesigns(request: DesignsRequest, terminal: Terminal): Promise<number> {
@@ -32,16 +32,16 @@ export async function runDesigns(request: DesignsRequest, terminal: Terminal): P
     signal: interrupt.signal,
     onProgress: ({ done, runs }) => terminal.progress(progressLine(done, runs, performance.now() - startedMs)),
   });
-  terminal.progress('');
-  terminal.print(report.toText());
-  await writeReports(reports, report, terminal);
+  await printReport(report, terminal, reports);
   return 0;
 }
 
 function designOf(setup: LabSetup): Design {
   const { name, masters, learners, profile, timing, raft, regions, roundTripMs } = setup;
   if (Object.keys(roundTripMs).length > 0)
-    throw new CommandError(`${name}: all designs have the round-trip times of the option --regions`);
+    throw new CommandError(
+      `${name}: rtt cannot be set for one design; all designs share the round-trip times of --regions`,
+    );
   const sites = regions.length === 0 ? {} : { sites: regions };
   return { masters, learners, profile, timing, ...raft, ...sites, links: delayedLinks(setup) };
 }

@@ -14,7 +14,7 @@ import { attempt, hadNoEffect } from '../common/attempt.ts';
 import { addTo } from '../common/core/collections.ts';
 import { type Finding, findingOf, type Sight, unknownFinding } from './core/verdict.ts';
 
-/** A call for a key. Values should be unique, so that each read identifies the write that it saw. */
+/** An operation on a key. Values should be unique, so that each read identifies the write that it saw. */
 export interface KeyCall {
   readonly op: 'put' | 'get' | 'cas' | 'delete';
   readonly key: string;
@@ -115,11 +115,12 @@ export class Histories {
     this.#judged += records.length;
     if (verdict.type !== 'OK' || this.#options.keepsAll) this.kept.push(...records);
     if (verdict.type === 'ILLEGAL') this.#addIllegal(key, verdict.stuck);
-    if (verdict.type === 'UNKNOWN') this.#undecided.push(`${key}: too many of its operations overlap to be judged`);
+    if (verdict.type === 'UNKNOWN')
+      this.#undecided.push(`${key}: too many concurrent operations to check linearizability`);
   }
 
   #addIllegal(key: string, stuck: HistoryRecord): void {
-    this.#illegal.push(`${key}: nothing explains ${JSON.stringify(stuck)}`);
+    this.#illegal.push(`${key}: no linearization explains ${JSON.stringify(stuck)}`);
     const atMs = this.#options.startMs + (stuck.return_ns ?? stuck.call_ns) / nanosecondsPerMs;
     this.#seen.push({ atMs, names: [key] });
   }

@@ -7,19 +7,19 @@ import type { ObservedMessage } from '../../../cluster/events.ts';
 import { redacted, redactSecret } from '../../../kubernetes/api/redaction.ts';
 import { operation } from '../../../runtime/host/envelope.ts';
 import { checkArguments, runningCluster } from '../../common/argument-checks.ts';
-import type { Breach, Invariant } from '../core/invariants/operators.ts';
+import { type Breach, type Invariant, predicateReasons } from '../core/invariants/operators.ts';
 import { schedulerOf } from './clock.ts';
 import { feedsCaughtUp } from './feed.ts';
 import type { ObjectsSeen } from './streams.ts';
 
 export interface Violation extends Breach {
-  /** The name of the claim. */
+  /** The name of the invariant. */
   readonly invariant: string;
-  /** In the time of the cluster; see `cluster.nowMs`. */
+  /** In cluster time; see `cluster.nowMs`. */
   readonly atMs: number;
-  /** The seed that repeats the violation in a simulated cluster. Null on real threads. */
+  /** The seed that reproduces the violation in a simulated cluster. Null on real threads. */
   readonly seed: number | null;
-  /** The violation as a string for people. */
+  /** A human-readable description of the violation. */
   readonly text: string;
 }
 
@@ -27,8 +27,8 @@ export interface InvariantWatch {
   /** Emits the past violations, then each new one. Completes when the watch ends. */
   readonly violations$: Observable<Violation>;
   /**
-   * Ends the watch. Resolves with all violations when everything that was committed before the call has been checked,
-   * and all expected items have arrived or are late.
+   * Ends the watch. Resolves with all violations once everything that was committed before the call has been checked,
+   * and all expected items have arrived or timed out.
    */
   violations(): Promise<readonly Violation[]>;
 }
@@ -37,7 +37,7 @@ export interface InvariantWatch {
 const violationsMax = 100;
 
 /**
- * Starts to watch claims. Their names are the keys.
+ * Starts watching invariants. The keys of `invariants` are their names.
  * @example const violations = await watchInvariants(cluster, builtInInvariants(cluster)).violations();
  */
 export function watchInvariants(cluster: Cluster, invariants: Readonly<Record<string, Invariant>>): InvariantWatch {
@@ -73,18 +73,24 @@ export function watchInvariants(cluster: Cluster, invariants: Readonly<Record<st
 
 function violationOf(invariant: string, breach: Breach, atMs: number, seed: number | null): Violation {
   const { item, number, reason } = breach;
-  const what = number === 0 ? '' : `; ${describe(item)}, item ${number}`;
-  const where = `at ${atMs.toFixed(1)} ms${seed === null ? '' : `, seed ${seed}`}`;
-  return { ...breach, invariant, atMs, seed, text: `${invariant}: ${reason} ${where}${what}` };
+  const when = `at ${atMs.toFixed(1)} ms${seed === null ? '' : ` (seed ${seed})`}`;
+  const isOfPredicate = reason === predicateReasons.always || reason === predicateReasons.never;
+  const how = isOfPredicate
+    ? `by ${describe(item)} ${when}.`
+    : `${when}: ${reason}.${number === 0 ? '' : ` Stream item ${number}: ${describe(item)}`}`;
+  return { ...breach, invariant, atMs, seed, text: `Invariant "${invariant}" was violated ${how}` };
 }
 
 const describedMax = 300;
 
 function describe(item: unknown): string {
-  if (isMessage(item)) return `from ${item.from} to ${item.to}: ${nameOf(item.operation)} ${item.body}`.trimEnd();
+  if (isMessage(item))
+    return `a message from ${item.from} to ${item.to}: ${nameOf(item.operation)} ${item.body}`.trimEnd();
   if (isObjectSeen(item)) {
     const { namespace = '', name = '' } = item.object.metadata;
-    return `${item.type} of ${[namespace, name].filter((part) => part !== '').join('/')} at revision ${item.revision}`;
+    const reference = `${item.object.kind?.toLowerCase() ?? 'object'}/${name}`;
+    const place = namespace === '' || namespace === 'default' ? '' : ` in namespace ${namespace}`;
+    return `${reference}${place} (${item.type === 'put' ? 'written' : 'deleted'} at revision ${item.revision})`;
   }
   const text = JSON.stringify(item, withoutSecrets) ?? String(item);
   return text.length > describedMax ? `${text.slice(0, describedMax)}…` : text;

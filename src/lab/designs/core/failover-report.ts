@@ -11,6 +11,7 @@ import {
   tableText,
 } from '../../reports/core/format.ts';
 import { escapeHtml, htmlPage, htmlTable, type Pictures } from '../../reports/core/html.ts';
+import type { LabReport } from '../../reports/core/report.ts';
 import { type Distribution, distributionOf } from '../../reports/core/statistics.ts';
 import {
   type FailoverFault,
@@ -25,7 +26,7 @@ import {
   windowOf,
 } from './failover-round.ts';
 
-/** The times of one phase for one setup and one fault, from the rounds in which its role had to move. */
+/** The times of one phase for one setup and one fault, from the rounds in which the leader for that phase changed. */
 export interface FailoverRow extends Pick<FailoverRound, 'setup' | 'fault'> {
   readonly phase: FailoverPhase;
   /** Milliseconds since the fault. Null if the phase never ended within the limit. */
@@ -48,12 +49,12 @@ const faultTitles: Readonly<Record<FailoverFault, string>> = {
   partition: 'The leading master is disconnected from the others',
 };
 
-export class FailoverReport {
+export class FailoverReport implements LabReport {
   readonly setups: readonly FailoverSetup[];
   readonly rounds: readonly FailoverRound[];
   readonly #pictures: Pictures;
 
-  /** The name of a picture is a fault and a setup, such as `kill 3 masters`. */
+  /** `pictures` is keyed by fault and setup, such as `kill 3 masters`. */
   constructor(setups: readonly FailoverSetup[], rounds: readonly FailoverRound[], pictures: Pictures = new Map()) {
     this.setups = setups;
     this.rounds = rounds;
@@ -70,8 +71,8 @@ export class FailoverReport {
     return this.#series().map(trafficOf);
   }
 
-  /** Returns a table for people: medians, with p99 in brackets. */
-  toText(): string {
+  /** A table of medians, with p99 in parentheses. */
+  get text(): string {
     const timesText = ({ times }: FailoverRow): string =>
       times === null ? '-' : `${times.median.toFixed(0)} (${times.p99.toFixed(0)})`;
     const table = tableOf(this.#series(), [
@@ -83,13 +84,18 @@ export class FailoverReport {
     ]);
     const legend = [
       'Milliseconds from the fault to each phase: median (p99)',
-      'MOVED counts the rounds in which store/controllers/scheduler had to move. Each phase is from those of its role.',
+      'MOVED: rounds in which the leader of the store/controllers/scheduler changed. A phase counts only the rounds in which its leader changed.',
       this.#profileNote(),
     ];
     return `${legend.join('\n')}\n\n${tableText(table)}`;
   }
 
-  /** Returns one line for each round. */
+  /** @deprecated Use {@link FailoverReport.text}. */
+  toText(): string {
+    return this.text;
+  }
+
+  /** Returns CSV with one line for each round. */
   toCsv(): string {
     const head = ['setup', 'fault', 'round', ...failoverPhaseNames.map((name) => `${name}_ms`)];
     const lines = this.rounds.map(({ setup, fault, round, moved, phases, traffic: { sent, failed, longestGapMs } }) => {
@@ -101,19 +107,19 @@ export class FailoverReport {
     return csvText([[...head, 'requests', 'requests_failed', 'longest_gap_ms', 'moved', 'profile'], ...lines]);
   }
 
-  /** Returns an HTML page with the picture of each first round, which needs no other file. */
+  /** Returns a self-contained HTML page, with a timeline of the first round of each setup and fault. */
   toHtml(): string {
     const byFault = groupBy(this.#series(), ({ fault }) => fault);
     const traffic = tableOf(this.traffic(), [
       ['Fault', ({ fault }) => faultTitles[fault]],
-      ['Set-up', ({ setup }) => setup],
+      ['Setup', ({ setup }) => setup],
       ['Sent', ({ sent }) => String(sent)],
       ['Failed', ({ failed }) => String(failed)],
-      ['Longest time without an answer', ({ longestGapMs }) => durationText(longestGapMs)],
+      ['Longest downtime', ({ longestGapMs }) => durationText(longestGapMs)],
     ]);
     return htmlPage(
       'Failovers of the leading master',
-      `<p class="note">Time from the fault to the end of each phase. The expected times follow from the configured timings. Each phase is from the rounds in which the lost master led its role: the store, the controllers or the scheduler. ${this.#profileNote()}</p>
+      `<p class="note">Time from the fault to the end of each phase. The expected times follow from the configured timings. A phase counts only the rounds in which the failed master was the leader for it: of the store, the controllers or the scheduler. ${this.#profileNote()}</p>
 ${Array.from(byFault, ([fault, all]) => faultSection(fault, all, this.#pictures)).join('\n')}
 <h2>Requests to a Service during the failovers</h2>
 ${htmlTable(traffic)}`,
@@ -170,6 +176,6 @@ function faultSection(fault: FailoverFault, all: readonly Series[], pictures: Pi
     return picture === undefined ? '' : `<h3>The first round of ${escapeHtml(name)}</h3>\n${picture}`;
   });
   return `<h2>${faultTitles[fault]}</h2>
-${htmlTable([['Until', 'Set-up', 'Rounds', 'Median', 'p90', 'p99', 'Longest', 'Expected', 'Did not happen'], ...rows])}
+${htmlTable([['Until', 'Setup', 'Rounds', 'Median', 'p90', 'p99', 'Longest', 'Expected', 'Did not happen'], ...rows])}
 ${firstRounds.join('\n')}`;
 }

@@ -2,12 +2,13 @@
 
 import { csvQuoted, csvText, tableText } from '../../reports/core/format.ts';
 import type { Pictures } from '../../reports/core/html.ts';
+import type { LabReport } from '../../reports/core/report.ts';
 import { type DesignRow, rowOf } from './figures.ts';
 import { designsPage } from './page.ts';
 import { type DesignRun } from './run.ts';
 import { designsTable, tableLegend } from './table.ts';
 
-export class DesignReport {
+export class DesignReport implements LabReport {
   readonly designs: readonly string[];
   /** One run for each design and seed. */
   readonly runs: readonly DesignRun[];
@@ -28,12 +29,17 @@ export class DesignReport {
     });
   }
 
-  /** Returns a table for people. */
-  toText(): string {
+  /** A table with a row for each design. */
+  get text(): string {
     return `${tableLegend(this.runs)}\n\n${tableText(designsTable(this.rows()))}`;
   }
 
-  /** Returns one line for each design and seed. */
+  /** @deprecated Use {@link DesignReport.text}. */
+  toText(): string {
+    return this.text;
+  }
+
+  /** Returns CSV with one line for each design and seed. */
   toCsv(): string {
     const regions = Object.keys(this.rows()[0]?.latency ?? {});
     const columns = regions.flatMap((region) => [`${region}_p50_ms`, `${region}_p99_ms`]);
@@ -49,7 +55,7 @@ export class DesignReport {
     return csvText([head, ...lines]);
   }
 
-  /** Returns an HTML page with plots, which needs no other file. */
+  /** Returns a self-contained HTML page with plots. */
   toHtml(): string {
     return designsPage(this.rows(), this.runs, this.#pictures);
   }

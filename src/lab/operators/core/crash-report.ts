@@ -3,49 +3,49 @@
 import { groupBy } from '../../common/core/collections.ts';
 import { countText } from '../../reports/core/format.ts';
 import { outcomeOf } from '../../reports/core/outcome.ts';
+import type { TextReport } from '../../reports/core/report.ts';
 import { excerptOf, type SourceLine } from '../../stress/core/source-line.ts';
 import { type CrashPoint, crashGrammar } from './crash-point.ts';
 
-/** One run of the scenario of a controller. */
+/** One run of a controller's scenario. */
 export interface CrashRun {
   /** The first fault of the run, or null for the run without faults. */
   readonly point: CrashPoint | null;
   /** All faults of the run, in order. */
   readonly points: readonly CrashPoint[];
-  /** Whether all faults of the run happened. */
+  /** Whether all faults of the run were injected. */
   readonly isHit: boolean;
   /** The requests and the faults, one line each. */
   readonly steps: readonly string[];
   /** The error of the final check, or null. */
   readonly wrong: string | null;
-  /** The line of the user that has thrown this error. */
+  /** The line of your code that threw this error. */
   readonly source?: SourceLine | undefined;
 }
 
-export interface CrashReport {
+export interface CrashReport extends TextReport {
   /** True if the outcome is `ok`. */
   readonly ok: boolean;
-  /** `unknown` if there are doubts, but no failures. */
+  /** `unknown` if there are no failures, but `doubts` is not empty. */
   readonly outcome: 'ok' | 'violated' | 'unknown';
-  /** What was not decided, such as a search that a limit has cut short. One sentence each. */
+  /** The reasons why the search is inconclusive, such as a limit that cut it short. One sentence each. */
   readonly doubts: readonly string[];
-  /** The number of tested faults that happened, and the number of all tested faults. Pairs count as one. */
+  /** The number of faults that were actually injected, out of the `points` that were tried. A pair counts as one. */
   readonly hit: number;
   readonly points: number;
-  /** The number of faults that were left out because of a limit. */
+  /** The number of faults that were skipped because of a limit. */
   readonly omitted: number;
   /** The failed runs, the shortest first. */
   readonly failures: readonly CrashRun[];
-  readonly text: string;
 }
 
 /** What is known of some faults. */
 export interface Tested extends Pick<CrashRun, 'isHit' | 'steps' | 'source'> {
-  /** The faults as text, for `only`. Empty for a run without faults. */
+  /** The faults as a string for `only`. Empty for a run without faults. */
   readonly faults: string;
-  /** What is wrong in the end. */
+  /** What is wrong with the final state. */
   readonly errors: readonly string[];
-  /** True if a run ended wrong, but not again when it was repeated. */
+  /** True if a run failed, but passed when it was rerun. */
   readonly isUnsteady?: boolean;
 }
 
@@ -61,7 +61,7 @@ const errorsMax = 8;
 
 /** `advice` tells how to replay a failure. `details` are further lines of the text. */
 export function summaryOf<Result extends Tested>(
-  subject: 'controller' | 'program',
+  subject: 'controller' | 'operator',
   explored: Explored<Result>,
   advice: (failure: Result) => string,
   details: readonly string[],
@@ -74,12 +74,12 @@ export function summaryOf<Result extends Tested>(
   const hit = faulty.filter(({ isHit }) => isHit).length;
   const points = faulty.length;
   const doubts = [...(explored.doubts ?? [])];
-  const idle = points + omitted === 0 ? `the ${subject} changes no object in this scenario` : 'no fault happened';
+  const idle = points + omitted === 0 ? `the ${subject} changes no object in this scenario` : 'no fault was injected';
   if (hit + doubts.length + failures.length === 0) doubts.push(`Nothing was tested: ${idle}.`);
-  if (unsteady.length > 0) doubts.push('Undecided: a run failed, but not when it was repeated.');
+  if (unsteady.length > 0) doubts.push('Undecided: a run failed, but passed when it was rerun.');
   if (omitted > 0) doubts.push(`The search was cut short, with ${countText(omitted, 'fault')} left to try.`);
   const outcome = outcomeOf(failures, doubts);
-  const failure = first?.faults ? `does not survive: ${first.faults}` : 'fails even if nothing goes wrong:';
+  const failure = first?.faults ? `does not survive: ${first.faults}` : 'fails even without faults:';
   // If only one thing was tested, somebody wants to know how it went.
   const shown = first ?? (points === 1 ? faulty[0] : undefined);
   const unknown = doubts.map((doubt) => `UNKNOWN  ${doubt}`).join('\n');
@@ -87,21 +87,21 @@ export function summaryOf<Result extends Tested>(
     { ok: `The ${subject} survives.`, violated: `The ${subject} ${failure}`, unknown }[outcome],
     ...(first?.source === undefined ? [] : [`  ${first.errors[0]}`, ...excerptOf(first.source)]),
     ...indented(shown?.steps ?? []),
-    ...(first === undefined ? [] : [`In the end: ${atMost(errorsMax, first.errors).join('\n            ')}`]),
+    ...(first === undefined ? [] : [`Final state: ${atMost(errorsMax, first.errors).join('\n             ')}`]),
     ...(first?.faults ? [advice(first)] : []),
     ...section('It does not survive these either:', briefLines(others)),
-    ...section('These ended wrong once, but not again:', briefLines(unsteady)),
+    ...section('These failed once, but passed when rerun:', briefLines(unsteady)),
     ...(first === undefined ? [] : (explored.doubts ?? [])),
     ...details,
-    `${hit} of ${points} faults happened${omitted === 0 ? '' : `, ${omitted} were left out`}.`,
+    `${hit} of ${points} faults were injected${omitted === 0 ? '' : `, ${omitted} were skipped`}.`,
   ].join('\n');
   return { ok: outcome === 'ok', outcome, doubts, hit, points, omitted, text };
 }
 
-/** Returns a line for each fault. An error is notified once. */
+/** Returns a line for each fault. Each error is printed once. */
 function briefLines(results: readonly Tested[]): readonly string[] {
   return [...groupBy(results, ({ errors }) => errors[0])].flatMap(([error, same]) =>
-    same.map(({ faults }, index) => `${faults}: ${index === 0 ? error : 'the same'}`),
+    same.map(({ faults }, index) => `${faults}: ${index === 0 ? error : 'same error'}`),
   );
 }
 
@@ -122,7 +122,7 @@ export function crashReport(runs: readonly CrashRun[], seed: number, omitted = 0
   const results = sorted.map(({ points, wrong, ...run }): Tested => {
     return { faults: crashGrammar.text(points), errors: wrong === null ? [] : [wrong], ...run };
   });
-  const advice = ({ faults }: Tested): string => `Again: ${callWith(faults)}`;
+  const advice = ({ faults }: Tested): string => `Run it again: ${callWith(faults)}`;
   const summary = summaryOf('controller', { results, omitted }, advice, [`Seed ${seed}.`]);
   return { ...summary, failures: sorted.filter(({ wrong }) => wrong !== null) };
 }

@@ -4,6 +4,7 @@ import { alignedColumns } from '../../../base/aligned-columns.ts';
 import type { BugName } from '../../../base/bugs.ts';
 import { replayAdvice } from '../../engine/core/failure.ts';
 import { countText, profileNote } from '../../reports/core/format.ts';
+import type { TextReport } from '../../reports/core/report.ts';
 import { knownBugs } from './known-bugs.ts';
 
 /** The faults of `score` are made for the times of this profile. */
@@ -12,13 +13,13 @@ export const scoreProfile = 'fast';
 /** The first violation that a bug has caused. */
 export interface Sighting {
   readonly seed: number;
-  /** The workload whose claim was violated, or `cluster`. */
+  /** The workload whose invariant was violated, or `cluster`. */
   readonly by: string;
   readonly claim: string;
 }
 
 export interface BugScore {
-  /** Null for the runs without a bug. */
+  /** Null for the control runs, which have no bug. */
   readonly bug: BugName | null;
   /** The number of seeds that were run. */
   readonly seeds: number;
@@ -29,27 +30,26 @@ export interface BugScore {
 /** A violation in a cluster without a planted bug. */
 export interface ControlFailure {
   readonly seen: Sighting;
-  /** The file for `again`. Null if the run did not end. */
+  /** The failure file for `replay`. Null if the run timed out. */
   readonly file: string | null;
 }
 
-export interface ScoreReport {
-  /** True if each bug was seen, and nothing without a bug. */
+export interface ScoreReport extends TextReport {
+  /** True if every bug was detected and no control run failed. */
   readonly ok: boolean;
   readonly bugs: readonly BugScore[];
   readonly failures: readonly ControlFailure[];
-  readonly text: string;
 }
 
 export function scoreReport(bugs: readonly BugScore[], failures: readonly ControlFailure[]): ScoreReport {
   const rows = bugs.map(({ bug, seeds, seen }) => [
     bug ?? 'none',
     bug === null ? '' : knownBugs[bug].effect,
-    seen === null ? `nobody (${countText(seeds, 'seed')})` : seen.by,
+    seen === null ? `not detected (${countText(seeds, 'seed')})` : seen.by,
     seen === null ? '' : String(seen.seed),
   ]);
   const ok = bugs.every(({ bug, seen }) => (bug === null) === (seen === null));
-  const table = alignedColumns([['BUG', 'WHAT HAPPENS', 'SEEN BY', 'FIRST SEED'], ...rows]);
+  const table = alignedColumns([['BUG', 'EFFECT', 'DETECTED BY', 'FIRST SEED'], ...rows]);
   return {
     ok,
     bugs,

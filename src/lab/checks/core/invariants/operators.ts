@@ -34,14 +34,20 @@ import {
 } from '../../../../base/argument-checks.ts';
 import { goDuration, parseGoDuration } from '../../../../base/go-duration.ts';
 
+/** The reasons of `always` and `never`. They add nothing to the statement that an item violated the invariant. */
+export const predicateReasons = {
+  always: 'the predicate of always() returned false',
+  never: 'the predicate of never() returned true',
+} as const;
+
 /** A violation of an invariant. */
 export interface Breach {
   /**
-   * The item that violates the claim, or the item that was not followed by an effect. If no item arrived in time, the
-   * last one before that. Undefined if there was none.
+   * The item that violates the invariant, or the cause that was not followed by an effect. If no item arrived in time,
+   * the last item before the deadline. Undefined if there was none.
    */
   readonly item: unknown;
-  /** The number of the item in the stream, from 1. 0 if there was none. */
+  /** The position of the item in the stream, starting at 1. 0 if there was no item. */
   readonly number: number;
   readonly reason: string;
 }
@@ -67,25 +73,26 @@ interface Numbered<T> {
 }
 
 /**
- * Invariants that every item satisfies the predicate.
+ * Returns the invariant that every item satisfies the predicate.
  * @example always(objects$(cluster, 'pods'), ({ all }) => all.size <= 10);
  */
 export function always<T>(stream$: Observable<T>, predicate: (item: T) => boolean): Invariant {
   checkClaim(stream$, { predicate });
-  return each(stream$, (item) => (predicate(item) ? null : 'it does not satisfy the predicate'));
+  return each(stream$, (item) => (predicate(item) ? null : predicateReasons.always));
 }
 
 /**
- * Invariants that no item satisfies the predicate.
+ * Returns the invariant that no item satisfies the predicate.
  * @example never(cluster.events$, ({ type }) => type === 'killed');
  */
 export function never<T>(stream$: Observable<T>, predicate: (item: T) => boolean): Invariant {
   checkClaim(stream$, { predicate });
-  return each(stream$, (item) => (predicate(item) ? 'it satisfies the predicate, which must never happen' : null));
+  return each(stream$, (item) => (predicate(item) ? predicateReasons.never : null));
 }
 
 /**
- * Invariants that no item has a fault. `fault` returns the fault of an item, or null. It can remember earlier items.
+ * Returns an invariant that checks each item with your own function. `fault` describes what is wrong with an item, or
+ * returns null if nothing is. It may keep state across items.
  * @example each(keys$(cluster, 'seat/'), ({ key, value }) => (value === '' ? `${key} is empty` : null));
  */
 export function each<T>(stream$: Observable<T>, fault: (item: T) => string | null): Invariant {
@@ -103,7 +110,8 @@ export function each<T>(stream$: Observable<T>, fault: (item: T) => string | nul
 }
 
 /**
- * Invariants that an item satisfies the predicate within this time after the start of the watch.
+ * Returns the invariant that some item satisfies the predicate within the deadline, counted from the start of the
+ * watch.
  * @example eventually(cluster.storeLeader$, ({ term }) => term > 2, { within: '5s' });
  */
 export function eventually<T>(stream$: Observable<T>, predicate: (item: T) => boolean, deadline: Deadline): Invariant {
@@ -126,8 +134,8 @@ export function eventually<T>(stream$: Observable<T>, predicate: (item: T) => bo
 }
 
 /**
- * Invariants that each cause is followed by an effect within this time, unless the cause is an effect itself. `effect`
- * is called with an item and the cause.
+ * Returns the invariant that each cause is followed by an effect within the deadline. A cause can be its own effect.
+ * `effect` is called with an item and the cause.
  * @example leadsTo(cluster.events$, (e) => e.type === 'killed', (e) => e.type === 'restarted', { within: '5s' });
  */
 export function leadsTo<T>(
@@ -167,10 +175,10 @@ function unlessMet(
 ): Observable<Breach> {
   const isMet$ = met$.pipe(
     map(() => null),
-    first(null, 'the stream ended before the expected item'),
+    first(null, 'the stream completed before the expected item arrived'),
   );
   const isLate$ = timer(withinMs, scheduler).pipe(
-    map(() => `the expected item did not come within ${goDuration(withinMs)}`),
+    map(() => `the expected item did not arrive within ${goDuration(withinMs)}`),
   );
   return merge(isMet$, isLate$).pipe(
     take(1),
@@ -185,7 +193,7 @@ function numbered<T>(stream$: Observable<T>): Observable<Numbered<T>> {
 
 /** If a stream fails or a predicate throws, the claim cannot be checked any more. */
 function failed(error: unknown): Observable<Breach> {
-  return of({ item: error, number: 0, reason: `the claim cannot be checked any more: ${String(error)}` });
+  return of({ item: error, number: 0, reason: `its stream or predicate failed: ${String(error)}` });
 }
 
 /** Throws ArgumentError. Otherwise a wrong argument would be reported as a violation. */
@@ -202,7 +210,8 @@ function millisecondsOf(deadline: Deadline): number {
   );
   const { within } = deadline;
   const ms = typeof within === 'number' ? within : parseGoDuration(within);
-  if (ms === undefined || !(ms >= 0)) throw new RangeError(`within is a time such as 500 or '5s', not ${within}`);
+  if (ms === undefined || !(ms >= 0))
+    throw new RangeError(`within must be a duration such as 500 or '5s', not ${within}`);
   return ms;
 }
 

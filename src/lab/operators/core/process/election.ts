@@ -9,28 +9,28 @@
  */
 import { secondsText } from '../../../reports/core/format.ts';
 
-/** A write of a replica that does not hold the Lease. */
+/** A write by a replica that does not hold the Lease. */
 export interface UnleasedWrite {
   /**
-   * - `inFlight`: it began while the replica led, and the cluster got it later.
-   * - `beforeDeadline`: it began after the loss of the Lease, but before the replica had to notice that.
-   * - `late`: it began after that deadline. This is a failure.
-   * - `standby`: the replica has not led since its start. This is a failure, unless the write is one of starting.
+   * - `inFlight`: it was sent while the replica was the leader, and reached the cluster later.
+   * - `beforeDeadline`: it was sent after the Lease was lost, but before the replica's renew deadline.
+   * - `late`: it was sent after that deadline. This is a failure.
+   * - `standby`: the replica has never been the leader. This is a failure, unless the write is part of its startup.
    */
   readonly type: 'inFlight' | 'beforeDeadline' | 'late' | 'standby';
-  /** From 1. */
+  /** The number of the replica, starting at 1. */
   readonly replica: number;
   /** Such as `create secrets default/web`. */
   readonly request: string;
-  /** The time since the replica has lost the Lease. 0 for `standby`. */
+  /** The time since the replica lost the Lease. 0 for `standby`. */
   readonly afterLossMs: number;
 }
 
-/** The times from the beginning of a fault. */
+/** Failover times, counted from the start of a fault. */
 export interface FailoverTimes {
   /** Until another replica held the Lease. Null if the leader kept it. */
   readonly takeoverMs: number | null;
-  /** Until the cluster accepted a write of the leader. Null if there was none before the fault was over. */
+  /** Until the cluster accepted a write from the leader. Null if there was none before the fault ended. */
   readonly firstWriteMs: number | null;
 }
 
@@ -75,7 +75,9 @@ export class Election {
     const work = this.writes.filter(
       ({ type, request }) => type === 'standby' && !this.#startObjects.has(objectOf(request)),
     );
-    const texts = work.map(({ replica, request }) => `replica ${replica} began to ${request} while the other one led`);
+    const texts = work.map(
+      ({ replica, request }) => `replica ${replica} began to ${request} while the other one was the leader`,
+    );
     return [...new Set(texts)].slice(0, lateWritesMax);
   }
 
@@ -109,7 +111,7 @@ export class Election {
     const former = this.#terms.get(this.leader ?? 0);
     // An elector can take over a little early: client-go compares renewals in whole seconds.
     if (former !== undefined && this.leader !== replica && atMs - former.renewedMs < former.durationMs / 3) {
-      const cause = former.holder === record.holder ? `: both call themselves '${record.holder}'` : '';
+      const cause = former.holder === record.holder ? `: both use the identity '${record.holder}'` : '';
       this.#thefts.add(`replica ${replica} took the Lease ${lease} while replica ${this.leader} held it${cause}`);
     }
     if (this.leader !== replica) this.acquiredMs = atMs;
