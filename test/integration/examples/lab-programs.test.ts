@@ -12,7 +12,7 @@ import type { BugName } from '../../../src/base/bugs.ts';
 
 /** What the programs of each page print, in their order. */
 const printed = {
-  'docs/reference/workloads.md': [/^OK after/, /^OK after/, /^\[\]\n$/, /\nstale-api .* \d+\nnone +nobody/],
+  'docs/reference/workloads.md': [/^OK after/, /^OK after/, /^\[\]\n$/, /\nstale-api .* \d+\nnone +not detected/],
   'docs/reference/lab.md': [
     /VIOLATED +cluster: nobody has two seats/,
     /message \d+/,
@@ -21,7 +21,7 @@ const printed = {
   ],
   'docs/guides/compare-designs.md': [/\n3 voters [^]*\n3 \+ learner /],
   'docs/reference/experiments.md': [/\nkill +3 masters +\d+/, /\nkill +near [^]*\nkill +far /],
-  'docs/reference/lab-operator.md': [/^The program survives/],
+  'docs/reference/lab-operator.md': [/^The operator survives/],
   'docs/guides/operators.md': [/^The controller survives/, /^node-0\n$/],
   'docs/concepts/profiles.md': [/^etcdserver: request timed out\n$/],
   'docs/reference/control-planes.md': [/store: 'master-[0-4]',\s+controllers: 'master-[56]'/],
@@ -114,8 +114,8 @@ test('the example of failovers prints a table and draws a page', async () => {
 });
 
 test.for([
-  ['split-brain', /^OK after.*\n.* unclear/],
-  ['replace-all', /^OK after.*\nrun +\d+ done, [\d.]+ a second[^]*removeMasters master-2/],
+  ['split-brain', /^OK after.*\n.* indeterminate/],
+  ['replace-all', /^OK after.*\nrun +\d+ done, [\d.]+\/s[^]*removeMasters master-2/],
   ['pre-vote', /true: the leader stays\n.*false: the leader is deposed/],
   ['partial-partition', /true: 0 elections\n.*false: ([5-9]|\d\d) elections/],
   ['lease-reads', /readIndex: no old answer\nlease: .* was committed before/],
