@@ -102,7 +102,7 @@ export class StoreAccess {
   }
 
   /**
-   * Sends a request; `answered` gets the reply, which is not `failed`, or what etcd's clients are notified instead. A
+   * Sends a request; `answered` gets the reply, which is not `failed`, or the error for etcd's clients. A
    * write that certainly got lost in an election is sent again.
    */
   ask(
