@@ -67,7 +67,7 @@ async function openArchive(file: string): Promise<Readable> {
   const head = Buffer.alloc(magicBytes);
   try {
     // An archive is read twice, which a pipe does not allow.
-    if (!(await handle.stat()).isFile()) throw new Error(`${file} is no regular file: ${expected}`);
+    if (!(await handle.stat()).isFile()) throw new Error(`${file} is not a regular file: ${expected}`);
     await handle.read(head, 0, magicBytes, 0);
   } finally {
     await handle.close();
