@@ -4,11 +4,9 @@ scratch=$(mktemp -d)
 # Some tests run Node.js from here as another user.
 chmod 755 "$scratch"
 touch "$scratch/times"
-background=
 
 finish() {
   local code=$?
-  [ -z "$background" ] || kill -- "-$background" 2> /dev/null || true
   cat "$scratch/times"
   printf '%5d s  in all, exit code %d\n' "$SECONDS" "$code"
   rm -rf "$scratch"
@@ -41,29 +39,6 @@ run_stages() {
     ("stage_$name")
     record "$start" "stage $name"
   done
-}
-
-# begin_in_background STAGE: runs it with a low priority. It gets a copy, because other stages build dist/ again.
-begin_in_background() {
-  cp -a . "$scratch/copy"
-  # With job control, it has a process group that `finish` can end.
-  set -m
-  (
-    set +m
-    cd "$scratch/copy"
-    renice -n 10 -p "$BASHPID"
-    STEP_TIMEOUT=50m STEP_IN_GROUP=yes run_stages "$1"
-  ) < /dev/null &> "$scratch/background.log" &
-  background=$!
-  set +m
-}
-
-finish_background() {
-  local code=0
-  wait "$background" || code=$?
-  background=
-  cat "$scratch/background.log"
-  return "$code"
 }
 
 install_packages() {

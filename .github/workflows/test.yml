@@ -20,20 +20,20 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: ${{ fromJSON(github.event_name == 'schedule' && '["nightly"]' || '["check", "integration", "external", "imitations", "search"]') }}
+        stage: ${{ fromJSON(github.event_name == 'schedule' && '["nightly"]' || '["check", "integration", "external", "extended", "imitations", "search"]') }}
     runs-on: ubuntu-latest
     # The stages install packages of Debian, and make network namespaces and containers.
     container:
       image: node:20-bookworm
       options: --privileged --init --volume /tmp
-    timeout-minutes: ${{ matrix.stage == 'nightly' && 360 || 45 }}
+    timeout-minutes: ${{ matrix.stage == 'nightly' && 360 || 60 }}
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
       - run: git config --global --add safe.directory '*'
       - uses: mamba-org/setup-micromamba@v2
-        if: matrix.stage == 'external' || matrix.stage == 'imitations'
+        if: matrix.stage != 'check' && matrix.stage != 'integration' && matrix.stage != 'search'
       - run: .ci/run ${{ matrix.stage }}
 
   readme:

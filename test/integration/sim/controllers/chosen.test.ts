@@ -38,6 +38,8 @@ test('none: the API is there, and whoever tests a controller of his own has it f
 });
 
 test('a controller that is not there is refused, and so is anything but a list', async () => {
-  await expect(Cluster.start({ simulated, controllers: ['*', '-jobs'] })).rejects.toThrow('not "-jobs"; there are');
+  await expect(Cluster.start({ simulated, controllers: ['*', '-jobs'] })).rejects.toThrow(
+    'not "-jobs"; the controllers are',
+  );
   await expect(Cluster.start({ simulated, controllers: '*' as never })).rejects.toThrow('must be a list, not');
 });
