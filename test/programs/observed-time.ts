@@ -31,9 +31,11 @@ async function* each<T>(source$: Observable<T>): AsyncGenerator<T> {
 }
 
 /** A loop over what happens may read files and sleep in between. */
-async function loop(sleepMs: number): Promise<object> {
+async function loop(sleepMs: number, stallMs = 0): Promise<object> {
   await using cluster = await Cluster.start(options);
   const seen: unknown[] = [];
+  // As on a busy machine, the process gets no CPU right after it has subscribed.
+  queueMicrotask(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, stallMs));
   for await (const { from, to } of each(cluster.messages$)) {
     seen.push([from, to, cluster.nowMs()]);
     if (seen.length === 20) break;
@@ -44,7 +46,9 @@ async function loop(sleepMs: number): Promise<object> {
   return { seen, trace: cluster.traceHash() };
 }
 
-deepEqual(await loop(40), await loop(0));
+const usual = await loop(0);
+deepEqual(await loop(40), usual);
+deepEqual(await loop(0, 100), usual);
 
 await using cluster = await Cluster.start(options);
 ok(cluster.messages$ instanceof Observable, 'the program and the library have the same RxJS');

@@ -12,6 +12,8 @@ export interface IdleProgramOptions {
   readonly environment: Environment;
   /** Returns whether the program awaits a call to the cluster. */
   readonly isCalling: () => boolean;
+  /** Returns whether the simulator is still finishing an earlier call. */
+  readonly isSimulating: () => boolean;
   /** Lets time pass until the returned function is called. */
   readonly letTimePass: () => () => void;
 }
@@ -68,8 +70,11 @@ export class IdleProgram {
 
   #lookIn(leftMs: number): void {
     this.#cancelLook = this.#options.environment.after(quietMs, () => {
+      // After a stall of the process, this timer can fire before the simulator has stopped. That must not change the
+      // run.
+      if (this.#options.isSimulating()) this.#lookIn(leftMs);
       // The timer that runs this function still counts until the function returns.
-      if (leftMs > 0 && this.#isWorking(1)) this.#lookIn(leftMs - quietMs);
+      else if (leftMs > 0 && this.#isWorking(1)) this.#lookIn(leftMs - quietMs);
       else this.#stopTime = this.#options.letTimePass();
     });
   }

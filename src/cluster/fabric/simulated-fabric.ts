@@ -92,6 +92,7 @@ export class SimulatedFabric implements Fabric {
     this.#program = new IdleProgram({
       environment: options.environment,
       isCalling: () => this.#waiting > 0 || this.#isClosed,
+      isSimulating: () => this.#isPumping,
       letTimePass: () => this.#letTimePass(),
     });
     this.simulatedRoles = options.simulatedRoles;
