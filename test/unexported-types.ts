@@ -59,13 +59,16 @@ function exportsOf(file: string): Declared[] {
 function namesIn(file: string, text: string, word: 'import' | 'export'): Declared[] {
   const lists = text.matchAll(new RegExp(`^${word} (?:type )?\\{([^}]*)\\} from '(\\..*?)\\.js'`, 'gm'));
   return [...lists].flatMap(([, list = '', path = '']) =>
-    list.split(',').flatMap((part) => {
-      const [name = ''] = part
-        .trim()
-        .replace(/^type /, '')
-        .split(' as ');
-      return name === '' ? [] : [originOf(join(dirname(file), `${path}.d.ts`), name)];
-    }),
+    list
+      .replaceAll(/\/\*[^]*?\*\//g, '')
+      .split(',')
+      .flatMap((part) => {
+        const [name = ''] = part
+          .trim()
+          .replace(/^type /, '')
+          .split(' as ');
+        return name === '' ? [] : [originOf(join(dirname(file), `${path}.d.ts`), name)];
+      }),
   );
 }
 
