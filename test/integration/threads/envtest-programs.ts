@@ -18,8 +18,8 @@ export interface Reply {
 
 /** The interval at which envtest asks. */
 const pollMs = 100;
-/** Longer than the 20 s of envtest, because other tests share the CPUs. The benchmarks measure the start. */
-const startTimeoutMs = 90_000;
+/** The default of envtest. */
+const startTimeoutMs = 20_000;
 
 export class TestPrograms implements AsyncDisposable {
   readonly folder = mkdtempSync(join(tmpdir(), 'threemaster-envtest-'));
