@@ -21,13 +21,13 @@ export {
   type ActorMessages,
   type AnswerOf,
   type AskOptions,
-  defineActor,
   type FirstValue,
   type HandlersOf,
   type MessageHandlers,
   type PayloadOf,
   type UntypedBehaviour,
 } from './cluster/actor-api/define-actor.ts';
+export { defineActor } from './cluster/actor-api/definitions.ts';
 export type { ActorLockHandle } from './cluster/actor-api/locks.ts';
 export {
   type ApiClient,

@@ -1,6 +1,5 @@
 /** Actors whose messages are typed from their definition to `tell` and `ask`. */
 import type { Observable } from 'rxjs';
-import { callback, requireArgument, textMatching } from '../../base/argument-checks.ts';
 import type { CustomActorContext } from './custom-actor.ts';
 
 /** Handlers by message type. Each receives the payload of the message. */
@@ -75,18 +74,3 @@ export interface ActorMessages<Actor> {
 export type UntypedBehaviour = Record<'tells' | 'asks', Record<string, (payload?: unknown) => unknown>>;
 
 export const askTimeoutMs = 5_000;
-
-/**
- * Defines an actor, which must be the default export of its module. Pass `import.meta.url` as `module`: the code is
- * reloaded from there on each restart. `start` is called once per incarnation, and messages are queued until it has
- * finished.
- * @example const greeter = defineActor(import.meta.url, () => ({ asks: { greet: (name: string) => `Hi ${name}` } }));
- */
-export function defineActor<Args, Behaviour extends ActorBehaviour>(
-  module: string,
-  start: (context: ActorContext<Args>) => Behaviour | Promise<Behaviour>,
-): ActorDefinition<Args, Behaviour> {
-  requireArgument('defineActor: module', textMatching(/:/, 'import.meta.url'), module);
-  requireArgument('defineActor: start', callback, start);
-  return { module, start };
-}
