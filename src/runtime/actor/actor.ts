@@ -8,7 +8,7 @@ import { type MarkListener } from '../../base/marks.ts';
 import type { Random } from '../../base/random.ts';
 import type { Address } from './address.ts';
 import type { Effect } from './effect.ts';
-import type { AnyEvents, ClockReading, Input, PortEvents } from './input.ts';
+import type { AnyEvents, ClockReading, Input, InputBody, PortEvents } from './input.ts';
 import type { Interactions } from './interactions.ts';
 import type { Memo } from './memo.ts';
 import type { AnyProtocol, Protocol } from './protocol.ts';
@@ -76,4 +76,8 @@ export interface ActorIncarnation {
   readonly wantsTurnEnds: boolean;
   feed(input: Input): readonly Effect[];
   endTurn(stamp: ClockReading): readonly Effect[];
+  /** Messages that the actor has received and not handled yet. They count as part of its mailbox. */
+  readonly stash?: Iterable<InputBody> & { readonly length: number };
+  /** Releases what the actor holds outside of its ports. Is called once, after its last step, and must not throw. */
+  end?(isKilled: boolean): void;
 }

@@ -24,6 +24,12 @@ export function memberOf(path: string): string {
   return slash === -1 ? path : path.slice(0, slash);
 }
 
+/** Returns the path without its last segment, or undefined if it has only one. */
+export function parentOf(path: string): string | undefined {
+  const slash = path.lastIndexOf('/');
+  return slash === -1 ? undefined : path.slice(0, slash);
+}
+
 /** Returns the path of the corresponding actor of another member. */
 export function pathOnMember(path: string, member: string): string {
   return `${member}${path.slice(memberOf(path).length)}`;

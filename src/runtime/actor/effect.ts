@@ -10,8 +10,11 @@ import type { Body } from './protocol.ts';
 import type { Supervision } from './supervision.ts';
 import type { ThrownError } from './thrown.ts';
 
-/** The treatment of a tell if the window and the backlog of its link are full. `reject` makes it a dead letter. */
-export type Overflow = 'reject' | 'dropOldest' | { readonly coalesce: string };
+/**
+ * The treatment of a tell if the window and the backlog of its link are full. `reject` makes it a dead letter, and so
+ * does `queue`, but only when a much longer queue is full.
+ */
+export type Overflow = 'reject' | 'queue' | 'dropOldest' | { readonly coalesce: string };
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 
@@ -35,11 +38,13 @@ export type Effect =
       readonly id: number;
       readonly body: Body;
       readonly credit: number;
+      /** True if both ends retransmit what a fault drops. Otherwise the stream can stall, or end with `gap`. */
+      readonly isReliable?: boolean;
     }
   | { readonly type: 'credit'; readonly id: number; readonly messages: number }
   | { readonly type: 'unsubscribe'; readonly id: number }
   | { readonly type: 'emit'; readonly stream: StreamId; readonly body: unknown }
-  | { readonly type: 'end'; readonly stream: StreamId; readonly reason: StreamEndReason }
+  | { readonly type: 'end'; readonly stream: StreamId; readonly reason: StreamEndReason; readonly cause?: ThrownError }
   | { readonly type: 'watch'; readonly path: string }
   | { readonly type: 'unwatch'; readonly path: string }
   /** Fires once after `afterMs`. Setting a timer with the same key again moves it. For `tellsLag` see its input. */
@@ -59,6 +64,15 @@ export type Effect =
   | { readonly type: 'reconfigure'; readonly path: string; readonly args: unknown }
   /** Ends this actor, or a child of it. */
   | { readonly type: 'stop'; readonly path?: string }
+  /** Fails this actor like an error of its step, but after the effects before this one. */
+  | { readonly type: 'crash'; readonly error: unknown }
+  /** Reports a message that this actor has received and will not handle. */
+  | {
+      readonly type: 'deadLetter';
+      readonly reason: 'unhandled' | 'mailboxFull';
+      readonly from: string;
+      readonly body: string;
+    }
   | {
       readonly type: 'log';
       readonly level: LogLevel;

@@ -7,10 +7,11 @@ import { type StreamEndReason, sendFailures } from './failure.ts';
 import type { AskOutcome } from './flow.ts';
 import type { InputBody } from './input.ts';
 import type { AskRequest, StreamRequest } from './messages.ts';
+import type { ThrownError } from './thrown.ts';
 
 export interface StreamReader<Item = unknown> {
   item(item: Item): readonly Effect[];
-  ended(reason: StreamEndReason): readonly Effect[];
+  ended(reason: StreamEndReason, cause?: ThrownError): readonly Effect[];
 }
 
 export type ExchangeInput = Extract<InputBody, { type: 'reply' | 'askFailed' | 'item' | 'ended' }>;
@@ -37,8 +38,9 @@ export class Exchanges {
   }
 
   /** Returns the effect that opens the stream. The items and the end are passed to `reader`. */
-  subscribe<Item>({ to, body, credit }: StreamRequest<Item>, reader: StreamReader<Item>): SubscribeEffect {
-    return { type: 'subscribe', to, id: this.openStream(reader), body, credit };
+  subscribe<Item>({ to, body, credit, isReliable }: StreamRequest<Item>, reader: StreamReader<Item>): SubscribeEffect {
+    const effect = { type: 'subscribe', to, id: this.openStream(reader), body, credit } as const;
+    return isReliable === true ? { isReliable, ...effect } : effect;
   }
 
   /** Returns the id for an `ask` effect. The outcome is passed to `onEnd`. */
@@ -80,7 +82,7 @@ export class Exchanges {
       case 'ended': {
         const reader = this.#streams.get(input.id);
         this.#streams.delete(input.id);
-        return reader?.ended(input.reason) ?? nothing;
+        return reader?.ended(input.reason, input.cause) ?? nothing;
       }
       case 'reply':
         return this.#answered(input.id, { type: 'reply', reply: input.body });

@@ -32,11 +32,12 @@ export const sendFailures: { readonly [Code in SendFailureCode]: SendFailure & {
  * The reason for the end of a stream.
  * - `completed`: the publisher has no more items.
  * - `rejected`: the publisher refused the subscription.
- * - `overflow`: the publisher exceeded the credit of the subscriber.
+ * - `failed`: the publisher's stream ended with an error.
+ * - `overflow`: the subscriber fell too far behind the publisher.
  * - `gap`: the link lost an item.
  * - `peerFailed` and `noSuchActor`: as for asks.
  */
-export type StreamEndReason = 'completed' | 'rejected' | 'overflow' | 'gap' | 'peerFailed' | 'noSuchActor';
+export type StreamEndReason = 'completed' | 'rejected' | 'failed' | 'overflow' | 'gap' | 'peerFailed' | 'noSuchActor';
 
 /** What the codes mean that come without an error or other details. */
 const explanations: Partial<Record<SendFailureCode, string>> = {
@@ -59,15 +60,20 @@ export class AskFailedError extends Error {
   }
 }
 
-/** A stream ended for a reason other than `completed`. */
+/** A stream ended for a reason other than `completed`. If the publisher threw an error, that error is the `cause`. */
 export class StreamEndedError extends Error {
   readonly reason: StreamEndReason;
 
-  constructor(to: string, reason: StreamEndReason) {
-    super(`the stream from ${to} ended: ${reason}`);
+  constructor(to: string, reason: StreamEndReason, cause?: ThrownError) {
+    const detail = cause === undefined ? '' : `: ${cause.message}`;
+    super(`the stream from ${to} ended: ${reason}${detail}`, cause && { cause: reviveError(cause) });
     this.name = 'StreamEndedError';
     this.reason = reason;
   }
 }
 
-export type ActorStatus = 'running' | 'unresponsive' | 'terminated';
+/**
+ * The status of a watched actor. `restarting`: it has crashed, and its supervision will restart it. `unresponsive`: its
+ * thread is blocked, paused or cut off. `terminated`: it has stopped, was killed, or does not exist.
+ */
+export type ActorStatus = 'running' | 'restarting' | 'unresponsive' | 'terminated';

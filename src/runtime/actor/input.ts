@@ -3,6 +3,7 @@ import type { MonotonicMs, WallMs } from '../../base/brand.ts';
 import type { Address } from './address.ts';
 import type { ActorStatus, SendFailure, StreamEndReason } from './failure.ts';
 import type { AnyProtocol, Ask, Protocol, Subscribe, Tell } from './protocol.ts';
+import type { ThrownError } from './thrown.ts';
 
 /** The time at which a turn began. All inputs of the turn have the same time. */
 export interface ClockReading {
@@ -48,7 +49,7 @@ export type InputBody<P extends Protocol = AnyProtocol, Events extends PortEvent
   | { readonly type: 'unsubscribed'; readonly stream: StreamId }
   /** An item of the stream to which this actor subscribed under `id`. */
   | { readonly type: 'item'; readonly id: number; readonly body: unknown }
-  | { readonly type: 'ended'; readonly id: number; readonly reason: StreamEndReason }
+  | { readonly type: 'ended'; readonly id: number; readonly reason: StreamEndReason; readonly cause?: ThrownError }
   | { readonly type: 'watched'; readonly path: string; readonly incarnation: number; readonly status: ActorStatus }
   /**
    * `lateMs`: how late the timer fired. `watchedLagMs`: how far the threads of watched actors are behind with their

@@ -96,9 +96,9 @@ export class Interactions {
           subscriber.next(item);
           return [];
         },
-        ended: (reason) => {
+        ended: (reason, cause) => {
           if (reason === 'completed') subscriber.complete();
-          else subscriber.error(new StreamEndedError(to, reason));
+          else subscriber.error(new StreamEndedError(to, reason, cause));
           return [];
         },
       });

@@ -11,6 +11,13 @@ export const linkWindowBytes = 16 * 1024 * 1024;
 export const linkBacklogMessagesMax = 1_024;
 export const linkBacklogBytesMax = 16 * 1024 * 1024;
 
+/** Messages with the overflow policy `queue` that can wait in addition, and their bytes. */
+export const linkQueueMessagesMax = 100_000;
+export const linkQueueBytesMax = 64 * 1024 * 1024;
+
+/** The time after which a dropped message of a reliable stream is sent again. */
+export const retransmissionMs = 200;
+
 /** Inputs that can wait for one actor. The windows of the links keep the number far below this limit. */
 export const mailboxInputsMax = 131_072;
 
@@ -29,6 +36,9 @@ export const sliceMs = 10;
 /** Dead letters and log entries that a host keeps for inspection. */
 export const deadLettersKept = 64;
 export const logEntriesKept = 256;
+
+/** Actors that have ended for good whose last error a host keeps, for the senders of later requests. */
+export const crashesKept = 1_000;
 
 /** Silence of a watched thread before it gets a ping, and before it counts as unresponsive. */
 export const livenessPingMs = 500;

@@ -28,6 +28,8 @@ export interface StreamRequest<Item = unknown> {
   readonly body: Body;
   /** The number of items that can be in transit. */
   readonly credit: number;
+  /** See the effect `subscribe`. */
+  readonly isReliable?: boolean;
   /** Never present. It tells the compiler the type of the items. */
   readonly [answered]?: Item;
 }

@@ -11,6 +11,11 @@ export interface Role {
   /** Starts an incarnation of the actor. Throws to refuse the start. */
   readonly start: (args: unknown, context: ActorContext) => ActorIncarnation;
   readonly ports?: Readonly<Record<string, OpenPort>>;
+  /**
+   * True if messages wait while an actor of this role restarts or is paused. Watchers then see `restarting`. Without
+   * it, senders get `noSuchActor` at once, so that they can fail over.
+   */
+  readonly holdsMessages?: boolean;
 }
 
 type RoleParts<Args, State, P extends Protocol, Events extends PortEvents> = {

@@ -80,7 +80,7 @@ export class AskTable {
     const cell = this.#kernel.cellAt(to);
     if (cell === undefined) {
       this.#kernel.addDeadLetter('noSuchActor', to, from, body.type);
-      this.#kernel.send(peer, to, from, [operation.askFailed, askId, 'noSuchActor']);
+      this.#kernel.send(peer, to, from, [operation.askFailed, askId, 'noSuchActor', this.#kernel.crashOf(to)]);
       return false;
     }
     const refusal = this.#faults.refusalOf(to, body.request);

@@ -54,11 +54,14 @@ export class Cell {
   readonly requests = new Set<number>();
   readonly streams = new Set<number>();
   readonly watching = new Set<string>();
+  /** The paths of the children that run or wait for their restart. */
   readonly children = new Set<string>();
   readonly log = new RingBuffer<LogEntry>(logEntriesKept);
   /** Null until the actor has started. */
   incarnation: ActorIncarnation | null = null;
   status: 'running' | 'suspended' | 'ended' = 'running';
+  /** True after the actor was asked to stop. It is not restarted then. */
+  isStopping = false;
   isRunnable = false;
   isTouched = false;
   inputs = 0;

@@ -9,7 +9,8 @@ export type DeadLetterReason =
   | 'displaced'
   | 'earlierIncarnation'
   | 'lateReply'
-  | 'dropped';
+  | 'actorEnded'
+  | 'unhandled';
 
 export interface DeadLetter {
   readonly reason: DeadLetterReason;

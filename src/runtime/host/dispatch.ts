@@ -7,6 +7,7 @@ import { unreachable } from '../../base/assert.ts';
 import type { AnyProtocol, Tell } from '../actor/protocol.ts';
 import type { AskTable } from './ask-table.ts';
 import { type Envelope, operation } from './envelope.ts';
+import type { HeldMessages } from './held-messages.ts';
 import type { Arrival, Kernel } from './kernel.ts';
 import { type InboundLink, noteConsumed } from './mailbox.ts';
 import type { StreamTable } from './stream-table.ts';
@@ -19,13 +20,15 @@ export interface Dispatch {
   readonly asks: AskTable;
   readonly streams: StreamTable;
   readonly watches: WatchTable;
+  readonly held: HeldMessages;
 }
 
 /** Dispatches one envelope from `link`. `bytes` is its size in the link's window. */
 export function dispatchEnvelope(tables: Dispatch, link: InboundLink, envelope: Envelope, bytes: number): void {
-  const { kernel, transport, asks, streams, watches } = tables;
+  const { kernel, transport, asks, streams, watches, held } = tables;
   const arrival: Arrival = { link, bytes };
   const { peer } = link;
+  if (held.take(peer, envelope)) return consume(arrival);
   switch (envelope[0]) {
     case operation.tell:
       return deliverTell(kernel, arrival, envelope);
@@ -52,7 +55,7 @@ export function dispatchEnvelope(tables: Dispatch, link: InboundLink, envelope: 
       return;
     case operation.ended:
       consume(arrival);
-      return streams.receiveEnded(envelope[1], envelope[2], envelope[3]);
+      return streams.receiveEnded(envelope[1], envelope[2], envelope[3], envelope[4]);
     case operation.cancel:
       consume(arrival);
       return asks.receiveCancel(peer, envelope[1]);
@@ -74,6 +77,12 @@ export function dispatchEnvelope(tables: Dispatch, link: InboundLink, envelope: 
     default:
       return unreachable(envelope);
   }
+}
+
+/** Dispatches the messages that have waited for the actor at `path`. Their links have their credit back already. */
+export function dispatchHeld(tables: Dispatch, path: string): void {
+  for (const { peer, envelope } of tables.held.release(path))
+    dispatchEnvelope(tables, { peer, messages: 0, bytes: 0 }, envelope, 0);
 }
 
 function deliverTell(

@@ -53,7 +53,7 @@ export function perform(tables: EffectTables, cell: Cell, effect: Effect): void 
     case 'emit':
       return streams.emit(cell, effect.stream, effect.body);
     case 'end':
-      return streams.end(cell, effect.stream, effect.reason);
+      return streams.end(cell, effect.stream, effect.reason, effect.cause);
     case 'watch':
       return watches.watch(cell, effect.path);
     case 'unwatch':
@@ -80,10 +80,13 @@ export function perform(tables: EffectTables, cell: Cell, effect: Effect): void 
       });
     }
     case 'reconfigure':
-      assert(cell.children.has(effect.path), 'an actor reconfigures only its children', { path: effect.path });
-      return host.reconfigure(effect.path, effect.args);
+      return hasChild(host, cell, effect.path) ? host.reconfigure(effect.path, effect.args) : undefined;
     case 'stop':
       return stopActor(host, cell, effect.path);
+    case 'crash':
+      throw effect.error;
+    case 'deadLetter':
+      return host.addDeadLetter(effect.reason, cell.self.path, effect.from, effect.body);
     case 'log':
       return host.logEntry(cell, effect.level, effect.message, effect.fields ?? {});
     case 'metric':
@@ -99,7 +102,8 @@ function tell(host: EffectHost, cell: Cell, { to, body, overflow }: Extract<Effe
   const peer = host.routeOf(to);
   if (peer === undefined) return host.addDeadLetter('noRoute', to, path, body.type);
   const offer = host.send(peer, path, to, [operation.tell, to, path, incarnation, body], overflow);
-  if (offer !== 'taken') host.addDeadLetter(offer === 'replaced' ? 'displaced' : 'mailboxFull', to, path, body.type);
+  if (offer !== 'taken' && offer !== 'lost')
+    host.addDeadLetter(offer === 'replaced' ? 'displaced' : 'mailboxFull', to, path, body.type);
 }
 
 function setTimer(host: EffectHost, cell: Cell, { key, afterMs, tellsLag }: Extract<Effect, { type: 'timer' }>): void {
@@ -118,6 +122,12 @@ function setTimer(host: EffectHost, cell: Cell, { key, afterMs, tellsLag }: Extr
 
 function stopActor(host: EffectHost, cell: Cell, path: string | undefined): void {
   if (path === undefined || path === cell.self.path) return host.end(cell, 'stopped');
-  assert(cell.children.has(path), 'an actor stops only itself and its children', { actor: cell.self.path, path });
-  host.stop(path);
+  if (hasChild(host, cell, path)) host.stop(path);
+}
+
+/** Returns false if the child has ended already. */
+function hasChild(host: EffectHost, { children, self }: Cell, path: string): boolean {
+  if (children.has(path)) return true;
+  assert(host.cellAt(path) === undefined, 'an actor controls only itself and its children', { actor: self.path, path });
+  return false;
 }

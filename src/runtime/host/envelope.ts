@@ -59,11 +59,12 @@ export type Envelope =
       id: number,
       credit: number,
       body: Body,
+      isReliable?: true,
     ]
   | readonly [op: Operation['credit'], id: number, messages: number]
   | readonly [op: Operation['unsubscribe'], id: number]
   | readonly [op: Operation['item'], id: number, sequence: number, body: unknown]
-  | readonly [op: Operation['ended'], id: number, sequence: number, reason: StreamEndReason]
+  | readonly [op: Operation['ended'], id: number, sequence: number, reason: StreamEndReason, cause?: ThrownError]
   | readonly [op: Operation['watch'], path: string, id: number]
   | readonly [op: Operation['unwatch'], path: string, id: number]
   | readonly [op: Operation['watched'], path: string, id: number, report: StatusReport]
@@ -93,5 +94,7 @@ export function isControl(envelope: Envelope): boolean {
 
 /** Returns the part of an envelope that is the same in each repetition of a run. A stack depends on the machine. */
 export function repeatablePart(envelope: Envelope): Envelope {
+  if (envelope[0] === operation.ended && envelope.length > 4)
+    return [envelope[0], envelope[1], envelope[2], envelope[3]];
   return envelope[0] === operation.askFailed ? [envelope[0], envelope[1], envelope[2]] : envelope;
 }

@@ -9,20 +9,23 @@ import { assert, must } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import { Random } from '../../base/random.ts';
 import { type CancelTimer, TimerQueue } from '../../base/timer-queue.ts';
+import { parentOf } from '../actor/address.ts';
 import type { Effect, Overflow } from '../actor/effect.ts';
 import type { ClockReading, Input, InputBody } from '../actor/input.ts';
 import { inputsPerTurn } from '../actor/limits.ts';
 import { Memo } from '../actor/memo.ts';
 import type { Role } from '../actor/role.ts';
+import type { ThrownError } from '../actor/thrown.ts';
 import { AskTable } from './ask-table.ts';
 import type { ActorSpec, Cell } from './cell.ts';
 import { decodeBatch } from './codec.ts';
 import { type DeadLetterReason, DeadLetters } from './dead-letters.ts';
-import { type Dispatch, dispatchEnvelope } from './dispatch.ts';
+import { type Dispatch, dispatchEnvelope, dispatchHeld } from './dispatch.ts';
 import { type EffectTables, perform } from './effect-performer.ts';
 import type { Envelope } from './envelope.ts';
 import { FaultPlane, type FaultRule } from './faults.ts';
 import { FaultyDisks } from './faulty-disk.ts';
+import { HeldMessages } from './held-messages.ts';
 import { HostClock } from './host-clock.ts';
 import type { HostFaults } from './host-faults.ts';
 import type { EndReason, HostWorld } from './host-world.ts';
@@ -83,7 +86,7 @@ export class Host implements Kernel {
   readonly #clock: HostClock;
   readonly #faults: FaultPlane;
   readonly #disks: FaultyDisks;
-  readonly #incarnation: Lifecycle;
+  readonly #lifecycle: Lifecycle;
   readonly #tables: EffectTables;
   readonly #dispatch: Dispatch;
   readonly #timers = new TimerQueue<() => void>();
@@ -118,8 +121,9 @@ export class Host implements Kernel {
     const asks = new AskTable(this, this.#faults);
     const streams = new StreamTable(this);
     const watches = new WatchTable(this);
+    const held = new HeldMessages();
     const { clusterSeed, roles, world, memo = new Memo() } = options;
-    this.#incarnation = new Lifecycle({
+    this.#lifecycle = new Lifecycle({
       kernel: this,
       clusterSeed,
       roles,
@@ -127,6 +131,8 @@ export class Host implements Kernel {
       asks,
       streams,
       watches,
+      held,
+      releaseHeld: (path) => dispatchHeld(this.#dispatch, path),
       report: (event) => world.report(event),
       wake: () => world.wake(),
       disks: this.#disks,
@@ -142,62 +148,57 @@ export class Host implements Kernel {
       },
     });
     this.#tables = { asks, streams, watches, host: this };
-    this.#dispatch = { kernel: this, transport: this.transport, asks, streams, watches };
+    this.#dispatch = { kernel: this, transport: this.transport, asks, streams, watches, held };
   }
 
   get stamp(): ClockReading {
     return this.#stamp;
   }
 
-  // --- Life of actors
-  // -------------------------------------------------------------------------------------------------
-
   /** Starts an actor. Throws the error of its `init`, or InvariantError if the path is taken or the role is unknown. */
   start(spec: ActorSpec): void {
     this.#refreshStamp();
-    this.#incarnation.start(spec);
+    this.#lifecycle.start(spec);
     this.#world.wake();
   }
 
   /** Asks an actor to stop. Ends it by force after a grace period. Ignores unknown paths. */
   stop(path: string): void {
     this.#refreshStamp();
-    this.#incarnation.stop(path);
+    this.#lifecycle.stop(path);
     this.#world.wake();
   }
 
   /** Replaces the arguments of an actor, for this incarnation and later ones. Ignores unknown paths. */
   reconfigure(path: string, args: unknown): void {
     this.#refreshStamp();
-    this.#incarnation.reconfigure(path, args);
+    this.#lifecycle.reconfigure(path, args);
     this.#world.wake();
   }
 
   /** Ends an actor at once, without a `stop` input. Ignores unknown paths. */
   kill(path: string): void {
-    const cell = this.#incarnation.cellAt(path);
-    if (cell === undefined) return;
     this.#refreshStamp();
-    this.#incarnation.end(cell, 'killed');
+    this.#lifecycle.kill(path);
     this.#world.wake();
   }
 
   /** Ends all actors at once. */
   endAll(): void {
     this.#refreshStamp();
-    for (const cell of this.#incarnation.cells()) this.#incarnation.end(cell, 'killed');
+    for (const cell of this.#lifecycle.cells()) this.#lifecycle.end(cell, 'killed');
   }
 
   /** Pauses an actor and its children. Their inputs wait. */
   suspend(path: string): void {
-    const cell = this.#incarnation.cellAt(path);
+    const cell = this.#lifecycle.cellAt(path);
     if (cell === undefined) return;
     cell.status = 'suspended';
     for (const child of cell.children) this.suspend(child);
   }
 
   resume(path: string): void {
-    const cell = this.#incarnation.cellAt(path);
+    const cell = this.#lifecycle.cellAt(path);
     if (cell?.status !== 'suspended') return;
     cell.status = 'running';
     if (cell.mailbox.length > 0) this.#runnable.add(cell);
@@ -209,9 +210,6 @@ export class Host implements Kernel {
   continues(): void {
     this.#continuedAtMs = this.#clock.now().monotonicMs;
   }
-
-  // --- Links
-  // ----------------------------------------------------------------------------------------------------------
 
   /** Opens the link to the thread `peer`. `paths` are the actors that live or will live there. */
   connect(peer: string, paths: readonly string[]): void {
@@ -245,7 +243,7 @@ export class Host implements Kernel {
     this.#clusterSeed = seed;
     this.#faults.divert(seed);
     this.#disks.divert(seed);
-    this.#incarnation.divert(seed);
+    this.#lifecycle.divert(seed);
   }
 
   setFaults(rules: readonly FaultRule[]): void {
@@ -267,9 +265,6 @@ export class Host implements Kernel {
     this.#world.wake(); // The true time at which timers are due has changed.
   }
 
-  // --- The turn
-  // -------------------------------------------------------------------------------------------------------
-
   /** Handles waiting inputs, up to the limits of a turn, and sends the results. The rest gets another turn. */
   turn(): void {
     this.#stamp = this.#clock.now();
@@ -288,10 +283,10 @@ export class Host implements Kernel {
   inspect(): HostReport {
     return {
       thread: this.thread,
-      actors: Array.from(this.#incarnation.cells(), ({ self, status, mailbox, inputs }) => ({
+      actors: Array.from(this.#lifecycle.cells(), ({ self, status, mailbox, incarnation, inputs }) => ({
         ...self,
         status,
-        waiting: mailbox.length,
+        waiting: mailbox.length + (incarnation?.stash?.length ?? 0),
         inputs,
       })),
       deadLetters: this.deadLetters.counts(),
@@ -300,18 +295,35 @@ export class Host implements Kernel {
     };
   }
 
-  // --- What tables and the performer of effects use
-  // -------------------------------------------------------------------
-
   cellAt(path: string): Cell | undefined {
-    return this.#incarnation.cellAt(path);
+    return this.#lifecycle.cellAt(path);
   }
 
+  restartingAt(path: string): Cell | undefined {
+    const cell = this.#lifecycle.failedAt(path);
+    return cell?.role.holdsMessages === true ? cell : undefined;
+  }
+
+  crashOf(path: string): ThrownError | undefined {
+    return this.#lifecycle.crashOf(path);
+  }
+
+  /** A child is on the thread of its parent, unless it has a route of its own. */
   routeOf(path: string): string | undefined {
-    return this.#incarnation.cellAt(path) !== undefined ? this.thread : this.transport.routeOf(path);
+    if (this.cellAt(path) !== undefined) return this.thread;
+    const peer = this.transport.routeOf(path);
+    if (peer !== undefined) return peer;
+    if (this.restartingAt(path) !== undefined || this.crashOf(path) !== undefined) return this.thread;
+    const parent = parentOf(path);
+    return parent === undefined ? undefined : this.routeOf(parent);
   }
 
   deliver(cell: Cell, input: InputBody, arrival?: Arrival): void {
+    // A paused actor must not use up the window that it shares with the other actors of its thread.
+    if (arrival !== undefined && cell.status === 'suspended' && cell.role.holdsMessages === true) {
+      noteConsumed(arrival.link, arrival.bytes);
+      return this.deliver(cell, input);
+    }
     const link = arrival?.link ?? null;
     const bytes = arrival?.bytes ?? 0;
     if (cell.status === 'ended' || !cell.mailbox.push({ input, link, bytes })) {
@@ -359,11 +371,8 @@ export class Host implements Kernel {
   }
 
   end(cell: Cell, reason: EndReason): void {
-    this.#incarnation.end(cell, reason);
+    this.#lifecycle.end(cell, reason);
   }
-
-  // --- Inside
-  // ---------------------------------------------------------------------------------------------------------
 
   #handleWaiting(budget: number): number {
     let left = budget;
@@ -412,7 +421,7 @@ export class Host implements Kernel {
       const stamped = stampInPlace(input, this.#stamp);
       this.#perform(cell, incarnation.feed(stamped));
     } catch (error) {
-      this.#incarnation.fail(cell, 'step', input.type, error);
+      this.#lifecycle.fail(cell, 'step', input.type, error);
       return;
     }
     if (cell.isTouched || !incarnation.wantsTurnEnds) return;
@@ -430,7 +439,7 @@ export class Host implements Kernel {
       try {
         this.#perform(cell, cell.incarnation?.endTurn(this.#stamp) ?? []);
       } catch (error) {
-        this.#incarnation.fail(cell, 'flush', 'flush', error);
+        this.#lifecycle.fail(cell, 'flush', 'flush', error);
       }
     }
   }
@@ -444,6 +453,7 @@ export class Host implements Kernel {
     this.#withheldDeaths.delete(peer);
     this.transport.disconnect(peer);
     this.#received = this.#received.filter((received) => received.peer !== peer);
+    this.#dispatch.held.peerGone(peer);
     this.#tables.asks.peerGone(peer);
     this.#tables.streams.peerGone(peer);
     this.#tables.watches.peerGone(peer);

@@ -2,6 +2,7 @@
 import type { CancelTimer } from '../../base/timer-queue.ts';
 import type { Overflow } from '../actor/effect.ts';
 import type { ClockReading, InputBody } from '../actor/input.ts';
+import type { ThrownError } from '../actor/thrown.ts';
 import type { Cell } from './cell.ts';
 import type { DeadLetterReason } from './dead-letters.ts';
 import type { Envelope } from './envelope.ts';
@@ -15,11 +16,18 @@ export interface Arrival {
 }
 
 export interface Kernel {
-  /** Has an inspector only in simulation. */
-  readonly transport: { readonly inspector: object | null };
+  readonly transport: {
+    /** Only in simulation. */
+    readonly inspector: object | null;
+    inbound(peer: string): InboundLink | undefined;
+  };
   readonly thread: string;
   readonly stamp: ClockReading;
   cellAt(path: string): Cell | undefined;
+  /** Returns the crashed actor at `path` while messages wait for its restart. */
+  restartingAt(path: string): Cell | undefined;
+  /** Returns the error with which the actor at `path` has ended for good, if its role holds messages. */
+  crashOf(path: string): ThrownError | undefined;
   /** Returns the thread of `path`, which can be this one, or undefined if the path is unknown. */
   routeOf(path: string): string | undefined;
   deliver(cell: Cell, input: InputBody, arrival?: Arrival): void;

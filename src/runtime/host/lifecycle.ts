@@ -6,19 +6,22 @@
 
 import { assert, must } from '../../base/assert.ts';
 import { Random } from '../../base/random.ts';
+import type { CancelTimer } from '../../base/timer-queue.ts';
 import type { ActorContext } from '../actor/actor.ts';
 import { assertPath, memberOf } from '../actor/address.ts';
-import { stopGraceMs } from '../actor/limits.ts';
+import type { InputBody } from '../actor/input.ts';
+import { crashesKept, stopGraceMs } from '../actor/limits.ts';
 import type { Memo } from '../actor/memo.ts';
 import type { OpenPort } from '../actor/port.ts';
 import type { Role } from '../actor/role.ts';
-import { FaultRecord, restartByDefault } from '../actor/supervision.ts';
+import { FaultRecord, restartByDefault, type SupervisionDecision } from '../actor/supervision.ts';
 import { describeError, type ThrownError } from '../actor/thrown.ts';
 import type { AskTable } from './ask-table.ts';
 import { type ActorSpec, Cell } from './cell.ts';
 import { throughCodec } from './codec.ts';
 import { type FaultyCallsOptions, withFaultyCalls } from './faulty-calls.ts';
 import type { FaultyDisks } from './faulty-disk.ts';
+import type { HeldMessages } from './held-messages.ts';
 import type { ActorFault, EndReason, HostEvent } from './host-world.ts';
 import type { Kernel } from './kernel.ts';
 import { noteConsumed } from './mailbox.ts';
@@ -33,15 +36,29 @@ export interface LifecycleOptions {
   readonly kernel: Kernel;
   readonly clusterSeed: number;
   readonly roles: readonly Role[];
-  /** The tables that must be informed when an actor ends. */
   readonly memo: Memo;
+  /** The tables that must be informed when an actor ends. */
   readonly asks: AskTable;
   readonly streams: StreamTable;
   readonly watches: WatchTable;
+  readonly held: HeldMessages;
+  /** Dispatches the messages that have waited for a restart. */
+  readonly releaseHeld: (path: string) => void;
   readonly report: (event: HostEvent) => void;
   readonly wake: () => void;
   readonly disks: FaultyDisks;
   readonly calls: FaultyCallsOptions;
+}
+
+interface Ending {
+  readonly isKilled: boolean;
+  /** What watchers see. */
+  readonly status: 'restarting' | 'terminated';
+  readonly cause?: ThrownError;
+}
+
+interface Failure extends Pick<ActorFault, 'phase' | 'inputType'> {
+  readonly error: unknown;
 }
 
 export class Lifecycle {
@@ -49,7 +66,9 @@ export class Lifecycle {
   readonly #roles: ReadonlyMap<string, Role>;
   readonly #cells = new Map<string, Cell>();
   /** Failed actors that wait for their restart, by path. */
-  readonly #failed = new Map<string, Cell>();
+  readonly #failed = new Map<string, { readonly cell: Cell; readonly cancelRestart: CancelTimer }>();
+  /** See Kernel.crashOf. */
+  readonly #crashes = new Map<string, ThrownError>();
   #clusterSeed: number;
 
   constructor(options: LifecycleOptions) {
@@ -60,6 +79,15 @@ export class Lifecycle {
 
   cellAt(path: string): Cell | undefined {
     return this.#cells.get(path);
+  }
+
+  /** Returns the failed actor at `path` if it waits for its restart. */
+  failedAt(path: string): Cell | undefined {
+    return this.#failed.get(path)?.cell;
+  }
+
+  crashOf(path: string): ThrownError | undefined {
+    return this.#crashes.get(path);
   }
 
   /** Returns all running actors, in the order of their start. */
@@ -77,13 +105,15 @@ export class Lifecycle {
   start(spec: ActorSpec): void {
     assertPath(spec.path);
     assert(!this.#cells.has(spec.path), 'actor path is taken', { path: spec.path });
+    this.#cancelRestart(spec.path);
+    this.#crashes.delete(spec.path);
     this.#launch({ ...spec, args: throughCodec(spec.args) }, new FaultRecord(spec.supervision ?? restartByDefault));
     if (spec.parent !== undefined) this.#cells.get(spec.parent)?.children.add(spec.path);
   }
 
   /** Replaces the arguments of an actor, for this incarnation and later ones. Ignores unknown paths. */
   reconfigure(path: string, args: unknown): void {
-    const cell = this.#cells.get(path) ?? this.#failed.get(path);
+    const cell = this.#cells.get(path) ?? this.failedAt(path);
     if (cell === undefined) return;
     assert(cell.spec.path === path, 'an actor is where its path says', { path });
     cell.spec = { ...cell.spec, args: throughCodec(args) };
@@ -93,41 +123,71 @@ export class Lifecycle {
   /** Asks an actor to stop. Ends it by force after a grace period. Ignores unknown paths. */
   stop(path: string): void {
     const cell = this.#cells.get(path);
-    if (cell === undefined) return;
+    if (cell === undefined) return this.#cancelRestart(path);
     const { kernel } = this.#options;
+    cell.isStopping = true;
     kernel.deliver(cell, { type: 'stop' });
     kernel.after(stopGraceMs, () => {
       if (this.#cells.get(path) === cell) this.end(cell, 'stopped');
     });
   }
 
-  /** Ends an actor. Informs its counterparts, and closes its ports. */
-  end(cell: Cell, reason: EndReason, cause?: ThrownError): void {
+  /** Ends an actor at once, or cancels its restart. Ignores unknown paths. */
+  kill(path: string): void {
+    const cell = this.#cells.get(path);
+    if (cell === undefined) this.#cancelRestart(path);
+    else this.end(cell, 'killed');
+  }
+
+  /** Ends an actor for good. */
+  end(cell: Cell, reason: EndReason, isKilled = reason === 'killed'): void {
     if (cell.status === 'ended') return;
-    const { asks, streams, watches, report } = this.#options;
-    cell.status = 'ended';
-    this.#cells.delete(cell.self.path);
-    for (const child of cell.children) {
-      const childCell = this.#cells.get(child);
-      if (childCell !== undefined) this.end(childCell, 'parentEnded');
-    }
-    for (const port of cell.ports.values()) port.close();
-    for (const timer of cell.timers.values()) timer.cancel();
-    asks.actorGone(cell, cause);
-    streams.actorGone(cell);
-    watches.actorGone(cell);
-    watches.watchers.statusChanged(cell.self.path, cell.self.incarnation, 'terminated');
-    for (let queued = cell.mailbox.shift(); queued !== undefined; queued = cell.mailbox.shift()) {
-      if (queued.link !== null) noteConsumed(queued.link, queued.bytes);
-    }
-    report({ type: 'ended', ...cell.self, reason });
+    this.#parentOf(cell)?.children.delete(cell.self.path);
+    this.#close(cell, reason, { isKilled, status: 'terminated' });
   }
 
   /** Ends an actor that threw an error. Its supervision decides what follows. */
   fail(cell: Cell, phase: ActorFault['phase'], inputType: string, error: unknown): void {
     if (cell.status === 'ended') return;
-    this.end(cell, 'failed', describeError(error));
-    this.#supervise(cell, phase, inputType, error);
+    const decision = this.#decide(cell);
+    const status = decision.type === 'restart' && cell.role.holdsMessages === true ? 'restarting' : 'terminated';
+    this.#close(cell, 'failed', { isKilled: false, status, cause: describeError(error) });
+    this.#supervise(cell, decision, { phase, inputType, error });
+  }
+
+  /** Ends an incarnation and its children. Informs its counterparts, and closes its ports. */
+  #close(cell: Cell, reason: EndReason, { isKilled, status, cause }: Ending): void {
+    const { asks, streams, watches, report } = this.#options;
+    cell.status = 'ended';
+    this.#cells.delete(cell.self.path);
+    for (const child of cell.children) {
+      const childCell = this.#cells.get(child);
+      if (childCell === undefined) this.#cancelRestart(child);
+      else this.end(childCell, 'parentEnded', isKilled);
+    }
+    cell.incarnation?.end?.(isKilled);
+    for (const port of cell.ports.values()) port.close();
+    for (const timer of cell.timers.values()) timer.cancel();
+    asks.actorGone(cell, cause);
+    streams.actorGone(cell, cause);
+    watches.actorGone(cell);
+    watches.watchers.statusChanged(cell.self.path, cell.self.incarnation, status);
+    for (const input of cell.incarnation?.stash ?? []) this.#discard(cell, input);
+    for (let queued = cell.mailbox.shift(); queued !== undefined; queued = cell.mailbox.shift()) {
+      if (queued.link !== null) noteConsumed(queued.link, queued.bytes);
+      this.#discard(cell, queued.input);
+    }
+    report({ type: 'ended', ...cell.self, reason });
+  }
+
+  /** The senders of asks and subscriptions get a failure instead. */
+  #discard({ self }: Cell, input: InputBody): void {
+    if (input.type === 'tell')
+      this.#options.kernel.addDeadLetter('actorEnded', self.path, input.from.path, input.body.type);
+  }
+
+  #parentOf({ spec }: Cell): Cell | undefined {
+    return spec.parent === undefined ? undefined : this.#cells.get(spec.parent);
   }
 
   #withFaults(port: string, open: OpenPort): OpenPort {
@@ -175,9 +235,13 @@ export class Lifecycle {
     report({ type: 'started', path, incarnation });
   }
 
-  #supervise(cell: Cell, phase: ActorFault['phase'], inputType: string, error: unknown): void {
-    const { kernel, report } = this.#options;
-    const decision = cell.faults.decide(kernel.stamp.monotonicMs, cell.context.random);
+  #decide({ isStopping, faults, context }: Cell): SupervisionDecision {
+    return isStopping ? { type: 'stop' } : faults.decide(this.#options.kernel.stamp.monotonicMs, context.random);
+  }
+
+  #supervise(cell: Cell, decision: SupervisionDecision, { phase, inputType, error }: Failure): void {
+    const { kernel, held, report } = this.#options;
+    const { path } = cell.self;
     const fault: ActorFault = {
       ...cell.self,
       phase,
@@ -188,27 +252,48 @@ export class Lifecycle {
     };
     report({ type: 'fault', fault });
     if (decision.type === 'restart') {
-      this.#failed.set(cell.self.path, cell);
-      kernel.after(decision.afterMs, () => this.#restart(cell));
+      this.#failed.set(path, { cell, cancelRestart: kernel.after(decision.afterMs, () => this.#restart(cell)) });
+      if (cell.role.holdsMessages === true) held.hold(path);
+      return;
     }
+    if (cell.role.holdsMessages === true) this.#keepCrash(path, fault.error);
+    const parent = this.#parentOf(cell);
+    parent?.children.delete(path);
     if (decision.type !== 'escalate') return;
-    const parent = cell.spec.parent === undefined ? undefined : this.#cells.get(cell.spec.parent);
-    if (parent === undefined) report({ type: 'escalated', path: cell.self.path });
+    if (parent === undefined) report({ type: 'escalated', path });
     else this.fail(parent, 'step', 'escalated', error);
   }
 
-  #restart(cell: Cell): void {
-    const { parent, path } = cell.spec;
+  #keepCrash(path: string, error: ThrownError): void {
+    this.#crashes.set(path, error);
+    const [oldest = ''] = this.#crashes.keys();
+    if (this.#crashes.size > crashesKept) this.#crashes.delete(oldest);
+  }
+
+  #cancelRestart(path: string): void {
+    const failed = this.#failed.get(path);
+    if (failed === undefined) return;
+    const { cell, cancelRestart } = failed;
+    cancelRestart();
     this.#failed.delete(path);
-    const parentCell = parent === undefined ? undefined : this.#cells.get(parent);
-    if (this.#cells.has(path) || (parent !== undefined && parentCell === undefined)) return;
+    this.#parentOf(cell)?.children.delete(path);
+    if (cell.role.holdsMessages === true)
+      this.#options.watches.watchers.statusChanged(path, cell.self.incarnation, 'terminated');
+    this.#options.releaseHeld(path);
+  }
+
+  #restart(cell: Cell): void {
+    const { path } = cell.spec;
+    this.#failed.delete(path);
+    assert(!this.#cells.has(path), 'a start cancels the restart of an earlier actor', { path });
     const spec = { ...cell.spec, incarnation: cell.self.incarnation + 1 };
     try {
       this.#launch(spec, cell.faults);
-      parentCell?.children.add(path);
     } catch (error) {
       this.#cells.delete(path);
-      this.#supervise(new Cell(spec, cell.role, cell.context, cell.faults), 'init', 'init', error);
+      const failed = new Cell(spec, cell.role, cell.context, cell.faults);
+      this.#supervise(failed, this.#decide(failed), { phase: 'init', inputType: 'init', error });
     }
+    if (!this.#failed.has(path)) this.#options.releaseHeld(path);
   }
 }

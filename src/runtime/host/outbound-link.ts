@@ -8,7 +8,14 @@
  */
 import { assert } from '../../base/assert.ts';
 import type { Overflow } from '../actor/effect.ts';
-import { linkBacklogBytesMax, linkBacklogMessagesMax, linkWindowBytes, linkWindowMessages } from '../actor/limits.ts';
+import {
+  linkBacklogBytesMax,
+  linkBacklogMessagesMax,
+  linkQueueBytesMax,
+  linkQueueMessagesMax,
+  linkWindowBytes,
+  linkWindowMessages,
+} from '../actor/limits.ts';
 
 /** A message that is encoded or copied. `length` is its size in the window, in bytes. */
 export interface Parcel {
@@ -21,13 +28,15 @@ interface Waiting {
   readonly overflow: Overflow | null;
 }
 
-export type Offer = 'taken' | 'rejected' | 'replaced';
+/** `lost`: a fault has dropped the message. */
+export type Offer = 'taken' | 'rejected' | 'replaced' | 'lost';
 
 /** Collects the envelopes for one thread, and decides when they can be sent. */
 export class OutboundLink {
   #batch: Parcel[] = [];
   #waiting: Waiting[] = [];
-  /** The waiting messages that have an overflow policy. */
+  /** The waiting messages that have the overflow policy `queue`, and those that have another one. */
+  readonly #queue = { messages: 0, bytes: 0 };
   readonly #backlog = { messages: 0, bytes: 0 };
   #messagesInFlight = 0;
   #bytesInFlight = 0;
@@ -62,7 +71,7 @@ export class OutboundLink {
       return 'taken';
     }
     const victim = this.#victim(overflow);
-    if (victim === -1 && this.#isBacklogFull()) return 'rejected';
+    if (victim === -1 && (overflow === 'queue' ? this.#isQueueFull() : this.#isBacklogFull())) return 'rejected';
     if (victim !== -1) for (const dropped of this.#waiting.splice(victim, 1)) this.#count(dropped, -1);
     const waiting: Waiting = { parcel, overflow };
     this.#waiting.push(waiting);
@@ -96,7 +105,7 @@ export class OutboundLink {
 
   /** Returns the index of the waiting message that gives way to one with the policy `overflow`, or -1. */
   #victim(overflow: Overflow): number {
-    if (overflow === 'reject') return -1;
+    if (overflow === 'reject' || overflow === 'queue') return -1;
     if (overflow === 'dropOldest')
       return this.#isBacklogFull() ? this.#waiting.findIndex((waiting) => waiting.overflow === 'dropOldest') : -1;
     return this.#waiting.findIndex(
@@ -106,8 +115,13 @@ export class OutboundLink {
 
   #count({ parcel, overflow }: Waiting, sign: 1 | -1): void {
     if (overflow === null) return;
-    this.#backlog.messages += sign;
-    this.#backlog.bytes += sign * parcel.length;
+    const count = overflow === 'queue' ? this.#queue : this.#backlog;
+    count.messages += sign;
+    count.bytes += sign * parcel.length;
+  }
+
+  #isQueueFull(): boolean {
+    return this.#queue.messages >= linkQueueMessagesMax || this.#queue.bytes >= linkQueueBytesMax;
   }
 
   #isBacklogFull(): boolean {

@@ -7,25 +7,31 @@ import { assert } from '../../base/assert.ts';
 import type { Effect } from '../actor/effect.ts';
 import type { StreamEndReason } from '../actor/failure.ts';
 import type { AnyProtocol, Subscribe } from '../actor/protocol.ts';
+import type { ThrownError } from '../actor/thrown.ts';
 import type { Cell } from './cell.ts';
 import { type Envelope, operation } from './envelope.ts';
 import type { Arrival, Kernel } from './kernel.ts';
+import type { Offer } from './outbound-link.ts';
+import { Retransmission } from './retransmission.ts';
 
 type SubscribeEffect = Extract<Effect, { type: 'subscribe' }>;
 type SubscribeEnvelope = Extract<Envelope, readonly [typeof operation.subscribe, ...unknown[]]>;
+
+/** Sends a message to the other end of a stream. */
+type Send = (envelope: Envelope) => Offer;
 
 interface Subscription {
   readonly cell: Cell;
   readonly id: number;
   readonly peer: string;
-  readonly to: string;
+  readonly send: Send;
   nextSequence: number;
 }
 
 interface Publication {
   readonly cell: Cell;
   readonly peer: string;
-  readonly from: string;
+  readonly send: Send;
   readonly subscription: number;
   credit: number;
   nextSequence: number;
@@ -50,21 +56,15 @@ export class StreamTable {
     const { path, incarnation } = cell.self;
     this.#lastSubscription += 1;
     const subscription = this.#lastSubscription;
-    const envelope: Envelope = [
-      operation.subscribe,
-      effect.to,
-      path,
-      incarnation,
-      subscription,
-      effect.credit,
-      effect.body,
-    ];
-    if (peer === undefined || this.#kernel.send(peer, path, effect.to, envelope) === 'rejected') {
+    const { to, credit, body, isReliable = false } = effect;
+    const parts = [operation.subscribe, to, path, incarnation, subscription, credit, body] as const;
+    const send = this.#sender(peer ?? '', path, to, isReliable);
+    if (peer === undefined || send(isReliable ? [...parts, true] : parts) === 'rejected') {
       this.#kernel.addDeadLetter(peer === undefined ? 'noRoute' : 'mailboxFull', effect.to, path, effect.body.type);
       this.#kernel.deliver(cell, { type: 'ended', id: effect.id, reason: 'noSuchActor' });
       return;
     }
-    this.#subscriptions.set(subscription, { cell, id: effect.id, peer, to: effect.to, nextSequence: 0 });
+    this.#subscriptions.set(subscription, { cell, id: effect.id, peer, send, nextSequence: 0 });
     cell.subscriptions.set(effect.id, subscription);
   }
 
@@ -73,7 +73,7 @@ export class StreamTable {
     const subscription = cell.subscriptions.get(id);
     const entry = subscription === undefined ? undefined : this.#subscriptions.get(subscription);
     if (entry === undefined || subscription === undefined) return;
-    this.#kernel.send(entry.peer, cell.self.path, entry.to, [operation.credit, subscription, messages]);
+    entry.send([operation.credit, subscription, messages]);
   }
 
   unsubscribe(cell: Cell, id: number): void {
@@ -84,16 +84,17 @@ export class StreamTable {
   }
 
   receiveSubscribe(peer: string, envelope: SubscribeEnvelope, arrival: Arrival): void {
-    const [, to, from, incarnation, subscription, credit, body] = envelope;
+    const [, to, from, incarnation, subscription, credit, body, isReliable = false] = envelope;
+    const send = this.#sender(peer, to, from, isReliable);
     const cell = this.#kernel.cellAt(to);
     if (cell === undefined) {
       this.#kernel.addDeadLetter('noSuchActor', to, from, body.type);
-      this.#kernel.send(peer, to, from, [operation.ended, subscription, 0, 'noSuchActor']);
+      send(ended(subscription, 0, 'noSuchActor', this.#kernel.crashOf(to)));
       return;
     }
     this.#lastStream += 1;
     const stream = this.#lastStream;
-    this.#publications.set(stream, { cell, peer, from, subscription, credit, nextSequence: 0 });
+    this.#publications.set(stream, { cell, peer, send, subscription, credit, nextSequence: 0 });
     const known = this.#streamOf.get(peer) ?? new Map<number, number>();
     this.#streamOf.set(peer, known.set(subscription, stream));
     cell.streams.add(stream);
@@ -133,16 +134,15 @@ export class StreamTable {
     entry.credit -= 1;
     const envelope: Envelope = [operation.item, entry.subscription, entry.nextSequence, body];
     entry.nextSequence += 1;
-    this.#kernel.send(entry.peer, cell.self.path, entry.from, envelope);
+    entry.send(envelope);
   }
 
-  end(cell: Cell, stream: number, reason: StreamEndReason): void {
+  end(cell: Cell, stream: number, reason: StreamEndReason, cause?: ThrownError): void {
     const entry = this.#publications.get(stream);
     if (entry === undefined) return;
     assert(entry.cell === cell, 'an actor ends only streams of its own');
     this.#forgetPublication(stream);
-    const envelope: Envelope = [operation.ended, entry.subscription, entry.nextSequence, reason];
-    this.#kernel.send(entry.peer, cell.self.path, entry.from, envelope);
+    entry.send(ended(entry.subscription, entry.nextSequence, reason, cause));
   }
 
   receiveItem(subscription: number, sequence: number, body: unknown, arrival: Arrival): boolean {
@@ -159,10 +159,10 @@ export class StreamTable {
     return true;
   }
 
-  receiveEnded(subscription: number, sequence: number, reason: StreamEndReason): void {
+  receiveEnded(subscription: number, sequence: number, reason: StreamEndReason, cause?: ThrownError): void {
     const entry = this.#subscriptions.get(subscription);
     if (entry === undefined) return;
-    this.#endSubscription(subscription, sequence === entry.nextSequence ? reason : 'gap');
+    this.#endSubscription(subscription, sequence === entry.nextSequence ? reason : 'gap', cause);
   }
 
   peerGone(peer: string): void {
@@ -173,21 +173,26 @@ export class StreamTable {
     this.#streamOf.delete(peer);
   }
 
-  actorGone(cell: Cell): void {
+  actorGone(cell: Cell, cause?: ThrownError): void {
     for (const id of cell.subscriptions.keys()) this.unsubscribe(cell, id);
-    for (const stream of cell.streams) this.end(cell, stream, 'peerFailed');
+    for (const stream of cell.streams) this.end(cell, stream, 'peerFailed', cause);
     assert(cell.subscriptions.size === 0 && cell.streams.size === 0, 'an actor that is gone has no streams');
   }
 
-  #tellUnsubscribed(subscription: number): void {
-    const entry = this.#subscriptions.get(subscription);
-    if (entry === undefined) return;
-    this.#kernel.send(entry.peer, entry.cell.self.path, entry.to, [operation.unsubscribe, subscription]);
+  #sender(peer: string, from: string, to: string, isReliable: boolean): Send {
+    if (!isReliable) return (envelope) => this.#kernel.send(peer, from, to, envelope);
+    const retransmission = new Retransmission(this.#kernel, peer, from, to);
+    return (envelope) => retransmission.send(envelope);
   }
 
-  #endSubscription(subscription: number, reason: StreamEndReason): void {
+  #tellUnsubscribed(subscription: number): void {
+    this.#subscriptions.get(subscription)?.send([operation.unsubscribe, subscription]);
+  }
+
+  #endSubscription(subscription: number, reason: StreamEndReason, cause?: ThrownError): void {
     const entry = this.#forgetSubscription(subscription);
-    if (entry !== undefined) this.#kernel.deliver(entry.cell, { type: 'ended', id: entry.id, reason });
+    if (entry !== undefined)
+      this.#kernel.deliver(entry.cell, { type: 'ended', id: entry.id, reason, ...(cause && { cause }) });
   }
 
   #forgetSubscription(subscription: number): Subscription | undefined {
@@ -206,4 +211,9 @@ export class StreamTable {
     this.#streamOf.get(entry.peer)?.delete(entry.subscription);
     return entry;
   }
+}
+
+function ended(subscription: number, sequence: number, reason: StreamEndReason, cause?: ThrownError): Envelope {
+  const parts = [operation.ended, subscription, sequence, reason] as const;
+  return cause === undefined ? parts : [...parts, cause];
 }

@@ -103,7 +103,7 @@ export class Transport {
     const packing = peer === this.thread ? this.#ownPacking : this.#othersPacking;
     const parcel = copies === 1 && !isLate ? this.#pack(packing, peer, envelope) : packing.packToKeep(envelope);
     this.observe?.(from, to, envelope, parcel.length);
-    if (copies === 0) return 'taken';
+    if (copies === 0) return 'lost';
     const handling = handlingOf(envelope, overflow);
     const twin = copies === 2 ? packing.packToKeep(envelope) : null;
     if (isLate) {

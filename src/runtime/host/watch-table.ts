@@ -96,7 +96,8 @@ export class WatchTable {
     interest.askedAtMs = null;
     interest.statusWhenHeard = status;
     // A report can replace a lost one about the death of the former incarnation.
-    if (status === 'running' && interest.status !== 'terminated' && incarnation !== interest.incarnation)
+    const seemedAlive = interest.status === 'running' || interest.status === 'unresponsive';
+    if (status === 'running' && seemedAlive && incarnation !== interest.incarnation)
       this.#change(path, interest, interest.incarnation, 'terminated');
     this.#change(path, interest, incarnation, status);
   }

@@ -35,9 +35,10 @@ export class WatcherTable {
     if (known !== undefined && known !== watcher) this.#remove(known);
     this.#watchers.set(path, (this.#watchers.get(path) ?? new Map<string, Watcher>()).set(peer, watcher));
     const cell = this.#kernel.cellAt(path);
+    const crashed = this.#kernel.restartingAt(path);
     this.#version += 1;
-    const status = cell === undefined ? 'terminated' : 'running';
-    this.#send(watcher, [this.#version, cell?.self.incarnation ?? 0, status, false]);
+    const status = cell !== undefined ? 'running' : crashed !== undefined ? 'restarting' : 'terminated';
+    this.#send(watcher, [this.#version, (cell ?? crashed)?.self.incarnation ?? 0, status, false]);
   }
 
   receiveUnwatch(peer: string, path: string, id: number): void {

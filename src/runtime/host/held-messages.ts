@@ -1,0 +1,77 @@
+/**
+ * The messages that wait for the restart of a crashed actor, as with Akka's backoff supervision. They do not count in
+ * the windows of their links, so they hold up no other actor of the thread.
+ */
+import { mailboxInputsMax } from '../actor/limits.ts';
+import { type Envelope, operation } from './envelope.ts';
+
+interface HeldMessage {
+  readonly peer: string;
+  readonly envelope: Envelope;
+}
+
+interface Queue {
+  messages: HeldMessage[];
+  /** The asks and subscriptions among the messages. Their cancellations and credit must wait behind them. */
+  readonly exchanges: Set<string>;
+}
+
+/** Leaves room in the mailbox of the next incarnation. */
+const heldMax = mailboxInputsMax / 2;
+
+export class HeldMessages {
+  readonly #queues = new Map<string, Queue>();
+
+  /** Holds the messages to `path` from now on. */
+  hold(path: string): void {
+    if (!this.#queues.has(path)) this.#queues.set(path, { messages: [], exchanges: new Set() });
+  }
+
+  /** Returns whether the message has to wait, and keeps it in that case. */
+  take(peer: string, envelope: Envelope): boolean {
+    if (this.#queues.size === 0) return false;
+    const queue = this.#queueOf(peer, envelope);
+    queue?.messages.push({ peer, envelope });
+    return queue !== undefined;
+  }
+
+  /** Ends the wait, and returns the messages in their order. */
+  release(path: string): readonly HeldMessage[] {
+    const queue = this.#queues.get(path);
+    this.#queues.delete(path);
+    return queue?.messages ?? [];
+  }
+
+  /** Keeps only the tells of a lost thread, because the numbers of its exchanges mean others on its next link. */
+  peerGone(peer: string): void {
+    for (const queue of this.#queues.values()) {
+      queue.messages = queue.messages.filter((held) => held.peer !== peer || held.envelope[0] === operation.tell);
+      for (const key of queue.exchanges) if (key.startsWith(`${peer} `)) queue.exchanges.delete(key);
+    }
+  }
+
+  #queueOf(peer: string, envelope: Envelope): Queue | undefined {
+    switch (envelope[0]) {
+      case operation.tell:
+      case operation.ask:
+      case operation.subscribe: {
+        const queue = this.#queues.get(envelope[1]);
+        if (queue === undefined || queue.messages.length >= heldMax) return undefined;
+        if (envelope[0] !== operation.tell) queue.exchanges.add(`${peer} ${envelope[0]} ${envelope[4]}`);
+        return queue;
+      }
+      case operation.cancel:
+        return this.#queueWith(`${peer} ${operation.ask} ${envelope[1]}`);
+      case operation.credit:
+      case operation.unsubscribe:
+        return this.#queueWith(`${peer} ${operation.subscribe} ${envelope[1]}`);
+      default:
+        return undefined;
+    }
+  }
+
+  #queueWith(exchange: string): Queue | undefined {
+    for (const queue of this.#queues.values()) if (queue.exchanges.has(exchange)) return queue;
+    return undefined;
+  }
+}
