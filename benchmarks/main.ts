@@ -1,5 +1,6 @@
 /** `npm run bench [-- NAME...]`: runs the named benchmarks, or all. Prints a table and one line of JSON. */
 import { cpus } from 'node:os';
+import { benchActors } from './actors.ts';
 import { benchApi, benchApiOfCommand, benchApiOnEtcd } from './api.ts';
 import { benchApiPeer } from './api-peer.ts';
 import { benchChurn } from './churn.ts';
@@ -35,6 +36,7 @@ import { benchWebhooks } from './webhooks.ts';
 const benchmarks: Readonly<Record<string, () => Promise<Figure[]>>> = {
   counts: benchCounts,
   messages: benchMessages,
+  actors: benchActors,
   startup: () => benchStartup(),
   idle: benchIdle,
   'startup-command': () => benchStartupOfCommand(),

@@ -1,0 +1,58 @@
+/** Measures many small actors: their start, their memory, an idle cluster with them, and their end. */
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { type Figure, processorMsOf } from '../statistics.ts';
+import { Cluster, counterModule, smallCluster } from './subject.ts';
+
+export interface Crowd {
+  readonly actors: number;
+  /** The number of threads that they share. Default: each actor has its own. */
+  readonly threads?: number;
+  readonly isSimulated?: boolean;
+}
+
+const settleMs = 5_000;
+const idleMs = 10_000;
+
+export async function measureCrowd({ actors, threads, isSimulated = false }: Crowd): Promise<Figure[]> {
+  await using cluster = await Cluster.start({ ...smallCluster, ...(isSimulated && { simulated: { seed: 1 } }) });
+  // The first actor starts the compiler.
+  await (await cluster.spawn('first', counterModule)).stop();
+  const names = Array.from({ length: actors }, (_, index) => `counter-${index}`);
+  const figures: Figure[] = [];
+  const time = async (name: string, work: () => Promise<unknown>): Promise<void> => {
+    const startMs = performance.now();
+    const processorMs = await processorMsOf(work);
+    const note = `${((performance.now() - startMs) / 1_000).toFixed(2)} s have passed`;
+    figures.push({ name, value: processorMs / 1_000, unit: 's of CPU time', note });
+  };
+  const idle = async (name: string): Promise<void> => {
+    if (isSimulated) return;
+    await cluster.sleep(settleMs);
+    figures.push({ name, value: (100 * (await processorMsOf(() => cluster.sleep(idleMs)))) / idleMs, unit: '% of a core' });
+  };
+  await idle('idle cluster without them');
+  const bytesBefore = residentBytes();
+  await time('spawn one after the other', async () => {
+    for (const [index, name] of names.entries())
+      await cluster.spawn(name, counterModule, threads === undefined ? {} : { thread: `pool-${index % threads}` });
+  });
+  await time('ask each', () => inGroups(names, (name) => cluster.actor(name).ask('add', { amount: 1 })));
+  await idle('idle cluster with them');
+  figures.push({ name: 'memory of each', value: (residentBytes() - bytesBefore) / actors / 1_000, unit: 'KB' });
+  await time('status', () => cluster.status());
+  await time('stop half of them', () => inGroups(names.slice(actors / 2), (name) => cluster.actor(name).stop()));
+  await time('stop the cluster', () => cluster.stop());
+  return figures;
+}
+
+async function inGroups(names: readonly string[], call: (name: string) => Promise<unknown>): Promise<void> {
+  for (let first = 0; first < names.length; first += 500) await Promise.all(names.slice(first, first + 500).map(call));
+}
+
+/** Collects the garbage of the main thread first. That of other threads counts. */
+function residentBytes(): number {
+  setFlagsFromString('--expose-gc');
+  (runInNewContext('gc') as () => void)();
+  return process.memoryUsage.rss();
+}
