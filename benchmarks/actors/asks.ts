@@ -30,7 +30,8 @@ export async function measureAsks(): Promise<Figure[]> {
   const figures: Figure[] = [];
   for (const { name, atOnce, requests } of loads) {
     const samples = await takeTurns(contenders, (add) => processorUsOf(add, atOnce, requests));
-    for (const [contender, us] of samples) figures.push({ name: `${name}: ${contender}`, value: median(us), unit: 'us' });
+    for (const [contender, us] of samples)
+      figures.push({ name: `${name}: ${contender}`, value: median(us), unit: 'us' });
     const ratios = samples.get('ask')?.map((us, round) => us / (samples.get('Comlink')?.[round] ?? Number.NaN));
     figures.push({ name: `${name}: ask against Comlink`, value: median(ratios ?? []), unit: 'times' });
   }

@@ -29,7 +29,11 @@ export async function measureCrowd({ actors, threads, isSimulated = false }: Cro
   const idle = async (name: string): Promise<void> => {
     if (isSimulated) return;
     await cluster.sleep(settleMs);
-    figures.push({ name, value: (100 * (await processorMsOf(() => cluster.sleep(idleMs)))) / idleMs, unit: '% of a core' });
+    figures.push({
+      name,
+      value: (100 * (await processorMsOf(() => cluster.sleep(idleMs)))) / idleMs,
+      unit: '% of a core',
+    });
   };
   await idle('idle cluster without them');
   const bytesBefore = residentBytes();

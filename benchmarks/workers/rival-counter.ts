@@ -12,4 +12,7 @@ let count = 0;
 const add = ({ amount }: Request) => ({ count: (count += amount) });
 
 if (workerData === 'comlink') expose({ add }, nodeEndpoint(port));
-else port.on('message', ({ id, request }: { id: number; request: Request }) => port.postMessage({ id, reply: add(request) }));
+else
+  port.on('message', ({ id, request }: { id: number; request: Request }) =>
+    port.postMessage({ id, reply: add(request) }),
+  );

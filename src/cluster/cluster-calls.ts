@@ -142,7 +142,7 @@ export const clusterCalls = {
       pathOrUrl,
       fields({ module: text(), start: callback }),
     ),
-    options: options({ args: anything, supervision, member }),
+    options: options({ args: anything, supervision, member, thread: text('the name of a thread') }),
   }),
   actor: throws({ name: text('the name of an actor') }),
   acquireLock: rejects({ ...turn, options: turnOptions }),

@@ -523,10 +523,10 @@ export class Cluster implements AsyncDisposable {
   // --- Custom actors, locks and elections ----------------------------------------------------------------------------
 
   /**
-   * Starts an actor on its own thread and resolves with its handle. Pass the result of `defineActor`, or the path or
-   * URL of a module whose default export is an actor. The actor runs until you stop it or the cluster stops. In a
-   * simulated cluster it runs inside the simulation. Rejects with ClusterOptionsError if the name is taken or the
-   * module does not export an actor.
+   * Starts an actor and resolves with its handle. Pass the result of `defineActor`, or the path or URL of a module
+   * whose default export is an actor. The actor runs until you stop it or the cluster stops. In a simulated cluster it
+   * runs inside the simulation. Rejects with ClusterOptionsError if the name is taken or the module does not export an
+   * actor.
    * @example const counter = await cluster.spawn('counter', './counter.ts');
    */
   spawn<Args, Behaviour extends ActorBehaviour>(

@@ -1,4 +1,4 @@
-/** Actors of user code. Each has its own thread, which is restarted after a crash like the threads of the cluster. */
+/** Actors of user code, on threads of their own or on shared ones. */
 
 import type { Observable } from 'rxjs';
 import { restartByDefault, type Supervision } from '../../runtime/actor/supervision.ts';
@@ -11,11 +11,13 @@ import type { ClusterEvent } from '../events.ts';
 import type { Fabric } from '../fabric/fabric.ts';
 import type { Faults } from '../fabric/faults.ts';
 import type { Launcher } from '../fabric/launcher.ts';
+import type { ThreadSupervisor } from '../fabric/thread-supervisor.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import { type CheckedModule, checkModule } from '../options/user-module.ts';
 import type { MemberList } from '../topology/member-list.ts';
 import { apiServerPath, storePath } from '../topology/names.ts';
-import { findTarget, type ThreadDesign } from '../topology/topology.ts';
+import { findTarget } from '../topology/targets.ts';
+import { sharedThreadName, spawnedEntry, type ThreadDesign } from '../topology/topology.ts';
 
 export interface SpawnOptions<Args = unknown> {
   /** The value of `context.args` in the actor. It must be plain data, because it is copied. */
@@ -29,6 +31,11 @@ export interface SpawnOptions<Args = unknown> {
    * member of its own.
    */
   readonly member?: string;
+  /**
+   * The name of a thread that the actor shares with all actors that give the same name and the same `member`. Default:
+   * the actor has a thread of its own.
+   */
+  readonly thread?: string;
 }
 
 export interface RestartOptions {
@@ -49,8 +56,9 @@ export interface RestartOptions {
 export interface CustomActorsParts {
   readonly fabric: Fabric;
   readonly launcher: Launcher;
+  readonly supervisor: Pick<ThreadSupervisor, 'forget'>;
   readonly roster: MemberList;
-  readonly faults: Pick<Faults, 'isRunning' | 'refreshRules'>;
+  readonly faults: Pick<Faults, 'isRunning' | 'rules' | 'refreshRules'>;
   readonly events$: Observable<ClusterEvent>;
   /** Stops the actors of these threads gracefully. */
   readonly end: (threads: readonly ThreadDesign[]) => Promise<void>;
@@ -67,6 +75,7 @@ interface Spawned {
   readonly args: unknown;
   readonly supervision: Supervision;
   readonly member: string | undefined;
+  readonly thread: string;
 }
 
 export class CustomActors {
@@ -81,16 +90,18 @@ export class CustomActors {
     parts.events$.subscribe((event) => this.#follow(event));
   }
 
-  async spawn(name: string, specifier: string, { args, supervision = 'restart', member }: SpawnOptions): Promise<void> {
-    const { fabric, launcher, faults } = this.#parts;
+  async spawn(name: string, specifier: string, options: SpawnOptions): Promise<void> {
+    const { args, supervision = 'restart', member } = options;
+    const { fabric, launcher } = this.#parts;
     const copied = checkedArgs(args);
     const module = actorIn(await fabric.whileStill(() => checkModule(fabric.environment, specifier)));
     this.#checkName(name);
     if (member !== undefined) this.#checkMember(member);
-    const spawned = { module, args: copied, supervision: policyOf(supervision), member };
+    const thread = options.thread === undefined ? name : this.#checkedThread(options.thread, member);
+    const spawned = { module, args: copied, supervision: policyOf(supervision), member, thread };
     this.#spawned.set(name, spawned);
     this.#crashes.delete(name);
-    await fabric.drive(Promise.all([launcher.add(this.#design(name, spawned)), member && faults.refreshRules()]));
+    await fabric.drive(Promise.all([launcher.add(this.#design(name, spawned)), this.#refreshHomes(spawned)]));
   }
 
   names(): readonly string[] {
@@ -131,13 +142,24 @@ export class CustomActors {
 
   /** Stops an actor and removes it from the list. */
   async remove(name: string): Promise<void> {
-    const { fabric, launcher, end } = this.#parts;
-    const design = launcher.topology.threads.get(name);
-    if (design === undefined) return;
+    const { fabric, launcher, supervisor, end } = this.#parts;
+    const spawned = this.#spawned.get(name);
+    if (spawned === undefined) return;
+    const design = this.#design(name, spawned);
     await end([design]);
-    await fabric.drive(launcher.remove([name]));
+    // A second call can have removed the actor in the meantime, and its name can be in use again.
+    if (this.#spawned.get(name) === spawned) await fabric.drive(launcher.removeDesigns([design]));
+    if (this.#spawned.get(name) !== spawned) return;
     this.#spawned.delete(name);
+    supervisor.forget(name);
+    await fabric.drive(this.#refreshHomes(spawned));
     this.#endRestart(name);
+  }
+
+  /** Active link faults have to know the member of each actor. */
+  async #refreshHomes({ member }: Spawned): Promise<void> {
+    const { faults } = this.#parts;
+    if (member !== undefined && faults.rules().length > 0) await faults.refreshRules();
   }
 
   #follow(event: ClusterEvent): void {
@@ -154,7 +176,7 @@ export class CustomActors {
     this.#restarts.delete(name);
   }
 
-  #design(name: string, { module, args, supervision, member }: Spawned): ThreadDesign {
+  #design(name: string, { module, args, supervision, member, thread }: Spawned): ThreadDesign {
     const { roster } = this.#parts;
     const customArgs = (): CustomArgs => ({
       modules: [module],
@@ -163,7 +185,7 @@ export class CustomActors {
       replicas: roster.withPart('store').map(storePath),
     });
     const actor = { path: name, role: 'custom', args: customArgs, follows: 'masters', supervision } as const;
-    return { name, entry: 'custom', actors: [actor], home: member };
+    return { name: thread, entry: spawnedEntry, actors: [actor], home: member };
   }
 
   #checkMember(member: string): void {
@@ -173,13 +195,31 @@ export class CustomActors {
       throw new ClusterOptionsError(`${member} is not running: restart or resume it before you spawn an actor there`);
   }
 
+  /** Returns the full name of a shared thread. */
+  #checkedThread(thread: string, member: string | undefined): string {
+    const { fabric, launcher } = this.#parts;
+    if (!nameForm.test(thread)) {
+      throw new ClusterOptionsError(
+        `the name of a thread must consist of lower-case letters, digits and hyphens, not ${JSON.stringify(thread)}`,
+      );
+    }
+    const name = sharedThreadName(thread, member);
+    if (fabric.isPaused(name) || launcher.isKilled(name))
+      throw new ClusterOptionsError(`${name} is not running: restart or resume it before you spawn an actor there`);
+    return name;
+  }
+
   #checkName(name: string): void {
     if (!nameForm.test(name)) {
       throw new ClusterOptionsError(
         `the name of an actor must consist of lower-case letters, digits and hyphens, not ${JSON.stringify(name)}`,
       );
     }
-    if (findTarget(this.#parts.launcher.topology, name) !== undefined || machineForm.test(name)) {
+    if (
+      this.#spawned.has(name) ||
+      findTarget(this.#parts.launcher.topology, name) !== undefined ||
+      machineForm.test(name)
+    ) {
       throw new ClusterOptionsError(`the name ${name} is already in use in this cluster: choose another one`);
     }
   }

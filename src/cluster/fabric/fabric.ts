@@ -34,6 +34,8 @@ export interface LinkEnd {
 /** A delayed task of a cluster, as data, so that forks of the cluster can do it; see RunningCluster.run. */
 export type ScheduledTask =
   | { readonly type: 'resume'; readonly member: string }
+  /** An actor of a shared thread has escalated a crash of this incarnation. */
+  | { readonly type: 'startActor'; readonly path: string; readonly incarnation: number }
   /** A wait of a fault plan is over. */
   | { readonly type: 'faultPlan'; readonly plan: number; readonly wait: string }
   | { readonly type: 'startThread'; readonly thread: string }
@@ -65,6 +67,12 @@ export interface Fabric {
   resumeActor(thread: string, path: string): Promise<void>;
   /** Links two threads. A paused thread gets the link before it resumes. */
   link(left: LinkEnd, right: LinkEnd): Promise<void>;
+  /**
+   * Enters spawned actors of a thread in the directory, which the main thread and all threads of spawned actors read.
+   * The fabric links these threads as needed. Call it again when the thread has restarted, to renew the watches.
+   */
+  addRoutes(thread: string, paths: readonly string[]): void;
+  removeRoutes(paths: readonly string[]): void;
   /**
    * Returns a digest of all messages between threads. It is equal for equal simulated runs. Returns null for real
    * threads.

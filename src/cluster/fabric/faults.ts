@@ -9,7 +9,8 @@ import type { ClusterEvent } from '../events.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import type { MemberList } from '../topology/member-list.ts';
 import { storePath } from '../topology/names.ts';
-import { findTarget, homesOf, type MemberTarget, membersOf, type ThreadDesign } from '../topology/topology.ts';
+import { findTarget, type MemberTarget } from '../topology/targets.ts';
+import { homesOf, membersOf, type ThreadDesign } from '../topology/topology.ts';
 import type { Fabric } from './fabric.ts';
 import type { Launcher } from './launcher.ts';
 import { checkGroups, partitionRules } from './partitions.ts';
@@ -289,9 +290,15 @@ export class Faults {
     this.#emit({ type: 'healed', wallMs: this.#fabric.wallMs() });
   }
 
-  /** Returns the spawned actors that live on a member. Each has a thread with its name. */
+  /** Returns the threads of the spawned actors that live on a member. One that is not shared has its actor's name. */
   residentsOf(member: string): readonly string[] {
-    return homesOf(this.#launcher.topology).flatMap(([actor, home]) => (home === member ? [actor] : []));
+    return this.#launcher.topology.residentsOf(member);
+  }
+
+  /** Returns whether a spawned actor, or a thread of such actors, lives on a member. */
+  livesOn(name: string, member: string): boolean {
+    const { topology } = this.#launcher;
+    return (topology.actorAt(memberOf(name))?.thread ?? topology.threads.get(name))?.home === member;
   }
 
   /** Gives the active rules to all threads. Must also be called when an actor begins to live on a member. */
@@ -323,8 +330,8 @@ export class Faults {
   downParts(name: string): readonly string[] {
     const target = this.target(name);
     const threads = target.type === 'actors' ? [target.thread] : target.threads;
-    const down = threads.filter((thread) => !this.#launcher.isUp(thread.name));
-    return this.partsOf(name).filter((path) => this.#launcher.isActorKilled(path) || pathsOf(down).includes(path));
+    const down = new Set(pathsOf(threads.filter((thread) => !this.#launcher.isUp(thread.name))));
+    return this.partsOf(name).filter((path) => this.#launcher.isActorKilled(path) || down.has(path));
   }
 
   /** Returns the paths of the actors with a given name: of a member, a part or a thread. */

@@ -73,14 +73,15 @@ export class HeldMembers {
   }
 
   #covers(whole: string, part: string): boolean {
-    return isWithin(part, whole) || this.#faults.residentsOf(whole).includes(part);
+    return isWithin(part, whole) || this.#faults.livesOn(part, whole);
   }
 
   async #startAgain(name: string): Promise<void> {
     const isHeld = (path: string): boolean => this.#killed.some((held) => this.#covers(held, path));
     const due = this.#faults.downParts(name).filter((path) => !isHeld(path));
     if (due.length === this.#faults.partsOf(name).length) return this.#faults.restart(name);
-    const residents = isHeld(name) ? [] : this.#faults.residentsOf(name).filter((actor) => !isHeld(actor));
+    const threads = isHeld(name) ? [] : this.#faults.residentsOf(name);
+    const residents = threads.flatMap((thread) => this.#faults.partsOf(thread)).filter((actor) => !isHeld(actor));
     for (const path of [...due, ...residents]) await this.#faults.restart(path);
   }
 

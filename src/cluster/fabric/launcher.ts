@@ -6,12 +6,14 @@
 import { assert, must } from '../../base/assert.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
 import type { ActorSpec } from '../../runtime/host/cell.ts';
+import { ThreadTable } from '../topology/thread-table.ts';
 import {
   type ActorPlan,
   actorsOf,
-  joined,
+  areLinked,
   linksBetween,
   type MemberList,
+  spawnedEntry,
   type ThreadDesign,
   type Topology,
 } from '../topology/topology.ts';
@@ -32,15 +34,15 @@ export class Launcher {
   readonly #downOnPurpose = new Set<string>();
   /** Threads that are being started. */
   readonly #launching = new Map<string, Promise<void>>();
+  /** Threads that are being removed. */
+  readonly #removing = new Map<string, Promise<void>>();
   /** Actors that were killed or suspended while their thread continues. */
   readonly #actorsDown = new Map<string, 'killed' | 'suspended'>();
-  #threads: Map<string, ThreadDesign>;
-  #links: readonly (readonly [string, string])[];
+  #table: ThreadTable;
 
   constructor(options: LauncherOptions) {
     this.#options = options;
-    this.#threads = new Map(options.topology.threads);
-    this.#links = options.topology.links;
+    this.#table = new ThreadTable(options.topology.threads.values());
   }
 
   /**
@@ -50,18 +52,16 @@ export class Launcher {
   inherit(former: Launcher, designs: readonly ThreadDesign[]): void {
     const plans = new Map(designs.flatMap(({ actors }) => actors.map((plan) => [plan.path, plan])));
     const own = ({ path }: ActorPlan): ActorPlan => must(plans.get(path), `no design of ${path}`);
-    this.#threads = new Map(
-      [...former.#threads].map(([name, design]) => [name, { ...design, actors: design.actors.map(own) }]),
-    );
-    this.#links = former.#links;
+    const formerDesigns = [...former.#table.threads.values()];
+    this.#table = new ThreadTable(formerDesigns.map((design) => ({ ...design, actors: design.actors.map(own) })));
     for (const [path, incarnation] of former.#incarnations) this.#incarnations.set(path, incarnation);
     for (const [path, state] of former.#actorsDown) this.#actorsDown.set(path, state);
     for (const name of former.#up) this.#up.add(name);
     for (const name of former.#downOnPurpose) this.#downOnPurpose.add(name);
   }
 
-  get topology(): Topology {
-    return { threads: this.#threads, links: this.#links };
+  get topology(): ThreadTable {
+    return this.#table;
   }
 
   /** Returns whether a thread is running. A very recent crash may not have been noticed yet. */
@@ -71,6 +71,11 @@ export class Launcher {
 
   isDownOnPurpose(thread: string): boolean {
     return this.#downOnPurpose.has(thread);
+  }
+
+  /** Returns whether a thread was killed and remains in the topology. */
+  isKilled(thread: string): boolean {
+    return this.#downOnPurpose.has(thread) && !this.#removing.has(thread);
   }
 
   /** Returns whether an actor was killed or suspended while its thread continues. */
@@ -85,27 +90,28 @@ export class Launcher {
 
   /** Returns false if a connection to an actor would be refused. One that is paused or cut off still accepts it. */
   isListening(path: string): boolean {
-    if (this.isActorKilled(path)) return false;
-    for (const design of this.#threads.values())
-      if (actorsOf(design, memberOf(path)).some((actor) => actor.path === path)) return this.#up.has(design.name);
-    return false;
+    const actor = this.#table.actorAt(path);
+    return actor !== undefined && !this.isActorKilled(path) && this.#up.has(actor.thread.name);
   }
 
   /** Returns whether the topology has actors at all these paths, whether they run or not. */
   holds(...paths: readonly string[]): boolean {
-    const planned = new Set([...this.#threads.values()].flatMap(({ actors }) => actors.map(({ path }) => path)));
-    return paths.every((path) => planned.has(path));
+    return paths.every((path) => this.#table.actorAt(path) !== undefined);
   }
 
   /** Returns a design with the name of the thread that has its actors, which may be shared with others. */
   located(design: ThreadDesign): ThreadDesign {
-    const paths = new Set(design.actors.map(({ path }) => path));
-    const holder = [...this.#threads.values()].find(({ actors }) => actors.some(({ path }) => paths.has(path)));
+    const [holder] = design.actors.flatMap(({ path }) => this.#table.actorAt(path)?.thread ?? []);
     return holder === undefined ? design : { ...design, name: holder.name };
   }
 
+  /** Returns the number of the last incarnation that has started at a path, or 0. */
+  incarnationAt(path: string): number {
+    return this.#incarnations.get(path) ?? 0;
+  }
+
   noteStarted(path: string, incarnation: number): void {
-    this.#incarnations.set(path, Math.max(incarnation, this.#incarnations.get(path) ?? 0));
+    this.#incarnations.set(path, Math.max(incarnation, this.incarnationAt(path)));
   }
 
   /**
@@ -113,18 +119,18 @@ export class Launcher {
    * until `startMembers`. Rejects at the first error.
    */
   async start(heldBack: readonly string[] = []): Promise<void> {
-    const { fabric } = this.#options;
-    const designs = [...this.#threads.values()];
+    const { fabric, ownThread } = this.#options;
+    const designs = [...this.#table.threads.values()];
     for (const design of designs) for (const path of pathsOf(design, heldBack)) this.leaveDown(path);
     await Promise.all(designs.map((design) => fabric.startThread(planOf(design))));
     for (const { name } of designs) this.#up.add(name);
-    await Promise.all(this.#links.map(([left, right]) => this.#link(left, right)));
+    await Promise.all(linksBetween(designs, ownThread).map(([left, right]) => this.#link(left, right)));
     await Promise.all(designs.map((design) => fabric.startActors(design.name, this.#specs(design, 'first'))));
   }
 
   /** Starts the actors of members that were held back. */
   async startMembers(members: readonly string[]): Promise<void> {
-    const starts = [...this.#threads.values()].flatMap((design) => {
+    const starts = [...this.#table.threads.values()].flatMap((design) => {
       const paths = pathsOf(design, members);
       return paths.length === 0 ? [] : [this.startActorsAgain(design.name, paths)];
     });
@@ -141,6 +147,7 @@ export class Launcher {
 
   async #launch(name: string, start: 'first' | 'again'): Promise<void> {
     if (this.#up.has(name)) return;
+    if (this.#launching.has(name) && !this.#downOnPurpose.has(name)) return this.#launching.get(name);
     const launching = this.#startThread(name, start);
     this.#launching.set(name, launching);
     try {
@@ -152,13 +159,12 @@ export class Launcher {
 
   async #startThread(name: string, start: 'first' | 'again'): Promise<void> {
     const { fabric } = this.#options;
-    const design = must(this.#threads.get(name), `no thread ${name}`);
+    const design = this.#table.thread(name);
     this.#downOnPurpose.delete(name);
     await fabric.startThread(planOf(design));
     this.#up.add(name);
     try {
-      const links = this.#links.filter(([left, right]) => left === name || right === name);
-      const open = links.filter((pair) => pair.every((end) => this.#isThere(end)));
+      const open = this.#linksOf(design).filter((pair) => pair.every((end) => this.#isThere(end)));
       // If the other thread dies before they are linked, it gets the link when it starts again.
       const isLost = (pair: readonly string[]): boolean => pair.some((end) => end !== name && !this.#isThere(end));
       await Promise.all(
@@ -170,6 +176,7 @@ export class Launcher {
       );
       for (const { path } of design.actors)
         if (this.#actorsDown.get(path) === 'suspended') this.#actorsDown.delete(path);
+      this.#addRoutes(design);
       await fabric.startActors(name, this.#specs(design, start));
     } catch (error) {
       this.#up.delete(name);
@@ -179,11 +186,11 @@ export class Launcher {
 
   /** Starts killed actors again. If their whole thread was killed, its other actors stay down. */
   async startActorsAgain(thread: string, paths: readonly string[]): Promise<void> {
-    const design = must(this.#threads.get(thread), `no thread ${thread}`);
+    const design = this.#table.thread(thread);
     this.forgetDown(paths);
     if (this.#up.has(thread)) {
-      const meant = new Set(paths);
-      const actors = design.actors.filter(({ path }) => meant.has(path));
+      const placed = paths.flatMap((path) => this.#table.actorAt(path) ?? []);
+      const actors = placed.filter((each) => each.thread === design).map(({ plan }) => plan);
       return this.#options.fabric.startActors(thread, this.#specs({ actors }, 'again'));
     }
     if (this.#downOnPurpose.has(thread)) {
@@ -195,10 +202,10 @@ export class Launcher {
   /** Ends actors, and starts them with the arguments of another topology, which has the same threads and paths. */
   async replaceActors({ threads }: Topology, isMeant: (plan: ActorPlan) => boolean): Promise<void> {
     const changed = [...threads.values()].flatMap(({ name, actors }) => {
-      const plans = new Map(actors.filter(isMeant).map((plan) => [plan.path, plan]));
-      const standing = must(this.#threads.get(name), `no thread ${name}`);
-      this.#threads.set(name, { ...standing, actors: standing.actors.map((plan) => plans.get(plan.path) ?? plan) });
-      return plans.size === 0 ? [] : [{ name, paths: [...plans.keys()] }];
+      const standing = this.#table.thread(name);
+      const plans = actors.filter((plan) => isMeant(plan) && this.#table.actorAt(plan.path)?.thread === standing);
+      this.#table.add({ ...standing, actors: plans });
+      return plans.length === 0 ? [] : [{ name, paths: plans.map(({ path }) => path) }];
     });
     await Promise.all(changed.map(({ name, paths }) => this.killActors(name, paths)));
     await Promise.all(changed.map(({ name, paths }) => this.startActorsAgain(name, paths)));
@@ -260,31 +267,33 @@ export class Launcher {
    * actors. Does nothing for a thread without actors.
    */
   async add(design: ThreadDesign): Promise<void> {
+    const { name } = design;
     if (design.actors.length === 0) return;
-    if (this.#threads.has(design.name)) return this.#addActors(design);
-    this.#threads.set(design.name, design);
-    this.#links = linksBetween([...this.#threads.values()], this.#options.ownThread);
-    await this.#launch(design.name, 'first');
+    // A start that is under way does not include the new actors, and a removal would take them along.
+    while (this.#changeOf(name) !== undefined) await this.#changeOf(name)?.catch(() => {});
+    const isNew = !this.#table.threads.has(name);
+    this.#table.add(design);
+    if (isNew) return this.#launch(name, 'first');
+    if (this.#up.has(name)) return this.#startAdded(design);
+    // The actors start together with their thread. A spawned actor must not wait for the backoff after a crash.
+    if (design.entry === spawnedEntry && !this.#downOnPurpose.has(name)) await this.startAgain(name);
   }
 
   /** Adds actors to the topology as if their thread had been killed, so that they can be started later. */
   plan(design: ThreadDesign): void {
     if (design.actors.length === 0) return;
-    const standing = this.#threads.get(design.name);
     assert(!this.#up.has(design.name), 'a planned thread does not run', { thread: design.name });
-    this.#threads.set(design.name, standing === undefined ? design : joined(standing, design.actors));
+    this.#table.add(design);
     this.#downOnPurpose.add(design.name);
-    this.#links = linksBetween([...this.#threads.values()], this.#options.ownThread);
   }
 
-  async #addActors(design: ThreadDesign): Promise<void> {
+  #changeOf(thread: string): Promise<void> | undefined {
+    return this.#launching.get(thread) ?? this.#removing.get(thread);
+  }
+
+  async #startAdded(design: ThreadDesign): Promise<void> {
     const { fabric } = this.#options;
-    // If the thread is just being started, that start does not include the new actors.
-    await this.#launching.get(design.name)?.catch(() => {});
-    const standing = must(this.#threads.get(design.name), `no thread ${design.name}`);
-    this.#threads.set(design.name, joined(standing, design.actors));
-    // If the thread is down, the actors start together with it later.
-    if (!this.#up.has(design.name)) return;
+    this.#addRoutes(design);
     const started = fabric.startActors(design.name, this.#specs(design, 'first'));
     // A paused thread starts the actors when it resumes.
     if (!fabric.isPaused(design.name)) return started;
@@ -305,7 +314,7 @@ export class Launcher {
   }
 
   async #reconfigure(isMeant: (plan: ActorPlan) => boolean): Promise<void> {
-    const running = [...this.#threads.values()].filter(({ name }) => this.#up.has(name));
+    const running = [...this.#table.threads.values()].filter(({ name }) => this.#up.has(name));
     await Promise.all(
       running.flatMap(({ name, actors }) =>
         actors
@@ -318,12 +327,21 @@ export class Launcher {
   /** Kills threads and removes them from the topology. */
   async remove(names: readonly string[]): Promise<void> {
     for (const name of names) {
-      await this.kill(name);
-      this.forgetDown(this.#threads.get(name)?.actors.map(({ path }) => path) ?? []);
-      this.#threads.delete(name);
-      this.#downOnPurpose.delete(name);
+      const removing = this.#removing.get(name) ?? this.#removeThread(name).finally(() => this.#removing.delete(name));
+      this.#removing.set(name, removing);
+      await removing;
     }
-    this.#links = this.#links.filter((pair) => !pair.some((end) => names.includes(end)));
+  }
+
+  async #removeThread(name: string): Promise<void> {
+    await this.kill(name);
+    this.#downOnPurpose.delete(name);
+    const design = this.#table.threads.get(name);
+    if (design === undefined) return;
+    const paths = design.actors.map(({ path }) => path);
+    this.forgetDown(paths);
+    this.#removeRoutes(design, paths);
+    this.#table.removeThread(name);
   }
 
   /**
@@ -332,7 +350,7 @@ export class Launcher {
    */
   async removeDesigns(designs: readonly ThreadDesign[]): Promise<void> {
     for (const { name, actors } of designs) {
-      if (!this.#threads.has(name)) continue;
+      if (!this.#table.threads.has(name)) continue;
       await this.removeActors(
         name,
         actors.map(({ path }) => path),
@@ -345,11 +363,12 @@ export class Launcher {
    * when it resumes.
    */
   async removeActors(thread: string, paths: readonly string[]): Promise<void> {
-    const design = must(this.#threads.get(thread), `no thread ${thread}`);
-    const actors = design.actors.filter(({ path }) => !paths.includes(path));
+    const design = this.#table.thread(thread);
+    const present = paths.filter((path) => this.#table.actorAt(path)?.thread === design);
     this.forgetDown(paths);
-    if (actors.length === 0) return this.remove([thread]);
-    this.#threads.set(thread, { ...design, actors });
+    if (present.length === this.#table.countOn(thread)) return this.remove([thread]);
+    this.#table.removeActors(thread, present);
+    this.#removeRoutes(design, present);
     const { fabric } = this.#options;
     const killed = this.#onThread(thread, paths, (path) => fabric.killActor(thread, path));
     if (!fabric.isPaused(thread)) return killed;
@@ -358,6 +377,24 @@ export class Launcher {
 
   #isThere(thread: string): boolean {
     return thread === this.#options.ownThread || this.#up.has(thread);
+  }
+
+  #linksOf({ name, entry }: ThreadDesign): readonly (readonly [string, string])[] {
+    const links = this.#table.linksOf(name);
+    return areLinked(entry, 'main') ? [...links, [name, this.#options.ownThread]] : links;
+  }
+
+  /** Spawned actors come and go, so their routes are in the fabric's directory, and not in the links of a thread. */
+  #addRoutes({ name, entry, actors }: ThreadDesign): void {
+    if (entry === spawnedEntry)
+      this.#options.fabric.addRoutes(
+        name,
+        actors.map(({ path }) => path),
+      );
+  }
+
+  #removeRoutes({ entry }: ThreadDesign, paths: readonly string[]): void {
+    if (entry === spawnedEntry) this.#options.fabric.removeRoutes(paths);
   }
 
   async #link(left: string, right: string): Promise<void> {
@@ -369,7 +406,9 @@ export class Launcher {
 
   #pathsOn(thread: string): readonly string[] {
     if (thread === this.#options.ownThread) return this.#options.ownPaths;
-    const { actors, mayHold = [] } = must(this.#threads.get(thread), `no thread ${thread}`);
+    const design = this.#table.thread(thread);
+    if (design.entry === spawnedEntry) return [];
+    const { actors, mayHold = [] } = design;
     return [...new Set([...actors.map(({ path }) => path), ...mayHold])];
   }
 
@@ -380,7 +419,7 @@ export class Launcher {
       path,
       role,
       args: args(start),
-      incarnation: (this.#incarnations.get(path) ?? 0) + 1,
+      incarnation: this.incarnationAt(path) + 1,
       ...(supervision === undefined ? {} : { supervision }),
     }));
   }

@@ -23,6 +23,7 @@ import { untraced } from '../actor-api/call-sites.ts';
 import type { Environment } from '../options/environment.ts';
 import type { ReplicaFiles } from '../topology/data-folder.ts';
 import { storePath } from '../topology/names.ts';
+import { spawnedEntry } from '../topology/topology.ts';
 import type { Bridge } from './bridge.ts';
 import type { Fabric, FabricEvents, LinkEnd, ScheduledTask, ThreadPlan } from './fabric.ts';
 import { IdleProgram } from './idle-program.ts';
@@ -105,11 +106,12 @@ export class SimulatedFabric implements Fabric {
     universe.onReport = (thread, event) => this.#tell(thread, event);
     bridge.onDelivery = () => this.#reachedUserCode();
     bridge.emit = (effects) => this.#outside.perform((world) => world.emit(effects));
-    universe.startThread(ownThread, ownRoles);
+    universe.startThread(ownThread, ownRoles, 'directory');
   }
 
   async startThread({ name, entry }: ThreadPlan): Promise<void> {
-    this.#perform(({ universe, rolesOf, observeNew }) => observeNew(universe.startThread(name, rolesOf(entry))));
+    const reach = entry === spawnedEntry ? 'mesh' : 'links';
+    this.#perform(({ universe, rolesOf, observeNew }) => observeNew(universe.startThread(name, rolesOf(entry), reach)));
   }
 
   async startActors(thread: string, specs: readonly ActorSpec[]): Promise<void> {
@@ -138,6 +140,14 @@ export class SimulatedFabric implements Fabric {
 
   async link(left: LinkEnd, right: LinkEnd): Promise<void> {
     this.#perform(({ universe }) => universe.connect(left.thread, left.paths, right.thread, right.paths));
+  }
+
+  addRoutes(thread: string, paths: readonly string[]): void {
+    this.#perform(({ universe }) => universe.directory.set(thread, paths));
+  }
+
+  removeRoutes(paths: readonly string[]): void {
+    this.#perform(({ universe }) => universe.directory.set(null, paths));
   }
 
   async killThread(name: string): Promise<void> {

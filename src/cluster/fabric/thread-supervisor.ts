@@ -1,5 +1,6 @@
 /**
  * The top of the supervision tree. It restarts crashed threads with growing pauses, until they have crashed too often.
+ * An actor that escalates on a shared thread is restarted in the same way, but without its thread.
  */
 
 import type { MonotonicMs } from '../../base/brand.ts';
@@ -27,17 +28,35 @@ export class ThreadSupervisor {
   onCrash(thread: string): void {
     if (!this.#isKept(thread)) return;
     this.#launcher.noteCrash(thread);
-    const record = this.#records.get(thread) ?? new FaultRecord(restartByDefault);
-    this.#records.set(thread, record);
-    const decision = record.decide(this.#fabric.monotonicMs() as MonotonicMs, this.#random);
-    if (decision.type !== 'restart') {
-      this.#onGivenUp(thread);
-      return;
-    }
-    this.#fabric.after(decision.afterMs, () => this.startAgain(thread), {
-      type: 'startThread',
-      thread,
-    });
+    const delayMs = this.#delayOf(thread);
+    if (delayMs === null) this.#onGivenUp(thread);
+    else this.#fabric.after(delayMs, () => this.startAgain(thread), { type: 'startThread', thread });
+  }
+
+  /** Restarts an actor that has escalated a crash on a shared thread. */
+  onEscalation(path: string): void {
+    const incarnation = this.#launcher.incarnationAt(path);
+    const delayMs = this.#delayOf(path);
+    if (delayMs !== null)
+      this.#fabric.after(delayMs, () => this.startActorAgain(path, incarnation), {
+        type: 'startActor',
+        path,
+        incarnation,
+      });
+  }
+
+  /** Does nothing if the actor was killed, removed or restarted since this incarnation ended. */
+  startActorAgain(path: string, incarnation: number): void {
+    const launcher = this.#launcher;
+    const thread = launcher.topology.actorAt(path)?.thread.name;
+    if (thread === undefined || this.#isClosed || !launcher.isListening(path)) return;
+    // This fails if the thread crashes or the actor is being restarted, and the actor runs again in both cases.
+    if (launcher.incarnationAt(path) === incarnation) launcher.startActorsAgain(thread, [path]).catch(() => {});
+  }
+
+  /** Forgets the crashes of a thread or an actor that was removed, because its name can be used again. */
+  forget(name: string): void {
+    this.#records.delete(name);
   }
 
   /** Restarts a thread that has crashed, if the topology still has it. */
@@ -54,6 +73,14 @@ export class ThreadSupervisor {
   /** See Random.divert. */
   divert(seed: number): void {
     this.#random.divert(seed);
+  }
+
+  /** Records a crash. Returns the delay of the restart, or null after too many crashes. */
+  #delayOf(name: string): number | null {
+    const record = this.#records.get(name) ?? new FaultRecord(restartByDefault);
+    this.#records.set(name, record);
+    const decision = record.decide(this.#fabric.monotonicMs() as MonotonicMs, this.#random);
+    return decision.type === 'restart' ? decision.afterMs : null;
   }
 
   #isKept(thread: string): boolean {

@@ -16,6 +16,7 @@ import { HeldMembers } from '../fabric/held-members.ts';
 import { ownMember, partitionRules } from '../fabric/partitions.ts';
 import type { Masters } from '../membership/masters.ts';
 import { apiServerPath, storePath } from '../topology/names.ts';
+import { isSharedThread } from '../topology/topology.ts';
 import type { LinkFault, PlannedAction } from './core/actions.ts';
 import type { PodChoice } from './core/pod-targets.ts';
 import { chooseTargets, type Membership, type Needs, needsOf, type TargetChoice } from './core/targets.ts';
@@ -225,7 +226,9 @@ export class FaultInjector {
     const target = faults.target(name);
     if (target.type === 'threads') return [...target.threads.map((thread) => thread.name), ...faults.residentsOf(name)];
     const option = target.thread.entry === 'node' ? 'nodesPerThread' : 'mastersPerThread';
-    const remedy = `start the cluster with ${option}: 1`;
+    const remedy = isSharedThread(target.thread)
+      ? 'spawn it without the option thread'
+      : `start the cluster with ${option}: 1`;
     throw new NotInjectedError(`${name} shares the thread ${target.thread.name} with others: ${remedy}`);
   }
 

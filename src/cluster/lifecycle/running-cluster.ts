@@ -45,11 +45,11 @@ import type { ClusterIdentity } from '../topology/identity.ts';
 import type { MasterDesign } from '../topology/masters.ts';
 import type { MemberList } from '../topology/member-list.ts';
 import { apiServerPath, storePath } from '../topology/names.ts';
-import type { ThreadDesign, Topology } from '../topology/topology.ts';
+import { isSharedThread, type ThreadDesign, type Topology } from '../topology/topology.ts';
 import type { Listeners } from './listeners.ts';
 import type { MachineServices, Platform } from './platform.ts';
 import { ReplayProgress } from './replay-progress.ts';
-import { shutDown } from './shutdown.ts';
+import { ActorEnds, shutDown } from './shutdown.ts';
 
 /** The parts from which a cluster is made. */
 export interface ClusterParts {
@@ -115,12 +115,14 @@ export class RunningCluster {
   readonly #clients = new Map<string, ProgramClient>();
   readonly #nodeGroups: NodeGroups;
   readonly #crashLoops = new CrashLoops();
+  readonly #ends: ActorEnds;
   #stopping: Promise<void> | null = null;
   #openedClients = 0;
 
   constructor(parts: ClusterParts) {
     const { options, fabric, bridge, roster, random } = parts;
     this.parts = parts;
+    this.#ends = new ActorEnds(fabric);
     this.reports = new Reports(fabric, options.log);
     this.reports.events$.subscribe((event) => this.#crashLoops.take(event));
     this.faults = new Faults({
@@ -297,6 +299,8 @@ export class RunningCluster {
         return this.faultPlans.goOn(task.plan, task.wait);
       case 'startThread':
         return this.parts.supervisor.startAgain(task.thread);
+      case 'startActor':
+        return this.parts.supervisor.startActorAgain(task.path, task.incarnation);
       case 'resume':
         // The member may have been removed since.
         void this.faults.resume(task.member).catch(() => {});
@@ -380,7 +384,7 @@ export class RunningCluster {
 
   /** Processes an event that the host of a thread reports. */
   onThreadEvent(thread: string, event: ThreadEvent): void {
-    const { launcher, fabric } = this.parts;
+    const { launcher } = this.parts;
     if (event.type === 'started') {
       launcher.noteStarted(event.path, event.incarnation);
       if (event.path === storePath(memberOf(event.path))) this.refusals.forget(memberOf(event.path));
@@ -388,8 +392,15 @@ export class RunningCluster {
     if (event.type === 'log' && this.replayProgress.take(event.entry)) return;
     if (event.type === 'log' && this.refusals.take(event.entry)) launcher.leaveDown(event.entry.actor);
     this.reports.onThreadEvent(event);
-    if (event.type !== 'escalated') return;
-    void fabric.killThread(thread).then(() => this.onThreadCrash(thread, `${event.path} failed too often`));
+    if (event.type === 'ended') this.#ends.note(event.path);
+    if (event.type === 'escalated') this.#onEscalation(thread, event.path);
+  }
+
+  #onEscalation(thread: string, path: string): void {
+    const { launcher, fabric, supervisor } = this.parts;
+    const design = launcher.topology.threads.get(thread);
+    if (design !== undefined && isSharedThread(design)) supervisor.onEscalation(path);
+    else void fabric.killThread(thread).then(() => this.onThreadCrash(thread, `${path} failed too often`));
   }
 
   /** Called when a thread ended unexpectedly. */
@@ -435,7 +446,7 @@ export class RunningCluster {
     return shutDown({
       ...this.parts,
       threads,
-      events$: this.reports.events$,
+      ends: this.#ends,
       isReachable: (path) => this.faults.isRunning(path),
       leader: async () => {
         const leader = await this.status.leader();

@@ -4,10 +4,9 @@
  * followers. This continues as long as one actor after another ends. Actors that take too long are killed with their
  * threads.
  */
-import { filter, firstValueFrom, type Observable } from 'rxjs';
-import type { ClusterEvent } from '../events.ts';
+import { filter, firstValueFrom, Subscription } from 'rxjs';
 import type { Bridge } from '../fabric/bridge.ts';
-import type { Fabric } from '../fabric/fabric.ts';
+import type { Clock, Fabric } from '../fabric/fabric.ts';
 import type { ThreadDesign } from '../topology/topology.ts';
 
 export interface ShutdownOptions {
@@ -15,11 +14,37 @@ export interface ShutdownOptions {
   readonly bridge: Bridge;
   /** The threads whose actors are stopped: all threads of a cluster, or those of one master. */
   readonly threads: readonly ThreadDesign[];
-  readonly events$: Observable<ClusterEvent>;
+  readonly ends: ActorEnds;
   /** Returns whether the actor at a path is running and not paused. */
   readonly isReachable: (path: string) => boolean;
   /** Resolves with the path of the replica that leads the store, or null. */
   readonly leader: () => Promise<string | null>;
+}
+
+/** The reports that actors have ended. Thousands of shutdowns can wait, so each hears only of its own actors. */
+export class ActorEnds {
+  /** The time of the last report. */
+  lastAtMs = Number.NEGATIVE_INFINITY;
+  readonly #clock: Clock;
+  readonly #waiting = new Map<string, Set<() => void>>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  note(path: string): void {
+    this.lastAtMs = this.#clock.monotonicMs();
+    for (const listener of this.#waiting.get(path) ?? []) listener();
+  }
+
+  /** Calls `listener` when the actor at `path` ends, until the returned function is called. */
+  listen(path: string, listener: () => void): () => void {
+    const listeners = this.#waiting.get(path) ?? new Set();
+    this.#waiting.set(path, listeners.add(listener));
+    return () => {
+      if (listeners.delete(listener) && listeners.size === 0) this.#waiting.delete(path);
+    };
+  }
 }
 
 interface Stoppable {
@@ -55,48 +80,43 @@ const storeRoles: ReadonlySet<string> = new Set(['store', 'etcdStore']);
 
 /** Stops the actors in order. Resolves when all have ended, or when one takes too long. Never rejects. */
 export async function shutDown(options: ShutdownOptions): Promise<void> {
-  const { fabric, events$ } = options;
-  const endMs = fabric.monotonicMs() + shutdownMs;
-  let isLate = false;
-  let cancel = (): void => {};
-  let giveUp = (): void => {};
-  const late = new Promise<void>((resolve) => {
-    giveUp = () => {
-      isLate = true;
-      resolve();
-    };
+  const { fabric, ends } = options;
+  const startMs = fabric.monotonicMs();
+  const waits = new Subscription();
+  const late = new Promise<void>((giveUp) => {
+    const dueMs = (): number => Math.min(Math.max(startMs, ends.lastAtMs) + silenceMs, startMs + shutdownMs);
+    const waitUntil = (atMs: number): void =>
+      waits.add(fabric.after(atMs - fabric.monotonicMs(), () => (dueMs() > atMs ? waitUntil(dueMs()) : giveUp())));
+    waitUntil(dueMs());
   });
-  const wait = (): void => {
-    cancel();
-    cancel = fabric.after(Math.max(0, Math.min(silenceMs, endMs - fabric.monotonicMs())), giveUp);
-  };
-  const ends = events$.pipe(filter(({ type }) => type === 'actorEnded')).subscribe(wait);
-  wait();
-  await fabric.drive(Promise.race([stopInOrder(options, () => isLate), late]));
-  ends.unsubscribe();
-  cancel();
+  await fabric.drive(Promise.race([stopInOrder(options, waits), late]));
+  waits.unsubscribe();
 }
 
-async function stopInOrder(options: ShutdownOptions, isLate: () => boolean): Promise<void> {
+/** `waits` is closed when the time is over. */
+async function stopInOrder(options: ShutdownOptions, waits: Subscription): Promise<void> {
   const actors = reachableActors(options);
   for (const roles of stages) {
-    if (isLate()) return;
+    if (waits.closed) return;
     await stopAll(
       options,
+      waits,
       actors.filter(({ role }) => roles.includes(role)),
     );
   }
   const replicas = actors.filter(({ role }) => storeRoles.has(role));
   if (replicas.length === 0) return;
   const leader = await options.leader();
-  if (isLate()) return;
+  if (waits.closed) return;
   await stopAll(
     options,
+    waits,
     replicas.filter(({ path }) => path !== leader),
   );
-  if (isLate()) return;
+  if (waits.closed) return;
   await stopAll(
     options,
+    waits,
     replicas.filter(({ path }) => path === leader),
   );
 }
@@ -110,21 +130,17 @@ function reachableActors({ threads, isReachable }: ShutdownOptions): Stoppable[]
  * Stops actors. Resolves when each has reported its end, because its last log entries have arrived by then. Actors that
  * had ended before send no report; their link says that they have ended.
  */
-async function stopAll({ fabric, bridge, events$ }: ShutdownOptions, actors: readonly Stoppable[]): Promise<void> {
-  const waiting = new Map<string, () => void>();
-  const reports = events$.subscribe((event) => {
-    if (event.type === 'actorEnded') waiting.get(event.path)?.();
-  });
+async function stopAll(options: ShutdownOptions, waits: Subscription, actors: readonly Stoppable[]): Promise<void> {
+  const { fabric, bridge, ends } = options;
   await Promise.all(
     actors.map(async ({ thread, path }) => {
-      const reported = new Promise<void>((resolve) => waiting.set(path, resolve));
+      const reported = new Promise<void>((resolve) => waits.add(ends.listen(path, resolve)));
       const gone = firstValueFrom(bridge.watch(path).pipe(filter(({ status }) => status === 'terminated')));
       // This fails if the thread dies first. Then the actor has ended, too.
       await fabric.stopActor(thread, path).catch(() => {});
       await Promise.race([reported, gone.then(() => pass(fabric, reportGraceMs))]);
     }),
   );
-  reports.unsubscribe();
 }
 
 function pass(fabric: Fabric, durationMs: number): Promise<void> {

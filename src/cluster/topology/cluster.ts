@@ -4,7 +4,7 @@ import type { BlueprintOptions } from './blueprint.ts';
 import { balancerThread, registryThread } from './machine.ts';
 import { designMaster } from './masters.ts';
 import { nodeThreads } from './nodes.ts';
-import { linksBetween, type ThreadDesign, type Topology, threadsOf } from './topology.ts';
+import { type ThreadDesign, type Topology, threadsOf } from './topology.ts';
 
 /** Returns the topology for the start. Masters that are joining or leaving have only their store replica. */
 export function designCluster(blueprint: BlueprintOptions): Topology {
@@ -28,7 +28,7 @@ export function designCluster(blueprint: BlueprintOptions): Topology {
     ),
   );
   for (const { name, actors } of threads.values()) if (actors.length === 0) threads.delete(name);
-  return { threads, links: linksBetween([...threads.values()], blueprint.ownThread) };
+  return { threads };
 }
 
 /**

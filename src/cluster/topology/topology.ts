@@ -1,5 +1,5 @@
 /**
- * The topology of a cluster as plain data: its threads, the actors on each thread, and the links between threads.
+ * The topology of a cluster as plain data: its threads, the actors on each thread, and which threads are linked.
  * Actors do not know on which thread they run.
  */
 
@@ -33,14 +33,27 @@ export interface ThreadDesign {
    * beginning.
    */
   readonly mayHold?: readonly string[];
-  /** For the thread of a spawned actor: the member whose faults it shares. */
+  /** For a thread of spawned actors: the member whose faults it shares. */
   readonly home?: string | undefined;
 }
 
 export interface Topology {
   readonly threads: ReadonlyMap<string, ThreadDesign>;
-  /** Pairs of thread names. Each pair occurs once. */
-  readonly links: readonly (readonly [string, string])[];
+}
+
+/** The entry of the threads that run spawned actors. */
+export const spawnedEntry = 'custom';
+
+/**
+ * Returns the name of the thread that the actors with the option `thread` share. A thread lives on one member, so each
+ * member has its own. The dot sets these names apart from those of actors and members.
+ */
+export function sharedThreadName(thread: string, member = 'thread'): string {
+  return `${member}.${thread}`;
+}
+
+export function isSharedThread({ name, entry }: ThreadDesign): boolean {
+  return entry === spawnedEntry && memberOf(name).includes('.');
 }
 
 /** Kinds of threads that combine several others. */
@@ -51,7 +64,10 @@ const kindsOf: Readonly<Record<string, readonly string[]>> = {
   'etcd-store': ['store'],
 };
 
-/** Kinds of threads that are linked with each other; `main` is the thread of user code. */
+/**
+ * Kinds of threads that are linked with each other; `main` is the thread of user code. The fabric itself links the
+ * threads of spawned actors with each other.
+ */
 const linkedKinds: readonly (readonly [string, string])[] = [
   ['store', 'store'],
   ['store', 'api'],
@@ -65,7 +81,6 @@ const linkedKinds: readonly (readonly [string, string])[] = [
   ['etcd', 'store'],
   ['custom', 'store'],
   ['custom', 'api'],
-  ['custom', 'custom'],
   ['main', 'custom'],
   ['main', 'store'],
   ['main', 'api'],
@@ -86,11 +101,11 @@ export function linksBetween(designs: readonly ThreadDesign[], ownThread: string
   );
 }
 
-function areLinked(left: string, right: string): boolean {
+export function areLinked(left: string, right: string): boolean {
   const lefts = kindsOf[left] ?? [left];
-  const permissions = kindsOf[right] ?? [right];
+  const others = kindsOf[right] ?? [right];
   const isPair = (one: string, other: string): boolean =>
-    (lefts.includes(one) && permissions.includes(other)) || (lefts.includes(other) && permissions.includes(one));
+    (lefts.includes(one) && others.includes(other)) || (lefts.includes(other) && others.includes(one));
   return linkedKinds.some(([one, other]) => isPair(one, other));
 }
 
@@ -99,60 +114,24 @@ export function threadsOf(designs: readonly ThreadDesign[]): Map<string, ThreadD
   const threads = new Map<string, ThreadDesign>();
   for (const design of designs) {
     const standing = threads.get(design.name);
-    threads.set(design.name, standing === undefined ? design : joined(standing, design.actors));
+    threads.set(
+      design.name,
+      standing === undefined ? design : { ...standing, actors: [...standing.actors, ...design.actors] },
+    );
   }
   return threads;
 }
 
-/** Returns a thread with additional actors. */
-export function joined(design: ThreadDesign, actors: readonly ActorPlan[]): ThreadDesign {
-  return { ...design, actors: [...design.actors, ...actors] };
-}
-
-/** The actors that have a thread of their own in some clusters, by the name of this thread. */
-const threadParts: Readonly<Record<string, readonly string[]>> = {
-  api: ['apiserver', 'gateway'],
-  control: ['controllers', 'scheduler'],
-};
-
-/** The target of a name: whole threads, or some actors of a thread. */
-export type MemberTarget =
-  | { readonly type: 'threads'; readonly threads: readonly ThreadDesign[] }
-  | { readonly type: 'actors'; readonly thread: ThreadDesign; readonly paths: readonly string[] };
-
-/**
- * Returns the target of a name, such as `master-0`, `master-0/store`, `node-1/kubelet` or the name of a thread. Returns
- * undefined if the name is unknown.
- */
-export function findTarget(topology: Topology, name: string): MemberTarget | undefined {
-  const designs = [...topology.threads.values()];
-  const ofMember = designs.filter((design) => memberOf(design.name) === name);
-  if (ofMember.length > 0) return { type: 'threads', threads: ofMember };
-  const [member = '', part = ''] = name.split('/');
-  const parts = new Set((threadParts[part] ?? []).map((actor) => `${member}/${actor}`));
-  const isMeant = (path: string): boolean => path === name || memberOf(path) === name || parts.has(path);
-  const thread = designs.find(
-    (design) => design.name === name || actorsOf(design, member).some(({ path }) => isMeant(path)),
-  );
-  if (thread === undefined) return undefined;
-  const paths = actorsOf(thread, member)
-    .map(({ path }) => path)
-    .filter(isMeant);
-  if (thread.name === name || paths.length === thread.actors.length) return { type: 'threads', threads: [thread] };
-  return { type: 'actors', thread, paths };
-}
-
-const actorsByMember = new WeakMap<ThreadDesign, ReadonlyMap<string, readonly ActorPlan[]>>();
+const actorsByMember = new WeakMap<readonly ActorPlan[], ReadonlyMap<string, readonly ActorPlan[]>>();
 
 /** Returns the actors of one member on a thread, which can have thousands of members. */
-export function actorsOf(design: ThreadDesign, member: string): readonly ActorPlan[] {
-  if (!actorsByMember.has(design)) {
+export function actorsOf({ actors }: ThreadDesign, member: string): readonly ActorPlan[] {
+  if (!actorsByMember.has(actors)) {
     const index = new Map<string, readonly ActorPlan[]>();
-    for (const actor of design.actors)
-      index.set(memberOf(actor.path), [...(index.get(memberOf(actor.path)) ?? []), actor]);
-    actorsByMember.set(design, index);
+    for (const actor of actors) index.set(memberOf(actor.path), [...(index.get(memberOf(actor.path)) ?? []), actor]);
+    actorsByMember.set(actors, index);
   }
-  return actorsByMember.get(design)?.get(member) ?? [];
+  return actorsByMember.get(actors)?.get(member) ?? [];
 }
 
 /** Returns the names of all members. */
@@ -160,7 +139,9 @@ export function membersOf({ threads }: Topology): readonly string[] {
   return [...new Set([...threads.values()].flatMap(({ actors }) => actors.map(({ path }) => memberOf(path))))];
 }
 
-/** Returns the member of each spawned actor that lives on one. */
-export function homesOf({ threads }: Topology): readonly (readonly [actor: string, member: string])[] {
-  return [...threads.values()].flatMap(({ name, home }) => (home === undefined ? [] : [[name, home] as const]));
+/** Returns the member of each spawned actor, and of each thread of such actors, that lives on one. */
+export function homesOf({ threads }: Topology): readonly (readonly [name: string, member: string])[] {
+  return [...threads.values()].flatMap(({ name, actors, home }) =>
+    home === undefined ? [] : [name, ...actors.map(({ path }) => path)].map((each) => [each, home] as const),
+  );
 }

@@ -9,6 +9,7 @@ import type { BugName } from '../../base/bugs.ts';
 import { timerDelayMs, timerMsMax } from '../../base/timer-limit.ts';
 import { withinTime } from '../../cluster/fabric/deadline.ts';
 import type { Fabric, FabricEvents, LinkEnd, ThreadPlan } from '../../cluster/fabric/fabric.ts';
+import { spawnedEntry } from '../../cluster/topology/topology.ts';
 import type { Role } from '../../runtime/actor/role.ts';
 import type { ActorSpec } from '../../runtime/host/cell.ts';
 import type { FaultRule } from '../../runtime/host/faults.ts';
@@ -16,6 +17,7 @@ import type { HostReport } from '../../runtime/host/host.ts';
 import { type HostFaults, noHostFaults } from '../../runtime/host/host-faults.ts';
 import { PortTable } from '../system/port-table.ts';
 import { system } from '../system/system.ts';
+import { Mesh } from '../threads/mesh.ts';
 import { linkThreads, OwnThread, type Thread, WorkerThread } from '../threads/thread.ts';
 import { ThreadClocks } from '../threads/thread-clocks.ts';
 import type { ThreadControl } from '../threads/thread-control.ts';
@@ -65,6 +67,7 @@ export class WorkerFabric implements Fabric {
   readonly #options: WorkerFabricOptions;
   readonly #world: ThreadWorld;
   readonly #own: OwnThread;
+  readonly #mesh: Mesh;
   readonly #workers = new Map<string, WorkerThread>();
   readonly #clocks = new ThreadClocks();
   readonly #podPorts = system.hasLoopbackNetwork ? null : new PortTable();
@@ -86,6 +89,7 @@ export class WorkerFabric implements Fabric {
       clock: this.#clocks.take(),
     });
     this.#own = new OwnThread(this.#world);
+    this.#mesh = new Mesh(this.#world.directory);
   }
 
   async startThread(plan: ThreadPlan): Promise<void> {
@@ -105,6 +109,7 @@ export class WorkerFabric implements Fabric {
         if (this.#workers.get(name) === worker) {
           this.#workers.delete(name);
           this.#paused.delete(name);
+          this.#mesh.leave(name);
         }
         if (exit.reason !== 'killed') this.#options.onCrash(name, `${exit.reason} ${exit.message}`.trim());
       },
@@ -115,6 +120,7 @@ export class WorkerFabric implements Fabric {
       },
     });
     this.#workers.set(name, worker);
+    if (entry === spawnedEntry) await worker.joinMesh(this.#mesh.join(name));
     await worker.call((control) => control.setFaults(this.#rules));
     if (this.#hostFaults !== noHostFaults) await worker.call((control) => control.setHostFaults(this.#hostFaults));
     if (this.#isObserving) await worker.call((control) => control.observe(true));
@@ -153,6 +159,14 @@ export class WorkerFabric implements Fabric {
       return withinTime(this, opened, maxWaitMs, undefined);
     }
     void opened.catch(() => {});
+  }
+
+  addRoutes(thread: string, paths: readonly string[]): void {
+    this.#mesh.setRoutes(thread, paths);
+  }
+
+  removeRoutes(paths: readonly string[]): void {
+    this.#mesh.setRoutes(null, paths);
   }
 
   async killThread(name: string): Promise<void> {
@@ -272,8 +286,9 @@ export class WorkerFabric implements Fabric {
     return must(this.#workers.get(name), `no thread ${name}`);
   }
 
-  async #call<Result>(thread: string, use: (control: ThreadControl) => Result | Promise<Result>): Promise<Result> {
-    return this.#thread(thread).call(use);
+  /** The wait for a thread of spawned actors is limited, because one of them can block it forever. */
+  async #call(thread: string, use: (control: ThreadControl) => void | Promise<void>): Promise<void> {
+    return this.#mesh.has(thread) ? this.#notify(thread, use) : this.#thread(thread).call(use);
   }
 
   /** Calls a thread. A paused thread handles the call first when it resumes. */

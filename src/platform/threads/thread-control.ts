@@ -26,6 +26,8 @@ export interface ThreadControl {
   resume(path: string): void | Promise<void>;
   /** Creates the direct link to another thread. `port` is one end of a channel, and that thread gets the other end. */
   connect(peer: string, paths: readonly string[], port: MessagePort): void | Promise<void>;
+  /** Makes this a thread of spawned actors; see mesh.ts. */
+  joinMesh(port: MessagePort): void | Promise<void>;
   setFaults(rules: readonly FaultRule[]): void | Promise<void>;
   setHostFaults(faults: HostFaults): void | Promise<void>;
   inspect(): HostReport | Promise<HostReport>;

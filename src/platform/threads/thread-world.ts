@@ -5,12 +5,14 @@ import type { MessagePort } from 'node:worker_threads';
 import type { MonotonicMs, WallMs } from '../../base/brand.ts';
 import { timerDelayMs } from '../../base/timer-limit.ts';
 import type { ClockReading } from '../../runtime/actor/input.ts';
+import { Directory } from '../../runtime/host/directory.ts';
 import { bodyTypeOf, type Envelope } from '../../runtime/host/envelope.ts';
 import { Host, type HostOptions } from '../../runtime/host/host.ts';
 import type { HostEvent, HostWorld } from '../../runtime/host/host-world.ts';
 import { ProcessClock, processClockMemory } from '../../runtime/host/process-clock.ts';
 import { type ProcessorFault, restMs } from '../../runtime/host/slow-processor.ts';
 import type { ThreadEvent } from '../../runtime/host/thread-event.ts';
+import { MeshMember } from './mesh.ts';
 import { type ClockShare, type ThreadControl, threadStates } from './thread-control.ts';
 
 export interface ThreadWorldOptions extends Omit<HostOptions, 'world'> {
@@ -38,12 +40,14 @@ const threadStartMs = startSeconds * 1_000 + startNanoseconds / 1_000_000 - perf
 export class ThreadWorld implements HostWorld {
   readonly host: Host;
   readonly sharesHeap = false;
+  readonly directory = new Directory();
   readonly #report: (event: ThreadEvent) => void;
   readonly #state: Int32Array | undefined;
   readonly #share: ClockShare;
   readonly #clock: ProcessClock;
   readonly #ports = new Map<string, MessagePort>();
   readonly #peerClocks = new Map<string, ProcessClock>();
+  #mesh: MeshMember | undefined;
   #slowProcessors: readonly ProcessorFault[] = [];
   #immediate: NodeJS.Immediate | undefined;
   #timer: NodeJS.Timeout | undefined;
@@ -145,6 +149,7 @@ export class ThreadWorld implements HostWorld {
       suspend: (path) => host.suspend(path),
       resume: (path) => host.resume(path),
       connect: (peer, paths, port) => this.connect(peer, paths, port),
+      joinMesh: (port) => this.#joinMesh(port),
       setFaults: (rules) => host.setFaults(rules),
       setHostFaults: (faults) => {
         this.#slowProcessors = faults.processors.filter(({ thread }) => thread === host.thread);
@@ -163,6 +168,7 @@ export class ThreadWorld implements HostWorld {
     this.#isClosed = true;
     for (const port of this.#ports.values()) port.close();
     this.#ports.clear();
+    this.#mesh?.close();
     clearImmediate(this.#immediate);
     clearTimeout(this.#timer);
   }
@@ -177,9 +183,17 @@ export class ThreadWorld implements HostWorld {
     if (this.#state !== undefined && Atomics.load(this.#state, 0) === threadStates.killed) process.exit();
   }
 
+  #joinMesh(port: MessagePort): void {
+    this.#mesh = new MeshMember(port, (change) => {
+      if (change.type === 'link') this.connect(change.peer, [], change.port);
+      else this.directory.set(change.thread, change.paths);
+    });
+  }
+
   #turn(): void {
     this.#standStill();
     this.#rest();
+    this.#mesh?.catchUp();
     this.#turnAtMs = trueMs();
     this.#clock.turnBegins(this.#turnAtMs);
     this.host.turn();

@@ -71,6 +71,8 @@ export class WorkerThread implements Thread {
     this.#error = error as Error;
   };
   readonly #onExit: () => void;
+  /** Each rejects a call that has no reply yet. */
+  readonly #openCalls = new Set<(error: Error) => void>();
   #hasEnded = false;
   #wasKilled = false;
   #error: (Error & { code?: string }) | undefined;
@@ -99,6 +101,7 @@ export class WorkerThread implements Thread {
       podPorts?.forgetThread(threadId);
       const exit = this.#describeExit();
       resolve(exit);
+      for (const reject of this.#openCalls) reject(new ThreadEndedError(thread));
       options.onExit(exit);
     };
     this.#employed.worker.on('error', this.#onError).on('exit', this.#onExit);
@@ -108,12 +111,17 @@ export class WorkerThread implements Thread {
     return this.#hasEnded;
   }
 
-  async call<Result>(use: (control: ThreadControl) => Result | Promise<Result>): Promise<Result> {
-    if (this.#hasEnded) throw new ThreadEndedError(this.name);
-    const ended = this.exited.then(() => {
-      throw new ThreadEndedError(this.name);
+  call<Result>(use: (control: ThreadControl) => Result | Promise<Result>): Promise<Result> {
+    if (this.#hasEnded) return Promise.reject(new ThreadEndedError(this.name));
+    return new Promise((resolve, reject) => {
+      const called = Promise.resolve(use(this.#employed.control as ThreadControl));
+      this.#openCalls.add(reject);
+      called.then(resolve, reject).finally(() => this.#openCalls.delete(reject));
     });
-    return Promise.race([use(this.#employed.control as ThreadControl), ended]);
+  }
+
+  joinMesh(port: MessagePort): Promise<void> {
+    return this.call((control) => control.joinMesh(transfer(port, [port as never])));
   }
 
   openLink(peer: string, paths: readonly string[], port: MessagePort): Promise<void> {

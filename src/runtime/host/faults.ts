@@ -121,10 +121,11 @@ function applies(rule: PlacedRule, from: string, to: string): boolean {
   return isMeant(rule, rule.from, sender) && isMeant(rule, rule.to, receiver);
 }
 
-/** A spawned actor counts as the member on which it lives, unless the rule names the actor itself. */
+/** A spawned actor and its children count as the member on which it lives, unless the rule names them. */
 function placeOf({ homes, from, to, except }: PlacedRule, path: string): string {
-  if (homes === undefined || !Object.hasOwn(homes, path)) return path;
-  return path === from || path === to || except?.includes(path) ? path : (homes[path] ?? path);
+  if (homes === undefined || !Object.hasOwn(homes, memberOf(path))) return path;
+  const isNamed = isWithin(path, from) || isWithin(path, to) || except?.some((scope) => isWithin(path, scope));
+  return isNamed ? path : (homes[memberOf(path)] ?? path);
 }
 
 function isMeant({ except }: FaultRule, end: string, path: string): boolean {

@@ -4,6 +4,7 @@ import { type Mark } from '../../base/marks.ts';
 import type { ClockReading } from '../actor/input.ts';
 import type { ThrownError } from '../actor/thrown.ts';
 import type { LogEntry } from './cell.ts';
+import type { DirectoryView } from './directory.ts';
 import type { Batch } from './packing.ts';
 
 /** The report of an actor crash: the actor, the phase, the input type, and the serialized error. */
@@ -38,6 +39,7 @@ export type EndReason = 'stopped' | 'killed' | 'failed' | 'parentEnded';
 export interface HostWorld {
   /** Whether all threads are in one heap, so that messages to them are copied instead of encoded. */
   readonly sharesHeap: boolean;
+  readonly directory: DirectoryView;
   /** Reads the clocks. Monotonic time never goes back. */
   now(): ClockReading;
   /** Returns how long the current turn has lasted. */

@@ -109,7 +109,7 @@ export class Host implements Kernel {
     this.#world = options.world;
     this.#clock = new HostClock(options.world);
     this.#faults = new FaultPlane(new Random(options.clusterSeed, options.thread, 'faults'));
-    this.transport = new Transport(options.thread, this.#faults, options.world.sharesHeap);
+    this.transport = new Transport(options.thread, this.#faults, options.world);
     this.#inspector = options.inspector;
     this.transport.inspector = options.inspector ?? null;
     this.#stamp = this.#clock.now();
@@ -120,7 +120,7 @@ export class Host implements Kernel {
     });
     const asks = new AskTable(this, this.#faults);
     const streams = new StreamTable(this);
-    const watches = new WatchTable(this);
+    const watches = new WatchTable(this, (path, listener) => this.#followRoute(path, listener));
     const held = new HeldMessages();
     const { clusterSeed, roles, world, memo = new Memo() } = options;
     this.#lifecycle = new Lifecycle({
@@ -457,6 +457,14 @@ export class Host implements Kernel {
     this.#tables.asks.peerGone(peer);
     this.#tables.streams.peerGone(peer);
     this.#tables.watches.peerGone(peer);
+  }
+
+  #followRoute(path: string, listener: () => void): () => void {
+    return this.#world.directory.follow(path, () => {
+      this.#refreshStamp();
+      listener();
+      this.#world.wake();
+    });
   }
 
   #fireTimers(): void {

@@ -12,12 +12,23 @@ export interface InboundLink {
   readonly peer: string;
   messages: number;
   bytes: number;
+  /** Is called when the window has to be refilled, even if there is nothing else to send. */
+  readonly onRefillDue?: () => void;
+}
+
+/** The number of consumed messages, or of their bytes, after which the window of a link is refilled. */
+const refillMessages = 1_024;
+const refillBytes = 1024 * 1024;
+
+export function isRefillDue({ messages, bytes }: InboundLink): boolean {
+  return messages >= refillMessages || bytes >= refillBytes;
 }
 
 /** Counts an input as consumed, even if it was dropped, so that the link's window is refilled. */
 export function noteConsumed(link: InboundLink, bytes: number): void {
   link.messages += 1;
   link.bytes += bytes;
+  if (isRefillDue(link)) link.onRefillDue?.();
 }
 
 export interface Queued {

@@ -7,10 +7,12 @@ import { must } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import { TimerQueue } from '../../base/timer-queue.ts';
 import type { Overflow } from '../actor/effect.ts';
+import type { DirectoryView } from './directory.ts';
 import { type Envelope, isControl, operation } from './envelope.ts';
 import type { FaultPlane } from './faults.ts';
+import type { HostWorld } from './host-world.ts';
 import type { HostInspector } from './inspector.ts';
-import type { InboundLink } from './mailbox.ts';
+import { type InboundLink, isRefillDue } from './mailbox.ts';
 import { type Offer, OutboundLink, type Parcel } from './outbound-link.ts';
 import { type Batch, copying, encoding, type Packing } from './packing.ts';
 
@@ -32,14 +34,13 @@ interface Delayed {
 interface Link {
   readonly outbound: OutboundLink;
   readonly inbound: InboundLink;
+  /** Counts the links of a host in the order of their opening. */
+  readonly number: number;
+  isMarked: boolean;
 }
 
 /** Is called with each message that is sent. */
 export type Observe = (from: string, to: string, envelope: Envelope, bytes: number) => void;
-
-/** The number of consumed messages after which the window of a link is refilled. */
-const refillMessages = 1_024;
-const refillBytes = 1024 * 1024;
 
 export class Transport {
   readonly thread: string;
@@ -50,8 +51,11 @@ export class Transport {
   readonly #ownPacking: Packing = copying();
   readonly #othersPacking: Packing;
   readonly #links = new Map<string, Link>();
-  /** The links to other threads, in the order of #links. Each turn iterates over them. */
-  #others: readonly Link[] = [];
+  readonly #own: Link;
+  #lastLink = 0;
+  /** The links to other threads that may have something to send. A host can have thousands of idle ones. */
+  #marked: Link[] = [];
+  readonly #directory: DirectoryView;
   readonly #routes = new Map<string, string>();
   readonly #delayed = new TimerQueue<Delayed>();
   /** The last item that the current effects have sent. */
@@ -59,23 +63,30 @@ export class Transport {
   /** The time at which the last delayed message of a pair is sent. Later messages of the pair wait for it. */
   readonly #releaseAtMs = new Map<string, MonotonicMs>();
 
-  constructor(thread: string, faults: FaultPlane, sharesHeap: boolean) {
+  constructor(
+    thread: string,
+    faults: FaultPlane,
+    { sharesHeap, directory }: Pick<HostWorld, 'sharesHeap' | 'directory'>,
+  ) {
     this.thread = thread;
     this.#faults = faults;
+    this.#directory = directory;
     this.#othersPacking = sharesHeap ? this.#ownPacking : encoding;
     this.connect(thread, []);
+    this.#own = must(this.#links.get(thread), 'the own link');
   }
 
   /** Opens the link to a thread with the actors at `paths`. Drops an earlier link and its waiting messages. */
   connect(peer: string, paths: readonly string[]): void {
-    this.#links.set(peer, { outbound: new OutboundLink(), inbound: { peer, messages: 0, bytes: 0 } });
+    this.#lastLink += 1;
+    const inbound = { peer, messages: 0, bytes: 0, onRefillDue: () => this.#markForFlush(link) };
+    const link: Link = { outbound: new OutboundLink(), inbound, number: this.#lastLink, isMarked: false };
+    this.#links.set(peer, link);
     for (const path of paths) this.#routes.set(path, peer);
-    this.#linksChanged();
   }
 
   disconnect(peer: string): void {
     this.#links.delete(peer);
-    this.#linksChanged();
   }
 
   isConnected(peer: string): boolean {
@@ -88,7 +99,7 @@ export class Transport {
 
   /** Returns the thread of `path`, or undefined if no open link leads there. */
   routeOf(path: string): string | undefined {
-    const peer = this.#routes.get(path);
+    const peer = this.#routes.get(path) ?? this.#directory.threadOf(path);
     return peer !== undefined && this.#links.has(peer) ? peer : undefined;
   }
 
@@ -146,22 +157,31 @@ export class Transport {
   }
 
   peerConsumed(peer: string, messages: number, bytes: number): void {
-    this.#links.get(peer)?.outbound.consumed(messages, bytes);
+    const link = this.#links.get(peer);
+    if (link === undefined) return;
+    link.outbound.consumed(messages, bytes);
+    if (link.outbound.hasBatch()) this.#markForFlush(link);
   }
 
   /** Returns whether there are messages between actors of this host. */
   hasLocal(): boolean {
-    return must(this.#links.get(this.thread), 'the own link').outbound.hasBatch();
+    return this.#own.outbound.hasBatch();
   }
 
   /** Returns and clears the messages between actors of this host, or null if there are none. */
   takeLocal(): Batch | null {
-    return takeBatch(must(this.#links.get(this.thread), 'the own link'), true, this.#ownPacking);
+    return takeBatch(this.#own, true, this.#ownPacking);
   }
 
-  /** Passes the batch for each thread to `post`. */
+  /** Passes the batch for each thread to `post`, in the order in which the links were opened. */
   flush(post: (peer: string, batch: Batch) => void): void {
-    for (const link of this.#others) {
+    const marked = this.#marked;
+    if (marked.length === 0) return;
+    this.#marked = [];
+    if (marked.length > 1) marked.sort((left, right) => left.number - right.number);
+    for (const link of marked) {
+      link.isMarked = false;
+      if (this.#links.get(link.inbound.peer) !== link) continue;
       const batch = takeBatch(link, false, this.#othersPacking);
       if (batch !== null) post(link.inbound.peer, batch);
     }
@@ -182,16 +202,20 @@ export class Transport {
     return parcel;
   }
 
-  #linksChanged(): void {
-    this.#others = [...this.#links.values()].filter(({ inbound }) => inbound.peer !== this.thread);
+  #markForFlush(link: Link): void {
+    if (link.isMarked || link === this.#own) return;
+    link.isMarked = true;
+    this.#marked.push(link);
   }
 
   #hand(peer: string, parcel: Parcel, handling: Handling): Offer {
-    const link = this.#links.get(peer)?.outbound;
+    const link = this.#links.get(peer);
     if (link === undefined) return 'taken';
-    if (handling === 'control') link.addControl(parcel);
-    else if (handling === 'bounded') link.addBounded(parcel);
-    else return link.offer(parcel, handling);
+    this.#markForFlush(link);
+    const { outbound } = link;
+    if (handling === 'control') outbound.addControl(parcel);
+    else if (handling === 'bounded') outbound.addBounded(parcel);
+    else return outbound.offer(parcel, handling);
     return 'taken';
   }
 }
@@ -201,8 +225,7 @@ export class Transport {
  * other messages anyway.
  */
 function takeBatch({ outbound, inbound }: Link, refillAlways: boolean, packing: Packing): Batch | null {
-  const isDue = inbound.messages >= refillMessages || inbound.bytes >= refillBytes;
-  if (inbound.messages > 0 && (isDue || refillAlways || outbound.hasBatch())) {
+  if (inbound.messages > 0 && (isRefillDue(inbound) || refillAlways || outbound.hasBatch())) {
     outbound.addControl(packing.pack([operation.consumed, inbound.messages, inbound.bytes]));
     inbound.messages = 0;
     inbound.bytes = 0;

@@ -13,6 +13,7 @@ import type { MonotonicMs } from '../../base/brand.ts';
 import type { ActorStatus } from '../actor/failure.ts';
 import { livenessPingMs, livenessTimeoutMs } from '../actor/limits.ts';
 import type { Cell } from './cell.ts';
+import type { DirectoryView } from './directory.ts';
 import { type Envelope, operation, type StatusReport } from './envelope.ts';
 import type { Kernel } from './kernel.ts';
 import { WatcherTable } from './watcher-table.ts';
@@ -20,7 +21,9 @@ import { WatcherTable } from './watcher-table.ts';
 interface Interest {
   /** Tells this watch from earlier ones of the same path. */
   readonly id: number;
+  readonly path: string;
   readonly watchers: Set<Cell>;
+  readonly stopFollowing: () => void;
   /** That of the latest report from `peer`. */
   version: number;
   /** False until the host of the path has answered. */
@@ -40,11 +43,15 @@ export class WatchTable {
   readonly #kernel: Kernel;
   /** The paths that actors of this host watch. */
   readonly #interests = new Map<string, Interest>();
+  /** The same by the thread that was asked. */
+  readonly #interestsAt = new Map<string, Set<Interest>>();
+  readonly #followRoute: DirectoryView['follow'];
   readonly #heardAtMs = new Map<string, MonotonicMs>();
   #isPinging = false;
   #lastId = 0;
 
-  constructor(kernel: Kernel) {
+  constructor(kernel: Kernel, followRoute: DirectoryView['follow']) {
+    this.#followRoute = followRoute;
     this.#kernel = kernel;
     this.watchers = new WatcherTable(kernel);
   }
@@ -60,7 +67,9 @@ export class WatchTable {
     this.#lastId += 1;
     const interest: Interest = {
       id: this.#lastId,
+      path,
       watchers: new Set([cell]),
+      stopFollowing: this.#followRoute(path, () => this.#routeChanged(interest)),
       version: 0,
       isKnown: false,
       peer: null,
@@ -83,13 +92,15 @@ export class WatchTable {
     if (interest.watchers.size > 0) return;
     this.#interests.delete(path);
     if (interest.peer !== null) this.#send(interest.peer, path, [operation.unwatch, path, interest.id]);
+    this.#setPeer(interest, null);
+    interest.stopFollowing();
   }
 
   receiveWatched(peer: string, path: string, id: number, [version, incarnation, status, needsAck]: StatusReport): void {
     const interest = this.#interests.get(path);
     // The end of that watch may have been lost.
-    if (interest?.id !== id) return needsAck ? this.#send(peer, path, [operation.unwatch, path, id]) : undefined;
-    if (interest.peer !== peer) return;
+    if (interest?.id !== id || interest.peer !== peer)
+      return needsAck ? this.#send(peer, path, [operation.unwatch, path, id]) : undefined;
     if (needsAck) this.#send(peer, path, [operation.watchedAck, path, version]);
     if (version <= interest.version) return;
     interest.version = version;
@@ -113,12 +124,10 @@ export class WatchTable {
   peerGone(peer: string): void {
     this.#heardAtMs.delete(peer);
     this.watchers.peerGone(peer);
-    for (const [path, interest] of this.#interests) {
-      if (interest.peer !== peer) continue;
-      interest.peer = null;
-      interest.version = 0;
+    for (const interest of this.#interestsOf(peer)) {
+      this.#setPeer(interest, null);
       interest.statusWhenHeard = 'terminated';
-      this.#change(path, interest, interest.incarnation, 'terminated');
+      this.#change(interest.path, interest, interest.incarnation, 'terminated');
     }
   }
 
@@ -134,17 +143,41 @@ export class WatchTable {
     const nowMs = this.#kernel.stamp.monotonicMs;
     this.#heardAtMs.set(peer, nowMs);
     if (nowMs - heardAtMs < livenessTimeoutMs) return;
-    for (const [path, interest] of this.#interests) {
-      if (interest.peer !== peer) continue;
+    for (const interest of this.#interestsOf(peer)) {
+      const { path } = interest;
       this.#askAfter(path, interest, peer);
       if (interest.status === 'unresponsive')
         this.#change(path, interest, interest.incarnation, interest.statusWhenHeard);
     }
   }
 
-  #askAfter(path: string, interest: Interest, peer: string): void {
-    if (interest.peer !== peer) interest.version = 0;
+  /** Without a new route, the watch stays with the former thread, which reports the end of the actor. */
+  #routeChanged(interest: Interest): void {
+    const { path, id } = interest;
+    const peer = this.#kernel.routeOf(path);
+    if (peer === undefined) return;
+    if (interest.peer !== null && interest.peer !== peer)
+      this.#send(interest.peer, path, [operation.unwatch, path, id]);
+    this.#askAfter(path, interest, peer);
+  }
+
+  /** Returns the watches of actors on `peer`, the oldest first. */
+  #interestsOf(peer: string): readonly Interest[] {
+    return [...(this.#interestsAt.get(peer) ?? [])].sort((left, right) => left.id - right.id);
+  }
+
+  #setPeer(interest: Interest, peer: string | null): void {
+    const former = interest.peer;
+    if (former === peer) return;
+    if (former !== null) this.#interestsAt.get(former)?.delete(interest);
+    if (former !== null && this.#interestsAt.get(former)?.size === 0) this.#interestsAt.delete(former);
+    if (peer !== null) this.#interestsAt.set(peer, (this.#interestsAt.get(peer) ?? new Set<Interest>()).add(interest));
     interest.peer = peer;
+    interest.version = 0;
+  }
+
+  #askAfter(path: string, interest: Interest, peer: string): void {
+    this.#setPeer(interest, peer);
     interest.askedAtMs = this.#kernel.stamp.monotonicMs;
     this.#send(peer, path, [operation.watch, path, interest.id]);
     if (this.#isPinging) return;
@@ -187,10 +220,8 @@ export class WatchTable {
   }
 
   #markUnresponsive(peer: string): void {
-    for (const [path, interest] of this.#interests) {
-      if (interest.peer !== peer || interest.status !== 'running') continue;
-      this.#change(path, interest, interest.incarnation, 'unresponsive');
-    }
+    for (const interest of this.#interestsOf(peer))
+      if (interest.status === 'running') this.#change(interest.path, interest, interest.incarnation, 'unresponsive');
   }
 
   #change(path: string, interest: Interest, incarnation: number, status: ActorStatus): void {

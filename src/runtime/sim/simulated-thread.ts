@@ -7,6 +7,7 @@ import { assert, must } from '../../base/assert.ts';
 import type { MonotonicMs, WallMs } from '../../base/brand.ts';
 import { fnv1a, type RunningHash } from '../../base/hash.ts';
 import type { ClockReading } from '../actor/input.ts';
+import type { DirectoryView } from '../host/directory.ts';
 import { repeatablePart } from '../host/envelope.ts';
 import type { Host } from '../host/host.ts';
 import type { HostEvent, HostWorld } from '../host/host-world.ts';
@@ -26,6 +27,8 @@ export interface ThreadEnvironment {
   readonly wallMs: WallMs;
   /** Records all events in order. */
   readonly trace: RunningHash;
+  readonly directory: DirectoryView;
+  connect(left: string, leftPaths: readonly string[], right: string, rightPaths: readonly string[]): void;
   thread(name: string): SimulatedThread | undefined;
   /** Runs something after a delay of virtual time. */
   schedule(delayMs: number, run: () => void): void;
@@ -33,6 +36,14 @@ export interface ThreadEnvironment {
   turnDelayMs(thread: string): number;
   readonly onReport: (thread: string, event: HostEvent) => void;
 }
+
+/**
+ * How a thread finds actors: by the paths of its `links` alone, or also in the `directory`. Threads of the `mesh` read
+ * the directory, and are linked with each other on first use, because thousands of them would need millions of links.
+ */
+export type Reach = 'links' | 'directory' | 'mesh';
+
+const noDirectory: DirectoryView = { threadOf: () => undefined, follow: () => () => {} };
 
 interface SimulatedLink {
   /** Different for each opening, so that the end of an earlier link does not close a later one. */
@@ -45,10 +56,14 @@ interface SimulatedLink {
 export class SimulatedThread implements HostWorld {
   readonly name: string;
   readonly sharesHeap = true;
-  isAlive = true;
+  readonly directory: DirectoryView;
+  readonly reach: Reach;
   isPaused = false;
   readonly #universe: ThreadEnvironment;
   readonly #links = new Map<string, SimulatedLink>();
+  /** Each ends the following of a path in the directory, which outlives this thread. */
+  readonly #followed = new Set<() => void>();
+  #isAlive = true;
   #host: Host | undefined;
   #isAwake = false;
   readonly #takeTurn = (): void => this.#turn();
@@ -59,8 +74,13 @@ export class SimulatedThread implements HostWorld {
    */
   #alarmAtMs = Number.POSITIVE_INFINITY;
 
-  constructor(name: string, universe: ThreadEnvironment) {
+  constructor(name: string, universe: ThreadEnvironment, reach: Reach) {
     this.name = name;
+    this.reach = reach;
+    this.directory =
+      reach === 'links'
+        ? noDirectory
+        : { threadOf: (path) => this.#threadOf(path), follow: (path, listener) => this.#follow(path, listener) };
     this.#universe = universe;
   }
 
@@ -71,6 +91,11 @@ export class SimulatedThread implements HostWorld {
   set host(host: Host) {
     assert(this.#host === undefined, 'a thread has one host', { thread: this.name });
     this.#host = host;
+  }
+
+  die(): void {
+    this.#isAlive = false;
+    for (const stop of this.#followed) stop();
   }
 
   now(): ClockReading {
@@ -132,7 +157,7 @@ export class SimulatedThread implements HostWorld {
   }
 
   batchArrived(peer: string, link: number, batch: Batch): void {
-    assert(this.isAlive, 'a dead thread receives nothing');
+    assert(this.#isAlive, 'a dead thread receives nothing');
     if (this.linkId(peer) === link) this.host.receive(peer, batch);
   }
 
@@ -142,9 +167,29 @@ export class SimulatedThread implements HostWorld {
     this.host.disconnected(peer);
   }
 
+  #threadOf(path: string): string | undefined {
+    const name = this.#universe.directory.threadOf(path);
+    if (name === undefined || name === this.name || this.reach !== 'mesh') return name;
+    const peer = this.#universe.thread(name);
+    if (peer?.reach !== 'mesh') return name;
+    const link = this.linkId(name);
+    // One of the two can still have the link to a predecessor of the other.
+    if (link === 0 || link !== peer.linkId(this.name)) this.#universe.connect(this.name, [], name, []);
+    return name;
+  }
+
+  #follow(path: string, listener: () => void): () => void {
+    const stop = this.#universe.directory.follow(path, listener);
+    this.#followed.add(stop);
+    return () => {
+      this.#followed.delete(stop);
+      stop();
+    };
+  }
+
   #ring(atMs: MonotonicMs): void {
     // An earlier alarm has replaced this one.
-    if (this.#alarmAtMs !== atMs || !this.isAlive) return;
+    if (this.#alarmAtMs !== atMs || !this.#isAlive) return;
     this.#alarmAtMs = Number.POSITIVE_INFINITY;
     const wakeAtMs = this.#wakeAtMs as MonotonicMs;
     // When the time continues, all threads are woken.
@@ -155,7 +200,7 @@ export class SimulatedThread implements HostWorld {
   }
 
   #turn(): void {
-    if (!this.isAlive) return;
+    if (!this.#isAlive) return;
     const restMs = this.#universe.restMs(this.name);
     if (restMs > 0) return this.#universe.schedule(restMs, this.#takeTurn);
     this.#isAwake = false;

@@ -12,6 +12,7 @@ import { Random } from '../../base/random.ts';
 import { TimerQueue } from '../../base/timer-queue.ts';
 import { Memo } from '../actor/memo.ts';
 import type { Role } from '../actor/role.ts';
+import { Directory } from '../host/directory.ts';
 import type { FaultRule } from '../host/faults.ts';
 import { Host } from '../host/host.ts';
 import { type HostFaults, noHostFaults } from '../host/host-faults.ts';
@@ -20,7 +21,7 @@ import type { Inspector } from '../host/inspector.ts';
 import { restMs } from '../host/slow-processor.ts';
 import { MessageNumbers } from './message-numbers.ts';
 import { SimulatedDisk } from './simulated-disk.ts';
-import { SimulatedThread, type ThreadEnvironment } from './simulated-thread.ts';
+import { type Reach, SimulatedThread, type ThreadEnvironment } from './simulated-thread.ts';
 
 export interface UniverseOptions {
   readonly seed: number;
@@ -38,6 +39,7 @@ export interface UniverseOptions {
 export class Universe implements ThreadEnvironment {
   readonly random: Random;
   readonly trace = new RunningHash();
+  readonly directory = new Directory();
   readonly messages: MessageNumbers;
   /** Is called with every event of a host, and the name of its thread. */
   onReport: (thread: string, event: HostEvent) => void = () => {};
@@ -115,9 +117,9 @@ export class Universe implements ThreadEnvironment {
   }
 
   /** Starts a thread that can run actors of the given roles. No running thread can have the same name. */
-  startThread(name: string, roles: readonly Role[]): SimulatedThread {
+  startThread(name: string, roles: readonly Role[], reach: Reach = 'links'): SimulatedThread {
     assert(!this.#threads.has(name), 'the name of a new thread is free', { name });
-    const thread: SimulatedThread = new SimulatedThread(name, this);
+    const thread: SimulatedThread = new SimulatedThread(name, this, reach);
     const inspector = this.messages.hostInspector(name);
     const { memo } = this;
     thread.host = new Host({ thread: name, clusterSeed: this.#seed, roles, world: thread, memo, inspector });
@@ -147,7 +149,7 @@ export class Universe implements ThreadEnvironment {
     const thread = this.#threads.get(name);
     if (thread === undefined) return;
     this.#threads.delete(name);
-    thread.isAlive = false;
+    thread.die();
     for (const [path, disk] of this.#disks) if (thread.host.cellAt(path) !== undefined) disk.crash();
     for (const peer of thread.linkedPeers()) {
       const link = thread.linkId(peer);

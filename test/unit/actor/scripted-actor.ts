@@ -11,7 +11,7 @@ export interface Script {
 }
 
 /** A role whose actors answer with what the script at their path says. Inputs are recorded per path. */
-class ScriptedRole {
+export class ScriptedRole {
   readonly seen = new Map<string, Input[]>();
   readonly scripts = new Map<string, Script>();
   /** Called at the beginning of each incarnation. */

@@ -81,7 +81,7 @@ function design(...paths: readonly string[]): ThreadDesign {
 
 async function standing(...paths: readonly string[]): Promise<{ fabric: StandInFabric; launcher: Launcher }> {
   const fabric = new StandInFabric();
-  const topology = { threads: new Map([['server', design(...paths)]]), links: [] };
+  const topology = { threads: new Map([['server', design(...paths)]]) };
   const launcher = new Launcher({ fabric: fabric as unknown as Fabric, topology, ownThread: 'main', ownPaths: [] });
   await launcher.start();
   return { fabric, launcher };

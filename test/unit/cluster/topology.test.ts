@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
-import { findTarget, type ThreadDesign, threadsOf } from '../../../src/cluster/topology/topology.ts';
+import { findTarget } from '../../../src/cluster/topology/targets.ts';
+import { ThreadTable } from '../../../src/cluster/topology/thread-table.ts';
+import type { ThreadDesign } from '../../../src/cluster/topology/topology.ts';
 
 const thread = (name: string, ...paths: string[]): ThreadDesign => ({
   name,
@@ -19,7 +21,7 @@ const layouts: readonly (readonly ThreadDesign[])[] = [
 test.each(layouts.map((designs) => [designs.length, designs] as const))(
   'the parts of a master with %i threads have the same names',
   (_, designs) => {
-    const topology = { threads: threadsOf(designs), links: [] };
+    const topology = new ThreadTable(designs);
     const pathsOf = (name: string): readonly string[] | undefined => {
       const target = findTarget(topology, name);
       if (target?.type !== 'threads') return target?.paths;

@@ -1,0 +1,40 @@
+/** Finds what a name such as `master-0/store` means in a fault. */
+import { memberOf } from '../../runtime/actor/address.ts';
+import type { ThreadTable } from './thread-table.ts';
+import { isSharedThread, type ThreadDesign } from './topology.ts';
+
+/** The actors that have a thread of their own in some clusters, by the name of this thread. */
+const threadParts: Readonly<Record<string, readonly string[]>> = {
+  api: ['apiserver', 'gateway'],
+  control: ['controllers', 'scheduler'],
+};
+
+/** The target of a name: whole threads, or some actors of a thread. */
+export type MemberTarget =
+  | { readonly type: 'threads'; readonly threads: readonly ThreadDesign[] }
+  | { readonly type: 'actors'; readonly thread: ThreadDesign; readonly paths: readonly string[] };
+
+/**
+ * Returns the target of a name, such as `master-0`, `master-0/store`, `node-1/kubelet` or the name of a thread. Returns
+ * undefined if the name is unknown.
+ */
+export function findTarget(table: ThreadTable, name: string): MemberTarget | undefined {
+  const actor = table.actorAt(name);
+  // Even the only actor of a shared thread does not stand for the thread, because others can join it.
+  if (actor !== undefined && isSharedThread(actor.thread))
+    return { type: 'actors', thread: actor.thread, paths: [name] };
+  const ofMember = table.threadsOf(name);
+  if (ofMember.length > 0) return { type: 'threads', threads: ofMember };
+  const named = table.threads.get(name);
+  if (named !== undefined) return { type: 'threads', threads: [named] };
+  const [member = '', part = ''] = name.split('/');
+  const parts = new Set((threadParts[part] ?? []).map((each) => `${member}/${each}`));
+  const isMeant = (path: string): boolean => path === name || memberOf(path) === name || parts.has(path);
+  const meant = table.actorsOf(member).filter(({ plan }) => isMeant(plan.path));
+  const thread = meant[0]?.thread;
+  if (thread === undefined) return undefined;
+  const paths = meant.filter((each) => each.thread === thread).map(({ plan }) => plan.path);
+  return paths.length === table.countOn(thread.name)
+    ? { type: 'threads', threads: [thread] }
+    : { type: 'actors', thread, paths };
+}
