@@ -6,7 +6,8 @@ makeConnectionsSafe();
 runContainer(async (url) => {
   // A container has a thread of its own, so its variables are new without a compiler.
   if (!/\.[cm]?tsx?$/.test(url)) return import(url);
-  const { compileModule, stopCompiler } = await import('../platform/io/user-modules/compile.ts');
+  const { compileModule } = await import('../platform/io/user-modules/compile.ts');
+  const { stopCompiler } = await import('../platform/io/user-modules/esbuild.ts');
   const { instantiateModule } = await import('../platform/io/user-modules/instantiate.ts');
-  return instantiateModule(await compileModule(url).finally(stopCompiler));
+  return (await instantiateModule(await compileModule(url).finally(stopCompiler))).exports;
 });

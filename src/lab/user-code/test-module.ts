@@ -39,7 +39,7 @@ export async function importOptions<Options>(module: string | URL, { needed, exa
   // Libraries keep what they find when they are loaded: V1MicroTime of @kubernetes/client-node extends Date.
   const restoreClock = patchClock();
   try {
-    exported = await instantiateModule(await compileModule(pathToFileURL(path).href));
+    exported = (await instantiateModule(await compileModule(pathToFileURL(path).href))).exports;
   } catch (cause) {
     throw new ClusterOptionsError(`${path} cannot be imported: ${(cause as Error).message}`);
   } finally {

@@ -11,9 +11,9 @@ import { clearTimeout, setTimeout } from 'node:timers';
 import { pathToFileURL } from 'node:url';
 import type { Environment, OperatingSystem } from '../../cluster/options/environment.ts';
 import { readAcceptedKeys, readTokenKey } from '../data-directory/token-keys.ts';
-import { importModules } from '../io/modules.ts';
 import { dataFileProblem } from '../io/output-file.ts';
 import { readTextFile } from '../io/text-file.ts';
+import { currentLoading } from '../io/user-modules/loading.ts';
 import { system } from '../system/system.ts';
 import { userShell } from '../system/user-shell.ts';
 
@@ -41,7 +41,7 @@ export const nodeSystem: OperatingSystem = {
 };
 
 export const nodeEnvironment: Environment = {
-  nextTurn: () => new Promise((done) => setImmediate(done)),
+  nextTurn: () => new Promise(afterTurn),
   after(delayMs, run) {
     const timer = setTimeout(run, delayMs);
     return () => clearTimeout(timer);
@@ -51,11 +51,24 @@ export const nodeEnvironment: Environment = {
     const context = new AsyncResource('ClientStream');
     return (run) => context.runInAsyncScope(run);
   },
-  compileModule: async (specifier) => (await import('../io/user-modules/compile.ts')).compileModule(specifier),
-  importModules,
+  compileModule: async (specifier) => (await loader()).compileModule(specifier),
+  importModules: async (modules) => (await loader()).importModules(modules),
   warn: (text, type) => process.emitWarning(text, type),
   os: nodeSystem,
 };
+
+let loading: Promise<typeof import('../io/modules.ts')> | undefined;
+
+/** Most clusters run no code of the user. */
+function loader(): Promise<typeof import('../io/modules.ts')> {
+  loading ??= import('../io/modules.ts');
+  return loading;
+}
+
+/** An `import()` in the user's code is part of the turn, so that it takes no virtual time. */
+function afterTurn(done: () => void): void {
+  setImmediate(() => currentLoading()?.then(() => afterTurn(done)) ?? done());
+}
 
 /** Checks the port by listening at it for a moment. */
 async function listenablePort(host: string, port: number): Promise<number> {

@@ -1,18 +1,17 @@
 /** Turns the import of modules into the event of the Modules port, on any platform. */
-import type { CompiledModule, ModulesEvent } from '../../runtime/ports/modules-port.ts';
+import type { CompiledModule, ImportedModule, ModulesEvent } from '../../runtime/ports/modules-port.ts';
 
-/** Imports modules in order. `load` resolves with the exports of one. Never rejects. */
+/** Imports modules in order. Never rejects. */
 export async function importEach(
   compiled: readonly CompiledModule[],
-  load: (module: CompiledModule) => Promise<unknown>,
+  load: (module: CompiledModule) => Promise<ImportedModule>,
 ): Promise<ModulesEvent> {
   const modules = [];
   for (const module of compiled) {
-    const { url } = module;
     try {
-      modules.push({ url, exports: (await load(module)) as Record<string, unknown> });
+      modules.push(await load(module));
     } catch (cause) {
-      return { type: 'failed', url, message: cause instanceof Error ? cause.message : String(cause) };
+      return { type: 'failed', url: module.url, message: cause instanceof Error ? cause.message : String(cause) };
     }
   }
   return { type: 'imported', modules };

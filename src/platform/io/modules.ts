@@ -5,6 +5,8 @@ import type { CompiledModule, ModulesArgs, ModulesEvent } from '../../runtime/po
 import { importEach } from './import-modules.ts';
 import { instantiateModule } from './user-modules/instantiate.ts';
 
+export { compileModule } from './user-modules/compile.ts';
+
 /** Opens the port and imports the modules at once. */
 export function openModules(emit: (event: ModulesEvent) => void, _self: Address, { modules = [] }: ModulesArgs): Port {
   if (modules.length > 0) void importModules(modules).then(emit);

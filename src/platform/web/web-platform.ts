@@ -18,7 +18,8 @@ export function webPlatform(roles: SimulatedRoles): Platform {
     activeResources: () => [],
     captureContext: () => (run) => run(),
     compileModule: async (url) => ({ url }),
-    importModules: (modules) => importEach(modules, ({ url }) => loadModule(url)),
+    importModules: (modules) =>
+      importEach(modules, async ({ url }) => ({ url, exports: (await loadModule(url)) as Record<string, unknown> })),
     warn: (text, type) => console.warn(`${type}: ${text}`),
     // Each set of bugs needs a copy of the code, and a page has only one.
     loadRoles: async (bugs) => needed(bugs.length === 0 ? roles : null, 'the option bugs'),

@@ -12,13 +12,62 @@ export interface CompiledModule {
 }
 
 export interface ModuleScript {
+  /** Differs for each version of the code. */
+  readonly name: string;
+  /** What was compiled. The `url` of the module can be replaced with that of any other file. */
+  readonly entry: Link;
+  readonly files: readonly CompiledFile[];
+}
+
+/** Where a specifier leads: to a file of the user, or to one that Node.js loads with `import` or `require`. */
+export interface Link {
+  readonly specifier: string;
+  readonly loader: 'own' | 'import' | 'require';
+  readonly url: string;
+}
+
+/** One file of the user, as the source of a function that creates an instance of it. */
+export interface CompiledFile {
+  readonly url: string;
   /** The file name in stack traces. It differs for each version of the code. */
   readonly name: string;
+  readonly format: 'module' | 'async module' | 'commonjs';
+  /** Whether TypeScript would turn its `import` statements into `require` calls. */
+  readonly hasCommonJsImports: boolean;
   readonly code: string;
   readonly sourceMap: string;
-  /** The URLs of the packages that the code imports. */
-  readonly packages: readonly string[];
+  readonly imports: readonly StaticImport[];
+  /** The `import()` calls with a literal that could be resolved. */
+  readonly dynamicImports: readonly Link[];
+  /** The `require` calls with a literal that could be resolved. */
+  readonly requires: readonly Link[];
 }
+
+export interface StaticImport extends Link {
+  /** The exports that the file reads. `*` stands for the namespace. */
+  readonly names: readonly string[];
+  /** Whether the statement is `export * from`. */
+  readonly exportsAll: boolean;
+}
+
+export interface ImportedModule {
+  readonly url: string;
+  readonly exports: Readonly<Record<string, unknown>>;
+  /** The actors that this instance has defined, in order. Absent if the whole thread shares the instance. */
+  readonly definitions?: readonly unknown[];
+}
+
+/** The instance of a file whose top-level code is running. */
+export interface Evaluation {
+  readonly url: string;
+  readonly definitions: unknown[];
+}
+
+/**
+ * The key under which the loader publishes `() => Evaluation | undefined` on the global object, because a thread can
+ * have several copies of this package.
+ */
+export const currentEvaluationKey = Symbol.for('threemaster.currentEvaluation');
 
 /** The part of the actor's arguments that the port needs. */
 export interface ModulesArgs {
@@ -27,8 +76,5 @@ export interface ModulesArgs {
 
 /** The result of the import. It is sent once, soon after the start, if there are modules. */
 export type ModulesEvent =
-  | {
-      readonly type: 'imported';
-      readonly modules: readonly { readonly url: string; readonly exports: Readonly<Record<string, unknown>> }[];
-    }
+  | { readonly type: 'imported'; readonly modules: readonly ImportedModule[] }
   | { readonly type: 'failed'; readonly url: string; readonly message: string };

@@ -1,95 +1,69 @@
 /**
- * Compiles a module of the user, in TypeScript or JavaScript, into one script with all the user's modules that it
- * imports. Unlike an ES module, a script can run many times, each time with new variables that can be collected.
+ * Compiles a module of the user, in TypeScript or JavaScript, with all the user's files that it imports. Each file
+ * becomes a function, which unlike an ES module can run many times, each time with new variables that can be collected.
  * Packages stay outside, so all instances share them. See docs/internals/adr/0032-one-loader.md.
  */
-import { existsSync, statSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
-import type { BuildFailure } from 'esbuild';
+import { pathToFileURL } from 'node:url';
 import { fnv1a } from '../../../base/hash.ts';
-import type { CompiledModule } from '../../../runtime/ports/modules-port.ts';
-import { loadModule } from '../load-module.ts';
-import { fileVariables, userFiles } from './user-files.ts';
+import type { CompiledFile, CompiledModule, Link } from '../../../runtime/ports/modules-port.ts';
+import { areCurrent, compileFile, type Versions } from './compile-file.ts';
+import { transformAsync } from './esbuild.ts';
+import { resolveLink } from './resolve.ts';
 
 interface Compilation {
   readonly module: CompiledModule;
-  /** The versions of its files, by path. */
-  readonly versions: ReadonlyMap<string, string>;
+  readonly versions: Versions;
 }
 
 const compilations = new Map<string, Compilation>();
+/** Many actors of one module can be spawned at once. */
+const underway = new Map<string, Promise<Compilation>>();
 
 /**
  * Compiles a path, a URL or the name of a package, unless its files are the same as at the last call. Rejects with an
  * error that names the line which cannot be compiled.
  */
 export async function compileModule(specifier: string): Promise<CompiledModule> {
-  const isPath = specifier.startsWith('.') || (/\.[cm]?[jt]sx?$/.test(specifier) && existsSync(specifier));
+  const isPath = specifier.startsWith('.') || (/^(?!file:).*\.[cm]?[jt]sx?$/.test(specifier) && existsSync(specifier));
   const url = isPath ? pathToFileURL(specifier).href : specifier;
   const known = compilations.get(url);
-  if (known !== undefined && [...known.versions].every(([path, version]) => versionOf(path) === version))
-    return known.module;
-  const compilation = await compile(url);
-  compilations.set(url, compilation);
-  return compilation.module;
+  if (known !== undefined && areCurrent(known.versions)) return known.module;
+  const compiling = underway.get(url) ?? compile(url).finally(() => underway.delete(url));
+  underway.set(url, compiling);
+  return (await compiling).module;
 }
 
-/** Ends the process of the compiler. Other users of esbuild on this thread would lose their work. */
-export async function stopCompiler(): Promise<void> {
-  await (await compiler()).stop();
-}
-
-function compiler(): Promise<typeof import('esbuild')> {
-  return loadModule('esbuild') as Promise<typeof import('esbuild')>;
+/** Resolves the URL of a module, or the name of a package in the working directory. */
+export function resolveEntry(url: string): Link {
+  try {
+    return resolveLink(url, pathToFileURL(resolve('module')).href, 'import');
+  } catch (cause) {
+    throw url.startsWith('file:') ? new Error('the file does not exist', { cause }) : cause;
+  }
 }
 
 async function compile(url: string): Promise<Compilation> {
-  const file = url.startsWith('file:') ? fileURLToPath(url) : null;
-  if (file !== null && !existsSync(file)) throw new Error('the file does not exist');
-  const outfile = `${file ?? resolve('module')}.compiled`;
-  const packages = new Set<string>();
+  const entry = resolveEntry(url);
+  const files = new Map<string, CompiledFile>();
   const versions = new Map<string, string>();
-  const contents = `import * as exported from ${JSON.stringify(file ?? url)}; __host.exported = exported;`;
-  const { build } = await compiler();
-  const { outputFiles } = await build({
-    stdin: { contents, resolveDir: process.cwd() },
-    outfile,
-    write: false,
-    bundle: true,
-    format: 'esm',
-    platform: 'node',
-    target: `node${process.versions.node}`,
-    // Packages are found as Node.js finds them.
-    conditions: [],
-    mainFields: ['main'],
-    ignoreAnnotations: true,
-    // Workloads are named after their functions.
-    keepNames: true,
-    banner: { js: "(async (__host, require) => { 'use strict';" },
-    footer: { js: '})' },
-    define: fileVariables,
-    sourcemap: 'external',
-    sourcesContent: false,
-    logLevel: 'silent',
-    plugins: [
-      userFiles({ onPackage: (each) => packages.add(each), onFile: (path) => versions.set(path, versionOf(path)) }),
-    ],
-  }).catch(rethrowFirst);
-  const [sourceMap = '', code = ''] = outputFiles.map(({ text }) => text);
-  const name = `${outfile}-${fnv1a(code + sourceMap)}`;
-  return { module: { url, script: { name, code, sourceMap, packages: [...packages].toSorted() } }, versions };
-}
-
-function versionOf(path: string): string {
-  const stats = statSync(path, { throwIfNoEntry: false });
-  return `${stats?.ctimeMs} ${stats?.size}`;
-}
-
-function rethrowFirst(failure: Partial<BuildFailure>): never {
-  const [first] = failure.errors ?? [];
-  if (first === undefined) throw failure;
-  const { text, location } = first;
-  const isInFile = location !== null && location.file !== '<stdin>';
-  throw new SyntaxError(isInFile ? `${location.file}:${location.line}: ${text}` : text);
+  const add = async ({ loader, url: next }: Link): Promise<void> => {
+    if (loader !== 'own' || files.has(next)) return;
+    const compiled = await transformAsync(compileFile(next));
+    files.set(next, compiled.file);
+    for (const [path, version] of compiled.versions) versions.set(path, version);
+    for (const link of compiled.file.imports) await add(link);
+  };
+  await add(entry);
+  // The loop also visits the files that it adds. One that cannot be compiled fails only if it is ever loaded.
+  for (const file of files.values())
+    for (const link of [...file.requires, ...file.dynamicImports]) await add(link).catch(() => {});
+  const script = { entry, files: [...files.values()] };
+  const compilation = {
+    module: { url, script: { name: `${url} ${fnv1a(JSON.stringify(script))}`, ...script } },
+    versions,
+  };
+  compilations.set(url, compilation);
+  return compilation;
 }

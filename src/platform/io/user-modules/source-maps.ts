@@ -1,15 +1,15 @@
 /** Lets stack traces name the files and lines of the user, instead of those of compiled scripts. */
 import { SourceMap, type SourceMapping } from 'node:module';
-import { fileURLToPath, pathToFileURL } from 'node:url';
-import type { ModuleScript } from '../../../runtime/ports/modules-port.ts';
+import { fileURLToPath } from 'node:url';
+import type { CompiledFile } from '../../../runtime/ports/modules-port.ts';
 
-/** By the names of the scripts. */
-const maps = new Map<string, SourceMap>();
+/** By the names of the scripts. A map is parsed when it is first needed. */
+const maps = new Map<string, SourceMap | string>();
 let installed: typeof Error.prepareStackTrace | null = null;
 
 /** Maps the frames of a script from now on. Other frames stay as Node.js, tsx or Vitest show them. */
-export function mapStackTraces({ name, sourceMap }: ModuleScript): void {
-  if (!maps.has(name)) maps.set(name, new SourceMap(JSON.parse(sourceMap)));
+export function mapStackTraces({ name, sourceMap }: CompiledFile): void {
+  if (!maps.has(name)) maps.set(name, sourceMap);
   const former: typeof Error.prepareStackTrace | undefined = Error.prepareStackTrace;
   if (former === installed) return;
   installed = (error, frames) => {
@@ -21,14 +21,15 @@ export function mapStackTraces({ name, sourceMap }: ModuleScript): void {
 
 function withOriginalPlace(stack: string, frame: NodeJS.CallSite): string {
   const name = frame.getFileName() ?? '';
-  const map = maps.get(name);
-  if (map === undefined) return stack;
+  const known = maps.get(name);
+  if (known === undefined) return stack;
+  const map = typeof known === 'string' ? new SourceMap(JSON.parse(known)) : known;
+  maps.set(name, map);
   const line = frame.getLineNumber() ?? 1;
   const column = frame.getColumnNumber() ?? 1;
   const entry: Partial<SourceMapping> = map.findEntry(line - 1, column - 1);
   const { originalSource, originalLine = 0, originalColumn = 0 } = entry;
   if (originalSource === undefined) return stack;
-  const url = new URL(originalSource, pathToFileURL(name));
-  const file = url.protocol === 'file:' ? fileURLToPath(url) : url.protocol;
+  const file = fileURLToPath(originalSource);
   return stack.replace(`${name}:${line}:${column}`, () => `${file}:${originalLine + 1}:${originalColumn + 1}`);
 }

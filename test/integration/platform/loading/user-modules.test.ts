@@ -1,19 +1,16 @@
 /** The loader of the user's modules, with projects in temporary folders. */
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
-import { compileModule } from '../../../src/platform/io/user-modules/compile.ts';
-import { instantiateModule } from '../../../src/platform/io/user-modules/instantiate.ts';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { expect, test } from 'vitest';
+import { compileModule } from '../../../../src/platform/io/user-modules/compile.ts';
+import { instantiateModule } from '../../../../src/platform/io/user-modules/instantiate.ts';
+import { type Files, temporaryProject } from './projects.ts';
 
-function project(files: Readonly<Record<string, string>>) {
-  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'my (project) ')));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  for (const [name, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(folder, name)), { recursive: true });
-    writeFileSync(join(folder, name), text);
-  }
-  return { folder, load: async () => (await instantiateModule(await compileModule(join(folder, 'main.ts')))).default };
+function project(files: Files) {
+  const folder = temporaryProject(files);
+  const compile = () => compileModule(join(folder, 'main.ts'));
+  return { folder, compile, load: async () => (await instantiateModule(await compile())).exports['default'] };
 }
 
 test('ordinary TypeScript is loaded, and each file knows its own place', async () => {
@@ -55,4 +52,31 @@ test('errors name the line of the source', async () => {
   });
   await expect(load()).rejects.toMatchObject({ stack: expect.stringContaining(`${join(folder, 'lib/fail.ts')}:3:7`) });
   await expect(project({ 'main.ts': `\nimport './none.js';` }).load()).rejects.toThrow('main.ts:2: Could not resolve');
+});
+
+test('any file of a compiled module can be instantiated: an own one anew with only its imports, a package once', async () => {
+  const { folder, compile } = project({
+    'node_modules/shared/index.js': `module.exports = require('./inner.js');`,
+    'node_modules/shared/inner.js': 'exports.state = {};',
+    'child.ts': 'export const state = {};',
+    'main.ts': `import './child.js'; import 'shared'; throw new Error('the parent has run');`,
+  });
+  const compiled = await compile();
+  writeFileSync(join(folder, 'child.ts'), 'not compiled again');
+  const stateAt = async (file: string) =>
+    (await instantiateModule({ ...compiled, url: pathToFileURL(join(folder, file)).href })).exports['state'];
+  expect(await stateAt('child.ts')).not.toBe(await stateAt('child.ts'));
+  for (const file of ['node_modules/shared/index.js', 'node_modules/shared/inner.js'])
+    expect(await stateAt(file)).toSatisfy((state) => state instanceof Object);
+  expect(await stateAt('node_modules/shared/inner.js')).toBe(await stateAt('node_modules/shared/inner.js'));
+});
+
+test('a type can be exported again, and an ES module has `require` and `__dirname`', async () => {
+  const { folder, load } = project({
+    'package.json': '{ "type": "module" }',
+    'plan.ts': 'export interface Plan {}\nexport const size = 1;',
+    'barrel.ts': `export { Plan, size } from './plan.js';`,
+    'main.ts': `import { size } from './barrel.js'; export default [size, __dirname, require('node:path').posix.sep];`,
+  });
+  expect(await load()).toEqual([1, folder, '/']);
 });

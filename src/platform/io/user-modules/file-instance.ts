@@ -1,0 +1,63 @@
+/** One instance of one file of the user. */
+import type { CompiledFile, Evaluation } from '../../../runtime/ports/modules-port.ts';
+import { evaluate, evaluateAsync } from './evaluation.ts';
+import { type FileScope, type Importer, scopeOf } from './file-scope.ts';
+import { asNamespace, asNodeNamespace, asRequired, type Exports, exportAll } from './interop.ts';
+import { functionOf } from './program.ts';
+
+type Steps = Iterator<unknown> | AsyncIterator<unknown>;
+
+export class FileInstance implements Evaluation {
+  readonly file: CompiledFile;
+  readonly definitions: unknown[] = [];
+  /** `started` lasts from the visit of its first import to the end of its own code. */
+  state: 'new' | 'started' | 'finished' | { readonly error: unknown } = 'new';
+  /** Set while the file or one of its imports is in a top-level await. */
+  pending: Promise<void> | undefined;
+  readonly #scope: FileScope;
+  readonly #imports: Record<string, Exports> = {};
+  readonly #steps: Steps | undefined;
+  #nodeNamespace: Exports | undefined;
+
+  constructor(file: CompiledFile, importer: Importer) {
+    this.file = file;
+    this.#scope = scopeOf(file, importer);
+    if (file.format === 'commonjs') return;
+    this.#steps = (functionOf(file)(...this.#scope.values, this.#imports) as () => Steps)();
+    void this.#steps.next();
+  }
+
+  get url(): string {
+    return this.file.url;
+  }
+
+  /** What `require` returns for this file. */
+  get required(): unknown {
+    return this.file.format === 'commonjs' ? this.#scope.module.exports : asRequired(this.#scope.host.exports);
+  }
+
+  /** Returns what `import` gives for this file. */
+  namespace(asCommonJs: boolean): Exports {
+    if (this.file.format !== 'commonjs') return this.#scope.host.exports;
+    if (asCommonJs) return asNamespace(this.required);
+    if (this.state !== 'finished') return asNodeNamespace(this.required);
+    this.#nodeNamespace ??= asNodeNamespace(this.required);
+    return this.#nodeNamespace;
+  }
+
+  /** Connects the import statement with this index. */
+  bind(index: number, namespace: Exports): void {
+    this.#imports[`m${index}`] = namespace;
+    if (this.file.imports[index]?.exportsAll) exportAll(this.#scope.host.exports, namespace);
+  }
+
+  /** Runs the top-level code. Returns a Promise if that awaits. */
+  run(): Promise<void> | undefined {
+    if (this.file.format === 'async module') return evaluateAsync(this, () => this.#steps?.next());
+    const { module, values } = this.#scope;
+    if (this.file.format === 'module') evaluate(this, () => this.#steps?.next());
+    else evaluate(this, () => functionOf(this.file).call(module.exports, ...values, module.exports));
+    module.loaded = true;
+    return undefined;
+  }
+}

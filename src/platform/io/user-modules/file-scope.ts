@@ -1,0 +1,98 @@
+/** The variables that each file has for itself: `import.meta`, `import()`, `require`, `module` and its own place. */
+import { createRequire } from 'node:module';
+import { dirname } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import type { CompiledFile } from '../../../runtime/ports/modules-port.ts';
+import { type Exports, exportAll } from './interop.ts';
+import type { Parent } from './program.ts';
+import { resolveLink } from './resolve.ts';
+
+export interface Importer {
+  import(specifier: string, file: CompiledFile): Promise<Exports>;
+  require(specifier: string, parent: Parent): unknown;
+  /** Lets the next `require` of a file evaluate it again. */
+  forget(url: string): void;
+}
+
+/** What a file knows as `__host`. */
+interface FileHost {
+  readonly meta: object;
+  /** The namespace of an ES module, which it publishes itself. */
+  exports: Exports;
+}
+
+export interface FileScope {
+  readonly host: FileHost;
+  readonly module: { exports: unknown; loaded: boolean };
+  /** The values of the parameters that transform.ts declares. */
+  readonly values: readonly unknown[];
+}
+
+/** What all instances of a file have in common. */
+interface Place {
+  readonly meta: { readonly filename: string; readonly dirname: string };
+  readonly mentionsRequire: boolean;
+}
+
+const places = new WeakMap<CompiledFile, Place>();
+
+export function scopeOf(file: CompiledFile, importer: Importer): FileScope {
+  const { meta, mentionsRequire } = places.get(file) ?? placeOf(file);
+  const host = { meta: { ...meta }, exports: {} };
+  const load = (specifier: unknown) => importer.import(String(specifier), file);
+  const require = mentionsRequire ? requireIn(file, importer) : undefined;
+  const { filename, dirname: path } = meta;
+  const module = { id: filename, filename, path, exports: {}, loaded: false, parent: null, children: [], require };
+  const hasModule = file.hasCommonJsImports || file.format === 'commonjs';
+  return { host, module, values: [host, load, require, hasModule ? module : undefined, path, filename] };
+}
+
+/** Returns the exports of `node:module`, with a `createRequire` that loads the user's files like `require`. */
+export function withOwnRequire(builtin: Exports, file: CompiledFile, importer: Importer): Exports {
+  const namespace = {
+    __proto__: null,
+    default: builtin['default'],
+    createRequire(place: string | URL): unknown {
+      const url = String(place).startsWith('file:') ? String(place) : pathToFileURL(String(place)).href;
+      if (url.endsWith('/')) return createRequire(place);
+      return requireIn(url === file.url ? file : { url }, importer);
+    },
+  };
+  exportAll(namespace, builtin);
+  return namespace;
+}
+
+function placeOf(file: CompiledFile): Place {
+  const { url, code } = file;
+  const filename = fileURLToPath(url);
+  const meta = { dirname: dirname(filename), filename, resolve: (name: string) => resolveUrl(name, url), url };
+  const place = { meta, mentionsRequire: code.includes('require', code.indexOf('\n')) };
+  places.set(file, place);
+  return place;
+}
+
+/** As in Node.js, a relative specifier need not exist. */
+function resolveUrl(specifier: string, url: string): string {
+  try {
+    return resolveLink(specifier, url, 'import').url;
+  } catch (error) {
+    if (/^([./]|file:)/.test(specifier)) return new URL(specifier, url).href;
+    throw error;
+  }
+}
+
+function requireIn(parent: Parent, importer: Importer): object {
+  const native = createRequire(parent.url);
+  const resolve = (specifier: string, options?: { paths?: string[] }): string => {
+    const found = options === undefined ? resolveLink(specifier, parent.url, 'require').url : '';
+    return found.startsWith('file:') ? fileURLToPath(found) : native.resolve(specifier, options);
+  };
+  const cache = new Proxy(native.cache, {
+    deleteProperty(target, path) {
+      importer.forget(pathToFileURL(String(path)).href);
+      return Reflect.deleteProperty(target, path);
+    },
+  });
+  const members = { cache, resolve: Object.assign(resolve, { paths: native.resolve.paths }) };
+  return Object.assign((specifier: string) => importer.require(specifier, parent), native, members);
+}

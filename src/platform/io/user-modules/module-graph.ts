@@ -1,0 +1,153 @@
+/** One instance of a module of the user and of the files that it imports. Evaluates them in the order of Node.js. */
+import { relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { CompiledFile, Link, StaticImport } from '../../../runtime/ports/modules-port.ts';
+import { FileInstance } from './file-instance.ts';
+import { type Importer, withOwnRequire } from './file-scope.ts';
+import { asDynamicNamespace, type Exports } from './interop.ts';
+import { whileLoading } from './loading.ts';
+import { importPackage, loadedPackage, requiredNamespace, requirePackage } from './packages.ts';
+import type { Parent, Program } from './program.ts';
+
+/** Yields each package that the thread has not loaded yet, and is resumed with its exports. */
+type Visit = Generator<Link, void, Exports>;
+
+export class ModuleGraph implements Importer {
+  readonly #program: Program;
+  readonly #instances = new Map<string, FileInstance>();
+  /** Visits take turns, because one would mistake the unfinished files of another for a cycle. */
+  #lastVisit: Promise<unknown> = Promise.resolve();
+
+  constructor(program: Program) {
+    this.#program = program;
+  }
+
+  /** Resolves with the instance of one of the user's files when it has been evaluated. */
+  async load(link: Link): Promise<FileInstance> {
+    if (!this.#program.has(link)) await whileLoading(this.#program.add(link.url));
+    const visit = this.#lastVisit.then(() => this.#visitAsync(link.url));
+    this.#lastVisit = visit.catch(() => {});
+    const instance = await visit;
+    await instance.pending;
+    return instance;
+  }
+
+  async import(specifier: string, file: CompiledFile): Promise<Exports> {
+    const link = this.#program.resolve(specifier, file, 'import');
+    if (link.loader === 'own') return asDynamicNamespace((await this.load(link)).namespace(false));
+    return asDynamicNamespace(loadedPackage(link) ?? (await whileLoading(importPackage(link))));
+  }
+
+  require(specifier: string, parent: Parent): unknown {
+    const link = this.#program.resolve(specifier, parent, 'require');
+    if (link.loader !== 'own') return requirePackage(link);
+    const instance = this.#instanceAt(link.url);
+    const visit = this.#visit(instance);
+    try {
+      for (let step = visit.next(); step.done !== true; ) step = resume(visit, step.value);
+    } catch (error) {
+      if (instance.file.format === 'commonjs') this.forget(link.url);
+      throw error;
+    }
+    if (instance.pending === undefined) return instance.required;
+    const message = `require('${specifier}') cannot load a module with a top-level await: use import() instead`;
+    throw Object.assign(new Error(message), { code: 'ERR_REQUIRE_ASYNC_MODULE' });
+  }
+
+  forget(url: string): void {
+    this.#instances.delete(url);
+  }
+
+  /** Returns the instance of a file. A new one is connected to the ES modules that it imports, but has not run. */
+  #instanceAt(url: string): FileInstance {
+    const known = this.#instances.get(url);
+    if (known !== undefined) return known;
+    const instance = new FileInstance(this.#program.file(url), this);
+    this.#instances.set(url, instance);
+    for (const [index, link] of instance.file.imports.entries()) {
+      const imported = link.loader === 'own' ? this.#instanceAt(link.url) : undefined;
+      if (imported && imported.file.format !== 'commonjs') instance.bind(index, imported.namespace(false));
+    }
+    return instance;
+  }
+
+  async #visitAsync(url: string): Promise<FileInstance> {
+    const instance = this.#instanceAt(url);
+    // The generator of a file with a top-level await needs a microtask to reach its first `yield`.
+    await undefined;
+    const visit = this.#visit(instance);
+    for (let step = visit.next(); step.done !== true; ) {
+      step = await whileLoading(importPackage(step.value)).then(
+        (exports) => visit.next(exports),
+        (error) => visit.throw(error),
+      );
+    }
+    return instance;
+  }
+
+  /** Evaluates the imports of a file and then the file. A top-level await delays only the files that depend on it. */
+  *#visit(instance: FileInstance): Visit {
+    if (typeof instance.state === 'object') throw instance.state.error;
+    if (instance.state !== 'new') return;
+    instance.state = 'started';
+    try {
+      const awaited = yield* this.#visitImports(instance);
+      const running = awaited.length > 0 ? Promise.all(awaited).then(() => instance.run()) : instance.run();
+      if (running === undefined) instance.state = 'finished';
+      else track(instance, running);
+    } catch (error) {
+      instance.state = { error };
+      throw error;
+    }
+  }
+
+  /** Returns the top-level awaits that must end before the file runs. */
+  *#visitImports(instance: FileInstance): Generator<Link, readonly Promise<void>[], Exports> {
+    const { file } = instance;
+    const awaited = [];
+    for (const [index, link] of file.imports.entries()) {
+      const own = link.loader === 'own' ? this.#instanceAt(link.url) : undefined;
+      if (own !== undefined) yield* this.#visit(own);
+      if (own?.pending !== undefined) awaited.push(own.pending);
+      const namespace = own?.namespace(file.hasCommonJsImports) ?? loadedPackage(link) ?? (yield link);
+      if (!file.hasCommonJsImports && (own?.state ?? 'finished') === 'finished') checkNames(file, link, namespace);
+      instance.bind(index, link.url === 'node:module' ? withOwnRequire(namespace, file, this) : namespace);
+    }
+    return awaited;
+  }
+}
+
+function resume(visit: Visit, link: Link): IteratorResult<Link, void> {
+  let exports: Exports;
+  try {
+    exports = requiredNamespace(link);
+  } catch (error) {
+    return visit.throw(error);
+  }
+  return visit.next(exports);
+}
+
+function track(instance: FileInstance, running: Promise<void>): void {
+  instance.pending = running;
+  const end = (state: FileInstance['state']): void => {
+    instance.state = state;
+    instance.pending = undefined;
+  };
+  running.then(
+    () => end('finished'),
+    (error) => end({ error }),
+  );
+}
+
+/** Tolerates a name that is only exported again, because it can be that of a type. */
+function checkNames({ url, code }: CompiledFile, { specifier, names }: StaticImport, namespace: Exports): void {
+  const isRead = (name: string) =>
+    code
+      .slice(code.indexOf('\n'))
+      .match(/(?<=__imports\.m\d+\.)[\w$]+/g)
+      ?.includes(name);
+  const missing = names.find((name) => !(name in namespace) && isRead(name));
+  if (missing === undefined) return;
+  const path = relative('', fileURLToPath(url));
+  throw new SyntaxError(`${path}: The requested module '${specifier}' does not provide an export named '${missing}'`);
+}

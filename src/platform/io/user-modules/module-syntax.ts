@@ -1,0 +1,59 @@
+/** Takes `import` and `export` out of the code that esbuild has printed. Nothing else changes its line or column. */
+import { type ImportSpecifier, initSync, parse } from 'es-module-lexer';
+
+export interface ImportStatement {
+  readonly specifier: string;
+  /** The imported name of each variable. `*` stands for the namespace. */
+  readonly bindings: ReadonlyMap<string, string>;
+  readonly exportsAll: boolean;
+}
+
+export interface ModuleSyntax {
+  /** Calls `__load` in place of `import()`. */
+  readonly body: string;
+  readonly hasStatements: boolean;
+  readonly imports: readonly ImportStatement[];
+  /** The variable of each export. */
+  readonly exports: ReadonlyMap<string, string>;
+  /** The literals of `import()` calls. */
+  readonly dynamicImports: readonly string[];
+  /** The literals of all that looks like a `require` call. */
+  readonly requires: readonly string[];
+}
+
+const staticType = 1;
+const dynamicType = 2;
+const bindingForm = /(?:("(?:[^"\\]|\\.)*"|[^\s,{}]+) as )?([^\s,{}]+)/g;
+
+export function readModuleSyntax(code: string): ModuleSyntax {
+  initSync();
+  const [found, exported] = parse(code);
+  const statements = found.filter(({ t }) => t === staticType);
+  const calls = found.filter(({ t }) => t === dynamicType);
+  const blank = (from: number, to: number) => ({ from, text: code.slice(from, to).replace(/[^\n]/g, ' ') });
+  const clause = exported[0]?.ss ?? code.search(/^export \{\};\n(?![^])/m);
+  const edits = [
+    ...statements.map(({ ss, se }) => blank(ss, se)),
+    ...calls.map(({ ss }) => ({ from: ss, text: '__load' })),
+    ...(clause < 0 ? [] : [blank(clause, code.indexOf('};\n', exported.at(-1)?.e ?? clause) + 1)]),
+  ];
+  return {
+    body: edits.reduce((body, { from, text }) => body.slice(0, from) + text + body.slice(from + text.length), code),
+    hasStatements: statements.length > 0 || clause >= 0,
+    imports: statements.map((statement) => readImport(code, statement)),
+    exports: new Map(exported.map(({ n, ln }) => [n, ln ?? n])),
+    dynamicImports: calls.flatMap(({ n }) => n ?? []),
+    requires: [...code.matchAll(/\brequire\d*\("([^"\\]+)"\)/g)].flatMap(([, specifier]) => specifier ?? []),
+  };
+}
+
+function readImport(code: string, { n: specifier = '', ss, s }: ImportSpecifier): ImportStatement {
+  const clause = code.slice(ss + 'import'.length, s - 1).replace(/ from $/, '');
+  if (code.startsWith('export', ss)) return { specifier, bindings: new Map(), exportsAll: true };
+  const brace = clause.includes('{') ? clause.indexOf('{') : clause.length;
+  const bindings = [...clause.matchAll(bindingForm)].map(({ 1: imported, 2: local = '', index }): [string, string] => {
+    const name = imported ?? (index < brace ? 'default' : local);
+    return [local, name.startsWith('"') ? JSON.parse(name) : name];
+  });
+  return { specifier, bindings: new Map(bindings), exportsAll: false };
+}

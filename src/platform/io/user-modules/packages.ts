@@ -1,0 +1,45 @@
+/** Loads packages and built-in modules through Node.js, once for each thread. */
+import { createRequire } from 'node:module';
+import { fileURLToPath } from 'node:url';
+import type { Link, StaticImport } from '../../../runtime/ports/modules-port.ts';
+import { loadModule } from '../load-module.ts';
+import { asNamespace, type Exports } from './interop.ts';
+
+const library = 'threemaster';
+const imported = new Map<string, Exports>();
+const views = new Map<string, Exports>();
+let provided: Exports | undefined;
+
+/** Offers exports of `threemaster` that this thread already has. A file that imports no others does not load it. */
+export function provideExports(exports: Exports): void {
+  provided = exports;
+}
+
+/** Returns what an `import` of a package gives, or undefined if `importPackage` must be awaited first. */
+export function loadedPackage(link: Link | StaticImport): Exports | undefined {
+  if (isProvided(link)) return provided;
+  return link.loader === 'import' ? imported.get(link.url) : requiredNamespace(link);
+}
+
+export async function importPackage({ specifier, url }: Link): Promise<Exports> {
+  const loaded = (await loadModule(url)) as Exports;
+  const exports = specifier === library && provided !== undefined ? { ...loaded, ...provided } : loaded;
+  imported.set(url, exports);
+  return exports;
+}
+
+export function requirePackage({ url }: Link): unknown {
+  return createRequire(import.meta.url)(url.startsWith('file:') ? fileURLToPath(url) : url);
+}
+
+/** Returns what an `import` of a package gives where nothing can be awaited. */
+export function requiredNamespace(link: Link): Exports {
+  const view = views.get(link.url) ?? asNamespace(requirePackage(link));
+  views.set(link.url, view);
+  return view;
+}
+
+function isProvided(link: Link | StaticImport): boolean {
+  if (link.specifier !== library || !('names' in link) || link.exportsAll) return false;
+  return link.names.every((name) => provided !== undefined && Object.hasOwn(provided, name));
+}

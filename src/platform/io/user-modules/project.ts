@@ -1,0 +1,87 @@
+/** Reads what `package.json` and `tsconfig.json` say about a file. */
+import { readFileSync, statSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { createFilesMatcher, createPathsMatcher, findTsconfig, parseTsconfig } from 'get-tsconfig';
+
+interface Tsconfig {
+  readonly version: string;
+  readonly optionsFor: (path: string) => object | undefined;
+  readonly aliasesOf: (specifier: string) => readonly string[];
+}
+
+const tsconfigs = new Map<string, Tsconfig>();
+
+/** Returns a string that changes whenever the file does. */
+export function versionOf(path: string): string {
+  const stats = statSync(path, { throwIfNoEntry: false });
+  return `${stats?.ctimeMs} ${stats?.size}`;
+}
+
+/** Returns whether the extension of a file, or else the `type` of its package, makes it an ES module. */
+export function isEsModule(path: string): boolean {
+  if (/\.[cm][jt]s$/.test(path)) return /\.m[jt]s$/.test(path);
+  const manifest = manifestOf(dirname(path));
+  return manifest !== undefined && /\.[jt]sx?$/.test(path) && readManifest(manifest).type === 'module';
+}
+
+/** Returns the first `tsconfig.json` that includes a file, with all that it extends. */
+export function tsconfigFor(path: string): object | undefined {
+  return tsconfigFiles(path)
+    .map((file) => readTsconfig(file).optionsFor(path))
+    .find((options) => options !== undefined);
+}
+
+/** Returns the places to which `paths` and `baseUrl` can lead a specifier. */
+export function aliasesOf(specifier: string, importer: string): readonly string[] {
+  return tsconfigFiles(importer).flatMap((file) => readTsconfig(file).aliasesOf(specifier));
+}
+
+/** Returns the files that decide how a file is compiled. */
+export function settingsOf(path: string): readonly string[] {
+  return [...tsconfigFiles(path), manifestOf(dirname(path))].filter((file) => file !== undefined);
+}
+
+/** tsx reads only the one of the working directory. The nearest one also serves a program that runs elsewhere. */
+function tsconfigFiles(path: string): readonly string[] {
+  const chosen = process.env['TSX_TSCONFIG_PATH'];
+  const files = [chosen ? resolve(chosen) : undefined, findTsconfig(dirname(path)), findTsconfig(process.cwd())];
+  return [...new Set(files)].filter((file) => file !== undefined);
+}
+
+function readTsconfig(path: string): Tsconfig {
+  const version = versionOf(path);
+  const known = tsconfigs.get(path);
+  if (known?.version === version) return known;
+  const parsed = { path, config: parseOrIgnore(path) };
+  const tsconfig = {
+    version,
+    optionsFor: createFilesMatcher(parsed),
+    aliasesOf: createPathsMatcher(parsed) ?? (() => []),
+  };
+  tsconfigs.set(path, tsconfig);
+  return tsconfig;
+}
+
+/** Like tsx, ignores a file that cannot be read, such as one that extends a package which production does not have. */
+function parseOrIgnore(path: string): ReturnType<typeof parseTsconfig> {
+  try {
+    return parseTsconfig(path);
+  } catch {
+    return {};
+  }
+}
+
+function manifestOf(folder: string): string | undefined {
+  const path = join(folder, 'package.json');
+  if (statSync(path, { throwIfNoEntry: false }) !== undefined) return path;
+  return dirname(folder) === folder ? undefined : manifestOf(dirname(folder));
+}
+
+function readManifest(path: string): { readonly type?: unknown } {
+  return JSON.parse(readText(path));
+}
+
+/** Reads a file without its byte order mark. */
+export function readText(path: string): string {
+  return readFileSync(path, 'utf8').replace(/^\uFEFF/, '');
+}

@@ -1,0 +1,113 @@
+/** Finds the file that a specifier names, as tsx does, and tells the files of the user from packages. */
+import { realpathSync, statSync } from 'node:fs';
+import { createRequire, isBuiltin } from 'node:module';
+import { dirname, extname, isAbsolute, join, resolve } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { moduleResolve } from 'import-meta-resolve';
+import type { Link } from '../../../runtime/ports/modules-port.ts';
+import { isLibraryFile } from './library-files.ts';
+import { aliasesOf, isEsModule } from './project.ts';
+
+/** `import as require` is an `import` statement that TypeScript would turn into a `require` call. */
+export type ImportKind = 'import' | 'require' | 'import as require';
+
+interface Found {
+  readonly path: string;
+  readonly isInPackage: boolean;
+}
+
+const importConditions = new Set(['node', 'import', 'module-sync', 'node-addons']);
+const impliedExtensions = ['.ts', '.tsx', '.jsx', '.js', '.json'];
+const sourceExtensions: Readonly<Record<string, readonly string[]>> = {
+  '.js': ['.ts', '.tsx', '.jsx'],
+  '.jsx': ['.tsx', '.ts'],
+  '.cjs': ['.cts'],
+  '.mjs': ['.mts'],
+};
+
+/** Resolves a specifier in the file at the URL `parent`. Throws an error with the `code` of Node.js. */
+export function resolveLink(specifier: string, parent: string, kind: ImportKind): Link {
+  if (isBuiltin(specifier)) return { specifier, loader: 'require', url: specifier.replace(/^(node:)?/, 'node:') };
+  if (/^(?!file:)[a-z][\w+.-]+:/i.test(specifier)) return { specifier, loader: 'import', url: specifier };
+  const [, name = specifier, query = ''] = /^(.+?)(\?.*)?$/.exec(specifier) ?? [];
+  const found = find(name, fileURLToPath(parent), kind);
+  if (found === undefined) {
+    const code = kind === 'import' ? 'ERR_MODULE_NOT_FOUND' : 'MODULE_NOT_FOUND';
+    throw Object.assign(new Error(`Cannot find module '${specifier}' imported from ${fileURLToPath(parent)}`), {
+      code,
+    });
+  }
+  const path = realpathSync(found.path);
+  const url = pathToFileURL(path).href + query;
+  if (path.endsWith('.node')) return { specifier, loader: 'require', url };
+  const isShared = /\.[cm]?js$/.test(path) && (found.isInPackage || isLibraryFile(path));
+  if (!isShared) return { specifier, loader: 'own', url };
+  const isImported = kind === 'import' || (kind === 'import as require' && isEsModule(path));
+  return { specifier, loader: isImported ? 'import' : 'require', url };
+}
+
+function find(name: string, importer: string, kind: ImportKind): Found | undefined {
+  const ownFile = (path: string | undefined) => (path === undefined ? undefined : { path, isInPackage: false });
+  if (name.startsWith('file:')) return ownFile(findFile(fileURLToPath(name), importer));
+  if (isAbsolute(name) || /^\.\.?([/\\]|$)/.test(name)) {
+    const path = resolve(dirname(importer), name);
+    if (/(^|\/)\.{0,2}$/.test(name)) return ownFile(findIndex(path));
+    return ownFile(
+      findFile(path, importer) ?? findFile(fileURLToPath(new URL(name, pathToFileURL(importer))), importer),
+    );
+  }
+  // The `paths` of a tsconfig.json must not lead to a second copy of this package.
+  const hasAliases = !/^threemaster(\/|$)/.test(name) && !/[/\\]node_modules[/\\]/.test(importer);
+  for (const alias of hasAliases ? aliasesOf(name, importer) : []) {
+    const path = findFile(alias, importer);
+    if (path !== undefined) return ownFile(path);
+  }
+  const path = findInPackage(name, importer, kind);
+  // A linked package is outside of node_modules, but has a name.
+  return path === undefined ? undefined : { path, isInPackage: !name.startsWith('#') };
+}
+
+function findInPackage(name: string, importer: string, kind: ImportKind): string | undefined {
+  const required = () => createRequire(importer).resolve(name);
+  const imported = () => fileURLToPath(moduleResolve(name, pathToFileURL(importer), importConditions));
+  const problems = [];
+  for (const attempt of kind === 'import' ? [imported, required] : [required, imported]) {
+    try {
+      return attempt();
+    } catch (error) {
+      const problem = error as NodeJS.ErrnoException & { readonly url?: string };
+      const source = problem.url === undefined ? undefined : findFile(fileURLToPath(problem.url), importer);
+      if (source !== undefined) return source;
+      problems.push(problem);
+    }
+  }
+  if (problems[0]?.code?.endsWith('MODULE_NOT_FOUND')) return undefined;
+  throw problems[0];
+}
+
+/** In TypeScript, `./job.js` means `./job.ts` even if both exist. */
+function findFile(path: string, importer: string): string | undefined {
+  const extension = extname(path);
+  const sources = (sourceExtensions[extension] ?? []).map((each) => path.slice(0, -extension.length) + each);
+  const named = /\.[cm]?tsx?$/.test(importer) ? [...sources, path] : [path, ...sources];
+  return [...named, ...impliedExtensions.map((each) => path + each)].find(isFile) ?? findIndex(path);
+}
+
+function findIndex(folder: string): string | undefined {
+  if (isFile(join(folder, 'package.json'))) {
+    try {
+      return createRequire(join(folder, 'package.json')).resolve('./');
+    } catch {
+      // The folder has no `main`, and its index is TypeScript.
+    }
+  }
+  return impliedExtensions.map((each) => join(folder, `index${each}`)).find(isFile);
+}
+
+function isFile(path: string): boolean {
+  try {
+    return statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,128 @@
+/**
+ * Turns the source of one file into a function that creates an instance of it. file-scope.ts has the arguments.
+ *
+ * An ES module becomes a generator. Its first step publishes getters for its exports, so that hoisted functions work in
+ * cycles, and its second step runs the code. Imported variables stay live as properties of `__imports`.
+ */
+import { extname } from 'node:path';
+import { Script } from 'node:vm';
+import type { Loader, TransformOptions } from 'esbuild';
+import type { CompiledFile } from '../../../runtime/ports/modules-port.ts';
+import type { Transforming } from './esbuild.ts';
+import { type ModuleSyntax, readModuleSyntax } from './module-syntax.ts';
+import { isEsModule, tsconfigFor } from './project.ts';
+
+export interface Transformed extends Pick<CompiledFile, 'format' | 'code' | 'sourceMap'> {
+  readonly syntax: Omit<ModuleSyntax, 'body'>;
+}
+
+const loaders: Readonly<Record<string, Loader>> = {
+  '.ts': 'ts',
+  '.mts': 'ts',
+  '.cts': 'ts',
+  '.tsx': 'tsx',
+  '.jsx': 'jsx',
+  '.json': 'json',
+  '.txt': 'text',
+};
+const parameters = '__host, __load, require, module, __dirname, __filename';
+const meta = { 'import.meta': '__host.meta' };
+
+export function* transformFile(path: string, source: string): Transforming<Transformed> {
+  const loader = loaders[extname(path)] ?? 'js';
+  const options: TransformOptions = {
+    loader,
+    sourcefile: path,
+    platform: 'node',
+    target: `node${process.versions.node}`,
+    tsconfigRaw: tsconfigFor(path) ?? {},
+    // Workloads are named after their functions.
+    keepNames: true,
+    charset: 'utf8',
+    legalComments: 'none',
+    sourcemap: 'external',
+    sourcesContent: false,
+    logLevel: 'silent',
+  };
+  const script = source.replace(/^#!/, '//');
+  if (loader === 'json' || loader === 'text') return yield* asCommonJs(source, options);
+  if (isEsModule(path)) return (yield* asModule(script, options, true)) ?? (yield* asCommonJs(script, options));
+  try {
+    const module = /\b(import|export|await)\b/.test(script) ? yield* asModule(script, options, false) : null;
+    return module ?? (yield* asCommonJs(script, options));
+  } catch {
+    // Only CommonJS allows sloppy mode and a top-level return.
+    return yield* asCommonJs(script, options);
+  }
+}
+
+function* asCommonJs(source: string, options: TransformOptions): Transforming<Transformed> {
+  const { code, map } = yield [source, { ...options, format: 'cjs', define: meta }];
+  const { body, ...syntax } = readModuleSyntax(code);
+  const wrapped = `(/* An instance of a CommonJS module. */ function (${parameters}, exports) {\n${body}})`;
+  return { format: 'commonjs', code: wrapped, sourceMap: map, syntax };
+}
+
+/** Returns null if the code turns out to be CommonJS. */
+function* asModule(source: string, options: TransformOptions, isDeclared: boolean): Transforming<Transformed | null> {
+  const plain = yield [source, { ...options, format: 'esm' }];
+  if (/^var __commonJS = /m.test(plain.code)) return null;
+  const { body, ...syntax } = readModuleSyntax(plain.code);
+  const references = referencesOf(syntax);
+  const { code, map } = yield [
+    `${body}\n//# sourceMappingURL=${dataUrlOf(plain.map)}`,
+    {
+      ...options,
+      loader: 'js',
+      sourcefile: 'module.mjs',
+      tsconfigRaw: {},
+      keepNames: false,
+      target: 'esnext',
+      define: { ...meta, ...references },
+    },
+  ];
+  const isAsync = hasTopLevelAwait(code);
+  if (!isDeclared && !isAsync && (!syntax.hasStatements || /\bmodule\.exports\b|^exports\./m.test(code))) return null;
+  const getters = [...syntax.exports.keys()].toSorted().map((name) => {
+    const variable = syntax.exports.get(name) ?? name;
+    return `get ${JSON.stringify(name)}() { return ${Object.hasOwn(references, variable) ? references[variable] : variable} }`;
+  });
+  const head = `((${parameters}, __imports) => ${isAsync ? 'async ' : ''}function* () { 'use strict';`;
+  const wrapped = `${head} __host.exports = { __proto__: null, ${getters.join(', ')} }; yield;\n${code}})`;
+  return { format: isAsync ? 'async module' : 'module', code: withQuotedNames(wrapped), sourceMap: map, syntax };
+}
+
+/** Returns the expression for each imported variable. */
+function referencesOf({ imports }: Pick<ModuleSyntax, 'imports'>): Readonly<Record<string, string>> {
+  const property = (name: string): string => {
+    if (name === '*') return '';
+    return /^[a-z_$][\w$]*$/i.test(name) ? `.${name}` : `.__quoted_${Buffer.from(name).toString('hex')}`;
+  };
+  return Object.fromEntries(
+    imports.flatMap(({ bindings }, index) =>
+      [...bindings].map(([variable, name]) => [variable, `__imports.m${index}${property(name)}`]),
+    ),
+  );
+}
+
+/** esbuild replaces a variable only with a chain of identifiers, but any string can be the name of an export. */
+function withQuotedNames(code: string): string {
+  return code.replace(
+    /\.__quoted_(\w*)/g,
+    (_, hex: string) => `[${JSON.stringify(Buffer.from(hex, 'hex').toString())}]`,
+  );
+}
+
+/** A static block accepts any other code of a module. */
+function hasTopLevelAwait(code: string): boolean {
+  if (!/\bawait\b/.test(code)) return false;
+  try {
+    return !new Script(`(class { static { ${code} } })`);
+  } catch {
+    return true;
+  }
+}
+
+export function dataUrlOf(sourceMap: string): string {
+  return `data:application/json;base64,${Buffer.from(sourceMap).toString('base64')}`;
+}

@@ -1,0 +1,109 @@
+/**
+ * A definition is found again in a new instance of its module, whoever has evaluated the first one. Each `start` returns
+ * a name, by which the test knows which definition it has got.
+ */
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { promisify } from 'node:util';
+import { describe, expect, test, vi } from 'vitest';
+import type { ActorDefinition } from '../../../../src/cluster/actor-api/define-actor.ts';
+import { addressOf, type DefinitionAddress, findDefinition } from '../../../../src/cluster/actor-api/definitions.ts';
+import { compileModule } from '../../../../src/platform/io/user-modules/compile.ts';
+import { instantiateModule } from '../../../../src/platform/io/user-modules/instantiate.ts';
+import { type Files, linkPackages, temporaryProject } from './projects.ts';
+
+type Exported = Readonly<Record<string, unknown>> & { readonly all: () => ActorDefinition[] };
+
+const head = `import { defineActor } from 'threemaster';
+  export const make = (name, url = import.meta.url) => defineActor(url, () => name);`;
+const shapes: Readonly<Record<string, string>> = {
+  'exports and constants': `${head}
+    const hidden = defineActor(import.meta.url, () => 'a');
+    export const named = defineActor(import.meta.url, () => 'b');
+    const last = defineActor(import.meta.url, () => 'c');
+    export default last;
+    export const all = () => [hidden, named, last];`,
+  'a factory in a loop': `${head} const made = ['a', 'b', 'c'].map((name) => make(name)); export const all = () => made;`,
+  'a loop that awaits': `${head} const made = [];
+    const later = async (name) => { await 0; return make(name); };
+    for (const name of ['a', 'b', 'c']) made.push(await later(name));
+    export const all = () => made;`,
+};
+
+const evaluators: Readonly<Record<string, (url: string) => Promise<unknown>>> = {
+  'our loader': async (url) => (await instantiateModule(await compileModule(url))).exports,
+  Vitest: (url) => {
+    vi.resetModules();
+    return import(/* @vite-ignore */ url);
+  },
+};
+
+function project(files: Files): (file: string) => string {
+  const folder = temporaryProject({ 'package.json': '{ "type": "module" }', ...files });
+  linkPackages(folder, 'threemaster', 'tsx');
+  return (file) => pathToFileURL(join(folder, file)).href;
+}
+
+async function nameAt(address: DefinitionAddress): Promise<unknown> {
+  const imported = await instantiateModule(await compileModule(address.module));
+  return findDefinition(imported, structuredClone(address)).start(undefined as never);
+}
+
+const namesOf = (definitions: readonly ActorDefinition[]) => Promise.all(definitions.map(addressOf).map(nameAt));
+
+describe.for(Object.entries(evaluators))('a module that %s', ([, evaluate]) => {
+  test.for(Object.entries(shapes))('evaluates again and again has %s', async ([, source]) => {
+    const url = project({ 'actors.ts': source })('actors.ts');
+    const instances = [await evaluate(url), await evaluate(url), await evaluate(url)] as Exported[];
+    for (const { all } of instances) expect(await namesOf(all())).toEqual(['a', 'b', 'c']);
+  });
+
+  test('evaluates cannot define an actor later, or for another module', async () => {
+    const urlOf = project({
+      'actors.ts': `${head} export default make('own');`,
+      'other.ts': `import { make } from './actors.ts'; export const early = make('early');
+        export const foreign = make('foreign', new URL('./actors.ts', import.meta.url).href);`,
+    });
+    const { early, foreign } = (await evaluate(urlOf('other.ts'))) as Record<string, ActorDefinition>;
+    const { make, default: own } = (await evaluate(urlOf('actors.ts'))) as {
+      make: (name: string) => ActorDefinition;
+      default: ActorDefinition;
+    };
+    for (const definition of [early, foreign, make('late'), { ...own, start: () => ({}) }])
+      expect(() => addressOf(definition as ActorDefinition)).toThrow(/top-level code of that module/);
+    expect(await namesOf([own, { ...own }])).toEqual(['own', 'own']);
+  });
+
+  test('evaluates is refused if a new instance leaves the definition out', async () => {
+    const source = `${head} make('always'); export const all = () => made; const made = globalThis.isFirst ? [make('once')] : [];`;
+    vi.stubGlobal('isFirst', true);
+    const { all } = (await evaluate(project({ 'actors.ts': source })('actors.ts'))) as Exported;
+    vi.unstubAllGlobals();
+    await expect(namesOf(all())).rejects.toThrow('is definition 2 of');
+  });
+});
+
+test.for(['module', 'commonjs'])('tsx evaluates a module of the type %s', async (type) => {
+  const urlOf = project({
+    'package.json': JSON.stringify({ type }),
+    'actors.ts': shapes['exports and constants'] ?? '',
+    'main.ts': `import { all, make } from './actors.ts';
+      const positionOf = (definition) => definition[Symbol.for('threemaster.origin')].position;
+      setTimeout(() => console.log(JSON.stringify([...all(), make('late')].map(positionOf))));`,
+  });
+  const { stdout } = await promisify(execFile)(process.execPath, ['--import', 'tsx', 'main.ts'], {
+    cwd: new URL(urlOf('.')),
+  });
+  expect(JSON.parse(stdout)).toEqual([...[0, 1, 2].map((index) => ({ index, total: index })), null]);
+});
+
+test('a package has definitions', async () => {
+  const urlOf = project({
+    'node_modules/actors/package.json': '{ "type": "module", "exports": "./index.js" }',
+    'node_modules/actors/index.js': shapes['exports and constants'] ?? '',
+    'main.ts': `export { all } from 'actors';`,
+  });
+  const { exports } = await instantiateModule(await compileModule(urlOf('main.ts')));
+  expect(await namesOf((exports as Exported).all())).toEqual(['a', 'b', 'c']);
+});
