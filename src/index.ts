@@ -60,7 +60,7 @@ export { type WaitCondition, type WaitOptions } from './cluster/api/waits.ts';
 export type { WhyOptions } from './cluster/api/why.ts';
 export type { ClusterMembers } from './cluster/cluster.ts';
 export type { ClusterEvent, Leadership, LogEntry, ObservedMessage } from './cluster/events.ts';
-export type { SlownessOptions } from './cluster/fabric/faults.ts';
+export type { SlownessOptions } from './cluster/fabric/slowdown.ts';
 export type { FaultName } from './cluster/faults/core/kinds.ts';
 export type {
   FaultAction,
@@ -100,6 +100,7 @@ export { type ProfileName, type TimingOptions, type TimingProfile, timingProfile
 export type { RecoveryOptions, RecoveryReport, SavedSnapshot } from './cluster/recovery/core/recovery-report.ts';
 export { recoverDataDirectory } from './cluster/recovery/files/recover-directory.ts';
 export { RecoveryError, type RecoveryErrorCode } from './cluster/recovery/recovery-error.ts';
+export type { ActorInfo } from './cluster/reports/core/actor-tree.ts';
 export type {
   ClusterStatus,
   LifeState,

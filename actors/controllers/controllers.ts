@@ -49,7 +49,8 @@ export const controllersActor: Actor<ControllersArgs, ControllersProtocol> = (in
           return { controller, servers, settings, authority, fence, parent };
         }),
       );
-      return child$({ path: `${parent}/${controller}`, role: 'controller', args$: childArgs$ });
+      const path = `${parent}/${controller}`;
+      return child$({ path, role: 'controller', args$: childArgs$, ...(args.hasDedicatedThreads && { thread: path }) });
     };
     return names$.pipe(mergeMap(start$));
   });

@@ -17,6 +17,7 @@ import { ClusterOptionsError } from '../cluster/options/options.ts';
 import { RecoveryError } from '../cluster/recovery/recovery-error.ts';
 import { listenHost } from '../cluster/topology/names.ts';
 import { isSameText } from '../platform/io/same-text.ts';
+import { actorsWithin } from './core/actors-report.ts';
 import { controlBodyMax, controlPath, type PlainCommand, parseControlCommand } from './core/control.ts';
 import { holdLock } from './lock.ts';
 
@@ -112,15 +113,9 @@ function statusOf(error: unknown): number {
 async function carryOut(cluster: Cluster, command: PlainCommand): Promise<object> {
   switch (command.type) {
     case 'status':
-      // The time of a paused cluster stands still, so the response would come only after `resume`. A watch can wait.
-      if (command.rollouts !== true && cluster.inspection.faults.isClusterPaused) {
-        throw new ClusterOptionsError(
-          `the whole cluster is paused; resume it with: threemaster resume cluster --name ${cluster.name}`,
-        );
-      }
-      return command.rollouts === true
-        ? { ...(await cluster.status()), rollouts: await rolloutsOf(cluster.inspection.observer.api) }
-        : cluster.status();
+      return readStatus(cluster, command.rollouts === true);
+    case 'actors':
+      return { actors: actorsWithin(await cluster.actors(), command.path) };
     case 'why': {
       const { object, namespace, sinceMs } = command;
       const options = { ...(namespace === null ? {} : { namespace }), ...(sinceMs === null ? {} : { sinceMs }) };
@@ -132,6 +127,11 @@ async function carryOut(cluster: Cluster, command: PlainCommand): Promise<object
     case 'pause':
       await cluster.pause(command.member, command.forMs === null ? {} : { forMs: command.forMs });
       return {};
+    case 'slow': {
+      const { member, runMs, ofMs, forMs } = command;
+      await cluster.slow(member, { runMs, ofMs, ...(forMs !== null && { forMs }) });
+      return {};
+    }
     case 'resume':
       await cluster.resume(command.member);
       return {};
@@ -176,6 +176,15 @@ async function carryOut(cluster: Cluster, command: PlainCommand): Promise<object
     case 'stop':
       return {};
   }
+}
+
+async function readStatus(cluster: Cluster, hasRollouts: boolean): Promise<object> {
+  if (hasRollouts) return { ...(await cluster.status()), rollouts: await rolloutsOf(cluster.inspection.observer.api) };
+  // The time of a paused cluster stands still, so the response would come only after `resume`. A watch can wait.
+  if (!cluster.inspection.faults.isClusterPaused) return cluster.status();
+  throw new ClusterOptionsError(
+    `the whole cluster is paused; resume it with: threemaster resume cluster --name ${cluster.name}`,
+  );
 }
 
 /** Returns null if the body is too long. */

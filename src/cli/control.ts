@@ -3,6 +3,7 @@
 import { resolve } from 'node:path';
 import { entryNames } from '../cluster/access.ts';
 import { ClusterOptionsError } from '../cluster/options/options.ts';
+import type { ActorInfo } from '../cluster/reports/core/actor-tree.ts';
 import type { ClusterStatus } from '../cluster/reports/core/cluster-status.ts';
 import type { Why } from '../control-plane/why/why.ts';
 import { flagsOfToken } from '../platform/cluster/machines/join-token.ts';
@@ -17,6 +18,7 @@ import {
 import { type JsonResponse, requestJson } from '../platform/system/json-request.ts';
 import { typedWord } from '../platform/system/user-shell.ts';
 import { CommandError } from './command-error.ts';
+import { actorsReport } from './core/actors-report.ts';
 import type { ControlCommand, PlainCommand } from './core/control.ts';
 import type { OutputFormat } from './core/invocation.ts';
 import { absenceReport, type ClusterSummary, isHealthy, listReport, statusReport } from './core/reports.ts';
@@ -89,8 +91,22 @@ export async function showWhy(
   return 0;
 }
 
+/** Prints the tree of actors. Returns the exit code. */
+export async function showActors(
+  surroundings: CommandContext,
+  name: string,
+  command: Extract<PlainCommand, { type: 'actors' }>,
+  output: OutputFormat,
+): Promise<number> {
+  const { actors } = (await ask(surroundings, name, command)) as { readonly actors: readonly ActorInfo[] };
+  if (actors.length === 0)
+    throw new CommandError(`no actor at or below ${command.path}; list all with: threemaster actors --name ${name}`);
+  printResult(surroundings.terminal, output, actorsReport(actors), { name, actors });
+  return 0;
+}
+
 /** Commands that print one line. */
-type Order = Exclude<PlainCommand, { type: 'status' | 'why' | 'recover' }>;
+type Order = Exclude<PlainCommand, { type: 'status' | 'actors' | 'why' | 'recover' }>;
 
 /**
  * Sends a command to the cluster and resolves with its response. Throws CommandError if the cluster does not run or
@@ -274,6 +290,8 @@ function doneText(name: string, command: Order, { member: added = '', url, finge
       return `killed ${command.member}`;
     case 'pause':
       return command.forMs === null ? `paused ${command.member}` : `paused ${command.member} for ${command.forMs} ms`;
+    case 'slow':
+      return `slowed ${command.member} to ${command.runMs} ms of every ${command.ofMs} ms`;
     case 'resume':
       return `resumed ${command.member}`;
     case 'restart':

@@ -1,7 +1,15 @@
 /** Parses the command line, and runs the command. */
 
 import { readFileSync } from 'node:fs';
-import { type CommandContext, control, deleteCluster, listClusters, showStatus, showWhy } from './control.ts';
+import {
+  type CommandContext,
+  control,
+  deleteCluster,
+  listClusters,
+  showActors,
+  showStatus,
+  showWhy,
+} from './control.ts';
 import { parseCommandLine } from './core/command-line.ts';
 import type { Invocation } from './core/invocation.ts';
 import { showDemo } from './demo/cluster.ts';
@@ -108,6 +116,7 @@ async function carryOut(invocation: Invocation, detach: Start): Promise<number> 
     case 'control': {
       const { name, command, output } = invocation;
       if (command.type === 'status') return showStatus(surroundings, name, output);
+      if (command.type === 'actors') return showActors(surroundings, name, command, output);
       if (command.type === 'why') return showWhy(surroundings, name, command, output);
       return control(surroundings, name, command, output);
     }

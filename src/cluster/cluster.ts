@@ -33,7 +33,8 @@ import type { WhyOptions } from './api/why.ts';
 import { clusterCalls } from './cluster-calls.ts';
 import type { ClusterEvent, Leadership, LogEntry, ObservedMessage } from './events.ts';
 import type { Fabric } from './fabric/fabric.ts';
-import type { Faults, SlownessOptions } from './fabric/faults.ts';
+import type { Faults } from './fabric/faults.ts';
+import type { SlownessOptions } from './fabric/slowdown.ts';
 import type { FaultPlans } from './faults/fault-plans.ts';
 import type { Inspection } from './inspection.ts';
 import { inspectCluster } from './inspection.ts';
@@ -50,6 +51,8 @@ import type { Manifest } from './options/manifest.ts';
 import { type ClusterOptions, ClusterOptionsError } from './options/options.ts';
 import type { RecoveryOptions, RecoveryReport, SavedSnapshot } from './recovery/core/recovery-report.ts';
 import { recoverRunning } from './recovery/recover.ts';
+import { readActors } from './reports/actors.ts';
+import type { ActorInfo } from './reports/core/actor-tree.ts';
 import type { ClusterStatus } from './reports/core/cluster-status.ts';
 import { leadershipOf } from './reports/leadership.ts';
 import type { StoreMemberStatus } from './reports/status.ts';
@@ -290,12 +293,12 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Returns the handle of a master, a node or one of their components. Throws ClusterOptionsError if the cluster has no
-   * member with that name.
+   * Returns the handle of a master, a node or any actor. Throws ClusterOptionsError if the cluster has no member with
+   * that name.
    * @example await cluster.member('master-0/store').pause();
    */
   member(name: string): Member {
-    this.#faults.target(name);
+    this.#faults.assertKnown(name);
     return new Member(this.#faults, name);
   }
 
@@ -337,10 +340,20 @@ export class Cluster implements AsyncDisposable {
     return this.#running.statusWithAdvice();
   }
 
+  /**
+   * Resolves with the tree of all actors, built-in and spawned, sorted by path. The path of each is a valid name for
+   * `kill`, `pause`, `slow` and `isolate`. Takes about half a second if a thread is blocked.
+   * @example for (const { path, state, children } of await cluster.actors()) console.log(path, state, children.length);
+   */
+  actors(): Promise<ActorInfo[]> {
+    return readActors({ ...this.#running.parts, faults: this.#faults, deadLetters: this.#running.deadLetters });
+  }
+
   // --- Faults --------------------------------------------------------------------------------------------------------
 
   /**
-   * Kills a member or one of its components immediately, like `kill -9`. It stays down until `restart`.
+   * Kills a member or any actor, such as a single controller, immediately, like `kill -9`. It stays down until
+   * `restart`.
    * @example await cluster.kill('master-0/apiserver');
    */
   kill(name: string): Promise<void> {
@@ -348,7 +361,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Pauses a member, one of its components, or your own `program`, like SIGSTOP. With `forMs`, it resumes after that
+   * Pauses a member, any actor, or your own `program`, like SIGSTOP. With `forMs`, it resumes after that
    * time.
    * @example await cluster.pause('master-0', { forMs: 3_000 });
    */
@@ -357,7 +370,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Throttles a member, so that it runs for only `runMs` out of every `ofMs` milliseconds, until `resume`.
+   * Throttles a member or any actor, so that it runs for only `runMs` out of every `ofMs` milliseconds, until `resume`.
    * @example await cluster.slow('master-0', { runMs: 10, ofMs: 200 });
    */
   slow(name: string, options: SlownessOptions): Promise<void> {
@@ -365,7 +378,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Resumes a paused or throttled member or component.
+   * Resumes a paused or throttled member or actor.
    * @example await cluster.resume('master-0');
    */
   resume(name: string): Promise<void> {
@@ -373,7 +386,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Restarts a member or one of its components. Running components are killed first, or shut down cleanly with
+   * Restarts a member or any actor. Running components are killed first, or shut down cleanly with
    * `graceful`. With `emulatedVersion`, a master comes back emulating that Kubernetes version.
    * @example await cluster.restart('master-1', { emulatedVersion: '1.35' });
    */
@@ -392,7 +405,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Isolates a member from all others, until `heal` or another partition.
+   * Isolates a member, any actor, or your own `program` from all others, until `heal` or another partition.
    * @example await cluster.isolate('master-0');
    */
   isolate(name: string): Promise<void> {

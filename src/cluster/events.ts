@@ -15,6 +15,18 @@ export type ClusterEvent =
       readonly reason: string;
     }
   | { readonly type: 'actorFailed'; readonly wallMs: number; readonly fault: ActorFault }
+  /** Messages that could not be delivered. After the first ones, equal ones are reported together once a second. */
+  | {
+      readonly type: 'deadLetters';
+      readonly wallMs: number;
+      readonly to: string;
+      /** The path of the sender. That of your program is `main/bridge`. */
+      readonly from: string;
+      readonly messageType: string;
+      /** Such as `noSuchActor` or `mailboxFull`. */
+      readonly reason: string;
+      readonly count: number;
+    }
   | { readonly type: 'threadCrashed'; readonly wallMs: number; readonly thread: string; readonly reason: string }
   | {
       readonly type: 'killed' | 'paused' | 'slowed' | 'resumed' | 'restarted';

@@ -4,7 +4,8 @@
  */
 import { checkCalls } from './actor-api/checked-calls.ts';
 import { memberCalls } from './cluster-calls.ts';
-import type { Faults, SlownessOptions } from './fabric/faults.ts';
+import type { Faults } from './fabric/faults.ts';
+import type { SlownessOptions } from './fabric/slowdown.ts';
 import { ClusterOptionsError } from './options/options.ts';
 
 type MemberFaults = Pick<Faults, 'kill' | 'pause' | 'slow' | 'resume' | 'restart'>;

@@ -108,6 +108,7 @@ export const rows: Readonly<Record<string, Row>> = {
     { slowDisk: fails('WaitTimeoutError', 10_000, /still leads/) },
   ),
   'Cluster.ready': wait('the cluster to be ready', 30_100)(({ cluster }) => cluster.ready()),
+  'Cluster.actors': anyTime(({ cluster }) => cluster.actors()),
   'Cluster.status': anyTime(({ cluster }) => cluster.status()),
   'Cluster.storeStatuses': anyTime(({ cluster }) => cluster.storeStatuses()),
 

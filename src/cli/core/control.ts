@@ -34,6 +34,16 @@ export type ControlCommand =
   | { readonly type: Exclude<MemberAction, 'pause'>; readonly member: string }
   /** `forMs` is null for a pause until `resume`. */
   | { readonly type: 'pause'; readonly member: string; readonly forMs: number | null }
+  /** `forMs` is null for a slowdown until `resume`. */
+  | {
+      readonly type: 'slow';
+      readonly member: string;
+      readonly runMs: number;
+      readonly ofMs: number;
+      readonly forMs: number | null;
+    }
+  /** The response has the tree of the `actors` at or below `path`. Null: all actors. */
+  | { readonly type: 'actors'; readonly path: string | null }
   | { readonly type: 'partition'; readonly groups: readonly (readonly string[])[] }
   | { readonly type: 'disturb'; readonly rules: readonly LinkDisturbance[] }
   | { readonly type: 'heal' }
@@ -100,7 +110,7 @@ export function parseControlCommand(text: string): ParsedControlCommand {
 }
 
 function parseFields(fields: Record<string, unknown>): ParsedControlCommand {
-  const { type, member, forMs = null, groups, rules, group = null, rollouts, learner } = fields;
+  const { type, member, groups, rules, group = null, rollouts, learner } = fields;
   const { plan, port = null, path, lock, ttlSeconds, waits = true } = fields;
   switch (type) {
     case 'status':
@@ -126,9 +136,10 @@ function parseFields(fields: Record<string, unknown>): ParsedControlCommand {
     case 'removeNode':
       return isText(member) ? { type: 'command', command: { type, member } } : malformed('member must be a name');
     case 'pause':
-      if (!isText(member)) return malformed('member must be a name');
-      if (forMs !== null && !isPositive(forMs)) return malformed('forMs must be greater than zero');
-      return { type: 'command', command: { type, member, forMs } };
+    case 'slow':
+      return parseHold(type, fields);
+    case 'actors':
+      return { type: 'command', command: { type, path: isText(path) ? path : null } };
     case 'partition':
       return isGroups(groups)
         ? { type: 'command', command: { type, groups } }
@@ -163,6 +174,17 @@ function parseFields(fields: Record<string, unknown>): ParsedControlCommand {
     default:
       return malformed(`unknown command ${JSON.stringify(type)}`);
   }
+}
+
+function parseHold(
+  type: 'pause' | 'slow',
+  { member, forMs = null, runMs, ofMs }: Record<string, unknown>,
+): ParsedControlCommand {
+  if (!isText(member)) return malformed('member must be a name');
+  if (forMs !== null && !isPositive(forMs)) return malformed('forMs must be greater than zero');
+  if (type === 'pause') return { type: 'command', command: { type, member, forMs } };
+  if (!isPositive(runMs) || !isPositive(ofMs)) return malformed('runMs and ofMs must be greater than zero');
+  return { type: 'command', command: { type, member, runMs, ofMs, forMs } };
 }
 
 function parseFault({ kind, target, fields }: Record<string, unknown>): ParsedControlCommand {

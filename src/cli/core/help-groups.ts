@@ -5,8 +5,8 @@ import type { Command, Option } from 'commander';
 type Groups = Readonly<Record<string, string>>;
 
 export const commandGroups: Groups = {
-  'Start and use a cluster:': 'demo start status why logs list stop delete envtest',
-  'Stress concurrency and failover:': 'lab kill restart pause resume partition disturb heal faults lock',
+  'Start and use a cluster:': 'demo start status actors why logs list stop delete envtest',
+  'Stress concurrency and failover:': 'lab kill restart pause slow resume partition disturb heal faults lock',
   'Experiment with several masters:':
     'dashboard add-master promote-master remove-master add-node remove-node recover snapshot',
   'Images and multi-machine clusters:': 'image push token join',
@@ -14,7 +14,7 @@ export const commandGroups: Groups = {
 };
 
 export const startFlagGroups: Groups = {
-  'The cluster:': 'name masters nodes node-group detach kubeconfig port token output help',
+  'The cluster:': 'name masters nodes node-group dedicated-threads detach kubeconfig port token output help',
   'Data:': 'data-dir cut-damaged-log',
   'The Kubernetes API:': 'emulated-version feature-gates runtime-config controllers',
   'Failover and Raft:': 'profile pre-vote check-quorum read-mode serve-fault-plans bug',

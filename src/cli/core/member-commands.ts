@@ -12,23 +12,32 @@ export interface Common {
 export type AddCommand = (name: string, description: string) => Command;
 export type TakeControl = (options: Common, command: Exclude<PlainCommand, { readonly type: 'recover' }>) => void;
 
-const memberHelp = 'a master, a node or one of their components: master-0, node-2, master-0/apiserver';
+const memberHelp = 'a master, a node or any actor that `actors` lists: master-0, node-2, master-0/apiserver';
 
 /** Adds the commands for faults. */
 export function addFaultCommands(add: AddCommand, take: TakeControl): void {
-  add('kill', 'kill a master, a node or one of their components, like kill -9; `restart` starts it again')
+  add('kill', 'kill a master, a node or an actor, like kill -9; `restart` starts it again')
     .argument('<member>', memberHelp)
     .action((member: string, options: Common) => take(options, { type: 'kill', member }));
-  add('pause', 'pause a master, a node or one of their components, like SIGSTOP')
+  add('pause', 'pause a master, a node or an actor, like SIGSTOP')
     .argument('<member>', memberHelp)
     .option('--for <duration>', 'resume it after this time, such as 500ms, 5s or 1m', duration)
     .action((member: string, options: Common & { for?: number }) =>
       take(options, { type: 'pause', member, forMs: options.for ?? null }),
     );
-  add('resume', 'resume a paused master, node or component')
+  add('slow', 'throttle a master, a node or an actor, so that it runs for only part of each period')
+    .argument('<member>', memberHelp)
+    .option('--run <duration>', 'the time for which it runs in each period (default: 10ms)', duration)
+    .option('--of <duration>', 'the length of a period (default: 100ms)', duration)
+    .option('--for <duration>', 'resume it after this time, such as 500ms, 5s or 1m', duration)
+    .action((member: string, options: Common & { run?: number; of?: number; for?: number }) => {
+      const { run: runMs = 10, of: ofMs = 100, for: forMs = null } = options;
+      take(options, { type: 'slow', member, runMs, ofMs, forMs });
+    });
+  add('resume', 'resume a paused or slowed master, node or actor')
     .argument('<member>', memberHelp)
     .action((member: string, options: Common) => take(options, { type: 'resume', member }));
-  add('restart', 'restart a master, a node or one of their components, killing it first if it is running')
+  add('restart', 'restart a master, a node or an actor, killing it first if it is running')
     .argument('<member>', memberHelp)
     .action((member: string, options: Common) => take(options, { type: 'restart', member }));
   add('partition', 'disconnect groups of members from each other, or a single group from all others')

@@ -53,7 +53,7 @@ export function listReport(clusters: readonly ClusterSummary[], command: string)
 }
 
 export function statusReport({ name, url, kubeconfig, status }: NamedStatus): string {
-  const { leaders, term, commitIndex, revision, masters, nodes, machines = [], notes = [] } = status;
+  const { leaders, term, commitIndex, revision, masters, nodes, machines = [], notes = [], deadLetters = 0 } = status;
   const members = [...masters, ...nodes].map((member) => [
     member.name,
     member.ready ? 'ready' : 'not ready',
@@ -65,6 +65,11 @@ export function statusReport({ name, url, kubeconfig, status }: NamedStatus): st
     `  address     ${url ?? '-'}`,
     `  kubeconfig  ${kubeconfig}`,
     `  store       ${storeText(status)}, term ${term}, commit index ${commitIndex}, revision ${revision}`,
+    ...(deadLetters === 0
+      ? []
+      : [
+          `  messages    ${deadLetters} dead letter${deadLetters === 1 ? '' : 's'}; see: threemaster actors --name ${name}`,
+        ]),
     '',
     alignedColumns([['MEMBER', 'STATE', 'LEADS', 'PROBLEMS'], ...members]),
     ...machinesText(machines),

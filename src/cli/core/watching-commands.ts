@@ -13,6 +13,11 @@ export function addWatchingCommands(add: AddCommand, take: (invocation: Invocati
         watch ? { type: 'watchStatus', name, output } : { type: 'control', name, output, command: { type: 'status' } },
       ),
     );
+  add('actors', 'show the tree of actors with their threads, states, restarts, mailboxes and dead letters')
+    .argument('[path]', 'show only this member or actor, such as master-0 or master-0/controllers')
+    .action((path: string | undefined, { name, output }: Common) =>
+      take({ type: 'control', name, output, command: { type: 'actors', path: path ?? null } }),
+    );
   add('why', 'explain the current state of an object: its cause, and the changes that led to it')
     .argument('<object>', 'such as pod/web-1 or deployment/web')
     .option('-n, --namespace <namespace>', 'the namespace of the object (default: default)')

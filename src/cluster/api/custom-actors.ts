@@ -58,7 +58,7 @@ export interface CustomActorsParts {
   readonly launcher: Launcher;
   readonly supervisor: Pick<ThreadSupervisor, 'forget'>;
   readonly roster: MemberList;
-  readonly faults: Pick<Faults, 'isRunning' | 'rules' | 'refreshRules'>;
+  readonly faults: Pick<Faults, 'isRunning' | 'rules' | 'refreshRules' | 'children'>;
   readonly events$: Observable<ClusterEvent>;
   /** Stops the actors of these threads gracefully. */
   readonly end: (threads: readonly ThreadDesign[]) => Promise<void>;
@@ -102,6 +102,10 @@ export class CustomActors {
     this.#spawned.set(name, spawned);
     this.#crashes.delete(name);
     await fabric.drive(Promise.all([launcher.add(this.#design(name, spawned)), this.#refreshHomes(spawned)]));
+  }
+
+  has(name: string): boolean {
+    return this.#spawned.has(name);
   }
 
   names(): readonly string[] {
@@ -153,6 +157,7 @@ export class CustomActors {
     this.#spawned.delete(name);
     supervisor.forget(name);
     await fabric.drive(this.#refreshHomes(spawned));
+    await this.#parts.faults.children.release([name]);
     this.#endRestart(name);
   }
 

@@ -9,8 +9,8 @@ import type { Observable } from 'rxjs';
 import type { WallMs } from '../../base/brand.ts';
 import type { ActorSpec } from '../../runtime/host/cell.ts';
 import type { FaultRule } from '../../runtime/host/faults.ts';
-import type { HostReport } from '../../runtime/host/host.ts';
 import type { HostFaults } from '../../runtime/host/host-faults.ts';
+import type { HostReport } from '../../runtime/host/host-report.ts';
 import type { ThreadEvent } from '../../runtime/host/thread-event.ts';
 import type { Environment } from '../options/environment.ts';
 
@@ -39,6 +39,8 @@ export type ScheduledTask =
   /** A wait of a fault plan is over. */
   | { readonly type: 'faultPlan'; readonly plan: number; readonly wait: string }
   | { readonly type: 'startThread'; readonly thread: string }
+  | { readonly type: 'startChildThread'; readonly name: string; readonly asker: string }
+  | { readonly type: 'lookAtChildThreads' }
   | { readonly type: 'finishMasters' }
   | { readonly type: 'lookAfterNodeGroups' };
 
@@ -99,6 +101,8 @@ export interface Fabric {
    * blocked.
    */
   inspect(thread: string, extraMs?: number): Promise<HostReport | null>;
+  /** Resolves with true if a thread runs and is not paused, but does not answer. */
+  isBlocked(thread: string): Promise<boolean>;
   wallMs(): WallMs;
   /** Returns the time for deadlines. It stops while the whole cluster is paused. */
   monotonicMs(): number;
@@ -111,6 +115,8 @@ export interface Fabric {
    * task for forks of the cluster. Tasks without it belong to the program, and forks do not repeat them.
    */
   after(delayMs: number, run: () => void, task?: ScheduledTask): () => void;
+  /** Like `after`, for reports. It does not change a simulated run, and does not keep the process alive. */
+  inBackground(delayMs: number, run: () => void): () => void;
   /**
    * Calls `run` when the message with this number has been sent, unless the returned function is called before. Returns
    * null on real threads, where messages have no numbers.

@@ -1,19 +1,20 @@
 /** Injects faults: kills, pauses and restarts members or parts of them, partitions and disturbs links. */
-import { Random } from '../../base/random.ts';
+
 import { memberOf } from '../../runtime/actor/address.ts';
 import { type FaultRule, isCut, type PlacedRule } from '../../runtime/host/faults.ts';
 import { etcdMember } from '../../runtime/host/faulty-calls.ts';
 import type { HostFaults } from '../../runtime/host/host-faults.ts';
-import type { ProcessorFault } from '../../runtime/host/slow-processor.ts';
 import type { ClusterEvent } from '../events.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import type { MemberList } from '../topology/member-list.ts';
 import { storePath } from '../topology/names.ts';
 import { findTarget, type MemberTarget } from '../topology/targets.ts';
 import { homesOf, membersOf, type ThreadDesign } from '../topology/topology.ts';
+import { ChildFaults } from './child-faults.ts';
 import type { Fabric } from './fabric.ts';
 import type { Launcher } from './launcher.ts';
 import { checkGroups, partitionRules } from './partitions.ts';
+import { type Slowness, type SlownessOptions, slowdown } from './slowdown.ts';
 
 /** The name for pausing all members together, as if their machine were suspended. */
 export const wholeCluster = 'cluster';
@@ -31,17 +32,6 @@ interface FaultyClient {
 /** The program, and clients in it that can be paused or cut off by themselves, by name. */
 export type FaultyClients = ReadonlyMap<string, FaultyClient>;
 
-/** The duty cycle of a throttled member: it runs for `runMs` out of every `ofMs`. */
-export interface Slowness {
-  readonly runMs: number;
-  readonly ofMs: number;
-}
-
-export interface SlownessOptions extends Slowness {
-  /** Ends the throttling after this time. Default: it lasts until `resume`. */
-  readonly forMs?: number;
-}
-
 interface FaultSources {
   readonly fabric: Fabric;
   readonly launcher: Launcher;
@@ -51,6 +41,9 @@ interface FaultSources {
   readonly clients: FaultyClients;
   readonly roster: Pick<MemberList, 'isRetired'>;
   readonly assertNotStopped: (call: string) => void;
+  /** The names of the controllers that a leading master runs. */
+  readonly controllers: readonly string[];
+  readonly isSpawned: (name: string) => boolean;
 }
 
 /** The requests that `Faults` answers about the current faults. */
@@ -69,6 +62,7 @@ export type FaultView = Pick<
 >;
 
 export class Faults {
+  readonly children: ChildFaults;
   readonly #fabric: Fabric;
   readonly #launcher: Launcher;
   readonly #emit: (event: ClusterEvent) => void;
@@ -77,6 +71,8 @@ export class Faults {
   readonly #roster: FaultSources['roster'];
   readonly #assertNotStopped: FaultSources['assertNotStopped'];
   #partition: readonly FaultRule[] = [];
+  /** The clients that the partition cuts off. */
+  #cutClients: readonly FaultyClient[] = [];
   #disturbances: readonly FaultRule[] = [];
   /** Rules in addition to those of `disturb` and partitions. Each list ends separately. */
   readonly #added = new Set<readonly FaultRule[]>();
@@ -90,7 +86,9 @@ export class Faults {
   /** The members that `slow` made slow. */
   readonly #slow = new Map<string, Partial<HostFaults>>();
 
-  constructor({ fabric, launcher, emit, hasReplicas, clients, roster, assertNotStopped }: FaultSources) {
+  constructor(sources: FaultSources) {
+    const { fabric, launcher, emit, hasReplicas, clients, roster, assertNotStopped } = sources;
+    this.children = new ChildFaults({ ...sources, hosts: this });
     this.#clients = clients;
     this.#roster = roster;
     this.#assertNotStopped = assertNotStopped;
@@ -102,6 +100,7 @@ export class Faults {
 
   /** Takes over the state of `former`, when this cluster is a fork of its cluster. */
   inherit(former: Faults): void {
+    this.children.inherit(former.children);
     this.#partition = former.#partition;
     this.#disturbances = former.#disturbances;
     for (const [name, targets] of former.#paused) if (!former.#clients.has(name)) this.#paused.set(name, targets);
@@ -111,6 +110,7 @@ export class Faults {
   }
 
   async kill(name: string): Promise<void> {
+    if (this.children.isChild(name)) return this.children.kill(name);
     this.#assertReplica(name);
     const target = this.target(name);
     this.#emit({ type: 'killed', wallMs: this.#fabric.wallMs(), name });
@@ -126,6 +126,11 @@ export class Faults {
     if (name === wholeCluster) return this.#pauseAll(forMs);
     const client = this.#clients.get(name);
     if (client !== undefined) return this.#pauseClient(name, client, forMs);
+    await (this.children.isChild(name) ? this.children.pause(name) : this.#pauseMember(name));
+    this.#resumeAfter(name, forMs);
+  }
+
+  async #pauseMember(name: string): Promise<void> {
     this.#assertReplica(name);
     const target = this.target(name);
     for (const actor of this.residentsOf(name)) await this.pause(actor);
@@ -135,7 +140,12 @@ export class Faults {
     } else {
       for (const thread of target.threads) this.#fabric.pauseThread(thread.name);
     }
+    const remote = this.children.elsewhere(target).map((path) => ({ type: 'pause', path }) as const);
+    if (remote.length > 0) await this.children.hold(name, remote);
     this.#emit({ type: 'paused', wallMs: this.#fabric.wallMs(), name });
+  }
+
+  #resumeAfter(name: string, forMs: number | undefined): void {
     // The member may have been removed since.
     if (forMs !== undefined)
       this.#fabric.after(forMs, () => void this.resume(name).catch(() => {}), { type: 'resume', member: name });
@@ -156,8 +166,9 @@ export class Faults {
       return;
     }
     for (const actor of this.residentsOf(name)) await this.resume(actor);
-    const targets = [...(this.#paused.get(name) ?? []), this.target(name)];
+    const targets = this.children.isChild(name) ? [] : [...(this.#paused.get(name) ?? []), this.target(name)];
     this.#paused.delete(name);
+    await this.children.resume(name);
     await this.#endSlowness(name);
     for (const target of targets) {
       if (target.type === 'actors') await this.#launcher.resumeActors(target.thread.name, target.paths);
@@ -171,36 +182,40 @@ export class Faults {
     if (!(runMs > 0 && runMs < ofMs))
       throw new ClusterOptionsError(`runMs must be above 0 and below ofMs, not ${runMs} of ${ofMs}`);
     this.#assertReplica(name);
-    const target = this.target(name);
-    if (target.type === 'actors')
-      throw new ClusterOptionsError(
-        `${name} shares the thread ${target.thread.name} with other members, which would also be slowed down`,
-      );
+    if (this.children.isChild(name)) await this.children.assertExists(name);
+    const faults = this.slowdownOf([name], { runMs, ofMs });
     await this.#endSlowness(name);
-    const faults = { processors: this.slowProcessors([name], { runMs, ofMs }) };
     this.#slow.set(name, faults);
-    this.#hostFaults.add(faults);
-    await this.#applyToHosts();
+    await this.addToHosts(faults);
     this.#emit({ type: 'slowed', wallMs: this.#fabric.wallMs(), name });
-    // The member may have been removed since.
-    if (forMs !== undefined)
-      this.#fabric.after(forMs, () => void this.resume(name).catch(() => {}), { type: 'resume', member: name });
+    this.#resumeAfter(name, forMs);
   }
 
-  /** Returns the faults that make the threads of some members or parts slow. */
-  slowProcessors(names: readonly string[], { runMs, ofMs }: Slowness): readonly ProcessorFault[] {
-    return names.flatMap((name) => {
+  /** Returns the faults that make some members, parts or children slow. */
+  slowdownOf(names: readonly string[], slowness: Slowness): Partial<HostFaults> {
+    return slowdown(names, slowness, (name) => {
+      if (this.children.isChild(name)) return { threads: [], actors: [name] };
       const target = this.target(name);
-      // Members run at different moments. Otherwise slow members would never wait for each other.
-      const shiftMs = ofMs * new Random(0, 'slow processor', memberOf(name)).fraction();
-      const threads = target.type === 'threads' ? target.threads : [];
-      return [...threads.map((thread) => thread.name), ...this.residentsOf(name)].map((thread) => ({
-        thread,
-        runMs,
-        ofMs,
-        shiftMs,
-      }));
+      const residents = this.residentsOf(name).map((actor) => this.target(actor));
+      const all = [target, ...residents];
+      return {
+        threads: all.flatMap((each) => (each.type === 'threads' ? each.threads.map((thread) => thread.name) : [])),
+        actors: all.flatMap((each) => (each.type === 'threads' ? this.children.elsewhere(each) : each.paths)),
+      };
     });
+  }
+
+  /** Returns the active faults of hosts. */
+  hostFaults(): Required<HostFaults> {
+    const all = [...this.#hostFaults];
+    return {
+      actors: all.flatMap(({ actors = [] }) => actors),
+      clocks: all.flatMap(({ clocks = [] }) => clocks),
+      disks: all.flatMap(({ disks = [] }) => disks),
+      processors: all.flatMap(({ processors = [] }) => processors),
+      lags: all.flatMap(({ lags = [] }) => lags),
+      refusals: all.flatMap(({ refusals = [] }) => refusals),
+    };
   }
 
   async #endSlowness(name: string): Promise<void> {
@@ -231,9 +246,11 @@ export class Faults {
   async restart(name: string, stop?: () => Promise<void>): Promise<void> {
     this.#assertNotStopped('restart');
     if (this.#roster.isRetired(memberOf(name))) throw replacedError(memberOf(name));
+    if (this.children.isChild(name)) return this.children.restart(name, stop !== undefined);
     this.#assertReplica(name);
     const target = this.target(name);
     if (stop !== undefined) await stop();
+    await this.children.release([name, ...this.partsOf(name)]);
     if (target.type === 'actors') {
       await this.#launcher.killActors(target.thread.name, target.paths);
       await this.#launcher.startActorsAgain(target.thread.name, target.paths);
@@ -248,11 +265,22 @@ export class Faults {
   }
 
   async partition(groups: readonly (readonly string[])[]): Promise<void> {
-    for (const name of groups.flat()) this.assertEnd(name);
-    checkGroups(groups);
-    this.#partition = partitionRules(groups);
+    // A client has one connection to all members, so it can only be isolated.
+    const clients = groups.length === 1 ? groups.flat().flatMap((name) => this.#clients.get(name) ?? []) : [];
+    const members = clients.length === 0 ? groups : [groups.flat().filter((name) => !this.#clients.has(name))];
+    for (const name of members.flat()) this.assertEnd(name);
+    for (const name of members.flat()) if (this.children.isChild(name)) await this.children.assertExists(name);
+    checkGroups(members);
+    this.#cutOff(clients);
+    this.#partition = partitionRules(members);
     await this.refreshRules();
     this.#emit({ type: 'partitioned', wallMs: this.#fabric.wallMs(), groups });
+  }
+
+  #cutOff(clients: readonly FaultyClient[]): void {
+    for (const client of clients) client.cutOff();
+    for (const client of this.#cutClients) client.reconnect();
+    this.#cutClients = clients;
   }
 
   async disturb(rules: readonly FaultRule[]): Promise<void> {
@@ -271,7 +299,7 @@ export class Faults {
     await this.refreshRules();
   }
 
-  /** Adds faults of clocks, disks and processors. `endOnHosts` ends them. */
+  /** Adds faults of clocks, disks, processors and actors. `endOnHosts` ends them. */
   async addToHosts(faults: Partial<HostFaults>): Promise<void> {
     for (const { of } of faults.disks ?? []) this.#assertDisk(of);
     this.#hostFaults.add(faults);
@@ -284,6 +312,7 @@ export class Faults {
   }
 
   async heal(): Promise<void> {
+    this.#cutOff([]);
     this.#partition = [];
     this.#disturbances = [];
     await this.refreshRules();
@@ -355,15 +384,15 @@ export class Faults {
     return !this.isRunning(path) && !threads.some(({ name }) => this.isMissing(name));
   }
 
-  /** Returns whether a part of a member is stopped on purpose, or has a fault of its disk, clock or processor. */
+  /** Returns whether a part of a member is stopped on purpose, or has a fault of a disk, clock, processor or actor. */
   isImpaired(member: string): boolean {
     const isHit = (name: string): boolean => this.partsOf(name).some((path) => memberOf(path) === member);
     const threads = this.#launcher.topology.threads;
     return (
       this.partsOf(member).some((path) => this.isStopped(path)) ||
       [...this.#hostFaults].some(
-        ({ disks = [], clocks = [], processors = [] }) =>
-          disks.some(({ of }) => memberOf(of) === member) ||
+        ({ disks = [], clocks = [], processors = [], actors = [] }) =>
+          [...disks.map(({ of }) => of), ...actors.map(({ path }) => path)].some((of) => memberOf(of) === member) ||
           [...clocks, ...processors].some(({ thread }) => threads.has(thread) && isHit(thread)),
       )
     );
@@ -409,6 +438,7 @@ export class Faults {
     const target = findTarget(topology, name);
     if (target !== undefined) return target;
     if (this.#roster.isRetired(memberOf(name))) throw replacedError(memberOf(name));
+    this.children.assertNoChild(name);
     const members = membersOf(topology);
     if (members.includes(memberOf(name)))
       throw new ClusterOptionsError(`no member ${name}; the components are ${this.partsOf(memberOf(name)).join(', ')}`);
@@ -419,7 +449,12 @@ export class Faults {
 
   /** Throws ClusterOptionsError if `name` can be no end of a link. An etcd outside of the cluster can be one. */
   assertEnd(name: string): void {
-    if (name !== etcdMember || this.#hasReplicas) this.target(name);
+    if (name !== etcdMember || this.#hasReplicas) this.assertKnown(name);
+  }
+
+  /** Throws ClusterOptionsError if `name` means no member, part, thread or child. */
+  assertKnown(name: string): void {
+    if (!this.children.isChild(name)) this.target(name);
   }
 
   /** Throws ClusterOptionsError if `name` means the store of a master, but an etcd has the data. */
@@ -438,14 +473,7 @@ export class Faults {
   }
 
   async #applyToHosts(): Promise<void> {
-    const all = [...this.#hostFaults];
-    await this.#fabric.setHostFaults({
-      clocks: all.flatMap(({ clocks = [] }) => clocks),
-      disks: all.flatMap(({ disks = [] }) => disks),
-      processors: all.flatMap(({ processors = [] }) => processors),
-      lags: all.flatMap(({ lags = [] }) => lags),
-      refusals: all.flatMap(({ refusals = [] }) => refusals),
-    });
+    await this.#fabric.setHostFaults(this.hostFaults());
   }
 }
 

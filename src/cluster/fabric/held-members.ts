@@ -32,7 +32,8 @@ export class HeldMembers {
   /** Kills a member or part until `endKill`. Throws if it is down already for another reason. */
   async kill(name: string): Promise<void> {
     const isOurs = this.#killed.some((held) => this.#covers(held, name));
-    if (!isOurs && this.#faults.downParts(name).length === this.#faults.partsOf(name).length) {
+    const parts = this.#faults.partsOf(name).length;
+    if (!isOurs && parts > 0 && this.#faults.downParts(name).length === parts) {
       throw new Error(`${name} is already down`);
     }
     this.#killed.push(name);
@@ -81,7 +82,10 @@ export class HeldMembers {
     const due = this.#faults.downParts(name).filter((path) => !isHeld(path));
     if (due.length === this.#faults.partsOf(name).length) return this.#faults.restart(name);
     const threads = isHeld(name) ? [] : this.#faults.residentsOf(name);
-    const residents = threads.flatMap((thread) => this.#faults.partsOf(thread)).filter((actor) => !isHeld(actor));
+    // A thread that has only children has no parts.
+    const partsOf = (thread: string) =>
+      this.#faults.partsOf(thread).length > 0 ? this.#faults.partsOf(thread) : [thread];
+    const residents = threads.flatMap(partsOf).filter((actor) => !isHeld(actor));
     for (const path of [...due, ...residents]) await this.#faults.restart(path);
   }
 

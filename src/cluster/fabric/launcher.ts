@@ -18,6 +18,7 @@ import {
   type Topology,
 } from '../topology/topology.ts';
 import type { Fabric, ThreadPlan } from './fabric.ts';
+import { RunningChildren } from './running-children.ts';
 
 export interface LauncherOptions {
   readonly fabric: Fabric;
@@ -27,9 +28,12 @@ export interface LauncherOptions {
 }
 
 export class Launcher {
+  readonly children = new RunningChildren();
   readonly #options: LauncherOptions;
   /** The last incarnation of each actor, by path. The next incarnation has a higher number, also on another thread. */
   readonly #incarnations = new Map<string, number>();
+  /** The first incarnation of each actor whose path another one has had before. */
+  readonly #firstIncarnations = new Map<string, number>();
   readonly #up = new Set<string>();
   readonly #downOnPurpose = new Set<string>();
   /** Threads that are being started. */
@@ -56,6 +60,8 @@ export class Launcher {
     this.#table = new ThreadTable(formerDesigns.map((design) => ({ ...design, actors: design.actors.map(own) })));
     for (const [path, incarnation] of former.#incarnations) this.#incarnations.set(path, incarnation);
     for (const [path, state] of former.#actorsDown) this.#actorsDown.set(path, state);
+    for (const [path, incarnation] of former.#firstIncarnations) this.#firstIncarnations.set(path, incarnation);
+    this.children.inherit(former.children);
     for (const name of former.#up) this.#up.add(name);
     for (const name of former.#downOnPurpose) this.#downOnPurpose.add(name);
   }
@@ -67,6 +73,11 @@ export class Launcher {
   /** Returns whether a thread is running. A very recent crash may not have been noticed yet. */
   isUp(thread: string): boolean {
     return this.#up.has(thread);
+  }
+
+  /** Returns whether a thread is running or starting. Children can start on it before its own actors do. */
+  isAlive(thread: string): boolean {
+    return this.#up.has(thread) || (this.#launching.has(thread) && !this.#downOnPurpose.has(thread));
   }
 
   isDownOnPurpose(thread: string): boolean {
@@ -108,6 +119,10 @@ export class Launcher {
   /** Returns the number of the last incarnation that has started at a path, or 0. */
   incarnationAt(path: string): number {
     return this.#incarnations.get(path) ?? 0;
+  }
+
+  firstIncarnationAt(path: string): number {
+    return this.#firstIncarnations.get(path) ?? 1;
   }
 
   noteStarted(path: string, incarnation: number): void {
@@ -253,13 +268,14 @@ export class Launcher {
 
   async kill(name: string): Promise<void> {
     this.#downOnPurpose.add(name);
-    this.#up.delete(name);
+    this.noteCrash(name);
     await this.#options.fabric.killThread(name);
   }
 
   /** Records that a thread ended unexpectedly. */
   noteCrash(name: string): void {
     this.#up.delete(name);
+    this.children.threadEnded(name);
   }
 
   /**
@@ -271,12 +287,22 @@ export class Launcher {
     if (design.actors.length === 0) return;
     // A start that is under way does not include the new actors, and a removal would take them along.
     while (this.#changeOf(name) !== undefined) await this.#changeOf(name)?.catch(() => {});
+    for (const { path } of design.actors)
+      if (this.#incarnations.has(path)) this.#firstIncarnations.set(path, this.incarnationAt(path) + 1);
     const isNew = !this.#table.threads.has(name);
     this.#table.add(design);
     if (isNew) return this.#launch(name, 'first');
     if (this.#up.has(name)) return this.#startAdded(design);
     // The actors start together with their thread. A spawned actor must not wait for the backoff after a crash.
     if (design.entry === spawnedEntry && !this.#downOnPurpose.has(name)) await this.startAgain(name);
+  }
+
+  /** Adds a thread for children of actors and starts it, unless the topology has it. */
+  async addEmpty(design: Omit<ThreadDesign, 'actors'>): Promise<void> {
+    await this.#removing.get(design.name);
+    if (this.#table.threads.has(design.name)) return;
+    this.#table.add({ ...design, actors: [] });
+    await this.#launch(design.name, 'first');
   }
 
   /** Adds actors to the topology as if their thread had been killed, so that they can be started later. */
@@ -366,7 +392,8 @@ export class Launcher {
     const design = this.#table.thread(thread);
     const present = paths.filter((path) => this.#table.actorAt(path)?.thread === design);
     this.forgetDown(paths);
-    if (present.length === this.#table.countOn(thread)) return this.remove([thread]);
+    const isLast = present.length === this.#table.countOn(thread);
+    if (isLast && this.children.areAllWithin(thread, paths)) return this.remove([thread]);
     this.#table.removeActors(thread, present);
     this.#removeRoutes(design, present);
     const { fabric } = this.#options;

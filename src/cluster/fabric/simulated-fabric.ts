@@ -11,8 +11,9 @@ import type { Role } from '../../runtime/actor/role.ts';
 import type { ActorSpec } from '../../runtime/host/cell.ts';
 import { bodyTypeOf } from '../../runtime/host/envelope.ts';
 import type { FaultRule } from '../../runtime/host/faults.ts';
-import type { Host, HostReport } from '../../runtime/host/host.ts';
+import type { Host } from '../../runtime/host/host.ts';
 import type { HostFaults } from '../../runtime/host/host-faults.ts';
+import type { HostReport } from '../../runtime/host/host-report.ts';
 import type { ThreadEvent } from '../../runtime/host/thread-event.ts';
 import type { Observe } from '../../runtime/host/transport.ts';
 import { type Act, type History, Outside } from '../../runtime/sim/outside.ts';
@@ -196,6 +197,10 @@ export class SimulatedFabric implements Fabric {
     return known === undefined || this.universe.isPaused(thread) ? null : known.host.inspect();
   }
 
+  async isBlocked(): Promise<boolean> {
+    return false;
+  }
+
   /** The files on the simulated disks of the masters. */
   readonly replicaFiles: ReplicaFiles = {
     folder: storePath,
@@ -238,6 +243,10 @@ export class SimulatedFabric implements Fabric {
       run();
     };
     return this.#outside.wait(delayMs, runInTime, task);
+  }
+
+  inBackground(delayMs: number, run: () => void): () => void {
+    return this.#outside.wait(delayMs, run);
   }
 
   afterMessage(number: number, run: () => void): () => void {

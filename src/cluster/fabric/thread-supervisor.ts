@@ -15,6 +15,7 @@ export class ThreadSupervisor {
   #random: Random;
   readonly #records = new Map<string, FaultRecord>();
   readonly #onGivenUp: (thread: string) => void;
+  readonly #givenUp = new Set<string>();
   #isClosed = false;
 
   constructor(fabric: Fabric, launcher: Launcher, seed: number, onGivenUp: (thread: string) => void) {
@@ -57,6 +58,7 @@ export class ThreadSupervisor {
   /** Forgets the crashes of a thread or an actor that was removed, because its name can be used again. */
   forget(name: string): void {
     this.#records.delete(name);
+    this.#givenUp.delete(name);
   }
 
   /** Restarts a thread that has crashed, if the topology still has it. */
@@ -64,10 +66,16 @@ export class ThreadSupervisor {
     if (this.#isKept(thread)) this.#launcher.startAgain(thread).catch(() => this.onCrash(thread));
   }
 
+  /** Returns whether the last crash of a thread was one too many. */
+  hasGivenUp(thread: string): boolean {
+    return this.#givenUp.has(thread);
+  }
+
   /** Takes over the state of `former`, when this cluster is a fork of its cluster. */
   inherit(former: ThreadSupervisor): void {
     this.#random = former.#random.copy();
     for (const [thread, record] of former.#records) this.#records.set(thread, record.copy());
+    for (const thread of former.#givenUp) this.#givenUp.add(thread);
   }
 
   /** See Random.divert. */
@@ -80,6 +88,8 @@ export class ThreadSupervisor {
     const record = this.#records.get(name) ?? new FaultRecord(restartByDefault);
     this.#records.set(name, record);
     const decision = record.decide(this.#fabric.monotonicMs() as MonotonicMs, this.#random);
+    if (decision.type === 'restart') this.#givenUp.delete(name);
+    else this.#givenUp.add(name);
     return decision.type === 'restart' ? decision.afterMs : null;
   }
 

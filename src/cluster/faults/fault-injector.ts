@@ -93,8 +93,7 @@ export class FaultInjector {
       }
       case 'slow': {
         const targets = await this.#choose(action.targets, random);
-        for (const name of targets) this.#threadsOf(name);
-        return { targets, heal: await this.#disturbHosts({ processors: faults.slowProcessors(targets, action) }) };
+        return { targets, heal: await this.#disturbHosts(faults.slowdownOf(targets, action)) };
       }
       case 'isolate': {
         const targets = await this.#choose(action.targets, random, true);
@@ -173,7 +172,13 @@ export class FaultInjector {
     }
   }
 
+  async #holdChild(type: 'kill' | 'pause', path: string): Promise<Heal> {
+    const holds = await this.#world.faults.children.begin(type, path);
+    return ({ faults }) => faults.children.end(holds);
+  }
+
   async #kill(name: string): Promise<Heal> {
+    if (this.#world.faults.children.isChild(name)) return this.#holdChild('kill', name);
     await this.#world.held.kill(name);
     return ({ held }) => held.endKill(name);
   }
@@ -186,6 +191,7 @@ export class FaultInjector {
 
   /** Pauses a member or a client. A client may end before its pause does. */
   async #pause(name: string): Promise<Heal> {
+    if (this.#world.faults.children.isChild(name)) return this.#holdChild('pause', name);
     const isClient = this.#world.clients.has(name);
     await this.#world.held.pause(name);
     return async ({ clients, held }) => {
@@ -220,7 +226,7 @@ export class FaultInjector {
     };
   }
 
-  /** Returns the threads of a member or part, because faults of clocks and processors apply to whole threads. */
+  /** Returns the threads of a member or part, because faults of clocks apply to whole threads. */
   #threadsOf(name: string): readonly string[] {
     const { faults } = this.#sources;
     const target = faults.target(name);

@@ -3,6 +3,7 @@
 import { filter, map, merge, type Observable, Subject } from 'rxjs';
 import type { StringMap } from '../../kubernetes/api/object-meta.ts';
 import { readStrictYaml } from '../../kubernetes/api/yaml/yaml-text.ts';
+import { memberOf } from '../../runtime/actor/address.ts';
 import type { Revision } from '../../store/mvcc/key-value.ts';
 import { Deadline } from '../../waiting/deadline.ts';
 import { waitUntil } from '../../waiting/wait-until.ts';
@@ -39,6 +40,8 @@ export interface FaultPlanSources {
   readonly clients: FaultyClients;
   /** Returns the names of the spawned actors. */
   readonly actors: () => readonly string[];
+  /** Returns the paths of the running actors that other actors have spawned. */
+  readonly children: () => readonly string[];
   readonly historyReaders: HistoryReaders;
   readonly sites: () => ReadonlyMap<string, readonly string[]>;
   readonly status: StatusReader;
@@ -270,7 +273,10 @@ export class FaultPlans {
       masterParts.filter((part) => !hasPart(masters.optionsOf(name), part)).map((part) => `${name}/${part}`),
     );
     const actors = this.#sources.actors();
-    return { masters: members(), lacking, nodes: nodes(), clients, actors, labels, leaders, sites: sites() };
+    const spawned = new Set(actors);
+    const children = this.#sources.children().filter((path) => spawned.has(memberOf(path)));
+    const own = { clients, actors, children: children.sort() };
+    return { masters: members(), lacking, nodes: nodes(), labels, leaders, sites: sites(), ...own };
   }
 
   async #compact(): Promise<unknown> {

@@ -18,6 +18,7 @@ import { ProgramClient } from '../api/program-client.ts';
 import type { Published, PublishedPorts, PublishOptions } from '../api/published-ports.ts';
 import { StoreClient } from '../api/store-client.ts';
 import type { Bridge } from '../fabric/bridge.ts';
+import { ChildThreads } from '../fabric/child-threads.ts';
 import type { ClientOptions } from '../fabric/client-bridge.ts';
 import type { Fabric, ScheduledTask } from '../fabric/fabric.ts';
 import { Faults, wholeProgram } from '../fabric/faults.ts';
@@ -37,6 +38,7 @@ import { type CheckedOptions, ClusterOptionsError } from '../options/options.ts'
 import type { SavedSnapshot } from '../recovery/core/recovery-report.ts';
 import type { ClusterStatus } from '../reports/core/cluster-status.ts';
 import { CrashLoops } from '../reports/crash-loops.ts';
+import { DeadLetterLog } from '../reports/dead-letter-log.ts';
 import { leadershipOf } from '../reports/leadership.ts';
 import { Reports } from '../reports/reports.ts';
 import { StatusReader } from '../reports/status.ts';
@@ -93,6 +95,7 @@ export interface MemberRestartOptions extends Pick<MasterOptions, 'emulatedVersi
 export class RunningCluster {
   readonly parts: ClusterParts;
   readonly reports: Reports;
+  readonly deadLetters: DeadLetterLog;
   readonly faults: Faults;
   /** The clients with which the cluster looks after itself. They avoid the masters that have a fault. */
   readonly store: StoreClient;
@@ -114,6 +117,7 @@ export class RunningCluster {
   readonly historyReaders = new HistoryReaders();
   readonly #clients = new Map<string, ProgramClient>();
   readonly #nodeGroups: NodeGroups;
+  readonly #childThreads: ChildThreads;
   readonly #crashLoops = new CrashLoops();
   readonly #ends: ActorEnds;
   #stopping: Promise<void> | null = null;
@@ -125,8 +129,13 @@ export class RunningCluster {
     this.#ends = new ActorEnds(fabric);
     this.reports = new Reports(fabric, options.log);
     this.reports.events$.subscribe((event) => this.#crashLoops.take(event));
+    const isSpawned = (name: string): boolean => this.customActors.has(name);
+    this.deadLetters = new DeadLetterLog(fabric, this.reports, isSpawned);
+    this.#childThreads = new ChildThreads(parts);
     this.faults = new Faults({
       ...parts,
+      isSpawned,
+      controllers: options.controllers,
       emit: (event) => this.reports.emit(event),
       assertNotStopped: (call) => this.assertNotStopped(call),
       hasReplicas: options.etcd === null,
@@ -184,6 +193,7 @@ export class RunningCluster {
       etcd: options.etcd?.endpoints ?? null,
       hasMachines: options.bind !== null,
       progressAtMs: () => this.replayProgress.progressAtMs,
+      deadLetters: () => this.deadLetters.total,
       crashLoops: () => this.#crashLoops.at(fabric.wallMs()),
       refused: () => this.refusals.masters(),
     });
@@ -223,6 +233,7 @@ export class RunningCluster {
       assertNotStopped: (call) => this.assertNotStopped(call),
       sites: () => this.sites,
       actors: () => this.customActors.names(),
+      children: () => this.parts.launcher.children.all().map(({ path }) => path),
       fabric,
       faults: this.faults,
       status: this.status,
@@ -278,6 +289,8 @@ export class RunningCluster {
     ]);
     supervisor.inherit(former.parts.supervisor);
     this.faults.inherit(former.faults);
+    this.deadLetters.inherit(former.deadLetters);
+    this.#childThreads.inherit(former.#childThreads);
     this.refusals.inherit(former.refusals);
     this.#crashLoops.inherit(former.#crashLoops);
     this.masters.inherit(former.masters);
@@ -301,6 +314,10 @@ export class RunningCluster {
         return this.parts.supervisor.startAgain(task.thread);
       case 'startActor':
         return this.parts.supervisor.startActorAgain(task.path, task.incarnation);
+      case 'startChildThread':
+        return void this.#childThreads.start(task.name, task.asker);
+      case 'lookAtChildThreads':
+        return void this.#childThreads.look();
       case 'resume':
         // The member may have been removed since.
         void this.faults.resume(task.member).catch(() => {});
@@ -385,7 +402,10 @@ export class RunningCluster {
   /** Processes an event that the host of a thread reports. */
   onThreadEvent(thread: string, event: ThreadEvent): void {
     const { launcher } = this.parts;
-    if (event.type === 'started') {
+    if (event.type === 'deadLetters') this.deadLetters.take(event.letters);
+    if (launcher.topology.threads.has(thread)) this.#childThreads.take(thread, event);
+    if (launcher.isAlive(thread)) launcher.children.take(thread, event);
+    if (event.type === 'started' && event.isChild !== true) {
       launcher.noteStarted(event.path, event.incarnation);
       if (event.path === storePath(memberOf(event.path))) this.refusals.forget(memberOf(event.path));
     }
@@ -431,12 +451,14 @@ export class RunningCluster {
     // A fault plan may wait for a master that is joining.
     await Promise.all([this.faultPlans.stop(), this.masters.stop()]);
     supervisor.close();
+    this.#childThreads.close();
     this.#nodeGroups.stop();
     bridge.prepareToClose();
     await this.#endThreads([...launcher.topology.threads.values()]);
     bridge.close();
     await fabric.close();
     await cleanUp();
+    this.deadLetters.close();
     this.reports.emit({ type: 'stopped', wallMs: fabric.wallMs() });
     this.reports.complete();
   }

@@ -25,7 +25,7 @@ import { checkNodeGroups, type NodeGroupOptions } from './node-group-options.ts'
 import { ClusterOptionsError, requireOption } from './options-error.ts';
 import { type CheckedScheduler, checkSchedulerOptions, type SchedulerOptions } from './scheduler-options.ts';
 import { type CheckedStages, checkStages } from './stage-options.ts';
-import { masterThreadsOf, startsAtOnceFor, usualNodesPerThread } from './thread-defaults.ts';
+import { startsAtOnceFor, threadCountsOf } from './thread-defaults.ts';
 import { type ProfileName, type TimingOptions, type TimingProfile, timingOf, withRaftSettings } from './timing.ts';
 
 export { ClusterOptionsError, type LoadBalancerOptions };
@@ -79,6 +79,12 @@ export interface ClusterOptions {
    * blocks or runs out of memory, all its nodes fail.
    */
   readonly nodesPerThread?: number;
+  /**
+   * Gives every node and every controller a worker thread of its own, and each master three, so that a controller or
+   * kubelet that never yields stops no other. The controllers of a leading master then take 36 threads.
+   * Default: false.
+   */
+  readonly dedicatedThreads?: boolean;
   /**
    * Properties of the nodes. `node-N` gets the profile at index N; after the last profile, the list starts again.
    * Default: 4 CPUs, 16 GiB, 110 pods.
@@ -299,8 +305,7 @@ export function checkOptions(options: ClusterOptions, os: OperatingSystem | null
     masters,
     controlPlane,
     loadBalancer: all.loadBalancer && withUsualChecks(all.loadBalancer),
-    threadsPerMaster: masterThreadsOf({ ...given, masters }, processors),
-    nodesPerThread: all.nodesPerThread ?? usualNodesPerThread(nodes, given, processors),
+    ...threadCountsOf({ ...given, masters }, nodes, processors),
     startsAtOnce: startsAtOnceFor(nodes, processors),
     timing: refuse(withRaftSettings(sizedTiming(all.profile, all.timing, all.nodes, given), given)),
     machine: 0,

@@ -16,15 +16,34 @@ const sharedThreadsMax = 4;
 const sharingNodesMax = 2_500;
 const fewProcessors = 2;
 
-/** Returns the number of threads of a master. Throws ClusterOptionsError if the options contradict each other. */
-export function masterThreadsOf(options: ClusterOptions, processors: number): number {
+const dedicated = { threadsPerMaster: 3, mastersPerThread: 1, nodesPerThread: 1 } as const;
+
+/** Throws ClusterOptionsError if the options contradict each other. */
+export function threadCountsOf(
+  options: ClusterOptions,
+  nodes: number,
+  processors: number,
+): { readonly threadsPerMaster: number; readonly nodesPerThread: number } {
+  if (options.dedicatedThreads !== true) {
+    const { nodesPerThread = usualNodesPerThread(nodes, options, processors) } = options;
+    return { threadsPerMaster: masterThreadsOf(options, processors), nodesPerThread };
+  }
+  for (const [name, count] of Object.entries(dedicated)) {
+    const given = options[name as keyof typeof dedicated] ?? count;
+    if (given !== count)
+      throw new ClusterOptionsError(`dedicatedThreads means ${name}: ${count}, not ${given}: omit one of them`);
+  }
+  return dedicated;
+}
+
+function masterThreadsOf(options: ClusterOptions, processors: number): number {
   const { mastersPerThread = 1, threadsPerMaster } = options;
   if (mastersPerThread === 1) return threadsPerMaster ?? usualThreads(options, processors);
   if ((threadsPerMaster ?? 1) === 1) return 1;
   throw new ClusterOptionsError('masters that share a thread cannot have threads of their own: omit threadsPerMaster');
 }
 
-export function usualNodesPerThread(nodes: number, options: ClusterOptions, processors: number): number {
+function usualNodesPerThread(nodes: number, options: ClusterOptions, processors: number): number {
   return nodes <= nodesWithOwnThreads(options, processors)
     ? 1
     : Math.ceil(nodes / threadsFor(nodes, options, processors));

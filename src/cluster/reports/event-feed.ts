@@ -42,7 +42,7 @@ function fromEvent(event: ClusterEvent): Observable<FeedEntry> {
   return description === null ? EMPTY : of({ type: 'event', ...description });
 }
 
-/** Returns null for events that are not worth reading: actors that start and end normally. */
+/** Returns null for events that are not worth reading, such as normal starts of actors, or that the log has. */
 export function describeEvent(event: ClusterEvent): { readonly about: string; readonly text: string } | null {
   switch (event.type) {
     case 'actorFailed':
@@ -73,6 +73,7 @@ export function describeEvent(event: ClusterEvent): { readonly about: string; re
     case 'ready':
     case 'actorStarted':
     case 'actorEnded':
+    case 'deadLetters':
       return null;
   }
 }

@@ -73,6 +73,8 @@ export class Reports {
         this.#messages$.next(event);
         return;
       case 'escalated':
+      case 'threadNeeded':
+      case 'deadLetters':
     }
   }
 

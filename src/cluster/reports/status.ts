@@ -9,7 +9,7 @@ import type { KubernetesObject } from '../../kubernetes/api/kubernetes-object.ts
 import type { ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
 import { disturbedLinks } from '../../runtime/host/disturbed-links.ts';
-import type { HostReport } from '../../runtime/host/host.ts';
+import type { HostReport } from '../../runtime/host/host-report.ts';
 import { membershipOf } from '../../store/raft/membership.ts';
 import { areMajority, furthestAmong, hasCaughtUp, leaderAmong } from '../../store/replica/member-plan.ts';
 import type { StoreStatus } from '../../store/replica/store-request.ts';
@@ -34,6 +34,7 @@ import {
 } from '../topology/names.ts';
 import type { ThreadDesign, Topology } from '../topology/topology.ts';
 import { balancerDelayMs, unusedByBalancer } from './balancer.ts';
+import { rulesOfMembers, troubledControllers } from './controllers.ts';
 import type { ClusterStatus } from './core/cluster-status.ts';
 import { type CrashLoop, problemsOf } from './core/problems.ts';
 import { reportDivergence } from './divergence.ts';
@@ -70,6 +71,7 @@ export interface StatusSources {
   readonly hasMachines: boolean;
   /** When a store last made progress with reading its log. Timeouts start again from that time. */
   readonly progressAtMs: () => number;
+  readonly deadLetters: () => number;
   readonly crashLoops: () => readonly CrashLoop[];
   /** The masters whose replicas refuse to start. */
   readonly refused: () => readonly string[];
@@ -229,13 +231,14 @@ export class StatusReader {
       actors.some(({ path }) => shown.has(memberOf(path))),
     );
     const look = this.#look();
-    const [stores, servers, holders, nodeTroubles, reports, allNodes] = await Promise.all([
+    const [stores, servers, holders, nodeTroubles, reports, allNodes, controllers] = await Promise.all([
       look.stores(),
       look.servers(),
       look.holders(),
       look.nodes(),
       this.#inspect(designs),
       this.#sources.hasMachines ? this.#listNodes() : null,
+      troubledControllers(fabric, faults, topology()),
     ]);
     const machines = allNodes === null ? null : machinesOf(allNodes);
     const leader = leaderAmong(stores);
@@ -244,7 +247,7 @@ export class StatusReader {
     // A store without space is the reason for much else, such as nodes that cannot report.
     const missing =
       divergence?.trouble ?? storeTrouble(stores) ?? (await this.#missingOf(look)) ?? machineTrouble(machines);
-    const links = disturbedLinks(faults.rules(), [...masters(), ...nodes()]);
+    const links = disturbedLinks(rulesOfMembers(faults), [...masters(), ...nodes()]);
     const memberStatus = memberStatuses({ fabric, designs, reports, stores, links, masters: masters() });
     const masterStatuses = masters().map((name) => {
       if (divergence?.masters.includes(name)) return memberStatus(name, 'its data has diverged');
@@ -268,7 +271,9 @@ export class StatusReader {
         ...(await this.#majorityNotes(stores)),
         ...timingNotes(options.profile, options.timing),
       ],
+      deadLetters: this.#sources.deadLetters(),
       problems: problemsOf({
+        controllers,
         members: [...masterStatuses, ...nodeStatuses, ...services],
         threadOf: new Map(designs.flatMap(({ name, actors }) => actors.map(({ path }) => [path, name]))),
         crashLoops: this.#sources.crashLoops(),

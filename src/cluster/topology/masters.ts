@@ -231,6 +231,7 @@ function controlThread(blueprint: BlueprintOptions, master: string): ThreadDesig
     withoutShortcuts: timing.withoutShortcuts,
     roleLeaseSeconds: timing.roleLeaseSeconds,
     controllers: options.controllers,
+    ...(options.dedicatedThreads && { hasDedicatedThreads: true }),
     authority: {
       certificate: identity?.certificates.authority ?? '',
       key: identity?.certificates.authorityKey ?? '',

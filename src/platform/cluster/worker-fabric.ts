@@ -13,8 +13,8 @@ import { spawnedEntry } from '../../cluster/topology/topology.ts';
 import type { Role } from '../../runtime/actor/role.ts';
 import type { ActorSpec } from '../../runtime/host/cell.ts';
 import type { FaultRule } from '../../runtime/host/faults.ts';
-import type { HostReport } from '../../runtime/host/host.ts';
 import { type HostFaults, noHostFaults } from '../../runtime/host/host-faults.ts';
+import type { HostReport } from '../../runtime/host/host-report.ts';
 import { PortTable } from '../system/port-table.ts';
 import { system } from '../system/system.ts';
 import { Mesh } from '../threads/mesh.ts';
@@ -120,10 +120,11 @@ export class WorkerFabric implements Fabric {
       },
     });
     this.#workers.set(name, worker);
-    if (entry === spawnedEntry) await worker.joinMesh(this.#mesh.join(name));
     await worker.call((control) => control.setFaults(this.#rules));
     if (this.#hostFaults !== noHostFaults) await worker.call((control) => control.setHostFaults(this.#hostFaults));
     if (this.#isObserving) await worker.call((control) => control.observe(true));
+    // Children can start as soon as the thread has links, so it gets its faults first.
+    if (entry === spawnedEntry) await worker.joinMesh(this.#mesh.join(name));
   }
 
   startActors(thread: string, specs: readonly ActorSpec[]): Promise<void> {
@@ -229,6 +230,10 @@ export class WorkerFabric implements Fabric {
     return Promise.race([worker.call((control) => control.inspect()).catch(() => null), silence]);
   }
 
+  async isBlocked(thread: string): Promise<boolean> {
+    return (await this.inspect(thread)) === null && this.#workers.get(thread)?.isPaused === false;
+  }
+
   traceHash(): null {
     return null;
   }
@@ -253,6 +258,11 @@ export class WorkerFabric implements Fabric {
     const wait = (leftMs: number): NodeJS.Timeout =>
       setTimeout(leftMs > timerMsMax ? () => (timer = wait(leftMs - timerMsMax)) : run, timerDelayMs(leftMs));
     let timer = wait(delayMs);
+    return () => clearTimeout(timer);
+  }
+
+  inBackground(delayMs: number, run: () => void): () => void {
+    const timer = setTimeout(run, delayMs).unref();
     return () => clearTimeout(timer);
   }
 

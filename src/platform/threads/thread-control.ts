@@ -7,8 +7,8 @@ import type { BugName } from '../../base/bugs.ts';
 import type { ActorSpec } from '../../runtime/host/cell.ts';
 import type { DeadLetter } from '../../runtime/host/dead-letters.ts';
 import type { FaultRule } from '../../runtime/host/faults.ts';
-import type { HostReport } from '../../runtime/host/host.ts';
 import type { HostFaults } from '../../runtime/host/host-faults.ts';
+import type { HostReport } from '../../runtime/host/host-report.ts';
 
 export interface ThreadControl {
   /**

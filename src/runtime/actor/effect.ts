@@ -52,13 +52,18 @@ export type Effect =
   | { readonly type: 'cancelTimer'; readonly key: string }
   /** A command for the port of that name, such as a disk or a listener. The result arrives as an `io` input. */
   | { readonly type: 'io'; readonly port: string; readonly command: unknown }
-  /** Starts a child at `path` on this host. The child ends with its parent. */
+  /** Starts a child at `path`. The child ends with its parent. */
   | {
       readonly type: 'spawn';
       readonly path: string;
       readonly role: string;
       readonly args: unknown;
       readonly supervision?: Supervision;
+      /**
+       * The name of the thread for the child, which is started if necessary. Default: that of the parent. On another
+       * thread, `path` must lie below the parent's, and an error of the child's `init` fails the parent later.
+       */
+      readonly thread?: string;
     }
   /** Replaces the arguments of a child. */
   | { readonly type: 'reconfigure'; readonly path: string; readonly args: unknown }

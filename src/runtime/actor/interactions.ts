@@ -26,6 +26,8 @@ export interface ChildSpec<Args> {
   readonly role: string;
   /** Emits the initial arguments of the child at once, and later ones when they change. */
   readonly args$: Observable<Args>;
+  /** See the effect `spawn`. */
+  readonly thread?: string;
 }
 
 /** A request to a port and its reply have the same number. */
@@ -151,12 +153,13 @@ export class Interactions {
     });
 
   /** Runs a child of this actor while there is a subscriber. Emits nothing. */
-  readonly child$ = <Args>({ path, role, args$ }: ChildSpec<Args>): Observable<never> =>
+  readonly child$ = <Args>({ args$, ...child }: ChildSpec<Args>): Observable<never> =>
     this.#link((subscriber) => {
+      const { path } = child;
       let isSpawned = false;
       const changes = args$.subscribe({
         next: (args) => {
-          this.#perform([isSpawned ? { type: 'reconfigure', path, args } : { type: 'spawn', path, role, args }]);
+          this.#perform([isSpawned ? { type: 'reconfigure', path, args } : { type: 'spawn', args, ...child }]);
           isSpawned = true;
         },
         error: (error: unknown) => subscriber.error(error),

@@ -20,7 +20,7 @@ export interface ActorSpec {
   /** The first incarnation on this host. Restarts increase it. */
   readonly incarnation: number;
   readonly supervision?: Supervision;
-  /** The parent of the actor, if the parent runs on this host. */
+  /** The actor that has spawned this one. It can run on another thread. */
   readonly parent?: string;
   /** Default: the seed of the cluster. A child has its own, because its incarnations begin at 1 with each spawn. */
   readonly seed?: number;

@@ -6,6 +6,7 @@
 import { unreachable } from '../../base/assert.ts';
 import type { AnyProtocol, Tell } from '../actor/protocol.ts';
 import type { AskTable } from './ask-table.ts';
+import type { Children } from './children.ts';
 import { type Envelope, operation } from './envelope.ts';
 import type { HeldMessages } from './held-messages.ts';
 import type { Arrival, Kernel } from './kernel.ts';
@@ -21,13 +22,16 @@ export interface Dispatch {
   readonly streams: StreamTable;
   readonly watches: WatchTable;
   readonly held: HeldMessages;
+  readonly children: Children;
 }
 
 /** Dispatches one envelope from `link`. `bytes` is its size in the link's window. */
-export function dispatchEnvelope(tables: Dispatch, link: InboundLink, envelope: Envelope, bytes: number): void {
-  const { kernel, transport, asks, streams, watches, held } = tables;
+export function dispatchEnvelope(tables: Dispatch, link: InboundLink, received: Envelope, bytes: number): void {
+  const { kernel, transport, asks, streams, watches, held, children } = tables;
   const arrival: Arrival = { link, bytes };
   const { peer } = link;
+  const envelope = children.relay.take(received, arrival);
+  if (envelope === null) return;
   if (held.take(peer, envelope)) return consume(arrival);
   switch (envelope[0]) {
     case operation.tell:
@@ -60,13 +64,17 @@ export function dispatchEnvelope(tables: Dispatch, link: InboundLink, envelope: 
       consume(arrival);
       return asks.receiveCancel(peer, envelope[1]);
     case operation.watch:
-      return watches.watchers.receiveWatch(peer, envelope[1], envelope[2]);
+      return watches.watchers.receiveWatch(peer, envelope[1], envelope[2], children.presenceOf(envelope[1]));
     case operation.unwatch:
       return watches.watchers.receiveUnwatch(peer, envelope[1], envelope[2]);
     case operation.watchedAck:
       return watches.watchers.receiveAck(peer, envelope[1], envelope[2]);
     case operation.watched:
       return watches.receiveWatched(peer, envelope[1], envelope[2], envelope[3]);
+    case operation.childOrder:
+      return children.parents.receive(peer, envelope[1], envelope[2]);
+    case operation.childNews:
+      return children.remote.receive(envelope[1], envelope[2]);
     case operation.ping:
       kernel.send(peer, kernel.thread, peer, [operation.pong]);
       return;

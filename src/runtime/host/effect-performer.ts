@@ -1,8 +1,10 @@
 /** Carries out the effects of one step, in order. */
+
 import { assert, must, unreachable } from '../../base/assert.ts';
 import type { Effect } from '../actor/effect.ts';
 import type { AskTable } from './ask-table.ts';
 import type { ActorSpec, Cell, LogEntry } from './cell.ts';
+import type { Children } from './children.ts';
 import { operation } from './envelope.ts';
 import type { EndReason } from './host-world.ts';
 import type { Kernel } from './kernel.ts';
@@ -12,9 +14,6 @@ import type { WatchTable } from './watch-table.ts';
 /** The methods of a host that only effects use. */
 interface EffectHost extends Kernel {
   readonly metrics: Map<string, number>;
-  start(spec: ActorSpec): void;
-  reconfigure(path: string, args: unknown): void;
-  stop(path: string): void;
   end(cell: Cell, reason: EndReason): void;
   lateBy(dueMs: number): number;
   watchedLagMs(cell: Cell): number;
@@ -25,12 +24,13 @@ export interface EffectTables {
   readonly asks: AskTable;
   readonly streams: StreamTable;
   readonly watches: WatchTable;
+  readonly children: Children;
   readonly host: EffectHost;
 }
 
 /** Performs one effect of `cell`. Throws InvariantError if the effect is invalid, which is a fault of the actor. */
 export function perform(tables: EffectTables, cell: Cell, effect: Effect): void {
-  const { asks, streams, watches, host } = tables;
+  const { asks, streams, watches, children, host } = tables;
   switch (effect.type) {
     case 'send':
       return tell(host, cell, effect);
@@ -66,23 +66,12 @@ export function perform(tables: EffectTables, cell: Cell, effect: Effect): void 
       return;
     case 'io':
       return must(cell.ports.get(effect.port), `no port ${effect.port}`).handle(effect.command);
-    case 'spawn': {
-      const { path, role, args, supervision } = effect;
-      const parent = cell.self.path;
-      return host.start({
-        path,
-        role,
-        args,
-        incarnation: 1,
-        parent,
-        seed: cell.context.random.uint32(),
-        ...(supervision === undefined ? {} : { supervision }),
-      });
-    }
+    case 'spawn':
+      return children.spawn(cell, childSpec(cell, effect), effect.thread);
     case 'reconfigure':
-      return hasChild(host, cell, effect.path) ? host.reconfigure(effect.path, effect.args) : undefined;
+      return hasChild(host, cell, effect.path) ? children.reconfigure(effect.path, effect.args) : undefined;
     case 'stop':
-      return stopActor(host, cell, effect.path);
+      return stopActor(tables, cell, effect.path);
     case 'crash':
       throw effect.error;
     case 'deadLetter':
@@ -120,9 +109,14 @@ function setTimer(host: EffectHost, cell: Cell, { key, afterMs, tellsLag }: Extr
   cell.timers.set(key, { cancel, hasFired: false });
 }
 
-function stopActor(host: EffectHost, cell: Cell, path: string | undefined): void {
+function childSpec(parent: Cell, { path, role, args, supervision }: Extract<Effect, { type: 'spawn' }>): ActorSpec {
+  const seed = parent.context.random.uint32();
+  return { path, role, args, incarnation: 1, parent: parent.self.path, seed, ...(supervision && { supervision }) };
+}
+
+function stopActor({ host, children }: EffectTables, cell: Cell, path: string | undefined): void {
   if (path === undefined || path === cell.self.path) return host.end(cell, 'stopped');
-  if (hasChild(host, cell, path)) host.stop(path);
+  if (hasChild(host, cell, path)) children.stop(path);
 }
 
 /** Returns false if the child has ended already. */

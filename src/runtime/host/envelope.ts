@@ -3,9 +3,11 @@
  * `[operation, ...]`. Asks and subscriptions have a number that is unique on the asking host. Answers refer to this
  * number, so they need no path.
  */
+
 import type { ActorStatus, SendFailureCode, StreamEndReason } from '../actor/failure.ts';
 import type { Body } from '../actor/protocol.ts';
 import type { ThrownError } from '../actor/thrown.ts';
+import type { ChildNews, ChildOrder } from './child-message.ts';
 
 /**
  * The first element of an envelope. The values are part of the format between threads of one version, and are never
@@ -30,6 +32,8 @@ export const operation = {
   consumed: 16,
   repeatedItem: 17,
   watchedAck: 18,
+  childOrder: 19,
+  childNews: 20,
 } as const;
 
 type Operation = typeof operation;
@@ -69,6 +73,8 @@ export type Envelope =
   | readonly [op: Operation['unwatch'], path: string, id: number]
   | readonly [op: Operation['watched'], path: string, id: number, report: StatusReport]
   | readonly [op: Operation['watchedAck'], path: string, version: number]
+  | readonly [op: Operation['childOrder'], path: string, order: ChildOrder]
+  | readonly [op: Operation['childNews'], path: string, news: ChildNews]
   | readonly [op: Operation['ping']]
   | readonly [op: Operation['pong']]
   /** Refills the window of the sender by the messages and bytes that were consumed. */
@@ -93,7 +99,9 @@ export function isControl(envelope: Envelope): boolean {
 }
 
 /** Returns the part of an envelope that is the same in each repetition of a run. A stack depends on the machine. */
-export function repeatablePart(envelope: Envelope): Envelope {
+export function repeatablePart(envelope: Envelope): readonly unknown[] {
+  if (envelope[0] === operation.childOrder || envelope[0] === operation.childNews)
+    return [envelope[0], envelope[1], envelope[2].type];
   if (envelope[0] === operation.ended && envelope.length > 4)
     return [envelope[0], envelope[1], envelope[2], envelope[3]];
   return envelope[0] === operation.askFailed ? [envelope[0], envelope[1], envelope[2]] : envelope;

@@ -117,8 +117,13 @@ export function isCut(rules: readonly FaultRule[], from: string, to: string): bo
 function applies(rule: PlacedRule, from: string, to: string): boolean {
   const sender = placeOf(rule, from);
   const receiver = placeOf(rule, to);
-  if (memberOf(sender) === memberOf(receiver)) return false;
+  if (memberOf(sender) === memberOf(receiver) && !separates(rule, sender, receiver)) return false;
   return isMeant(rule, rule.from, sender) && isMeant(rule, rule.to, receiver);
+}
+
+/** Within a member, a rule applies only between an actor that it names, with its descendants, and the others. */
+function separates({ from, to }: FaultRule, sender: string, receiver: string): boolean {
+  return isWithin(sender, from) !== isWithin(receiver, from) || isWithin(sender, to) !== isWithin(receiver, to);
 }
 
 /** A spawned actor and its children count as the member on which it lives, unless the rule names them. */

@@ -35,6 +35,10 @@ export class HeldMessages {
     return queue !== undefined;
   }
 
+  countOf(path: string): number {
+    return this.#queues.get(path)?.messages.length ?? 0;
+  }
+
   /** Ends the wait, and returns the messages in their order. */
   release(path: string): readonly HeldMessage[] {
     const queue = this.#queues.get(path);

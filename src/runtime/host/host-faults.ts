@@ -1,4 +1,5 @@
 /** Faults of a thread's own clock, disks, processor and actors. Faults of links are in faults.ts. */
+import type { ActorHold } from './actor-holds.ts';
 import type { DiskFault } from './faulty-disk.ts';
 import type { ClockFault } from './host-clock.ts';
 import type { ProcessorFault } from './slow-processor.ts';
@@ -22,6 +23,7 @@ export interface StreamLag {
 }
 
 export interface HostFaults {
+  readonly actors?: readonly ActorHold[];
   readonly lags?: readonly StreamLag[];
   readonly refusals?: readonly Refusal[];
   readonly clocks: readonly ClockFault[];

@@ -1,9 +1,11 @@
 /** What a host needs. Real threads (src/platform/threads) and simulated ones (src/runtime/sim) provide it. */
+
 import type { MonotonicMs } from '../../base/brand.ts';
 import { type Mark } from '../../base/marks.ts';
 import type { ClockReading } from '../actor/input.ts';
 import type { ThrownError } from '../actor/thrown.ts';
 import type { LogEntry } from './cell.ts';
+import type { CountedLetter } from './dead-letters.ts';
 import type { DirectoryView } from './directory.ts';
 import type { Batch } from './packing.ts';
 
@@ -26,11 +28,15 @@ export interface ReachedMark {
 }
 
 export type HostEvent =
-  | { readonly type: 'started'; readonly path: string; readonly incarnation: number }
+  | { readonly type: 'started'; readonly path: string; readonly incarnation: number; readonly isChild?: true }
   | { readonly type: 'ended'; readonly path: string; readonly incarnation: number; readonly reason: EndReason }
   | { readonly type: 'fault'; readonly fault: ActorFault }
-  /** No parent on this thread handles the fault. The cluster decides what happens to the thread. */
+  /** The actor has no parent that handles the fault. The cluster decides what happens to the thread. */
   | { readonly type: 'escalated'; readonly path: string }
+  /** A child is to run on a thread to which this one has no link. */
+  | { readonly type: 'threadNeeded'; readonly name: string }
+  /** The dead letters of a turn. */
+  | { readonly type: 'deadLetters'; readonly letters: readonly CountedLetter[] }
   | ({ readonly type: 'mark' } & ReachedMark)
   | { readonly type: 'log'; readonly entry: LogEntry };
 

@@ -16,8 +16,11 @@ import { inputsPerTurn } from '../actor/limits.ts';
 import { Memo } from '../actor/memo.ts';
 import type { Role } from '../actor/role.ts';
 import type { ThrownError } from '../actor/thrown.ts';
+import { ActorHolder } from './actor-holder.ts';
+import { ActorHolds } from './actor-holds.ts';
 import { AskTable } from './ask-table.ts';
 import type { ActorSpec, Cell } from './cell.ts';
+import { Children } from './children.ts';
 import { decodeBatch } from './codec.ts';
 import { type DeadLetterReason, DeadLetters } from './dead-letters.ts';
 import { type Dispatch, dispatchEnvelope, dispatchHeld } from './dispatch.ts';
@@ -28,6 +31,7 @@ import { FaultyDisks } from './faulty-disk.ts';
 import { HeldMessages } from './held-messages.ts';
 import { HostClock } from './host-clock.ts';
 import type { HostFaults } from './host-faults.ts';
+import { type HostReport, reportActors } from './host-report.ts';
 import type { EndReason, HostWorld } from './host-world.ts';
 import type { HostInspector } from './inspector.ts';
 import type { Arrival, Kernel } from './kernel.ts';
@@ -54,22 +58,6 @@ export interface HostOptions {
   readonly inspector?: HostInspector | undefined;
 }
 
-/** The state of a host, for inspection. */
-export interface HostReport {
-  readonly thread: string;
-  readonly actors: readonly {
-    readonly path: string;
-    readonly incarnation: number;
-    readonly status: string;
-    readonly waiting: number;
-    readonly inputs: number;
-  }[];
-  readonly deadLetters: Readonly<Record<string, number>>;
-  readonly metrics: Readonly<Record<string, number>>;
-  /** How long a request waited on average in the last second until this thread handled it. */
-  readonly waitMs: number;
-}
-
 interface Received {
   readonly peer: string;
   readonly batch: Batch;
@@ -87,6 +75,8 @@ export class Host implements Kernel {
   readonly #faults: FaultPlane;
   readonly #disks: FaultyDisks;
   readonly #lifecycle: Lifecycle;
+  readonly #children: Children;
+  readonly #holder: ActorHolder;
   readonly #tables: EffectTables;
   readonly #dispatch: Dispatch;
   readonly #timers = new TimerQueue<() => void>();
@@ -96,6 +86,7 @@ export class Host implements Kernel {
   readonly #runnable = new RunQueue(
     (cell, input) => this.#step(cell, input),
     () => this.#world.turnMs(),
+    (cell) => this.#holder.mustRest(cell),
   );
   #touched: Cell[] = [];
   #stamp: ClockReading;
@@ -122,7 +113,9 @@ export class Host implements Kernel {
     const streams = new StreamTable(this);
     const watches = new WatchTable(this, (path, listener) => this.#followRoute(path, listener));
     const held = new HeldMessages();
+    const holds = new ActorHolds();
     const { clusterSeed, roles, world, memo = new Memo() } = options;
+    const report: HostWorld['report'] = (event) => world.report(event);
     this.#lifecycle = new Lifecycle({
       kernel: this,
       clusterSeed,
@@ -132,8 +125,10 @@ export class Host implements Kernel {
       streams,
       watches,
       held,
+      holds,
+      children: () => this.#children,
       releaseHeld: (path) => dispatchHeld(this.#dispatch, path),
-      report: (event) => world.report(event),
+      report,
       wake: () => world.wake(),
       disks: this.#disks,
       calls: {
@@ -147,8 +142,12 @@ export class Host implements Kernel {
         },
       },
     });
-    this.#tables = { asks, streams, watches, host: this };
-    this.#dispatch = { kernel: this, transport: this.transport, asks, streams, watches, held };
+    const parts = { kernel: this, transport: this.transport, lifecycle: this.#lifecycle, holds };
+    const children = new Children({ watchers: watches.watchers, report, ...parts });
+    this.#children = children;
+    this.#holder = new ActorHolder({ children: children.local, runnable: this.#runnable, ...parts });
+    this.#tables = { asks, streams, watches, children, host: this };
+    this.#dispatch = { kernel: this, transport: this.transport, asks, streams, watches, held, children };
   }
 
   get stamp(): ClockReading {
@@ -158,6 +157,7 @@ export class Host implements Kernel {
   /** Starts an actor. Throws the error of its `init`, or InvariantError if the path is taken or the role is unknown. */
   start(spec: ActorSpec): void {
     this.#refreshStamp();
+    this.#holder.resume(spec.path);
     this.#lifecycle.start(spec);
     this.#world.wake();
   }
@@ -191,19 +191,11 @@ export class Host implements Kernel {
 
   /** Pauses an actor and its children. Their inputs wait. */
   suspend(path: string): void {
-    const cell = this.#lifecycle.cellAt(path);
-    if (cell === undefined) return;
-    cell.status = 'suspended';
-    for (const child of cell.children) this.suspend(child);
+    this.#holder.suspend(path);
   }
 
   resume(path: string): void {
-    const cell = this.#lifecycle.cellAt(path);
-    if (cell?.status !== 'suspended') return;
-    cell.status = 'running';
-    if (cell.mailbox.length > 0) this.#runnable.add(cell);
-    for (const child of cell.children) this.resume(child);
-    this.#world.wake();
+    if (this.#holder.resume(path)) this.#world.wake();
   }
 
   /** Reports that the thread runs again after it was paused on purpose. */
@@ -218,6 +210,7 @@ export class Host implements Kernel {
     if (this.transport.isConnected(peer)) this.#peerLost(peer);
     this.transport.connect(peer, paths);
     this.#tables.watches.peerConnected(peer, paths);
+    this.#children.remote.peerConnected(peer);
     this.#world.wake();
   }
 
@@ -255,13 +248,14 @@ export class Host implements Kernel {
     this.#world.wake();
   }
 
-  /** Replaces the faults of clocks, disks and requests. Ignores faults of other threads. */
-  setHostFaults({ clocks, disks, refusals = [], lags = [] }: HostFaults): void {
+  /** Replaces the faults of clocks, disks, requests and actors. Ignores faults of other threads. */
+  setHostFaults({ clocks, disks, refusals = [], lags = [], actors = [] }: HostFaults): void {
     this.#faults.refusals = refusals;
     this.#faults.lags.faults = lags;
     this.#clock.setFaults(clocks.filter(({ thread }) => thread === this.thread));
     this.#disks.setFaults(disks);
     this.#refreshStamp();
+    this.#holder.set(actors);
     this.#world.wake(); // The true time at which timers are due has changed.
   }
 
@@ -277,18 +271,15 @@ export class Host implements Kernel {
     this.#handleWaiting(Math.max(budget, 1));
     this.#flushTouched();
     this.transport.flush(this.#post);
+    const letters = this.deadLetters.unreported.take();
+    if (letters.length > 0) this.#world.report({ type: 'deadLetters', letters });
     this.#sleep();
   }
 
   inspect(): HostReport {
     return {
       thread: this.thread,
-      actors: Array.from(this.#lifecycle.cells(), ({ self, status, mailbox, incarnation, inputs }) => ({
-        ...self,
-        status,
-        waiting: mailbox.length + (incarnation?.stash?.length ?? 0),
-        inputs,
-      })),
+      ...reportActors(this.#lifecycle, this.#children, this.#dispatch.held),
       deadLetters: this.deadLetters.counts(),
       metrics: Object.fromEntries(this.metrics),
       waitMs: this.#waits.averageMs(this.#clock.now().monotonicMs),
@@ -382,6 +373,7 @@ export class Host implements Kernel {
       if (left > 0 && (this.#received.length > 0 || !this.#runnable.isEmpty)) continue;
       this.#flushTouched();
       this.transport.release(this.#stamp.monotonicMs);
+      this.#children.relay.drain();
       const local = this.transport.takeLocal();
       if (local !== null) this.#dispatchAll(this.thread, local);
       if (left === 0 || (this.#runnable.isEmpty && this.#touched.length === 0 && local === null)) return left;
@@ -457,6 +449,7 @@ export class Host implements Kernel {
     this.#tables.asks.peerGone(peer);
     this.#tables.streams.peerGone(peer);
     this.#tables.watches.peerGone(peer);
+    this.#children.peerGone(peer);
   }
 
   #followRoute(path: string, listener: () => void): () => void {
@@ -476,7 +469,7 @@ export class Host implements Kernel {
 
   #sleep(): void {
     const isWaiting = this.#received.length > 0 || !this.#runnable.isEmpty || this.#touched.length > 0;
-    if (isWaiting || this.transport.hasLocal()) {
+    if (isWaiting || this.transport.hasLocal() || this.#children.relay.isDue) {
       this.#world.wake();
       return;
     }

@@ -16,6 +16,7 @@ import type { OpenPort } from '../actor/port.ts';
 import type { Role } from '../actor/role.ts';
 import { FaultRecord, restartByDefault, type SupervisionDecision } from '../actor/supervision.ts';
 import { describeError, type ThrownError } from '../actor/thrown.ts';
+import type { ActorHolds } from './actor-holds.ts';
 import type { AskTable } from './ask-table.ts';
 import { type ActorSpec, Cell } from './cell.ts';
 import { throughCodec } from './codec.ts';
@@ -42,12 +43,21 @@ export interface LifecycleOptions {
   readonly streams: StreamTable;
   readonly watches: WatchTable;
   readonly held: HeldMessages;
+  readonly holds: ActorHolds;
+  /** Looks after the relations of parents and children, which can be on different threads. */
+  readonly children: () => ChildRelations;
   /** Dispatches the messages that have waited for a restart. */
   readonly releaseHeld: (path: string) => void;
   readonly report: (event: HostEvent) => void;
   readonly wake: () => void;
   readonly disks: FaultyDisks;
   readonly calls: FaultyCallsOptions;
+}
+
+interface ChildRelations {
+  end(path: string, isKilled: boolean): void;
+  ended(spec: ActorSpec): void;
+  escalate(spec: ActorSpec, error: unknown): void;
 }
 
 interface Ending {
@@ -84,6 +94,16 @@ export class Lifecycle {
   /** Returns the failed actor at `path` if it waits for its restart. */
   failedAt(path: string): Cell | undefined {
     return this.#failed.get(path)?.cell;
+  }
+
+  /** Returns the failed actors that wait for their restart. */
+  failed(): readonly Cell[] {
+    return Array.from(this.#failed.values(), ({ cell }) => cell);
+  }
+
+  /** Returns whether an actor is paused by a fault of its own or with its parent. */
+  isPaused({ path, parent = '' }: ActorSpec): boolean {
+    return this.#options.holds.isPaused(path) || this.#cells.get(parent)?.status === 'suspended';
   }
 
   crashOf(path: string): ThrownError | undefined {
@@ -142,8 +162,8 @@ export class Lifecycle {
   /** Ends an actor for good. */
   end(cell: Cell, reason: EndReason, isKilled = reason === 'killed'): void {
     if (cell.status === 'ended') return;
-    this.#parentOf(cell)?.children.delete(cell.self.path);
     this.#close(cell, reason, { isKilled, status: 'terminated' });
+    this.#leaveParent(cell);
   }
 
   /** Ends an actor that threw an error. Its supervision decides what follows. */
@@ -160,11 +180,7 @@ export class Lifecycle {
     const { asks, streams, watches, report } = this.#options;
     cell.status = 'ended';
     this.#cells.delete(cell.self.path);
-    for (const child of cell.children) {
-      const childCell = this.#cells.get(child);
-      if (childCell === undefined) this.#cancelRestart(child);
-      else this.end(childCell, 'parentEnded', isKilled);
-    }
+    for (const child of cell.children) this.#options.children().end(child, isKilled);
     cell.incarnation?.end?.(isKilled);
     for (const port of cell.ports.values()) port.close();
     for (const timer of cell.timers.values()) timer.cancel();
@@ -186,8 +202,8 @@ export class Lifecycle {
       this.#options.kernel.addDeadLetter('actorEnded', self.path, input.from.path, input.body.type);
   }
 
-  #parentOf({ spec }: Cell): Cell | undefined {
-    return spec.parent === undefined ? undefined : this.#cells.get(spec.parent);
+  #leaveParent({ spec }: Cell): void {
+    if (spec.parent !== undefined) this.#options.children().ended(spec);
   }
 
   #withFaults(port: string, open: OpenPort): OpenPort {
@@ -213,7 +229,7 @@ export class Lifecycle {
       exposed: kernel.transport.inspector !== null ? new Map() : undefined,
     };
     const cell = new Cell(spec, role, context, faults);
-    if (spec.parent !== undefined && this.#cells.get(spec.parent)?.status === 'suspended') cell.status = 'suspended';
+    if (this.isPaused(spec)) cell.status = 'suspended';
     cell.incarnation = role.start(spec.args, context);
     this.#cells.set(path, cell);
     for (const [port, open] of Object.entries(role.ports ?? {})) {
@@ -232,7 +248,7 @@ export class Lifecycle {
     }
     kernel.deliver(cell, { type: 'started' });
     watches.watchers.statusChanged(path, incarnation, 'running');
-    report({ type: 'started', path, incarnation });
+    report({ type: 'started', path, incarnation, ...(spec.parent !== undefined && { isChild: true }) });
   }
 
   #decide({ isStopping, faults, context }: Cell): SupervisionDecision {
@@ -257,11 +273,11 @@ export class Lifecycle {
       return;
     }
     if (cell.role.holdsMessages === true) this.#keepCrash(path, fault.error);
-    const parent = this.#parentOf(cell);
-    parent?.children.delete(path);
-    if (decision.type !== 'escalate') return;
-    if (parent === undefined) report({ type: 'escalated', path });
-    else this.fail(parent, 'step', 'escalated', error);
+    if (decision.type === 'escalate') {
+      if (cell.spec.parent === undefined) report({ type: 'escalated', path });
+      else this.#options.children().escalate(cell.spec, error);
+    }
+    this.#leaveParent(cell);
   }
 
   #keepCrash(path: string, error: ThrownError): void {
@@ -276,9 +292,9 @@ export class Lifecycle {
     const { cell, cancelRestart } = failed;
     cancelRestart();
     this.#failed.delete(path);
-    this.#parentOf(cell)?.children.delete(path);
     if (cell.role.holdsMessages === true)
       this.#options.watches.watchers.statusChanged(path, cell.self.incarnation, 'terminated');
+    this.#leaveParent(cell);
     this.#options.releaseHeld(path);
   }
 

@@ -7,10 +7,12 @@ import { noteConsumed } from './mailbox.ts';
 export class RunQueue {
   readonly #step: (cell: Cell, input: InputBody) => void;
   readonly #turnMs: () => number;
+  readonly #mustRest: (cell: Cell) => boolean;
   #cells: Cell[] = [];
 
-  /** `turnMs` returns how long the current turn has lasted. */
-  constructor(step: (cell: Cell, input: InputBody) => void, turnMs: () => number) {
+  /** `turnMs` returns how long the current turn has lasted. If `mustRest` returns true, it adds the actor later. */
+  constructor(step: (cell: Cell, input: InputBody) => void, turnMs: () => number, mustRest: (cell: Cell) => boolean) {
+    this.#mustRest = mustRest;
     this.#step = step;
     this.#turnMs = turnMs;
   }
@@ -43,6 +45,7 @@ export class RunQueue {
   /** Returns the number of handled inputs. */
   #runShare(cell: Cell): number {
     cell.isRunnable = false;
+    if (this.#mustRest(cell)) return 0;
     const endMs = cell.mailbox.length > 1 ? this.#turnMs() + sliceMs : Number.POSITIVE_INFINITY;
     let handled = 0;
     while (handled < inputsPerShare && cell.status === 'running') {

@@ -4,20 +4,23 @@
  */
 import { assert } from '../../base/assert.ts';
 
-export interface ProcessorFault {
-  readonly thread: string;
-  /** The thread runs for this time in each period of `ofMs`. */
+export interface DutyCycle {
+  /** The thread or actor runs for this time in each period of `ofMs`. */
   readonly runMs: number;
   readonly ofMs: number;
   /** When the periods begin. It is the same for all threads of a member, because they share a machine. */
   readonly shiftMs: number;
 }
 
+export interface ProcessorFault extends DutyCycle {
+  readonly thread: string;
+}
+
 /** Added to each rest. Otherwise a sum of rounded numbers could end just before the next period again and again. */
 const roundingMs = 1e-6;
 
 /** Returns how long a thread has to rest at the given true time, or 0 if it can run. The slowest processor counts. */
-export function restMs(faults: readonly ProcessorFault[], nowMs: number): number {
+export function restMs(faults: readonly DutyCycle[], nowMs: number): number {
   const [first, ...others] = faults;
   if (first === undefined) return 0;
   const slowest = others.reduce((one, other) => (shareOf(other) < shareOf(one) ? other : one), first);
@@ -27,6 +30,6 @@ export function restMs(faults: readonly ProcessorFault[], nowMs: number): number
   return sinceMs < runMs ? 0 : ofMs - sinceMs + roundingMs;
 }
 
-function shareOf({ runMs, ofMs }: ProcessorFault): number {
+function shareOf({ runMs, ofMs }: DutyCycle): number {
   return runMs / ofMs;
 }

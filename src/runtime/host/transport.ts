@@ -129,6 +129,18 @@ export class Transport {
     return this.#hand(peer, parcel, handling);
   }
 
+  /** Sends an envelope that no fault affects and no observer sees, such as one that is passed on for another thread. */
+  pass(peer: string, envelope: Envelope): void {
+    const packing = peer === this.thread ? this.#ownPacking : this.#othersPacking;
+    this.#lastItem = null;
+    this.#hand(peer, packing.pack(envelope), isControl(envelope) ? 'control' : 'bounded');
+  }
+
+  /** Returns whether a message to `peer` would leave at once. */
+  hasRoom(peer: string): boolean {
+    return this.#links.get(peer)?.outbound.mayGo() === true;
+  }
+
   /**
    * Must be called before the effects of a step are carried out. The body of a stream item can change between two
    * steps, but not while the effects of one step are carried out.

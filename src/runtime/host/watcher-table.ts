@@ -7,6 +7,7 @@ import type { ActorStatus } from '../actor/failure.ts';
 import { livenessPingMs } from '../actor/limits.ts';
 import { operation, type StatusReport } from './envelope.ts';
 import type { Kernel } from './kernel.ts';
+import type { Presence } from './remote-children.ts';
 
 interface Watcher {
   readonly peer: string;
@@ -16,6 +17,8 @@ interface Watcher {
 }
 
 export class WatcherTable {
+  /** Gets each change, whether it is watched or not. */
+  onChange: (path: string, incarnation: number, status: ActorStatus) => void = () => {};
   readonly #kernel: Kernel;
   /** By path, and then by peer. */
   readonly #watchers = new Map<string, Map<string, Watcher>>();
@@ -27,8 +30,11 @@ export class WatcherTable {
     this.#kernel = kernel;
   }
 
-  /** The reply needs no acknowledgement, because the peer repeats its watch until it has one. */
-  receiveWatch(peer: string, path: string, id: number): void {
+  /**
+   * The reply needs no acknowledgement, because the peer repeats its watch until it has one. `remote` is the state of
+   * an actor on another thread for which this one stands in.
+   */
+  receiveWatch(peer: string, path: string, id: number, remote?: Presence): void {
     const known = this.#watchers.get(path)?.get(peer);
     if (known !== undefined && known.id > id) return;
     const watcher = known?.id === id ? known : { peer, path, id };
@@ -37,6 +43,7 @@ export class WatcherTable {
     const cell = this.#kernel.cellAt(path);
     const crashed = this.#kernel.restartingAt(path);
     this.#version += 1;
+    if (remote !== undefined) return this.#send(watcher, [this.#version, remote.incarnation, remote.status, false]);
     const status = cell !== undefined ? 'running' : crashed !== undefined ? 'restarting' : 'terminated';
     this.#send(watcher, [this.#version, (cell ?? crashed)?.self.incarnation ?? 0, status, false]);
   }
@@ -54,6 +61,7 @@ export class WatcherTable {
 
   /** Reports the start or the end of an actor on this host to its watchers. */
   statusChanged(path: string, incarnation: number, status: ActorStatus): void {
+    this.onChange(path, incarnation, status);
     this.#version += 1;
     const report: StatusReport = [this.#version, incarnation, status, true];
     for (const watcher of this.#watchers.get(path)?.values() ?? []) {

@@ -29,6 +29,8 @@ export interface ThreadEnvironment {
   readonly trace: RunningHash;
   readonly directory: DirectoryView;
   connect(left: string, leftPaths: readonly string[], right: string, rightPaths: readonly string[]): void;
+  /** Lets a thread of the mesh meet another one, now or when that one starts. */
+  introduce(thread: SimulatedThread, name: string): void;
   thread(name: string): SimulatedThread | undefined;
   /** Runs something after a delay of virtual time. */
   schedule(delayMs: number, run: () => void): void;
@@ -141,6 +143,7 @@ export class SimulatedThread implements HostWorld {
   }
 
   report(event: HostEvent): void {
+    if (event.type === 'threadNeeded' && this.reach === 'mesh') this.#universe.introduce(this, event.name);
     this.#universe.onReport(this.name, event);
   }
 
@@ -167,14 +170,19 @@ export class SimulatedThread implements HostWorld {
     this.host.disconnected(peer);
   }
 
-  #threadOf(path: string): string | undefined {
-    const name = this.#universe.directory.threadOf(path);
-    if (name === undefined || name === this.name || this.reach !== 'mesh') return name;
+  /** Links this thread with another one of the mesh, if that runs and they are not linked yet. */
+  meet(name: string): void {
+    if (name === this.name || this.reach !== 'mesh' || !this.#isAlive) return;
     const peer = this.#universe.thread(name);
-    if (peer?.reach !== 'mesh') return name;
+    if (peer?.reach !== 'mesh') return;
     const link = this.linkId(name);
     // One of the two can still have the link to a predecessor of the other.
     if (link === 0 || link !== peer.linkId(this.name)) this.#universe.connect(this.name, [], name, []);
+  }
+
+  #threadOf(path: string): string | undefined {
+    const name = this.#universe.directory.threadOf(path);
+    if (name !== undefined) this.meet(name);
     return name;
   }
 

@@ -49,6 +49,8 @@ export class Universe implements ThreadEnvironment {
   /** All threads are in one heap, so they can share what they have parsed. */
   readonly memo = new Memo();
   readonly #threads = new Map<string, SimulatedThread>();
+  /** The threads that wait for the start of another one, by its name. */
+  readonly #awaiting = new Map<string, Set<SimulatedThread>>();
   readonly #disks = new Map<string, SimulatedDisk>();
   #rules: readonly FaultRule[] = [];
   #hostFaults = noHostFaults;
@@ -126,7 +128,14 @@ export class Universe implements ThreadEnvironment {
     thread.host.setFaults(this.#rules);
     if (this.#hostFaults !== noHostFaults) thread.host.setHostFaults(this.#hostFaults);
     this.#threads.set(name, thread);
+    for (const other of this.#awaiting.get(name) ?? []) other.meet(name);
+    this.#awaiting.delete(name);
     return thread;
+  }
+
+  introduce(thread: SimulatedThread, name: string): void {
+    if (this.#threads.has(name)) thread.meet(name);
+    else this.#awaiting.set(name, (this.#awaiting.get(name) ?? new Set<SimulatedThread>()).add(thread));
   }
 
   /** Opens a link in both directions. The paths are those of the actors at each end. */

@@ -58,6 +58,16 @@ test('a detached cluster answers its user from anywhere, and leaves nothing when
   expect((await command.run('add-node --name lab')).stdout).toBe('node-1 has joined\n');
   expect((await command.run('remove-node node-1 --name lab')).stdout).toBe('node-1 has left\n');
   expect((await command.run('pause node-0/kubelet --for 50ms --name lab')).code).toBe(0);
+  const controller = 'master-0/controllers/job-controller';
+  expect((await command.run(`kill ${controller} --name lab`)).stdout).toBe(`killed ${controller}\n`);
+  expect((await command.run('status --name lab')).stdout).toContain(`${controller} is down. Restart it`);
+  expect((await command.run(`restart ${controller} --name lab`)).code).toBe(0);
+  expect((await command.run('slow node-0/proxy --run 5ms --name lab')).stdout).toContain('5 ms of every 100 ms');
+  expect((await command.run('actors --name lab')).stdout).toMatch(/^ {2}master-\d\/controllers\/job-controller /m);
+  expect(await command.json('actors node-0/proxy --name lab')).toMatchObject({
+    actors: [{ path: 'node-0/proxy', state: 'slowed', restarts: 0, deadLetters: 0, children: [] }],
+  });
+  expect((await command.run('actors node-9 --name lab')).code).toBe(1);
   const wrong = await command.run('kill master-9 --name lab');
   expect([wrong.code, wrong.stderr]).toEqual([
     1,

@@ -14,6 +14,8 @@ export type FaultDuration = string | number;
  * master`, `random node`, `every follower`, `every node`, `30% of nodes`, `majority of masters`. Each can be followed
  * by a component: `leader/store`. Nodes can be chosen by their labels: `random node with zone=a`. In `compare`, `site
  * eu` means all members of a region. `that member` is the member that triggered `when`. A list combines targets.
+ * Single controllers are components, too: `controllers leader/controllers/job-controller`. `random actor` is a spawned
+ * actor, and `random child` one of their descendants.
  */
 export type FaultTarget = string | readonly string[];
 

@@ -7,12 +7,12 @@ import {
 } from '../../../kubernetes/api/selectors/label-selector.ts';
 import { readSelector } from './selector.ts';
 
-type Group = 'master' | 'node' | 'follower' | 'client' | 'actor';
+type Group = 'master' | 'node' | 'follower' | 'client' | 'actor' | 'child';
 
 /** One text of a FaultTarget. `part` is a part of each chosen member, such as `store`, or empty. */
 export type TargetChoice =
   | { readonly type: 'name'; readonly name: string }
-  /** A spawned actor, which need not exist when the plan begins. */
+  /** A spawned actor or one of its descendants, which need not exist when the plan begins. */
   | { readonly type: 'actor'; readonly actor: string }
   /** The member that the `when` of the step is about. */
   | { readonly type: 'concerned'; readonly part: string }
@@ -46,6 +46,8 @@ export interface Membership {
   readonly clients: readonly string[];
   /** The spawned actors. */
   readonly actors?: readonly string[];
+  /** The running descendants of spawned actors, sorted by path. */
+  readonly children?: readonly string[];
   /** The labels of each node. Empty if no choice depends on them. */
   readonly labels: ReadonlyMap<string, Readonly<Record<string, string>>>;
   /** The members of each site. */
@@ -65,7 +67,7 @@ export type Chosen =
 const segment = '[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?';
 const part = `(?:/(${segment}(?:/${segment})*))?`;
 const leaderForm = new RegExp(`^(?:(controllers|scheduler) )?leader${part}$`);
-const oneForm = new RegExp(`^(?:(random|every) (master|node|follower|client|actor)|(follower))${part}$`);
+const oneForm = new RegExp(`^(?:(random|every) (master|node|follower|client|actor|child)|(follower))${part}$`);
 const shareForm = new RegExp(`^(?:([1-9]\\d?|100)%|(majority)) of (master|node|follower|client|actor)s${part}$`);
 const labelledForm = new RegExp(
   `^((?:(?:random|every) node|(?:(?:[1-9]\\d?|100)%|majority) of nodes)(?:/[^ ]+)?) with (.+)$`,
@@ -157,7 +159,8 @@ function chooseOne(
   if (choice.type === 'name') return [choice.name];
   if (choice.type === 'concerned') return [];
   if (choice.type === 'site') return membership.sites?.get(choice.name) ?? [];
-  if (choice.type === 'actor') return membership.actors?.includes(choice.actor) ? [choice.actor] : [];
+  if (choice.type === 'actor')
+    return [membership.actors, membership.children].some((all) => all?.includes(choice.actor)) ? [choice.actor] : [];
   const withPart = (name: string): string => (choice.part === '' ? name : `${name}/${choice.part}`);
   if (choice.type === 'leader') {
     const leader = membership.leaders[choice.of];
@@ -175,6 +178,7 @@ function groupOf(group: Group, selector: LabelSelector | null, membership: Membe
   if (selector !== null) return nodes.filter((name) => matchesLabels(selector, labels.get(name) ?? {}));
   if (group === 'client') return clients;
   if (group === 'actor') return membership.actors ?? [];
+  if (group === 'child') return membership.children ?? [];
   if (group === 'node') return nodes;
   return group === 'master'
     ? masters

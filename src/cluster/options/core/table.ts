@@ -107,6 +107,16 @@ export const clusterOptions = {
     check: wholeNumber(1, nodesMax),
     help: 'the number of nodes that share a thread. The default depends on the number of CPUs',
   },
+  dedicatedThreads: {
+    ...onOrOff,
+    default: false,
+    help: 'gives every node and every controller a thread of its own, so that one that never yields stops no other',
+    page: '../concepts/actors-and-threads.md',
+    flag: {
+      usage: '--dedicated-threads',
+      negation: { value: false, help: 'lets nodes and controllers share threads' },
+    },
+  },
   machines: {
     check: listOf(object(), 'a list of profiles'),
     default: [],

@@ -109,6 +109,11 @@ export interface ClusterStatus {
     /** The CLI commands that fix it, such as `restart node-0`. */
     readonly commands: readonly string[];
   }[];
+  /**
+   * The number of messages that could not be delivered since the start. `cluster.actors()` has it for each actor.
+   * Absent in the status of earlier versions.
+   */
+  readonly deadLetters?: number;
   /** Workloads whose rollout is not complete, a few words each. Absent if they were not requested. */
   readonly rollouts?: readonly string[];
 }

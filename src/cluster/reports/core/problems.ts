@@ -18,7 +18,13 @@ export interface AbsentMachine {
   readonly nodes: readonly string[];
 }
 
+export interface TroubledController {
+  readonly path: string;
+  readonly state: Exclude<LifeState, 'running'> | 'cutOff';
+}
+
 export interface Findings {
+  readonly controllers?: readonly TroubledController[];
   /** Masters, nodes, and what serves the machine, such as the balancer. */
   readonly members: readonly MemberStatus[];
   /** The name of each part's thread, by its path. */
@@ -32,7 +38,7 @@ export interface Findings {
 const stateTexts = { down: 'is down', paused: 'is paused', silent: 'is not responding' } as const;
 
 export function problemsOf(findings: Findings): readonly Problem[] {
-  const { members, crashLoops, machines } = findings;
+  const { members, controllers = [], crashLoops, machines } = findings;
   const byName = new Map(members.map((member) => [member.name, member]));
   const loops = crashLoops.flatMap((loop) => {
     const member = byName.get(memberOf(loop.path));
@@ -44,6 +50,9 @@ export function problemsOf(findings: Findings): readonly Problem[] {
   const all = [
     ...loops,
     ...members.flatMap((member) => memberProblems(member, findings)),
+    ...controllers.map(({ path, state }) =>
+      state === 'cutOff' ? cutProblem(`${path} is cut off`) : stateProblem(path, state),
+    ),
     ...machines.map(machineProblem),
   ];
   // Members that share a thread report it each, and a crashing actor is down between its restarts.
@@ -69,16 +78,24 @@ function memberProblems(member: MemberStatus, { threadOf, refused }: Findings): 
     return [{ description: `${name}/store does not start`, remedy: 'See the note below', commands: [] }];
   if (parts.some(({ state }) => state !== 'running')) {
     return (['down', 'paused', 'silent'] as const).flatMap((state) =>
-      namesIn(member, state, threadOf).map((target) => ({
-        description: `${target} ${stateTexts[state]}`,
-        remedy: state === 'paused' ? 'Resume it' : 'Restart it',
-        commands: [`${state === 'paused' ? 'resume' : 'restart'} ${target}`],
-      })),
+      namesIn(member, state, threadOf).map((target) => stateProblem(target, state)),
     );
   }
   if (cutOffFrom.length + disturbedWith.length === 0) return [];
   const description = cutOffFrom.length > 0 ? `${name} is cut off` : `${name} has disturbed links (${trouble})`;
-  return [{ description, remedy: 'Heal the network', commands: ['heal'] }];
+  return [cutProblem(description)];
+}
+
+function stateProblem(target: string, state: keyof typeof stateTexts): Problem {
+  return {
+    description: `${target} ${stateTexts[state]}`,
+    remedy: state === 'paused' ? 'Resume it' : 'Restart it',
+    commands: [`${state === 'paused' ? 'resume' : 'restart'} ${target}`],
+  };
+}
+
+function cutProblem(description: string): Problem {
+  return { description, remedy: 'Heal the network', commands: ['heal'] };
 }
 
 /** Returns the names that `restart` or `resume` needs for all parts of a member that are in a state. */

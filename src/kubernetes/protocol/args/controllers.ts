@@ -18,6 +18,8 @@ export interface ControllersArgs extends ShortcutSettings {
   readonly roleLeaseSeconds: number;
   /** The controllers that run while this master leads. Their names are in src/control-plane/controllers/registry.ts. */
   readonly controllers: readonly string[];
+  /** Each controller runs on a thread of its own, which has its path as its name. */
+  readonly hasDedicatedThreads?: boolean;
   readonly settings: ControllerSettings;
   /** The certificate authority that signs certificates. */
   readonly authority: Authority;

@@ -1,0 +1,171 @@
+/**
+ * Faults of actors that other actors spawn: single controllers, and the children of spawned actors. Such actors come
+ * and go, so a fault belongs to the path. It applies to each actor at that path until it is ended.
+ */
+
+import { isWithin, memberOf, parentOf } from '../../runtime/actor/address.ts';
+import type { ActorHold } from '../../runtime/host/actor-holds.ts';
+import type { HostFaults } from '../../runtime/host/host-faults.ts';
+import type { ClusterEvent } from '../events.ts';
+import { ClusterOptionsError } from '../options/options.ts';
+import { controllersPath } from '../topology/names.ts';
+import type { MemberTarget } from '../topology/targets.ts';
+import { spawnedEntry } from '../topology/topology.ts';
+import type { Fabric } from './fabric.ts';
+import type { Launcher } from './launcher.ts';
+
+export interface ChildFaultSources {
+  readonly fabric: Fabric;
+  readonly launcher: Launcher;
+  readonly emit: (event: ClusterEvent) => void;
+  /** The names of the controllers that a leading master runs. */
+  readonly controllers: readonly string[];
+  readonly isSpawned: (name: string) => boolean;
+  readonly hosts: {
+    addToHosts(faults: Partial<HostFaults>): Promise<void>;
+    endOnHosts(faults: Partial<HostFaults>): Promise<void>;
+    hostFaults(): Required<HostFaults>;
+  };
+}
+
+/** The holds of one fault, and the name of its target. */
+interface Holds {
+  readonly name: string;
+  readonly actors: readonly ActorHold[];
+}
+
+/** How many children an error message lists. */
+const namesShown = 10;
+
+export class ChildFaults {
+  readonly #sources: ChildFaultSources;
+  /** The faults of calls such as `cluster.pause`. A fault plan ends its own faults. */
+  readonly #called = new Set<Holds>();
+
+  constructor(sources: ChildFaultSources) {
+    this.#sources = sources;
+  }
+
+  /** Takes over the state of `former`, when this cluster is a fork of its cluster. */
+  inherit(former: ChildFaults): void {
+    for (const holds of former.#called) this.#called.add(holds);
+  }
+
+  /** Returns whether a name is that of a controller, or lies below a spawned actor. The actor need not run. */
+  isChild(name: string): boolean {
+    const { launcher, controllers, isSpawned } = this.#sources;
+    const parent = parentOf(name);
+    if (parent === undefined) return false;
+    if (parent !== controllersPath(memberOf(name))) return isSpawned(memberOf(name));
+    return controllers.includes(name.slice(parent.length + 1)) && launcher.holds(parent);
+  }
+
+  /** Rejects with ClusterOptionsError if a spawned actor has no child at this path. */
+  async assertExists(path: string): Promise<void> {
+    const { fabric, launcher, isSpawned, hosts } = this.#sources;
+    const root = memberOf(path);
+    const isHeld = hosts.hostFaults().actors.some((hold) => hold.path === path);
+    if (!isSpawned(root) || launcher.children.at(path) || isHeld) return;
+    // The report of a start can arrive after a reply that tells of it.
+    const designs = [...launcher.topology.threads.values()].filter(({ entry }) => entry === spawnedEntry);
+    const reports = await Promise.all(designs.map(({ name }) => fabric.inspect(name)));
+    const paths = reports.flatMap((report) => (report ? [...report.actors, ...report.absent, ...report.remote] : []));
+    const children = [...new Set(paths.map((each) => each.path))].filter((each) => each.startsWith(`${root}/`));
+    if (children.includes(path)) return;
+    const shown = children.slice(0, namesShown).join(', ') + (children.length > namesShown ? ' and others' : '');
+    throw new ClusterOptionsError(`no actor ${path}; ${root} has ${shown === '' ? 'no children' : shown}`);
+  }
+
+  /** Explains why a name below an actor is no member or component. */
+  assertNoChild(name: string): void {
+    if (this.isChild(name))
+      throw new ClusterOptionsError(`${name} is the child of another actor, and has no clock or disk of its own`);
+    const { launcher, controllers } = this.#sources;
+    const parent = controllersPath(memberOf(name));
+    if (isWithin(name, parent) && launcher.holds(parent))
+      throw new ClusterOptionsError(`no controller ${name}; the controllers are ${controllers.join(', ')}`);
+  }
+
+  async kill(path: string): Promise<void> {
+    this.#called.add(await this.begin('kill', path));
+  }
+
+  async pause(path: string): Promise<void> {
+    this.#called.add(await this.begin('pause', path));
+  }
+
+  async restart(path: string, isGraceful: boolean): Promise<void> {
+    if (isGraceful)
+      throw new ClusterOptionsError(`only the parent of ${path} can stop it: restart it without graceful`);
+    await this.assertExists(path);
+    await this.hold(path, [{ type: 'kill', path }]);
+    await this.release([path]);
+    this.#announce('restarted', path);
+  }
+
+  /** Kills or pauses a child until `end` is called with the result. */
+  async begin(type: 'kill' | 'pause', path: string): Promise<Holds> {
+    await this.assertExists(path);
+    const holds = { name: path, actors: [{ type, path }] };
+    if (type === 'kill') this.#announce('killed', path);
+    await this.#inject(holds);
+    if (type === 'pause') this.#announce('paused', path);
+    return holds;
+  }
+
+  async end(holds: Holds): Promise<void> {
+    await this.#sources.hosts.endOnHosts(holds);
+    for (const { type, path } of holds.actors) this.#announce(type === 'kill' ? 'restarted' : 'resumed', path);
+  }
+
+  /** Injects faults until `resume` or `release` is called for `name`. */
+  async hold(name: string, actors: readonly ActorHold[]): Promise<void> {
+    const holds = { name, actors };
+    this.#called.add(holds);
+    await this.#inject(holds);
+  }
+
+  /** Ends the pauses of calls for `name`. */
+  resume(name: string): Promise<void> {
+    return this.#release((holds) => holds.name === name && holds.actors.every(({ type }) => type === 'pause'));
+  }
+
+  /** Ends the kills and pauses of calls for these names and those below them. */
+  release(scopes: readonly string[]): Promise<void> {
+    return this.#release(({ name }) => scopes.some((scope) => isWithin(name, scope)));
+  }
+
+  /** Returns the children of a target that run on other threads, and so do not share its faults by themselves. */
+  elsewhere(target: MemberTarget): readonly string[] {
+    const designs = target.type === 'threads' ? target.threads : [target.thread];
+    const paths =
+      target.type === 'threads' ? designs.flatMap(({ actors }) => actors.map(({ path }) => path)) : target.paths;
+    const below = this.#sources.launcher.children.below(paths);
+    return below.flatMap(({ path, thread }) => (designs.some(({ name }) => name === thread) ? [] : [path]));
+  }
+
+  async #inject(holds: Holds): Promise<void> {
+    await this.#sources.hosts.addToHosts(holds);
+    for (const { type, path } of holds.actors) if (type === 'kill') await this.#unblock(path);
+  }
+
+  #announce(type: 'killed' | 'paused' | 'restarted' | 'resumed', name: string): void {
+    this.#sources.emit({ type, wallMs: this.#sources.fabric.wallMs(), name });
+  }
+
+  async #release(isOver: (holds: Holds) => boolean): Promise<void> {
+    const over = [...this.#called].filter(isOver);
+    for (const holds of over) this.#called.delete(holds);
+    await Promise.all(over.map((holds) => this.#sources.hosts.endOnHosts(holds)));
+  }
+
+  /** An actor that never yields can only be killed with its thread, which is done if no other actor is hit. */
+  async #unblock(path: string): Promise<void> {
+    const { fabric, launcher } = this.#sources;
+    const thread = launcher.children.at(path)?.thread;
+    if (thread === undefined || launcher.topology.countOn(thread) > 0) return;
+    if (!launcher.children.areAllWithin(thread, [path]) || !(await fabric.isBlocked(thread))) return;
+    await launcher.kill(thread);
+    await launcher.startAgain(thread);
+  }
+}
