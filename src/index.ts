@@ -10,25 +10,37 @@ export type {
   ActorApplyOptions,
   ActorPatchOptions,
   ActorReference,
+  ActorUpdateOptions,
   ActorWatchOptions,
   ObjectChange,
 } from './cluster/actor-api/actor-api.ts';
+export type { ActorStream } from './cluster/actor-api/actor-stream.ts';
 export type { CustomActor, CustomActorContext, CustomEffect } from './cluster/actor-api/custom-actor.ts';
 export {
   type ActorBehaviour,
   type ActorContext,
   type ActorDefinition,
   type ActorMessages,
+  type ActorRef,
   type AnswerOf,
   type AskOptions,
   type FirstValue,
   type HandlersOf,
   type MessageHandlers,
   type PayloadOf,
+  type StreamItemOf,
   type UntypedBehaviour,
 } from './cluster/actor-api/define-actor.ts';
 export { defineActor } from './cluster/actor-api/definitions.ts';
 export type { ActorLockHandle } from './cluster/actor-api/locks.ts';
+export type { ChildOptions, RestartOptions } from './cluster/actor-api/spawn-options.ts';
+export {
+  StoreClient,
+  type StoreReplyOf,
+  type StoreRequestOptions,
+  textOf,
+} from './cluster/actor-api/store/store-client.ts';
+export { StoreRequestError } from './cluster/actor-api/store/store-request-error.ts';
 export {
   type ApiClient,
   type ApiEvent,
@@ -49,12 +61,10 @@ export type {
 } from './cluster/api/api-options.ts';
 export type { Applied, ApplyOptions } from './cluster/api/apply-manifest.ts';
 export type { CoordinationOptions, LockHandle } from './cluster/api/coordination.ts';
-export type { RestartOptions, SpawnOptions } from './cluster/api/custom-actors.ts';
+export type { SpawnOptions } from './cluster/api/custom-actors.ts';
 export type { Dashboard, DashboardOptions } from './cluster/api/dashboard.ts';
 export type { MetricPublisher, MetricReference, MetricValue } from './cluster/api/metric-publisher.ts';
 export type { Published, PublishOptions } from './cluster/api/published-ports.ts';
-export { StoreClient, type StoreReplyOf, type StoreRequestOptions, textOf } from './cluster/api/store-client.ts';
-export { StoreRequestError } from './cluster/api/store-request-error.ts';
 export { WaitTimeoutError } from './cluster/api/wait-timeout-error.ts';
 export { type WaitCondition, type WaitOptions } from './cluster/api/waits.ts';
 export type { WhyOptions } from './cluster/api/why.ts';
@@ -198,7 +208,7 @@ export type {
 export type { ShellFiles } from './programs/container/shell-files.ts';
 export type { FileStats, Files, OpenFile } from './programs/shell/files.ts';
 export type { LogLevel } from './runtime/actor/effect.ts';
-export type { SendFailure, SendFailureCode, StreamEndReason } from './runtime/actor/failure.ts';
+export type { ActorStatus, SendFailure, SendFailureCode, StreamEndReason } from './runtime/actor/failure.ts';
 export { AskFailedError, StreamEndedError } from './runtime/actor/failure.ts';
 export type { Flow } from './runtime/actor/flow.ts';
 export type { ThrownError } from './runtime/actor/thrown.ts';

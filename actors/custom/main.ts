@@ -1,7 +1,7 @@
 /** The role of spawned actors on a worker thread, which loads their modules. */
 
-import { hostActor } from '../../src/cluster/actor-api/host-actor.ts';
+import { customRole } from '../../src/cluster/actor-api/custom-role.ts';
 import { openModules } from '../../src/platform/io/modules.ts';
-import { defineRole } from '../../src/runtime/actor/role.ts';
+import { actorScopes } from '../../src/platform/io/scopes/actor-scopes.ts';
 
-export const customRole = defineRole({ name: 'custom', actor: hostActor, ports: { modules: openModules } });
+export const spawnedRole = customRole(openModules, actorScopes());

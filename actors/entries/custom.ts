@@ -4,9 +4,9 @@ import { threadExports } from '../../src/cluster/actor-api/thread-exports.ts';
 import { makeConnectionsSafe } from '../../src/platform/io/safe-connections.ts';
 import { provideExports } from '../../src/platform/io/user-modules/packages.ts';
 import { runWorker } from '../../src/platform/threads/worker-main.ts';
-import { customRole } from '../custom/main.ts';
+import { spawnedRole } from '../custom/main.ts';
 
 // The module of the actor may have servers and connections.
 makeConnectionsSafe();
 provideExports(threadExports);
-runWorker([customRole]);
+runWorker([spawnedRole]);

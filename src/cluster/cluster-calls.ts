@@ -1,4 +1,4 @@
-/** The arguments of the methods of a cluster, its store, its members and its actors. */
+/** The arguments of the methods of a cluster, its members and its actors. */
 import {
   accepting,
   anything,
@@ -7,16 +7,13 @@ import {
   callback,
   either,
   exactFields,
-  exactly,
   fields,
   listOf,
   number,
   numberFrom,
   object,
-  oneOf,
   optional,
   pathOrUrl,
-  plainData,
   recordOf,
   secret,
   text,
@@ -24,6 +21,7 @@ import {
   wholeNumber,
 } from '../base/argument-checks.ts';
 import { emits, callOptions as options, rejects, rejectsEach, throws } from './actor-api/checked-calls.ts';
+import { supervisionCheck } from './actor-api/spawn-options.ts';
 import { masterFields } from './options/core/control-plane.ts';
 
 const member = text('the name of a member such as "master-0"');
@@ -71,21 +69,6 @@ const slowness = exactFields(
   { forMs: number },
   'times such as { runMs: 10, ofMs: 200 }',
 );
-
-const policy = oneOf('restart', 'stop', 'escalate');
-const atLeastZero = numberFrom(0);
-const restarts = exactFields(
-  {},
-  {
-    backoffMinMs: atLeastZero,
-    backoffMaxMs: atLeastZero,
-    jitter: chance,
-    resetAfterMs: atLeastZero,
-    restartsMax: atLeastZero,
-    windowMs: atLeastZero,
-  },
-);
-const supervision: Check = (value) => (typeof value === 'object' ? restarts : policy)(value);
 
 export const recoveryChecks = { dryRun: trueOrFalse, survivor: text('the name of a master such as "master-0"') };
 
@@ -142,7 +125,7 @@ export const clusterCalls = {
       pathOrUrl,
       fields({ module: text(), start: callback }),
     ),
-    options: options({ args: anything, supervision, member, thread: text('the name of a thread') }),
+    options: options({ args: anything, supervision: supervisionCheck, member, thread: text('the name of a thread') }),
   }),
   actor: throws({ name: text('the name of an actor') }),
   acquireLock: rejects({ ...turn, options: turnOptions }),
@@ -156,42 +139,6 @@ export const clusterCalls = {
 export const memberCalls = {
   pause: rejects({ options: pausing }),
   slow: rejects({ options: slowness }),
-} as const;
-
-export const actorCalls = {
-  tell: throws({ type: text('the type of a message'), message: plainData }),
-  ask: rejects({ type: text('the type of a message'), request: plainData, options: options({ timeoutMs: number }) }),
-} as const;
-
-const requestFields = { timeoutMs: number, replica: text('the path of a replica such as "master-0/store"') };
-const requestOptions = options(requestFields);
-const key = text('a key');
-const lease = number;
-const range = fields(
-  { start: text(), end: either('a string or null', text(), exactly(null)) },
-  'a range { start, end }',
-);
-
-export const storeCalls = {
-  get: rejects({ key, options: requestOptions }),
-  range: rejects({ range, options: requestOptions }),
-  put: rejects({
-    key,
-    value: either('a string or a Uint8Array', text(), bytes),
-    options: options({ lease, ...requestFields }),
-  }),
-  delete: rejects({ key, options: requestOptions }),
-  transaction: rejects({ transaction: object(), options: requestOptions }),
-  grantLease: rejects({ ttlSeconds: number, options: requestOptions }),
-  revokeLease: rejects({ id: lease, options: requestOptions }),
-  keepLease: rejects({ id: lease, options: requestOptions }),
-  revision: rejects({ options: requestOptions }),
-  watch: emits({
-    range: either('a prefix or a range { start, end }', text(), range),
-    fromRevision: optional(number),
-    options: requestOptions,
-  }),
-  request: rejects({ request: object(), expected: anything, options: requestOptions }),
 } as const;
 
 const metricName = text('the name of a metric');

@@ -13,6 +13,7 @@ import type { FaultRule } from '../runtime/host/faults.ts';
 import { type Access, type KubeConfigOptions, kubeConfigOptions } from './access.ts';
 import { checkCalls } from './actor-api/checked-calls.ts';
 import { type ActorBehaviour, type ActorDefinition } from './actor-api/define-actor.ts';
+import type { StoreClient } from './actor-api/store/store-client.ts';
 import type { ApiClient } from './api/api-client.ts';
 import type { Applied, ApplyOptions } from './api/apply-manifest.ts';
 import { acquire, type CoordinationOptions, type LockHandle, leaderOf$, tryLockTimeoutMs } from './api/coordination.ts';
@@ -21,7 +22,6 @@ import type { Dashboard, DashboardOptions } from './api/dashboard.ts';
 import { MetricPublisher } from './api/metric-publisher.ts';
 import type { ProgramClient } from './api/program-client.ts';
 import type { Published, PublishOptions } from './api/published-ports.ts';
-import type { StoreClient } from './api/store-client.ts';
 import {
   type WaitCondition,
   type WaitOptions,
@@ -58,7 +58,7 @@ import { leadershipOf } from './reports/leadership.ts';
 import type { StoreMemberStatus } from './reports/status.ts';
 import { ClusterExtensions } from './servers/extensions.ts';
 import { ClusterWebhooks } from './servers/webhooks.ts';
-import { SpawnedActor, type TypedActor } from './spawned-actor.ts';
+import { messengerOf, SpawnedActor, type TypedActor } from './spawned-actor.ts';
 
 /**
  * A Kubernetes-compatible cluster that runs in this process, on worker threads or in a deterministic simulation. Create
@@ -539,7 +539,7 @@ export class Cluster implements AsyncDisposable {
    * Starts an actor and resolves with its handle. Pass the result of `defineActor`, or the path or URL of a module
    * whose default export is an actor. The actor runs until you stop it or the cluster stops. In a simulated cluster it
    * runs inside the simulation. Rejects with ClusterOptionsError if the name is taken or the module does not export an
-   * actor.
+   * actor, and with the actor's own error if its function throws.
    * @example const counter = await cluster.spawn('counter', './counter.ts');
    */
   spawn<Args, Behaviour extends ActorBehaviour>(
@@ -556,8 +556,8 @@ export class Cluster implements AsyncDisposable {
     options: SpawnOptions = {},
   ): Promise<object> {
     this.#running.assertNotStopped('spawn');
-    const module = typeof actor === 'object' && 'module' in actor ? actor.module : String(actor);
-    await this.#running.customActors.spawn(name, module, options);
+    const module = typeof actor === 'object' && 'module' in actor ? actor : String(actor);
+    await this.#running.customActors.spawn(name, module, options, messengerOf(this.#running, this.#client));
     return new SpawnedActor(this.#running, this.#client, name);
   }
 

@@ -1,30 +1,30 @@
 /** The handle of an actor of user code: messages to it, its faults, and its end. */
 
-import { timedOutText } from '../base/wait-messages.ts';
-import { AskFailedError } from '../runtime/actor/failure.ts';
-import { type AnyProtocol, actorAt } from '../runtime/actor/protocol.ts';
-import { Deadline } from '../waiting/deadline.ts';
-import { checkCalls } from './actor-api/checked-calls.ts';
-import { type ActorMessages, type AskOptions, askTimeoutMs } from './actor-api/define-actor.ts';
-import { decodePayload, encodePayload } from './actor-api/payloads.ts';
+import type { Observable } from 'rxjs';
+import type { ActorStatus } from '../runtime/actor/failure.ts';
+import { type Messenger, refTo } from './actor-api/actor-ref.ts';
+import type { ActorStream } from './actor-api/actor-stream.ts';
+import type { ActorRef, AskOptions } from './actor-api/define-actor.ts';
+import { actorPath } from './actor-api/payloads.ts';
 import type { ProgramClient } from './api/program-client.ts';
-import { actorCalls } from './cluster-calls.ts';
-import { withinTime } from './fabric/deadline.ts';
+import { programMessenger } from './api/program-messenger.ts';
 import type { RunningCluster } from './lifecycle/running-cluster.ts';
 import { Member } from './member.ts';
-import { ClusterOptionsError } from './options/options.ts';
 
 /** The typed handle of an actor created with `defineActor`. `Actor` is the type of its definition. */
-export type TypedActor<Actor> = Omit<SpawnedActor, 'tell' | 'ask'> & ActorMessages<Actor>;
+export type TypedActor<Actor> = Omit<SpawnedActor, 'tell' | 'ask' | 'send' | 'stream$'> & ActorRef<Actor>;
 
 export class SpawnedActor extends Member {
+  /** @internal */
+  readonly [actorPath]: string;
   readonly #cluster: RunningCluster;
-  readonly #client: ProgramClient;
+  readonly #ref: ActorRef;
 
   constructor(cluster: RunningCluster, client: ProgramClient, name: string) {
     super(cluster.faults, name);
+    this[actorPath] = name;
     this.#cluster = cluster;
-    this.#client = client;
+    this.#ref = refTo(messengerOf(cluster, client), name);
   }
 
   /** The last 100 errors that crashed this actor, oldest first. A kill does not count as a crash. */
@@ -32,35 +32,53 @@ export class SpawnedActor extends Member {
     return this.#cluster.customActors.crashesOf(this.name);
   }
 
+  /** Emits the status of the actor, initially and on each change. */
+  get status$(): Observable<ActorStatus> {
+    return this.#ref.status$;
+  }
+
   /**
    * Sends the actor a message, which arrives in its `tells$(type)`. Delivery is not acknowledged, so the message can be
    * lost.
    */
   tell(type: string, message?: unknown): void {
-    this.#cluster.parts.bridge.tell(actorAt<AnyProtocol>(this.name), { type, message: encodePayload(message) });
+    this.#ref.tell(type, message);
+  }
+
+  /**
+   * Sends a message like `tell`, and resolves when it has arrived and the mailbox has room for more. Rejects with
+   * AskFailedError.
+   */
+  send(type: string, message?: unknown, options?: AskOptions): Promise<void> {
+    return this.#ref.send(type, message, options);
   }
 
   /**
    * Sends the actor a request and resolves with the reply from its `answers$(type)`. Rejects with AskFailedError if no
    * reply arrives in time. After a crash of the actor, the request waits for its restart.
    */
-  async ask<Reply>(type: string, request?: unknown, options: AskOptions = {}): Promise<Reply> {
-    const { bridge, fabric } = this.#client.parts;
-    const { timeoutMs = askTimeoutMs } = options;
-    const body = { type, request: encodePayload(request) };
-    const deadline = new Deadline(fabric, timeoutMs);
-    const restart = this.#cluster.customActors.restartOf(this.name);
-    if (restart !== null) await withinTime(fabric, restart, timeoutMs, undefined);
-    const outcome = await fabric.drive(bridge.ask(actorAt<AnyProtocol>(this.name), body, deadline.remainingMs));
-    if (outcome.type === 'reply') return decodePayload(outcome.reply) as Reply;
-    const isLate = outcome.failure.code === 'deadlineExceeded';
-    throw new AskFailedError(this.name, outcome.failure, isLate ? timedOutText(timeoutMs, `a reply to "${type}"`) : '');
+  ask<Reply>(type: string, request?: unknown, options?: AskOptions): Promise<Reply> {
+    return this.#ref.ask(type, request, options) as Promise<Reply>;
   }
 
-  /** Stops the actor permanently. */
+  /** Returns one of the actor's `streams`, to subscribe to or to read with `for await`. */
+  stream$<Item>(type: string, request?: unknown): ActorStream<Item> {
+    return this.#ref.stream$(type, request) as ActorStream<Item>;
+  }
+
+  /** Stops the actor and its children permanently. */
   stop(): Promise<void> {
-    return this.#cluster.customActors.remove(this.name);
+    return this.name.includes('/') ? this.#ref.stop() : this.#cluster.customActors.remove(this.name);
   }
 }
 
-checkCalls(SpawnedActor, (message) => new ClusterOptionsError(message), actorCalls);
+const messengers = new WeakMap<ProgramClient, Messenger>();
+
+/** Returns the messenger of a client, whose references are handles. */
+export function messengerOf(cluster: RunningCluster, client: ProgramClient): Messenger {
+  const known = messengers.get(client);
+  if (known !== undefined) return known;
+  const messenger = programMessenger(cluster.parts.bridge, client, (path) => new SpawnedActor(cluster, client, path));
+  messengers.set(client, messenger);
+  return messenger;
+}

@@ -1,6 +1,6 @@
 /** What the picture of a run takes from the store: who holds the elected roles, and the status of workloads. */
 import { defer, filter, from, map, merge, mergeMap, type Observable, retry, startWith, switchMap } from 'rxjs';
-import { textOf } from '../cluster/api/store-client.ts';
+import { textOf } from '../cluster/actor-api/store/store-client.ts';
 import type { ClusterView } from '../cluster/inspection.ts';
 import { electionKeys } from '../cluster/topology/names.ts';
 import type { KubernetesObject } from '../kubernetes/api/kubernetes-object.ts';

@@ -175,6 +175,11 @@ export const rows: Readonly<Record<string, Row>> = {
   )(({ actor }, options) => actor.ask('never', null, options), {
     slowDisk: fails('AskFailedError', timeoutMs, waitingFor('a reply to "never"')),
   }),
+  'SpawnedActor.send': row(
+    resolves(),
+    fails('AskFailedError', 0, /cancelled/),
+    resolves(),
+  )(({ actor }, options) => actor.send('note', null, options)),
   'CustomActorContext.sleep': row(
     resolves(),
     fails('AskFailedError', 0, /cancelled/),
@@ -239,7 +244,8 @@ export const rowsOnThreads: Readonly<Record<string, Row>> = {
 export const exemptions: Readonly<Record<string, RegExp>> = {
   'runs inside a container, and uses only its files and sockets': /^(Container|ContainerFiles|Input)\./,
   'is a function that the user passes, or calls one': /^(DesignOptions\.workload|OwnWorkloadContext\.record|shrink)$/,
-  'is the type of SpawnedActor.ask': /^ActorMessages\.ask$/,
+  'has the code of the same call of SpawnedActor or Cluster':
+    /^(ActorMessages\.ask|ActorRef\.(ask|send|stop)|CustomActorContext\.spawn)$/,
   'starts its own cluster':
     /^(Cluster\.(start|join)|Run\.\w+|ControllerContext\.sleep|again|compare|exploreCrashes|fuzz|hunt|measureFailover|replay|score|stress|sweep)$/,
   'works on the files of a stopped cluster': /^recoverDataDirectory$/,

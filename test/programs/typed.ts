@@ -5,7 +5,14 @@
  */
 import assert from 'node:assert/strict';
 import { of } from 'rxjs';
-import { type ActorContext, Cluster, defineActor, type KubernetesObject, StatusError } from 'threemaster';
+import {
+  type ActorContext,
+  type ActorRef,
+  Cluster,
+  defineActor,
+  type KubernetesObject,
+  StatusError,
+} from 'threemaster';
 
 interface ConfigMap {
   apiVersion: string;
@@ -86,4 +93,40 @@ export async function useTypedActor(running: Cluster): Promise<readonly number[]
   // @ts-expect-error The reply is no text.
   (await actor.ask('now')) satisfies string;
   return [await actor.ask('now'), ...(await actor.ask('later', 2, { timeoutMs: 5 })), await actor.ask('streamed')];
+}
+
+interface Listener {
+  tells: { hear(text: string): void };
+}
+
+/** Is only compiled: references, children and streams are typed, and a reference fits an interface of its actor. */
+export async function useTypedReferences(running: Cluster): Promise<void> {
+  const user = defineActor(import.meta.url, () => ({
+    tells: { hear: (text: string) => text.length, leave: () => {} },
+    asks: { name: async () => 'ann' },
+  }));
+  const room = defineActor(import.meta.url, ({ args }: ActorContext<{ owner: ActorRef<typeof user> }>) => ({
+    tells: { join: (listener: ActorRef<Listener>) => listener.tell('hear', args.owner.name) },
+    streams: {
+      sizes: () => of(1),
+      async *texts(count: number) {
+        yield 'a'.repeat(count);
+      },
+    },
+  }));
+  const server = defineActor(import.meta.url, ({ spawn }) => ({
+    asks: { open: (owner: ActorRef<typeof user>) => spawn('lobby', room, { args: { owner } }) },
+  }));
+  const ann = await running.spawn('ann', user);
+  const lobby: ActorRef<typeof room> = await (await running.spawn('server', server)).ask('open', ann);
+  await lobby.send('join', ann);
+  lobby.tell('join', running.actor<typeof user>('ann'));
+  // @ts-expect-error A room cannot hear.
+  lobby.tell('join', lobby);
+  lobby satisfies ActorRef<unknown>;
+  // @ts-expect-error The request is missing.
+  lobby.stream$('texts');
+  for await (const text of lobby.stream$('texts', 2)) text satisfies string;
+  // @ts-expect-error The items are no strings.
+  lobby.stream$('sizes').subscribe((size) => size satisfies string);
 }

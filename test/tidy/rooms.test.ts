@@ -154,7 +154,11 @@ interface Ban {
 const timeAndChance: readonly Ban[] = [
   { pattern: /\bDate\.now\b/, instead: 'the wallMs of the input' },
   { pattern: /\bperformance\.now\b/, instead: 'the monotonicMs of the input' },
-  { pattern: /\bnew Date\(|\bDate\.UTC\b/, instead: 'src/base/time.ts', allowed: /^src\/base\/time\.ts$/ },
+  {
+    pattern: /\bnew Date\(|\bDate\.UTC\b/,
+    instead: 'src/base/time.ts',
+    allowed: /^src\/(base\/time|cluster\/actor-api\/payloads)\.ts$/,
+  },
   { pattern: /\bMath\.random\b/, instead: 'src/base/random.ts' },
   { pattern: /\brandomUUID\b/, instead: 'src/base/random.ts, or the Entropy port for keys' },
   { pattern: /\bset(Timeout|Interval|Immediate)\b/, instead: 'a timer effect' },

@@ -64,6 +64,11 @@ export interface ActorPatchOptions extends ActorReference {
   readonly subresource?: string;
 }
 
+export interface ActorUpdateOptions extends ActorReference {
+  /** Such as `status`. */
+  readonly subresource?: string;
+}
+
 /** A change of an object. `old` is the last known version. */
 export type ObjectChange<T = KubernetesObject> =
   | { readonly type: 'added'; readonly object: T }
@@ -117,6 +122,33 @@ export class ActorApi {
   get$<T = KubernetesObject>(reference: string, options: ActorReference = {}): Observable<T> {
     return this.#find$(findReference, reference).pipe(
       mergeMap(({ info, name }) => this.#send$<T>(info, options, { verb: 'get', name })),
+    );
+  }
+
+  /** Lists a resource such as `pods`, in one namespace, or in all of them if `namespace` is empty. */
+  list$<T = KubernetesObject>(resource: string, options: ActorWatchOptions = {}): Observable<T[]> {
+    const { selector = '', fieldSelector = '' } = options;
+    return this.#find$(findSelection, resource).pipe(
+      mergeMap(({ info, name }) => {
+        const parameters = { labelSelector: selector, ...selectorForNames([name], fieldSelector) };
+        return this.#send$<{ items: T[] }>(info, options, { verb: 'list', parameters });
+      }),
+      map(({ items }) => items),
+    );
+  }
+
+  /** Replaces an object. Fails with a StatusError Conflict if its resourceVersion is outdated. */
+  update$<T = KubernetesObject>(
+    object: NewObject | (T & TypedObject),
+    options: ActorUpdateOptions = {},
+  ): Observable<T> {
+    const { subresource = '' } = options;
+    const { name = '' } = object.metadata ?? {};
+    return this.#find$(findKindOf, object as TypedObject).pipe(
+      mergeMap((info) => {
+        if (name === '') throw badRequest(`the ${info.kind} to be updated has no metadata.name`);
+        return this.#send$<T>(info, placeOf(object, options), { verb: 'update', name, subresource, body: object });
+      }),
     );
   }
 
@@ -244,6 +276,11 @@ checkCalls(ActorApi, badRequest, {
     resource: text('a resource such as "pods"'),
     options: textOptions('namespace', 'selector', 'fieldSelector'),
   }),
+  list$: emits({
+    resource: text('a resource such as "pods"'),
+    options: textOptions('namespace', 'selector', 'fieldSelector'),
+  }),
+  update$: emits({ object: typedObject, options: textOptions('namespace', 'subresource') }),
   get$: emits({ reference, options: textOptions('namespace') }),
   create$: emits({ object: typedObject, options: textOptions('namespace') }),
   patch$: emits({

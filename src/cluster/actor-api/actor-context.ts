@@ -1,63 +1,100 @@
-/** Makes the context of an actor of the user. */
-import { defer, firstValueFrom, map, type Observable, timer } from 'rxjs';
-import { number, requireArgument } from '../../base/argument-checks.ts';
+/** Makes the context of a spawned actor. */
+import { defer, firstValueFrom, map, type Observable } from 'rxjs';
+import { number, requireArgument, shown, text } from '../../base/argument-checks.ts';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
+import type { Effect } from '../../runtime/actor/effect.ts';
 import type { AskRequest } from '../../runtime/actor/messages.ts';
-import { streamedValues$ } from './behaviour.ts';
-import { markCallSite, traced } from './call-sites.ts';
+import { sleep } from './actor-messenger.ts';
+import { type Messenger, refTo } from './actor-ref.ts';
+import { callSiteOf, markCallSite, traced } from './call-sites.ts';
+import type { Children } from './children.ts';
+import type { ClusterAccess } from './cluster-access.ts';
 import type { CustomActorContext, CustomEffect } from './custom-actor.ts';
-import { type AskOptions, askTimeoutMs } from './define-actor.ts';
-import type { Inbox } from './inbox.ts';
-import type { ActorLocks } from './locks.ts';
-import { checkRequest } from './messages.ts';
+import type { CustomArgs } from './custom-args.ts';
+import type { ActorDefinition, AskOptions } from './define-actor.ts';
+import { askTimeoutMs } from './define-actor.ts';
+import type { Handlers } from './handlers.ts';
+import { checkEffect, checkRequest, isBuiltIn } from './messages.ts';
 import { decodePayload, encodePayload } from './payloads.ts';
 
-/** `emit` takes the effects of calls that return none. */
-export function contextFor(
-  context: StreamContext<{ readonly args: unknown }>,
-  inbox: Inbox,
-  holds: ActorLocks,
-  emit: (effect: CustomEffect) => void,
-): CustomActorContext {
+export interface ContextParts {
+  readonly messenger: Messenger;
+  readonly handlers: Handlers;
+  readonly access: ClusterAccess;
+  readonly children: Children;
+  readonly signal: () => AbortSignal;
+  readonly emit: (effect: Effect) => void;
+}
+
+const effectTypes: ReadonlySet<unknown> = new Set<CustomEffect['type']>(['log', 'send', 'reply']);
+
+export function contextFor(context: StreamContext<CustomArgs>, parts: ContextParts): CustomActorContext {
   const { args, self, random, scheduler, now } = context;
+  const { messenger, handlers, access, children, signal, emit } = parts;
   const ask$ = <Reply>(query: AskRequest<Reply>): Observable<Reply> =>
-    traced(() => defer(() => reply$(context, query)));
-  const actor = (to: string): object => ({
-    tell: (type: string, message: unknown) => emit(tell(to, type, message)),
-    ask: (type: string, request: unknown, { timeoutMs = askTimeoutMs }: AskOptions = {}) =>
-      firstValueFrom(ask$({ to, body: { type, request }, timeoutMs })),
-  });
+    traced(() => defer(() => reply$(context, messenger, query)));
+  const actor = (to: string): object => {
+    requireArgument('actor: name', text('the name of an actor'), to);
+    if (!isBuiltIn(to)) return refTo(messenger, to);
+    const ask = (type: string, request: unknown, { timeoutMs = askTimeoutMs }: AskOptions = {}): Promise<unknown> =>
+      firstValueFrom(ask$({ to, body: { type, request }, timeoutMs }));
+    return { ...refTo(messenger, to), ask };
+  };
+  const spawn = async (name: string, definition: ActorDefinition, options?: object): Promise<object> => {
+    signal().throwIfAborted();
+    return children.spawn(name, definition, options);
+  };
   return {
     name: self.path,
-    args: decodePayload(args.args),
+    args: decodePayload(args.args, messenger.refTo),
     random,
     scheduler,
+    get api() {
+      return access.api;
+    },
+    get store() {
+      return access.store;
+    },
+    get signal() {
+      return signal();
+    },
     nowMs: () => now().wallMs,
     async sleep(durationMs) {
       requireArgument('sleep: durationMs', number, durationMs);
-      await firstValueFrom(timer(durationMs, scheduler));
+      await sleep(scheduler, durationMs);
     },
-    log: (message, fields = {}) => emit({ type: 'log', level: 'info', message, fields }),
-    api: holds.api(),
-    leads$: (name) => traced(() => holds.leads$(name)),
-    leadership$: (name) => traced(() => holds.leadership$(name)),
-    lock$: (name) => traced(() => holds.lock$(name)),
+    log: (message, fields = {}) => emit(outgoing({ type: 'log', level: 'info', message, fields })),
+    leads$: (name) => traced(() => access.locks.leads$(name)),
+    leadership$: (name) => traced(() => access.locks.leadership$(name)),
+    lock$: (name) => traced(() => access.locks.lock$(name)),
     actor: actor as CustomActorContext['actor'],
+    spawn: spawn as CustomActorContext['spawn'],
+    stop: () => emit({ type: 'stop', path: self.path }),
     ask$,
-    tell,
-    tells$: (type) => inbox.tells$(type),
-    answers$: (type, respond) =>
-      inbox.answers$(type, (request) => streamedValues$(respond(request)), 'fail') as Observable<CustomEffect>,
+    tell: (to, type, message) => ({ type: 'send', to, body: traced(() => markCallSite({ type, message })) }),
+    tells$: (type) => handlers.tells$(type) as Observable<never>,
+    answers$: (type, respond) => handlers.answers$(type, respond),
   };
 }
 
-function tell(to: string, type: string, message: unknown): CustomEffect {
-  return { type: 'send', to, body: traced(() => markCallSite({ type, message })) };
+/** Returns an effect as it is sent. Throws if it is none: actors in plain JavaScript can emit anything. */
+export function outgoing(effect: CustomEffect): Effect {
+  if (!effectTypes.has((effect as CustomEffect | null)?.type))
+    throw new TypeError(
+      `an actor emits effects of type log, send or reply, not ${shown(effect)}: add ignoreElements() to streams that emit no effects`,
+    );
+  checkEffect(effect);
+  if (effect.type !== 'send') return effect;
+  const { type, message } = effect.body;
+  const body = markCallSite({ type, message: encodePayload(message, 'tell: message') }, callSiteOf(effect.body));
+  return { overflow: 'queue', ...effect, body };
 }
 
-function reply$<Reply>({ ask$ }: StreamContext, query: AskRequest<Reply>): Observable<Reply> {
+/** Built-in actors exchange plain data, and spawned ones encoded payloads. */
+function reply$<Reply>({ ask$ }: StreamContext, messenger: Messenger, query: AskRequest<Reply>): Observable<Reply> {
   checkRequest(query);
   const { type, request } = query.body;
-  const body = markCallSite({ type, request: encodePayload(request) });
-  return ask$({ ...query, body }).pipe(map((reply) => decodePayload(reply) as Reply));
+  if (isBuiltIn(query.to)) return ask$({ ...query, body: markCallSite({ type, request }) });
+  const body = markCallSite({ type, request: encodePayload(request, 'ask$: request') });
+  return ask$({ ...query, body }).pipe(map((reply) => decodePayload(reply, messenger.refTo) as Reply));
 }

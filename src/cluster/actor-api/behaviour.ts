@@ -1,49 +1,54 @@
-/** Turns the handlers of an actor of the user, and what they return, into streams. */
+/** Checks the behaviour that an actor's function returns, and follows the results of its handlers. */
+import { defer, from, isObservable, mergeMap, type Observable, type ObservableInput, of } from 'rxjs';
 import {
-  defer,
-  from,
-  ignoreElements,
-  isObservable,
-  merge,
-  mergeMap,
-  type Observable,
-  type ObservableInput,
-  of,
-  throwIfEmpty,
-} from 'rxjs';
-import { callback, exactFields, recordOf, requireArgument } from '../../base/argument-checks.ts';
-import type { Effect } from '../../runtime/actor/effect.ts';
+  accepting,
+  callback,
+  either,
+  exactFields,
+  numberWithin,
+  recordOf,
+  requireArgument,
+} from '../../base/argument-checks.ts';
 import type { ActorBehaviour } from './define-actor.ts';
-import type { Inbox } from './inbox.ts';
 
 const handlers = recordOf(callback, 'functions by the name of their message');
-const behaviourCheck = exactFields({}, { tells: handlers, asks: handlers, run: callback }, '{ tells, asks, run }');
+const concurrency = either(
+  'a whole number of at least 1',
+  numberWithin('', { type: 'integer', minimum: 1 }),
+  accepting('', (value) => value === Infinity),
+);
+const behaviourCheck = exactFields(
+  {},
+  { tells: handlers, asks: handlers, streams: handlers, run: callback, stop: callback, concurrency },
+  '{ tells, asks, streams, run }',
+);
 
-/** Emits the effects of a behaviour. Throws ArgumentError if it is none. */
-export function behave$(behaviour: ActorBehaviour, inbox: Inbox): Observable<Effect> {
+/** Throws ArgumentError if the value is no behaviour. */
+export function checkBehaviour(behaviour: unknown): asserts behaviour is ActorBehaviour {
   requireArgument('behaviour', behaviourCheck, behaviour);
-  const { tells = {}, asks = {} } = behaviour;
-  const handled = Object.entries(tells).map(([type, handle]) =>
-    inbox.tells$(type).pipe(mergeMap((message) => values$(handle.call(tells, message)))),
-  );
-  const answered = Object.entries(asks).map(([type, reply]) =>
-    inbox.answers$(type, (request) => values$(reply.call(asks, request)).pipe(throwIfEmpty()), 'refuse'),
-  );
-  const work$ = defer(() => values$(behaviour.run?.()));
-  return merge(...answered, merge(...handled, work$).pipe(ignoreElements()));
 }
 
-/** Emits the values of an Observable, the value of a Promise, or else the result itself. */
-export function values$<T>(result: T | PromiseLike<T> | Observable<T>): Observable<T> {
-  if (isObservable(result)) return result;
-  const isPromise = typeof (result as Partial<PromiseLike<T>> | null)?.then === 'function';
-  return isPromise ? from(result as PromiseLike<T>).pipe(mergeMap((value) => values$(value))) : of(result as T);
+export function isPromise<T>(result: T | PromiseLike<T>): result is PromiseLike<T> {
+  return typeof (result as Partial<PromiseLike<T>> | null)?.then === 'function';
 }
 
-/** The same for `answers$`, where arrays and generators are streams, too. */
-export function streamedValues$(result: unknown): Observable<unknown> {
+/** Calls a function, and emits the values of its Observable, the value of its Promise, or else its result. */
+export function resultsOf$(call: () => unknown): Observable<unknown> {
+  return defer(() => {
+    const result = call();
+    if (isObservable(result)) return result;
+    return isPromise(result) ? from(result).pipe(mergeMap((value) => resultsOf$(() => value))) : of(result);
+  });
+}
+
+/** Turns arrays and generators into Observables, as RxJS does, for `answers$`. */
+export function streamed(result: unknown): unknown {
   const isData =
-    typeof result !== 'object' || result === null || [Map, Set, Uint8Array].some((type) => result instanceof type);
+    typeof result !== 'object' ||
+    result === null ||
+    result instanceof Map ||
+    result instanceof Set ||
+    ArrayBuffer.isView(result);
   const isStream = !isData && (Symbol.iterator in result || Symbol.asyncIterator in result);
-  return isStream ? from(result as ObservableInput<unknown>) : values$(result);
+  return isStream ? from(result as ObservableInput<unknown>) : result;
 }

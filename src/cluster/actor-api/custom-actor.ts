@@ -3,8 +3,10 @@ import type { Observable, ObservableInput } from 'rxjs';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
 import type { Effect } from '../../runtime/actor/effect.ts';
 import type { ActorApi } from './actor-api.ts';
-import { type ActorMessages, type UntypedBehaviour } from './define-actor.ts';
+import type { ActorBehaviour, ActorDefinition, ActorRef, UntypedBehaviour } from './define-actor.ts';
 import type { ActorLockHandle } from './locks.ts';
+import type { ChildOptions } from './spawn-options.ts';
+import type { StoreClient } from './store/store-client.ts';
 
 /**
  * An actor: a function that takes a context and returns a stream of effects. `Cluster.spawn` starts the default export
@@ -20,15 +22,33 @@ export type CustomEffect = Extract<Effect, { readonly type: 'log' | 'send' | 're
 
 export interface CustomActorContext<Args = unknown>
   extends Pick<StreamContext<Args>, 'args' | 'random' | 'scheduler' | 'ask$'> {
+  /** The path of this actor, such as `chat` or `chat/lobby`. */
   readonly name: string;
   /** The Kubernetes API. If a master fails, watches continue and requests are retried. */
   readonly api: ActorApi;
+  /** The replicated store, with the methods of `cluster.store`. Its writes are not fenced. */
+  readonly store: StoreClient;
+  /** Aborted when this incarnation stops or crashes. Pass it to work that the runtime cannot end, such as `fetch`. */
+  readonly signal: AbortSignal;
+  /**
+   * Starts a child at the path `PARENT/NAME`. It ends when this actor stops or crashes. Rejects
+   * if the name is taken, and with the child's error if its start fails.
+   */
+  readonly spawn: <ChildArgs, Behaviour extends ActorBehaviour>(
+    name: string,
+    actor: ActorDefinition<ChildArgs, Behaviour>,
+    ...options: undefined extends ChildArgs
+      ? [ChildOptions<NoInfer<ChildArgs>>?]
+      : [ChildOptions & { readonly args: NoInfer<ChildArgs> }]
+  ) => Promise<ActorRef<Behaviour>>;
+  /** Stops this actor and its children. It is not restarted. */
+  readonly stop: () => void;
   /** The wall clock in milliseconds. In a simulated cluster, this is virtual time, as with `scheduler`. */
   readonly nowMs: () => number;
   /** Resolves after this time on the actor's clock, unless the actor is stopped or restarted first. */
   readonly sleep: (durationMs: number) => Promise<void>;
-  /** Returns another spawned actor. Pass the type of its definition: `actor<typeof counter>('counter')`. */
-  readonly actor: <Actor = UntypedBehaviour>(name: string) => ActorMessages<Actor>;
+  /** Returns a reference to a spawned actor. Pass the type of its definition: `actor<typeof counter>('counter')`. */
+  readonly actor: <Actor = UntypedBehaviour>(name: string) => ActorRef<Actor>;
   /** Adds a line to `cluster.logs$`. */
   readonly log: (message: string, fields?: Readonly<Record<string, unknown>>) => void;
   /**

@@ -1,5 +1,7 @@
 /** Actors whose messages are typed from their definition to `tell` and `ask`. */
 import type { Observable } from 'rxjs';
+import type { ActorStatus } from '../../runtime/actor/failure.ts';
+import type { ActorStream } from './actor-stream.ts';
 import type { CustomActorContext } from './custom-actor.ts';
 
 /** Handlers by message type. Each receives the payload of the message. */
@@ -18,11 +20,40 @@ export interface ActorBehaviour {
   readonly asks?: MessageHandlers;
   /** Background work of the actor. A Promise or an Observable runs to completion, and an error crashes the actor. */
   readonly run?: () => unknown;
+  /**
+   * The streams that others can subscribe to. Each handler is called once per subscriber, and returns an Observable, a
+   * generator or an array. A generator waits for a slow subscriber. An error is passed to the subscriber.
+   */
+  readonly streams?: MessageHandlers;
+  /**
+   * The number of `tells` and `asks` handlers that can be in progress at once. With 1, the next message waits until the
+   * handler has finished, also across `await`. Default: no limit.
+   */
+  readonly concurrency?: number;
+  /**
+   * Cleans up when the actor stops or crashes, after its children have ended. A stop waits up to two seconds for a
+   * returned Promise or Observable. After a crash, the hook cannot send messages or wait. A kill does not call it.
+   */
+  readonly stop?: () => unknown;
 }
 
 export type ActorContext<Args = unknown> = Pick<
   CustomActorContext<Args>,
-  'name' | 'args' | 'api' | 'actor' | 'lock$' | 'leadership$' | 'sleep' | 'scheduler' | 'nowMs' | 'random' | 'log'
+  | 'name'
+  | 'args'
+  | 'api'
+  | 'actor'
+  | 'lock$'
+  | 'leadership$'
+  | 'sleep'
+  | 'scheduler'
+  | 'nowMs'
+  | 'random'
+  | 'log'
+  | 'store'
+  | 'spawn'
+  | 'signal'
+  | 'stop'
 >;
 
 export interface ActorDefinition<Args = unknown, Behaviour extends ActorBehaviour = ActorBehaviour> {
@@ -31,8 +62,8 @@ export interface ActorDefinition<Args = unknown, Behaviour extends ActorBehaviou
   readonly start: (context: ActorContext<Args>) => Behaviour | Promise<Behaviour>;
 }
 
-/** The `tells` or `asks` handlers of an actor. `Actor` is the type of a definition or of a behaviour. */
-export type HandlersOf<Actor, Kind extends 'tells' | 'asks'> = Actor extends {
+/** The `tells`, `asks` or `streams` handlers of an actor. `Actor` is the type of a definition or of a behaviour. */
+export type HandlersOf<Actor, Kind extends 'tells' | 'asks' | 'streams'> = Actor extends {
   readonly start: (context: never) => infer Behaviour;
 }
   ? HandlersOf<Awaited<Behaviour>, Kind>
@@ -70,7 +101,50 @@ export interface ActorMessages<Actor> {
   ): Promise<AnswerOf<HandlersOf<Actor, 'asks'>[Type]>>;
 }
 
+/** The type of the items that a `streams` handler publishes. */
+export type StreamItemOf<Handler> = Handler extends (payload: never) => infer Items
+  ? Awaited<Items> extends Observable<infer Item> | AsyncIterable<infer Item> | Iterable<infer Item>
+    ? Item
+    : unknown
+  : never;
+
+declare const handlers: unique symbol;
+
+/**
+ * A reference to a spawned actor. It stays valid across restarts, and can be sent in messages and arguments. `Actor` is
+ * the type of a definition, or an interface with some of its `tells`, `asks` and `streams`.
+ */
+export interface ActorRef<Actor = UntypedBehaviour> extends ActorMessages<Actor> {
+  /** The path of the actor, such as `chat` or `chat/lobby`. */
+  readonly name: string;
+  /** Never present. It lets the compiler refuse a reference to an actor that lacks a handler. */
+  readonly [handlers]?: {
+    readonly tells: HandlersOf<Actor, 'tells'>;
+    readonly asks: { [Type in keyof HandlersOf<Actor, 'asks'>]: AnswerOf<HandlersOf<Actor, 'asks'>[Type]> };
+    readonly streams: {
+      [Type in keyof HandlersOf<Actor, 'streams'>]: StreamItemOf<HandlersOf<Actor, 'streams'>[Type]>;
+    };
+  };
+  /** Emits the status of the actor, initially and on each change. */
+  readonly status$: Observable<ActorStatus>;
+  /**
+   * Sends a one-way message like `tell`, and resolves when it has arrived and the mailbox has room for more. Rejects
+   * with AskFailedError.
+   */
+  send<Type extends keyof HandlersOf<Actor, 'tells'>>(
+    type: Type,
+    ...rest: PayloadOf<HandlersOf<Actor, 'tells'>[Type], AskOptions>
+  ): Promise<void>;
+  /** Returns one of the actor's `streams`, to subscribe to or to read with `for await`. */
+  stream$<Type extends keyof HandlersOf<Actor, 'streams'>>(
+    type: Type,
+    ...rest: PayloadOf<HandlersOf<Actor, 'streams'>[Type]>
+  ): ActorStream<StreamItemOf<HandlersOf<Actor, 'streams'>[Type]>>;
+  /** Stops the actor and its children. Resolves when it has ended. */
+  stop(): Promise<void>;
+}
+
 /** The behaviour of an actor whose message types are unknown. */
-export type UntypedBehaviour = Record<'tells' | 'asks', Record<string, (payload?: unknown) => unknown>>;
+export type UntypedBehaviour = Record<'tells' | 'asks' | 'streams', Record<string, (payload?: unknown) => unknown>>;
 
 export const askTimeoutMs = 5_000;

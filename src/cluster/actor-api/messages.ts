@@ -1,6 +1,6 @@
 /**
- * Checks the messages that users' actors send. Other spawned actors get any plain data. The API servers and the stores
- * of the cluster get only requests that they understand.
+ * The messages of spawned actors. Other spawned actors get any payload. The API servers and the stores of the cluster
+ * get only requests that they understand.
  */
 import {
   ArgumentError,
@@ -18,22 +18,35 @@ import { requestProblem } from '../../store/replica/request-shape.ts';
 import type { StoreRequest } from '../../store/replica/store-request.ts';
 import type { CustomEffect } from './custom-actor.ts';
 
+/** A message to a spawned actor. */
+export interface SpawnedBody extends Body {
+  /**
+   * Marks an ask that the runtime answers. `send`: the message is a tell, and the reply comes when the mailbox has
+   * room. `start`: it comes when the actor's function has been called. `stop`: the actor stops instead.
+   */
+  readonly control?: 'send' | 'start' | 'stop';
+}
+
 const actorName = text('the name of an actor');
 const query = fields({
   to: actorName,
-  body: fields({ type: text(), request: plainData }, 'an object with type and request'),
+  body: fields({ type: text() }, 'an object with type and request'),
   timeoutMs: number,
 });
-const message = fields({ to: actorName, body: fields({ type: text(), message: plainData }) });
-const checks: Readonly<Record<CustomEffect['type'], Check>> = { send: message, reply: plainData, log: plainData };
+const message = fields({ to: actorName, body: fields({ type: text() }) });
+const checks: Readonly<Record<CustomEffect['type'], Check>> = { send: message, reply: fields({}), log: plainData };
+
+/** Returns whether a path belongs to a part of a master or a node, or to the machine or program around them. */
+export function isBuiltIn(path: string): boolean {
+  return /^((master|node)-\d+|machine|main)\//.test(path);
+}
 
 /** Throws an ArgumentError if the request cannot be asked. */
 export function checkRequest(asked: AskRequest): void {
   const problem = query(asked);
   if (problem !== null) throw new ArgumentError(describeProblem('the argument of ask$', problem));
   const { to, body } = asked;
-  if (!to.includes('/')) return;
-  const wrong = problemForMember(to, body);
+  const wrong = isBuiltIn(to) ? problemForMember(to, body) : null;
   if (wrong !== null) throw new ArgumentError(`invalid request to ${to}: ${wrong}`);
 }
 
@@ -41,11 +54,17 @@ export function checkRequest(asked: AskRequest): void {
 export function checkEffect(effect: CustomEffect): void {
   const problem = checks[effect.type](effect);
   if (problem !== null) throw new ArgumentError(describeProblem(`the effect ${effect.type}`, problem));
-  if (effect.type === 'send' && effect.to.includes('/'))
-    throw new ArgumentError(`${effect.to} is a built-in actor: tell can only send to spawned actors`);
+  if (effect.type === 'send') checkSpawned(effect.to, 'tell');
+}
+
+/** Throws an ArgumentError if `to` is an actor of the cluster itself. */
+export function checkSpawned(to: string, call: string): void {
+  if (isBuiltIn(to)) throw new ArgumentError(`${to} is a built-in actor: ${call} can only reach spawned actors`);
 }
 
 function problemForMember(to: string, { type, request }: Body): string | null {
+  const unsendable = plainData(request);
+  if (unsendable !== null) return describeProblem('the request', unsendable);
   if (to.endsWith('/apiserver') && type === 'readiness') return null;
   if (to.endsWith('/apiserver') && type === 'call') {
     const problem = anyRequest(request);

@@ -12,8 +12,8 @@ import type { AskOutcome, Flow, FlowStep } from '../../runtime/actor/flow.ts';
 import { type AnyProtocol, actorAt } from '../../runtime/actor/protocol.ts';
 import { requestProblem } from '../../store/replica/request-shape.ts';
 import type { StoreReply, StoreRequest } from '../../store/replica/store-request.ts';
+import { invalidRequest, isPassing, StoreRequestError } from '../actor-api/store/store-request-error.ts';
 import type { ProgramClient } from './program-client.ts';
-import { invalidRequest, isPassing, StoreRequestError } from './store-request-error.ts';
 
 /** The shortest time between two looks at a clock that stands still. */
 const standstillLookMs = 10;

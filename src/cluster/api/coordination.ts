@@ -29,11 +29,11 @@ import { type Contest, electionKey } from '../../kubernetes/election/contest.ts'
 import type { Revision } from '../../store/mvcc/key-value.ts';
 import { putOperation, type Transaction } from '../../store/mvcc/transaction.ts';
 import { type Fence, readWhileHeld, whileHeld } from '../../store/replica/recipes/election.ts';
+import type { StoreClient, StoreReplyOf } from '../actor-api/store/store-client.ts';
+import { StoreRequestError, storeCancelled } from '../actor-api/store/store-request-error.ts';
 import type { Fabric } from '../fabric/fabric.ts';
 import { contenderContext } from './contender-context.ts';
 import type { ProgramClient } from './program-client.ts';
-import type { StoreClient, StoreReplyOf } from './store-client.ts';
-import { StoreRequestError, storeCancelled } from './store-request-error.ts';
 import { valueOf$ } from './wait-for-keys.ts';
 import { WaitTimeoutError } from './wait-timeout-error.ts';
 

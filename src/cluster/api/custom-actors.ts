@@ -1,56 +1,37 @@
 /** Actors of user code, on threads of their own or on shared ones. */
 
 import type { Observable } from 'rxjs';
-import { restartByDefault, type Supervision } from '../../runtime/actor/supervision.ts';
+import { memberOf } from '../../runtime/actor/address.ts';
+import { crashesKept } from '../../runtime/actor/limits.ts';
+import type { Supervision } from '../../runtime/actor/supervision.ts';
 import { reviveError } from '../../runtime/actor/thrown.ts';
 import type { CompiledModule } from '../../runtime/ports/modules-port.ts';
-import type { ActorDefinition } from '../actor-api/define-actor.ts';
-import { type CustomArgs } from '../actor-api/host-actor.ts';
+import { awaitStart, type Messenger } from '../actor-api/actor-ref.ts';
+import { type CustomArgs, customRoleName } from '../actor-api/custom-args.ts';
+import { type ActorDefinition, askTimeoutMs } from '../actor-api/define-actor.ts';
+import { addressOf, type DefinitionAddress } from '../actor-api/definitions.ts';
 import { encodePayload } from '../actor-api/payloads.ts';
+import { type ChildOptions, nameProblem, policyOf, sharedThreadName } from '../actor-api/spawn-options.ts';
+import { notAnActor } from '../actor-api/spawned-code.ts';
 import type { ClusterEvent } from '../events.ts';
+import { withinTime } from '../fabric/deadline.ts';
 import type { Fabric } from '../fabric/fabric.ts';
 import type { Faults } from '../fabric/faults.ts';
 import type { Launcher } from '../fabric/launcher.ts';
 import type { ThreadSupervisor } from '../fabric/thread-supervisor.ts';
 import { ClusterOptionsError } from '../options/options.ts';
-import { type CheckedModule, checkModule } from '../options/user-module.ts';
+import { compileModule } from '../options/user-module.ts';
 import type { MemberList } from '../topology/member-list.ts';
 import { apiServerPath, storePath } from '../topology/names.ts';
 import { findTarget } from '../topology/targets.ts';
-import { sharedThreadName, spawnedEntry, type ThreadDesign } from '../topology/topology.ts';
+import { spawnedEntry, type ThreadDesign } from '../topology/topology.ts';
 
-export interface SpawnOptions<Args = unknown> {
-  /** The value of `context.args` in the actor. It must be plain data, because it is copied. */
-  readonly args?: Args;
-  /**
-   * The supervision strategy after a crash. The default is `restart`; pass an object to tune its backoff and limits.
-   */
-  readonly supervision?: 'restart' | 'stop' | 'escalate' | RestartOptions;
+export interface SpawnOptions<Args = unknown> extends ChildOptions<Args> {
   /**
    * The master or node that hosts the actor, so that faults on that member also hit the actor. Default: the actor is a
    * member of its own.
    */
   readonly member?: string;
-  /**
-   * The name of a thread that the actor shares with all actors that give the same name and the same `member`. Default:
-   * the actor has a thread of its own.
-   */
-  readonly thread?: string;
-}
-
-export interface RestartOptions {
-  /** The delay of the first restart. It doubles with each crash. Default: 20. */
-  readonly backoffMinMs?: number;
-  /** Default: 5,000. */
-  readonly backoffMaxMs?: number;
-  /** The randomized fraction of the delay, from 0 to 1. Default: 0.2. */
-  readonly jitter?: number;
-  /** After this time without a crash, the delay is reset to its minimum. Default: 30,000. */
-  readonly resetAfterMs?: number;
-  /** After more restarts than this within `windowMs`, the crash is escalated. Default: 10. */
-  readonly restartsMax?: number;
-  /** Default: 60,000. */
-  readonly windowMs?: number;
 }
 
 export interface CustomActorsParts {
@@ -65,12 +46,12 @@ export interface CustomActorsParts {
 }
 
 const machineForm = /^(master|node)-\d+$/;
-const nameForm = /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/;
 
 const crashesMax = 100;
 
 interface Spawned {
   readonly module: CompiledModule;
+  readonly definition: DefinitionAddress | null;
   /** An encoded copy of the user's value. */
   readonly args: unknown;
   readonly supervision: Supervision;
@@ -81,27 +62,43 @@ interface Spawned {
 export class CustomActors {
   readonly #parts: CustomActorsParts;
   readonly #spawned = new Map<string, Spawned>();
-  readonly #crashes = new Map<string, readonly Error[]>();
-  /** The callers that wait for each crashed actor. */
-  readonly #restarts = new Map<string, (() => void)[]>();
+  /** By the name of a spawned actor, and then by its path or that of a descendant. */
+  readonly #crashes = new Map<string, Map<string, readonly Error[]>>();
 
   constructor(parts: CustomActorsParts) {
     this.#parts = parts;
     parts.events$.subscribe((event) => this.#follow(event));
   }
 
-  async spawn(name: string, specifier: string, options: SpawnOptions): Promise<void> {
-    const { args, supervision = 'restart', member } = options;
+  /** Resolves when the actor has started. If its start fails, the actor is removed again. */
+  async spawn(
+    name: string,
+    actor: string | Pick<ActorDefinition, 'module'>,
+    options: SpawnOptions,
+    messenger: Messenger,
+  ): Promise<void> {
+    const { supervision, member } = options;
     const { fabric, launcher } = this.#parts;
-    const copied = checkedArgs(args);
-    const module = actorIn(await fabric.whileStill(() => checkModule(fabric.environment, specifier)));
+    const args = asOptionsError(() => encodePayload(options.args, 'spawn: options.args'));
+    const definition = typeof actor === 'string' ? null : asOptionsError(() => addressOf(actor));
+    const module = await fabric.whileStill(() =>
+      compileModule(fabric.environment, typeof actor === 'string' ? actor : actor.module),
+    );
     this.#checkName(name);
     if (member !== undefined) this.#checkMember(member);
     const thread = options.thread === undefined ? name : this.#checkedThread(options.thread, member);
-    const spawned = { module, args: copied, supervision: policyOf(supervision), member, thread };
+    const spawned = { module, definition, args, supervision: policyOf(supervision), member, thread };
     this.#spawned.set(name, spawned);
     this.#crashes.delete(name);
     await fabric.drive(Promise.all([launcher.add(this.#design(name, spawned)), this.#refreshHomes(spawned)]));
+    try {
+      // The deadlines of requests stand still while the whole cluster is paused.
+      await withinTime(fabric, awaitStart(messenger, name), askTimeoutMs, undefined);
+    } catch (error) {
+      await this.remove(name);
+      const { code, message } = error as Error & { readonly code?: unknown };
+      throw code === notAnActor ? new ClusterOptionsError(message) : error;
+    }
   }
 
   has(name: string): boolean {
@@ -113,21 +110,23 @@ export class CustomActors {
   }
 
   /** Returns the last errors that have ended incarnations of an actor, the oldest first. */
-  crashesOf(name: string): readonly Error[] {
-    return this.#crashes.get(name) ?? [];
+  crashesOf(path: string): readonly Error[] {
+    return this.#crashes.get(memberOf(path))?.get(path) ?? [];
   }
 
-  /** Resolves when a crashed actor runs again. Returns null if the actor does not wait for a restart. */
-  restartOf(name: string): Promise<void> | null {
-    const waiting = this.#restarts.get(name);
-    return waiting === undefined ? null : new Promise((resolve) => void waiting.push(resolve));
+  /** Counts the death of a thread, as by `process.exit`, as a crash of each spawned actor on it. */
+  onThreadCrash(thread: string, reason: string): void {
+    for (const [name, spawned] of this.#spawned) {
+      if (spawned.thread !== thread) continue;
+      this.#noteCrash(name, new Error(`the thread ${thread} has ended: ${reason}`));
+      if (spawned.supervision.type === 'stop') this.#parts.launcher.leaveDown(name);
+    }
   }
 
   /** Takes over the actors of `former`, when this cluster is a fork of its cluster. */
   inherit(former: CustomActors): void {
     for (const [name, source] of former.#spawned) this.#spawned.set(name, source);
-    for (const [name, crashes] of former.#crashes) this.#crashes.set(name, crashes);
-    for (const name of former.#restarts.keys()) this.#restarts.set(name, []);
+    for (const [name, crashes] of former.#crashes) this.#crashes.set(name, new Map(crashes));
   }
 
   /** Returns the threads of all actors. */
@@ -135,9 +134,9 @@ export class CustomActors {
     return [...this.#spawned].map(([name, source]) => this.#design(name, source));
   }
 
-  /** Throws ClusterOptionsError if there is no spawned actor with this name. */
+  /** Throws ClusterOptionsError if there is no spawned actor with this name, or with this descendant. */
   mustKnow(name: string): void {
-    if (this.#spawned.has(name)) return;
+    if (this.#spawned.has(memberOf(name))) return;
     const names = this.names().join(', ');
     throw new ClusterOptionsError(
       `no actor ${name} was spawned; ${names === '' ? 'call cluster.spawn first' : `the actors are ${names}`}`,
@@ -158,7 +157,6 @@ export class CustomActors {
     supervisor.forget(name);
     await fabric.drive(this.#refreshHomes(spawned));
     await this.#parts.faults.children.release([name]);
-    this.#endRestart(name);
   }
 
   /** Active link faults have to know the member of each actor. */
@@ -168,28 +166,29 @@ export class CustomActors {
   }
 
   #follow(event: ClusterEvent): void {
-    if (event.type === 'actorStarted') this.#endRestart(event.path);
-    if (event.type === 'killed') this.#endRestart(event.name);
-    if (event.type !== 'actorFailed' || !this.#spawned.has(event.fault.path)) return;
-    const { path, error, decision } = event.fault;
-    this.#crashes.set(path, [...this.crashesOf(path), reviveError(error)].slice(-crashesMax));
-    if (decision === 'restart') this.#restarts.set(path, []);
+    if (event.type === 'actorFailed' && this.#spawned.has(memberOf(event.fault.path)))
+      this.#noteCrash(event.fault.path, reviveError(event.fault.error));
   }
 
-  #endRestart(name: string): void {
-    for (const resume of this.#restarts.get(name) ?? []) resume();
-    this.#restarts.delete(name);
+  #noteCrash(path: string, error: Error): void {
+    const name = memberOf(path);
+    const byPath = this.#crashes.get(name) ?? new Map<string, readonly Error[]>([[name, []]]);
+    this.#crashes.set(name, byPath.set(path, [...this.crashesOf(path), error].slice(-crashesMax)));
+    const [, oldestDescendant = ''] = byPath.keys();
+    if (byPath.size > crashesKept) byPath.delete(oldestDescendant);
   }
 
-  #design(name: string, { module, args, supervision, member, thread }: Spawned): ThreadDesign {
+  #design(name: string, { module, definition, args, supervision, member, thread }: Spawned): ThreadDesign {
     const { roster } = this.#parts;
     const customArgs = (): CustomArgs => ({
       modules: [module],
+      definition,
       args,
+      member,
       apiServers: roster.withPart('apiserver').map(apiServerPath),
       replicas: roster.withPart('store').map(storePath),
     });
-    const actor = { path: name, role: 'custom', args: customArgs, follows: 'masters', supervision } as const;
+    const actor = { path: name, role: customRoleName, args: customArgs, follows: 'masters', supervision } as const;
     return { name: thread, entry: spawnedEntry, actors: [actor], home: member };
   }
 
@@ -203,11 +202,8 @@ export class CustomActors {
   /** Returns the full name of a shared thread. */
   #checkedThread(thread: string, member: string | undefined): string {
     const { fabric, launcher } = this.#parts;
-    if (!nameForm.test(thread)) {
-      throw new ClusterOptionsError(
-        `the name of a thread must consist of lower-case letters, digits and hyphens, not ${JSON.stringify(thread)}`,
-      );
-    }
+    const problem = nameProblem('a thread', thread);
+    if (problem !== null) throw new ClusterOptionsError(problem);
     const name = sharedThreadName(thread, member);
     if (fabric.isPaused(name) || launcher.isKilled(name))
       throw new ClusterOptionsError(`${name} is not running: restart or resume it before you spawn an actor there`);
@@ -215,11 +211,8 @@ export class CustomActors {
   }
 
   #checkName(name: string): void {
-    if (!nameForm.test(name)) {
-      throw new ClusterOptionsError(
-        `the name of an actor must consist of lower-case letters, digits and hyphens, not ${JSON.stringify(name)}`,
-      );
-    }
+    const problem = nameProblem('an actor', name);
+    if (problem !== null) throw new ClusterOptionsError(problem);
     if (
       this.#spawned.has(name) ||
       findTarget(this.#parts.launcher.topology, name) !== undefined ||
@@ -230,25 +223,10 @@ export class CustomActors {
   }
 }
 
-function actorIn({ exports: { default: actor }, ...compiled }: CheckedModule): CompiledModule {
-  if (typeof actor === 'function' || typeof (actor as Partial<ActorDefinition> | null)?.start === 'function')
-    return compiled;
-  throw new ClusterOptionsError(
-    `the default export of ${compiled.url} must be a function or the result of defineActor, but is ${typeof actor}`,
-  );
-}
-
-function policyOf(supervision: NonNullable<SpawnOptions['supervision']>): Supervision {
-  if (supervision === 'restart') return restartByDefault;
-  if (typeof supervision === 'string') return { type: supervision };
-  const given = Object.entries(supervision).filter(([, value]) => value !== undefined);
-  return { ...restartByDefault, ...Object.fromEntries(given) };
-}
-
-function checkedArgs(args: unknown): unknown {
+function asOptionsError<T>(make: () => T): T {
   try {
-    return encodePayload(structuredClone(args));
-  } catch (error: unknown) {
-    throw new ClusterOptionsError(`args of an actor must be plain data: ${(error as Error).message}`);
+    return make();
+  } catch (error) {
+    throw error instanceof TypeError ? new ClusterOptionsError(error.message) : error;
   }
 }

@@ -14,10 +14,10 @@ import {
 import { formatGroupResource } from '../../kubernetes/api/group-version.ts';
 import { canonicalQuantity } from '../../kubernetes/api/quantity.ts';
 import { checkCalls } from '../actor-api/checked-calls.ts';
+import type { StoreClient } from '../actor-api/store/store-client.ts';
 import { metricCalls } from '../cluster-calls.ts';
 import type { Fabric } from '../fabric/fabric.ts';
 import type { ApiClient } from './api-client.ts';
-import type { StoreClient } from './store-client.ts';
 
 /** Identifies a metric. */
 export interface MetricReference {

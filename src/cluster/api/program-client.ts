@@ -3,6 +3,7 @@
 import type { Random } from '../../base/random.ts';
 import type { ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
 import type { StoreRef } from '../../kubernetes/protocol/store.ts';
+import { StoreClient } from '../actor-api/store/store-client.ts';
 import type { Bridge } from '../fabric/bridge.ts';
 import type { ClientOptions } from '../fabric/client-bridge.ts';
 import { ClientBridge } from '../fabric/client-bridge.ts';
@@ -10,7 +11,6 @@ import type { Fabric } from '../fabric/fabric.ts';
 import { apiServerPath, storePath } from '../topology/names.ts';
 import { ApiClient, type ApiClientParts } from './api-client.ts';
 import { balancedAddress, balancedCalls } from './balanced-calls.ts';
-import { StoreClient } from './store-client.ts';
 
 export interface ProgramClientParts {
   readonly bridge: Bridge;

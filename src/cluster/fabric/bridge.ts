@@ -13,13 +13,18 @@ import { Exchanges, type StreamReader, type SubscribeEffect } from '../../runtim
 import { StreamEndedError, type StreamEndReason, sendFailures } from '../../runtime/actor/failure.ts';
 import type { AskOutcome } from '../../runtime/actor/flow.ts';
 import type { Input } from '../../runtime/actor/input.ts';
+import type { StreamSource } from '../../runtime/actor/interactions.ts';
 import { subscription } from '../../runtime/actor/messages.ts';
 import type { ActorRef, Ask, Body, ItemOf, Protocol, ReplyOf, RequestOf } from '../../runtime/actor/protocol.ts';
 import { defineRole, type Role } from '../../runtime/actor/role.ts';
+import type { ThrownError } from '../../runtime/actor/thrown.ts';
 import { markCallSite } from '../actor-api/call-sites.ts';
 
 /** How many items can be on their way to user code. */
 const streamCredit = 256;
+
+/** The credit of a stream from a spawned actor, which user code grants as it consumes the items. */
+export type Pacing = Omit<StreamSource<unknown>, 'to' | 'body'>;
 
 /** The effects that user code causes arrive as events of a port. */
 interface BridgeEvents {
@@ -131,20 +136,23 @@ export class Bridge {
   stream<P extends Protocol, Type extends keyof P['streams'] & string>(
     to: ActorRef<P>,
     { type, request }: { readonly type: Type; readonly request: RequestOf<P['streams'][Type]> },
+    pacing?: Pacing,
   ): Observable<ItemOf<P['streams'][Type]>> {
     return new Observable((subscriber) => {
+      const { credit = streamCredit, isReliable = false, more$ } = pacing ?? {};
       const subscribing: SubscribeEffect = this.#exchanges.subscribe(
-        subscription(to, type, request, streamCredit),
+        { isReliable, ...subscription(to, type, request, credit) },
         this.#reader(
-          () => subscribing.id,
+          () => subscribing,
           (item) => subscriber.next(item),
-          (reason) => {
+          (reason, cause) => {
             if (reason === 'completed' || this.#state !== 'open') subscriber.complete();
-            else subscriber.error(new StreamEndedError(to, reason));
+            else subscriber.error(new StreamEndedError(to, reason, cause));
           },
         ),
       );
       const { id } = subscribing;
+      subscriber.add(more$?.subscribe((messages) => this.emit([{ type: 'credit', id, messages }])));
       markCallSite(subscribing.body);
       this.emit([subscribing]);
       return () => {
@@ -193,7 +201,7 @@ export class Bridge {
         ? this.#exchanges.openAsk(() => this.#delivered())
         : this.#exchanges.openStream(
             this.#reader(
-              () => id,
+              () => effect,
               () => {},
               () => {},
             ),
@@ -206,21 +214,22 @@ export class Bridge {
     return [];
   }
 
-  /** `id` returns the number of the subscription. */
+  /** Grants credit for each item, except in the reliable streams of spawned actors, which are paced by user code. */
   #reader<Item>(
-    id: () => number,
+    subscribing: () => SubscribeEffect,
     next: (item: Item) => void,
-    end: (reason: StreamEndReason) => void,
+    end: (reason: StreamEndReason, cause?: ThrownError) => void,
   ): StreamReader<Item> {
     return {
       item: (item) => {
         this.onDelivery();
         next(item);
-        return [{ type: 'credit', id: id(), messages: 1 }];
+        const { id, isReliable } = subscribing();
+        return isReliable === true ? [] : [{ type: 'credit', id, messages: 1 }];
       },
-      ended: (reason) => {
+      ended: (reason, cause) => {
         this.onDelivery();
-        end(reason);
+        end(reason, cause);
         return [];
       },
     };

@@ -10,7 +10,7 @@ import { sendFailures } from '../../runtime/actor/failure.ts';
 import type { AskOutcome } from '../../runtime/actor/flow.ts';
 import type { ActorRef, ItemOf, Protocol, ReplyOf, RequestOf } from '../../runtime/actor/protocol.ts';
 import type { Environment } from '../options/environment.ts';
-import { Bridge } from './bridge.ts';
+import type { Bridge, Pacing } from './bridge.ts';
 import type { Fabric } from './fabric.ts';
 
 /** What clients of the store and of the API servers use. */
@@ -154,8 +154,9 @@ export class ClientBridge implements ActorCalls {
   stream<P extends Protocol, Type extends keyof P['streams'] & string>(
     to: ActorRef<P>,
     body: { readonly type: Type; readonly request: RequestOf<P['streams'][Type]> },
+    pacing?: Pacing,
   ): Observable<ItemOf<P['streams'][Type]>> {
-    const items$ = this.#bridge.stream(to, this.#signed(body));
+    const items$ = this.#bridge.stream(to, this.#signed(body), pacing);
     const delayMs = this.#options.place?.delayMs(to) ?? 0;
     const arriving$ =
       delayMs === 0

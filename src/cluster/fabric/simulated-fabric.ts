@@ -343,6 +343,7 @@ export class SimulatedFabric implements Fabric {
     this.#isClosed = true;
     this.#program.changed();
     for (const name of this.threads()) this.universe.killThread(name);
+    this.#options.userCode.close();
     this.#outside.forget();
   }
 

@@ -5,17 +5,21 @@
  */
 import type { OpenPort } from '../../runtime/actor/port.ts';
 import type { Role } from '../../runtime/actor/role.ts';
+import type { ActorScopes } from '../../runtime/ports/actor-scopes.ts';
 import type { ModulesArgs, ModulesEvent } from '../../runtime/ports/modules-port.ts';
+import { customRole } from '../actor-api/custom-role.ts';
 import type { Environment } from '../options/environment.ts';
 
 export class SimulatedUserCode {
   readonly #environment: Environment;
+  readonly #scopes: ActorScopes;
   readonly #imports: (() => Promise<void>)[] = [];
   readonly #results: (() => void)[] = [];
   #hasRun = false;
 
   constructor(environment: Environment) {
     this.#environment = environment;
+    this.#scopes = environment.actorScopes();
   }
 
   /** True if `settle` must be awaited before the next event. */
@@ -24,30 +28,44 @@ export class SimulatedUserCode {
   }
 
   readonly openModules: OpenPort<ModulesEvent, ModulesArgs> = (emit, _self, { modules = [] }) => {
+    const inContext = this.#environment.captureContext();
     const load = async (): Promise<void> => {
-      const event = await this.#environment.importModules(modules);
+      const event = await new Promise<ModulesEvent>((resolve) =>
+        inContext(() => resolve(this.#environment.importModules(modules))),
+      );
       this.#results.push(() => emit(event));
     };
     if (modules.length > 0) this.#imports.push(load);
     return { handle: () => {}, close: () => {} };
   };
 
-  /** Returns a role whose actors can use Promises. */
-  around(role: Role): Role {
+  /** Returns the role of spawned actors. The library hosts them itself, so that errors have the classes they import. */
+  spawnedRole(): Role {
+    const role = customRole(this.openModules, this.#scopes);
     const start: Role['start'] = (args, context) => {
       const incarnation = role.start(args, { ...context, wake: () => this.#results.push(() => context.wake?.()) });
       return {
         get wantsTurnEnds() {
           return incarnation.wantsTurnEnds;
         },
+        stash: incarnation.stash ?? [],
         endTurn: (stamp) => incarnation.endTurn(stamp),
         feed: (input) => {
           this.#hasRun = true;
           return incarnation.feed(input);
         },
+        end: (isKilled) => {
+          this.#hasRun = true;
+          incarnation.end?.(isKilled);
+        },
       };
     };
     return { ...role, start };
+  }
+
+  /** Must be called after all actors have ended. */
+  close(): void {
+    this.#scopes.close();
   }
 
   async settle(): Promise<void> {

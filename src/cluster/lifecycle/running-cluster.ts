@@ -12,11 +12,11 @@ import type { StoreRef } from '../../kubernetes/protocol/store.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
 import type { ThreadEvent } from '../../runtime/host/thread-event.ts';
 import type { Access } from '../access.ts';
+import { StoreClient } from '../actor-api/store/store-client.ts';
 import { ApiClient } from '../api/api-client.ts';
 import { CustomActors } from '../api/custom-actors.ts';
 import { ProgramClient } from '../api/program-client.ts';
 import type { Published, PublishedPorts, PublishOptions } from '../api/published-ports.ts';
-import { StoreClient } from '../api/store-client.ts';
 import type { Bridge } from '../fabric/bridge.ts';
 import { ChildThreads } from '../fabric/child-threads.ts';
 import type { ClientOptions } from '../fabric/client-bridge.ts';
@@ -420,11 +420,16 @@ export class RunningCluster {
     const { launcher, fabric, supervisor } = this.parts;
     const design = launcher.topology.threads.get(thread);
     if (design !== undefined && isSharedThread(design)) supervisor.onEscalation(path);
-    else void fabric.killThread(thread).then(() => this.onThreadCrash(thread, `${path} failed too often`));
+    else void fabric.killThread(thread).then(() => this.#restartThread(thread, `${path} failed too often`));
   }
 
   /** Called when a thread ended unexpectedly. */
   onThreadCrash(thread: string, reason: string): void {
+    if (this.#stopping === null) this.customActors.onThreadCrash(thread, reason);
+    this.#restartThread(thread, reason);
+  }
+
+  #restartThread(thread: string, reason: string): void {
     if (this.#stopping !== null) return;
     this.reports.emit({ type: 'threadCrashed', wallMs: this.parts.fabric.wallMs(), thread, reason });
     this.parts.supervisor.onCrash(thread);

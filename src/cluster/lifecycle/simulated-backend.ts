@@ -1,11 +1,9 @@
 /** What a simulated cluster needs for its start. Its disks are in memory, and it does not listen. */
 
 import type { BugName } from '../../base/bugs.ts';
-import { defineRole } from '../../runtime/actor/role.ts';
 import type { Inspector } from '../../runtime/host/inspector.ts';
 import type { SimulatedRoles } from '../../runtime/sim/simulated-roles.ts';
 import { Universe } from '../../runtime/sim/universe.ts';
-import { hostActor } from '../actor-api/host-actor.ts';
 import { Bridge } from '../fabric/bridge.ts';
 import type { FabricEvents } from '../fabric/fabric.ts';
 import { SimulatedFabric } from '../fabric/simulated-fabric.ts';
@@ -47,6 +45,7 @@ export function simulatedFabric(
   const servers = emptyServersWorld();
   const userCode = new SimulatedUserCode(environment);
   const modules = userCode.openModules;
+  const spawnedRoles = [userCode.spawnedRole()];
   return new SimulatedFabric({
     userCode,
     environment,
@@ -54,11 +53,7 @@ export function simulatedFabric(
     bridge,
     servers,
     simulatedRoles,
-    // The library hosts the actors of users itself, so that errors and Observables have the classes they import.
-    rolesOf: (entry) =>
-      entry === 'custom'
-        ? [userCode.around(defineRole({ name: 'custom', actor: hostActor, ports: { modules } }))]
-        : simulatedRoles(entry, universe, { modules, ...servers }),
+    rolesOf: (entry) => (entry === 'custom' ? spawnedRoles : simulatedRoles(entry, universe, { modules, ...servers })),
     ownThread,
     ownRoles: [bridge.role()],
     ...events,

@@ -25,8 +25,8 @@ import {
 import type { StoreReply, StoreStatus } from '../../store/replica/store-request.ts';
 import { Deadline } from '../../waiting/deadline.ts';
 import { waitUntil } from '../../waiting/wait-until.ts';
-import { type StoreClient } from '../api/store-client.ts';
-import { StoreRequestError } from '../api/store-request-error.ts';
+import { type StoreClient } from '../actor-api/store/store-client.ts';
+import { StoreRequestError } from '../actor-api/store/store-request-error.ts';
 import type { ClusterEvent } from '../events.ts';
 import type { Fabric } from '../fabric/fabric.ts';
 import type { Launcher } from '../fabric/launcher.ts';

@@ -2,8 +2,8 @@
 import type { GroupMember } from '../../control-plane/controllers/nodeautoscaler/plan-nodes.ts';
 import { isNotFound } from '../../kubernetes/api/status-errors.ts';
 import { requestTimeoutMs } from '../../kubernetes/client/attempts.ts';
+import type { StoreClient } from '../actor-api/store/store-client.ts';
 import type { ApiClient } from '../api/api-client.ts';
-import type { StoreClient } from '../api/store-client.ts';
 import { hasCondition } from '../api/waits.ts';
 import type { Faults } from '../fabric/faults.ts';
 import type { Launcher } from '../fabric/launcher.ts';

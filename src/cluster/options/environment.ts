@@ -1,6 +1,7 @@
 /** What the parts of a cluster ask of the JavaScript runtime around them. It is the lower half of a `Platform`. */
 
 import type { Shell } from '../../base/shell-word.ts';
+import type { ActorScopes } from '../../runtime/ports/actor-scopes.ts';
 import type { AcceptedKey, TokenKey } from '../../runtime/ports/crypto-port.ts';
 import type { CompiledModule, ModulesEvent } from '../../runtime/ports/modules-port.ts';
 import { ClusterOptionsError } from './options-error.ts';
@@ -18,6 +19,8 @@ export interface Environment {
   compileModule(specifier: string): Promise<CompiledModule>;
   /** Makes new instances of modules, in order. Never rejects. */
   importModules(modules: readonly CompiledModule[]): Promise<ModulesEvent>;
+  /** Returns the scopes for the spawned actors of one simulation. */
+  actorScopes(): ActorScopes;
   /** Shows a warning to the author of the program. */
   warn(text: string, type: string): void;
   /** Null in a browser. */

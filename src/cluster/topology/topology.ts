@@ -44,14 +44,6 @@ export interface Topology {
 /** The entry of the threads that run spawned actors. */
 export const spawnedEntry = 'custom';
 
-/**
- * Returns the name of the thread that the actors with the option `thread` share. A thread lives on one member, so each
- * member has its own. The dot sets these names apart from those of actors and members.
- */
-export function sharedThreadName(thread: string, member = 'thread'): string {
-  return `${member}.${thread}`;
-}
-
 export function isSharedThread({ name, entry }: ThreadDesign): boolean {
   return entry === spawnedEntry && memberOf(name).includes('.');
 }

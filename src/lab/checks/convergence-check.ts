@@ -1,8 +1,8 @@
 /** Waits until a cluster has converged, and reports the work that is still pending after a long time. */
 
+import { StoreRequestError } from '../../cluster/actor-api/store/store-request-error.ts';
 import type { ApiClient } from '../../cluster/api/api-client.ts';
 import { buildRequest } from '../../cluster/api/build-request.ts';
-import { StoreRequestError } from '../../cluster/api/store-request-error.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { hasDefaultScheduler, hasSimulatedContainers } from '../../cluster/options/default-parts.ts';
 import { neededParts } from '../../cluster/options/master-options.ts';

@@ -1,7 +1,7 @@
 /** The outcome of an operation, for the figures and for the checks. */
 
+import { StoreRequestError } from '../../cluster/actor-api/store/store-request-error.ts';
 import { StatusError } from '../../cluster/api/api-client.ts';
-import { StoreRequestError } from '../../cluster/api/store-request-error.ts';
 import { WaitTimeoutError } from '../../cluster/api/wait-timeout-error.ts';
 import { Cluster } from '../../cluster/cluster.ts';
 import { withinTime } from '../../cluster/fabric/deadline.ts';
@@ -22,6 +22,7 @@ const faultErrors: ReadonlySet<unknown> = new Set([
   'AskFailedError',
   'HeldWriteError',
   'StatusError',
+  'StoreRequestError',
   'StreamEndedError',
 ]);
 

@@ -2,6 +2,7 @@
 import type { ClusterEvent, LogEntry } from '../../cluster/events.ts';
 import type { ClusterView } from '../../cluster/inspection.ts';
 import { exceptionLogMessage } from '../../kubernetes/protocol/contained-exception.ts';
+import { memberOf } from '../../runtime/actor/address.ts';
 import { isCausedByFault } from '../common/attempt.ts';
 import { sourceOf } from '../user-code/user-lines.ts';
 import { namesInText } from './core/names.ts';
@@ -29,7 +30,7 @@ export class ActorCrashes {
   #ownerOf(event: ClusterEvent): 'user' | 'cluster' | null {
     if (event.type !== 'actorFailed' && event.type !== 'threadCrashed') return null;
     const name = event.type === 'actorFailed' ? event.fault.path : event.thread;
-    return this.#view.spawned().includes(name) ? 'user' : 'cluster';
+    return this.#view.spawned().includes(memberOf(name)) ? 'user' : 'cluster';
   }
 
   take(event: ClusterEvent): void {

@@ -5,7 +5,7 @@
  */
 
 import { appendFileSync } from 'node:fs';
-import { textOf } from '../../cluster/api/store-client.ts';
+import { textOf } from '../../cluster/actor-api/store/store-client.ts';
 import { WorkerPool } from '../../platform/io/worker-pool.ts';
 import type { KeyValue } from '../../store/mvcc/key-value.ts';
 import type { HistoryRecord, HistoryVerdict } from '../checks/core/linearizability/history.ts';

@@ -1,6 +1,6 @@
 /** Runs a test of the user on the store alone, and notices if it uses more of the cluster than that. */
 
-import { noApiServer } from '../../cluster/actor-api/host-actor.ts';
+import { noApiServer } from '../../cluster/actor-api/cluster-access.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { ClusterOptions } from '../../cluster/options/options.ts';
 import { operation } from '../../runtime/host/envelope.ts';

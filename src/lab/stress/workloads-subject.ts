@@ -7,7 +7,7 @@ import type { Layers, Trial } from '../engine/core/trial.ts';
 import type { SubjectContext, SubjectResult, TrialSubject } from '../engine/subject.ts';
 import type { ModuleForm } from '../user-code/test-module.ts';
 import { withModule } from '../user-code/test-module.ts';
-import { withTimers } from '../user-code/timers/with-timers.ts';
+import { withTimers } from '../user-code/with-timers.ts';
 import { bareVerdict } from './core/verdict.ts';
 import { mayLeaveOutLayers, noticingUse, withLayers } from './layers.ts';
 import type { StressOptions } from './options.ts';

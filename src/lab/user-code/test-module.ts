@@ -3,9 +3,9 @@
 import { resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
+import { patchClock } from '../../platform/io/scopes/patch-clock.ts';
 import { compileModule } from '../../platform/io/user-modules/compile.ts';
 import { instantiateModule } from '../../platform/io/user-modules/instantiate.ts';
-import { patchClock } from './timers/patch-clock.ts';
 
 export interface TestModule {
   /** An ES module whose default export has the options: a path, or a `file:` URL. */

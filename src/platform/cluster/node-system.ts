@@ -12,6 +12,7 @@ import { pathToFileURL } from 'node:url';
 import type { Environment, OperatingSystem } from '../../cluster/options/environment.ts';
 import { readAcceptedKeys, readTokenKey } from '../data-directory/token-keys.ts';
 import { dataFileProblem } from '../io/output-file.ts';
+import { actorScopes } from '../io/scopes/actor-scopes.ts';
 import { readTextFile } from '../io/text-file.ts';
 import { currentLoading } from '../io/user-modules/loading.ts';
 import { system } from '../system/system.ts';
@@ -53,6 +54,7 @@ export const nodeEnvironment: Environment = {
   },
   compileModule: async (specifier) => (await loader()).compileModule(specifier),
   importModules: async (modules) => (await loader()).importModules(modules),
+  actorScopes,
   warn: (text, type) => process.emitWarning(text, type),
   os: nodeSystem,
 };

@@ -2,6 +2,7 @@
 
 import type { Platform } from '../../cluster/lifecycle/platform.ts';
 import { needed } from '../../cluster/options/environment.ts';
+import { noActorScopes } from '../../runtime/ports/actor-scopes.ts';
 import type { SimulatedRoles } from '../../runtime/sim/simulated-roles.ts';
 import { importEach } from '../io/import-modules.ts';
 import { loadModule } from '../io/load-module.ts';
@@ -20,6 +21,7 @@ export function webPlatform(roles: SimulatedRoles): Platform {
     compileModule: async (url) => ({ url }),
     importModules: (modules) =>
       importEach(modules, async ({ url }) => ({ url, exports: (await loadModule(url)) as Record<string, unknown> })),
+    actorScopes: () => noActorScopes,
     warn: (text, type) => console.warn(`${type}: ${text}`),
     // Each set of bugs needs a copy of the code, and a page has only one.
     loadRoles: async (bugs) => needed(bugs.length === 0 ? roles : null, 'the option bugs'),

@@ -18,6 +18,9 @@ export class ActorScheduler implements SchedulerLike, Timers {
   readonly #due = new TimerQueue<() => void>();
   #nowMs = 0 as MonotonicMs;
   #timerAtMs: number = Number.POSITIVE_INFINITY;
+  /** Work that was added since the last step, whose time may be long past. */
+  readonly #betweenSteps: (() => void)[] = [];
+  #isInStep = true;
 
   /** True after the first use. Most actors never schedule anything. */
   isUsed = false;
@@ -42,6 +45,13 @@ export class ActorScheduler implements SchedulerLike, Timers {
   moveTo(nowMs: MonotonicMs): void {
     assert(nowMs >= this.#nowMs, 'time goes forward');
     this.#nowMs = nowMs;
+    this.#isInStep = true;
+    if (this.#betweenSteps.length > 0) for (const start of this.#betweenSteps.splice(0)) start();
+  }
+
+  /** Must be called after each step. The delay of work that is added afterwards counts from the next step. */
+  leaveStep(): void {
+    this.#isInStep = false;
   }
 
   /**
@@ -74,7 +84,16 @@ export class ActorScheduler implements SchedulerLike, Timers {
     assert(!Number.isNaN(delayMs), 'a delay is a number');
     this.isUsed = true;
     this.#onAdded();
-    return this.#due.add((this.#nowMs + delayMs) as MonotonicMs, work);
+    const start = (): (() => void) => this.#due.add((this.#nowMs + delayMs) as MonotonicMs, work);
+    if (this.#isInStep) return start();
+    let cancel: (() => void) | null | undefined;
+    this.#betweenSteps.push(() => {
+      if (cancel !== null) cancel = start();
+    });
+    return () => {
+      cancel?.();
+      cancel = null;
+    };
   }
 }
 

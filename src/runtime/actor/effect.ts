@@ -29,7 +29,7 @@ export type Effect =
       readonly type: 'refuse';
       readonly request: RequestId;
       readonly code: SendFailureCode;
-      readonly cause: ThrownError;
+      readonly cause?: ThrownError;
     }
   /** `id` must differ from the ids of other open subscriptions of this actor. */
   | {
@@ -67,7 +67,7 @@ export type Effect =
     }
   /** Replaces the arguments of a child. */
   | { readonly type: 'reconfigure'; readonly path: string; readonly args: unknown }
-  /** Ends this actor, or a child of it. */
+  /** Ends this actor at once. With a path, asks a child or this actor to stop. */
   | { readonly type: 'stop'; readonly path?: string }
   /** Fails this actor like an error of its step, but after the effects before this one. */
   | { readonly type: 'crash'; readonly error: unknown }

@@ -107,6 +107,7 @@ export class Pipeline implements ActorIncarnation {
   #leave(): readonly Effect[] {
     assert(this.#isFeeding, 'a step that ends has begun');
     if (this.#scheduler.isUsed) this.#take(this.#scheduler.timer());
+    this.#scheduler.leaveStep();
     this.#isFeeding = false;
     routeMarks(undefined);
     this.#hasStep = false;

@@ -25,7 +25,6 @@ import { StreamEndedError } from './failure.ts';
 import type { Input, RequestId, StreamId } from './input.ts';
 import { ofType } from './inputs.ts';
 import type { ItemOf, Protocol, ReplyOf, RequestOf } from './protocol.ts';
-import { describeError } from './thrown.ts';
 
 export interface Subscription<Request> {
   readonly request: Request;
@@ -35,15 +34,11 @@ export interface Subscription<Request> {
   readonly more$: Observable<number>;
 }
 
-/**
- * Answers each ask of one type with the first value that `respond` returns. With `onError: 'refuse'`, an error of the
- * reply fails only its ask.
- */
+/** Answers each ask of one type with the first value that `respond` returns. */
 export function replies<P extends Protocol, Type extends keyof P['asks'] & string>(
   inputs$: Observable<Input<P>>,
   type: Type,
   respond: (request: RequestOf<P['asks'][Type]>, timeoutMs: number) => Observable<ReplyOf<P['asks'][Type]>>,
-  onError: 'fail' | 'refuse' = 'fail',
 ): Observable<Effect> {
   const pending = new Map<RequestId, Subject<void>>();
   const cancelled$ = inputs$.pipe(
@@ -60,10 +55,6 @@ export function replies<P extends Protocol, Type extends keyof P['asks'] & strin
       return respond(body.request as RequestOf<P['asks'][Type]>, timeoutMs).pipe(
         take(1),
         map((reply): Effect => ({ type: 'reply', request, body: reply })),
-        catchError((error: unknown) => {
-          if (onError === 'fail') throw error;
-          return of<Effect>({ type: 'refuse', request, code: 'answerFailed', cause: describeError(error) });
-        }),
         takeUntil(left$),
         finalize(() => pending.delete(request)),
       );

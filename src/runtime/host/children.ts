@@ -106,7 +106,9 @@ export class Children {
   }
 
   #gone({ path, parent = '' }: ActorSpec): void {
-    this.#lifecycle.cellAt(parent)?.children.delete(path);
+    const cell = this.#lifecycle.cellAt(parent);
+    if (cell?.children.delete(path) === true && cell.role.holdsMessages === true)
+      this.#kernel.deliver(cell, { type: 'childEnded', path });
     this.parents.gone(path);
   }
 

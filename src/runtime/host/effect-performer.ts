@@ -115,8 +115,8 @@ function childSpec(parent: Cell, { path, role, args, supervision }: Extract<Effe
 }
 
 function stopActor({ host, children }: EffectTables, cell: Cell, path: string | undefined): void {
-  if (path === undefined || path === cell.self.path) return host.end(cell, 'stopped');
-  if (hasChild(host, cell, path)) children.stop(path);
+  if (path === undefined) return host.end(cell, 'stopped');
+  if (path === cell.self.path || hasChild(host, cell, path)) children.stop(path);
 }
 
 /** Returns false if the child has ended already. */

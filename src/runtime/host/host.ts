@@ -189,6 +189,11 @@ export class Host implements Kernel {
     for (const cell of this.#lifecycle.cells()) this.#lifecycle.end(cell, 'killed');
   }
 
+  /** Releases what the actors of a simulated thread hold in the real process, after that thread has died. */
+  abandon(): void {
+    for (const { incarnation } of this.#lifecycle.cells()) incarnation?.end?.(true);
+  }
+
   /** Pauses an actor and its children. Their inputs wait. */
   suspend(path: string): void {
     this.#holder.suspend(path);

@@ -41,7 +41,7 @@ export interface Queued {
 /** Holds the waiting inputs of one actor. */
 export class Mailbox {
   readonly #messages = new RingBuffer<Queued>(mailboxInputsMax);
-  readonly #supervision: Queued[] = [];
+  #supervision: Queued[] = [];
   #stop: Queued | null = null;
 
   get length(): number {
@@ -58,6 +58,11 @@ export class Mailbox {
     if (type !== 'watched' && type !== 'reconfigured') return this.#messages.push(queued);
     this.#supervision.push(queued);
     return true;
+  }
+
+  /** Drops the waiting reports of a watch that has ended. A later watch of the path must not get them. */
+  dropWatched(path: string): void {
+    this.#supervision = this.#supervision.filter(({ input }) => input.type !== 'watched' || input.path !== path);
   }
 
   /** Removes and returns the next input, or undefined if there is none. */

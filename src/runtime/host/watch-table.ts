@@ -86,6 +86,7 @@ export class WatchTable {
 
   unwatch(cell: Cell, path: string): void {
     cell.watching.delete(path);
+    cell.mailbox.dropWatched(path);
     const interest = this.#interests.get(path);
     if (interest === undefined) return;
     interest.watchers.delete(cell);

@@ -160,6 +160,7 @@ export class Universe implements ThreadEnvironment {
     this.#threads.delete(name);
     thread.die();
     for (const [path, disk] of this.#disks) if (thread.host.cellAt(path) !== undefined) disk.crash();
+    thread.host.abandon();
     for (const peer of thread.linkedPeers()) {
       const link = thread.linkId(peer);
       this.schedule(this.random.fraction() * 3, () => this.#threads.get(peer)?.linkClosed(name, link));

@@ -73,6 +73,14 @@ test('the example of stress prints a verdict', async () => {
   expect(await run('examples/stress.ts')).toMatch(/^OK after 5\.0 s, seed \d+\ncounters .* done/);
 });
 
+test('the example of a singleton moves it to another master after each kill', async () => {
+  const move = 'office-(\\d) serves from ticket \\d+\\n';
+  const printed = new RegExp(
+    `^${move}killing master-\\1\\n${move}killing master-\\2\\n${move}no ticket was issued twice`,
+  );
+  expect(await run('examples/singleton.ts')).toMatch(printed);
+});
+
 test('the example of locks lets one worker print at a time, also when the leading master dies', async () => {
   const lines = (await run('examples/locks.ts')).trim().split('\n').toSorted();
   expect(lines).toEqual(

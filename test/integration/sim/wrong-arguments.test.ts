@@ -1,12 +1,13 @@
 /**
- * Programs in JavaScript can pass anything. Each public method answers wrong arguments with an error that describes them,
- * and no actor of the cluster ends.
+ * Programs in JavaScript can pass anything. Each public method answers wrong arguments with an error that describes
+ * them, and no actor of the cluster ends.
  */
 import fc from 'fast-check';
 import { Observable } from 'rxjs';
 import { expect, test } from 'vitest';
+import { storeCalls } from '../../../src/cluster/actor-api/store/store-calls.ts';
 import { apiCalls } from '../../../src/cluster/api/api-calls.ts';
-import { actorCalls, clusterCalls, metricCalls, storeCalls } from '../../../src/cluster/cluster-calls.ts';
+import { clusterCalls, metricCalls } from '../../../src/cluster/cluster-calls.ts';
 import { Cluster } from '../../../src/index.ts';
 
 /** Errors that say what is wrong, by name. */
@@ -78,11 +79,14 @@ test('messages that cannot be sent are refused', async () => {
   await using cluster = await Cluster.start({ masters: 1, nodes: 0, controllers: [], simulated: { seed: 1 } });
   const actor = await cluster.spawn('tries', new URL('./trying-actor.ts', import.meta.url));
   const failureOf = (...call: readonly unknown[]): Promise<string> => actor.ask('try', call);
-  expect(Object.keys(actorCalls)).toEqual(['tell', 'ask']);
-  for (const message of [Symbol('s'), circular(), 2n ** 70n]) {
-    expect(() => actor.tell('a', message)).toThrow('plain data');
-    await expect(actor.ask('a', { message })).rejects.toThrow('plain data');
+  const described = (message: string) => ({ name: 'ClusterOptionsError', message: expect.stringContaining(message) });
+  for (const message of [Symbol('s'), () => {}, new WeakMap()]) {
+    expect(() => actor.tell('a', message)).toThrow('tell: message must be data that can be cloned');
+    expect(() => actor.stream$('a', [message])).toThrow('stream$: request[0] must be data');
+    await expect(actor.ask('a', { message })).rejects.toMatchObject(described('ask: request.message must be data'));
   }
+  await expect(actor.ask(5)).rejects.toMatchObject(described('ask: type must be'));
+  await expect(actor.send('a', 1, { timeout: 5 })).rejects.toMatchObject(described('unknown option options.timeout'));
   const refused = [
     { to: 'master-0/apiserver', body: { type: 'call', request: {} }, timeoutMs: 100 },
     { to: 'master-0/apiserver', body: { type: 'nonsense', request: null }, timeoutMs: 100 },
@@ -99,6 +103,8 @@ test('messages that cannot be sent are refused', async () => {
     ['patch$', 'pod/a'],
     ['apply$', 5],
     ['delete$', []],
+    ['list$', 5],
+    ['update$', null],
   ];
   for (const call of calls) expect(await failureOf(...call)).toMatch(/^StatusError .* must be /);
 });

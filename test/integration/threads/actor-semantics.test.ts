@@ -156,7 +156,7 @@ test('a simulation with Promises and errors repeats itself, also in a fork', asy
 
 test('an actor that escalates again and again is given up', async () => {
   await using cluster = await Cluster.start({ nodes: 0, simulated: { seed: 1 } });
-  const module = 'data:text/javascript,export default () => { throw new Error("at once") }';
+  const module = 'data:text/javascript,export default () => Promise.reject(new Error("at once"))';
   const actor = await cluster.spawn('a', module, { supervision: 'escalate' });
   await cluster.sleep(60_000);
   expect(actor.crashes).toHaveLength(11);

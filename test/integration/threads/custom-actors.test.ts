@@ -107,7 +107,9 @@ test('what cannot be an actor is refused in one line', async () => {
   );
   await expect(spawn('one', 'file:///nowhere.mjs')).rejects.toThrow('file:///nowhere.mjs cannot be imported');
   await expect(spawn('one', moduleOf('none.mjs', 'export const x = 1;'))).rejects.toThrow('must be a function');
-  await expect(spawn('one', census, { run: () => {} })).rejects.toThrow('args of an actor must be plain data');
+  await expect(spawn('one', census, { run: () => {} })).rejects.toThrow(
+    'options.args.run must be data that can be cloned',
+  );
 });
 
 test('an actor that never yields keeps no master from starting, and no fault from the others', async () => {

@@ -1,6 +1,6 @@
 /** The client of the store when its time runs out. */
 import { expect, test } from 'vitest';
-import { StoreClient } from '../../../src/cluster/api/store-client.ts';
+import { StoreClient } from '../../../src/cluster/actor-api/store/store-client.ts';
 import type { Bridge } from '../../../src/cluster/fabric/bridge.ts';
 import type { Fabric } from '../../../src/cluster/fabric/fabric.ts';
 import { definiteError } from '../../../src/store/replica/store-error.ts';

@@ -6,7 +6,7 @@
 import { concat, defer, EMPTY, finalize, map, mergeMap, type Observable, repeat, retry, throwError, timer } from 'rxjs';
 import { text } from '../../../base/argument-checks.ts';
 import { utf8Text } from '../../../base/bytes.ts';
-import { StoreRequestError } from '../../../cluster/api/store-request-error.ts';
+import { StoreRequestError } from '../../../cluster/actor-api/store/store-request-error.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { storePath } from '../../../cluster/topology/names.ts';
 import type { WatchItem } from '../../../kubernetes/protocol/store.ts';

@@ -22,11 +22,11 @@ export function isProgram(path: string): boolean {
 }
 
 export function isStore(path: string): boolean {
-  return path.endsWith('/store');
+  return path.endsWith('/store') && !isSpawned(path);
 }
 
 export function isApiServer(path: string): boolean {
-  return path.endsWith('/apiserver');
+  return path.endsWith('/apiserver') && !isSpawned(path);
 }
 
 export function isCollector(path: string): boolean {
@@ -52,5 +52,5 @@ export function memberOf(path: string): string {
 
 /** Returns whether the user has spawned an actor. In simulation, all others are parts of a member. */
 export function isSpawned(path: string): boolean {
-  return /^(?!(master|node)-\d+$)[a-z0-9-]+$/.test(path);
+  return /^(?!(master|node)-\d+(\/|$)|(main|machine)\/)[a-z0-9-]+(\/[a-z0-9-]+)*$/.test(path);
 }

@@ -5,10 +5,10 @@
 
 import type { Random } from '../../../base/random.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
+import type { TimerOwner } from '../../../platform/io/scopes/timer-scope.ts';
+import { asTimerOwner } from '../../../platform/io/scopes/timer-scope.ts';
 import type { Attempt } from '../../common/attempt.ts';
 import { attempt } from '../../common/attempt.ts';
-import type { TimerOwner } from '../../user-code/timers/timer-scope.ts';
-import { asTimerOwner } from '../../user-code/timers/timer-scope.ts';
 import { sourceOf } from '../../user-code/user-lines.ts';
 import type { KeyAnswer, KeyCall } from '../histories.ts';
 import type { WorkloadContext } from '../workload.ts';

@@ -2,8 +2,8 @@
 
 import { defer, type Observable, repeat, retry, switchMap, tap } from 'rxjs';
 import { Random } from '../../../base/random.ts';
+import { StoreRequestError } from '../../../cluster/actor-api/store/store-request-error.ts';
 import type { ApiEvent } from '../../../cluster/api/retry-watcher.ts';
-import { StoreRequestError } from '../../../cluster/api/store-request-error.ts';
 import { storePath } from '../../../cluster/topology/names.ts';
 import { registryPrefix } from '../../../control-plane/apiserver/objects/storage/storage-prefix.ts';
 import type { KubernetesObject } from '../../../kubernetes/api/kubernetes-object.ts';

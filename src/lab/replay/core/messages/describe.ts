@@ -25,7 +25,8 @@ export function describe({ from, to, envelope }: SentMessage, asked: Body | null
         : described(envelope[4].type);
     case operation.ask:
     case operation.subscribe:
-      if (isSpawned(to)) return ofPayload(`ask ${envelope[6].type}`, envelope[6].request);
+      if (isSpawned(to))
+        return ofPayload(`${verbOf(envelope[0], envelope[6])} ${envelope[6].type}`, envelope[6].request);
       return describeRequestTo(to, envelope[6]) ?? described(envelope[6].type);
     case operation.reply:
       if (isSpawned(from)) return ofPayload('answer', envelope[2]);
@@ -34,6 +35,7 @@ export function describe({ from, to, envelope }: SentMessage, asked: Body | null
     case operation.askFailed:
       return described(`failed: ${envelope[2]}`, envelope[3] ? [mention('', envelope[3].message)] : []);
     case operation.item:
+      if (isSpawned(from)) return ofPayload(`item of ${asked?.type ?? 'a stream'}`, envelope[3]);
       if (ofApi !== null) return ofApiItem(envelope[3] as ApiStreamItem, ofApi);
       return ofStore && asked.type === 'watch' ? ofStoreItem(envelope[3] as WatchItem) : described('item');
     default:
@@ -51,4 +53,10 @@ export function describeRequestTo(server: string, body: Body): Description | nul
   const request = apiRequestIn(server, body);
   if (request !== null) return ofApiRequest(request);
   return isStore(server) && body.type === 'request' ? ofStoreRequest(body.request as StoreRequest) : null;
+}
+
+/** A `send` is a tell that travels as an ask. */
+function verbOf(code: number, body: Body): string {
+  if (code === operation.subscribe) return 'subscribe to';
+  return 'control' in body && body.control === 'send' ? 'send' : 'ask';
 }

@@ -1,10 +1,10 @@
 /** A watch of the store that continues at another replica if its replica dies, is cut off, or falls silent. */
 import { Observable, Subscription } from 'rxjs';
-import type { WatchItem, WatchRequest } from '../../kubernetes/protocol/store.ts';
-import { type StreamEndedError } from '../../runtime/actor/failure.ts';
-import type { Revision } from '../../store/mvcc/key-value.ts';
-import type { WatchOptions } from '../../store/mvcc/watcher.ts';
-import type { Fabric } from '../fabric/fabric.ts';
+import type { WatchItem, WatchRequest } from '../../../kubernetes/protocol/store.ts';
+import { type StreamEndedError } from '../../../runtime/actor/failure.ts';
+import type { Revision } from '../../../store/mvcc/key-value.ts';
+import type { WatchOptions } from '../../../store/mvcc/watcher.ts';
+import type { StoreClock } from './store-connection.ts';
 
 /** A stream from one replica. After `avoid`, the next stream comes from another one. */
 interface ReplicaStream {
@@ -30,7 +30,7 @@ const retryMs = 50;
 export function resumingWatch(
   options: WatchOptions,
   { open, revisions$, rangeCheck$ }: WatchSources,
-  fabric: Pick<Fabric, 'after'>,
+  clock: Pick<StoreClock, 'after'>,
 ): Observable<WatchItem> {
   return new Observable((subscriber) => {
     let { startRevision } = options;
@@ -53,12 +53,12 @@ export function resumingWatch(
       const retry = (): void => {
         stop();
         avoid();
-        cancelTimer = fabric.after(retryMs, connect);
+        cancelTimer = clock.after(retryMs, connect);
       };
       const checkSilence = (): void => {
         if (!isHeard) return retry();
         isHeard = false;
-        cancelTimer = fabric.after(silenceMs, checkSilence);
+        cancelTimer = clock.after(silenceMs, checkSilence);
       };
       const next = (item: WatchItem): void => {
         isHeard = true;

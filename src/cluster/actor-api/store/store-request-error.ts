@@ -1,7 +1,7 @@
 /** The errors of requests that programs send to the store. */
 
-import { stoppedText } from '../../base/wait-messages.ts';
-import type { StoreError } from '../../store/replica/store-error.ts';
+import { stoppedText } from '../../../base/wait-messages.ts';
+import type { StoreError } from '../../../store/replica/store-error.ts';
 
 /** The store rejected a request, or no replica replied in time. */
 export class StoreRequestError extends Error {

@@ -1,30 +1,29 @@
 /**
- * The client of the replicated store for user code: keys, transactions, watches and leases. It sends requests to any
- * replica that answers. A write is retried only if it certainly had no effect. Otherwise the caller has to decide
- * (StoreRequestError.definite).
+ * The client of the replicated store for programs and their actors: keys, transactions, watches and leases. It sends
+ * requests to any replica that answers. A write is retried only if it certainly had no effect. Otherwise the caller has
+ * to decide (StoreRequestError.definite).
  */
 
 import { concatMap, defer, EMPTY, from, merge, type Observable, tap, throwError } from 'rxjs';
-import { assert, must } from '../../base/assert.ts';
-import { backoffMs } from '../../base/backoff.ts';
-import { utf8, utf8Text } from '../../base/bytes.ts';
-import { FailoverList } from '../../base/failover-list.ts';
-import { majorityAdvice, timedOutText } from '../../base/wait-messages.ts';
-import type { StoreRef, WatchItem } from '../../kubernetes/protocol/store.ts';
-import type { AskOutcome } from '../../runtime/actor/flow.ts';
-import { actorAt } from '../../runtime/actor/protocol.ts';
-import type { Event } from '../../store/mvcc/event.ts';
-import { type KeyRange, prefixRange, singleKey } from '../../store/mvcc/key-range.ts';
-import { type KeyValue, type LeaseId, noLease, type Revision } from '../../store/mvcc/key-value.ts';
-import { putOperation, rangeQuery, type Transaction } from '../../store/mvcc/transaction.ts';
-import { requestProblem, watchProblem } from '../../store/replica/request-shape.ts';
-import type { StoreReply, StoreRequest } from '../../store/replica/store-request.ts';
-import { Deadline } from '../../waiting/deadline.ts';
-import { retry } from '../../waiting/retry.ts';
-import { checkCalls } from '../actor-api/checked-calls.ts';
-import { storeCalls } from '../cluster-calls.ts';
-import type { ActorCalls } from '../fabric/client-bridge.ts';
-import type { Fabric } from '../fabric/fabric.ts';
+import { assert, must } from '../../../base/assert.ts';
+import { backoffMs } from '../../../base/backoff.ts';
+import { utf8, utf8Text } from '../../../base/bytes.ts';
+import { FailoverList } from '../../../base/failover-list.ts';
+import { majorityAdvice, timedOutText } from '../../../base/wait-messages.ts';
+import type { StoreRef, WatchItem } from '../../../kubernetes/protocol/store.ts';
+import type { AskOutcome } from '../../../runtime/actor/flow.ts';
+import { actorAt } from '../../../runtime/actor/protocol.ts';
+import type { Event } from '../../../store/mvcc/event.ts';
+import { type KeyRange, prefixRange, singleKey } from '../../../store/mvcc/key-range.ts';
+import { type KeyValue, type LeaseId, noLease, type Revision } from '../../../store/mvcc/key-value.ts';
+import { putOperation, rangeQuery, type Transaction } from '../../../store/mvcc/transaction.ts';
+import { requestProblem, watchProblem } from '../../../store/replica/request-shape.ts';
+import type { StoreReply, StoreRequest } from '../../../store/replica/store-request.ts';
+import { Deadline } from '../../../waiting/deadline.ts';
+import { retry } from '../../../waiting/retry.ts';
+import { checkCalls } from '../checked-calls.ts';
+import { storeCalls } from './store-calls.ts';
+import type { StoreClock, StoreConnection } from './store-connection.ts';
 import { invalidRequest, isPassing, StoreRequestError, storeCancelled } from './store-request-error.ts';
 import { resumingWatch, type WatchSources } from './store-watch.ts';
 
@@ -44,15 +43,15 @@ const attemptTimeoutMs = 2_000;
 const retryDelayMs = 10;
 
 export class StoreClient {
-  readonly #bridge: ActorCalls;
-  readonly #fabric: Fabric;
+  readonly #connection: StoreConnection;
+  readonly #clock: StoreClock;
   readonly #running: () => readonly StoreRef[];
   readonly #replicas = new FailoverList<StoreRef>([]);
 
   /** `running` returns the replicas that run at the moment. It never returns an empty list. */
-  constructor(bridge: ActorCalls, fabric: Fabric, running: () => readonly StoreRef[]) {
-    this.#bridge = bridge;
-    this.#fabric = fabric;
+  constructor(connection: StoreConnection, clock: StoreClock, running: () => readonly StoreRef[]) {
+    this.#connection = connection;
+    this.#clock = clock;
     this.#running = running;
   }
 
@@ -171,9 +170,9 @@ export class StoreClient {
     if (problem !== null) return throwError(() => invalidRequest(problem));
     const items =
       options?.replica === undefined
-        ? resumingWatch(request.options, this.#watchSources(watched), this.#fabric)
-        : this.#bridge.stream(this.#target(options), { type: 'watch', request });
-    return this.#fabric.observable(items.pipe(concatMap((item) => eventsOf(item))));
+        ? resumingWatch(request.options, this.#watchSources(watched), this.#clock)
+        : this.#connection.stream(this.#target(options), { type: 'watch', request });
+    return this.#clock.observable(items.pipe(concatMap((item) => eventsOf(item))));
   }
 
   /** Sends a raw store request. Resolves with the reply or rejects with StoreRequestError. */
@@ -184,7 +183,7 @@ export class StoreClient {
   ): Promise<StoreReplyOf<Type>> {
     const problem = requestProblem(request);
     if (problem !== null) throw invalidRequest(problem);
-    return (await this.#fabric.drive(this.#persist(request, options))) as StoreReplyOf<typeof expected>;
+    return (await this.#clock.drive(this.#persist(request, options))) as StoreReplyOf<typeof expected>;
   }
 
   #watchSources(range: KeyRange): WatchSources {
@@ -195,7 +194,7 @@ export class StoreClient {
     return {
       open: (request) => {
         const to = this.#target(undefined);
-        const items$ = this.#bridge.isClosed ? EMPTY : this.#bridge.stream(to, { type: 'watch', request });
+        const items$ = this.#connection.isClosed ? EMPTY : this.#connection.stream(to, { type: 'watch', request });
         return { items$, avoid: () => this.#replicas.next(to) };
       },
       revisions$: askAll({ type: 'status' }).pipe(
@@ -211,7 +210,7 @@ export class StoreClient {
 
   async #persist(request: StoreRequest, options: StoreRequestOptions): Promise<StoreReply> {
     const { timeoutMs = requestTimeoutMs } = options;
-    const deadline = new Deadline(this.#fabric, timeoutMs);
+    const deadline = new Deadline(this.#clock, timeoutMs);
     let silences = 0;
     const attempt = async (remainingMs: number): Promise<StoreReply> => {
       const to = this.#target(options);
@@ -242,10 +241,10 @@ export class StoreClient {
 
   async #ask(to: StoreRef, request: StoreRequest, timeoutMs: number): Promise<AskOutcome<StoreReply>> {
     const body = { type: 'request', request } as const;
-    if (isRead(request) || timeoutMs <= attemptTimeoutMs) return this.#bridge.ask(to, body, timeoutMs);
+    if (isRead(request) || timeoutMs <= attemptTimeoutMs) return this.#connection.ask(to, body, timeoutMs);
     // A write cannot be sent again, so it waits for its reply. Only the next requests go to another replica.
-    const cancel = this.#fabric.after(attemptTimeoutMs, () => this.#replicas.next(to));
-    return this.#bridge.ask(to, body, timeoutMs).finally(cancel);
+    const cancel = this.#clock.after(attemptTimeoutMs, () => this.#replicas.next(to));
+    return this.#connection.ask(to, body, timeoutMs).finally(cancel);
   }
 
   #target(options: StoreRequestOptions | undefined): StoreRef {

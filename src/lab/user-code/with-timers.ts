@@ -1,9 +1,9 @@
 /** Gives the code of a test the timers and dates of its simulated cluster, or warns if it uses the real ones. */
 
-import type { Cluster } from '../../../cluster/cluster.ts';
-import { type StressVerdict, withWarning } from '../../stress/core/verdict.ts';
-import { patchClock } from './patch-clock.ts';
-import { timerScopes } from './timer-scope.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { patchClock } from '../../platform/io/scopes/patch-clock.ts';
+import { timerScopes } from '../../platform/io/scopes/timer-scope.ts';
+import { type StressVerdict, withWarning } from '../stress/core/verdict.ts';
 
 /** Looking at a stack takes long, and libraries can read the clock at each request. */
 const looksMax = 200;
@@ -33,9 +33,10 @@ export async function withTimers<Result extends { readonly verdict: StressVerdic
     if (place === null) return;
     warning = `${place} uses ${name} in real time, but the cluster is simulated: add fakeTimers: true to the test`;
   };
+  const fake = isFake ? clock : null;
   const restore = patchClock();
   try {
-    const result = await timerScopes.run({ clock, isFake, onRealClock, ended: ended.signal, owner }, run);
+    const result = await timerScopes.run({ timers: fake, dates: fake, onRealClock, ended: ended.signal, owner }, run);
     if (errors.length > 0) throw errors[0];
     return warning === null ? result : { ...result, verdict: withWarning(result.verdict, warning) };
   } finally {
@@ -46,7 +47,7 @@ export async function withTimers<Result extends { readonly verdict: StressVerdic
 
 /** Returns the file and line that use the clock, or null if they belong to Node.js or to a library. */
 function callerOfClock(): string | null {
-  // Below the message are this function, `onRealClock`, `fakeScope` and the replacement.
+  // Below the message are this function, `onRealClock`, `scopeWith` and the replacement.
   const frame = new Error('clock').stack?.split('\n')[5] ?? '';
   if (/node_modules|node:/.test(frame)) return null;
   const [, file, line] = /([^/\\(?]+)(?:\?[^:]*)?:(\d+):\d+\)?$/.exec(frame) ?? [];

@@ -1,0 +1,24 @@
+/** What a client of the store needs. The program's bridge and fabric provide it, and so does a spawned actor. */
+import type { Observable } from 'rxjs';
+import type { StoreRef, WatchItem, WatchRequest } from '../../../kubernetes/protocol/store.ts';
+import type { AskOutcome } from '../../../runtime/actor/flow.ts';
+import type { StoreReply, StoreRequest } from '../../../store/replica/store-request.ts';
+import type { WaitClock } from '../../../waiting/deadline.ts';
+
+export interface StoreConnection {
+  /** True after the cluster has ended. */
+  readonly isClosed: boolean;
+  ask(
+    to: StoreRef,
+    body: { readonly type: 'request'; readonly request: StoreRequest },
+    timeoutMs: number,
+  ): Promise<AskOutcome<StoreReply>>;
+  stream(to: StoreRef, body: { readonly type: 'watch'; readonly request: WatchRequest }): Observable<WatchItem>;
+}
+
+/** See Fabric. */
+export interface StoreClock extends WaitClock {
+  after(delayMs: number, run: () => void): () => void;
+  drive<T>(promise: Promise<T>): Promise<T>;
+  observable<T>(source$: Observable<T>): Observable<T>;
+}

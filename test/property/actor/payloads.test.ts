@@ -1,0 +1,46 @@
+/** The payloads of spawned actors, judged by structuredClone, through the codec of threads and the copier. */
+import { deepStrictEqual } from 'node:assert';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { decodePayload, encodePayload } from '../../../src/cluster/actor-api/payloads.ts';
+import { decodeBatch, encodeEnvelope } from '../../../src/runtime/host/codec.ts';
+import { Copier } from '../../../src/runtime/host/copier.ts';
+import { type Envelope, operation } from '../../../src/runtime/host/envelope.ts';
+import { cloneable, shapeOf } from './cloneable.ts';
+
+const copier = new Copier();
+const links = {
+  'between threads': (envelope: Envelope) => decodeBatch(encodeEnvelope(envelope).slice())[0].envelope,
+  'within a heap': (envelope: Envelope) => copier.copy(envelope).envelope,
+};
+const sent = (value: unknown, link = links['between threads']) =>
+  decodePayload(link([operation.reply, 1, encodePayload(value, 'message')])[2], (path) => ({ path }));
+
+test.each(Object.entries(links))('a value arrives as structuredClone delivers it, %s', (_name, link) => {
+  fc.assert(
+    fc.property(cloneable, (value) => deepStrictEqual(shapeOf(sent(value, link)), shapeOf(structuredClone(value)))),
+    { numRuns: 1_000 },
+  );
+});
+
+test.each([
+  [{ items: [1, { callback() {} }] }, 'message.items[1].callback', 'a function'],
+  [new Map([['a key', Symbol('x')]]), 'message["a key"]', 'a symbol'],
+  [[Promise.resolve()], 'message[0]', 'an instance of Promise'],
+  [{ seen: new WeakSet() }, 'message.seen', 'an instance of WeakSet'],
+  [new Error('', { cause: new SharedArrayBuffer(1) }), 'message.cause', 'an instance of SharedArrayBuffer'],
+])('what cannot be cloned is refused with its field: %#', (value, field, found) => {
+  expect(() => sent(value)).toThrow(`${field} must be data that can be cloned, not ${found}`);
+});
+
+test('a view arrives without the rest of its buffer', () => {
+  const received = sent([Buffer.from('pooled'), new Float64Array([1, 2, 3]).subarray(1, 2)]) as Uint8Array[];
+  expect(received).toEqual([new TextEncoder().encode('pooled'), new Float64Array([2])]);
+  expect(received.map(({ buffer }) => buffer.byteLength)).toEqual([6, 8]);
+});
+
+test.each(Object.entries(links))('the deepest value arrives, and a deeper one is refused, %s', (_name, link) => {
+  const nested = (levels: number) => Array.from({ length: levels }).reduce((inner) => new Set([inner]), 1);
+  expect(sent(nested(1_000), link)).toBeInstanceOf(Set);
+  expect(() => sent(nested(1_001), link)).toThrow('message is nested deeper than 1000 levels');
+});
