@@ -1,6 +1,14 @@
 /** The children of a spawned actor. The host supervises them, and ends them when their parent crashes. */
 import { Subscription, skip, take } from 'rxjs';
-import { ArgumentError, anything, callback, fields, options, requireArgument, text } from '../../base/argument-checks.ts';
+import {
+  ArgumentError,
+  anything,
+  callback,
+  fields,
+  options,
+  requireArgument,
+  text,
+} from '../../base/argument-checks.ts';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
 import type { Effect } from '../../runtime/actor/effect.ts';
 import { awaitStart, type Messenger, refTo } from './actor-ref.ts';
@@ -78,12 +86,24 @@ export class Children {
     const differing = { definition: addressOf(actor), args: encodePayload(args, 'spawn: options.args') };
     const place = thread === undefined ? {} : { thread: sharedThreadName(thread, this.#context.args.member) };
     const child: Child = { path, life: new Subscription(), state: 'starting' };
-    const argsOf = (own: CustomArgs): CustomArgs => ({ ...own, ...differing, modules: [{ ...own.modules[0], url: actor.module }] });
+    const argsOf = (own: CustomArgs): CustomArgs => ({
+      ...own,
+      ...differing,
+      modules: [{ ...own.modules[0], url: actor.module }],
+    });
     const { args$ } = this.#context;
-    const spawning = { type: 'spawn', path, role: customRoleName, supervision: policyOf(supervision), ...place } as const;
+    const spawning = {
+      type: 'spawn',
+      path,
+      role: customRoleName,
+      supervision: policyOf(supervision),
+      ...place,
+    } as const;
     args$.pipe(take(1)).subscribe((own) => this.#emit({ args: argsOf(own), ...spawning }));
     // The child follows the masters of the cluster through the arguments of its parent.
-    child.life.add(args$.pipe(skip(1)).subscribe((own) => this.#emit({ type: 'reconfigure', path, args: argsOf(own) })));
+    child.life.add(
+      args$.pipe(skip(1)).subscribe((own) => this.#emit({ type: 'reconfigure', path, args: argsOf(own) })),
+    );
     this.#children.set(path, [...(this.#children.get(path) ?? []), child]);
     return child;
   }
