@@ -1,6 +1,7 @@
 /** Connects the host of a real thread with its environment: clocks, event loop, timers, and links to other threads. */
 
 import { performance } from 'node:perf_hooks';
+import { nextTick } from 'node:process';
 import type { MessagePort } from 'node:worker_threads';
 import type { MonotonicMs, WallMs } from '../../base/brand.ts';
 import { timerDelayMs } from '../../base/timer-limit.ts';
@@ -12,6 +13,7 @@ import type { HostEvent, HostWorld } from '../../runtime/host/host-world.ts';
 import { ProcessClock, processClockMemory } from '../../runtime/host/process-clock.ts';
 import { type ProcessorFault, restMs } from '../../runtime/host/slow-processor.ts';
 import type { ThreadEvent } from '../../runtime/host/thread-event.ts';
+import { batchOf, type PostedBatch, postBatch } from './batch-post.ts';
 import { MeshMember } from './mesh.ts';
 import { type ClockShare, type ThreadControl, threadStates } from './thread-control.ts';
 
@@ -25,6 +27,13 @@ export interface ThreadWorldOptions extends Omit<HostOptions, 'world'> {
 
 /** A timer that is due this much too early is left, because a new one in each turn would cost more than one turn. */
 const earlyMs = 10;
+
+/**
+ * The main thread and those of spawned actors serve callers that wait for each reply, and a round of the event loop
+ * would cost more than their turn. So they take turns at once, but only for this time after each round, because timers,
+ * sockets and other ports must get their share. The cluster's own threads always wait, which gives larger batches.
+ */
+const hurryMs = 5;
 
 /**
  * Returns the time of a clock that is equal on all threads of the process. `performance.now` counts from the start of
@@ -56,6 +65,10 @@ export class ThreadWorld implements HostWorld {
   #alarmMs = 0;
   /** The true time at which the current turn began. Node.js counts the delay of a timer from there. */
   #turnAtMs = 0;
+  /** The true time until which turns need not wait for the event loop; see `hurryMs`. */
+  #hurriesUntilMs = 0;
+  /** True if such a turn is about to begin. */
+  #isHurrying = false;
   #isClosed = false;
 
   constructor(options: ThreadWorldOptions) {
@@ -79,13 +92,16 @@ export class ThreadWorld implements HostWorld {
   }
 
   wake(): void {
-    if (this.#isClosed) return;
-    // An immediate runs after the event loop has polled for I/O. So all waiting messages are processed in the same
-    // turn.
-    this.#immediate ??= setImmediate(() => {
-      this.#immediate = undefined;
-      this.#turn();
-    });
+    if (this.#isClosed || this.#isHurrying || this.#immediate !== undefined) return;
+    if (this.#mayHurry()) {
+      this.#isHurrying = true;
+      // A tick runs after all Promise reactions, so the requests that they send are in the same turn.
+      nextTick(this.#hurriedTurn);
+    } else {
+      // An immediate runs after the event loop has polled for I/O. So all waiting messages are processed in the same
+      // turn.
+      this.#immediate = setImmediate(this.#polledTurn);
+    }
   }
 
   wakeAt(atMs: MonotonicMs): void {
@@ -107,7 +123,8 @@ export class ThreadWorld implements HostWorld {
   }
 
   post(peer: string, batch: Uint8Array): void {
-    this.#ports.get(peer)?.postMessage(batch, [batch.buffer as ArrayBuffer]);
+    const port = this.#ports.get(peer);
+    if (port !== undefined) postBatch(port, batch);
   }
 
   report(event: HostEvent): void {
@@ -120,9 +137,9 @@ export class ThreadWorld implements HostWorld {
     this.#peerClocks.delete(peer);
     this.host.connect(peer, paths);
     port.postMessage(this.#share);
-    port.on('message', (message: Uint8Array | ClockShare) => {
+    port.on('message', (message: PostedBatch | ClockShare) => {
       if (this.#ports.get(peer) !== port) return;
-      if (ArrayBuffer.isView(message)) this.host.receive(peer, message);
+      if (typeof message === 'string' || ArrayBuffer.isView(message)) this.#receive(peer, batchOf(message));
       else this.#peerClocks.set(peer, new ProcessClock(message.memory, message.thread));
     });
     port.on('close', () => {
@@ -189,6 +206,28 @@ export class ThreadWorld implements HostWorld {
       else this.directory.set(change.thread, change.paths);
     });
   }
+
+  #mayHurry(): boolean {
+    return this.#hurriesUntilMs !== 0 && this.#turnAtMs === 0 && trueMs() < this.#hurriesUntilMs;
+  }
+
+  #receive(peer: string, batch: Uint8Array): void {
+    const isAtOnce = !this.#isHurrying && this.#immediate === undefined && this.#mayHurry();
+    this.#isHurrying ||= isAtOnce;
+    this.host.receive(peer, batch);
+    if (isAtOnce) this.#hurriedTurn();
+  }
+
+  readonly #polledTurn = (): void => {
+    this.#immediate = undefined;
+    if (this.#state === undefined || this.#mesh !== undefined) this.#hurriesUntilMs = trueMs() + hurryMs;
+    this.#turn();
+  };
+
+  readonly #hurriedTurn = (): void => {
+    this.#isHurrying = false;
+    if (!this.#isClosed) this.#turn();
+  };
 
   #turn(): void {
     this.#standStill();

@@ -2,7 +2,8 @@
  * The two ways in which envelopes travel over a link: encoded to another thread, or copied within one heap. In both
  * ways, sender and receiver share no object.
  */
-import { concatBytes } from '../../base/bytes.ts';
+import { ByteSlab } from '../../base/byte-slab.ts';
+import { concatIn, newBytes } from '../../base/bytes.ts';
 import { encodeEnvelope, type ItemEnvelope, type OwnedEnvelope } from './codec.ts';
 import { Copier } from './copier.ts';
 import { type Envelope, operation } from './envelope.ts';
@@ -20,12 +21,17 @@ export interface Packing<Packed extends Parcel = Parcel> {
   join(parcels: readonly Packed[]): Batch;
 }
 
-/** A batch has memory of its own, so that it can be transferred to the other thread. */
+/** An encoded batch above this size has memory of its own, so that it can be transferred to the other thread. */
+export const smallBatchBytes = 512;
+
+const slab = new ByteSlab();
+const allocate = (length: number): Uint8Array => (length > smallBatchBytes ? newBytes(length) : slab.take(length));
+
 export const encoding: Packing<Uint8Array> = {
   pack: encodeEnvelope,
   packToKeep: (envelope) => encodeEnvelope(envelope).slice(),
   packRepeated: ([, id, sequence]) => encodeEnvelope([operation.repeatedItem, id, sequence]),
-  join: concatBytes,
+  join: (parcels) => concatIn(parcels, allocate),
 };
 
 export function copying(): Packing<OwnedEnvelope> {

@@ -1,0 +1,26 @@
+/**
+ * Posts batches over a port. A small one travels as a string, because a transferred buffer costs more than the copy: it
+ * is allocated, detached, and freed by the garbage collector of the other thread.
+ */
+import { Buffer } from 'node:buffer';
+import type { MessagePort } from 'node:worker_threads';
+import { ByteSlab } from '../../base/byte-slab.ts';
+import { smallBatchBytes } from '../../runtime/host/packing.ts';
+
+export type PostedBatch = string | Uint8Array;
+
+const scratch = Buffer.allocUnsafeSlow(smallBatchBytes);
+const slab = new ByteSlab();
+
+export function postBatch(port: MessagePort, batch: Uint8Array): void {
+  if (batch.length > smallBatchBytes) return port.postMessage(batch, [batch.buffer as ArrayBuffer]);
+  scratch.set(batch);
+  port.postMessage(scratch.toString('latin1', 0, batch.length));
+}
+
+export function batchOf(posted: PostedBatch): Uint8Array {
+  if (typeof posted !== 'string') return posted;
+  const batch = slab.take(posted.length);
+  for (let index = 0; index < batch.length; index += 1) batch[index] = posted.charCodeAt(index);
+  return batch;
+}
