@@ -57,9 +57,7 @@ export class RingBuffer<T> {
   }
 
   #grow(): void {
-    const slots: (T | undefined)[] = Array.from({
-      length: Math.min(this.capacity, Math.max(4, this.#slots.length * 2)),
-    });
+    const slots: (T | undefined)[] = new Array(Math.min(this.capacity, Math.max(4, this.#slots.length * 2)));
     for (let index = 0; index < this.#length; index += 1) slots[index] = this.at(index);
     this.#slots = slots;
     this.#head = 0;

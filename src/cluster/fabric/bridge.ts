@@ -91,7 +91,7 @@ export class Bridge {
     timeoutMs: number,
   ): Promise<AskOutcome<ReplyOf<P['asks'][Type]>>> {
     if (this.#state === 'closed') return Promise.resolve({ type: 'failed', failure: sendFailures.cancelled });
-    const listening = Array.from(this.askListeners, (listener) => listener(to, body));
+    const listening = this.askListeners.size === 0 ? [] : Array.from(this.askListeners, (listen) => listen(to, body));
     return new Promise((resolve) => {
       const asking = this.#exchanges.ask<ReplyOf<P['asks'][Type]>>(
         { to, body: markCallSite(body), timeoutMs },

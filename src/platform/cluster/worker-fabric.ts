@@ -127,28 +127,31 @@ export class WorkerFabric implements Fabric {
     if (entry === spawnedEntry) await worker.joinMesh(this.#mesh.join(name));
   }
 
-  startActors(thread: string, specs: readonly ActorSpec[]): Promise<void> {
-    return this.#call(thread, (control) => control.start(specs));
+  async startActors(thread: string, specs: readonly ActorSpec[]): Promise<void> {
+    if (!this.#mesh.has(thread)) return this.#thread(thread).call((control) => control.start(specs));
+    for (const spec of specs) this.#mesh.command(thread, { type: 'start', spec });
   }
 
-  stopActor(thread: string, path: string): Promise<void> {
-    return this.#call(thread, (control) => control.stop(path));
+  async stopActor(thread: string, path: string): Promise<void> {
+    if (!this.#mesh.has(thread)) return this.#thread(thread).call((control) => control.stop(path));
+    this.#mesh.command(thread, { type: 'stop', path });
   }
 
   killActor(thread: string, path: string): Promise<void> {
-    return this.#call(thread, (control) => control.kill(path));
+    return this.#injectFault(thread, 'kill', path);
   }
 
-  reconfigureActor(thread: string, path: string, args: unknown): Promise<void> {
-    return this.#notify(thread, (control) => control.reconfigure(path, args));
+  async reconfigureActor(thread: string, path: string, args: unknown): Promise<void> {
+    if (!this.#mesh.has(thread)) return this.#notify(thread, (control) => control.reconfigure(path, args));
+    this.#mesh.command(thread, { type: 'reconfigure', path, args });
   }
 
   suspendActor(thread: string, path: string): Promise<void> {
-    return this.#call(thread, (control) => control.suspend(path));
+    return this.#injectFault(thread, 'suspend', path);
   }
 
   resumeActor(thread: string, path: string): Promise<void> {
-    return this.#call(thread, (control) => control.resume(path));
+    return this.#injectFault(thread, 'resume', path);
   }
 
   async link(left: LinkEnd, right: LinkEnd): Promise<void> {
@@ -297,8 +300,10 @@ export class WorkerFabric implements Fabric {
   }
 
   /** The wait for a thread of spawned actors is limited, because one of them can block it forever. */
-  async #call(thread: string, use: (control: ThreadControl) => void | Promise<void>): Promise<void> {
-    return this.#mesh.has(thread) ? this.#notify(thread, use) : this.#thread(thread).call(use);
+  async #injectFault(thread: string, type: 'kill' | 'suspend' | 'resume', path: string): Promise<void> {
+    if (!this.#mesh.has(thread)) return this.#thread(thread).call((control) => control[type](path));
+    this.#mesh.command(thread, { type, path });
+    return this.#notify(thread, (control) => control.catchUp());
   }
 
   /** Calls a thread. A paused thread handles the call first when it resumes. */

@@ -9,13 +9,12 @@ import { smallBatchBytes } from '../../runtime/host/packing.ts';
 
 export type PostedBatch = string | Uint8Array;
 
-const scratch = Buffer.allocUnsafeSlow(smallBatchBytes);
 const slab = new ByteSlab();
 
 export function postBatch(port: MessagePort, batch: Uint8Array): void {
   if (batch.length > smallBatchBytes) return port.postMessage(batch, [batch.buffer as ArrayBuffer]);
-  scratch.set(batch);
-  port.postMessage(scratch.toString('latin1', 0, batch.length));
+  const bytes = Buffer.isBuffer(batch) ? batch : Buffer.from(batch.buffer, batch.byteOffset, batch.length);
+  port.postMessage(bytes.toString('latin1'));
 }
 
 export function batchOf(posted: PostedBatch): Uint8Array {

@@ -1,19 +1,33 @@
 /**
- * The threads of spawned actors are all linked with each other, and each has a copy of the directory. They get links
- * and routes over a port of their own, which they read before each turn. So a change applies as soon as it is posted,
- * and nobody waits for a thread that is paused or busy.
+ * The threads of spawned actors are all linked with each other, and each has a copy of the directory. They get links,
+ * routes and commands for their actors over a port of their own, which they read before each turn. So a change applies
+ * as soon as it is posted, and nobody has to wait for a thread that is paused or busy.
  */
 import { MessageChannel, type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
+import type { ActorSpec } from '../../runtime/host/cell.ts';
 import type { Directory } from '../../runtime/host/directory.ts';
+import { ScriptReceiver, ScriptSender } from './sent-scripts.ts';
+
+export type ActorCommand =
+  | { readonly type: 'start'; readonly spec: ActorSpec }
+  | { readonly type: 'reconfigure'; readonly path: string; readonly args: unknown }
+  | { readonly type: 'stop' | 'kill' | 'suspend' | 'resume'; readonly path: string };
 
 export type MeshChange =
   | { readonly type: 'link'; readonly peer: string; readonly port: MessagePort }
-  | { readonly type: 'routes'; readonly thread: string | null; readonly paths: readonly string[] };
+  | { readonly type: 'routes'; readonly thread: string | null; readonly paths: readonly string[] }
+  | ActorCommand;
+
+export interface MeshEnd {
+  readonly port: MessagePort;
+  /** One cell that counts the posted changes, because reading it costs less than asking the port. */
+  readonly posted: Int32Array;
+}
 
 /** The end on the main thread. */
 export class Mesh {
   readonly #directory: Directory;
-  readonly #ports = new Map<string, MessagePort>();
+  readonly #members = new Map<string, MeshEnd & { readonly scripts: ScriptSender }>();
 
   /** `directory` is that of the main thread. */
   constructor(directory: Directory) {
@@ -21,53 +35,78 @@ export class Mesh {
   }
 
   has(thread: string): boolean {
-    return this.#ports.has(thread);
+    return this.#members.has(thread);
   }
 
-  /** Links a new thread with all others. Returns the port for its `MeshMember`. */
-  join(thread: string): MessagePort {
-    const { port1: own, port2 } = new MessageChannel();
-    for (const [peer, other] of this.#ports) {
+  /** Links a new thread with all others. Returns the end for its `MeshMember`. */
+  join(thread: string): MeshEnd {
+    const { port1, port2 } = new MessageChannel();
+    const own = { port: port1, posted: new Int32Array(new SharedArrayBuffer(4)), scripts: new ScriptSender() };
+    for (const [peer, other] of this.#members) {
       const link = new MessageChannel();
-      own.postMessage({ type: 'link', peer, port: link.port1 } satisfies MeshChange, [link.port1]);
-      other.postMessage({ type: 'link', peer: thread, port: link.port2 } satisfies MeshChange, [link.port2]);
+      post(own, { type: 'link', peer, port: link.port1 });
+      post(other, { type: 'link', peer: thread, port: link.port2 });
     }
-    for (const [peer, paths] of this.#directory.paths())
-      own.postMessage({ type: 'routes', thread: peer, paths } satisfies MeshChange);
-    this.#ports.set(thread, own);
-    return port2;
+    for (const [peer, paths] of this.#directory.paths()) post(own, { type: 'routes', thread: peer, paths });
+    this.#members.set(thread, own);
+    return { port: port2, posted: own.posted };
   }
 
   leave(thread: string): void {
-    this.#ports.get(thread)?.close();
-    this.#ports.delete(thread);
+    this.#members.get(thread)?.port.close();
+    this.#members.delete(thread);
+  }
+
+  command(thread: string, command: ActorCommand): void {
+    const member = this.#members.get(thread);
+    if (member !== undefined) post(member, withArgs(command, member.scripts));
   }
 
   /** See Directory.set. */
   setRoutes(thread: string | null, paths: readonly string[]): void {
-    for (const port of this.#ports.values()) port.postMessage({ type: 'routes', thread, paths } satisfies MeshChange);
+    for (const member of this.#members.values()) post(member, { type: 'routes', thread, paths });
     this.#directory.set(thread, paths);
   }
 }
 
 /** The end on a thread of spawned actors. */
 export class MeshMember {
-  readonly #port: MessagePort;
+  readonly #end: MeshEnd;
   readonly #apply: (change: MeshChange) => void;
+  readonly #scripts = new ScriptReceiver();
+  #received = 0;
 
-  constructor(port: MessagePort, apply: (change: MeshChange) => void) {
-    this.#port = port;
+  constructor(end: MeshEnd, apply: (change: MeshChange) => void) {
+    this.#end = end;
     this.#apply = apply;
-    port.on('message', apply);
+    end.port.on('message', (change: MeshChange) => this.#take(change));
   }
 
   /** Applies the changes that the event loop has not delivered yet. */
   catchUp(): void {
-    for (let next = receiveMessageOnPort(this.#port); next !== undefined; next = receiveMessageOnPort(this.#port))
-      this.#apply(next.message as MeshChange);
+    const { port, posted } = this.#end;
+    for (let left = (Atomics.load(posted, 0) - this.#received) | 0; left > 0; left -= 1) {
+      const next = receiveMessageOnPort(port);
+      if (next !== undefined) this.#take(next.message as MeshChange);
+    }
   }
 
   close(): void {
-    this.#port.close();
+    this.#end.port.close();
   }
+
+  #take(change: MeshChange): void {
+    this.#received += 1;
+    this.#apply(withArgs(change, this.#scripts));
+  }
+}
+
+function post({ port, posted }: MeshEnd, change: MeshChange): void {
+  port.postMessage(change, change.type === 'link' ? [change.port] : []);
+  Atomics.add(posted, 0, 1);
+}
+
+function withArgs(change: MeshChange, { convert }: ScriptSender | ScriptReceiver): MeshChange {
+  if (change.type === 'start') return { type: 'start', spec: { ...change.spec, args: convert(change.spec.args) } };
+  return change.type === 'reconfigure' ? { ...change, args: convert(change.args) } : change;
 }

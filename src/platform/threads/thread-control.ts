@@ -9,6 +9,7 @@ import type { DeadLetter } from '../../runtime/host/dead-letters.ts';
 import type { FaultRule } from '../../runtime/host/faults.ts';
 import type { HostFaults } from '../../runtime/host/host-faults.ts';
 import type { HostReport } from '../../runtime/host/host-report.ts';
+import type { MeshEnd } from './mesh.ts';
 
 export interface ThreadControl {
   /**
@@ -27,7 +28,9 @@ export interface ThreadControl {
   /** Creates the direct link to another thread. `port` is one end of a channel, and that thread gets the other end. */
   connect(peer: string, paths: readonly string[], port: MessagePort): void | Promise<void>;
   /** Makes this a thread of spawned actors; see mesh.ts. */
-  joinMesh(port: MessagePort): void | Promise<void>;
+  joinMesh(end: MeshEnd): void | Promise<void>;
+  /** Applies all changes of the mesh that were posted before. */
+  catchUp(): void | Promise<void>;
   setFaults(rules: readonly FaultRule[]): void | Promise<void>;
   setHostFaults(faults: HostFaults): void | Promise<void>;
   inspect(): HostReport | Promise<HostReport>;

@@ -14,7 +14,7 @@ import { ProcessClock, processClockMemory } from '../../runtime/host/process-clo
 import { type ProcessorFault, restMs } from '../../runtime/host/slow-processor.ts';
 import type { ThreadEvent } from '../../runtime/host/thread-event.ts';
 import { batchOf, type PostedBatch, postBatch } from './batch-post.ts';
-import { MeshMember } from './mesh.ts';
+import { type MeshChange, MeshMember } from './mesh.ts';
 import { type ClockShare, type ThreadControl, threadStates } from './thread-control.ts';
 
 export interface ThreadWorldOptions extends Omit<HostOptions, 'world'> {
@@ -166,13 +166,19 @@ export class ThreadWorld implements HostWorld {
       suspend: (path) => host.suspend(path),
       resume: (path) => host.resume(path),
       connect: (peer, paths, port) => this.connect(peer, paths, port),
-      joinMesh: (port) => this.#joinMesh(port),
+      joinMesh: (end) => {
+        this.#mesh = new MeshMember(end, (change) => this.#apply(change));
+      },
+      catchUp: () => this.#mesh?.catchUp(),
       setFaults: (rules) => host.setFaults(rules),
       setHostFaults: (faults) => {
         this.#slowProcessors = faults.processors.filter(({ thread }) => thread === host.thread);
         host.setHostFaults(faults);
       },
-      inspect: () => host.inspect(),
+      inspect: () => {
+        this.#mesh?.catchUp();
+        return host.inspect();
+      },
       deadLetters: () => host.deadLetters.newest(),
       observe: (enabled) => {
         host.transport.observe = enabled ? (...seen) => this.#observed(...seen) : null;
@@ -200,11 +206,21 @@ export class ThreadWorld implements HostWorld {
     if (this.#state !== undefined && Atomics.load(this.#state, 0) === threadStates.killed) process.exit();
   }
 
-  #joinMesh(port: MessagePort): void {
-    this.#mesh = new MeshMember(port, (change) => {
-      if (change.type === 'link') this.connect(change.peer, [], change.port);
-      else this.directory.set(change.thread, change.paths);
-    });
+  #apply(change: MeshChange): void {
+    const { host } = this;
+    switch (change.type) {
+      case 'link':
+        return this.connect(change.peer, [], change.port);
+      case 'routes':
+        return this.directory.set(change.thread, change.paths);
+      case 'start':
+        // The user and the supervisor can restart an actor at the same time.
+        return host.cellAt(change.spec.path) === undefined ? host.start(change.spec) : undefined;
+      case 'reconfigure':
+        return host.reconfigure(change.path, change.args);
+      default:
+        return host[change.type](change.path);
+    }
   }
 
   #mayHurry(): boolean {

@@ -10,6 +10,7 @@ import type { BugName } from '../../base/bugs.ts';
 import { processClockMemory } from '../../runtime/host/process-clock.ts';
 import type { ThreadEvent } from '../../runtime/host/thread-event.ts';
 import { PortTable } from '../system/port-table.ts';
+import type { MeshEnd } from './mesh.ts';
 import { type ControlledWorker, employWorker, keepWorker } from './spare-workers.ts';
 import { type ClockShare, type ThreadControl, threadStates } from './thread-control.ts';
 import { ThreadWorld } from './thread-world.ts';
@@ -120,8 +121,8 @@ export class WorkerThread implements Thread {
     });
   }
 
-  joinMesh(port: MessagePort): Promise<void> {
-    return this.call((control) => control.joinMesh(transfer(port, [port as never])));
+  joinMesh(end: MeshEnd): Promise<void> {
+    return this.call((control) => control.joinMesh(transfer(end, [end.port as never])));
   }
 
   openLink(peer: string, paths: readonly string[], port: MessagePort): Promise<void> {

@@ -4,6 +4,7 @@
  */
 import { Packr, Unpackr } from 'msgpackr';
 import { must } from '../../base/assert.ts';
+import type { ModulesArgs } from '../ports/modules-port.ts';
 import { type DuplicateItem, type Envelope, operation } from './envelope.ts';
 
 const packer = new Packr({ useRecords: false });
@@ -62,10 +63,18 @@ function withBodies(batch: Uint8Array, received: readonly Received[]): OwnedEnve
   });
 }
 
-/**
- * Returns a deep copy by encoding and decoding. Arguments for children are copied this way, so that actors share no
- * objects.
- */
+/** Returns a deep copy by encoding and decoding. */
 export function throughCodec<T>(value: T): T {
   return unpacker.unpack(packer.pack(value)) as T;
+}
+
+/**
+ * Returns a copy of an actor's arguments, so that actors share no mutable objects. They do share compiled modules,
+ * which are large and never change.
+ */
+export function copyArgs(args: unknown): unknown {
+  const { modules } = (args ?? {}) as ModulesArgs;
+  return modules === undefined
+    ? throughCodec(args)
+    : { ...throughCodec({ ...(args as object), modules: null }), modules };
 }

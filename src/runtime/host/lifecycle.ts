@@ -19,7 +19,7 @@ import { describeError, type ThrownError } from '../actor/thrown.ts';
 import type { ActorHolds } from './actor-holds.ts';
 import type { AskTable } from './ask-table.ts';
 import { type ActorSpec, Cell } from './cell.ts';
-import { throughCodec } from './codec.ts';
+import { copyArgs } from './codec.ts';
 import { type FaultyCallsOptions, withFaultyCalls } from './faulty-calls.ts';
 import type { FaultyDisks } from './faulty-disk.ts';
 import type { HeldMessages } from './held-messages.ts';
@@ -127,7 +127,7 @@ export class Lifecycle {
     assert(!this.#cells.has(spec.path), 'actor path is taken', { path: spec.path });
     this.#cancelRestart(spec.path);
     this.#crashes.delete(spec.path);
-    this.#launch({ ...spec, args: throughCodec(spec.args) }, new FaultRecord(spec.supervision ?? restartByDefault));
+    this.#launch({ ...spec, args: copyArgs(spec.args) }, new FaultRecord(spec.supervision ?? restartByDefault));
     if (spec.parent !== undefined) this.#cells.get(spec.parent)?.children.add(spec.path);
   }
 
@@ -136,8 +136,8 @@ export class Lifecycle {
     const cell = this.#cells.get(path) ?? this.failedAt(path);
     if (cell === undefined) return;
     assert(cell.spec.path === path, 'an actor is where its path says', { path });
-    cell.spec = { ...cell.spec, args: throughCodec(args) };
-    this.#options.kernel.deliver(cell, { type: 'reconfigured', args: throughCodec(args) });
+    cell.spec = { ...cell.spec, args: copyArgs(args) };
+    this.#options.kernel.deliver(cell, { type: 'reconfigured', args: copyArgs(args) });
   }
 
   /** Asks an actor to stop. Ends it by force after a grace period. Ignores unknown paths. */

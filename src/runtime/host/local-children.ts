@@ -4,7 +4,7 @@
  */
 import type { ActorHold, ActorHolds } from './actor-holds.ts';
 import type { ActorSpec } from './cell.ts';
-import { throughCodec } from './codec.ts';
+import { copyArgs } from './codec.ts';
 import type { Lifecycle } from './lifecycle.ts';
 
 export interface LocalChildrenOptions {
@@ -31,7 +31,7 @@ export class LocalChildren {
 
   /** Throws like Lifecycle.start. */
   start(spec: ActorSpec): void {
-    if (this.#options.holds.isKilled(spec.path)) this.#keep({ ...spec, args: throughCodec(spec.args) });
+    if (this.#options.holds.isKilled(spec.path)) this.#keep({ ...spec, args: copyArgs(spec.args) });
     else this.#options.lifecycle.start(spec);
   }
 
@@ -48,7 +48,7 @@ export class LocalChildren {
   reconfigure(path: string, args: unknown): void {
     const killed = this.#killed.get(path);
     if (killed === undefined) this.#options.lifecycle.reconfigure(path, args);
-    else this.#killed.set(path, { ...killed, args: throughCodec(args) });
+    else this.#killed.set(path, { ...killed, args: copyArgs(args) });
   }
 
   stop(path: string): void {

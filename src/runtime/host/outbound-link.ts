@@ -84,6 +84,7 @@ export class OutboundLink {
     this.#messagesInFlight -= messages;
     this.#bytesInFlight -= bytes;
     assert(this.#messagesInFlight >= 0 && this.#bytesInFlight >= 0, 'more was consumed than sent', { messages, bytes });
+    if (this.#waiting.length === 0) return;
     let sent = 0;
     for (const waiting of this.#waiting) {
       if (!this.#hasCredit()) break;

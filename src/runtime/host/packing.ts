@@ -13,6 +13,8 @@ import type { Parcel } from './outbound-link.ts';
 export type Batch = Uint8Array | readonly OwnedEnvelope[];
 
 export interface Packing<Packed extends Parcel = Parcel> {
+  /** The consumed messages from which a batch takes a refill of the window along. */
+  readonly refillFrom: number;
   pack(envelope: Envelope): Packed;
   /** Packs an envelope that is kept for a while. */
   packToKeep(envelope: Envelope): Packed;
@@ -28,16 +30,24 @@ const slab = new ByteSlab();
 const allocate = (length: number): Uint8Array => (length > smallBatchBytes ? newBytes(length) : slab.take(length));
 
 export const encoding: Packing<Uint8Array> = {
+  // A refill in each batch would double the encoding of a single ask.
+  refillFrom: 64,
   pack: encodeEnvelope,
   packToKeep: (envelope) => encodeEnvelope(envelope).slice(),
   packRepeated: ([, id, sequence]) => encodeEnvelope([operation.repeatedItem, id, sequence]),
-  join: (parcels) => concatIn(parcels, allocate),
+  join(parcels) {
+    const [only] = parcels;
+    return parcels.length === 1 && only !== undefined && only.length <= smallBatchBytes
+      ? only
+      : concatIn(parcels, allocate);
+  },
 };
 
 export function copying(): Packing<OwnedEnvelope> {
   const copier = new Copier();
   const pack = (envelope: Envelope): OwnedEnvelope => copier.copy(envelope);
   return {
+    refillFrom: 1,
     pack,
     packToKeep: pack,
     packRepeated: ([, id, sequence], { envelope }) => copier.copyAgain([operation.item, id, sequence, envelope[3]]),

@@ -7,7 +7,7 @@ import type { ActorStatus } from '../actor/failure.ts';
 import { reviveError } from '../actor/thrown.ts';
 import type { ActorSpec } from './cell.ts';
 import type { ChildNews, ChildOrder } from './child-message.ts';
-import { throughCodec } from './codec.ts';
+import { copyArgs } from './codec.ts';
 import { operation } from './envelope.ts';
 import type { HostEvent } from './host-world.ts';
 import type { Transport } from './transport.ts';
@@ -65,7 +65,7 @@ export class RemoteChildren {
     const child: RemoteChild = {
       id: this.#lastId,
       thread,
-      spec: { ...spec, args: throughCodec(spec.args) },
+      spec: { ...spec, args: copyArgs(spec.args) },
       phase: 'waiting',
       isStopping: false,
       family: new Map(),
@@ -77,7 +77,7 @@ export class RemoteChildren {
   }
 
   reconfigure(child: RemoteChild, args: unknown): void {
-    child.spec = { ...child.spec, args: throughCodec(args) };
+    child.spec = { ...child.spec, args: copyArgs(args) };
     this.#order(child, { type: 'reconfigure', args });
   }
 

@@ -237,7 +237,8 @@ export class Transport {
  * other messages anyway.
  */
 function takeBatch({ outbound, inbound }: Link, refillAlways: boolean, packing: Packing): Batch | null {
-  if (inbound.messages > 0 && (isRefillDue(inbound) || refillAlways || outbound.hasBatch())) {
+  const goesAlong = inbound.messages >= packing.refillFrom && (refillAlways || outbound.hasBatch());
+  if (goesAlong || isRefillDue(inbound)) {
     outbound.addControl(packing.pack([operation.consumed, inbound.messages, inbound.bytes]));
     inbound.messages = 0;
     inbound.bytes = 0;

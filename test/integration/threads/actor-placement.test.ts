@@ -124,6 +124,16 @@ describe.each([
   });
 });
 
+test('a program that retries a request without a pause does not starve its own timers', async () => {
+  await using cluster = await Cluster.start({ masters: 1, nodes: 0 });
+  const gone = await cluster.spawn('gone', probe);
+  await gone.stop();
+  const signal = AbortSignal.timeout(50);
+  let failures = 0;
+  while (!signal.aborted) await gone.ask('count').catch(() => (failures += 1));
+  expect(failures).toBeGreaterThan(0);
+});
+
 describe('only in simulation', () => {
   const start = () => Cluster.start({ masters: 1, nodes: 1, simulated: { seed: 1 } });
 
@@ -138,6 +148,31 @@ describe('only in simulation', () => {
     }
     expect(a.crashes).toHaveLength(11);
     expect(await b.ask('heard')).toEqual(['before']);
+  });
+
+  test('the number of links grows with the number of actors, and not with its square', async () => {
+    await using cluster = await start();
+    const links = (): number =>
+      cluster.inspection.universe?.threads().flatMap((thread) => thread.linkedPeers()).length ?? 0;
+    const counts = [links()];
+    for (const group of ['a', 'b']) {
+      for (let index = 0; index < 20; index += 1) await cluster.spawn(`${group}-${index}`, probe);
+      counts.push(links());
+    }
+    const [before = 0, first = 0, second = 0] = counts;
+    expect(first).toBeGreaterThan(before);
+    expect(second - first).toBe(first - before);
+    await cluster.actor('a-0').stop();
+    expect(cluster.inspection.universe?.directory.threadOf('a-0')).toBeUndefined();
+  });
+
+  test('a fault plan kills and restarts one actor of a shared thread', async () => {
+    await using cluster = await start();
+    const [a, b] = await Promise.all([cluster.spawn('a', probe, pool), cluster.spawn('b', probe, pool)]);
+    for (const actor of [a, b]) actor.tell('hear', 'before');
+    const { faults } = await cluster.faults.run({ steps: [{ kill: 'actor a', for: '1s' }] });
+    expect(faults).toMatchObject([{ targets: ['a'], prevented: null }]);
+    expect(await Promise.all([a.ask('heard'), b.ask('heard')])).toEqual([[], ['before']]);
   });
 
   test('a fork has the actors of a shared thread, and restarts one that has escalated', async () => {
