@@ -29,7 +29,7 @@ const pages: readonly Page[] = [
     name: 'store',
     title: 'Store, locks and elections',
     entry: 'threemaster',
-    files: /src\/store\/|\/api\/(store-|transaction-|coordination)/,
+    files: /\/store\/|\/api\/(transaction-|coordination)/,
     first: ['StoreClient', 'LockHandle'],
   },
   {
