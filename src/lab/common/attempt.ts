@@ -8,7 +8,7 @@ import { withinTime } from '../../cluster/fabric/deadline.ts';
 import type { Status } from '../../kubernetes/api/status.ts';
 import { isNotFound } from '../../kubernetes/api/status-errors.ts';
 import { isOutcomeUnknown } from '../../kubernetes/api/store-failures.ts';
-import { AskFailedError } from '../../runtime/actor/failure.ts';
+import { AskFailedError, StreamEndedError } from '../../runtime/actor/failure.ts';
 import { Deadline, type WaitClock } from '../../waiting/deadline.ts';
 import { waitUntil } from '../../waiting/wait-until.ts';
 import type { OutcomeKind } from '../stress/core/meter.ts';
@@ -32,6 +32,7 @@ const faultErrors: ReadonlySet<unknown> = new Set([
 function kindOf(error: unknown): Exclude<OutcomeKind, 'done' | 'seen'> {
   if (error instanceof WaitTimeoutError) return 'late';
   if (error instanceof AskFailedError && isCausedByFault(error)) return error.failure.definite ? 'refused' : 'unclear';
+  if (error instanceof StreamEndedError && isCausedByFault(error)) return 'unclear';
   if (error instanceof StoreRequestError) return error.definite ? 'refused' : 'unclear';
   const status = error instanceof StatusError ? error.status : statusOfClientNode(error);
   if (status === undefined) return 'failed';
