@@ -58,6 +58,7 @@ const asScript: BuildOptions = {
 
 /** This is a script. A thread that begins with a module has to start the module loader of Node.js first. */
 const workerEntry = 'src/platform/threads/worker-entry.ts';
+const compilerLibraries = 'src/platform/io/user-modules/libraries-entry.ts';
 const containerEntry = 'src/programs/container-thread.ts';
 /** Marks a complete dist/. */
 const completeMark = 'dist/complete';
@@ -92,7 +93,11 @@ const small = {
   entryNames: '[name]',
 };
 await Promise.all([
-  build({ ...asScript, ...small, entryPoints: [workerEntry] }),
+  build({
+    ...asScript,
+    ...small,
+    entryPoints: { 'worker-entry': workerEntry, 'compiler-libraries': compilerLibraries },
+  }),
   writeBundles(
     common,
     workers.filter((file) => !isModule(file)),

@@ -1,5 +1,6 @@
 /** Takes `import` and `export` out of the code that esbuild has printed. Nothing else changes its line or column. */
-import { type ImportSpecifier, initSync, parse } from 'es-module-lexer';
+import type { ImportSpecifier } from 'es-module-lexer';
+import { libraries } from './libraries.ts';
 
 export interface ImportStatement {
   readonly specifier: string;
@@ -26,8 +27,9 @@ const dynamicType = 2;
 const bindingForm = /(?:("(?:[^"\\]|\\.)*"|[^\s,{}]+) as )?([^\s,{}]+)/g;
 
 export function readModuleSyntax(code: string): ModuleSyntax {
-  initSync();
-  const [found, exported] = parse(code);
+  const { startLexer, lex } = libraries();
+  startLexer();
+  const [found, exported] = lex(code);
   const statements = found.filter(({ t }) => t === staticType);
   const calls = found.filter(({ t }) => t === dynamicType);
   const blank = (from: number, to: number) => ({ from, text: code.slice(from, to).replace(/[^\n]/g, ' ') });

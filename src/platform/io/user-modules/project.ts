@@ -1,7 +1,8 @@
 /** Reads what `package.json` and `tsconfig.json` say about a file. */
 import { readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { createFilesMatcher, createPathsMatcher, findTsconfig, parseTsconfig } from 'get-tsconfig';
+import type { TsConfigJsonResolved } from 'get-tsconfig';
+import { libraries } from './libraries.ts';
 
 interface Tsconfig {
   readonly version: string;
@@ -43,6 +44,7 @@ export function settingsOf(path: string): readonly string[] {
 
 /** tsx reads only the one of the working directory. The nearest one also serves a program that runs elsewhere. */
 function tsconfigFiles(path: string): readonly string[] {
+  const { findTsconfig } = libraries();
   const chosen = process.env['TSX_TSCONFIG_PATH'];
   const files = [chosen ? resolve(chosen) : undefined, findTsconfig(dirname(path)), findTsconfig(process.cwd())];
   return [...new Set(files)].filter((file) => file !== undefined);
@@ -52,6 +54,7 @@ function readTsconfig(path: string): Tsconfig {
   const version = versionOf(path);
   const known = tsconfigs.get(path);
   if (known?.version === version) return known;
+  const { createFilesMatcher, createPathsMatcher } = libraries();
   const parsed = { path, config: parseOrIgnore(path) };
   const tsconfig = {
     version,
@@ -63,7 +66,8 @@ function readTsconfig(path: string): Tsconfig {
 }
 
 /** Like tsx, ignores a file that cannot be read, such as one that extends a package which production does not have. */
-function parseOrIgnore(path: string): ReturnType<typeof parseTsconfig> {
+function parseOrIgnore(path: string): TsConfigJsonResolved {
+  const { parseTsconfig } = libraries();
   try {
     return parseTsconfig(path);
   } catch {

@@ -3,8 +3,8 @@ import { realpathSync, statSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
 import { dirname, extname, isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { moduleResolve } from 'import-meta-resolve';
 import type { Link } from '../../../runtime/ports/modules-port.ts';
+import { libraries } from './libraries.ts';
 import { isLibraryFile } from './library-files.ts';
 import { aliasesOf, isEsModule } from './project.ts';
 
@@ -68,6 +68,7 @@ function find(name: string, importer: string, kind: ImportKind): Found | undefin
 }
 
 function findInPackage(name: string, importer: string, kind: ImportKind): string | undefined {
+  const { moduleResolve } = libraries();
   const required = () => createRequire(importer).resolve(name);
   const imported = () => fileURLToPath(moduleResolve(name, pathToFileURL(importer), importConditions));
   const problems = [];

@@ -1,8 +1,8 @@
 /** A module of the user behaves as under tsx. Each project of projects.txt runs under real tsx and in our loader. */
 import { execFile } from 'node:child_process';
-import { mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -35,11 +35,9 @@ const driver = `
 
 beforeAll(async () => {
   for (const { folder, files } of projects) writeFiles(folder, files);
-  writeFiles(root, {
-    'driver.mjs': driver,
-    'package.json': '{ "imports": { "#workers/*": "./dist/workers/driver.js" } }',
-    'dist/workers/driver.js': '',
-  });
+  // The sources of the loader, in a package that shares our dist/.
+  writeFiles(root, { 'driver.mjs': driver, 'package.json': readFileSync('package.json', 'utf8') });
+  symlinkSync(resolve('dist'), join(root, 'dist'), 'junction');
   linkPackages(root, 'esbuild');
   await build({
     stdin: {
