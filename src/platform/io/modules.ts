@@ -4,13 +4,14 @@ import type { Port } from '../../runtime/actor/port.ts';
 import type { CompiledModule, ModulesArgs, ModulesEvent } from '../../runtime/ports/modules-port.ts';
 import { importEach } from './import-modules.ts';
 import { instantiateModule } from './user-modules/instantiate.ts';
+import { sendCountsSoon } from './user-modules/vitest/thread-counts.ts';
 
 export { compileModule } from './user-modules/compile.ts';
 
 /** Opens the port and imports the modules at once. */
 export function openModules(emit: (event: ModulesEvent) => void, _self: Address, { modules = [] }: ModulesArgs): Port {
   if (modules.length > 0) void importModules(modules).then(emit);
-  return { handle: () => {}, close: () => {} };
+  return { handle: () => {}, close: sendCountsSoon };
 }
 
 /** Makes new instances of modules, in order. Never rejects. */

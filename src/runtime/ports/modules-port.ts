@@ -17,6 +17,8 @@ export interface ModuleScript {
   /** What was compiled. The `url` of the module can be replaced with that of any other file. */
   readonly entry: Link;
   readonly files: readonly CompiledFile[];
+  /** Where a thread sends its counts, if Vitest is measuring coverage. */
+  readonly coverageChannel?: string;
 }
 
 /** Where a specifier leads: to a file of the user, or to one that Node.js loads with `import` or `require`. */
@@ -29,7 +31,7 @@ export interface Link {
 /** One file of the user, as the source of a function that creates an instance of it. */
 export interface CompiledFile {
   readonly url: string;
-  /** The file name in stack traces. It differs for each version of the code. */
+  /** The name of its script. Only code that Vitest's coverage can read has the path of the file. */
   readonly name: string;
   readonly format: 'module' | 'async module' | 'commonjs';
   /** Whether TypeScript would turn its `import` statements into `require` calls. */

@@ -7,10 +7,13 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { fnv1a } from '../../../base/hash.ts';
-import type { CompiledFile, CompiledModule, Link } from '../../../runtime/ports/modules-port.ts';
+import type { CompiledFile, CompiledModule, Link, ModuleScript } from '../../../runtime/ports/modules-port.ts';
 import { areCurrent, compileFile, type Versions } from './compile-file.ts';
 import { transformAsync } from './esbuild.ts';
 import { resolveLink } from './resolve.ts';
+import { coveredFile } from './vitest/covered-file.ts';
+import { receiveCounts } from './vitest/thread-counts.ts';
+import { VitestWorker } from './vitest/vitest-worker.ts';
 
 interface Compilation {
   readonly module: CompiledModule;
@@ -59,11 +62,17 @@ async function compile(url: string): Promise<Compilation> {
   // The loop also visits the files that it adds. One that cannot be compiled fails only if it is ever loaded.
   for (const file of files.values())
     for (const link of [...file.requires, ...file.dynamicImports]) await add(link).catch(() => {});
-  const script = { entry, files: [...files.values()] };
+  const script = { entry, ...(await withCoverage([...files.values()])) };
   const compilation = {
     module: { url, script: { name: `${url} ${fnv1a(JSON.stringify(script))}`, ...script } },
     versions,
   };
   compilations.set(url, compilation);
   return compilation;
+}
+
+async function withCoverage(files: readonly CompiledFile[]): Promise<Pick<ModuleScript, 'files' | 'coverageChannel'>> {
+  const vitest = VitestWorker.measuring();
+  if (vitest === undefined) return { files };
+  return { files: await Promise.all(files.map((file) => coveredFile(file, vitest))), coverageChannel: receiveCounts() };
 }

@@ -1,4 +1,5 @@
 /** Loads packages and built-in modules through Node.js, once for each thread. */
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import type { Link, StaticImport } from '../../../runtime/ports/modules-port.ts';
@@ -6,6 +7,9 @@ import { loadModule } from '../load-module.ts';
 import { asNamespace, type Exports } from './interop.ts';
 
 const library = 'threemaster';
+/** A package outlives the actor that happens to load it, so its timers and errors must not belong to that actor. */
+const outsideOfActors = AsyncLocalStorage.snapshot();
+const nativeRequire = createRequire(import.meta.url);
 const imported = new Map<string, Exports>();
 const views = new Map<string, Exports>();
 let provided: Exports | undefined;
@@ -22,14 +26,14 @@ export function loadedPackage(link: Link | StaticImport): Exports | undefined {
 }
 
 export async function importPackage({ specifier, url }: Link): Promise<Exports> {
-  const loaded = (await loadModule(url)) as Exports;
+  const loaded = (await outsideOfActors(loadModule, url)) as Exports;
   const exports = specifier === library && provided !== undefined ? { ...loaded, ...provided } : loaded;
   imported.set(url, exports);
   return exports;
 }
 
 export function requirePackage({ url }: Link): unknown {
-  return createRequire(import.meta.url)(url.startsWith('file:') ? fileURLToPath(url) : url);
+  return outsideOfActors(nativeRequire, url.startsWith('file:') ? fileURLToPath(url) : url);
 }
 
 /** Returns what an `import` of a package gives where nothing can be awaited. */

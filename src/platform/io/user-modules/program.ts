@@ -7,6 +7,7 @@ import { type Transforming, transformAsync, transformSync } from './esbuild.ts';
 import { resolveLink } from './resolve.ts';
 import { mapStackTraces } from './source-maps.ts';
 import { dataUrlOf } from './transform.ts';
+import { startCounting } from './vitest/thread-counts.ts';
 
 /** A file from which specifiers are resolved. */
 export type Parent = Pick<CompiledFile, 'url'> & Partial<Pick<CompiledFile, 'dynamicImports' | 'requires'>>;
@@ -14,7 +15,7 @@ export type Parent = Pick<CompiledFile, 'url'> & Partial<Pick<CompiledFile, 'dyn
 type FileFunction = (...scope: readonly unknown[]) => unknown;
 
 const programs = new Map<string, Program>();
-const functions = new Map<string, FileFunction>();
+const functions = new WeakMap<CompiledFile, FileFunction>();
 
 export function programOf(script: ModuleScript): Program {
   const program = programs.get(script.name) ?? new Program(script);
@@ -24,11 +25,11 @@ export function programOf(script: ModuleScript): Program {
 
 /** Returns the function that transform.ts has made of a file. Debuggers find the source through its source map. */
 export function functionOf(file: CompiledFile): FileFunction {
-  const known = functions.get(file.name);
+  const known = functions.get(file);
   if (known !== undefined) return known;
   const code = `${file.code}\n//# sourceMappingURL=${dataUrlOf(file.sourceMap)}`;
   const created: FileFunction = runInThisContext(code, { filename: file.name });
-  functions.set(file.name, created);
+  functions.set(file, created);
   return created;
 }
 
@@ -36,7 +37,8 @@ export class Program {
   readonly #files: Map<string, CompiledFile>;
   readonly #entries: Map<string, Link>;
 
-  constructor({ entry, files }: ModuleScript) {
+  constructor({ entry, files, coverageChannel }: ModuleScript) {
+    if (coverageChannel !== undefined) startCounting(files, coverageChannel);
     this.#files = new Map(files.map((file) => [file.url, file]));
     const links = files.flatMap((file) => [...file.requires, ...file.dynamicImports, ...file.imports]);
     this.#entries = new Map([...links.map((link) => [link.url, link] as const), [entry.specifier, entry]]);

@@ -26,6 +26,7 @@ const loaders: Readonly<Record<string, Loader>> = {
   '.txt': 'text',
 };
 const parameters = '__host, __load, require, module, __dirname, __filename';
+export const moduleHead = `(${parameters}, __imports) =>`;
 const meta = { 'import.meta': '__host.meta' };
 
 export function* transformFile(path: string, source: string): Transforming<Transformed> {
@@ -87,7 +88,7 @@ function* asModule(source: string, options: TransformOptions, isDeclared: boolea
     const variable = syntax.exports.get(name) ?? name;
     return `get ${JSON.stringify(name)}() { return ${Object.hasOwn(references, variable) ? references[variable] : variable} }`;
   });
-  const head = `((${parameters}, __imports) => ${isAsync ? 'async ' : ''}function* () { 'use strict';`;
+  const head = `(${moduleHead} ${isAsync ? 'async ' : ''}function* () { 'use strict';`;
   const wrapped = `${head} __host.exports = { __proto__: null, ${getters.join(', ')} }; yield;\n${code}})`;
   return { format: isAsync ? 'async module' : 'module', code: withQuotedNames(wrapped), sourceMap: map, syntax };
 }
