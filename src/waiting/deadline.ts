@@ -1,4 +1,5 @@
 /** The time limit of a call. A call creates one deadline, and gives each of its steps the time that is left. */
+import { performance, sleep } from './real-timers.ts';
 
 /** Real or simulated time. */
 export interface WaitClock {
@@ -8,7 +9,7 @@ export interface WaitClock {
 
 export const realTime: WaitClock = {
   monotonicMs: () => performance.now(),
-  sleep: (durationMs) => new Promise((resolve) => void setTimeout(resolve, durationMs)),
+  sleep,
 };
 
 export class Deadline {

@@ -144,6 +144,19 @@ fileRule('tests and benchmarks read nothing from outside of the repository', {
   bad: ['test/new.test.ts', `const folder = resolve(${"'../inputs'"});`],
 });
 
+fileRule('code that runs beside the fake timers of a test takes its timers from src/waiting/real-timers.ts', {
+  files:
+    /^src\/(waiting\/(?!real-timers)|platform\/(cluster\/(?!long-timer)|data-directory|threads)|lab\/(?!user-code)).*\.ts$/,
+  problems: ({ text }) =>
+    matches(
+      code(text),
+      /(?<![.\w])(set(Timeout|Interval|Immediate)(?=\()|performance(?=\.now)|Date\.now)|node:timers/g,
+    ).filter(
+      (found) => !new RegExp(`import \\{[^}]*\\b${found}\\b[^}]*\\} from '[./\\w]*real-(timers|immediates)`).test(text),
+    ),
+  bad: ['src/lab/new.ts', 'setTimeout(go, 5);', 'const startMs = performance.now();', 'const nowMs = Date.now();'],
+});
+
 fileRule('waits and retries use src/waiting and src/base/backoff.ts', {
   // Stand-ins imitate the retries of other programs.
   files: /^(src|actors)\/(?!waiting\/|programs\/|base\/backoff).*\.ts$/,

@@ -1,5 +1,6 @@
 /** The loop of every experiment: takes trials from a generator, runs them, and gives it their results. */
 
+import { performance } from '../../waiting/real-timers.ts';
 import type { TrialGenerator } from './core/generator.ts';
 import { listed } from './core/generator.ts';
 

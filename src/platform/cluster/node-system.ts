@@ -7,14 +7,15 @@ import { existsSync, statSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { availableParallelism } from 'node:os';
 import { join, resolve } from 'node:path';
-import { clearTimeout, setTimeout } from 'node:timers';
 import { pathToFileURL } from 'node:url';
 import type { Environment, OperatingSystem } from '../../cluster/options/environment.ts';
+import { clearTimeout, setTimeout } from '../../waiting/real-timers.ts';
 import { readAcceptedKeys, readTokenKey } from '../data-directory/token-keys.ts';
 import { dataFileProblem } from '../io/output-file.ts';
 import { actorScopes } from '../io/scopes/actor-scopes.ts';
 import { readTextFile } from '../io/text-file.ts';
 import { currentLoading } from '../io/user-modules/loading.ts';
+import { setImmediate } from '../system/real-immediates.ts';
 import { system } from '../system/system.ts';
 import { userShell } from '../system/user-shell.ts';
 

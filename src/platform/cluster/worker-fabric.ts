@@ -1,12 +1,9 @@
 /** The fabric of real threads. Each thread is a Worker, except for the main thread, which can run actors, too. */
 
-import { performance } from 'node:perf_hooks';
-import { setTimeout as delay } from 'node:timers/promises';
 import type { Observable } from 'rxjs';
 import { must } from '../../base/assert.ts';
 import type { WallMs } from '../../base/brand.ts';
 import type { BugName } from '../../base/bugs.ts';
-import { timerDelayMs, timerMsMax } from '../../base/timer-limit.ts';
 import { withinTime } from '../../cluster/fabric/deadline.ts';
 import type { Fabric, FabricEvents, LinkEnd, ThreadPlan } from '../../cluster/fabric/fabric.ts';
 import { spawnedEntry } from '../../cluster/topology/topology.ts';
@@ -15,6 +12,7 @@ import type { ActorSpec } from '../../runtime/host/cell.ts';
 import type { FaultRule } from '../../runtime/host/faults.ts';
 import { type HostFaults, noHostFaults } from '../../runtime/host/host-faults.ts';
 import type { HostReport } from '../../runtime/host/host-report.ts';
+import { clearTimeout, lateValue, performance, setTimeout, wallClockMs } from '../../waiting/real-timers.ts';
 import { PortTable } from '../system/port-table.ts';
 import { system } from '../system/system.ts';
 import { Mesh } from '../threads/mesh.ts';
@@ -22,6 +20,7 @@ import { linkThreads, OwnThread, type Thread, WorkerThread } from '../threads/th
 import { ThreadClocks } from '../threads/thread-clocks.ts';
 import type { ThreadControl } from '../threads/thread-control.ts';
 import { ThreadWorld } from '../threads/thread-world.ts';
+import { startLongTimer } from './long-timer.ts';
 import { nodeEnvironment } from './node-system.ts';
 
 export interface WorkerFabricOptions extends FabricEvents {
@@ -229,7 +228,7 @@ export class WorkerFabric implements Fabric {
   async inspect(thread: string, extraMs = 0): Promise<HostReport | null> {
     const worker = this.#workers.get(thread);
     if (worker === undefined || worker.isPaused) return null;
-    const silence = delay(inspectTimeoutMs + extraMs, null, { ref: false });
+    const silence = lateValue(inspectTimeoutMs + extraMs, null);
     return Promise.race([worker.call((control) => control.inspect()).catch(() => null), silence]);
   }
 
@@ -242,7 +241,7 @@ export class WorkerFabric implements Fabric {
   }
 
   wallMs(): WallMs {
-    return Date.now() as WallMs;
+    return wallClockMs() as WallMs;
   }
 
   monotonicMs(): number {
@@ -258,10 +257,7 @@ export class WorkerFabric implements Fabric {
   }
 
   after(delayMs: number, run: () => void): () => void {
-    const wait = (leftMs: number): NodeJS.Timeout =>
-      setTimeout(leftMs > timerMsMax ? () => (timer = wait(leftMs - timerMsMax)) : run, timerDelayMs(leftMs));
-    let timer = wait(delayMs);
-    return () => clearTimeout(timer);
+    return startLongTimer({ setTimeout, clearTimeout }, delayMs, run);
   }
 
   inBackground(delayMs: number, run: () => void): () => void {

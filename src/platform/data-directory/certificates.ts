@@ -26,6 +26,7 @@ import type { ClusterCertificates, KeyedCertificate } from '../../cluster/topolo
 import type { FrontProxy } from '../../control-plane/apiserver/objects/settings.ts';
 import { frontProxyName } from '../../control-plane/apiserver/requests/extensions/trust.ts';
 import { machinePrefix } from '../../control-plane/controllers/certificatesigning/signers.ts';
+import { wallClockMs } from '../../waiting/real-timers.ts';
 import { keyIdentifiers } from '../io/key-identifiers.ts';
 
 const mastersGroup = 'system:masters';
@@ -236,7 +237,7 @@ function importKey(key: string): Promise<webcrypto.CryptoKey> {
 }
 
 function validity(): { readonly notBefore: Date; readonly notAfter: Date } {
-  return { notBefore: new Date(Date.now() - backdatedMs), notAfter: new Date(Date.now() + validityMs) };
+  return { notBefore: new Date(wallClockMs() - backdatedMs), notAfter: new Date(wallClockMs() + validityMs) };
 }
 
 function makeKeys(): Promise<webcrypto.CryptoKeyPair> {

@@ -20,6 +20,7 @@ import { noReplica } from '../../store/raft/message.ts';
 import { campaign, readCampaign } from '../../store/replica/recipes/election.ts';
 import type { StoreReply, StoreRequest } from '../../store/replica/store-request.ts';
 import { Deadline, realTime } from '../../waiting/deadline.ts';
+import { clearInterval, setInterval } from '../../waiting/real-timers.ts';
 import { waitUntil } from '../../waiting/wait-until.ts';
 import { GrpcCalls } from '../io/etcd/grpc-calls.ts';
 import { isProcessRunning, ownNamespace, ownProcess, type ProcessIdentity } from './process-identity.ts';

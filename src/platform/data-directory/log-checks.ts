@@ -23,6 +23,7 @@ import type { MemberListRecord } from '../../cluster/topology/member-list.ts';
 import { replicaIdOf } from '../../cluster/topology/names.ts';
 import { segmentLengthsFile } from '../../store/replica/segment-lengths.ts';
 import { forgetfulMajority } from '../../store/replica/surviving-log.ts';
+import { wallClockMs } from '../../waiting/real-timers.ts';
 import { writeDurably } from '../io/disk/durable-file.ts';
 import { syncFolder } from '../io/disk/sync-folder.ts';
 import { removeTree, replaceFile } from '../system/files.ts';
@@ -63,7 +64,7 @@ export async function checkLogs(
   const message = isDoubtful ? `${note} ${await keepCopy(path, masters)}` : note;
   if (isDoubtful) process.emitWarning(message);
   options.progress(message);
-  options.log?.({ wallMs: Date.now() as WallMs, actor: 'main/masters', level: 'warn', message, fields: {} });
+  options.log?.({ wallMs: wallClockMs() as WallMs, actor: 'main/masters', level: 'warn', message, fields: {} });
   return { formerQuotaBytes: bytes, isFinal, notes: [message] };
 }
 

@@ -5,6 +5,7 @@
 import { setMaxListeners } from 'node:events';
 import { createRequire } from 'node:module';
 import type { Piscina } from 'piscina';
+import { clearTimeout, setTimeout } from '../../waiting/real-timers.ts';
 import { loadModule } from './load-module.ts';
 
 /** Idle threads end after this time. */

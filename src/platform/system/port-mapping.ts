@@ -6,6 +6,7 @@
 import { threadId } from 'node:worker_threads';
 import { isInDefaultPodNetwork } from '../../base/pod-network.ts';
 import type { PodPort, PortTable, Protocol } from './port-table.ts';
+import { setImmediate } from './real-immediates.ts';
 import {
   type BoundHandle,
   errorNumber,

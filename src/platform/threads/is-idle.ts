@@ -1,8 +1,8 @@
 /** Tells whether a thread is as it was before it worked for a cluster. */
 import { memoryUsage } from 'node:process';
-import { setTimeout as delay } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { sleep } from '../../waiting/real-timers.ts';
 
 /** Sockets and files need some turns to close. */
 const attempts = 50;
@@ -17,7 +17,7 @@ const always: ReadonlySet<string> = new Set(['MessagePort']);
 export async function isIdle(): Promise<boolean> {
   for (let attempt = 0; attempt < attempts; attempt += 1) {
     // Also before the first look, because the stack of the caller still refers to the cluster.
-    await delay(pauseMs);
+    await sleep(pauseMs);
     if (process.getActiveResourcesInfo().every((resource) => always.has(resource))) return isLight();
   }
   return false;

@@ -7,6 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { type ResourceLimits, SHARE_ENV, Worker } from 'node:worker_threads';
 import { type Remote, releaseProxy, transfer, wrap } from 'comlink';
 import nodeEndpoint from 'comlink/dist/esm/node-adapter.mjs';
+import { clearTimeout, setTimeout } from '../../waiting/real-timers.ts';
 import type { ThreadAssignment, ThreadBirth, WorkerControl } from './thread-control.ts';
 
 export interface WorkerShape {

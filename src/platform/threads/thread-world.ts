@@ -1,7 +1,5 @@
 /** Connects the host of a real thread with its environment: clocks, event loop, timers, and links to other threads. */
 
-import { performance } from 'node:perf_hooks';
-import { nextTick } from 'node:process';
 import type { MessagePort } from 'node:worker_threads';
 import type { MonotonicMs, WallMs } from '../../base/brand.ts';
 import { timerDelayMs } from '../../base/timer-limit.ts';
@@ -13,6 +11,8 @@ import type { HostEvent, HostWorld } from '../../runtime/host/host-world.ts';
 import { ProcessClock, processClockMemory } from '../../runtime/host/process-clock.ts';
 import { type ProcessorFault, restMs } from '../../runtime/host/slow-processor.ts';
 import type { ThreadEvent } from '../../runtime/host/thread-event.ts';
+import { clearTimeout, original, performance, setTimeout, wallClockMs } from '../../waiting/real-timers.ts';
+import { clearImmediate, nextTick, setImmediate } from '../system/real-immediates.ts';
 import { batchOf, type PostedBatch, postBatch } from './batch-post.ts';
 import { type MeshChange, MeshMember } from './mesh.ts';
 import { type ClockShare, type ThreadControl, threadStates } from './thread-control.ts';
@@ -43,7 +43,7 @@ export function trueMs(): number {
   return performance.now() + threadStartMs;
 }
 
-const [startSeconds, startNanoseconds] = process.hrtime();
+const [startSeconds, startNanoseconds] = original(process, 'hrtime')();
 const threadStartMs = startSeconds * 1_000 + startNanoseconds / 1_000_000 - performance.now();
 
 export class ThreadWorld implements HostWorld {
@@ -80,7 +80,7 @@ export class ThreadWorld implements HostWorld {
   }
 
   now(): ClockReading {
-    return { monotonicMs: this.#clock.read(trueMs()) as MonotonicMs, wallMs: Date.now() as WallMs };
+    return { monotonicMs: this.#clock.read(trueMs()) as MonotonicMs, wallMs: wallClockMs() as WallMs };
   }
 
   turnMs(): number {

@@ -3,12 +3,12 @@
  * Therefore each call also waits for the end of the worker.
  */
 
-import { setTimeout as delay } from 'node:timers/promises';
 import { MessageChannel, type MessagePort, type ResourceLimits } from 'node:worker_threads';
 import { transfer } from 'comlink';
 import type { BugName } from '../../base/bugs.ts';
 import { processClockMemory } from '../../runtime/host/process-clock.ts';
 import type { ThreadEvent } from '../../runtime/host/thread-event.ts';
+import { clearTimeout, lateValue, setTimeout } from '../../waiting/real-timers.ts';
 import { PortTable } from '../system/port-table.ts';
 import type { MeshEnd } from './mesh.ts';
 import { type ControlledWorker, employWorker, keepWorker } from './spare-workers.ts';
@@ -166,7 +166,7 @@ export class WorkerThread implements Thread {
     if (this.#hasEnded) return;
     if (this.isPaused) return this.kill();
     const { control, worker } = this.#employed;
-    const late = delay(finishWaitMs, false, { ref: false });
+    const late = lateValue(finishWaitMs, false);
     const finished = this.call(() => control.finish()).catch(() => false);
     const isFinished = await Promise.race([finished, late]);
     if (this.#hasEnded) return;

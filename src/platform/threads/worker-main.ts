@@ -12,6 +12,7 @@ import type { Role } from '../../runtime/actor/role.ts';
 import type { ThreadEvent } from '../../runtime/host/thread-event.ts';
 import { mapPodPorts } from '../system/port-mapping.ts';
 import { PortTable } from '../system/port-table.ts';
+import { setImmediate } from '../system/real-immediates.ts';
 import { isIdle } from './is-idle.ts';
 import type { ThreadAssignment, ThreadBirth, WorkerControl } from './thread-control.ts';
 import { ThreadWorld } from './thread-world.ts';

@@ -4,6 +4,7 @@ import type { Platform } from '../../cluster/lifecycle/platform.ts';
 import { needed } from '../../cluster/options/environment.ts';
 import { noActorScopes } from '../../runtime/ports/actor-scopes.ts';
 import type { SimulatedRoles } from '../../runtime/sim/simulated-roles.ts';
+import { clearTimeout, setTimeout } from '../../waiting/real-timers.ts';
 import { importEach } from '../io/import-modules.ts';
 import { loadModule } from '../io/load-module.ts';
 

@@ -1,6 +1,6 @@
 /** Node.js fires a timer of more than 24.8 days at once. */
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { WorkerFabric } from '../../../src/platform/cluster/worker-fabric.ts';
+import { startLongTimer } from '../../../src/platform/cluster/long-timer.ts';
 
 const hourMs = 3_600_000;
 
@@ -8,9 +8,8 @@ test('a wait of 999 hours ends after that time, and can be cancelled late', () =
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const [kept, cancelled] = [vi.fn(), vi.fn()];
-  const { after } = WorkerFabric.prototype;
-  after(999 * hourMs, kept);
-  const cancel = after(999 * hourMs, cancelled);
+  startLongTimer(globalThis, 999 * hourMs, kept);
+  const cancel = startLongTimer(globalThis, 999 * hourMs, cancelled);
   vi.advanceTimersByTime(998 * hourMs);
   expect(kept).not.toHaveBeenCalled();
   cancel();

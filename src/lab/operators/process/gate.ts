@@ -13,6 +13,7 @@ import { watchListIsOff } from '../../../kubernetes/http/options.ts';
 import { flagOf } from '../../../kubernetes/http/query.ts';
 import type { Lease } from '../../../kubernetes/kinds/lease/strategy.ts';
 import type { ResourceRequest } from '../../../kubernetes/protocol/apiserver.ts';
+import { wallClockMs } from '../../../waiting/real-timers.ts';
 import { type Document, documentOf, isWrite } from '../../replay/core/messages/api-messages.ts';
 import { conflictAnnotation } from '../core/process/compared-fields.ts';
 import {
@@ -260,7 +261,7 @@ export class OperatorGate {
     if ((respond.statusCode ?? 500) < 400) {
       leases.set(lease, true);
       const { spec = {} } = (verb === 'delete' ? {} : documentOf(utf8Text(body))) as Pick<Lease, 'spec'>;
-      const ageMs = Math.max(0, Date.now() - Date.parse(spec.renewTime ?? '') || 0);
+      const ageMs = Math.max(0, wallClockMs() - Date.parse(spec.renewTime ?? '') || 0);
       const record = {
         ageMs,
         holder: spec.holderIdentity ?? '',

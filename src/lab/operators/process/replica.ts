@@ -1,8 +1,8 @@
 /** One replica of an operator in one run: its proxy, its starts, the crashes that the run plans, and its own exits. */
 
 import type { ChildProcess } from 'node:child_process';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { isRunnable } from '../../../platform/system/runnable.ts';
+import { sleep } from '../../../waiting/real-timers.ts';
 import { shortened } from '../../reports/core/format.ts';
 import type { Installed } from './install.ts';
 import { OperatorPod } from './pod/operator-pod.ts';

@@ -4,6 +4,7 @@ import type { Cluster } from '../../../cluster/cluster.ts';
 import type { ClusterCertificates } from '../../../cluster/topology/identity.ts';
 import type { AnyObject } from '../../../kubernetes/api/object-meta.ts';
 import { Deadline, type WaitClock } from '../../../waiting/deadline.ts';
+import { clearInterval, setInterval } from '../../../waiting/real-timers.ts';
 import { waitUntil } from '../../../waiting/wait-until.ts';
 import type { Activity } from '../core/process/activity.ts';
 import type { Election } from '../core/process/election.ts';

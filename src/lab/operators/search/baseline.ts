@@ -1,8 +1,8 @@
 /** The runs without faults: two show how the scenario goes, and a control run must then pass as any other run. */
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { ClusterOptionsError } from '../../../cluster/options/options.ts';
 import { typedWord } from '../../../platform/system/user-shell.ts';
+import { sleep } from '../../../waiting/real-timers.ts';
 import { atMost, section } from '../core/crash-report.ts';
 import { comparisonWith } from '../core/process/end-state.ts';
 import { Noise } from '../core/process/noise.ts';

@@ -8,6 +8,7 @@ import { writeFileSync } from 'node:fs';
 import { ClusterOptionsError } from '../../../cluster/options/options.ts';
 import { prepareOutputFile } from '../../../platform/io/output-file.ts';
 import { system } from '../../../platform/system/system.ts';
+import { performance } from '../../../waiting/real-timers.ts';
 import { type Failure, replayAdvice } from '../../engine/core/failure.ts';
 import { requestFaults, type Trial } from '../../engine/core/trial.ts';
 import { explore } from '../../engine/explore.ts';

@@ -7,6 +7,7 @@ import { clusterWideOptions, type JoinOptions } from '../../../cluster/options/j
 import { type ClusterOptions, ClusterOptionsError, checkAgainstTable } from '../../../cluster/options/options.ts';
 import { requireOption } from '../../../cluster/options/options-error.ts';
 import { balancerPath } from '../../../cluster/topology/names.ts';
+import { wallClockMs } from '../../../waiting/real-timers.ts';
 import { certificateKeyOf, sharedOf } from '../../data-directory/identity.ts';
 import { openThreadBackend } from '../thread-backend.ts';
 import { commonOptions, invitingObjects } from './invitation.ts';
@@ -76,7 +77,7 @@ export async function makeToken({ parts, api }: RunningCluster): Promise<string>
   const token = makeJoinToken(authority, certificateKeyOf(identity));
   const invitation = { ...commonOptions(options), identity: sharedOf(identity) };
   const url = `https://${bind}:${identity.ports[balancerPath]}`;
-  for (const object of invitingObjects(invitation, token, authorityKey, Date.now() + tokenMs, url)) {
+  for (const object of invitingObjects(invitation, token, authorityKey, wallClockMs() + tokenMs, url)) {
     await api.apply(JSON.stringify(object));
   }
   return formatJoinToken(token);

@@ -1,0 +1,12 @@
+/** A timer for any delay. Node.js fires one of more than 24.8 days at once. */
+import { timerDelayMs, timerMsMax } from '../../base/timer-limit.ts';
+
+type Timers = Pick<typeof globalThis, 'setTimeout' | 'clearTimeout'>;
+
+/** Returns a function that cancels the timer. */
+export function startLongTimer({ setTimeout, clearTimeout }: Timers, delayMs: number, run: () => void): () => void {
+  const wait = (leftMs: number): NodeJS.Timeout =>
+    setTimeout(leftMs > timerMsMax ? () => (timer = wait(leftMs - timerMsMax)) : run, timerDelayMs(leftMs));
+  let timer = wait(delayMs);
+  return () => clearTimeout(timer);
+}
