@@ -1,11 +1,14 @@
 /**
- * Stops actors in the order of their dependencies. The servers for clients stop first. Controllers and scheduler
- * follow, and give up their leadership while the store is still running. The store stops last, and its leader after its
- * followers. This continues as long as one actor after another ends. Actors that take too long are killed with their
- * threads.
+ * Stops actors in the order of their dependencies. Spawned actors stop first, then the servers for clients. Controllers
+ * and scheduler follow, and give up their leadership while the store is still running. The store stops last, and its
+ * leader after its followers. This continues as long as one actor after another ends. Actors that take too long are
+ * killed with their threads.
  */
 import { filter, firstValueFrom, Subscription } from 'rxjs';
+import { stopGraceMs } from '../../runtime/actor/limits.ts';
+import { customRoleName } from '../actor-api/custom-args.ts';
 import type { Bridge } from '../fabric/bridge.ts';
+import { withinTime } from '../fabric/deadline.ts';
 import type { Clock, Fabric } from '../fabric/fabric.ts';
 import type { ThreadDesign } from '../topology/topology.ts';
 
@@ -69,7 +72,6 @@ const reportGraceMs = 30;
 
 /** Roles that are stopped together, in order. The store follows. */
 const stages: readonly (readonly string[])[] = [
-  ['custom'],
   ['balancer', 'gateway', 'registry', 'etcd'],
   ['controllers', 'scheduler'],
   ['kubelet', 'runtime'],
@@ -80,6 +82,7 @@ const storeRoles: ReadonlySet<string> = new Set(['store', 'etcdStore']);
 
 /** Stops the actors in order. Resolves when all have ended, or when one takes too long. Never rejects. */
 export async function shutDown(options: ShutdownOptions): Promise<void> {
+  await stopSpawned(options);
   const { fabric, ends } = options;
   const startMs = fabric.monotonicMs();
   const waits = new Subscription();
@@ -90,6 +93,16 @@ export async function shutDown(options: ShutdownOptions): Promise<void> {
     waitUntil(dueMs());
   });
   await fabric.drive(Promise.race([stopInOrder(options, waits), late]));
+  waits.unsubscribe();
+}
+
+/** Their hosts end them after the grace period, which their `stop` hooks can use up, unless a thread is blocked. */
+async function stopSpawned(options: ShutdownOptions): Promise<void> {
+  const spawned = reachableActors(options).filter(({ role }) => role === customRoleName);
+  if (spawned.length === 0) return;
+  const { fabric } = options;
+  const waits = new Subscription();
+  await fabric.drive(withinTime(fabric, stopAll(options, waits, spawned), stopGraceMs + silenceMs, undefined));
   waits.unsubscribe();
 }
 

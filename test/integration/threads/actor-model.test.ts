@@ -132,13 +132,6 @@ describe.each([
       expect(await Promise.all([a.ask('withdraw', 100), a.ask('withdraw', 100)])).toEqual(results);
     });
 
-    test('one message at a time: a timeout neither ends a handler nor starts a waiting one', async () => {
-      const a = await spawn('a', actors.account, { args: { concurrency: 1 } });
-      const asked = [a.ask('withdraw', 60, { timeoutMs: 25 }), a.ask('withdraw', 30, { timeoutMs: 1 })];
-      await Promise.allSettled(asked);
-      expect([await a.ask('withdraw', 60), await a.ask('withdraw', 10)]).toEqual([false, true]);
-    });
-
     test('20,000 tells arrive', async () => {
       const a = await spawn('a', actors.account, { args: {} });
       for (let sent = 0; sent < 20_000; sent += 1) a.tell('add');
@@ -272,4 +265,31 @@ test('timers, streams and children repeat themselves in a simulation, also in a 
     hashes.push(cluster.traceHash(), fork.traceHash());
   }
   expect(new Set(hashes).size).toBe(1);
+});
+
+test('a stop hook has two seconds', async () => {
+  await using cluster = await Cluster.start({ nodes: 0, simulated: { seed: 1 } });
+  const journal = await cluster.spawn('journal', actors.journal);
+  const actor = await cluster.spawn('a', actors.lingering);
+  const startMs = cluster.nowMs();
+  await actor.stop();
+  expect([await journal.ask('notes'), Math.round((cluster.nowMs() - startMs) / 100)]).toEqual([['still here'], 20]);
+});
+
+test('the end of its thread is a crash of an actor, under its supervision', async () => {
+  await using cluster = await Cluster.start({ nodes: 0, controllers: [], scheduler: false });
+  const stays = await cluster.spawn('stays', actors.journal, { thread: 'shared' });
+  const actor = await cluster.spawn('a', actors.exiting, { thread: 'shared', supervision: 'stop' });
+  actor.tell('exit');
+  while (actor.crashes.length === 0) await cluster.sleep(10);
+  while (!(await stays.ask('notes').catch(() => false))) await cluster.sleep(10);
+  expect(actor.crashes).toMatchObject([{ message: expect.stringContaining('the thread thread.shared has ended') }]);
+  await expect(actor.send('exit')).rejects.toThrow('noSuchActor');
+});
+
+test('with one message at a time, a timeout neither ends a handler nor starts a waiting one', async () => {
+  await using cluster = await Cluster.start({ nodes: 0, simulated: { seed: 1 } });
+  const a = await cluster.spawn('a', actors.account, { args: { concurrency: 1 } });
+  await Promise.allSettled([a.ask('withdraw', 60, { timeoutMs: 25 }), a.ask('withdraw', 30, { timeoutMs: 1 })]);
+  expect([await a.ask('withdraw', 60), await a.ask('withdraw', 40)]).toEqual([false, true]);
 });

@@ -69,6 +69,16 @@ export const ticking = defineActor(import.meta.url, ({ args, signal, actor, slee
   };
 });
 
+export const lingering = defineActor(import.meta.url, ({ actor, sleep }) => ({
+  async stop() {
+    await sleep(1_500);
+    actor<Listener>('journal').tell('note', 'still here');
+    await sleep(Infinity);
+  },
+}));
+
+export const exiting = defineActor(import.meta.url, () => ({ tells: { exit: () => process.exit(3) } }));
+
 export const account = defineActor(import.meta.url, ({ args, sleep }: ActorContext<{ concurrency?: number }>) => {
   let balance = 100;
   let open = (): void => {};

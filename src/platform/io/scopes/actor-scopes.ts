@@ -2,8 +2,9 @@
  * Ties the code of a spawned actor to that actor, across awaits and callbacks: its timers run on the actor's clock and
  * end with it, and its uncaught errors and unhandled rejections reach neither the process nor a test runner.
  */
-import { clearTimeout, setImmediate, setTimeout } from 'node:timers';
 import type { ActorScope, ActorScopes, ScopeOwner } from '../../../runtime/ports/actor-scopes.ts';
+import { clearTimeout, setTimeout } from '../../../waiting/real-timers.ts';
+import { setImmediate } from '../../system/real-immediates.ts';
 import { type Callback, patch, type Restore, sharedPatches } from './patch.ts';
 import { patchTimers } from './patch-clock.ts';
 import { type TimerOwner, type TimerScope, timerScopes, unscoped } from './timer-scope.ts';
