@@ -3,7 +3,7 @@
  * actors that the cluster starts itself.
  */
 
-import { isWithin } from '../../runtime/actor/address.ts';
+import { isWithin, parentOf } from '../../runtime/actor/address.ts';
 import type { ThreadEvent } from '../../runtime/host/thread-event.ts';
 
 export interface RunningChild {
@@ -30,7 +30,12 @@ export class RunningChildren {
 
   /** Returns the descendants of some actors. */
   below(paths: readonly string[]): readonly RunningChild[] {
-    return this.all().filter((child) => paths.some((path) => child.path !== path && isWithin(child.path, path)));
+    const ancestors = new Set(paths);
+    const isBelow = (path: string): boolean => {
+      const parent = parentOf(path);
+      return parent !== undefined && (ancestors.has(parent) || isBelow(parent));
+    };
+    return this.all().filter(({ path }) => isBelow(path));
   }
 
   /** Returns whether a thread has no children other than these actors and their descendants. */

@@ -5,6 +5,7 @@ import { callSiteOf } from '../../cluster/actor-api/call-sites.ts';
 import { Cluster } from '../../cluster/cluster.ts';
 import { describeEvent } from '../../cluster/reports/event-feed.ts';
 import { RunRecorder } from '../../dashboard/run-recorder.ts';
+import { memberOf } from '../../runtime/actor/address.ts';
 import type { Coverage } from '../fuzz/core/coverage.ts';
 import { CoverageRecorder } from '../fuzz/core/coverage.ts';
 import { planText } from '../fuzz/core/report.ts';
@@ -72,7 +73,7 @@ async function runRecorded({ trial, record, delays }: TrialTask): Promise<Record
     // A subscription of user code to `cluster.events$` could change when time passes.
     cluster.inspection.events$.subscribe((event) => {
       coverage?.happened(event);
-      if (event.type === 'actorStarted' && isSpawned(event.path)) actors.add(event.path);
+      if (event.type === 'actorStarted' && isSpawned(memberOf(event.path))) actors.add(event.path);
       const description = describeEvent(event);
       if (description !== null) log?.tell(cluster.nowMs(), description.about, description.text);
     });

@@ -142,6 +142,8 @@ function drawTrial(design: Design, seed: number): Trial {
     node: Array.from({ length: nodes - 2 }, (_, index) => `node-${index}`),
     part: nodes === 0 ? ['store'] : ['store', 'apiserver', 'controllers', 'scheduler'],
     actor: [],
+    controller: [],
+    child: [],
     client: design.workloads?.includes('elections') ? ['random client'] : [],
   };
   const allowed = faultChoices.filter(({ fault }) => design.faults?.includes(fault) ?? true);

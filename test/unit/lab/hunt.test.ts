@@ -1,4 +1,5 @@
 /** The trials that a search generates, and its report. */
+
 import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
 import { faultNames } from '../../../src/cluster/faults/core/kinds.ts';
@@ -6,6 +7,7 @@ import { parseFaultPlan } from '../../../src/cluster/faults/core/parse-plan.ts';
 import { clusterFaults, type Trial } from '../../../src/lab/engine/core/trial.ts';
 import { ControllerGenerator } from '../../../src/lab/fuzz/core/controller-generator.ts';
 import { clusterLabels, labelsOfCluster } from '../../../src/lab/fuzz/core/draw-cluster.ts';
+import type { Feedback } from '../../../src/lab/fuzz/core/feedback.ts';
 import { Fuzzer } from '../../../src/lab/fuzz/core/fuzzer.ts';
 import { fuzzReport } from '../../../src/lab/fuzz/core/report.ts';
 import { type Setup, sizeLabels, WorkloadGenerator } from '../../../src/lab/fuzz/core/workload-generator.ts';
@@ -23,7 +25,7 @@ function setupWith(messages: number): Setup {
   return { module: null, options: { messages }, masters: 3, nodes: 1, parts: ['store'], seconds: 3 };
 }
 
-function drawn(setups: readonly Setup[], count: number): readonly Trial[] {
+function drawn(setups: readonly Setup[], count: number, seen: Partial<Feedback> = {}): readonly Trial[] {
   const generator = new WorkloadGenerator(setups, new Random(1));
   return Array.from({ length: count }, () => {
     const next = generator.next();
@@ -35,6 +37,7 @@ function drawn(setups: readonly Setup[], count: number): readonly Trial[] {
       injectionPoints,
       actors: [],
       clients: ['client-0'],
+      ...seen,
     });
     return next;
   });
@@ -51,6 +54,20 @@ test('every kind of fault is drawn early, also for clients, nodes and parts of m
   expect(faultNames.filter((name) => name !== 'upgrade' && !steps.some((step) => name in step))).toEqual([]);
   for (const target of [{ pause: 'client-0' }, { isolate: 'client-0' }, { kill: 'node-0' }, { kill: 'leader/store' }])
     expect(steps).toContainEqual(expect.objectContaining(target));
+});
+
+test('controllers that have written, and children once there were some, get each of their faults', () => {
+  const trials = drawn([setupWith(1_000)], 250, {
+    actors: ['chat'],
+    hasChildren: true,
+    controllers: ['job-controller'],
+  });
+  for (const each of trials) expect(() => parseFaultPlan(clusterFaults(each))).not.toThrow();
+  const steps = trials.flatMap((each) => each.steps);
+  for (const target of ['controllers leader/controllers/job-controller', 'random child'])
+    for (const fault of ['kill', 'pause', 'slow', 'isolate'])
+      expect(steps).toContainEqual(expect.objectContaining({ [fault]: target }));
+  expect(JSON.stringify(drawn([setupWith(1_000)], 150))).not.toMatch(/child|controllers\//);
 });
 
 test('a set-up without a number of masters gets one to five, and learners', () => {

@@ -8,7 +8,15 @@ import { markPlans } from '../../../src/lab/fuzz/core/mark-plans.ts';
 import { marksIn, Steering } from '../../../src/lab/fuzz/core/steering.ts';
 
 const part = ['store', 'apiserver', 'controllers', 'scheduler'];
-const names = { master: ['master-0', 'master-1'], node: ['node-0', 'node-1'], part, client: [], actor: [] };
+const names = {
+  master: ['master-0', 'master-1'],
+  node: ['node-0', 'node-1'],
+  part,
+  client: [],
+  actor: [],
+  controller: [],
+  child: [],
+};
 
 test('each mark has a valid plan, and is in the manual', () => {
   const steering = new Steering(new Random(1));

@@ -20,8 +20,11 @@ export type FaultName = Exclude<
 
 export type Fields = Readonly<Record<string, forms.Form<unknown>>>;
 
-/** A part is one actor of a master, such as its store. An actor is one that the user has spawned. */
-export type TargetType = 'master' | 'part' | 'node' | 'client' | 'actor';
+/**
+ * A part is one actor of a master, such as its store. An actor is one that the user has spawned, and a child is one of
+ * its descendants.
+ */
+export type TargetType = 'master' | 'part' | 'controller' | 'node' | 'client' | 'actor' | 'child';
 
 export interface FaultKind {
   readonly help: string;
@@ -86,7 +89,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     subject: forms.target,
     needs: lasts,
     action: (targets) => ({ type: 'kill', targets }),
-    weights: { master: 16, part: 6, node: 6, actor: 20 },
+    weights: { master: 16, part: 6, node: 6, actor: 20, controller: 6, child: 20 },
     draw: (kill, duration) => ({ kill, for: duration }),
   }),
   pause: kind({
@@ -94,7 +97,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     subject: forms.target,
     needs: lasts,
     action: (targets) => ({ type: 'pause', targets }),
-    weights: { master: 8, part: 4, node: 2, client: 16, actor: 14 },
+    weights: { master: 8, part: 4, node: 2, client: 16, actor: 14, controller: 6, child: 14 },
     draw: (pause, duration) => ({ pause, for: duration }),
   }),
   slow: kind({
@@ -102,7 +105,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     subject: forms.target,
     needs: { ...lasts, run: forms.duration, of: forms.duration },
     action: (targets, { run, of }) => ({ type: 'slow', targets, runMs: run, ofMs: of }),
-    weights: { master: 1 },
+    weights: { master: 1, controller: 2, child: 4 },
     draw: (slow, duration, random) => ({ slow, run: '10ms', of: random.pick(['50ms', '200ms']), for: duration }),
   }),
   isolate: kind({
@@ -111,7 +114,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     needs: lasts,
     may: oneWay,
     action: (targets, values) => ({ type: 'isolate', targets, oneWay: values.oneWay === true }),
-    weights: { master: 12, part: 2, node: 6, client: 6, actor: 10 },
+    weights: { master: 12, part: 2, node: 6, client: 6, actor: 10, controller: 4, child: 10 },
     draw: (isolate, duration, random) => ({ isolate, ...(random.chance(0.3) ? { oneWay: true } : {}), for: duration }),
   }),
   partition: kind({

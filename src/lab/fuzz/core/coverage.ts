@@ -34,6 +34,10 @@ export interface Coverage {
   readonly clients: readonly string[];
   /** The actors that the test has spawned. */
   readonly actors: readonly string[];
+  /** True if these actors have had children. */
+  readonly hasChildren?: boolean;
+  /** The controllers that have written in the time for faults. A fault of an idle one would show nothing. */
+  readonly controllers?: readonly string[];
 }
 
 /** A message at which a fault can be injected. */
@@ -61,6 +65,9 @@ const keptMax = 4;
 /** After this time, an election does not count as recent any more. */
 const recentMs = 300;
 
+const controllersPrefix = 'controllers/';
+const writeVerbs: ReadonlySet<string> = new Set(['create', 'update', 'patch', 'delete']);
+
 export class CoverageRecorder extends Recorder {
   readonly #random: Random;
   readonly #points = new Set<number>();
@@ -74,6 +81,7 @@ export class CoverageRecorder extends Recorder {
   #electedMs = 0;
   /** The number of members that are killed or paused. */
   #down = 0;
+  readonly #controllers = new Set<string>();
   #messages = 0;
   #lastMark = 0;
   #isFaultTime = true;
@@ -84,13 +92,16 @@ export class CoverageRecorder extends Recorder {
     this.#random = random;
   }
 
-  /** `actors` are those that the test has spawned. */
-  coverage(actors: readonly string[]): Coverage {
+  /** `paths` are those of the actors that the test has spawned, and of their descendants. */
+  coverage(paths: readonly string[]): Coverage {
+    const actors = paths.filter((path) => targetType(path) === 'actor');
     // Some threads of the cluster have names like those of actors. A fault of them would never begin.
     const isTarget = (member: string): boolean => targetType(member) !== 'actor' || actors.includes(member);
     const kept = [...this.#injectionPoints.values()].flatMap((points) => points.kept);
     return {
       actors,
+      hasChildren: paths.length > actors.length,
+      controllers: [...this.#controllers],
       messages: this.#messages,
       points: [...this.#points],
       rare: [...this.#rare],
@@ -172,6 +183,8 @@ export class CoverageRecorder extends Recorder {
   /** Keeps some messages of each kind, all with the same probability. */
   #noteInjectionPoint(message: SentMessage, sender: Actor, receiver: Actor, kindOfMessage: string): void {
     const client = this.clientOf(message);
+    if (sender.part.startsWith(controllersPrefix) && writeVerbs.has(kindOfRequest(message)))
+      this.#controllers.add(sender.part.slice(controllersPrefix.length));
     if (client !== undefined) this.#clients.add(client);
     else if (!sender.canHaveFaults && !receiver.canHaveFaults) return;
     const kind =

@@ -8,7 +8,10 @@ import type { FaultName, TargetType } from '../../../cluster/faults/core/kinds.t
 import { faultKinds, faultNames } from '../../../cluster/faults/core/kinds.ts';
 import type { FaultAction, FaultStep } from '../../../cluster/faults/core/plan.ts';
 
-/** The names of the possible targets in a cluster. For `part`, the ends of the names, such as `store`. */
+/**
+ * The names of the possible targets in a cluster. For `part` and `controller`, the ends of the names, such as `store`.
+ * The names of children can differ from run to run, so `child` has a selector.
+ */
 export type TargetNames = Readonly<Record<TargetType, readonly string[]>> & {
   /** Not every master has every part. */
   readonly hasChosenParts?: boolean;
@@ -65,9 +68,15 @@ export function faultLabel(fault: FaultName, target: TargetType): string {
 }
 
 export function targetType(name: string): TargetType {
-  if (name.includes('/')) return 'part';
-  const [, type = 'actor'] = /^(client|node|master)-\d+$/.exec(name) ?? [];
-  return type as TargetType;
+  const [, type = 'actor'] = /^(client|node|master)-\d+(\/|$)/.exec(name) ?? [];
+  if (!name.includes('/')) return type as TargetType;
+  if (type === 'actor') return 'child';
+  return name.includes('/controllers/') ? 'controller' : 'part';
+}
+
+/** Returns whether a target is a spawned actor or one of its descendants. */
+export function isOfActors(target: TargetType): boolean {
+  return target === 'actor' || target === 'child';
 }
 
 /** Chooses by weight among the faults that have a target. */
@@ -101,12 +110,12 @@ export function drawSteps(
     [slowLinks(seconds, 1, 20)],
     [slowLinks(seconds, 20, 100)],
   ]);
-  if (first.target === 'actor' && random.chance(0.5)) links.push(slowActors(seconds, random.pick([20, 100])));
+  if (isOfActors(first.target) && random.chance(0.5)) links.push(slowActors(seconds, random.pick([20, 100])));
   const gap = names.part.includes('controllers') && random.chance(gapChance) ? watchGap(names, seconds, random) : [];
   if (!isLong(first, random)) return [...links, ...gap, ...repeated([first, ...others], names, seconds, random)];
   // It ends before the run does, because many bugs show when a member returns. But later work of clients can also
   // overwrite what actors have got wrong.
-  const earliest = first.target === 'actor' ? random.pick([0.05, 0.6]) : 0.05;
+  const earliest = isOfActors(first.target) ? random.pick([0.05, 0.6]) : 0.05;
   const at = `${Math.round((earliest + 0.25 * random.fraction()) * seconds * 1_000)}ms`;
   const target = drawTarget(first, names, leaderChance, random);
   const long = { at, ...faultKinds[first.fault].draw(target, `${longMs(seconds, random)}ms`, random) };
@@ -152,7 +161,7 @@ export function drawLasting(target: string, seconds: number, random: Random): Fa
 
 /** Clients and nodes mostly show their bugs when the others have given up on them. */
 function isLong({ target }: FaultChoice, random: Random): boolean {
-  if (target === 'actor') return random.chance(0.4);
+  if (isOfActors(target)) return random.chance(0.4);
   return random.chance(target === 'client' || target === 'node' ? 0.7 : 0.2);
 }
 
@@ -164,6 +173,8 @@ function longMs(seconds: number, random: Random): number {
 function drawTarget({ fault, target }: FaultChoice, names: TargetNames, shareOfLeader: number, random: Random): string {
   if (target === 'client') return random.pick(names.client);
   if (target === 'actor') return `actor ${random.pick(names.actor)}`;
+  if (target === 'child') return random.pick(names.child);
+  if (target === 'controller') return `controllers leader/controllers/${random.pick(names.controller)}`;
   // A new kubelet must take over the containers that are still running.
   if (target === 'node') return random.pick(names.node) + (fault === 'kill' ? random.pick(['', '/kubelet']) : '');
   const isLeader = names.master.length === 0 || random.chance(shareOfLeader);

@@ -6,7 +6,11 @@ import type { Trial } from '../../engine/core/trial.ts';
 import type { RecordedRequests } from '../../operators/core/crash-point.ts';
 import type { Coverage } from './coverage.ts';
 
-export interface Feedback extends Pick<Coverage, 'messages' | 'marks' | 'injectionPoints' | 'clients' | 'actors'> {
+export interface Feedback
+  extends Pick<
+    Coverage,
+    'messages' | 'marks' | 'injectionPoints' | 'clients' | 'actors' | 'hasChildren' | 'controllers'
+  > {
   /** The number of coverage points that no earlier run had reached. */
   readonly newPoints: number;
   /** A failed run gets no further faults, because they would only hide its failure. */

@@ -22,6 +22,7 @@ import {
   drawSteps,
   faultChoices,
   faultLabel,
+  isOfActors,
   oneBehind,
   targetType,
 } from './draw-faults.ts';
@@ -64,6 +65,8 @@ interface Corpus {
   /** Known after the first run. */
   clients: readonly string[];
   actors: readonly string[];
+  hasChildren: boolean;
+  controllers: readonly string[];
   /** How often a fault was injected at each kind of message. */
   readonly tried: Map<string, number>;
   begun: number;
@@ -94,7 +97,8 @@ const sizes = [
 const otherSizeChance = 0.35;
 /** The chance that a fault aims at the user's code, in a test with actors. */
 const actorChance = 0.8;
-const ownChoices = faultChoices.filter(({ target }) => target === 'client' || target === 'actor');
+const ownChoices = faultChoices.filter(({ target }) => target === 'client' || isOfActors(target));
+const anyChild = 'random child';
 /** The chance that a member has a fault until the others have converged without it. */
 const lastingChance = 0.3;
 /** The chance that the faults of a trial aim at a mark, or begin at one. */
@@ -116,17 +120,21 @@ export class WorkloadGenerator implements FuzzGenerator {
   /** Earlier setups get their first runs sooner. */
   constructor(setups: readonly Setup[], random: Random) {
     assert(setups.length > 0, 'a search needs a setup');
-    const empty = { clients: [], actors: [], begun: 0, ended: 0, messages: 0 };
+    const empty = { clients: [], actors: [], hasChildren: false, controllers: [], begun: 0, ended: 0, messages: 0 };
     this.#corpora = setups.map((setup) => ({ setup, known: [], tried: new Map(), ...empty }));
     this.#random = random;
     this.#steering = new Steering(random);
   }
 
   get aims(): readonly string[] {
-    const hasActors = this.#corpora.some(({ actors }) => actors.length > 0);
+    const exists: Partial<Record<TargetType, boolean>> = {
+      actor: this.#corpora.some(({ actors }) => actors.length > 0),
+      child: this.#corpora.some(({ hasChildren }) => hasChildren),
+      controller: this.#corpora.some(({ controllers }) => controllers.length > 0),
+    };
     const ofSizes = this.#corpora.some(({ setup }) => setup.masters === null) ? sizes : [];
     const faults = faultChoices
-      .filter(({ target }) => hasActors || target !== 'actor')
+      .filter(({ target }) => exists[target] ?? true)
       .map(({ fault, target }) => faultLabel(fault, target));
     const ofClusters = ofSizes.flatMap(([masters, learners]) => sizeLabels({ masters, learners }));
     return [...new Set([...faults, ...ofClusters, ...(ofSizes.length > 0 ? [...clusterLabels, 'upgrade'] : [])])];
@@ -161,6 +169,8 @@ export class WorkloadGenerator implements FuzzGenerator {
     corpus.messages += messages;
     if (clients.length > corpus.clients.length) corpus.clients = clients;
     corpus.actors = [...new Set([...corpus.actors, ...actors])];
+    corpus.hasChildren ||= feedback.hasChildren === true;
+    corpus.controllers = [...new Set([...corpus.controllers, ...(feedback.controllers ?? [])])];
     this.#steering.learn(marks);
     if (!hasFailed && injectionPoints.length > 0)
       corpus.known.push({ trial, marks, injectionPoints, newPoints, draws: 0 });
@@ -186,6 +196,8 @@ export class WorkloadGenerator implements FuzzGenerator {
       without: setup.without ?? [],
       client: clients,
       actor: actors,
+      child: corpus.hasChildren ? [anyChild] : [],
+      controller: corpus.controllers,
     };
     const draw = (): readonly FaultStep[] =>
       this.#isSteered(corpus) ? this.#steering.aim(names, seconds) : this.#drawFaults(names, isOwn, seconds);
@@ -245,7 +257,8 @@ export class WorkloadGenerator implements FuzzGenerator {
   }
 
   /** Chooses a kind of message that had the fewest faults. Otherwise it would nearly always be a heartbeat. */
-  #stepAt(points: readonly InjectionPoint[], { tried, setup }: Corpus, { options }: Trial): FaultStep {
+  #stepAt(points: readonly InjectionPoint[], corpus: Corpus, { options }: Trial): FaultStep {
+    const { tried, setup } = corpus;
     const countOf = ({ kind }: InjectionPoint): number => tried.get(kind) ?? 0;
     const fewest = Math.min(...points.map(countOf));
     const { number, kind, members } = this.#random.pick(points.filter((point) => countOf(point) === fewest));
@@ -259,6 +272,8 @@ export class WorkloadGenerator implements FuzzGenerator {
       node: of('node'),
       client: of('client'),
       actor: of('actor'),
+      child: corpus.hasChildren && of('actor').length > 0 ? [anyChild] : [],
+      controller: corpus.controllers.filter((name) => kind.startsWith(`controllers/${name} `)),
       part: setup.parts,
       without: setup.without ?? [],
       hasChosenParts: setup.hasChosenParts || hasChosenParts(options),
