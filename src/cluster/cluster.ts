@@ -42,7 +42,7 @@ import { type ForkOptions, forkCluster } from './lifecycle/fork-cluster.ts';
 import type { Platform } from './lifecycle/platform.ts';
 import type { MemberRestartOptions, RunningCluster } from './lifecycle/running-cluster.ts';
 import type { StartVariant } from './lifecycle/start-cluster.ts';
-import { startCluster } from './lifecycle/start-cluster.ts';
+import { refuseInActorFile, startCluster } from './lifecycle/start-cluster.ts';
 import { Member } from './member.ts';
 import type { MasterOptions } from './options/core/control-plane.ts';
 import { needed } from './options/environment.ts';
@@ -556,6 +556,7 @@ export class Cluster implements AsyncDisposable {
     options: SpawnOptions = {},
   ): Promise<object> {
     this.#running.assertNotStopped('spawn');
+    refuseInActorFile();
     const module = typeof actor === 'object' && 'module' in actor ? actor : String(actor);
     await this.#running.customActors.spawn(name, module, options, messengerOf(this.#running, this.#client));
     return new SpawnedActor(this.#running, this.#client, name);

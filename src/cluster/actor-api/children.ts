@@ -25,8 +25,8 @@ interface Child {
   readonly path: string;
   /** Closed when the child has ended for good. */
   readonly life: Subscription;
-  /** A child that a fault has killed can come back. Its parent may also replace it. */
-  state: 'starting' | 'running' | 'killed';
+  /** True after a fault has killed the child. It can come back, but its parent has seen it end and may replace it. */
+  wasKilled: boolean;
 }
 
 export class Children {
@@ -47,7 +47,7 @@ export class Children {
     requireArgument('spawn: actor', definitionCheck, actor);
     requireArgument('spawn: options', optionsCheck, given);
     const path = `${this.#context.self.path}/${name}`;
-    const isTaken = (this.#at(path)?.state ?? 'killed') !== 'killed';
+    const isTaken = this.#at(path)?.wasKilled === false;
     const problem = isTaken
       ? `${path} exists already: stop it first, or choose another name`
       : (nameProblem('an actor', name) ?? nameProblem('a thread', given.thread ?? name));
@@ -59,9 +59,8 @@ export class Children {
       await this.#stop(child);
       throw error;
     }
-    child.state = 'running';
     const status$ = this.#context.watch$(path);
-    child.life.add(status$.subscribe(({ status }) => (child.state = status === 'terminated' ? 'killed' : 'running')));
+    child.life.add(status$.subscribe(({ status }) => (child.wasKilled ||= status === 'terminated')));
     return { ...refTo(this.#messenger, path), stop: () => this.#stop(child) };
   }
 
@@ -85,7 +84,7 @@ export class Children {
   #start(path: string, actor: ActorDefinition, { args, supervision, thread }: ChildOptions): Child {
     const differing = { definition: addressOf(actor), args: encodePayload(args, 'spawn: options.args') };
     const place = thread === undefined ? {} : { thread: sharedThreadName(thread, this.#context.args.member) };
-    const child: Child = { path, life: new Subscription(), state: 'starting' };
+    const child: Child = { path, life: new Subscription(), wasKilled: false };
     const argsOf = (own: CustomArgs): CustomArgs => ({
       ...own,
       ...differing,
@@ -99,6 +98,7 @@ export class Children {
       supervision: policyOf(supervision),
       ...place,
     } as const;
+    if (this.#children.has(path)) this.#emit({ type: 'stop', path });
     args$.pipe(take(1)).subscribe((own) => this.#emit({ args: argsOf(own), ...spawning }));
     // The child follows the masters of the cluster through the arguments of its parent.
     child.life.add(

@@ -60,6 +60,12 @@ export function addressOf(definition: Pick<ActorDefinition, 'module'>): Definiti
   );
 }
 
+/** Returns the URL of the file that is being loaded again on this thread, if it has defined an actor. */
+export function reloadingActorFile(): string | undefined {
+  const evaluation = loader[currentEvaluationKey]?.();
+  return evaluation?.definitions.length === 0 ? undefined : evaluation?.url;
+}
+
 /** Returns the definition at an address from an instance of its module. Throws TypeError if the instance has none. */
 export function findDefinition(imported: ImportedModule, { module, position }: DefinitionAddress): ActorDefinition {
   if (position === undefined) return defaultDefinition(imported);

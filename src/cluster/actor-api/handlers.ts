@@ -124,7 +124,10 @@ export class Handlers {
     const responder = this.#asks.get(body.type)?.[0];
     if (responder === undefined) {
       const known = [...this.#asks].flatMap(([type, responders]) => (responders.length > 0 ? [type] : []));
-      const cause = typeError(`it has no handler for "${body.type}"; it handles ${known.join(', ') || 'no requests'}`);
+      const hint = this.#tells.has(body.type)
+        ? 'that is one of its tells'
+        : `it handles ${known.join(', ') || 'no requests'}`;
+      const cause = typeError(`it has no handler for "${body.type}"; ${hint}`);
       this.#host.emit({ type: 'refuse', request, code: 'unknownQuestion', cause });
       return finished();
     }

@@ -2,7 +2,9 @@
  * Starts a cluster: opens its folder, chooses the fabric, starts the topology, and waits until the cluster is ready. If
  * that fails, everything that was started is stopped and removed.
  */
+
 import { Random } from '../../base/random.ts';
+import { reloadingActorFile } from '../actor-api/definitions.ts';
 import { hasCondition } from '../api/waits.ts';
 import { Bridge } from '../fabric/bridge.ts';
 import type { FabricEvents } from '../fabric/fabric.ts';
@@ -33,6 +35,7 @@ export async function startCluster(
   options: ClusterOptions,
   variant: StartVariant = {},
 ): Promise<RunningCluster> {
+  refuseInActorFile();
   const sized = (nodes: number | undefined): CheckedOptions =>
     checkOptions(nodes === undefined ? options : { ...options, nodes }, platform.os);
   const count = options?.nodes ?? undefined;
@@ -168,4 +171,13 @@ async function adoptControlPlane(
     const version = asked[index]?.emulatedVersion;
     if (version !== undefined) await roster.setVersion(name, version);
   }
+}
+
+/** Each actor of such a file would start another cluster, and spawn itself there, without end. */
+export function refuseInActorFile(): void {
+  const url = reloadingActorFile();
+  if (url === undefined) return;
+  throw new ClusterOptionsError(
+    `${url} defines actors and also uses a cluster, but each actor loads its file again: move the actors to a file of their own`,
+  );
 }

@@ -293,3 +293,21 @@ test('with one message at a time, a timeout neither ends a handler nor starts a 
   await Promise.allSettled([a.ask('withdraw', 60, { timeoutMs: 25 }), a.ask('withdraw', 30, { timeoutMs: 1 })]);
   expect([await a.ask('withdraw', 60), await a.ask('withdraw', 40)]).toEqual([false, true]);
 });
+
+test.each([{}, { thread: 'other' }])(
+  'a killed child with %o comes back, and its parent can replace it',
+  async (place) => {
+    await using cluster = await Cluster.start({ nodes: 0, simulated: { seed: 1 } });
+    const parent = await cluster.spawn('a', actors.parent);
+    const child = await parent.ask('spawn', ['x', place]);
+    await child.kill();
+    await cluster.sleep(100);
+    await child.restart();
+    await cluster.sleep(100);
+    expect([await child.ask('count'), await child.ask('count')]).toEqual([1, 2]);
+    await parent.ask('spawn', ['x', place]);
+    expect(await child.ask('count')).toBe(1);
+    await expect(parent.ask('spawn', ['x', place])).rejects.toThrow('a/x exists already');
+    expect(parent.crashes).toEqual([]);
+  },
+);

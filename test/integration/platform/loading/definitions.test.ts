@@ -1,6 +1,6 @@
 /**
- * A definition is found again in a new instance of its module, whoever has evaluated the first one. Each `start` returns
- * a name, by which the test knows which definition it has got.
+ * A definition is found again in a new instance of its module, whoever has evaluated the first one. Each `start`
+ * returns a name, by which the test knows which definition it has got.
  */
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
@@ -106,4 +106,20 @@ test('a package has definitions', async () => {
   });
   const { exports } = await instantiateModule(await compileModule(urlOf('main.ts')));
   expect(await namesOf((exports as Exported).all())).toEqual(['a', 'b', 'c']);
+});
+
+test.for(['before', 'after'])('a file that defines an actor %s it starts a cluster is refused', async (when) => {
+  const lines = [
+    `const actor = defineActor(import.meta.url, () => ({ asks: { hi: () => 1 } }));`,
+    `const cluster = await Cluster.start({ nodes: 0, controllers: [], scheduler: false, simulated: { seed: 1 } });`,
+  ];
+  const urlOf = project({
+    'main.mjs': `import { Cluster, defineActor } from 'threemaster';
+      ${(when === 'before' ? lines : lines.toReversed()).join('\n')}
+      await cluster.spawn('a', actor);`,
+  });
+  const run = promisify(execFile)(process.execPath, ['main.mjs'], { cwd: new URL(urlOf('.')) });
+  await expect(run).rejects.toMatchObject({
+    stderr: expect.stringContaining('move the actors to a file of their own'),
+  });
 });
