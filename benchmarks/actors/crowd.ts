@@ -8,13 +8,16 @@ export interface Crowd {
   readonly actors: number;
   /** The number of threads that they share. Default: each actor has its own. */
   readonly threads?: number;
+  /** The number of spawns that are under way at a time. Default: 1. */
+  readonly atOnce?: number;
   readonly isSimulated?: boolean;
 }
 
-const settleMs = 5_000;
+/** V8 collects the garbage of the spawns some seconds after them. */
+const settleMs = 20_000;
 const idleMs = 10_000;
 
-export async function measureCrowd({ actors, threads, isSimulated = false }: Crowd): Promise<Figure[]> {
+export async function measureCrowd({ actors, threads, atOnce = 1, isSimulated = false }: Crowd): Promise<Figure[]> {
   await using cluster = await Cluster.start({ ...smallCluster, ...(isSimulated && { simulated: { seed: 1 } }) });
   // The first actor starts the compiler.
   await (await cluster.spawn('first', counterModule)).stop();
@@ -37,10 +40,10 @@ export async function measureCrowd({ actors, threads, isSimulated = false }: Cro
   };
   await idle('idle cluster without them');
   const bytesBefore = residentBytes();
-  await time('spawn one after the other', async () => {
-    for (const [index, name] of names.entries())
-      await cluster.spawn(name, counterModule, threads === undefined ? {} : { thread: `pool-${index % threads}` });
-  });
+  const placeOf = (index: number) => (threads === undefined ? {} : { thread: `pool-${index % threads}` });
+  await time('spawn', () =>
+    inGroups([...names.entries()], ([index, name]) => cluster.spawn(name, counterModule, placeOf(index)), atOnce),
+  );
   await time('ask each', () => inGroups(names, (name) => cluster.actor(name).ask('add', { amount: 1 })));
   await idle('idle cluster with them');
   figures.push({ name: 'memory of each', value: (residentBytes() - bytesBefore) / actors / 1_000, unit: 'KB' });
@@ -50,8 +53,13 @@ export async function measureCrowd({ actors, threads, isSimulated = false }: Cro
   return figures;
 }
 
-async function inGroups(names: readonly string[], call: (name: string) => Promise<unknown>): Promise<void> {
-  for (let first = 0; first < names.length; first += 500) await Promise.all(names.slice(first, first + 500).map(call));
+async function inGroups<Item>(
+  items: readonly Item[],
+  call: (item: Item) => Promise<unknown>,
+  size = 500,
+): Promise<void> {
+  for (let first = 0; first < items.length; first += size)
+    await Promise.all(items.slice(first, first + size).map(call));
 }
 
 /** Collects the garbage of the main thread first. That of other threads counts. */
