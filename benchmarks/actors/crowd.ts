@@ -1,7 +1,7 @@
 /** Measures many small actors: their start, their memory, an idle cluster with them, and their end. */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { type Figure, processorMsOf } from '../statistics.ts';
+import { type Figure, medianOf, processorMsOf } from '../statistics.ts';
 import { Cluster, counterModule, smallCluster } from './subject.ts';
 
 export interface Crowd {
@@ -13,9 +13,9 @@ export interface Crowd {
   readonly isSimulated?: boolean;
 }
 
-/** V8 collects the garbage of the spawns some seconds after them. */
-const settleMs = 20_000;
-const idleMs = 10_000;
+/** The median of several periods leaves out the few full collections with which V8 cleans up after the spawns. */
+const idlePeriods = 11;
+const periodMs = 3_000;
 
 export async function measureCrowd({ actors, threads, atOnce = 1, isSimulated = false }: Crowd): Promise<Figure[]> {
   await using cluster = await Cluster.start({ ...smallCluster, ...(isSimulated && { simulated: { seed: 1 } }) });
@@ -31,12 +31,8 @@ export async function measureCrowd({ actors, threads, atOnce = 1, isSimulated = 
   };
   const idle = async (name: string): Promise<void> => {
     if (isSimulated) return;
-    await cluster.sleep(settleMs);
-    figures.push({
-      name,
-      value: (100 * (await processorMsOf(() => cluster.sleep(idleMs)))) / idleMs,
-      unit: '% of a core',
-    });
+    const processorMs = await medianOf(idlePeriods, () => processorMsOf(() => cluster.sleep(periodMs)));
+    figures.push({ name, value: (100 * processorMs) / periodMs, unit: '% of a core' });
   };
   await idle('idle cluster without them');
   const bytesBefore = residentBytes();
