@@ -17,6 +17,8 @@ export class ChildThreads {
   /** For each thread, the threads of the parents that have asked for it. */
   readonly #askers = new Map<string, readonly string[]>();
   #unused: readonly string[] = [];
+  /** Threads start one after the other, because dozens at once would starve the rest of the cluster. */
+  #starts = Promise.resolve();
   #isLookDue = false;
   #cancelLook = (): void => {};
   #isClosed = false;
@@ -43,7 +45,12 @@ export class ChildThreads {
   }
 
   /** A thread that exists is left alone: it is starting, it restarts after a crash, or it was killed on purpose. */
-  async start(name: string, asker: string): Promise<void> {
+  start(name: string, asker: string): Promise<void> {
+    this.#starts = this.#starts.then(() => this.#start(name, asker));
+    return this.#starts;
+  }
+
+  async #start(name: string, asker: string): Promise<void> {
     const { entry, home } = this.#launcher.topology.threads.get(asker) ?? {};
     if (entry === undefined || this.#isClosed) return;
     this.#askers.set(name, [...new Set([...(this.#askers.get(name) ?? []), asker])]);
