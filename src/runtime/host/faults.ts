@@ -28,6 +28,8 @@ export interface FaultRule {
 export interface PlacedRule extends FaultRule {
   /** The member of each spawned actor that lives on one. */
   readonly homes?: Readonly<Record<string, string>>;
+  /** True if an end is the child of another actor. Other rules do not apply within a member. */
+  readonly namesChild?: boolean;
 }
 
 export interface Disturbance {
@@ -121,8 +123,9 @@ function applies(rule: PlacedRule, from: string, to: string): boolean {
   return isMeant(rule, rule.from, sender) && isMeant(rule, rule.to, receiver);
 }
 
-/** Within a member, a rule applies only between an actor that it names, with its descendants, and the others. */
-function separates({ from, to }: FaultRule, sender: string, receiver: string): boolean {
+/** Within a member, a rule applies only between a child that it names, with its descendants, and the others. */
+function separates({ from, to, namesChild }: PlacedRule, sender: string, receiver: string): boolean {
+  if (namesChild !== true) return false;
   return isWithin(sender, from) !== isWithin(receiver, from) || isWithin(sender, to) !== isWithin(receiver, to);
 }
 
