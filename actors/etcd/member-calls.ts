@@ -3,7 +3,7 @@
 import type { MembershipProtocol } from '../../src/kubernetes/protocol/membership.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { askRequest } from '../../src/runtime/actor/messages.ts';
-import type { ActorRef } from '../../src/runtime/actor/protocol.ts';
+import type { ActorPath } from '../../src/runtime/actor/protocol.ts';
 import { failures } from '../../src/store/etcd/failure.ts';
 import { changeComplaint, changeReply, readMemberChange, refusalFailure } from '../../src/store/etcd/member-changes.ts';
 import type { ReplicaId } from '../../src/store/raft/message.ts';
@@ -23,10 +23,10 @@ interface WaitingChange {
 export class MemberCalls {
   readonly #store: StoreAccess;
   /** The path of the actor that changes the members. */
-  readonly #masters: ActorRef<MembershipProtocol>;
+  readonly #masters: ActorPath<MembershipProtocol>;
   readonly #waiting = new Map<number, WaitingChange>();
 
-  constructor(store: StoreAccess, masters: ActorRef<MembershipProtocol>) {
+  constructor(store: StoreAccess, masters: ActorPath<MembershipProtocol>) {
     this.#store = store;
     this.#masters = masters;
   }

@@ -1,6 +1,6 @@
 /** Sends requests and watches to the API server that the load balancer chooses, as if each had a new connection. */
 import { defer, switchMap } from 'rxjs';
-import { type ActorRef, actorAt, type Protocol } from '../../runtime/actor/protocol.ts';
+import { type ActorPath, actorAt, type Protocol } from '../../runtime/actor/protocol.ts';
 import { Deadline, type WaitClock } from '../../waiting/deadline.ts';
 import type { ActorCalls } from '../fabric/client-bridge.ts';
 import { apiServerPath, balancerPath } from '../topology/names.ts';
@@ -11,7 +11,7 @@ export const balancedAddress = apiServerPath(balancerPath);
 const connectTimeoutMs = 5_000;
 
 export function balancedCalls(calls: ActorCalls, clock: WaitClock): ActorCalls {
-  const connect = async <P extends Protocol>(to: ActorRef<P>, timeoutMs = Infinity): Promise<ActorRef<P>> => {
+  const connect = async <P extends Protocol>(to: ActorPath<P>, timeoutMs = Infinity): Promise<ActorPath<P>> => {
     const outcome = await calls.ask(
       balancerPath,
       { type: 'route', request: null },

@@ -15,7 +15,7 @@ import type { AskOutcome } from '../../runtime/actor/flow.ts';
 import type { Input } from '../../runtime/actor/input.ts';
 import type { StreamSource } from '../../runtime/actor/interactions.ts';
 import { subscription } from '../../runtime/actor/messages.ts';
-import type { ActorRef, Ask, Body, ItemOf, Protocol, ReplyOf, RequestOf } from '../../runtime/actor/protocol.ts';
+import type { ActorPath, Ask, Body, ItemOf, Protocol, ReplyOf, RequestOf } from '../../runtime/actor/protocol.ts';
 import { defineRole, type Role } from '../../runtime/actor/role.ts';
 import type { ThrownError } from '../../runtime/actor/thrown.ts';
 import { markCallSite } from '../actor-api/call-sites.ts';
@@ -86,7 +86,7 @@ export class Bridge {
 
   /** Sends an actor a request. Resolves with the reply or the failure, and never rejects. */
   ask<P extends Protocol, Type extends keyof P['asks'] & string>(
-    to: ActorRef<P>,
+    to: ActorPath<P>,
     body: { readonly type: Type; readonly request: RequestOf<P['asks'][Type]> },
     timeoutMs: number,
   ): Promise<AskOutcome<ReplyOf<P['asks'][Type]>>> {
@@ -123,7 +123,7 @@ export class Bridge {
 
   /** Sends a message to an actor. */
   tell<P extends Protocol, Type extends keyof P['tells'] & string>(
-    to: ActorRef<P>,
+    to: ActorPath<P>,
     body: { readonly type: Type; readonly message: P['tells'][Type] },
   ): void {
     this.emit([{ type: 'send', to, body: markCallSite(body) }]);
@@ -134,7 +134,7 @@ export class Bridge {
    * StreamEndedError.
    */
   stream<P extends Protocol, Type extends keyof P['streams'] & string>(
-    to: ActorRef<P>,
+    to: ActorPath<P>,
     { type, request }: { readonly type: Type; readonly request: RequestOf<P['streams'][Type]> },
     pacing?: Pacing,
   ): Observable<ItemOf<P['streams'][Type]>> {

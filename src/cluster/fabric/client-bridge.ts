@@ -8,7 +8,7 @@
 import { concatMap, from, map, Observable, of } from 'rxjs';
 import { sendFailures } from '../../runtime/actor/failure.ts';
 import type { AskOutcome } from '../../runtime/actor/flow.ts';
-import type { ActorRef, ItemOf, Protocol, ReplyOf, RequestOf } from '../../runtime/actor/protocol.ts';
+import type { ActorPath, ItemOf, Protocol, ReplyOf, RequestOf } from '../../runtime/actor/protocol.ts';
 import type { Environment } from '../options/environment.ts';
 import type { Bridge, Pacing } from './bridge.ts';
 import type { Fabric } from './fabric.ts';
@@ -131,7 +131,7 @@ export class ClientBridge implements ActorCalls {
   }
 
   async ask<P extends Protocol, Type extends keyof P['asks'] & string>(
-    to: ActorRef<P>,
+    to: ActorPath<P>,
     body: { readonly type: Type; readonly request: RequestOf<P['asks'][Type]> },
     timeoutMs: number,
   ): Promise<AskOutcome<ReplyOf<P['asks'][Type]>>> {
@@ -152,7 +152,7 @@ export class ClientBridge implements ActorCalls {
   }
 
   stream<P extends Protocol, Type extends keyof P['streams'] & string>(
-    to: ActorRef<P>,
+    to: ActorPath<P>,
     body: { readonly type: Type; readonly request: RequestOf<P['streams'][Type]> },
     pacing?: Pacing,
   ): Observable<ItemOf<P['streams'][Type]>> {

@@ -335,8 +335,9 @@ export class Faults {
     const homes = Object.fromEntries(homesOf(this.#launcher.topology));
     // Spawned actors rely on the order of their messages, unless a rule names them.
     const placed = (rule: FaultRule): PlacedRule => (rule.duplicate || rule.reorder ? rule : { homes, ...rule });
-    const rules = this.rules().map((rule): PlacedRule =>
-      this.children.isChild(rule.from) || this.children.isChild(rule.to) ? { namesChild: true, ...rule } : rule,
+    const rules = this.rules().map(
+      (rule): PlacedRule =>
+        this.children.isChild(rule.from) || this.children.isChild(rule.to) ? { namesChild: true, ...rule } : rule,
     );
     await this.#fabric.setFaults(Object.keys(homes).length === 0 ? rules : rules.map(placed));
   }

@@ -4,13 +4,13 @@
  */
 
 import type { GatewayProtocol } from '../../kubernetes/protocol/gateway.ts';
-import type { ActorRef } from '../../runtime/actor/protocol.ts';
+import type { ActorPath } from '../../runtime/actor/protocol.ts';
 import type { Bridge } from '../fabric/bridge.ts';
 import type { ClusterIdentity } from '../topology/identity.ts';
 import { balancerPath, gatewayPath } from '../topology/names.ts';
 
 /** All listeners tell their address like a gateway. */
-export type ListenerRef = ActorRef<GatewayProtocol>;
+export type ListenerRef = ActorPath<GatewayProtocol>;
 
 /** How long a listener can take until it reports its address. The balancer does so when a master is ready. */
 const listenTimeoutMs = 15_000;

@@ -8,7 +8,7 @@ import type { GatewayProtocol } from '../../kubernetes/protocol/gateway.ts';
 import type { MembershipProtocol } from '../../kubernetes/protocol/membership.ts';
 import type { RegistryProtocol } from '../../kubernetes/protocol/registry.ts';
 import type { StoreRef } from '../../kubernetes/protocol/store.ts';
-import { type ActorRef, actorAt } from '../../runtime/actor/protocol.ts';
+import { type ActorPath, actorAt } from '../../runtime/actor/protocol.ts';
 import type { ReplicaId } from '../../store/raft/message.ts';
 import type { NodeNumbers } from '../membership/core/node-list.ts';
 
@@ -74,7 +74,7 @@ export function apiServerPath(master: string): ApiServerRef {
   return actorAt(`${master}/apiserver`);
 }
 
-export function gatewayPath(master: string): ActorRef<GatewayProtocol> {
+export function gatewayPath(master: string): ActorPath<GatewayProtocol> {
   return actorAt(`${master}/gateway`);
 }
 
@@ -86,7 +86,7 @@ export function schedulerPath(master: string): string {
   return `${master}/scheduler`;
 }
 
-export function etcdPath(master: string): ActorRef<EtcdProtocol> {
+export function etcdPath(master: string): ActorPath<EtcdProtocol> {
   return actorAt(`${master}/etcd`);
 }
 

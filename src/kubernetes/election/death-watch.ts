@@ -24,7 +24,7 @@ import type { Effect } from '../../runtime/actor/effect.ts';
 import { StreamEndedError } from '../../runtime/actor/failure.ts';
 import type { Input } from '../../runtime/actor/input.ts';
 import { subscription } from '../../runtime/actor/messages.ts';
-import type { ActorRef, AnyProtocol } from '../../runtime/actor/protocol.ts';
+import type { ActorPath, AnyProtocol } from '../../runtime/actor/protocol.ts';
 import { publishes } from '../../runtime/actor/serving.ts';
 import type { Revision } from '../../store/mvcc/key-value.ts';
 import type { Fence } from '../protocol/apiserver.ts';
@@ -37,7 +37,7 @@ export interface DeathWatchProtocol extends AnyProtocol {
   };
 }
 
-export type DeathWatchRef = ActorRef<DeathWatchProtocol>;
+export type DeathWatchRef = ActorPath<DeathWatchProtocol>;
 
 /** Confirms this actor's leadership to other candidates. `fence$` emits the current fence, and null when it is lost. */
 export function deathWatches$(

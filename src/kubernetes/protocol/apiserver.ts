@@ -3,7 +3,7 @@
  * them directly. Objects are JSON bytes, which are encoded once and passed on unchanged.
  */
 
-import type { ActorRef, Protocol } from '../../runtime/actor/protocol.ts';
+import type { ActorPath, Protocol } from '../../runtime/actor/protocol.ts';
 import type { ProxyRequest } from '../../runtime/ports/extensions-port.ts';
 import type { Fence as StoreFence } from '../../store/replica/recipes/election.ts';
 import type {
@@ -246,7 +246,7 @@ export interface ApiServerProtocol extends Protocol {
 }
 
 /** The address of an API server. */
-export type ApiServerRef = ActorRef<ApiServerProtocol>;
+export type ApiServerRef = ActorPath<ApiServerProtocol>;
 
 /** The time that a sender waits for the response to a write, and to a read. These are the limits of kube-apiserver. */
 export const apiCallTimeoutMs = 34_000;

@@ -1,5 +1,5 @@
 /** Messages to the balancer. It listens at the cluster's address and passes connections on to the masters. */
-import type { ActorRef, Protocol } from '../../runtime/actor/protocol.ts';
+import type { ActorPath, Protocol } from '../../runtime/actor/protocol.ts';
 import type { ListenFailure } from './gateway.ts';
 
 interface BalancerAddress {
@@ -25,4 +25,4 @@ export interface BalancerProtocol extends Protocol {
 /** The messages of the log entries about health checks. Their field `master` has the name. */
 export const backendMessages = { up: 'an API server is up', down: 'an API server is down' } as const;
 
-export type BalancerRef = ActorRef<BalancerProtocol>;
+export type BalancerRef = ActorPath<BalancerProtocol>;

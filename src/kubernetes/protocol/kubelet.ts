@@ -4,7 +4,7 @@
  */
 
 import type { WallMs } from '../../base/brand.ts';
-import { type ActorRef, actorAt, type Protocol } from '../../runtime/actor/protocol.ts';
+import { type ActorPath, actorAt, type Protocol } from '../../runtime/actor/protocol.ts';
 import type { KubeletSessionItem, SessionInput, SessionInputOutcome, SessionRequest, SessionSize } from './session.ts';
 
 export interface KubeletLogsRequest {
@@ -115,6 +115,6 @@ export interface KubeletProtocol extends Protocol {
 }
 
 /** Returns the address of the kubelet of a node. */
-export function kubeletOf(node: string): ActorRef<KubeletProtocol> {
+export function kubeletOf(node: string): ActorPath<KubeletProtocol> {
   return actorAt(`${node}/kubelet`);
 }

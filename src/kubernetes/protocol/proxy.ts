@@ -4,7 +4,7 @@
  * real program on its node, a Service with node ports, or a request.
  */
 
-import { type ActorRef, actorAt, type Protocol } from '../../runtime/actor/protocol.ts';
+import { type ActorPath, actorAt, type Protocol } from '../../runtime/actor/protocol.ts';
 import type { RouteProtocol } from '../../runtime/ports/routes.ts';
 
 export interface ConnectionRequest {
@@ -42,7 +42,7 @@ export interface ProxyProtocol extends Protocol {
     /** Sent by the machine's proxy. */
     readonly nodePorts: { readonly exist: boolean };
     /** Sent by a node's proxy to the machine's proxy, which answers whether there are node ports. */
-    readonly proxyStarts: { readonly path: ActorRef<ProxyProtocol> };
+    readonly proxyStarts: { readonly path: ActorPath<ProxyProtocol> };
   };
   readonly asks: {
     /** Chooses the endpoint for a connection from the proxy's node, as if it were opened now. */
@@ -50,9 +50,9 @@ export interface ProxyProtocol extends Protocol {
   };
 }
 
-export const machineProxyPath: ActorRef<ProxyProtocol> = actorAt('machine/proxy');
+export const machineProxyPath: ActorPath<ProxyProtocol> = actorAt('machine/proxy');
 
 /** Returns the address of the proxy of a node. */
-export function proxyOf(node: string): ActorRef<ProxyProtocol> {
+export function proxyOf(node: string): ActorPath<ProxyProtocol> {
   return actorAt(`${node}/proxy`);
 }

@@ -10,7 +10,7 @@
 
 import type { WallMs } from '../../base/brand.ts';
 import type { ResolverSettings } from '../../node/names/resolver-file.ts';
-import { type ActorRef, actorAt, type Protocol } from '../../runtime/actor/protocol.ts';
+import { type ActorPath, actorAt, type Protocol } from '../../runtime/actor/protocol.ts';
 import type {
   ContainerPrivileges,
   Mount,
@@ -401,7 +401,7 @@ export interface RuntimeProtocol extends Protocol {
 }
 
 /** The address of a container runtime. */
-export type RuntimeRef = ActorRef<RuntimeProtocol>;
+export type RuntimeRef = ActorPath<RuntimeProtocol>;
 
 /** Returns the address of the container runtime of a node. */
 export function runtimeOf(node: string): RuntimeRef {

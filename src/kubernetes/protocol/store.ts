@@ -3,7 +3,7 @@
  * requests, and forwards them to the leader if necessary.
  */
 import type { Effect, LogLevel } from '../../runtime/actor/effect.ts';
-import type { ActorRef, Protocol } from '../../runtime/actor/protocol.ts';
+import type { ActorPath, Protocol } from '../../runtime/actor/protocol.ts';
 import type { Event } from '../../store/mvcc/event.ts';
 import type { Revision } from '../../store/mvcc/key-value.ts';
 import type { WatchOptions } from '../../store/mvcc/watcher.ts';
@@ -117,4 +117,4 @@ export interface StoreProtocol extends Protocol {
 }
 
 /** The address of a replica. */
-export type StoreRef = ActorRef<StoreProtocol>;
+export type StoreRef = ActorPath<StoreProtocol>;

@@ -7,7 +7,7 @@
 import { pollIntervalMs } from '../../base/poll-interval.ts';
 import type { SendFailure } from './failure.ts';
 import { type AskStep, askRequest } from './messages.ts';
-import type { ActorRef, Protocol, ReplyOf, RequestOf } from './protocol.ts';
+import type { ActorPath, Protocol, ReplyOf, RequestOf } from './protocol.ts';
 
 /** The things that a flow can wait for: a reply, several answers, a duration, or a signal of its own actor. */
 export type FlowStep =
@@ -24,7 +24,7 @@ export type Flow<Result> = Generator<FlowStep, Result, unknown>;
 
 /** Asks one request and returns the outcome. Does not throw if the ask fails. */
 export function* ask<P extends Protocol, Type extends keyof P['asks'] & string>(
-  to: ActorRef<P>,
+  to: ActorPath<P>,
   type: Type,
   request: RequestOf<P['asks'][Type]>,
   timeoutMs: number,

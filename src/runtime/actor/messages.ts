@@ -4,7 +4,7 @@
  * with `ask$` and `stream$` (interactions.ts), and with `Exchanges`.
  */
 import type { Effect, Overflow } from './effect.ts';
-import type { ActorRef, Body, ItemOf, Protocol, ReplyOf, RequestOf } from './protocol.ts';
+import type { ActorPath, Body, ItemOf, Protocol, ReplyOf, RequestOf } from './protocol.ts';
 
 declare const answered: unique symbol;
 
@@ -35,7 +35,7 @@ export interface StreamRequest<Item = unknown> {
 }
 
 export function askRequest<P extends Protocol, Type extends keyof P['asks'] & string>(
-  to: ActorRef<P>,
+  to: ActorPath<P>,
   type: Type,
   request: RequestOf<P['asks'][Type]>,
   timeoutMs: number,
@@ -44,7 +44,7 @@ export function askRequest<P extends Protocol, Type extends keyof P['asks'] & st
 }
 
 export function subscription<P extends Protocol, Type extends keyof P['streams'] & string>(
-  to: ActorRef<P>,
+  to: ActorPath<P>,
   type: Type,
   request: RequestOf<P['streams'][Type]>,
   credit: number,
@@ -54,7 +54,7 @@ export function subscription<P extends Protocol, Type extends keyof P['streams']
 
 /** Returns the effect that sends a message without a reply. */
 export function tell<P extends Protocol, Type extends keyof P['tells'] & string>(
-  to: ActorRef<P>,
+  to: ActorPath<P>,
   type: Type,
   message: P['tells'][Type],
   overflow?: Overflow,

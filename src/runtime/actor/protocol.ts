@@ -29,14 +29,14 @@ declare const understood: unique symbol;
  * The address of an actor that understands the protocol `P`. At runtime, it is only the path of the actor, so it can be
  * sent, stored and compared like any text.
  */
-export type ActorRef<P extends Protocol> = string & { readonly [understood]: P };
+export type ActorPath<P extends Protocol> = string & { readonly [understood]: P };
 
 /**
  * Returns the address of the actor at `path`. Only this function gives a path its protocol. Call it where the paths of
  * actors are defined: beside the protocol, or in the topology.
  */
-export function actorAt<P extends Protocol>(path: string): ActorRef<P> {
-  return path as ActorRef<P>;
+export function actorAt<P extends Protocol>(path: string): ActorPath<P> {
+  return path as ActorPath<P>;
 }
 
 /** The body of a tell: `{ type, message }`. */

@@ -1,13 +1,13 @@
 /** The arguments of the balancer. */
 
 import type { LoadBalancerOptions } from '../../../node/network/round-robin.ts';
-import type { ActorRef } from '../../../runtime/actor/protocol.ts';
+import type { ActorPath } from '../../../runtime/actor/protocol.ts';
 import type { ApiServerRef } from '../apiserver.ts';
 import type { GatewayProtocol } from '../gateway.ts';
 
 export interface Master {
   readonly name: string;
-  readonly gateway: ActorRef<GatewayProtocol>;
+  readonly gateway: ActorPath<GatewayProtocol>;
   readonly apiServer: ApiServerRef;
 }
 

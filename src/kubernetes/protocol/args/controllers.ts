@@ -2,7 +2,7 @@
 
 import type { ShortcutSettings } from '../../../base/shortcuts.ts';
 import type { ControllerSettings } from '../../../control-plane/controllers/registry.ts';
-import type { ActorRef, Protocol } from '../../../runtime/actor/protocol.ts';
+import type { ActorPath, Protocol } from '../../../runtime/actor/protocol.ts';
 import type { Authority, CertificateArgs } from '../../../runtime/ports/certificate-port.ts';
 import type { DeathWatchProtocol } from '../../election/death-watch.ts';
 import type { ApiServerRef, Credentials, Fence } from '../apiserver.ts';
@@ -34,7 +34,7 @@ export interface ControllerArgs extends CertificateArgs {
   /** Every write carries this fence. */
   readonly fence: Fence;
   /** The actor that is informed if a write shows that the leadership was lost. */
-  readonly parent: ActorRef<ControllersProtocol>;
+  readonly parent: ActorPath<ControllersProtocol>;
 }
 
 export interface ControllersProtocol extends Protocol {

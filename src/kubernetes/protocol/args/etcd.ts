@@ -1,6 +1,6 @@
 /** The arguments of the server of etcd's API. */
 
-import type { ActorRef } from '../../../runtime/actor/protocol.ts';
+import type { ActorPath } from '../../../runtime/actor/protocol.ts';
 import type { EtcdMember } from '../../../store/etcd/header.ts';
 import type { ReplicaId } from '../../../store/raft/message.ts';
 import type { MembershipProtocol } from '../membership.ts';
@@ -12,7 +12,7 @@ export interface EtcdArgs {
   /** The path of this master's replica of the store. It answers all requests. */
   readonly store: StoreRef;
   /** The path of the actor that adds and removes masters. */
-  readonly masters: ActorRef<MembershipProtocol>;
+  readonly masters: ActorPath<MembershipProtocol>;
   readonly host: string;
   /** 0 selects a free port. */
   readonly port: number;

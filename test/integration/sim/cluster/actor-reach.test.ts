@@ -157,7 +157,9 @@ test('a component that shares its thread is slowed alone', async () => {
 test('an isolated component still reaches the rest of its member', async () => {
   await using cluster = await Cluster.start({ masters: 1, nodes: 0, simulated: { seed: 1 } });
   await cluster.isolate('master-0/store');
-  expect(await cluster.api.create({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'a' } })).toHaveProperty('metadata.uid');
+  expect(await cluster.api.create({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'a' } })).toHaveProperty(
+    'metadata.uid',
+  );
 });
 
 test('the program can be isolated until the network heals', async () => {

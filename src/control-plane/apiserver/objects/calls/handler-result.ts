@@ -10,7 +10,7 @@ import type { ApiResponse } from '../../../../kubernetes/protocol/apiserver.ts';
 import type { KubeletLogsRequest, KubeletProtocol } from '../../../../kubernetes/protocol/kubelet.ts';
 import type { SessionRequest } from '../../../../kubernetes/protocol/session.ts';
 import type { FlowEnd } from '../../../../runtime/actor/flow-runner.ts';
-import type { ActorRef } from '../../../../runtime/actor/protocol.ts';
+import type { ActorPath } from '../../../../runtime/actor/protocol.ts';
 import type { ProxyRequest } from '../../../../runtime/ports/extensions-port.ts';
 import type { Selection } from '../cache/selection.ts';
 import type { Form } from './form.ts';
@@ -59,7 +59,7 @@ export type HandlerResult =
   /** The client receives logs from the kubelet at `to`. */
   | {
       readonly type: 'relay';
-      readonly to: ActorRef<KubeletProtocol>;
+      readonly to: ActorPath<KubeletProtocol>;
       readonly request: KubeletLogsRequest;
       readonly contentType: string;
     }
@@ -72,7 +72,7 @@ export type HandlerResult =
   /** The client receives a session with the kubelet at `to`. Only for requests that open sessions. */
   | {
       readonly type: 'session';
-      readonly to: ActorRef<KubeletProtocol>;
+      readonly to: ActorPath<KubeletProtocol>;
       readonly session: Omit<SessionRequest, 'sessionId'>;
     };
 

@@ -17,12 +17,12 @@ import type { Effect } from '../../../../runtime/actor/effect.ts';
 import type { Exchanges, StreamReader } from '../../../../runtime/actor/exchanges.ts';
 import type { RequestId, StreamId } from '../../../../runtime/actor/input.ts';
 import { askRequest, subscription, tell } from '../../../../runtime/actor/messages.ts';
-import type { ActorRef } from '../../../../runtime/actor/protocol.ts';
+import type { ActorPath } from '../../../../runtime/actor/protocol.ts';
 import type { OpenRequest } from '../metrics/request-metrics.ts';
 
 /** The kubelet of a session, and the request that opens it there. */
 export interface SessionPlace {
-  readonly to: ActorRef<KubeletProtocol>;
+  readonly to: ActorPath<KubeletProtocol>;
   readonly request: SessionRequest;
   /** The number of items that the client can still receive. */
   readonly credit: number;
@@ -32,7 +32,7 @@ interface Relay {
   readonly stream: StreamId;
   readonly subscription: number;
   readonly sessionId: string;
-  readonly to: ActorRef<KubeletProtocol>;
+  readonly to: ActorPath<KubeletProtocol>;
   readonly counted: OpenRequest;
 }
 
