@@ -17,7 +17,7 @@ const tagKey = '$clone';
 /** The codec gives these keys a meaning, so an object that has one is sent as a list of entries. */
 const reservedKeys: ReadonlySet<string> = new Set([tagKey, '__proto__', 'constructor', 'hasOwnProperty', 'toJSON']);
 const errorTypes = { Error, EvalError, RangeError, ReferenceError, SyntaxError, TypeError, URIError };
-/** The codec recurses, and a tagged value has two levels. */
+/** The codec recurses, so it needs a limit. A tagged value has two levels. */
 const levelsMax = 1_000;
 
 interface Tagged {
@@ -60,6 +60,7 @@ class Encoder {
   readonly #numbers = new Map<object, number>();
   /** The keys that lead to the current value. */
   readonly #keys: (string | number)[] = [];
+  #levels = 0;
 
   constructor(name: string) {
     this.#name = name;
@@ -78,11 +79,14 @@ class Encoder {
     return Array.isArray(value) ? this.#array(value) : this.#object(value);
   }
 
-  #part(key: string | number, value: unknown): unknown {
-    if (this.#keys.push(key) > levelsMax)
-      throw new ArgumentError(`${this.#name} is nested deeper than ${levelsMax} levels`);
+  /** `levels` is 1 for a part of a plain object or array. */
+  #part(key: string | number, value: unknown, levels = 2): unknown {
+    this.#levels += levels;
+    if (this.#levels > levelsMax) throw new ArgumentError(`${this.#name} is nested deeper than ${levelsMax} levels`);
+    this.#keys.push(key);
     const encoded = this.encode(value);
     this.#keys.pop();
+    this.#levels -= levels;
     return encoded;
   }
 
@@ -91,7 +95,7 @@ class Encoder {
     const isDense = keys.length === items.length && (keys.length === 0 || keys.at(-1) === String(keys.length - 1));
     if (!isDense) return tagged('Array', [items.length, ...this.#entries(items, keys)]);
     const encoded: unknown[] = [];
-    for (let index = 0; index < keys.length; index += 1) encoded.push(this.#part(index, items[index]));
+    for (let index = 0; index < keys.length; index += 1) encoded.push(this.#part(index, items[index], 1));
     return encoded;
   }
 
@@ -107,7 +111,7 @@ class Encoder {
     if (keys.some((key) => reservedKeys.has(key) || !isPlainPrimitive(key)))
       return tagged('Object', this.#entries(object, keys));
     const encoded: Record<string, unknown> = {};
-    for (const key of keys) encoded[key] = this.#part(key, (object as Record<string, unknown>)[key]);
+    for (const key of keys) encoded[key] = this.#part(key, (object as Record<string, unknown>)[key], 1);
     return encoded;
   }
 

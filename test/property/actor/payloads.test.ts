@@ -40,7 +40,15 @@ test('a view arrives without the rest of its buffer', () => {
 });
 
 test.each(Object.entries(links))('the deepest value arrives, and a deeper one is refused, %s', (_name, link) => {
-  const nested = (levels: number) => Array.from({ length: levels }).reduce((inner) => new Set([inner]), 1);
-  expect(sent(nested(1_000), link)).toBeInstanceOf(Set);
-  expect(() => sent(nested(1_001), link)).toThrow('message is nested deeper than 1000 levels');
+  const shapes = [
+    [1_000, (inner: unknown) => ({ inner })],
+    [1_000, (inner: unknown) => [inner]],
+    [500, (inner: unknown) => new Set([inner])],
+    [500, (inner: unknown) => new Map([[1, inner]])],
+  ] as const;
+  for (const [deepest, wrap] of shapes) {
+    const nested = (levels: number) => Array.from({ length: levels }).reduce((inner) => wrap(inner), 1);
+    expect(sent(nested(deepest), link)).toBeInstanceOf(wrap(1).constructor);
+    expect(() => sent(nested(deepest + 1), link)).toThrow('message is nested deeper than 1000 levels');
+  }
 });
