@@ -181,8 +181,8 @@ describe.each(has('shell') ? (['worker', 'process'] as const) : (['worker'] as c
     await expect.poll(() => node.logs(containerId)).toBe('up\n');
     await node.ask('stopContainer', { containerId, graceMs: 10_000 });
     expect(await node.container(containerId)).toMatchObject({ exitCode: 7 });
-    // Some shells of the machine also tell what became of the sleep.
-    expect(await node.logs(containerId)).toMatch(/^up\n(Terminated\n)?bye\n$/);
+    // Some shells of the machine also tell what became of the sleep. That goes to stderr, which has no order with stdout.
+    expect((await node.logs(containerId)).replace('Terminated\n', '')).toBe('up\nbye\n');
   });
 
   test('a program that writes without end costs the node no memory, and goes on', async () => {
