@@ -82,6 +82,7 @@ const storeRoles: ReadonlySet<string> = new Set(['store', 'etcdStore']);
 
 /** Stops the actors in order. Resolves when all have ended, or when one takes too long. Never rejects. */
 export async function shutDown(options: ShutdownOptions): Promise<void> {
+  if (options.bridge.isClosed) return;
   await stopSpawned(options);
   const { fabric, ends } = options;
   const startMs = fabric.monotonicMs();

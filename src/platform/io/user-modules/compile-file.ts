@@ -1,12 +1,13 @@
 /** Compiles one file of the user, and resolves its imports. */
+
 import { relative } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import type { TransformFailure } from 'esbuild';
 import { fnv1a } from '../../../base/hash.ts';
 import type { CompiledFile, Link, StaticImport } from '../../../runtime/ports/modules-port.ts';
 import type { Transforming } from './esbuild.ts';
 import type { ImportStatement } from './module-syntax.ts';
-import { isEsModule, readText, settingsOf, versionOf } from './project.ts';
+import { pathOf, sourceOf } from './module-url.ts';
+import { isEsModule, settingsOf, versionOf } from './project.ts';
 import { type ImportKind, resolveLink } from './resolve.ts';
 import { type Transformed, transformFile } from './transform.ts';
 
@@ -27,8 +28,8 @@ export function areCurrent(versions: Versions): boolean {
 
 /** Throws an error that names the line which cannot be compiled. */
 export function* compileFile(url: string): Transforming<FileCompilation> {
-  const path = fileURLToPath(url);
-  const { transformed, versions } = yield* transformIfChanged(path);
+  const path = pathOf(url);
+  const { transformed, versions } = yield* transformIfChanged(url, path);
   const { format, code, syntax } = transformed;
   const hasCommonJsImports = !isEsModule(path);
   const map = JSON.parse(transformed.sourceMap);
@@ -48,12 +49,15 @@ export function* compileFile(url: string): Transforming<FileCompilation> {
   return { file, versions };
 }
 
-function* transformIfChanged(path: string): Transforming<{ transformed: Transformed; versions: Versions }> {
+function* transformIfChanged(
+  url: string,
+  path: string,
+): Transforming<{ transformed: Transformed; versions: Versions }> {
   const known = transformations.get(path);
   if (known !== undefined && areCurrent(known.versions)) return known;
   const versions = new Map([path, ...settingsOf(path)].map((each) => [each, versionOf(each)]));
   try {
-    const transformation = { transformed: yield* transformFile(path, readText(path)), versions };
+    const transformation = { transformed: yield* transformFile(path, sourceOf(url)), versions };
     transformations.set(path, transformation);
     return transformation;
   } catch (failure) {
@@ -67,9 +71,9 @@ function linkImport({ specifier, bindings, exportsAll }: ImportStatement, url: s
   try {
     return { names: [...bindings.values()], exportsAll, ...resolveLink(specifier, url, kind) };
   } catch (cause) {
-    const path = fileURLToPath(url);
+    const path = pathOf(url);
     const { code, message } = cause as NodeJS.ErrnoException;
-    const lines = readText(path).split('\n');
+    const lines = sourceOf(url).split('\n');
     const line = lines.findIndex((text) => text.replaceAll("'", '"').includes(`"${specifier}"`)) + 1 || 1;
     const reason = code?.endsWith('MODULE_NOT_FOUND') ? '' : `: ${message}`;
     throw Object.assign(new Error(`${relative('', path)}:${line}: Could not resolve "${specifier}"${reason}`), {

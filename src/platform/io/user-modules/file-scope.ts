@@ -1,9 +1,11 @@
 /** The variables that each file has for itself: `import.meta`, `import()`, `require`, `module` and its own place. */
+
 import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { CompiledFile } from '../../../runtime/ports/modules-port.ts';
 import { type Exports, exportAll } from './interop.ts';
+import { pathOf } from './module-url.ts';
 import type { Parent } from './program.ts';
 import { resolveLink } from './resolve.ts';
 
@@ -64,7 +66,7 @@ export function withOwnRequire(builtin: Exports, file: CompiledFile, importer: I
 
 function placeOf(file: CompiledFile): Place {
   const { url, code } = file;
-  const filename = fileURLToPath(url);
+  const filename = pathOf(url);
   const meta = { dirname: dirname(filename), filename, resolve: (name: string) => resolveUrl(name, url), url };
   const place = { meta, mentionsRequire: code.includes('require', code.indexOf('\n')) };
   places.set(file, place);
@@ -82,7 +84,7 @@ function resolveUrl(specifier: string, url: string): string {
 }
 
 function requireIn(parent: Parent, importer: Importer): object {
-  const native = createRequire(parent.url);
+  const native = createRequire(pathOf(parent.url));
   const resolve = (specifier: string, options?: { paths?: string[] }): string => {
     const found = options === undefined ? resolveLink(specifier, parent.url, 'require').url : '';
     return found.startsWith('file:') ? fileURLToPath(found) : native.resolve(specifier, options);

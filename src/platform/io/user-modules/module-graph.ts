@@ -1,11 +1,12 @@
 /** One instance of a module of the user and of the files that it imports. Evaluates them in the order of Node.js. */
+
 import { relative } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import type { CompiledFile, Link, StaticImport } from '../../../runtime/ports/modules-port.ts';
 import { FileInstance } from './file-instance.ts';
 import { type Importer, withOwnRequire } from './file-scope.ts';
 import { asDynamicNamespace, type Exports } from './interop.ts';
 import { whileLoading } from './loading.ts';
+import { pathOf } from './module-url.ts';
 import { importPackage, loadedPackage, requiredNamespace, requirePackage } from './packages.ts';
 import type { Parent, Program } from './program.ts';
 
@@ -148,6 +149,6 @@ function checkNames({ url, code }: CompiledFile, { specifier, names }: StaticImp
       ?.includes(name);
   const missing = names.find((name) => !(name in namespace) && isRead(name));
   if (missing === undefined) return;
-  const path = relative('', fileURLToPath(url));
+  const path = relative('', pathOf(url));
   throw new SyntaxError(`${path}: The requested module '${specifier}' does not provide an export named '${missing}'`);
 }

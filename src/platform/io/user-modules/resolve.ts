@@ -1,4 +1,5 @@
 /** Finds the file that a specifier names, as tsx does, and tells the files of the user from packages. */
+
 import { realpathSync, statSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
 import { dirname, extname, isAbsolute, join, resolve } from 'node:path';
@@ -6,6 +7,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Link } from '../../../runtime/ports/modules-port.ts';
 import { libraries } from './libraries.ts';
 import { isLibraryFile } from './library-files.ts';
+import { isInline, pathOf } from './module-url.ts';
 import { aliasesOf, isEsModule } from './project.ts';
 
 /** `import as require` is an `import` statement that TypeScript would turn into a `require` call. */
@@ -28,12 +30,13 @@ const sourceExtensions: Readonly<Record<string, readonly string[]>> = {
 /** Resolves a specifier in the file at the URL `parent`. Throws an error with the `code` of Node.js. */
 export function resolveLink(specifier: string, parent: string, kind: ImportKind): Link {
   if (isBuiltin(specifier)) return { specifier, loader: 'require', url: specifier.replace(/^(node:)?/, 'node:') };
+  if (isInline(specifier)) return { specifier, loader: 'own', url: specifier };
   if (/^(?!file:)[a-z][\w+.-]+:/i.test(specifier)) return { specifier, loader: 'import', url: specifier };
   const [, name = specifier, query = ''] = /^(.+?)(\?.*)?$/.exec(specifier) ?? [];
-  const found = find(name, fileURLToPath(parent), kind);
+  const found = find(name, pathOf(parent), kind);
   if (found === undefined) {
     const code = kind === 'import' ? 'ERR_MODULE_NOT_FOUND' : 'MODULE_NOT_FOUND';
-    throw Object.assign(new Error(`Cannot find module '${specifier}' imported from ${fileURLToPath(parent)}`), {
+    throw Object.assign(new Error(`Cannot find module '${specifier}' imported from ${pathOf(parent)}`), {
       code,
     });
   }

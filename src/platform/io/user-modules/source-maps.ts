@@ -1,7 +1,8 @@
 /** Lets stack traces name the files and lines of the user, instead of those of compiled scripts. */
+
 import { SourceMap, type SourceMapping } from 'node:module';
-import { fileURLToPath } from 'node:url';
 import type { CompiledFile } from '../../../runtime/ports/modules-port.ts';
+import { pathOf } from './module-url.ts';
 
 /** By the names of the scripts. A map is parsed when it is first needed. */
 const maps = new Map<string, SourceMap | string>();
@@ -30,6 +31,6 @@ function withOriginalPlace(stack: string, frame: NodeJS.CallSite): string {
   const entry: Partial<SourceMapping> = map.findEntry(line - 1, column - 1);
   const { originalSource, originalLine = 0, originalColumn = 0 } = entry;
   if (originalSource === undefined) return stack;
-  const file = fileURLToPath(originalSource);
+  const file = pathOf(originalSource);
   return stack.replace(`${name}:${line}:${column}`, () => `${file}:${originalLine + 1}:${originalColumn + 1}`);
 }

@@ -93,7 +93,7 @@ describe.each([false, true])('a single controller, with dedicatedThreads: %s', (
     for (const name of [third, first]) await cluster.kill(`${name}/controllers`);
     expect(await isReconciled(cluster, 'b')).toBe(false);
     await cluster.restart(`${first}/controllers`);
-    await cluster.isolate(`${second}/controllers`);
+    await cluster.isolate(second);
     await cluster.waitFor('deployment/b', 'Progressing');
     await cluster.heal();
     await cluster.kill(`${first}/controllers`);

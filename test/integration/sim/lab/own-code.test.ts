@@ -61,7 +61,7 @@ test('one different run is no pass', async () => {
 
 test.each([
   ['api.get$("pod/none")', 'holds', 'a crashed with StatusError'],
-  ['api.none.length', 'violated', 'a crashed with TypeError'],
+  ['Promise.resolve().then(() => api.none.length)', 'violated', 'a crashed with TypeError'],
 ])('a crash of an actor at %s is reported, and not as one of the cluster', async (code, outcome, detail) => {
   const setup = (cluster) => cluster.spawn('a', `data:text/javascript,export default ({ api }) => ${code}`);
   const { findings } = await stress({ ...bare, simulated: { seed: 1 }, setup, workloads: [] });

@@ -2,9 +2,11 @@
  * Makes a file count in Vitest's coverage. Vitest reads V8's counts as offsets in the code that Vite has made of the
  * file, so that code must run in place of ours, under the name of the file and with each character at the same offset.
  */
+
 import { fileURLToPath } from 'node:url';
 import { Script } from 'node:vm';
 import type { CompiledFile, Link } from '../../../../runtime/ports/modules-port.ts';
+import { isInline } from '../module-url.ts';
 import { resolveLink } from '../resolve.ts';
 import { moduleHead } from '../transform.ts';
 import type { VitestWorker } from './vitest-worker.ts';
@@ -22,6 +24,7 @@ const viteScope = `
 /** Returns the file with Vite's code, or unchanged if that does not fit into our module graph. */
 export async function coveredFile(file: CompiledFile, vitest: VitestWorker): Promise<CompiledFile> {
   if (file.format === 'commonjs' || file.url.includes('?')) return file;
+  if (isInline(file.url)) return file;
   const name = fileURLToPath(file.url).replaceAll('\\', '/');
   try {
     const original = (await vitest.codeOf(name)) ?? '';

@@ -1,9 +1,11 @@
 /** Vitest measures only the thread of the test. Other threads count for themselves, and report when an actor ends. */
+
 import type { Session } from 'node:inspector';
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { BroadcastChannel, threadId } from 'node:worker_threads';
 import type { CompiledFile } from '../../../../runtime/ports/modules-port.ts';
+import { pathOf } from '../module-url.ts';
 import { VitestWorker } from './vitest-worker.ts';
 
 let receiver: BroadcastChannel | undefined;
@@ -23,7 +25,7 @@ export function receiveCounts(): string {
 export function startCounting(files: readonly CompiledFile[], channel: string): void {
   if ('__vitest_worker__' in globalThis) return;
   counter ??= new Counter(channel);
-  for (const { url } of files) counter.paths.add(fileURLToPath(url));
+  for (const { url } of files) counter.paths.add(pathOf(url));
 }
 
 /** Sends what was counted since the last time, once for all actors that end together. */
