@@ -78,7 +78,9 @@ test('the example of a singleton moves it to another master after each kill', as
   const printed = new RegExp(
     `^${move}killing master-\\1\\n${move}killing master-\\2\\n${move}no ticket was issued twice`,
   );
-  expect(await run('examples/singleton.ts')).toMatch(printed);
+  // A bundle would put the actor into the file that starts the cluster.
+  const args = ['--import', 'tsx', 'examples/singleton.ts', '--simulated'];
+  expect((await promisify(execFile)(process.execPath, args)).stdout).toMatch(printed);
 });
 
 test('the example of locks lets one worker print at a time, also when the leading master dies', async () => {
