@@ -293,22 +293,17 @@ test('a master can leave in the middle of the final check', async () => {
 });
 
 test('without controllers, requests reach a deleted pod until its end cuts them off', async () => {
-  let failed = 0;
-  // With some seeds, no request is cut off.
-  for (let seed = 1; seed <= 3 && failed === 0; seed += 1) {
-    await using cluster = await Cluster.start({ masters: 1, nodes: 1, simulated: { seed } });
-    cluster.events$.subscribe(async ({ type }) => {
-      if (type !== 'faultBegan') return;
-      const [pod] = await cluster.api.list('pods');
-      await cluster.api.delete(`pod/${pod.metadata.name}`);
-    });
-    const { outcome, text, workloads } = await stress(cluster, {
-      workloads: [{ run: 'service', rate: 2_000, clients: 32 }],
-      seconds: 0.5,
-      faults: { steps: [{ pause: 'master-0/controllers', for: '400ms' }] },
-    });
-    expect(outcome, text).toBe('ok');
-    failed = workloads[0].outcomes.failed?.count ?? 0;
-  }
-  expect(failed).toBeGreaterThan(0);
+  await using cluster = await Cluster.start({ masters: 1, nodes: 1, simulated: { seed: 2 } });
+  cluster.events$.subscribe(async ({ type }) => {
+    if (type !== 'faultBegan') return;
+    const [pod] = await cluster.api.list('pods');
+    await cluster.api.delete(`pod/${pod.metadata.name}`);
+  });
+  const { outcome, text, workloads } = await stress(cluster, {
+    workloads: [{ run: 'service', rate: 2_000, clients: 32 }],
+    seconds: 0.5,
+    faults: { steps: [{ pause: 'master-0/controllers', for: '400ms' }] },
+  });
+  expect(outcome, text).toBe('ok');
+  expect(workloads[0].outcomes.failed?.count).toBeGreaterThan(0);
 });
