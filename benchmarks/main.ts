@@ -31,6 +31,7 @@ import { benchServices } from './services.ts';
 import { benchSimulation } from './simulation.ts';
 import { benchStartup, benchStartupOfCommand } from './startup.ts';
 import { type Figure, printFigures } from './statistics.ts';
+import { benchUserBugs, userBugNames } from './user-bugs.ts';
 import { benchWebhooks } from './webhooks.ts';
 
 const benchmarks: Readonly<Record<string, () => Promise<Figure[]>>> = {
@@ -75,11 +76,17 @@ const benchmarks: Readonly<Record<string, () => Promise<Figure[]>>> = {
 };
 
 /** These take so long that they run only if they are named. */
-const onRequest: typeof benchmarks = { scale: benchScale, churn: benchChurn, 'hunt-cost': benchHuntCost };
+const onRequest: typeof benchmarks = {
+  scale: benchScale,
+  churn: benchChurn,
+  'hunt-cost': benchHuntCost,
+  'user-bugs': () => benchUserBugs(names),
+};
 
 const all = { ...benchmarks, ...onRequest };
 const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(benchmarks);
-const unknown = names.filter((name) => !(name in all));
+const programs = names.includes('user-bugs') ? userBugNames() : [];
+const unknown = names.filter((name) => !(name in all || programs.includes(name)));
 if (unknown.length > 0) {
   process.stderr.write(`no benchmark ${unknown.join(', ')}; there are ${Object.keys(all).join(', ')}\n`);
   process.exit(2);

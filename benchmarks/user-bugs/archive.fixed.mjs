@@ -1,0 +1,3 @@
+import { archive } from './archive.mjs';
+
+export default archive(false);

@@ -1,0 +1,3 @@
+import { credits } from './credits.mjs';
+
+export default credits(false);

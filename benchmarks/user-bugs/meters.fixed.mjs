@@ -1,0 +1,3 @@
+import { meters } from './meters.mjs';
+
+export default meters(false);

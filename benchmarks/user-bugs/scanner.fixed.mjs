@@ -1,0 +1,3 @@
+import { scanner } from './scanner.mjs';
+
+export default scanner(false);

@@ -1,0 +1,20 @@
+/** Each program in benchmarks/user-bugs has a real bug: it needs faults, and its fixed variant survives them. */
+import { expect, test } from 'vitest';
+import { loadUserBug, userBugNames } from '../../../../benchmarks/user-bugs.ts';
+import { stress } from '../../../../src/lab/index.ts';
+
+/** A change of the cluster gives each seed another run, so the test also tries the following seeds. */
+const seedsMax = 20;
+
+test.for(userBugNames())('%s', async (name) => {
+  const { buggy, fixed, faults, seed: first } = await loadUserBug(name);
+  const outcomeOf = async (module: string, seed: number) =>
+    (await stress({ module, faults, simulated: { seed } })).outcome;
+  let seed = first;
+  while ((await outcomeOf(buggy, seed)) !== 'violated') {
+    seed += 1;
+    expect(seed, 'no seed shows the bug').toBeLessThan(first + seedsMax);
+  }
+  expect(await outcomeOf(fixed, seed)).toBe('ok');
+  expect((await stress({ module: buggy, simulated: { seed } })).outcome).toBe('ok');
+});
