@@ -105,7 +105,7 @@ export function fuzzTest(
   test(name, { timeout: 0 }, async ({ task, signal }) => {
     const { runs = 100, seed = 1, folder = failureFolder(task) } = options;
     const { searchInline } = await import('./fuzz/inline-search.ts');
-    const report = await searchInline({ name, makeTest, runs, seed, folder, signal });
+    const report = await searchInline({ name, makeTest, runs, seed, folder, signal, onNote: console.info });
     // The report has the line of the user. A stack would only lead here.
     if (report !== null) throw Object.assign(new Error(report), { name: 'FuzzFailure', stack: '' });
   });

@@ -15,6 +15,7 @@ export interface FuzzRequest {
   readonly seed: number;
   /** Known bugs that the clusters have. */
   readonly bugs: readonly BugName[];
+  readonly wholeCluster?: boolean;
 }
 
 interface Given {
@@ -24,6 +25,7 @@ interface Given {
   readonly failures?: number;
   readonly seed: number;
   readonly bugs?: readonly BugName[];
+  readonly wholeCluster?: boolean;
 }
 
 /** Adds the command to `lab`. `take` is called with the parsed command. */
@@ -50,16 +52,22 @@ export function addFuzzCommand(lab: Command, take: (request: FuzzRequest) => voi
       'plant known bugs of `lab score`, separated by commas, to see whether they are found',
       bugs,
     )
+    .option('--whole-cluster', 'use the whole cluster in each run, even if the test uses only the store')
     .allowExcessArguments(false)
-    .action((module: string | undefined, { minutes, runs, threads, failures, seed, bugs: planted = [] }: Given) =>
-      take({
-        type: 'hunt',
-        module: module ?? null,
-        ...(runs === undefined ? { minutes: minutes ?? 5 } : { minutes: minutes ?? Infinity, runs }),
-        ...(threads === undefined ? {} : { threads }),
-        failuresMax: failures ?? null,
-        seed,
-        bugs: planted,
-      }),
+    .action(
+      (
+        module: string | undefined,
+        { minutes, runs, threads, failures, seed, bugs: planted = [], wholeCluster }: Given,
+      ) =>
+        take({
+          type: 'hunt',
+          module: module ?? null,
+          ...(runs === undefined ? { minutes: minutes ?? 5 } : { minutes: minutes ?? Infinity, runs }),
+          ...(threads === undefined ? {} : { threads }),
+          failuresMax: failures ?? null,
+          seed,
+          bugs: planted,
+          ...(wholeCluster === undefined ? {} : { wholeCluster }),
+        }),
     );
 }

@@ -9,7 +9,7 @@ import { printReport } from './reports.ts';
 
 /** Returns 0 only if faults happened, and all runs have passed. Ctrl-C ends the search with the report so far. */
 export async function runFuzz(request: FuzzRequest, terminal: Terminal): Promise<number> {
-  const { module, minutes, runs, threads, failuresMax, seed, bugs } = request;
+  const { module, minutes, runs, threads, failuresMax, seed, bugs, wholeCluster = false } = request;
   const signals = new EndSignals();
   const interrupt = new AbortController();
   void signals.asked.then(() => interrupt.abort());
@@ -20,6 +20,7 @@ export async function runFuzz(request: FuzzRequest, terminal: Terminal): Promise
     threads,
     seed,
     bugs,
+    wholeCluster,
     ...(failuresMax === null ? {} : { failuresMax }),
     onProgress: (figures) => terminal.progress(progressText(figures)),
   }).finally(() => signals.close());

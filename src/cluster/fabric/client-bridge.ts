@@ -11,6 +11,7 @@ import type { AskOutcome } from '../../runtime/actor/flow.ts';
 import type { ActorPath, ItemOf, Protocol, ReplyOf, RequestOf } from '../../runtime/actor/protocol.ts';
 import type { Environment } from '../options/environment.ts';
 import type { Bridge, Pacing } from './bridge.ts';
+import { ClientLinks } from './client-links.ts';
 import type { Fabric } from './fabric.ts';
 
 /** What clients of the store and of the API servers use. */
@@ -67,6 +68,7 @@ const avoidedTimeouts = 3;
 const timedOut = { type: 'failed', failure: sendFailures.deadlineExceeded } as const;
 
 export class ClientBridge implements ActorCalls {
+  readonly links = new ClientLinks();
   readonly #bridge: Bridge;
   readonly #fabric: Pick<Fabric, 'after' | 'monotonicMs' | 'environment'>;
   readonly #options: ClientOptions;
@@ -141,11 +143,17 @@ export class ClientBridge implements ActorCalls {
     const { place } = this.#options;
     const delayMs = place?.delayMs(to) ?? 0;
     if (delayMs > 0) await this.#travel(delayMs);
+    const requestMs = this.links.delayMs(to, true, this.#fabric.monotonicMs());
+    // A request that arrives after its timeout still takes effect.
+    const sendLate = (): unknown => this.#bridge.ask(to, this.#signed(body), timeoutMs);
+    if (requestMs > 0 && !(await this.#arrivesBefore(endMs, requestMs, sendLate))) return this.whenRunning(timedOut);
     const remainingMs = Math.max(1, endMs - this.#fabric.monotonicMs());
     const outcome = await this.#bridge.ask(to, this.#signed(body), Math.min(remainingMs, place?.timeoutMs ?? Infinity));
     if (place !== undefined && cannotServe(outcome))
       this.#avoidedUntilMs.set(to, this.#fabric.monotonicMs() + avoidedTimeouts * place.timeoutMs);
     if (delayMs > 0) await this.#travel(delayMs);
+    const replyMs = this.links.delayMs(to, false, this.#fabric.monotonicMs());
+    if (replyMs > 0 && !(await this.#arrivesBefore(endMs, replyMs))) return this.whenRunning(timedOut);
     if (this.#network.isClosed && !(await this.#reconnectsBefore(endMs))) return this.whenRunning(timedOut);
     if (outcome.type !== 'failed') this.#options.onReply?.(outcome.reply);
     return this.#process.isClosed ? this.whenRunning(outcome) : outcome;
@@ -187,6 +195,15 @@ export class ClientBridge implements ActorCalls {
       const cancel = this.#fabric.after(Math.max(0, endMs - this.#fabric.monotonicMs()), () => resolve(false));
       void this.#network.pass(true).then(resolve).then(cancel);
     });
+  }
+
+  /** Waits for a delayed or lost message until `endMs`. `onLate` is called if it arrives after that. */
+  async #arrivesBefore(endMs: number, delayMs: number, onLate?: () => unknown): Promise<boolean> {
+    const remainingMs = Math.max(0, endMs - this.#fabric.monotonicMs());
+    if (delayMs >= remainingMs && delayMs < Infinity) void this.#travel(delayMs).then(onLate);
+    const waitMs = Math.min(delayMs, remainingMs);
+    await (waitMs < Infinity ? this.#travel(waitMs) : new Promise(() => {}));
+    return delayMs < remainingMs;
   }
 
   #travel(delayMs: number): Promise<void> {

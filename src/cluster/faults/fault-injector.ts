@@ -6,10 +6,11 @@ import { InvariantError } from '../../base/assert.ts';
 import type { Random } from '../../base/random.ts';
 import { errorResponse } from '../../control-plane/apiserver/objects/calls/handler-result.ts';
 import { internalError } from '../../kubernetes/api/status-errors.ts';
-import { memberOf } from '../../runtime/actor/address.ts';
+import { isWithin, memberOf } from '../../runtime/actor/address.ts';
 import type { FaultRule } from '../../runtime/host/faults.ts';
 import type { DiskFault } from '../../runtime/host/faulty-disk.ts';
 import type { HostFaults } from '../../runtime/host/host-faults.ts';
+import type { ClientLinkFault } from '../fabric/client-links.ts';
 import type { FaultyClients } from '../fabric/faults.ts';
 import { type Faults, wholeCluster } from '../fabric/faults.ts';
 import { HeldMembers } from '../fabric/held-members.ts';
@@ -50,6 +51,8 @@ export interface InjectorSources {
   /** Deletes some pods, and resolves with their names. */
   readonly deletePods: (choice: PodChoice, random: Random) => Promise<readonly string[]>;
 }
+
+type LinksAction = Extract<PlannedAction, { type: 'links' }>;
 
 const writeVerbs = ['create', 'update', 'patch', 'delete', 'deletecollection'];
 
@@ -106,12 +109,8 @@ export class FaultInjector {
         const groups = await this.#chooseGroups(action.groups, random);
         return { targets: groups.flat(), heal: await this.#disturbLinks(partitionRules(groups, action)) };
       }
-      case 'links': {
-        const targets = await this.#choose(action.targets, random);
-        const others = action.to === null ? null : await this.#choose(action.to, random);
-        const rules = linkRules(targets, others, action.fault, action.oneWay);
-        return { targets, heal: await this.#disturbLinks(rules) };
-      }
+      case 'links':
+        return this.#injectOnLinks(action, random);
       case 'disk': {
         const targets = await this.#choose(action.targets, random);
         return { targets, heal: await this.#disturbDisks(targets, action) };
@@ -130,6 +129,22 @@ export class FaultInjector {
       default:
         return this.#change(action, random);
     }
+  }
+
+  async #injectOnLinks(action: LinksAction, random: Random): Promise<Injection> {
+    const { fault, oneWay } = action;
+    const { clients } = this.#world;
+    const targets = await this.#choose(action.targets, random, (fault.drop ?? fault.delayMaxMs) !== undefined);
+    const others = action.to === null ? null : await this.#choose(action.to, random);
+    const members = targets.filter((name) => !clients.has(name));
+    const ofMembers = members.length === 0 ? null : await this.#disturbLinks(linkRules(members, others, fault, oneWay));
+    const ofClients = clientLinkFault(action, others, random);
+    for (const name of targets) clients.get(name)?.linkFaults.add(ofClients);
+    const heal: Heal = async (world) => {
+      for (const name of targets) world.clients.get(name)?.linkFaults.delete(ofClients);
+      await ofMembers?.(world);
+    };
+    return { targets, heal };
   }
 
   /** Injects the faults that change the data or the members of the cluster. */
@@ -259,8 +274,8 @@ export class FaultInjector {
   }
 
   /**
-   * Chooses the groups of a partition. A member is in two groups only if the plan names it in both. Only `pause` and
-   * `isolate` can have clients as targets.
+   * Chooses the groups of a partition. A member is in two groups only if the plan names it in both. Only `pause`,
+   * `isolate`, `delay` and `drop` can have clients as targets.
    */
   async #chooseGroups(
     groups: readonly (readonly TargetChoice[])[],
@@ -300,6 +315,15 @@ function linkRules(
     const [from = '', to = ''] = pair.split(' ');
     return { from, to, ...fault };
   });
+}
+
+function clientLinkFault(action: LinksAction, others: readonly string[] | null, random: Random): ClientLinkFault {
+  const { drop, delayMinMs = 0, delayMaxMs = 0 } = action.fault;
+  return (server, isRequest) => {
+    if ((action.oneWay && !isRequest) || others?.some((name) => isWithin(server, name)) === false) return 0;
+    if (drop !== undefined) return random.chance(drop) ? Infinity : 0;
+    return delayMinMs + (delayMaxMs - delayMinMs) * random.fraction();
+  };
 }
 
 function apiServerFaults(

@@ -1,6 +1,6 @@
 /** `cluster.faults`: runs fault plans against a cluster. */
 
-import { filter, map, merge, type Observable, Subject } from 'rxjs';
+import { filter, map, merge, NEVER, type Observable, Subject } from 'rxjs';
 import type { StringMap } from '../../kubernetes/api/object-meta.ts';
 import { readStrictYaml } from '../../kubernetes/api/yaml/yaml-text.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
@@ -19,7 +19,7 @@ import { hasPart, masterParts } from '../options/core/control-plane.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import type { StatusReader } from '../reports/status.ts';
 import { namedTargets } from './core/named-targets.ts';
-import { type PlannedFaults, parseFaultPlan } from './core/parse-plan.ts';
+import { type PlannedFaults, type PlannedStep, parseFaultPlan } from './core/parse-plan.ts';
 import type { FaultPlan } from './core/plan.ts';
 import { FaultPlanError, shown } from './core/plan-error.ts';
 import type { FaultProgress, FaultReport } from './core/report.ts';
@@ -29,7 +29,13 @@ import { FaultInjector, type InjectorSources } from './fault-injector.ts';
 import { FaultRun, type FaultRunSources } from './fault-run.ts';
 import type { HistoryReaders } from './history-readers.ts';
 import { deletePods, nodeLabels } from './labelled-targets.ts';
-import { eventOccurrence, type Occurrence, stateOccurrences$ } from './occurrences.ts';
+import {
+  eventOccurrence,
+  type Occurrence,
+  requestOccurrences$,
+  stateOccurrences$,
+  type UserMessages,
+} from './occurrences.ts';
 
 /** How many members an error message lists. */
 const namesShown = 6;
@@ -42,6 +48,8 @@ export interface FaultPlanSources {
   readonly actors: () => readonly string[];
   /** Returns the paths of the running actors that other actors have spawned. */
   readonly children: () => readonly string[];
+  /** Null on real threads. */
+  readonly userMessages: UserMessages | null;
   readonly historyReaders: HistoryReaders;
   readonly sites: () => ReadonlyMap<string, readonly string[]>;
   readonly status: StatusReader;
@@ -147,7 +155,7 @@ export class FaultPlans {
       if (isSite && sites().size > 0) continue;
       if (isSite)
         throw new FaultPlanError(path, 'a member, because only designs with regions have sites', `site ${name}`);
-      if (name === wholeCluster || (/\.(pause|isolate)$/.test(path) && clients.has(name))) continue;
+      if (name === wholeCluster || (/\.(pause|isolate|delay|drop)$/.test(path) && clients.has(name))) continue;
       try {
         faults.assertEnd(name);
       } catch {
@@ -158,9 +166,10 @@ export class FaultPlans {
   }
 
   #checkMessages({ steps }: PlannedFaults): void {
-    const step = steps.find(({ anchor }) => anchor.type === 'message');
+    const step = steps.find((each) => waitsForMessage(each) || each.until?.type === 'request');
     if (step === undefined || this.#sources.fabric.traceHash() !== null) return;
-    throw new FaultPlanError(`steps[${step.index}].message`, 'a simulated cluster', 'one on real threads');
+    const field = step.anchor.type === 'message' ? 'message' : waitsForMessage(step) ? 'when' : 'until';
+    throw new FaultPlanError(`steps[${step.index}].${field}`, 'a simulated cluster', 'one on real threads');
   }
 
   async #run(planned: PlannedFaults, { signal, onFault = () => {} }: FaultRunOptions): Promise<FaultReport> {
@@ -182,7 +191,7 @@ export class FaultPlans {
    * that would change their numbers.
    */
   async #leaderBefore({ steps }: PlannedFaults): Promise<Leader> {
-    if (steps.every(({ anchor }) => anchor.type === 'message')) return noLeader;
+    if (steps.every(waitsForMessage)) return noLeader;
     this.#beginning += 1;
     const leading = await this.#sources.status.leading().finally(() => {
       this.#beginning -= 1;
@@ -196,12 +205,13 @@ export class FaultPlans {
     { plan, onFault, leader }: Pick<FaultRunSources, 'plan' | 'onFault'> & { readonly leader: Leader },
     former: FaultRun | null = null,
   ): RunningPlan {
-    const { fabric, emit, api, marks$ } = this.#sources;
+    const { fabric, emit, api, marks$, userMessages } = this.#sources;
     const moments$ = new Subject<Occurrence>();
-    const occurrences$ = (trigger: Trigger): Observable<Occurrence> =>
-      trigger.type === 'state'
-        ? stateOccurrences$(api, trigger)
-        : merge(moments$, marks$).pipe(filter(({ name }) => name === trigger.text));
+    const occurrences$ = (trigger: Trigger): Observable<Occurrence> => {
+      if (trigger.type === 'state') return stateOccurrences$(api, trigger);
+      if (trigger.type === 'request') return userMessages === null ? NEVER : requestOccurrences$(userMessages, trigger);
+      return merge(moments$, marks$).pipe(filter(({ name }) => name === trigger.text));
+    };
     const follow: Follow = { leader };
     const run = new FaultRun({ plan, number, fabric, injector: this.#injector, occurrences$, emit, onFault }, former);
     // A fork that follows the leadership sends other messages than its original.
@@ -291,6 +301,10 @@ export class FaultPlans {
     const store = await waitUntil(new Deadline(fabric, electionMs), () => status.leader());
     return { ...noLeaders, store, ...(store === null ? {} : await status.holders()) };
   }
+}
+
+function waitsForMessage({ anchor }: PlannedStep): boolean {
+  return anchor.type === 'message' || (anchor.type === 'moment' && anchor.moment.type === 'request');
 }
 
 function planOf(text: string): unknown {

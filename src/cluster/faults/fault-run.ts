@@ -6,7 +6,7 @@
  * If the cluster is forked during the run, the fork runs the rest of the plan. It goes through the same steps again,
  * with the record of what has already happened.
  */
-import { NEVER, type Observable, ReplaySubject, Subject, Subscription, take, takeUntil } from 'rxjs';
+import { NEVER, type Observable, ReplaySubject, Subject, Subscription, skip, take, takeUntil } from 'rxjs';
 import { Random } from '../../base/random.ts';
 import type { ClusterEvent } from '../events.ts';
 import type { Fabric } from '../fabric/fabric.ts';
@@ -182,7 +182,7 @@ export class FaultRun {
     const reason = await new Promise<string>((done) => {
       const moments$ = this.#sources
         .occurrences$(moment)
-        .pipe(take(momentsOf(step) - before.length), takeUntil(this.#over$));
+        .pipe(skip(before.length > 0 ? 0 : step.skip), take(momentsOf(step) - before.length), takeUntil(this.#over$));
       const next = ({ member }: Occurrence): unknown => running.push(this.#runFaults(step, running.length, member));
       moments$.subscribe({
         next,

@@ -1,11 +1,14 @@
 /** Tells when the trigger of a step happens, and which member it is about. */
-import { defer, filter, map, type Observable } from 'rxjs';
+import { defer, filter, map, Observable } from 'rxjs';
 import { type KubeObject, nameOf, uidOf } from '../../kubernetes/api/object-meta.ts';
 import type { Pod } from '../../kubernetes/kinds/pod/types.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
+import { sentBody } from '../../runtime/host/envelope.ts';
+import type { SentMessage } from '../../runtime/host/inspector.ts';
 import type { ApiClient } from '../api/api-client.ts';
 import type { ClusterEvent } from '../events.ts';
-import { isInState, type StateTrigger } from './core/triggers.ts';
+import { nameOfMessage, nameOfRequest } from './core/requests.ts';
+import { isInState, isSentBy, type RequestTrigger, type StateTrigger } from './core/triggers.ts';
 
 export interface Occurrence {
   /** The text of the trigger. */
@@ -17,6 +20,31 @@ export function eventOccurrence(event: ClusterEvent): Occurrence {
   const about = event.type === 'actorFailed' ? event.fault : event;
   const { name, path = name, thread = path } = about as { name?: string; path?: string; thread?: string };
   return { name: event.type, member: thread === undefined ? null : memberOf(thread) };
+}
+
+/** The messages of a simulation, and what tells those of user code from the others. */
+export interface UserMessages {
+  readonly listeners: Set<(message: SentMessage) => void>;
+  readonly clientOf: (request: object) => string | undefined;
+  readonly isSpawned: (path: string) => boolean;
+}
+
+/** Emits each time that the sender of the trigger has sent its request. */
+export function requestOccurrences$(messages: UserMessages, trigger: RequestTrigger): Observable<Occurrence> {
+  const { listeners, clientOf, isSpawned } = messages;
+  return new Observable((subscriber) => {
+    const listener = ({ from, to, envelope }: SentMessage): void => {
+      const sent = sentBody(envelope);
+      if (sent === null) return;
+      const { way, body } = sent;
+      const member = isSpawned(from) ? from : (clientOf(body.request as object) ?? clientOf(body));
+      if (member === undefined || !isSentBy(trigger, member === from ? `actor ${from}` : member)) return;
+      const request = isSpawned(to) ? nameOfMessage(way, body) : nameOfRequest(body);
+      if (request === trigger.request) subscriber.next({ name: trigger.text, member });
+    };
+    listeners.add(listener);
+    return () => listeners.delete(listener);
+  });
 }
 
 /** Emits for each object that is in the state, and then each time an object enters it. */

@@ -23,6 +23,7 @@ import type { ClientOptions } from '../fabric/client-bridge.ts';
 import type { Fabric, ScheduledTask } from '../fabric/fabric.ts';
 import { Faults, wholeProgram } from '../fabric/faults.ts';
 import type { Launcher } from '../fabric/launcher.ts';
+import { SimulatedFabric } from '../fabric/simulated-fabric.ts';
 import type { ThreadSupervisor } from '../fabric/thread-supervisor.ts';
 import { FaultPlans } from '../faults/fault-plans.ts';
 import { HistoryReaders } from '../faults/history-readers.ts';
@@ -226,8 +227,14 @@ export class RunningCluster {
   }
 
   #makeFaultPlans(): FaultPlans {
-    const { fabric, roster } = this.parts;
+    const { fabric, roster, bridge } = this.parts;
+    const userCode = {
+      clientOf: (request: object) => bridge.senders.get(request),
+      isSpawned: (path: string) => this.customActors.has(memberOf(path)),
+    };
     return new FaultPlans({
+      userMessages:
+        fabric instanceof SimulatedFabric ? { listeners: fabric.universe.messages.listeners, ...userCode } : null,
       clients: this.#clients,
       historyReaders: this.historyReaders,
       assertNotStopped: (call) => this.assertNotStopped(call),

@@ -66,13 +66,15 @@ async function runRecorded({ trial, record, delays }: TrialTask): Promise<Record
   const recorder = log ?? coverage;
   const pictures: { readonly recorder: RunRecorder; readonly fromMs: number }[] = [];
   const actors = new Set<string>();
+  let nowMs = (): number => 0;
   const onCluster = (cluster: Cluster): void => {
+    nowMs = () => cluster.inspection.clock.trueMs();
     if (log !== null) pictures.push({ recorder: new RunRecorder(cluster.inspection), fromMs: cluster.nowMs() });
     recorder?.open(cluster.inspection.senderOf);
     cluster.inspection.marks$.subscribe(({ name }) => coverage?.reached(name));
     // A subscription of user code to `cluster.events$` could change when time passes.
     cluster.inspection.events$.subscribe((event) => {
-      coverage?.happened(event);
+      coverage?.happened(event, nowMs());
       if (event.type === 'actorStarted' && isSpawned(memberOf(event.path))) actors.add(event.path);
       const description = describeEvent(event);
       if (description !== null) log?.tell(cluster.nowMs(), description.about, description.text);
@@ -82,7 +84,7 @@ async function runRecorded({ trial, record, delays }: TrialTask): Promise<Record
     delays: delays ?? null,
     inspect: (interceptor) => recorder?.around(interceptor) ?? interceptor,
     onCluster,
-    onFaultTime: (isOpen) => coverage?.setFaultTime(isOpen),
+    onFaultTime: (isOpen) => coverage?.setFaultTime(isOpen, nowMs()),
     tell: (...event) => log?.tell(...event),
   });
   const faults = clusterFaults(trial);

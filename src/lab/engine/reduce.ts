@@ -10,6 +10,7 @@ export interface FailedTrial {
   readonly trial: Trial;
   readonly trace: string | null;
   readonly violation: RunViolation;
+  readonly coverage?: RecordedTrial['coverage'];
 }
 
 /** Each attempt is a run. The rest of the time is better used for other failures. */
@@ -51,7 +52,7 @@ export async function reduceTrial(
     // A run without a trace was given up after minutes.
     messages += trace === null ? messagesMax : (coverage?.messages ?? 0);
     const violation = violationsOf(verdict).find((each) => kindOfFailure(trial, each) === kind);
-    if (violation !== undefined) smallest = { trial, trace, violation };
+    if (violation !== undefined) smallest = { trial, trace, violation, coverage };
     return violation !== undefined;
   };
   await reduce(failed.trial.steps, fails, () => runs >= runsMax || messages >= messagesMax || signal?.aborted === true);

@@ -1,14 +1,14 @@
 /** Collects the failed runs of a search. The first of each kind is reduced, and written to a file. */
 
 import type { Trial } from '../engine/core/trial.ts';
-import { clusterFaults } from '../engine/core/trial.ts';
+import { clusterFaults, layersOf } from '../engine/core/trial.ts';
 import { kindOfFailure, undecidedOf, violationsOf } from '../engine/core/violation.ts';
 import { writeFailure } from '../engine/failure-file.ts';
-import type { TrialRunner } from '../engine/recorded-trial.ts';
+import type { RecordedTrial, TrialRunner } from '../engine/recorded-trial.ts';
 import { type FailedTrial, reduceTrial } from '../engine/reduce.ts';
-import type { TrialResult } from '../engine/run-trial.ts';
 import { traceOf } from '../replay/core/trace.ts';
-import type { FuzzFailure } from './core/report.ts';
+import { anchoredSteps } from './core/anchors.ts';
+import type { Found } from './core/report.ts';
 
 export interface FailurePlace extends Pick<Trial, 'inline'> {
   /** The beginning of the paths of the files. */
@@ -17,8 +17,8 @@ export interface FailurePlace extends Pick<Trial, 'inline'> {
 
 export class Findings {
   /** By the kind of failure. */
-  readonly violated = new Map<string, Omit<FuzzFailure, 'text'>>();
-  readonly undecided = new Map<string, Omit<FuzzFailure, 'text'>>();
+  readonly violated = new Map<string, Found>();
+  readonly undecided = new Map<string, Found>();
   readonly #place: FailurePlace;
   readonly #runner: TrialRunner;
   readonly #signal: AbortSignal | undefined;
@@ -36,7 +36,7 @@ export class Findings {
   }
 
   /** Takes the result of the run with this number. New failures are reduced one after another, beside the search. */
-  add(trial: Trial, { verdict, trace }: TrialResult, run: number): void {
+  add(trial: Trial, { verdict, trace, coverage }: RecordedTrial, run: number): void {
     const isViolated = verdict.outcome === 'violated';
     const [violation] = isViolated ? violationsOf(verdict) : undecidedOf(verdict);
     if (violation === undefined) return;
@@ -49,25 +49,32 @@ export class Findings {
     const save = (failed: FailedTrial, story: readonly string[] = []): void => {
       const { claim, text, source } = failed.violation;
       const wrong = isViolated && trial.subject === 'workloads' ? {} : { wrong: text };
-      const file = writeFailure(wanted, { ...failed, trial: { ...failed.trial, ...origin } });
+      const placed = clusterFaults(failed.trial);
+      const anchored = anchoredSteps(placed?.steps ?? [], failed.coverage?.hits ?? []);
+      const file = writeFailure(wanted, {
+        ...failed,
+        trial: { ...failed.trial, ...origin, ...(anchored && { anchored }) },
+      });
       const runs = all.get(kind)?.runs ?? 1;
       all.set(kind, {
         claim,
         runs,
         firstRun: run,
-        placed: clusterFaults(failed.trial),
+        placed,
         ...wrong,
         error: text,
         source,
         story,
+        layers: layersOf(trial),
         file,
         ...origin,
       });
     };
     // The file exists even if the process ends during the reduction.
-    save({ trial, trace, violation });
+    const first = { trial, trace, violation, coverage };
+    save(first);
     if (!isViolated) return;
-    this.#reduced = this.#reduced.then(async () => save(...(await this.#reduce({ trial, trace, violation }))));
+    this.#reduced = this.#reduced.then(async () => save(...(await this.#reduce(first))));
     // The caller of `reduced` gets the error.
     this.#reduced.catch(() => {});
   }

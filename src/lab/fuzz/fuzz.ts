@@ -5,7 +5,16 @@
 
 import { join, parse } from 'node:path';
 import type { Check } from '../../base/argument-checks.ts';
-import { callback, either, exactly, numberFrom, options, pathOrUrl, text } from '../../base/argument-checks.ts';
+import {
+  callback,
+  either,
+  exactly,
+  numberFrom,
+  options,
+  pathOrUrl,
+  text,
+  trueOrFalse,
+} from '../../base/argument-checks.ts';
 import type { BugName } from '../../base/bugs.ts';
 import { Random } from '../../base/random.ts';
 import { signal } from '../../cluster/cluster-calls.ts';
@@ -44,6 +53,11 @@ export interface FuzzOptions {
   readonly folder?: string;
   /** Known bugs to plant in the clusters, to see whether the search finds them. */
   readonly bugs?: readonly BugName[];
+  /**
+   * Uses the whole cluster in each run, as the test option of the same name does. By default, a test that uses only the
+   * store mostly runs on a single store replica.
+   */
+  readonly wholeCluster?: boolean;
   /** Called after each run. It must not throw. */
   readonly onProgress?: (progress: FuzzProgress) => void;
   /** Stops the search immediately. The report contains what was found until then. */
@@ -61,6 +75,7 @@ const fuzzOptions: Check = options({
   seed,
   folder: text('the path of a folder'),
   bugs,
+  wholeCluster: trueOrFalse,
   onProgress: callback,
 } satisfies Fields<FuzzOptions>);
 
@@ -78,7 +93,7 @@ export async function fuzz(module: string | URL | null, options: FuzzOptions = {
   const { seed = 1, folder = '', bugs = [] } = options;
   prepareOutputFolder(folder);
   const path = module === null ? null : pathOfModule(module);
-  const generator = await generatorFor(path, bugs, new Random(seed, 'hunt'));
+  const generator = await generatorFor(path, bugs, new Random(seed, 'hunt'), options.wholeCluster);
   using pool = new TrialPool(options.threads, options.signal);
   return await fuzzWith(generator, pool, { files: join(folder, path === null ? 'hunt' : parse(path).name) }, options);
 }

@@ -2,10 +2,12 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { Random } from '../../base/random.ts';
+import { layersOf } from '../engine/core/trial.ts';
 import { violationsOf } from '../engine/core/violation.ts';
 import { readFailure } from '../engine/failure-file.ts';
 import { recordTrial, type TrialRunner } from '../engine/recorded-trial.ts';
 import { traceOf } from '../replay/core/trace.ts';
+import { clusterNote, layersNote } from './core/report.ts';
 import { fuzzWith } from './fuzz.ts';
 import { searchAgain } from './search-again.ts';
 import { generatorOf, type LabTest } from './setups.ts';
@@ -19,10 +21,9 @@ export interface InlineSearch {
   /** The folder with the saved failures of this test. */
   readonly folder: string;
   readonly signal: AbortSignal;
+  /** Is called with what a search that has passed must still say. */
+  readonly onNote?: (note: string) => void;
 }
-
-/** The runs around each saved failure. They do not depend on `runs`, so that a short search keeps its old bugs. */
-const runsAround = 50;
 
 /** Tries the saved failures, and then searches. Resolves with the report if the outcome is not `ok`, or with null. */
 export async function searchInline({
@@ -32,6 +33,7 @@ export async function searchInline({
   seed,
   folder,
   signal,
+  onNote,
 }: InlineSearch): Promise<string | null> {
   const runner: TrialRunner = {
     threads: 1,
@@ -44,23 +46,28 @@ export async function searchInline({
     /(?<!undecided-\d+)\.json$/.test(file),
   );
   for (const file of saved.toSorted()) {
-    const report = await trySaved(join(folder, file), runner);
+    const report = await trySaved(join(folder, file), await makeTest(), runner);
     if (report !== null) return report;
   }
   const generator = generatorOf(await makeTest(), { module: null, options: {} }, new Random(seed, 'hunt'));
   const number = 1 + Math.max(0, ...saved.map((file) => Number.parseInt(file, 10) || 0));
   const place = { files: join(folder, String(number)), inline: name };
-  const { ok, text } = await fuzzWith(generator, runner, place, { runs, failuresMax: 1 });
-  return ok ? null : text;
+  const report = await fuzzWith(generator, runner, place, { runs, failuresMax: 1 });
+  if (!report.ok) return report.text;
+  for (const note of clusterNote(report)) onNote?.(note);
+  return null;
 }
 
-async function trySaved(file: string, runner: TrialRunner): Promise<string | null> {
+/** Searches as `replay` does. That does not depend on `runs`, so that a short search keeps its old bugs. */
+async function trySaved(file: string, test: LabTest, runner: TrialRunner): Promise<string | null> {
   const failure = await readFailure(file);
   const isViolated = (await runner.run({ trial: failure })).verdict.outcome === 'violated';
-  const again = isViolated ? null : await searchAgain(failure, null, runner, { runs: runsAround });
+  const again = isViolated ? null : await searchAgain(failure, test, runner, {});
   if (again?.failing === null) return again.result.outcome === 'ok' ? null : `${file}: ${again.result.text}`;
-  const { verdict, log } = await runner.run({ trial: again?.failing ?? failure, record: 'messages' });
+  const trial = again?.failing ?? failure;
+  const { verdict, log, needsAllLayers } = await runner.run({ trial, record: 'messages' });
   const [violation] = violationsOf(verdict);
   const trace = violation && log ? traceOf(log, violation).text : 'A run failed, but passed when it was replayed.';
-  return `${trace}\nThe saved failure ${file} still fails.`;
+  const layers = needsAllLayers === false ? layersNote(layersOf(trial)) : [];
+  return [trace, ...layers, `The saved failure ${file} still fails.`].join('\n');
 }

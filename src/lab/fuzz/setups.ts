@@ -10,6 +10,7 @@ import { bareCluster, clusterWithNodes, paced } from '../stress/catalog.ts';
 import { mayLeaveOutLayers } from '../stress/layers.ts';
 import { clusterOptionsOf, type TestOptions } from '../stress/workloads-subject.ts';
 import { importOptions, type ModuleForm } from '../user-code/test-module.ts';
+import { AimingGenerator } from './core/aiming-generator.ts';
 import { ControllerGenerator } from './core/controller-generator.ts';
 import { hasChosenParts } from './core/draw-cluster.ts';
 import type { FuzzGenerator } from './core/feedback.ts';
@@ -79,9 +80,14 @@ export async function generatorFor(
   module: string | null,
   bugs: readonly BugName[],
   random: Random,
+  wholeCluster = false,
 ): Promise<FuzzGenerator> {
   const planted = bugs.length === 0 ? {} : { bugs };
-  if (module !== null) return generatorOf(await importTest(module), { module, options: planted }, random);
+  if (module !== null) {
+    const test = await importTest(module);
+    const options = wholeCluster && !('controller' in test) ? { ...planted, wholeCluster } : planted;
+    return generatorOf(test, { module, options }, random);
+  }
   const setups = builtIn.map(({ share = 1, ...options }) => {
     return {
       module,
@@ -104,8 +110,10 @@ export function generatorOf(test: LabTest, base: Pick<Trial, 'module' | 'options
   const { module, options } = base;
   if ('controller' in test) return new ControllerGenerator({ module, options }, random);
   const whole = { module, isOwn: true, options: { ...options, ...searched }, ...sizeOf(test) };
-  const isLayered = mayLeaveOutLayers(clusterOptionsOf({ ...test, ...options }), test);
-  return new WorkloadGenerator(isLayered ? layered(whole) : [whole], random);
+  const isLayered = mayLeaveOutLayers(clusterOptionsOf({ ...test, ...options }), { ...test, ...options });
+  const setups = isLayered ? layered(whole) : [whole];
+  const cheapest = { ...(setups.at(-1) ?? whole), mayLastLonger: test.seconds === undefined };
+  return new AimingGenerator(new WorkloadGenerator(setups, random), cheapest, random.copy().fork('aims'));
 }
 
 /** One replica is enough for the faults of clients and actors. Several are needed for elections. */

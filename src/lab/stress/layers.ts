@@ -46,7 +46,12 @@ const storeOptions: ReadonlySet<string> = new Set<keyof ClusterOptions>([
 const objectsPrefix = '/registry/';
 
 /** Returns whether the options of a test allow runs on the store alone. Built-in workloads test the cluster itself. */
-export function mayLeaveOutLayers(cluster: ClusterOptions, { workloads = [], outageMaxMs }: StressOptions): boolean {
+export function mayLeaveOutLayers(
+  cluster: ClusterOptions,
+  test: StressOptions & { readonly wholeCluster?: boolean },
+): boolean {
+  const { workloads = [], outageMaxMs, wholeCluster = false } = test;
+  if (wholeCluster) return false;
   const areOwn = workloads.every((each) => typeof (typeof each === 'object' ? each.run : each) === 'function');
   return areOwn && outageMaxMs === undefined && Object.keys(cluster).every((name) => storeOptions.has(name));
 }

@@ -129,7 +129,14 @@ const stressFields: Fields<StressOptions> = {
 export const stressOptions: Check = exactFields({}, stressFields);
 export const testOptions: Check = exactFields(
   {},
-  { ...stressFields, module: pathOrUrl, endsEarly: trueOrFalse, layers: oneOf(...layerNames), ...clusterFields },
+  {
+    ...stressFields,
+    module: pathOrUrl,
+    endsEarly: trueOrFalse,
+    layers: oneOf(...layerNames),
+    wholeCluster: trueOrFalse,
+    ...clusterFields,
+  },
 );
 
 const workloadNames = Object.keys(catalog).join(', ');

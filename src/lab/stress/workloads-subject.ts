@@ -19,6 +19,11 @@ interface SearchOptions {
   readonly endsEarly?: boolean;
   /** The part of the cluster that runs. With this option, the result tells whether the test needs more. For `fuzz`. */
   readonly layers?: Layers;
+  /**
+   * Makes `fuzz` use the whole cluster in each run. By default, a test that uses only the store mostly runs on a single
+   * store replica, whatever its `masters`.
+   */
+  readonly wholeCluster?: boolean;
 }
 
 export type TestOptions = StressOptions & ClusterOptions & SearchOptions;

@@ -83,6 +83,15 @@ export type Envelope =
 /** An item with the same body as the item before it in the batch. The decoder replaces it by a complete item. */
 export type DuplicateItem = readonly [op: Operation['repeatedItem'], id: number, sequence: number];
 
+/** Returns the body of a tell, an ask or a subscription, and which of them it is. Null for other envelopes. */
+export function sentBody(
+  envelope: Envelope,
+): { readonly way: 'tell' | 'ask' | 'subscribe'; readonly body: Body } | null {
+  if (envelope[0] === operation.tell) return { way: 'tell', body: envelope[4] };
+  if (envelope[0] === operation.ask) return { way: 'ask', body: envelope[6] };
+  return envelope[0] === operation.subscribe ? { way: 'subscribe', body: envelope[6] } : null;
+}
+
 /** Returns the type of the message in an envelope. Returns an empty string if it has none. */
 export function bodyTypeOf(envelope: Envelope): string {
   const isBody = (part: unknown): boolean => typeof part === 'object' && part !== null && 'type' in part;

@@ -94,7 +94,7 @@ const common = {
   ),
   trigger: form(
     accepting(
-      `one of ${faultMoments.join(', ')}, a mark such as nodeLost, or a state such as 'node/node-0 is not Ready'`,
+      `one of ${faultMoments.join(', ')}, a mark such as nodeLost, a request such as 'any client sends renew lease', or a state such as 'node/node-0 is not Ready'`,
       (value) => typeof value === 'string' && readTrigger(value) !== undefined,
     ),
     triggerSchema,
@@ -162,6 +162,7 @@ export const timingFields = {
   name: text,
   at: moment,
   when: trigger,
+  skip: numberForm('a non-negative integer', { type: 'integer', minimum: 0, maximum: 1_000_000_000 }),
   message: count(1_000_000_000),
   after: text,
   times: count(stepTimesMax),

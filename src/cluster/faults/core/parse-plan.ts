@@ -24,6 +24,8 @@ export interface PlannedStep {
   readonly anchor: Anchor;
   readonly atMs: number;
   readonly times: number;
+  /** The number of occurrences of its trigger that the step ignores. */
+  readonly skip: number;
   /** The time between two faults. Null if the step does not repeat by time. */
   readonly everyMs: number | null;
   /** The faults begin at random times within this time. Null if their times are not random. */
@@ -130,6 +132,8 @@ function timingOf(
   }
   if (values['until'] !== undefined && values['for'] === undefined)
     throw new FaultPlanError(`${path}.for`, 'a maximum duration, which until requires', 'nothing');
+  if (values['skip'] !== undefined && when === undefined)
+    throw new FaultPlanError(`${path}.when`, 'the trigger that skip refers to', 'nothing');
   const number = values['message'] as number | undefined;
   return {
     anchor:
@@ -138,6 +142,7 @@ function timingOf(
         : { type: 'message', number },
     atMs: at as number,
     times: (times as number | undefined) ?? 1,
+    skip: (values['skip'] as number | undefined) ?? 0,
     everyMs: (every as number | undefined) ?? null,
     withinMs: (within as number | undefined) ?? null,
     forMs: (values['for'] as number | undefined) ?? null,

@@ -46,9 +46,10 @@ export const faultMoments = [
 
 /**
  * What a step can wait for: an event, a mark (a named point in a recovery path) such as `nodeLost`, or the state of an
- * object: `node/node-0 is not Ready`, `any pod with app=web in shop is Running`, `job/backup is deleted`.
+ * object: `node/node-0 is not Ready`, `any pod with app=web in shop is Running`, `job/backup is deleted`. In
+ * simulation, it can also wait for a request of your code: `client-0 sends put seat/*`, `any actor sends renew lease`.
  */
-export type FaultTrigger = FaultMoment | Mark | `${string} is ${string}`;
+export type FaultTrigger = FaultMoment | Mark | `${string} is ${string}` | `${string} sends ${string}`;
 
 /** When the faults of a step begin. Default: one fault at the start of the plan. */
 export interface FaultTiming {
@@ -58,6 +59,8 @@ export interface FaultTiming {
   readonly at?: FaultDuration;
   /** The step waits until this happens. */
   readonly when?: FaultTrigger;
+  /** The step ignores this many occurrences of `when`. Default: 0. */
+  readonly skip?: number;
   /**
    * The step waits until the message with this number has been sent. Only simulated clusters number their messages;
    * `threemaster lab replay` shows the numbers.
@@ -107,9 +110,9 @@ export type FaultAction =
    * Disconnects groups from each other. With `oneWay`, only messages from a group to later groups in the list are lost.
    */
   | ({ readonly partition: readonly FaultTarget[]; readonly oneWay?: boolean } & Lasting)
-  /** Delays messages by a duration, or by a random duration between two. */
+  /** Delays messages by a duration, or by a random duration between two. Clients are also valid targets. */
   | ({ readonly delay: FaultTarget; readonly by: FaultDuration | readonly FaultDuration[] } & OnLinks)
-  /** Drops messages with this probability, 0 to 1. */
+  /** Drops messages with this probability, 0 to 1. Clients are also valid targets. */
   | ({ readonly drop: FaultTarget; readonly chance: number } & OnLinks)
   /** Duplicates one-way messages (tells) with this probability. */
   | ({ readonly duplicate: FaultTarget; readonly chance: number } & OnLinks)

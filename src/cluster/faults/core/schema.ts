@@ -6,7 +6,7 @@ import { faultKinds } from './kinds.ts';
 /** Properties that all steps have. */
 const timing = {
   properties: schemasOf(timingFields),
-  dependentRequired: { every: ['times'], within: ['times'], until: ['for'] },
+  dependentRequired: { every: ['times'], within: ['times'], until: ['for'], skip: ['when'] },
   allOf: [
     ...exclusiveFields.map((required) => ({ not: { required } })),
     { anyOf: [{ not: { required: ['times'] } }, ...['every', 'within', 'when'].map((name) => ({ required: [name] }))] },

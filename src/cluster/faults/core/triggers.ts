@@ -1,9 +1,10 @@
-/** What begins or ends a fault: an event of the cluster, a mark, or a state of an object. */
+/** What begins or ends a fault: an event of the cluster, a mark, a state of an object, or a request of user code. */
 import { type Mark, markNames } from '../../../base/marks.ts';
 import { isBeingDeleted, type KubeObject } from '../../../kubernetes/api/object-meta.ts';
 import { isConditionTrue } from '../../../kubernetes/kinds/condition.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import { type FaultMoment, faultMoments } from './plan.ts';
+import { withoutNumbers } from './requests.ts';
 import { readSelector } from './selector.ts';
 
 export interface StateTrigger {
@@ -16,26 +17,49 @@ export interface StateTrigger {
   readonly isNegated: boolean;
 }
 
+export interface RequestTrigger {
+  readonly type: 'request';
+  readonly text: string;
+  /** `client-0`, `actor NAME`, `any client` or `any actor`. */
+  readonly sender: string;
+  /** See `nameOfRequest`. */
+  readonly request: string;
+}
+
 export type Trigger =
   | { readonly type: 'event'; readonly text: FaultMoment }
   | { readonly type: 'mark'; readonly text: Mark }
-  | StateTrigger;
+  | StateTrigger
+  | RequestTrigger;
 
 const stateForm =
   /^(?:([\w.-]+)\/(\S+)|any ([\w.-]+)(?: with (.+?))?)(?: in ([a-z0-9-]+))? is (not )?(deleted|[A-Z]\w*)$/;
 
+const requestForm =
+  /^(client-\d+|actor \S+|any client|any actor) sends ((?:get|list|watch|put|create|update|patch|delete|deletecollection|grant|renew|revoke|ask|tell|subscribe)(?: [^]*)?)$/;
+
 export const triggerSchema = {
-  anyOf: [{ enum: [...faultMoments, ...markNames] }, { type: 'string', pattern: stateForm.source }],
+  anyOf: [
+    { enum: [...faultMoments, ...markNames] },
+    ...[stateForm, requestForm].map(({ source }) => ({ type: 'string', pattern: source })),
+  ],
 };
 
 /** Returns undefined if the text is not a trigger. */
 export function readTrigger(text: string): Trigger | undefined {
   if (faultMoments.includes(text as FaultMoment)) return { type: 'event', text: text as FaultMoment };
   if (markNames.includes(text as Mark)) return { type: 'mark', text: text as Mark };
+  const [, sender, request = ''] = requestForm.exec(text) ?? [];
+  if (sender !== undefined) return { type: 'request', text, sender, request: withoutNumbers(request) };
   const [, named, name, any = '', selector, namespace = 'default', not, state] = stateForm.exec(text) ?? [];
   if (state === undefined || readSelector(selector ?? '') === undefined) return undefined;
   const where = { namespace, ...(name && { name }), ...(selector && { selector }) };
   return { type: 'state', text, resource: named ?? any, where, state, isNegated: not !== undefined };
+}
+
+/** `sender` is a target, such as `client-0` or `actor meter`. */
+export function isSentBy(trigger: RequestTrigger, sender: string): boolean {
+  return trigger.sender === sender || trigger.sender === (sender.startsWith('actor ') ? 'any actor' : 'any client');
 }
 
 /** An object that is gone has no other state than `deleted`. */

@@ -26,6 +26,8 @@ export interface Trial {
   readonly options: Readonly<Record<string, unknown>>;
   /** The fault plan. Its faults happen in addition to those of the options. */
   readonly steps: readonly TrialStep[];
+  /** The same faults, triggered by the requests that they hit. Only the search around a saved failure uses them. */
+  readonly anchored?: readonly FaultStep[];
   /** The times that replace the message numbers of steps, because an earlier change has given messages new numbers. */
   readonly moments?: readonly (readonly [message: number, atMs: number])[];
 }
@@ -34,9 +36,13 @@ export interface Trial {
 export const layerNames = ['all', 'store', 'replica'] as const;
 export type Layers = (typeof layerNames)[number];
 
+export function layersOf({ options }: Pick<Trial, 'options'>): Layers {
+  return (options['layers'] as Layers | undefined) ?? 'all';
+}
+
 /** Returns the trial on the whole cluster if its run has shown that it needs one, and else the same trial. */
 export function withNeededLayers(trial: Trial, { needsAllLayers }: { readonly needsAllLayers?: boolean }): Trial {
-  const isEnough = needsAllLayers !== true || trial.options['layers'] === 'all';
+  const isEnough = needsAllLayers !== true || layersOf(trial) === 'all';
   return isEnough ? trial : { ...trial, options: { ...trial.options, layers: 'all' } };
 }
 

@@ -19,6 +19,7 @@ import { isSpawned } from '../../replay/core/places.ts';
 import { faultLabel, targetType } from './draw-faults.ts';
 import type { RareSituation } from './rare-situations.ts';
 import { rareInput, rareMessage } from './rare-situations.ts';
+import { type FaultHit, RequestLog, type UserRequest } from './request-log.ts';
 
 export interface Coverage {
   /** The number of messages. It stands for the CPU time, and is the same on every machine. */
@@ -38,6 +39,11 @@ export interface Coverage {
   readonly hasChildren?: boolean;
   /** The controllers that have written in the time for faults. A fault of an idle one would show nothing. */
   readonly controllers?: readonly string[];
+  /** Some requests of each kind that clients and actors have sent. */
+  readonly userRequests?: readonly UserRequest[];
+  readonly hits?: readonly FaultHit[];
+  /** The targets of the faults that happened. */
+  readonly targets?: readonly string[];
 }
 
 /** A message at which a fault can be injected. */
@@ -74,6 +80,8 @@ export class CoverageRecorder extends Recorder {
   readonly #rare = new Set<RareSituation>();
   readonly #marks = new Set<Mark>();
   readonly #faults = new Set<string>();
+  readonly #targets = new Set<string>();
+  readonly #requests: RequestLog;
   readonly #clients = new Set<string>();
   readonly #injectionPoints = new Map<string, { seen: number; readonly kept: InjectionPoint[] }>();
   readonly #actors = new Map<string, Actor>();
@@ -90,6 +98,7 @@ export class CoverageRecorder extends Recorder {
   constructor(random: Random) {
     super();
     this.#random = random;
+    this.#requests = new RequestLog(random.copy());
   }
 
   /** `paths` are those of the actors that the test has spawned, and of their descendants. */
@@ -97,6 +106,7 @@ export class CoverageRecorder extends Recorder {
     const actors = paths.filter((path) => targetType(path) === 'actor');
     // Some threads of the cluster have names like those of actors. A fault of them would never begin.
     const isTarget = (member: string): boolean => targetType(member) !== 'actor' || actors.includes(member);
+    const isKnown = (sender: string): boolean => isTarget(memberOf(sender.replace('actor ', '')));
     const kept = [...this.#injectionPoints.values()].flatMap((points) => points.kept);
     return {
       actors,
@@ -109,19 +119,29 @@ export class CoverageRecorder extends Recorder {
       faults: [...this.#faults],
       injectionPoints: kept.map((point) => ({ ...point, members: point.members.filter(isTarget) })),
       clients: [...this.#clients],
+      userRequests: this.#requests.requests.filter(({ sender }) => isKnown(sender)),
+      hits: this.#requests.hits,
+      targets: [...this.#targets],
     };
   }
 
   /** Must be called with each event of the cluster. */
-  happened(event: { readonly type: string; readonly fault?: unknown; readonly targets?: readonly string[] }): void {
+  happened(
+    event: { readonly type: string; readonly fault?: unknown; readonly targets?: readonly string[] },
+    nowMs = 0,
+  ): void {
     const { type, fault, targets = [] } = event;
     if (type === 'killed' || type === 'paused') this.#down += 1;
     if (type === 'restarted' || type === 'resumed') this.#down = Math.max(0, this.#down - 1);
-    if (type === 'faultBegan') this.#faults.add(faultLabel(fault as FaultName, targetType(targets[0] ?? 'master-0')));
+    if (type !== 'faultBegan') return;
+    this.#faults.add(faultLabel(fault as FaultName, targetType(targets[0] ?? 'master-0')));
+    for (const target of targets) this.#targets.add(target);
+    this.#requests.faultBegan(String(fault), targets, nowMs);
   }
 
   /** A fault at a message or a mark outside of this time would never begin, and its run would only repeat this one. */
-  setFaultTime(isOpen: boolean): void {
+  setFaultTime(isOpen: boolean, nowMs = 0): void {
+    this.#requests.setFaultTime(isOpen, nowMs);
     this.#isFaultTime = isOpen;
     if (isOpen) for (const earlier of [this.#marks, this.#injectionPoints]) earlier.clear();
   }
@@ -149,6 +169,7 @@ export class CoverageRecorder extends Recorder {
     const receiver = this.#actorAt(to);
     const state = 2 * Math.min(this.#down, 2) + Number(isRecent);
     this.#points.add(mix(mix(mix(mix(fnv1a(kind), sender.hash), receiver.hash), sender.input), state));
+    if (this.isOpen) this.#requests.take(message, this.clientOf(message));
     if (this.isOpen && this.#isFaultTime)
       this.#noteInjectionPoint(message, sender, receiver, `${sender.part} ${kind} ${isRecent}`);
     return super.sends(message, planned);

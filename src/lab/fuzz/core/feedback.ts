@@ -9,7 +9,7 @@ import type { Coverage } from './coverage.ts';
 export interface Feedback
   extends Pick<
     Coverage,
-    'messages' | 'marks' | 'injectionPoints' | 'clients' | 'actors' | 'hasChildren' | 'controllers'
+    'messages' | 'marks' | 'injectionPoints' | 'clients' | 'actors' | 'hasChildren' | 'controllers' | 'userRequests'
   > {
   /** The number of coverage points that no earlier run had reached. */
   readonly newPoints: number;
@@ -25,6 +25,8 @@ export interface FuzzGenerator extends Required<TrialGenerator<Trial, Feedback>>
   next(): Trial;
   /** What the trials should try, so that a report can say what they never did. */
   readonly aims: readonly string[];
+  /** The clients and actors are those of the user, so each of them should get a fault. */
+  readonly isOwn?: boolean;
   /** The marks of the components that the trials have. */
   readonly marks?: readonly Mark[];
 }

@@ -1,7 +1,7 @@
 /** The state of `fuzz` between its runs: what they have reached and tried, and which trial comes next. */
 
 import type { TrialGenerator } from '../../engine/core/generator.ts';
-import type { Trial } from '../../engine/core/trial.ts';
+import { layersOf, type Trial, withNeededLayers } from '../../engine/core/trial.ts';
 import { isUntested, undecidedOf } from '../../engine/core/violation.ts';
 import type { RecordedRequests } from '../../operators/core/crash-point.ts';
 import type { CrashRun } from '../../operators/core/crash-report.ts';
@@ -42,6 +42,10 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
   readonly #isTested = new Map<string, boolean>();
   readonly #warnings = new Set<string>();
   readonly #profiles = new Set<string>();
+  readonly #runsByLayers = { all: 0, store: 0, replica: 0 };
+  /** The clients and actors of the test, and the targets of all faults. */
+  readonly #own = new Set<string>();
+  readonly #hit = new Set<string>();
   #hasFaults = false;
 
   constructor(generator: FuzzGenerator) {
@@ -58,6 +62,9 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
     for (const situation of coverage.rare) this.rare.add(situation);
     for (const label of [...coverage.faults, ...sizeLabels(trial.options), ...labelsOfCluster(trial.options)])
       this.#tried.add(label);
+    this.#runsByLayers[layersOf(withNeededLayers(trial, { needsAllLayers: needsAllLayers === true }))] += 1;
+    for (const name of [...coverage.clients, ...coverage.actors]) this.#own.add(name);
+    for (const name of coverage.targets ?? []) this.#hit.add(name);
     this.#hasFaults ||= coverage.faults.length > 0 || (controller?.run.isHit === true && trial.steps.length > 0);
     if (verdict.profile !== undefined) this.#profiles.add(verdict.profile);
     if (verdict.warning !== undefined) this.#warnings.add(verdict.warning);
@@ -73,9 +80,12 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
   /** Returns what the runs so far have left out. */
   gaps(needsFaults = true): FuzzGaps {
     const { aims, marks = [] } = this.#generator;
+    const { all, store, replica } = this.#runsByLayers;
+    const spared = this.#generator.isOwn ? [...this.#own].filter((name) => !this.#hit.has(name)).sort() : [];
     const untested = [...this.#isTested].flatMap(([workload, isTested]) => (isTested ? [] : [workload]));
     return {
-      neverTried: aims.filter((aim) => !this.#tried.has(aim)),
+      neverTried: [...aims.filter((aim) => !this.#tried.has(aim)), ...spared.map((name) => `any fault of ${name}`)],
+      runsByCluster: { wholeCluster: all, storeOnly: store, singleReplica: replica },
       neverReached:
         aims.length === 0 ? [] : [...rareSituations, ...marks].filter((situation) => !this.rare.has(situation)),
       profiles: [...this.#profiles],

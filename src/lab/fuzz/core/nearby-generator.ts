@@ -1,19 +1,22 @@
 /**
  * Generates trials around a saved failure whose run cannot be repeated any more. They have the same kinds of faults,
- * but other seeds, moments and lengths.
+ * but other seeds, moments and lengths. Faults stay with the kinds of requests that they hit, where those are known.
  */
-import { parseDurationMs } from '../../../base/duration.ts';
 import type { Random } from '../../../base/random.ts';
-import type { FaultStep } from '../../../cluster/faults/core/plan.ts';
+import type { FaultDuration, FaultStep } from '../../../cluster/faults/core/plan.ts';
 import { clusterFaults, type Trial } from '../../engine/core/trial.ts';
 import { type CrashPoint, crashGrammar } from '../../operators/core/crash-point.ts';
+import { msOf } from './anchors.ts';
 import type { Feedback, FuzzGenerator } from './feedback.ts';
 
 const seedMax = 2 ** 31;
+/** The chance that a trial has the faults that are anchored to requests, and not those with the saved times. */
+const anchoredChance = 0.7;
 
 export class NearbyGenerator implements FuzzGenerator {
   readonly aims = [];
   readonly #saved: Trial;
+  readonly #anchored: readonly FaultStep[];
   readonly #wider: FuzzGenerator | null;
   readonly #random: Random;
   readonly #ofWider = new Set<Trial>();
@@ -22,12 +25,14 @@ export class NearbyGenerator implements FuzzGenerator {
   /** Every second trial is one of `wider`, because a change of the test can move a bug far away. */
   constructor(saved: Trial, wider: FuzzGenerator | null, random: Random) {
     this.#saved = saved;
+    this.#anchored = saved.anchored ?? clusterFaults(saved)?.steps ?? [];
     this.#wider = wider;
     this.#random = random;
   }
 
   next(): Trial {
     this.#begun += 1;
+    if (this.#begun === 1 && this.#anchored.some(waitsForRequest)) return this.#longer();
     if (this.#wider === null || this.#begun % 2 === 1) return this.#nearby();
     const trial = this.#wider.next();
     this.#ofWider.add(trial);
@@ -38,13 +43,24 @@ export class NearbyGenerator implements FuzzGenerator {
     if (this.#ofWider.delete(trial)) this.#wider?.learn(trial, feedback);
   }
 
+  /** After a small edit, the same requests mostly happen a little later. */
+  #longer(): Trial {
+    const { seed, subject, module, options } = this.#saved;
+    return { seed, subject, module, options, steps: this.#anchored.map((step) => lengthened(step, 1.25)) };
+  }
+
   #nearby(): Trial {
     const saved = this.#saved;
     const { subject, module, options } = saved;
     // A fault that is repeated has more chances to hit its moment.
     const copies = this.#random.pick([1, 1, 3]);
-    const faults = (clusterFaults(saved)?.steps ?? []).flatMap((step) =>
-      Array.from({ length: (step.at ?? step.message) === undefined ? 1 : copies }, () => this.#moved(step)),
+    const isAnchored = saved.anchored === undefined || this.#random.chance(anchoredChance);
+    const steps = isAnchored ? this.#anchored : (clusterFaults(saved)?.steps ?? []);
+    const skips = new Map<string, number>();
+    const faults = steps.flatMap((step) =>
+      waitsForRequest(step)
+        ? [this.#atOtherRequest(step, copies, skips)]
+        : Array.from({ length: (step.at ?? step.message) === undefined ? 1 : copies }, () => this.#moved(step)),
     );
     const points = crashGrammar.faultsOf(saved).map((point) => this.#movedPoint(point));
     const seed = this.#random.integer(1, seedMax);
@@ -54,8 +70,6 @@ export class NearbyGenerator implements FuzzGenerator {
   /** Saved faults were shortened until they only just caused the failure, so they become longer and later. */
   #moved(step: FaultStep): FaultStep {
     const random = this.#random;
-    const scaled = (time: number | string, factor: number): string =>
-      `${Math.ceil((typeof time === 'number' ? time : (parseDurationMs(time) ?? 0)) * factor)}ms`;
     const shift = 0.5 + 1.5 * random.fraction();
     return {
       ...step,
@@ -65,8 +79,32 @@ export class NearbyGenerator implements FuzzGenerator {
     };
   }
 
+  /** Steps that wait for the same request form a sequence, so they move together. `skips` has their new places. */
+  #atOtherRequest(step: FaultStep, copies: number, skips: Map<string, number>): FaultStep {
+    const random = this.#random;
+    const { when, skip = 0, times = 1, at } = step;
+    const isFirst = !skips.has(`${when} ${skip}`);
+    const moved = skips.get(`${when} ${skip}`) ?? random.pick([skip, random.integer(0, skip + 2)]);
+    skips.set(`${when} ${skip}`, moved);
+    const shift = isFirst ? 1.5 * random.fraction() : 1 + 0.5 * random.fraction();
+    const later = at === undefined ? {} : { at: scaled(at, random.pick([1, shift])) };
+    return lengthened({ ...step, ...later, skip: moved, times: Math.max(times, copies) }, random.pick([1, 1.25, 1.5]));
+  }
+
   #movedPoint(point: CrashPoint): CrashPoint {
     const reach = Math.ceil(Math.sqrt(this.#begun) / 2);
     return { ...point, number: this.#random.integer(Math.max(1, point.number - reach), point.number + reach) };
   }
+}
+
+function waitsForRequest({ when }: FaultStep): boolean {
+  return when?.includes(' sends ') === true;
+}
+
+function lengthened(step: FaultStep, factor: number): FaultStep {
+  return 'for' in step && step.for !== undefined ? { ...step, for: scaled(step.for, factor) } : step;
+}
+
+function scaled(time: FaultDuration, factor: number): string {
+  return `${Math.ceil(msOf(time) * factor)}ms`;
 }

@@ -2,6 +2,7 @@
 
 import type { FaultPlan, FaultStep } from '../../../cluster/faults/core/plan.ts';
 import { replayAdvice } from '../../engine/core/failure.ts';
+import type { Layers } from '../../engine/core/trial.ts';
 import { countText, profileNote } from '../../reports/core/format.ts';
 import { outcomeOf } from '../../reports/core/outcome.ts';
 import type { TextReport } from '../../reports/core/report.ts';
@@ -39,8 +40,14 @@ export interface FuzzFailure {
 }
 
 export interface FuzzGaps {
-  /** The faults and cluster sizes that no run used. */
+  /** The faults and cluster sizes that no run used, and your clients and actors that no fault has hit. */
   readonly neverTried: readonly string[];
+  /** How many runs had the whole cluster, only the store with a replica per master, or a single store replica. */
+  readonly runsByCluster?: {
+    readonly wholeCluster: number;
+    readonly storeOnly: number;
+    readonly singleReplica: number;
+  };
   readonly neverReached: readonly RareSituation[];
   /** The timing profiles that the runs used. */
   readonly profiles?: readonly string[];
@@ -79,7 +86,8 @@ export interface FuzzProgress {
   readonly failures: number;
 }
 
-type Found = Omit<FuzzFailure, 'text'>;
+/** `layers` is the part of the cluster that the run had. Default: all. */
+export type Found = Omit<FuzzFailure, 'text'> & { readonly layers?: Layers };
 
 export function fuzzReport(
   violated: readonly Found[],
@@ -87,8 +95,8 @@ export function fuzzReport(
   progress: FuzzProgress,
   gaps: FuzzGaps,
 ): FuzzReport {
-  const failures = violated.map((found) => ({ ...found, text: violationText(found) }));
-  const undecided = unknown.map((found) => ({ ...found, text: foundText('UNDECIDED', found, found.wrong ?? '') }));
+  const failures = violated.map((found) => failureOf(found, violationText(found)));
+  const undecided = unknown.map((found) => failureOf(found, foundText('UNDECIDED', found, found.wrong ?? '')));
   const doubts = failures.length > 0 ? [] : gaps.doubts;
   const outcome = outcomeOf(failures, [...undecided, ...doubts]);
   const listed = (head: string, all: readonly string[]): string[] =>
@@ -96,6 +104,7 @@ export function fuzzReport(
   const text = [
     ...failures.map((each) => each.text),
     progressText(progress),
+    ...clusterNote(gaps),
     ...listed('faults and setups never tried', gaps.neverTried),
     ...listed('rare paths never reached', gaps.neverReached),
     ...(gaps.profiles?.length ? [profileNote(gaps.profiles)] : []),
@@ -113,6 +122,24 @@ export function progressText({ seconds, threads, runs, situations, quietSeconds 
   return `${Math.round(seconds)} s, ${countText(threads, 'thread')}: ${countText(runs, 'run')}, ${reached}`;
 }
 
+/** Returns a line about the runs that had less than the whole cluster, if there were any. */
+export function clusterNote({ runsByCluster }: Pick<FuzzGaps, 'runsByCluster'>): readonly string[] {
+  const { wholeCluster = 0, storeOnly = 0, singleReplica = 0 } = runsByCluster ?? {};
+  if (storeOnly + singleReplica === 0) return [];
+  const counts = `${countText(singleReplica, 'run')} had a single store replica, ${storeOnly} the store alone, and ${wholeCluster} the whole cluster`;
+  return [`${counts}. To always keep it, set wholeCluster: true in the test, or pass --whole-cluster.`];
+}
+
+/** Returns a line about a failed run that had less than the whole cluster. */
+export function layersNote(layers: Layers = 'all'): readonly string[] {
+  if (layers === 'all') return [];
+  return [`This run had ${layers === 'store' ? 'the store alone' : 'a single store replica'}, not the whole cluster.`];
+}
+
+function failureOf({ layers: _, ...found }: Found, text: string): FuzzFailure {
+  return { ...found, text };
+}
+
 function violationText(found: Found): string {
   const { placed, wrong, error, source } = found;
   const plan = placed === null ? 'It fails without any fault' : `Minimal fault plan: ${planText(placed)}`;
@@ -120,10 +147,15 @@ function violationText(found: Found): string {
   return [error, ...excerptOf(source), foundText('VIOLATED', found, wrong === undefined ? plan : '')].join('\n');
 }
 
-function foundText(head: string, { claim, runs, story, file, inline }: Found, cause: string): string {
+function foundText(head: string, { claim, runs, story, file, inline, layers }: Found, cause: string): string {
   const advice =
     inline === undefined ? replayAdvice(file) : `Saved as ${file}, which this test tries first from now on.`;
-  return [`${head}  ${claim} (${countText(runs, 'run')}). ${cause}`.trimEnd(), ...story, advice].join('\n');
+  return [
+    `${head}  ${claim} (${countText(runs, 'run')}). ${cause}`.trimEnd(),
+    ...story,
+    ...layersNote(layers),
+    advice,
+  ].join('\n');
 }
 
 export function planText({ steps }: FaultPlan): string {
@@ -131,7 +163,11 @@ export function planText({ steps }: FaultPlan): string {
 }
 
 /** Returns a step as words, such as `kill master-0 for 100ms after message 4709`. */
-function stepText({ message, at, when, times, ...fault }: FaultStep): string {
-  const time = when === undefined ? `at ${at ?? 0}` : `${at ?? 0} after ${when}, up to ${times ?? 1} times`;
-  return [...Object.entries(fault).flat(), message === undefined ? time : `after message ${message}`].join(' ');
+function stepText({ message, at, when, skip = 0, times = 1, ...fault }: FaultStep): string {
+  const words = Object.entries(fault).flat().join(' ');
+  if (message !== undefined) return `${words} after message ${message}`;
+  if (when === undefined) return `${words} at ${at ?? 0}`;
+  if (!when.includes(' sends ')) return `${words} ${at ?? 0} after ${when}, up to ${times} times`;
+  const occurrences = times === 1 ? `occurrence ${skip + 1}` : `occurrences ${skip + 1} to ${skip + times}`;
+  return `${words} ${at === undefined ? 'when' : `${at} after`} ${when} (${occurrences})`;
 }

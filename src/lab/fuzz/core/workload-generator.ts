@@ -48,6 +48,8 @@ export interface Setup extends Pick<Trial, 'module' | 'options'>, Pick<TargetNam
   readonly parts: readonly string[];
   /** The length of the longest runs. */
   readonly seconds: number;
+  /** The test has not chosen that length. */
+  readonly mayLastLonger?: boolean;
 }
 
 /** A run that has ended. */
@@ -128,6 +130,8 @@ export class WorkloadGenerator implements FuzzGenerator {
 
   get aims(): readonly string[] {
     const exists: Partial<Record<TargetType, boolean>> = {
+      node: this.#corpora.some(({ setup }) => setup.nodes > 0),
+      client: this.#corpora.some(({ clients }) => clients.length > 0),
       actor: this.#corpora.some(({ actors }) => actors.length > 0),
       child: this.#corpora.some(({ hasChildren }) => hasChildren),
       controller: this.#corpora.some(({ controllers }) => controllers.length > 0),

@@ -1,0 +1,69 @@
+/**
+ * Names the requests of the user's clients and actors, as in `put seat/*`. A name is the same in each run of a test,
+ * and after most edits of its code, so a fault that waits for it keeps its place.
+ */
+
+/** The parts of a request to the store or an API server that its name depends on. */
+interface Request {
+  readonly type?: string;
+  readonly query?: { readonly range: Range };
+  readonly options?: { readonly range: Range };
+  readonly transaction?: Branches;
+  readonly verb?: string;
+  readonly resource?: string;
+  readonly name?: string;
+  readonly subresource?: string;
+}
+
+interface Range {
+  readonly start: string;
+}
+
+interface Branches {
+  readonly success: readonly Step[];
+  readonly failure: readonly Step[];
+}
+
+interface Step extends Pick<Request, 'type' | 'query' | 'transaction'> {
+  readonly key?: string;
+  readonly range?: Range;
+}
+
+const leaseRequests: Readonly<Record<string, string>> = {
+  leaseGrant: 'grant lease',
+  leaseKeepAlive: 'renew lease',
+  leaseRevoke: 'revoke lease',
+};
+
+/** Replaces each word with a digit by `*`, because such words are usually counters or random identifiers. */
+export function withoutNumbers(text: string): string {
+  return text.replace(/[\p{L}\d]+/gu, (word) => (/\d/.test(word) ? '*' : word)).replace(/\*([-._]\*)+/g, '*');
+}
+
+/** Returns the name of a message to a spawned actor. */
+export function nameOfMessage(way: 'ask' | 'tell' | 'subscribe', { type }: { readonly type: string }): string {
+  return withoutNumbers(`${way} ${type}`);
+}
+
+/** Returns the name of a request to a store replica or an API server, or null if the client library only probes. */
+export function nameOfRequest(body: { readonly request?: unknown }): string | null {
+  const { type = '', query, options, transaction, verb, resource, name, subresource } = (body.request ?? {}) as Request;
+  if (verb !== undefined && resource !== undefined)
+    return withoutNumbers(`${verb} ${[resource, name, subresource].filter(Boolean).join('/')}`);
+  if (transaction !== undefined) return withoutNumbers(nameOfTransaction(transaction));
+  if (query !== undefined) return withoutNumbers(`get ${query.range.start}`.trim());
+  if (options?.range !== undefined) return withoutNumbers(`watch ${options.range.start}`.trim());
+  return leaseRequests[type] ?? null;
+}
+
+/** A transaction is named after its first write, or else after its first read. */
+function nameOfTransaction(transaction: Branches): string {
+  const steps = stepsOf(transaction);
+  const write = steps.find(({ type }) => type !== 'range');
+  if (write === undefined) return `get ${steps[0]?.query?.range.start ?? ''}`.trim();
+  return (write.type === 'put' ? `put ${write.key}` : `delete ${write.range?.start}`).trim();
+}
+
+function stepsOf({ success, failure }: Branches): readonly Step[] {
+  return [...success, ...failure].flatMap((step) => (step.transaction ? stepsOf(step.transaction) : [step]));
+}

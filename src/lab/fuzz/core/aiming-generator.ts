@@ -1,0 +1,202 @@
+/**
+ * Generates the trials for a test of the user. Between random trials, it aims each tactic at each kind of request that
+ * earlier runs have shown. An aimed trial repeats such a run up to the request, so the sender is in the same state.
+ */
+
+import type { Mark } from '../../../base/marks.ts';
+import type { Random } from '../../../base/random.ts';
+import { type Trial, withNeededLayers } from '../../engine/core/trial.ts';
+import type { Feedback, FuzzGenerator } from './feedback.ts';
+import { isWatch, type UserRequest } from './request-log.ts';
+import { sequenceMs, type Tactic, tactics } from './tactics.ts';
+import type { Setup } from './workload-generator.ts';
+
+/** A request in a run that has passed. */
+interface Sighting {
+  readonly trial: Trial;
+  readonly request: UserRequest;
+  readonly rivals: readonly string[];
+}
+
+/** A tactic for a kind of request. */
+interface Aim {
+  readonly tactic: Tactic;
+  readonly name: string;
+  /** No run without faults has made this request at this point, so it belongs to a retry or a recovery. */
+  readonly isRecovery: boolean;
+  readonly inQuietRuns: Sighting[];
+  readonly afterFaults: Sighting[];
+  tries: number;
+}
+
+/** Many bugs show in the first random runs, which are short. */
+const randomFirst = 3;
+/** One of this many aimed trials has no faults, and shows the requests under another seed. */
+const quietEvery = 30;
+/** The chance that an aim at a recovery is chosen while others are untried, too. */
+const recoveryChance = 0.3;
+const sightingsMax = 24;
+const aimsMax = 2_000;
+/** Longer plans are too costly to shrink. */
+const stepsMax = 6;
+const secondsMax = 60;
+const seedMax = 2 ** 31;
+
+export class AimingGenerator implements FuzzGenerator {
+  readonly isOwn = true;
+  readonly #others: FuzzGenerator;
+  readonly #setup: Setup;
+  readonly #random: Random;
+  readonly #aims = new Map<string, Aim>();
+  /** How often each tactic, each kind of request and each line of code was aimed at. */
+  readonly #tries = new Map<string, number>();
+  /** The kinds of requests and the lines of code of the runs without faults. */
+  readonly #usual = new Set<string>();
+  readonly #running = new Set<Trial>();
+  #begun = 0;
+  #aimed = 0;
+  #hasSenders = false;
+  #needsAllLayers = false;
+
+  /** `others` generates the random trials. Aimed trials begin with `setup`. */
+  constructor(others: FuzzGenerator, setup: Setup, random: Random) {
+    this.#others = others;
+    this.#setup = setup;
+    this.#random = random;
+  }
+
+  get aims(): readonly string[] {
+    return this.#others.aims;
+  }
+
+  get marks(): readonly Mark[] {
+    return this.#others.marks ?? [];
+  }
+
+  next(): Trial {
+    this.#begun += 1;
+    const aimed = this.#isDue() ? this.#aim() : null;
+    if (aimed === null) return this.#others.next();
+    this.#aimed += 1;
+    const trial = withNeededLayers(aimed, { needsAllLayers: this.#needsAllLayers });
+    this.#running.add(trial);
+    return trial;
+  }
+
+  learn(trial: Trial, feedback: Feedback): void {
+    const { userRequests = [], hasFailed, needsAllLayers = false } = feedback;
+    if (!this.#running.delete(trial)) this.#others.learn(trial, feedback);
+    this.#needsAllLayers ||= needsAllLayers;
+    this.#hasSenders ||= userRequests.length > 0;
+    const isQuiet = trial.steps.length === 0;
+    if (hasFailed || trial.steps.length > stepsMax || (!isQuiet && this.#usual.size === 0)) return;
+    if (isQuiet) for (const request of userRequests) this.#usual.add(kindOf(request)).add(lineOf(request));
+    const rivals = rivalsIn(userRequests);
+    for (const request of userRequests) this.#note({ trial, request, rivals: rivals.get(request.sender) ?? [] });
+  }
+
+  /** Two of three trials are aimed until each aim was tried, and then every second one. */
+  #isDue(): boolean {
+    if (this.#begun <= randomFirst || !this.#hasSenders) return false;
+    const hasUntried = this.#aimed === 0 || [...this.#aims.values()].some(({ tries }) => tries === 0);
+    return this.#begun % (hasUntried ? 3 : 2) !== 0;
+  }
+
+  #note(sighting: Sighting): void {
+    const { request, trial } = sighting;
+    const isRecovery = !this.#usual.has(lineOf(request));
+    for (const tactic of tactics) {
+      if (!tactic.fits(request) || (isRecovery && !tactic.interrupts)) continue;
+      const name = isRecovery ? lineOf(request) : kindOf(request);
+      const key = `${tactic.name} ${name}`;
+      const aim = this.#aims.get(key) ?? { tactic, name, isRecovery, inQuietRuns: [], afterFaults: [], tries: 0 };
+      if (this.#aims.size < aimsMax) this.#aims.set(key, aim);
+      const kept = trial.steps.length === 0 ? aim.inQuietRuns : aim.afterFaults;
+      kept[kept.length < sightingsMax ? kept.length : this.#random.integer(0, sightingsMax - 1)] = sighting;
+    }
+  }
+
+  /** Returns null until a run without faults has shown a request. */
+  #aim(): Trial | null {
+    const random = this.#random;
+    const { module, options, seconds } = this.#setup;
+    if (this.#aimed % quietEvery === 0)
+      return {
+        seed: random.integer(1, seedMax),
+        subject: 'workloads',
+        module,
+        options: { ...options, seconds },
+        steps: [],
+      };
+    const aim = this.#choose();
+    if (aim === undefined) return null;
+    const { trial, request, rivals } = this.#sightingOf(aim);
+    aim.tries += 1;
+    for (const name of [aim.tactic.name, aim.name, `${aim.tactic.name} at ${lineOf(request)}`])
+      this.#tries.set(name, this.#triesOf(name) + 1);
+    const runSeconds = this.#secondsFor(trial, request);
+    const steps = aim.tactic.steps({ request, rivals, runMs: runSeconds * 1_000, random });
+    return { ...trial, options: { ...trial.options, seconds: runSeconds }, steps: [...trial.steps, ...steps] };
+  }
+
+  /** Tactics take turns, and so do the kinds of requests. Of the recoveries, those with new requests come first. */
+  #choose(): Aim | undefined {
+    const all = least([...this.#aims.values()], ({ tries }) => tries);
+    const wantsRecovery = this.#random.chance(recoveryChance);
+    const wanted = least(all, ({ isRecovery }) => Number(isRecovery !== wantsRecovery));
+    const newest = least(wanted, ({ afterFaults: [first], isRecovery }) =>
+      Number(isRecovery && first !== undefined && this.#usual.has(kindOf(first.request))),
+    );
+    const due = least(newest, ({ tactic }) => (this.#triesOf(tactic.name) + 1) / tactic.weight);
+    return this.#random.shuffle(least(due, ({ name }) => this.#triesOf(name)))[0];
+  }
+
+  /** An aim begins with a run without faults. Later tries also add to the faults of other runs. */
+  #sightingOf({ tactic, tries, inQuietRuns, afterFaults }: Aim): Sighting {
+    const isQuiet = inQuietRuns.length > 0 && (tries === 0 || afterFaults.length === 0 || this.#random.chance(0.5));
+    const inTime = least(isQuiet ? inQuietRuns : afterFaults, ({ trial, request }) => {
+      const leftMs = this.#secondsFor(trial, request) * 1_000 - request.atMs;
+      // Without time for a whole sequence, each second that is missing counts.
+      return isWatch(request) ? 0 : Math.ceil(Math.max(0, sequenceMs(request) + 500 - leftMs) / 1_000);
+    });
+    return this.#random.pick(least(inTime, ({ request }) => this.#triesOf(`${tactic.name} at ${lineOf(request)}`)));
+  }
+
+  /** A test that has not chosen its length runs for as long as its TTLs need. */
+  #secondsFor({ options }: Trial, request: UserRequest): number {
+    const neededMs = this.#setup.mayLastLonger && request.ttlMs > 0 ? request.atMs + sequenceMs(request) + 500 : 0;
+    return Math.max(Number(options['seconds']), Math.min(secondsMax, Math.ceil(neededMs / 1_000)));
+  }
+
+  #triesOf(name: string): number {
+    return this.#tries.get(name) ?? 0;
+  }
+}
+
+/** Senders whose names differ only in their numbers run the same code. */
+function kindOf({ sender, name, ttlMs }: UserRequest): string {
+  return `${sender.replace(/\d+/g, '')} ${ttlMs > 0 ? 'holds and ' : ''}sends ${name}`;
+}
+
+function lineOf(request: UserRequest): string {
+  return `${kindOf(request)} after ${request.previous}`;
+}
+
+/** Returns for each sender the others that share a request with it. */
+function rivalsIn(requests: readonly UserRequest[]): ReadonlyMap<string, readonly string[]> {
+  const names = new Map<string, Set<string>>();
+  for (const { sender, name } of requests) names.set(sender, (names.get(sender) ?? new Set()).add(name));
+  const all = [...names];
+  return new Map(
+    all.map(([sender, own]) => [
+      sender,
+      all.flatMap(([other, its]) => (other !== sender && [...its].some((name) => own.has(name)) ? [other] : [])),
+    ]),
+  );
+}
+
+/** Returns the items with the lowest cost. */
+function least<Item>(items: readonly Item[], costOf: (item: Item) => number): readonly Item[] {
+  const lowest = Math.min(...items.map(costOf));
+  return items.filter((item) => costOf(item) === lowest);
+}

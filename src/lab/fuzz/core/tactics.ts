@@ -1,0 +1,195 @@
+/** The short sequences of faults that the search aims at one request of the user's code. */
+
+import type { Random } from '../../../base/random.ts';
+import type { FaultAction, FaultStep, FaultTiming } from '../../../cluster/faults/core/plan.ts';
+import { isWatch, isWrite, renewal, type UserRequest } from './request-log.ts';
+
+export interface Target {
+  readonly request: UserRequest;
+  /** The other senders that make the same requests, and so may compete with its sender. */
+  readonly rivals: readonly string[];
+  /** The length of the run. */
+  readonly runMs: number;
+  readonly random: Random;
+}
+
+export interface Tactic {
+  readonly name: string;
+  /** How often it is tried, in relation to the others. */
+  readonly weight: number;
+  /** It ends the work that the sender is doing, so it is also aimed at requests that only follow another fault. */
+  readonly interrupts?: true;
+  readonly fits: (request: UserRequest) => boolean;
+  readonly steps: (target: Target) => readonly FaultStep[];
+}
+
+/** The time in which an expired lease is noticed, and a rival takes over. */
+const takeoverMs = 300;
+/** The chance that the rivals of a holder are stopped in turn, so that it becomes the holder again. */
+const returnChance = 0.7;
+/** A watch is opened again after up to two seconds of silence. */
+const blindMs = 2_500;
+
+const holds = ({ ttlMs }: UserRequest): boolean => ttlMs > 0;
+const isActor = (target: string): boolean => target.startsWith('actor ');
+const hasReply = (request: UserRequest): boolean => isWrite(request) && request.replyMs > 0;
+const precedesWrite = ({ nextWriteMs }: UserRequest): boolean => nextWriteMs !== null;
+
+export const tactics: readonly Tactic[] = [
+  {
+    name: 'pause a holder',
+    weight: 3,
+    interrupts: true,
+    fits: holds,
+    steps: (target) => outage(target, (pause, lasts) => ({ pause, ...lasts })),
+  },
+  { name: 'lose a reply', weight: 3, interrupts: true, fits: hasReply, steps: lostReply },
+  {
+    name: 'kill an actor',
+    weight: 3,
+    interrupts: true,
+    fits: ({ sender }) => isActor(sender),
+    steps: killedSender,
+  },
+  {
+    name: 'pause a sender',
+    weight: 2,
+    fits: (request) => !holds(request) && request.name !== renewal,
+    steps: (target) => outage(target, (pause, lasts) => ({ pause, ...lasts })),
+  },
+  {
+    name: 'cut off a holder',
+    weight: 2,
+    fits: holds,
+    steps: (target) => outage(target, (isolate, lasts) => ({ isolate, ...lasts }), beforeOrAfterReply(target)),
+  },
+  {
+    name: 'delay a renewal',
+    weight: 2,
+    fits: (request) => holds(request) && (request.name === renewal || request.name.includes(' leases')),
+    steps: lateRenewal,
+  },
+  { name: 'delay a write', weight: 2, fits: precedesWrite, steps: lateWrite },
+  { name: 'miss events', weight: 2, fits: isWatch, steps: missedEvents },
+  {
+    name: 'pause each holder',
+    weight: 1,
+    fits: (request) => holds(request) && isWrite(request),
+    steps: ({ request, ...rest }) => {
+      const when = `${isActor(request.sender) ? 'any actor' : 'any client'} sends ${request.name}` as const;
+      return [{ when, times: 4, pause: 'that member', for: ms(outageMs({ request, ...rest })) }];
+    },
+  },
+  {
+    name: 'delay a reply',
+    weight: 1,
+    fits: (request) => !holds(request) && request.replyMs > 0 && request.name !== renewal,
+    steps: (target) => outage(target, (isolate, lasts) => ({ isolate, ...lasts })),
+  },
+  { name: 'kill a receiver', weight: 1, fits: hasReply, steps: killedReceiver },
+  {
+    name: 'lose a write',
+    weight: 1,
+    fits: precedesWrite,
+    steps: ({ request }) => [{ ...at(request), drop: request.sender, ...untilNextWrite(request), chance: 1 }],
+  },
+];
+
+/** Returns the time that a sequence needs in which a holder is replaced, and then its successor. */
+export function sequenceMs({ ttlMs }: UserRequest): number {
+  return ttlMs === 0 ? 0 : 2.5 * ttlMs + 5 * takeoverMs;
+}
+
+/** Returns the trigger of a fault that begins `laterMs` after a request was sent. */
+export function at({ sender, name, skip }: UserRequest, laterMs = 0): FaultTiming {
+  return { when: `${sender} sends ${name}`, ...(skip > 0 && { skip }), ...(laterMs > 0 && { at: ms(laterMs) }) };
+}
+
+function ms(durationMs: number): string {
+  return `${durationMs < 10 ? Number(durationMs.toFixed(3)) : Math.round(durationMs)}ms`;
+}
+
+/** A holder is away for just longer than its TTL. Other senders can have timeouts of their own, of any length. */
+function outageMs({ request: { ttlMs }, runMs, random }: Omit<Target, 'rivals'>): number {
+  if (ttlMs > 0) return random.pick([1.1, 1.1, 1.25, 1.5]) * ttlMs + takeoverMs;
+  return random.pick([0.1, 0.35, 0.35, 0.6]) * runMs;
+}
+
+/** Takes the sender away. Often its rivals are paused when it is back, so that it gets what it has lost again. */
+function outage(
+  target: Target,
+  fault: (sender: string, lasts: { readonly for: string }) => FaultAction,
+  laterMs = 0,
+): readonly FaultStep[] {
+  const { request, rivals, runMs, random } = target;
+  const forMs = outageMs(target);
+  const lasts = { for: ms(forMs) };
+  const first = { ...at(request, laterMs), ...fault(request.sender, lasts) };
+  const backMs = laterMs + forMs + random.integer(takeoverMs / 3, 2 * takeoverMs);
+  const hasTime = request.atMs + backMs + request.ttlMs < runMs;
+  if (rivals.length === 0 || !hasTime || !random.chance(holds(request) ? returnChance : 1 - returnChance))
+    return [first];
+  return [first, { ...at(request, backMs), pause: rivals.length === 1 ? String(rivals[0]) : rivals, ...lasts }];
+}
+
+function beforeOrAfterReply({ request, random }: Target): number {
+  return random.pick([0, replyWindowMs(request)]);
+}
+
+/** Returns a time within which the reply arrives. */
+function replyWindowMs({ replyMs }: UserRequest): number {
+  return 2 * replyMs + 5;
+}
+
+/** The write takes effect, but its sender times out. Sometimes the retry meets the same fate. */
+function lostReply({ request, random }: Target): readonly FaultStep[] {
+  const repeated = random.chance(0.25) ? { times: 2 } : {};
+  return [{ ...at(request), ...repeated, drop: request.sender, chance: 1, for: ms(replyWindowMs(request)) }];
+}
+
+function killedSender(target: Target): readonly FaultStep[] {
+  const { request, random } = target;
+  const laterMs = random.pick([0, request.replyMs / 2, request.replyMs]);
+  if (random.chance(holds(request) ? 0.5 : 0.25)) return outage(target, (kill, lasts) => ({ kill, ...lasts }), laterMs);
+  return [{ ...at(request, laterMs), kill: request.sender, for: ms(random.pick([20, 300])) }];
+}
+
+/** The sender learns at once that the outcome is indeterminate. Few moments are late enough, so it tries several. */
+function killedReceiver({ request, random }: Target): readonly FaultStep[] {
+  const laterMs = request.replyMs * (0.6 + 0.4 * random.fraction());
+  return [{ ...at(request, laterMs), times: 3, kill: request.receiver, for: '20ms' }];
+}
+
+/** The reply comes in time, but the next renewal does not: the lease ends earlier than the reply suggests. */
+function lateRenewal({ request, random }: Target): readonly FaultStep[] {
+  const { sender, ttlMs } = request;
+  const byMs = random.pick([0.4, 0.6, 0.8]) * ttlMs;
+  return [
+    { ...at(request), delay: sender, to: 'every master', by: ms(byMs), for: ms(byMs) },
+    { ...at(request, replyWindowMs(request)), drop: sender, chance: 1, oneWay: true, for: ms(2 * ttlMs) },
+  ];
+}
+
+/** The sender goes on, and its next write arrives when others have changed what it relies on. */
+function lateWrite(target: Target): readonly FaultStep[] {
+  const { request } = target;
+  // The tells of a client would overtake its delayed asks, which actors need not expect.
+  const to = isActor(request.sender) ? {} : { to: 'every master' };
+  return [{ ...at(request), delay: request.sender, ...to, by: ms(outageMs(target)), ...untilNextWrite(request) }];
+}
+
+function untilNextWrite({ nextWriteMs }: UserRequest): { readonly oneWay: true; readonly for: string } {
+  return { oneWay: true, for: ms(1.2 * (nextWriteMs ?? 0) + 10) };
+}
+
+/** A watcher is cut off, and its watch breaks. It then resumes, or must list again because the history is gone. */
+function missedEvents({ request: { sender, receiver, atMs }, runMs, random }: Target): readonly FaultStep[] {
+  const forMs = Math.min(random.pick([blindMs / 4, blindMs]), 0.6 * runMs);
+  const fromMs = Math.min(atMs, runMs / 4) + random.fraction() * 0.6 * (runMs - forMs);
+  const server = receiver.replace(/^[^/]+/, 'every master');
+  return [
+    { at: ms(fromMs), isolate: sender, for: ms(forMs) },
+    ...(random.chance(0.75) ? [{ at: ms(fromMs + 0.7 * forMs), compact: 'history' } as const] : []),
+    { at: ms(fromMs + 0.8 * forMs), kill: server, for: '20ms' },
+  ];
+}
