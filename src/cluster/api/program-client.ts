@@ -7,7 +7,7 @@ import { StoreClient } from '../actor-api/store/store-client.ts';
 import type { Bridge } from '../fabric/bridge.ts';
 import type { ClientOptions } from '../fabric/client-bridge.ts';
 import { ClientBridge } from '../fabric/client-bridge.ts';
-import type { ClientLinkFault } from '../fabric/client-links.ts';
+import type { ClientLinks } from '../fabric/client-links.ts';
 import type { Fabric } from '../fabric/fabric.ts';
 import { apiServerPath, storePath } from '../topology/names.ts';
 import { ApiClient, type ApiClientParts } from './api-client.ts';
@@ -61,9 +61,9 @@ export class ProgramClient {
     return this.#bridge.isPaused;
   }
 
-  /** The faults that delay or drop the requests of this client, and the replies to them. */
-  get linkFaults(): Set<ClientLinkFault> {
-    return this.#bridge.links.faults;
+  /** Delays or drops the requests of this client, and the replies to them. */
+  get links(): ClientLinks {
+    return this.#bridge.links;
   }
 
   /** Holds the calls of this client and the replies to it, until `resume`. */

@@ -68,7 +68,7 @@ const avoidedTimeouts = 3;
 const timedOut = { type: 'failed', failure: sendFailures.deadlineExceeded } as const;
 
 export class ClientBridge implements ActorCalls {
-  readonly links = new ClientLinks();
+  readonly links: ClientLinks;
   readonly #bridge: Bridge;
   readonly #fabric: Pick<Fabric, 'after' | 'monotonicMs' | 'environment'>;
   readonly #options: ClientOptions;
@@ -79,6 +79,7 @@ export class ClientBridge implements ActorCalls {
   #cuts = 0;
 
   constructor(bridge: Bridge, fabric: Pick<Fabric, 'after' | 'monotonicMs' | 'environment'>, options: ClientOptions) {
+    this.links = new ClientLinks(fabric);
     this.#bridge = bridge;
     this.#fabric = fabric;
     this.#options = options;
@@ -143,17 +144,20 @@ export class ClientBridge implements ActorCalls {
     const { place } = this.#options;
     const delayMs = place?.delayMs(to) ?? 0;
     if (delayMs > 0) await this.#travel(delayMs);
-    const requestMs = this.links.delayMs(to, true, this.#fabric.monotonicMs());
+    const requestMs = this.links.delayMs(to, true);
     // A request that arrives after its timeout still takes effect.
-    const sendLate = (): unknown => this.#bridge.ask(to, this.#signed(body), timeoutMs);
-    if (requestMs > 0 && !(await this.#arrivesBefore(endMs, requestMs, sendLate))) return this.whenRunning(timedOut);
+    const unsent =
+      requestMs > 0 &&
+      (await this.links.carry(requestMs, endMs, () => this.#bridge.ask(to, this.#signed(body), timeoutMs)));
+    if (unsent) return this.whenRunning({ type: 'failed', failure: unsent });
     const remainingMs = Math.max(1, endMs - this.#fabric.monotonicMs());
     const outcome = await this.#bridge.ask(to, this.#signed(body), Math.min(remainingMs, place?.timeoutMs ?? Infinity));
     if (place !== undefined && cannotServe(outcome))
       this.#avoidedUntilMs.set(to, this.#fabric.monotonicMs() + avoidedTimeouts * place.timeoutMs);
     if (delayMs > 0) await this.#travel(delayMs);
-    const replyMs = this.links.delayMs(to, false, this.#fabric.monotonicMs());
-    if (replyMs > 0 && !(await this.#arrivesBefore(endMs, replyMs))) return this.whenRunning(timedOut);
+    const replyMs = this.links.delayMs(to, false);
+    const unanswered = replyMs > 0 && (await this.links.carry(replyMs, endMs));
+    if (unanswered) return this.whenRunning({ type: 'failed', failure: unanswered });
     if (this.#network.isClosed && !(await this.#reconnectsBefore(endMs))) return this.whenRunning(timedOut);
     if (outcome.type !== 'failed') this.#options.onReply?.(outcome.reply);
     return this.#process.isClosed ? this.whenRunning(outcome) : outcome;
@@ -195,15 +199,6 @@ export class ClientBridge implements ActorCalls {
       const cancel = this.#fabric.after(Math.max(0, endMs - this.#fabric.monotonicMs()), () => resolve(false));
       void this.#network.pass(true).then(resolve).then(cancel);
     });
-  }
-
-  /** Waits for a delayed or lost message until `endMs`. `onLate` is called if it arrives after that. */
-  async #arrivesBefore(endMs: number, delayMs: number, onLate?: () => unknown): Promise<boolean> {
-    const remainingMs = Math.max(0, endMs - this.#fabric.monotonicMs());
-    if (delayMs >= remainingMs && delayMs < Infinity) void this.#travel(delayMs).then(onLate);
-    const waitMs = Math.min(delayMs, remainingMs);
-    await (waitMs < Infinity ? this.#travel(waitMs) : new Promise(() => {}));
-    return delayMs < remainingMs;
   }
 
   #travel(delayMs: number): Promise<void> {

@@ -11,7 +11,7 @@ import { storePath } from '../topology/names.ts';
 import { findTarget, type MemberTarget } from '../topology/targets.ts';
 import { homesOf, membersOf, type ThreadDesign } from '../topology/topology.ts';
 import { ChildFaults } from './child-faults.ts';
-import type { ClientLinkFault } from './client-links.ts';
+import type { ClientLinks } from './client-links.ts';
 import type { Fabric } from './fabric.ts';
 import type { Launcher } from './launcher.ts';
 import { checkGroups, partitionRules } from './partitions.ts';
@@ -24,7 +24,7 @@ export const wholeProgram = 'program';
 
 /** A client in this program. */
 interface FaultyClient {
-  readonly linkFaults: Set<ClientLinkFault>;
+  readonly links: Pick<ClientLinks, 'begin' | 'end'>;
   pause(): void;
   resume(): void;
   cutOff(): void;

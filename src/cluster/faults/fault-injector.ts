@@ -139,9 +139,9 @@ export class FaultInjector {
     const members = targets.filter((name) => !clients.has(name));
     const ofMembers = members.length === 0 ? null : await this.#disturbLinks(linkRules(members, others, fault, oneWay));
     const ofClients = clientLinkFault(action, others, random);
-    for (const name of targets) clients.get(name)?.linkFaults.add(ofClients);
+    for (const name of targets) clients.get(name)?.links.begin(ofClients);
     const heal: Heal = async (world) => {
-      for (const name of targets) world.clients.get(name)?.linkFaults.delete(ofClients);
+      for (const name of targets) world.clients.get(name)?.links.end(ofClients);
       await ofMembers?.(world);
     };
     return { targets, heal };

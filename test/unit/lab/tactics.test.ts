@@ -15,7 +15,7 @@ const requests = [
   { ...sent, name: 'renew lease', nextWriteMs: null, ttlMs: 1_000 },
   { ...sent, name: 'put count', nextWriteMs: null, ttlMs: 1_000 },
   { ...sent, name: 'watch count', nextWriteMs: null, ttlMs: 0, replyMs: 0 },
-  { ...sent, name: 'ask add', sender: 'actor a', receiver: 'actor b', nextWriteMs: null, ttlMs: 0 },
+  { ...sent, name: 'ask add', sender: 'actor a', receiver: 'actor b', nextWriteMs: 5, ttlMs: 0 },
 ];
 
 test.each([
@@ -33,7 +33,7 @@ test.each(tactics)('the tactic "$name" gives valid plans', ({ fits, steps }) => 
   expect(fitting).not.toEqual([]);
   for (const request of fitting)
     for (let draw = 0; draw < 20; draw += 1)
-      parseFaultPlan({ steps: steps({ request, rivals: ['client-1', 'actor c'], runMs: 5_000, random }) });
+      parseFaultPlan({ steps: steps({ request, rivals: ['client-1', 'actor c'], runMs: 5_000, tries: draw, random }) });
 });
 
 test('skip needs a trigger', () => {
@@ -66,14 +66,17 @@ test('a request that appears only after a fault gets a second fault', () => {
 });
 
 test('a request of a client does not overtake a delayed one to the same server', () => {
-  const links = new ClientLinks();
-  links.faults.add(() => 100);
-  links.delayMs('a', true, 0);
-  links.faults.clear();
-  expect(links.delayMs('a', true, 30)).toBeGreaterThan(70);
-  expect([links.delayMs('b', true, 30), links.delayMs('a', false, 30), links.delayMs('a', true, 101)]).toEqual([
-    0, 0, 0,
-  ]);
+  let nowMs = 0;
+  const links = new ClientLinks({ monotonicMs: () => nowMs, after: () => () => {} });
+  const fault = () => 100;
+  links.begin(fault);
+  links.delayMs('a', true);
+  links.end(fault);
+  nowMs = 30;
+  expect(links.delayMs('a', true)).toBeGreaterThan(70);
+  expect([links.delayMs('b', true), links.delayMs('a', false)]).toEqual([0, 0]);
+  nowMs = 101;
+  expect(links.delayMs('a', true)).toBe(0);
 });
 
 test('the CLI can keep the whole cluster', () => {

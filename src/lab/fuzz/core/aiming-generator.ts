@@ -131,23 +131,29 @@ export class AimingGenerator implements FuzzGenerator {
     const aim = this.#choose();
     if (aim === undefined) return null;
     const { trial, request, rivals } = this.#sightingOf(aim);
+    const { tries } = aim;
     aim.tries += 1;
     for (const name of [aim.tactic.name, aim.name, `${aim.tactic.name} at ${lineOf(request)}`])
       this.#tries.set(name, this.#triesOf(name) + 1);
     const runSeconds = this.#secondsFor(trial, request);
-    const steps = aim.tactic.steps({ request, rivals, runMs: runSeconds * 1_000, random });
+    const steps = aim.tactic.steps({ request, rivals, runMs: runSeconds * 1_000, tries, random });
     return { ...trial, options: { ...trial.options, seconds: runSeconds }, steps: [...trial.steps, ...steps] };
   }
 
-  /** Tactics take turns, and so do the kinds of requests. Of the recoveries, those with new requests come first. */
+  /**
+   * Tactics take turns by their weights, and so do the kinds of requests. A tactic with few aims repeats them before
+   * the others have tried all of theirs. Of the recoveries, those with new kinds of requests come first.
+   */
   #choose(): Aim | undefined {
-    const all = least([...this.#aims.values()], ({ tries }) => tries);
-    const wantsRecovery = this.#random.chance(recoveryChance);
-    const wanted = least(all, ({ isRecovery }) => Number(isRecovery !== wantsRecovery));
-    const newest = least(wanted, ({ afterFaults: [first], isRecovery }) =>
-      Number(isRecovery && first !== undefined && this.#usual.has(kindOf(first.request))),
-    );
-    const due = least(newest, ({ tactic }) => (this.#triesOf(tactic.name) + 1) / tactic.weight);
+    const all = [...this.#aims.values()];
+    const recoveries = all.filter(({ isRecovery, tries }) => isRecovery && tries === 0);
+    const isNew = ({ afterFaults: [first] }: Aim): boolean =>
+      first !== undefined && !this.#usual.has(kindOf(first.request));
+    const wanted =
+      recoveries.length > 0 && this.#random.chance(recoveryChance)
+        ? least(recoveries, (aim) => Number(!isNew(aim)))
+        : all.filter(({ isRecovery, tries }) => !isRecovery || tries > 0);
+    const due = least(wanted, ({ tactic, tries }) => ((this.#triesOf(tactic.name) + 1) * (tries + 1)) / tactic.weight);
     return this.#random.shuffle(least(due, ({ name }) => this.#triesOf(name)))[0];
   }
 

@@ -10,6 +10,8 @@ export interface Target {
   readonly rivals: readonly string[];
   /** The length of the run. */
   readonly runMs: number;
+  /** How often the tactic was aimed at this kind of request before. Its most promising variant comes first. */
+  readonly tries: number;
   readonly random: Random;
 }
 
@@ -27,12 +29,17 @@ export interface Tactic {
 const takeoverMs = 300;
 /** The chance that the rivals of a holder are stopped in turn, so that it becomes the holder again. */
 const returnChance = 0.7;
+/** The time in which others can act before a client notices that a reply is lost. */
+const unnoticedMs = 300;
+/** The default timeout of a request to the store, and a little more. */
+const timedOutMs = 5_500;
 /** A watch is opened again after up to two seconds of silence. */
 const blindMs = 2_500;
 
 const holds = ({ ttlMs }: UserRequest): boolean => ttlMs > 0;
 const isActor = (target: string): boolean => target.startsWith('actor ');
 const hasReply = (request: UserRequest): boolean => isWrite(request) && request.replyMs > 0;
+const isUpkeep = ({ name }: UserRequest): boolean => name === renewal || name === 'revoke lease';
 const precedesWrite = ({ nextWriteMs }: UserRequest): boolean => nextWriteMs !== null;
 
 export const tactics: readonly Tactic[] = [
@@ -54,7 +61,7 @@ export const tactics: readonly Tactic[] = [
   {
     name: 'pause a sender',
     weight: 2,
-    fits: (request) => !holds(request) && request.name !== renewal,
+    fits: (request) => !holds(request) && !isUpkeep(request),
     steps: (target) => outage(target, (pause, lasts) => ({ pause, ...lasts })),
   },
   {
@@ -69,8 +76,14 @@ export const tactics: readonly Tactic[] = [
     fits: (request) => holds(request) && (request.name === renewal || request.name.includes(' leases')),
     steps: lateRenewal,
   },
-  { name: 'delay a write', weight: 2, fits: precedesWrite, steps: lateWrite },
-  { name: 'miss events', weight: 2, fits: isWatch, steps: missedEvents },
+  {
+    name: 'delay the write of a holder',
+    weight: 2,
+    fits: (request) => precedesWrite(request) && holds(request),
+    steps: lateWrite,
+  },
+  { name: 'delay a write', weight: 1, fits: (request) => precedesWrite(request) && !holds(request), steps: lateWrite },
+  { name: 'miss events', weight: 3, fits: isWatch, steps: missedEvents },
   {
     name: 'pause each holder',
     weight: 1,
@@ -83,7 +96,7 @@ export const tactics: readonly Tactic[] = [
   {
     name: 'delay a reply',
     weight: 1,
-    fits: (request) => !holds(request) && request.replyMs > 0 && request.name !== renewal,
+    fits: (request) => !holds(request) && request.replyMs > 0 && !isUpkeep(request),
     steps: (target) => outage(target, (isolate, lasts) => ({ isolate, ...lasts })),
   },
   { name: 'kill a receiver', weight: 1, fits: hasReply, steps: killedReceiver },
@@ -103,6 +116,10 @@ export function sequenceMs({ ttlMs }: UserRequest): number {
 /** Returns the trigger of a fault that begins `laterMs` after a request was sent. */
 export function at({ sender, name, skip }: UserRequest, laterMs = 0): FaultTiming {
   return { when: `${sender} sends ${name}`, ...(skip > 0 && { skip }), ...(laterMs > 0 && { at: ms(laterMs) }) };
+}
+
+function inTurn<Variant>(variants: readonly Variant[], tries: number): Variant {
+  return variants[tries % variants.length] as Variant;
 }
 
 function ms(durationMs: number): string {
@@ -141,10 +158,12 @@ function replyWindowMs({ replyMs }: UserRequest): number {
   return 2 * replyMs + 5;
 }
 
-/** The write takes effect, but its sender times out. Sometimes the retry meets the same fate. */
-function lostReply({ request, random }: Target): readonly FaultStep[] {
-  const repeated = random.chance(0.25) ? { times: 2 } : {};
-  return [{ ...at(request), ...repeated, drop: request.sender, chance: 1, for: ms(replyWindowMs(request)) }];
+/** The write takes effect, but its sender gets an error, sooner or later. Sometimes the retry meets the same fate. */
+function lostReply({ request, tries, random }: Target): readonly FaultStep[] {
+  const repeated = tries > 0 && random.chance(0.3) ? { times: 2 } : {};
+  // An actor notices the loss only at its timeout, however long the fault lasts.
+  const extraMs = isActor(request.sender) ? 0 : inTurn([unnoticedMs, 0, timedOutMs], tries);
+  return [{ ...at(request), ...repeated, drop: request.sender, chance: 1, for: ms(replyWindowMs(request) + extraMs) }];
 }
 
 function killedSender(target: Target): readonly FaultStep[] {
@@ -161,9 +180,9 @@ function killedReceiver({ request, random }: Target): readonly FaultStep[] {
 }
 
 /** The reply comes in time, but the next renewal does not: the lease ends earlier than the reply suggests. */
-function lateRenewal({ request, random }: Target): readonly FaultStep[] {
+function lateRenewal({ request, tries }: Target): readonly FaultStep[] {
   const { sender, ttlMs } = request;
-  const byMs = random.pick([0.4, 0.6, 0.8]) * ttlMs;
+  const byMs = inTurn([0.5, 0.8, 0.3], tries) * ttlMs;
   return [
     { ...at(request), delay: sender, to: 'every master', by: ms(byMs), for: ms(byMs) },
     { ...at(request, replyWindowMs(request)), drop: sender, chance: 1, oneWay: true, for: ms(2 * ttlMs) },
@@ -183,13 +202,13 @@ function untilNextWrite({ nextWriteMs }: UserRequest): { readonly oneWay: true; 
 }
 
 /** A watcher is cut off, and its watch breaks. It then resumes, or must list again because the history is gone. */
-function missedEvents({ request: { sender, receiver, atMs }, runMs, random }: Target): readonly FaultStep[] {
-  const forMs = Math.min(random.pick([blindMs / 4, blindMs]), 0.6 * runMs);
+function missedEvents({ request: { sender, receiver, atMs }, runMs, tries, random }: Target): readonly FaultStep[] {
+  const forMs = Math.min(inTurn([blindMs, blindMs / 3], tries), 0.6 * runMs);
   const fromMs = Math.min(atMs, runMs / 4) + random.fraction() * 0.6 * (runMs - forMs);
   const server = receiver.replace(/^[^/]+/, 'every master');
   return [
     { at: ms(fromMs), isolate: sender, for: ms(forMs) },
-    ...(random.chance(0.75) ? [{ at: ms(fromMs + 0.7 * forMs), compact: 'history' } as const] : []),
+    ...(inTurn([true, true, false], tries) ? [{ at: ms(fromMs + 0.7 * forMs), compact: 'history' } as const] : []),
     { at: ms(fromMs + 0.8 * forMs), kill: server, for: '20ms' },
   ];
 }

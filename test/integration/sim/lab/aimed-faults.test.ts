@@ -100,10 +100,15 @@ test('a fault at a time is saved with the request that it hit, and follows it', 
 });
 
 test.each([
-  ['a lost reply', { drop: 'that member', chance: 1 }, ['done', 'done', 'late', 'done'], 4],
+  ['a lost reply', { drop: 'that member', chance: 1 }, ['done', 'done', 'peerFailed', 'done'], 4],
   ['a late reply', { delay: 'that member', by: '50ms' }, ['done', 'done', 'slow', 'slow'], 4],
-  ['a lost request', { drop: 'that member', chance: 1, oneWay: true }, ['done', 'done', 'done', 'late'], 3],
-  ['a late request', { delay: 'that member', by: '150ms', oneWay: true }, ['done', 'done', 'done', 'late'], 4],
+  ['a lost request', { drop: 'that member', chance: 1, oneWay: true }, ['done', 'done', 'done', 'peerFailed'], 3],
+  [
+    'a late request',
+    { delay: 'that member', by: '150ms', oneWay: true },
+    ['done', 'done', 'done', 'deadlineExceeded'],
+    4,
+  ],
 ])('a plan gives one client %s', async (_, fault, expected, written) => {
   const outcomes: string[] = [];
   async function run({ cluster }) {
@@ -111,7 +116,7 @@ test.each([
     for (const key of ['key/1', 'key/2', 'key/3', 'key/4']) {
       const sentMs = cluster.nowMs();
       const done = () => (cluster.nowMs() - sentMs < 50 ? 'done' : 'slow');
-      outcomes.push(await cluster.store.put(key, '', { timeoutMs: 100 }).then(done, () => 'late'));
+      outcomes.push(await cluster.store.put(key, '', { timeoutMs: 100 }).then(done, ({ code }) => code));
     }
   }
   const check = async ({ store }) => expect((await store.range({ start: 'key/', end: 'key0' })).count).toBe(written);
@@ -132,7 +137,7 @@ test('the requests of a run tell the holder of a lock from those that wait', asy
   const { coverage } = await recordTrial({ trial, record: 'coverage' }, makeTest);
   const holding = coverage.userRequests.filter(({ ttlMs }) => ttlMs === 2_000);
   expect(new Set(holding.map(({ sender }) => sender)).size).toBe(1);
-  expect(holding.map(({ name }) => name)).toEqual(['put lock/a/*', 'get guarded', 'renew lease']);
+  expect([...new Set(holding.map(({ name }) => name))]).toEqual(['put lock/a/*', 'get guarded', 'renew lease']);
 });
 
 const writing = (): LabTest => {
@@ -151,7 +156,7 @@ test('a report counts the runs with less than the whole cluster, and names only 
 test.each([
   [false, [expect.stringContaining('had a single store replica')]],
   [true, []],
-])('with wholeCluster: %s, an inline search that passes notes %j', async (wholeCluster, expected) => {
+])('with wholeCluster: %s, an inline search that passes says what it left out', async (wholeCluster, expected) => {
   const notes: string[] = [];
   const makeTest = () => ({ ...writing(), wholeCluster });
   const options = { name: 'a', makeTest, runs: 4, seed: 1, folder: newFolder(), signal: new AbortController().signal };
