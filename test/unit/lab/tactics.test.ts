@@ -10,12 +10,14 @@ import { tactics } from '../../../src/lab/fuzz/core/tactics.ts';
 import { generatorOf } from '../../../src/lab/fuzz/setups.ts';
 
 const sent = { sender: 'client-0', receiver: 'master-0/store', previous: '', skip: 1, atMs: 100, replyMs: 2 };
+const nextWrite = { name: 'put count', afterMs: 5 };
 const requests = [
-  { ...sent, name: 'get count', nextWriteMs: 5, ttlMs: 1_000 },
-  { ...sent, name: 'renew lease', nextWriteMs: null, ttlMs: 1_000 },
-  { ...sent, name: 'put count', nextWriteMs: null, ttlMs: 1_000 },
-  { ...sent, name: 'watch count', nextWriteMs: null, ttlMs: 0, replyMs: 0 },
-  { ...sent, name: 'ask add', sender: 'actor a', receiver: 'actor b', nextWriteMs: 5, ttlMs: 0 },
+  { ...sent, name: 'get count', nextWrite, ttlMs: 1_000 },
+  { ...sent, name: 'renew lease', nextWrite: null, ttlMs: 1_000 },
+  { ...sent, name: 'put count', nextWrite: null, ttlMs: 1_000 },
+  { ...sent, name: 'watch count', nextWrite: null, ttlMs: 0, replyMs: 0 },
+  { ...sent, name: 'ask add', sender: 'actor a', receiver: 'actor b', nextWrite, ttlMs: 0 },
+  { ...sent, name: 'get count', nextWrite, ttlMs: 0 },
 ];
 
 test.each([
@@ -27,7 +29,7 @@ test.each([
   expect(nameOfRequest({ request })).toBe(name);
 });
 
-test.each(tactics)('the tactic "$name" gives valid plans', ({ fits, steps }) => {
+test.each(tactics)('the tactic $name gives valid plans', ({ fits, steps }) => {
   const random = new Random(1);
   const fitting = requests.filter(fits);
   expect(fitting).not.toEqual([]);

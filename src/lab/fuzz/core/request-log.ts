@@ -25,8 +25,8 @@ export interface UserRequest {
   readonly atMs: number;
   /** The time until the reply was sent, or 0. */
   replyMs: number;
-  /** The time until the sender's next request, if that is a write. */
-  nextWriteMs: number | null;
+  /** The sender's next request and the time until then, if that is a write. */
+  nextWrite: { readonly name: string; readonly afterMs: number } | null;
   /** The TTL of what the sender held at that time or won with this request, or 0. */
   ttlMs: number;
 }
@@ -119,7 +119,7 @@ export class RequestLog {
     const atMs = nowMs - (this.#beganMs ?? nowMs);
     const ttlMs = this.#holdings.ttlMs(sender, nowMs);
     const before = name === renewal ? '' : (previous?.name ?? '');
-    const request = { sender, receiver, name, previous: before, skip, atMs, replyMs: 0, nextWriteMs: null, ttlMs };
+    const request = { sender, receiver, name, previous: before, skip, atMs, replyMs: 0, nextWrite: null, ttlMs };
     if (name !== renewal) this.#previous.set(sender, request);
     if (this.#beganMs !== null || isWatch(request)) this.#keep(request);
     if (this.#beganMs === null) return request;
@@ -127,7 +127,7 @@ export class RequestLog {
     this.#last.set(sender, request);
     if (!isWrite(request)) return request;
     this.#lastWrite = request;
-    if (previous !== undefined) previous.nextWriteMs = atMs - previous.atMs;
+    if (previous !== undefined) previous.nextWrite = { name, afterMs: atMs - previous.atMs };
     return request;
   }
 

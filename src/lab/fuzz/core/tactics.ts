@@ -1,7 +1,7 @@
 /** The short sequences of faults that the search aims at one request of the user's code. */
 
 import type { Random } from '../../../base/random.ts';
-import type { FaultAction, FaultStep, FaultTiming } from '../../../cluster/faults/core/plan.ts';
+import type { FaultAction, FaultStep, FaultTiming, FaultTrigger } from '../../../cluster/faults/core/plan.ts';
 import { isWatch, isWrite, renewal, type UserRequest } from './request-log.ts';
 
 export interface Target {
@@ -40,9 +40,18 @@ const holds = ({ ttlMs }: UserRequest): boolean => ttlMs > 0;
 const isActor = (target: string): boolean => target.startsWith('actor ');
 const hasReply = (request: UserRequest): boolean => isWrite(request) && request.replyMs > 0;
 const isUpkeep = ({ name }: UserRequest): boolean => name === renewal || name === 'revoke lease';
-const precedesWrite = ({ nextWriteMs }: UserRequest): boolean => nextWriteMs !== null;
+const precedesWrite = ({ nextWrite }: UserRequest): boolean => nextWrite !== null;
 
 export const tactics: readonly Tactic[] = [
+  {
+    name: 'let a rival write first',
+    weight: 3.5,
+    fits: (request) => /^(get|list)/.test(request.name) && precedesWrite(request) && !holds(request),
+    steps: ({ request, runMs }) => {
+      const until = ofAnySender(request, request.nextWrite?.name);
+      return [{ ...at(request), pause: request.sender, for: ms(0.35 * runMs), until }];
+    },
+  },
   {
     name: 'pause a holder',
     weight: 3,
@@ -88,10 +97,9 @@ export const tactics: readonly Tactic[] = [
     name: 'pause each holder',
     weight: 1,
     fits: (request) => holds(request) && isWrite(request),
-    steps: ({ request, ...rest }) => {
-      const when = `${isActor(request.sender) ? 'any actor' : 'any client'} sends ${request.name}` as const;
-      return [{ when, times: 4, pause: 'that member', for: ms(outageMs({ request, ...rest })) }];
-    },
+    steps: (target) => [
+      { when: ofAnySender(target.request), times: 4, pause: 'that member', for: ms(outageMs(target)) },
+    ],
   },
   {
     name: 'delay a reply',
@@ -118,6 +126,10 @@ export function at({ sender, name, skip }: UserRequest, laterMs = 0): FaultTimin
   return { when: `${sender} sends ${name}`, ...(skip > 0 && { skip }), ...(laterMs > 0 && { at: ms(laterMs) }) };
 }
 
+function ofAnySender(request: UserRequest, name = request.name): FaultTrigger {
+  return `${isActor(request.sender) ? 'any actor' : 'any client'} sends ${name}`;
+}
+
 function inTurn<Variant>(variants: readonly Variant[], tries: number): Variant {
   return variants[tries % variants.length] as Variant;
 }
@@ -127,7 +139,7 @@ function ms(durationMs: number): string {
 }
 
 /** A holder is away for just longer than its TTL. Other senders can have timeouts of their own, of any length. */
-function outageMs({ request: { ttlMs }, runMs, random }: Omit<Target, 'rivals'>): number {
+function outageMs({ request: { ttlMs }, runMs, random }: Target): number {
   if (ttlMs > 0) return random.pick([1.1, 1.1, 1.25, 1.5]) * ttlMs + takeoverMs;
   return random.pick([0.1, 0.35, 0.35, 0.6]) * runMs;
 }
@@ -197,8 +209,8 @@ function lateWrite(target: Target): readonly FaultStep[] {
   return [{ ...at(request), delay: request.sender, ...to, by: ms(outageMs(target)), ...untilNextWrite(request) }];
 }
 
-function untilNextWrite({ nextWriteMs }: UserRequest): { readonly oneWay: true; readonly for: string } {
-  return { oneWay: true, for: ms(1.2 * (nextWriteMs ?? 0) + 10) };
+function untilNextWrite({ nextWrite }: UserRequest): { readonly oneWay: true; readonly for: string } {
+  return { oneWay: true, for: ms(1.2 * (nextWrite?.afterMs ?? 0) + 10) };
 }
 
 /** A watcher is cut off, and its watch breaks. It then resumes, or must list again because the history is gone. */

@@ -129,9 +129,9 @@ test.each([
 
 test('the requests of a run tell the holder of a lock from those that wait', async () => {
   async function run({ cluster, signal }) {
-    await using _ = await cluster.acquireLock('a', { ttlSeconds: 2, signal });
+    const lock = await cluster.acquireLock('a', { ttlSeconds: 2, signal });
     await cluster.store.get('guarded');
-    await cluster.sleep(1_500);
+    await cluster.sleep(1_500).then(() => lock.release());
   }
   const makeTest = () => ({ ...bare, seconds: 1, workloads: [{ run, clients: 2 }] });
   const { coverage } = await recordTrial({ trial, record: 'coverage' }, makeTest);
