@@ -1,4 +1,4 @@
-/** Ties the faults of a failed run to the requests that they hit. An edit of the test moves times and message numbers. */
+/** Ties the faults of a failed run to the requests that they hit, because edits move times and message numbers. */
 
 import { parseDurationMs } from '../../../base/duration.ts';
 import { faultNames } from '../../../cluster/faults/core/kinds.ts';

@@ -4,7 +4,7 @@ import type { Random } from '../../../base/random.ts';
 import type { FaultAction, FaultStep, FaultTiming, FaultTrigger } from '../../../cluster/faults/core/plan.ts';
 import { isWatch, isWrite, renewal, type UserRequest } from './request-log.ts';
 
-export interface Target {
+interface Target {
   readonly request: UserRequest;
   /** The other senders that make the same requests, and so may compete with its sender. */
   readonly rivals: readonly string[];

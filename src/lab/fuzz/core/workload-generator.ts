@@ -131,7 +131,7 @@ export class WorkloadGenerator implements FuzzGenerator {
   get aims(): readonly string[] {
     const exists: Partial<Record<TargetType, boolean>> = {
       node: this.#corpora.some(({ setup }) => setup.nodes > 0),
-      client: this.#corpora.some(({ clients }) => clients.length > 0),
+      client: this.#corpora.some(({ setup, clients }) => !setup.isOwn || clients.length > 0),
       actor: this.#corpora.some(({ actors }) => actors.length > 0),
       child: this.#corpora.some(({ hasChildren }) => hasChildren),
       controller: this.#corpora.some(({ controllers }) => controllers.length > 0),
