@@ -23,7 +23,7 @@ test('a hunt finds the moment of a kill, and its file repeats the failure', asyn
     // The kill, and perhaps faults that delay the reply until then.
     expect(failure?.placed?.steps.length).toBeLessThanOrEqual(3);
     // This cluster has no nodes, and the failure needs a kill during a request.
-    expect(report.neverTried).toContain('kill of a node');
+    expect(report.neverTried).not.toContain('kill of a node');
     expect(report.neverReached).not.toContain('a request whose receiver died');
     expect(report.text).toContain(`again: threemaster lab replay ${quoted(join(folder, 'seats-1.json'))}`);
     using run = await again(failure?.file ?? '');
