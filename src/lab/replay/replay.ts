@@ -36,7 +36,7 @@ import { traceHtml } from './core/page.ts';
 import { changesToTry, type Preventing, type Prevention, preventionOf } from './core/preventions.ts';
 import type { RunMessage } from './core/run-message.ts';
 import { Subject } from './core/subject.ts';
-import { type Trace, traceAbout, traceOf, traceUntil } from './core/trace.ts';
+import { namesOf, type Trace, traceAbout, traceOf, traceUntil } from './core/trace.ts';
 
 export interface PreventionOptions {
   /** The maximum number of runs. Default: 40. */
@@ -159,7 +159,7 @@ export class Run implements LabReport, Disposable {
    */
   until(moment: string): Trace {
     const found = this.#find(moment);
-    return traceUntil(this.#log, found, found.names.length > 0 ? found.names : (this.violation?.names ?? []));
+    return traceUntil(this.#log, found, found.names.length > 0 ? found.names : namesOf(this.violation, this.#log));
   }
 
   /**
@@ -208,7 +208,7 @@ export class Run implements LabReport, Disposable {
   /** Returns the first difference between two runs, and what followed in each. */
   compare(other: Run): Comparison {
     checkArguments({ other: [other, accepting('a Run', (value) => value instanceof Run)] });
-    const names = (this.violation ?? other.violation)?.names ?? [];
+    const names = namesOf(this.violation ?? other.violation, this.#log);
     return comparisonOf({ ...this.#log, outcome: this.outcome }, { ...other.#log, outcome: other.outcome }, names);
   }
 
@@ -231,7 +231,7 @@ export class Run implements LabReport, Disposable {
       return trace === null || hasViolation(verdict, violation) ? [] : [{ changes, isOk: verdict.ok }];
     };
     const found = await runEach(tries, tryOne, { threads: this.#pool.threads });
-    return preventionOf(found.flat(), story, new Subject(violation.names, story.messages), tries.length);
+    return preventionOf(found.flat(), story, new Subject(namesOf(violation, this.#log), story.messages), tries.length);
   }
 
   /** Stops the worker threads for changed runs. They also exit on their own when idle. */

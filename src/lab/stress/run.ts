@@ -24,7 +24,7 @@ import { ActorCrashes } from './actor-crashes.ts';
 import { runClient } from './clients.ts';
 import { LongestGap } from './core/longest-gap.ts';
 import type { MeterReading } from './core/meter.ts';
-import { namesIn } from './core/names.ts';
+import { comparedValues, namesIn } from './core/names.ts';
 import {
   type Finding,
   findingOf,
@@ -179,7 +179,8 @@ export class StressRun {
     const look = () => this.#inTime(attempt(async () => check(cluster)));
     const outcome = await poll(cluster, look, (each) => each?.type === 'done' || this.#hasEnded, settleMs);
     if (outcome === null) invariant.doubt = 'the check timed out';
-    else if (outcome.type !== 'done') invariant.note(String(outcome.error), { source: sourceOf(outcome.error) });
+    else if (outcome.type !== 'done')
+      invariant.note(String(outcome.error), { source: sourceOf(outcome.error), values: comparedValues(outcome.error) });
     this.#add(invariant.finding());
   }
 

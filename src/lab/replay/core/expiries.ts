@@ -1,55 +1,121 @@
 /**
  * Finds the leases of clients that have expired. The store sends no message for that, so it shows in an entry of the
- * log, or in a watch that sees a key of the lease go away.
+ * log, in a refused renewal, or in a watch or a reply from which a key of the lease is gone.
  */
 
-import { isProgram, isSpawned } from './places.ts';
-import type { RunEvent, RunMessage } from './run-message.ts';
+import { contestOf } from './contests.ts';
+import { isStore, isUser, placeOf } from './places.ts';
+import { covers, type Part, type RunEvent, type RunMessage } from './run-message.ts';
 
 interface HeldLease {
   readonly client: string;
-  readonly keys: Set<string>;
+  /** The first key that was written with it. */
+  key?: string;
+  /** Whether the client has held the lock or the leadership to which the key belongs. */
+  hasWon?: boolean;
 }
 
-/** Returns an event for each lease that nobody asked to end, about the client that held it. */
+/** Returns an event for each lease that has ended against the will of its client, about that client. */
 export function expiries(messages: readonly RunMessage[]): readonly RunEvent[] {
-  const leases = new Map<string, HeldLease>();
-  const leaseOfKey = new Map<string, string>();
-  const writtenAt = new Map<string, number>();
-  const events: RunEvent[] = [];
-  for (const { number, atMs, from, to, type, parts, answers = 0 } of messages) {
-    for (const part of parts) {
-      const { name } = part;
-      if (part.type === 'renewal' && (isProgram(to) || isSpawned(to)) && !leases.has(name))
-        leases.set(name, { client: to, keys: new Set() });
-      // A key that somebody asks to delete says nothing about its lease any more.
-      if (part.type === 'write' && part.isDeletion) leaseOfKey.delete(name);
-      // Only the reply tells which of several candidates has written a key.
-      if (part.type === 'written') {
-        const write = messages[answers - 1]?.parts.find((asked) => asked.name === name);
-        const [lease = ''] = write?.type === 'write' ? write.holders : [];
-        leaseOfKey.set(name, lease);
-        writtenAt.set(name, part.revision);
-        leases.get(lease)?.keys.add(name);
-      }
-      // A watch can show a deletion after the reply to the write that has created the key again.
-      const isDeletion =
-        part.type === 'event' && part.action === 'deleted' && part.revision > (writtenAt.get(name) ?? 0);
-      const ended = part.type === 'revocation' ? name : isDeletion ? (leaseOfKey.get(name) ?? '') : '';
-      if (isDeletion) leaseOfKey.delete(name);
-      const held = leases.get(ended);
-      if (held === undefined) continue;
-      leases.delete(ended);
-      if (isProgram(from) || type === 'end') continue;
-      const text = `loses ${lossText(ended, held)}: it has expired`;
-      events.push({ after: number - 1, atMs, about: held.client, text });
-    }
-  }
-  return events;
+  const leases = new Leases(messages);
+  for (const message of messages) leases.take(message);
+  return leases.events;
 }
 
-function lossText(lease: string, { keys: [key] }: HeldLease): string {
-  const [, type, name] = /^(lock|election)\/(.+)\/[^/]+$/.exec(key ?? '') ?? /^(election)\/(.+)$/.exec(key ?? '') ?? [];
-  if (type !== undefined) return `the ${type} ${name}`;
-  return key === undefined ? lease : `${lease} of ${key}`;
+class Leases {
+  readonly events: RunEvent[] = [];
+  readonly #messages: readonly RunMessage[];
+  readonly #held = new Map<string, HeldLease>();
+  /** The leases that their clients have asked to end, by the first such request. */
+  readonly #released = new Map<number, HeldLease>();
+  /** The lease of each key that nobody has asked to change since it was written, and the revision of that write. */
+  readonly #keys = new Map<string, { readonly lease: string; readonly revision: number }>();
+  /** The lease of the last holder of each lock and election. */
+  readonly #holders = new Map<string, string>();
+
+  constructor(messages: readonly RunMessage[]) {
+    this.#messages = messages;
+  }
+
+  take(message: RunMessage): void {
+    const request = this.#messages[(message.answers ?? 0) - 1];
+    if (request !== undefined && message.type === 'refusal (leaseNotFound)') {
+      const [{ name = '' } = {}] = request.parts;
+      const released = this.#released.get(request.number);
+      if (released !== undefined) this.#held.set(name, released);
+      this.#end(name, message);
+    }
+    if (!isStore(message.from) && !isStore(message.to)) return;
+    for (const part of message.parts) this.#takePart(part, message, request);
+  }
+
+  #takePart(part: Part, message: RunMessage, request: RunMessage | undefined): void {
+    const { name } = part;
+    const { from, to } = message;
+    if (part.type === 'renewal' && request?.type !== 'renew' && isUser(to)) this.#held.set(name, { client: to });
+    const held = this.#held.get(name);
+    if (part.type === 'revocation' && from === held?.client) {
+      this.#released.set(message.number, held);
+      this.#held.delete(name);
+    } else if (part.type === 'revocation' && isStore(from)) this.#end(name, message);
+    else if (part.type === 'revocation') this.#end(name, message, `${placeOf(from)} revokes it`);
+    // A key that somebody asks to delete says nothing about its lease any more.
+    if (part.type === 'write' && part.isDeletion)
+      for (const key of name.endsWith('*') ? this.#keys.keys() : [name]) if (covers(name, key)) this.#keys.delete(key);
+    const asked = request?.parts.find((each) => each.name === name);
+    const [lease = ''] = asked?.type === 'write' ? asked.holders : [];
+    if (part.type === 'written') this.#written(name, lease, part.revision, asked?.text ?? '', message);
+    if (part.type === 'standing' && part.isHeld) this.#won(name, lease, message);
+    const isGone =
+      part.type === 'event' ? part.action === 'deleted' : part.type === 'read' && part.text.includes('does not exist');
+    // A watch can show a deletion after the reply to the write that has created the key again.
+    if (isGone && 'revision' in part) this.#gone(name, part.revision ?? 0, message);
+  }
+
+  /** Only the reply tells which of several candidates has written a key. */
+  #written(key: string, lease: string, revision: number, request: string, reply: RunMessage): void {
+    if (request.endsWith('if it does not exist')) this.#gone(key, revision, reply);
+    this.#keys.delete(key);
+    const held = this.#held.get(lease);
+    if (held === undefined) return;
+    this.#keys.set(key, { lease, revision });
+    held.key ??= key;
+  }
+
+  /** The key of the last holder is gone, or else there could be no new one. */
+  #won(key: string, lease: string, reply: RunMessage): void {
+    const contest = contestOf(key) ?? '';
+    const last = this.#holders.get(contest) ?? lease;
+    const lastKey = this.#held.get(last)?.key ?? '';
+    if (last !== lease && this.#keys.get(lastKey)?.lease === last) this.#gone(lastKey, Infinity, reply);
+    this.#holders.set(contest, lease);
+    const held = this.#held.get(lease);
+    if (held !== undefined) Object.assign(held, { hasWon: true, key });
+  }
+
+  #gone(key: string, revision: number, message: RunMessage): void {
+    const known = this.#keys.get(key);
+    if (known === undefined || revision <= known.revision) return;
+    this.#keys.delete(key);
+    this.#end(known.lease, message);
+  }
+
+  #end(lease = '', { number, atMs }: RunMessage, reason = 'it has expired'): void {
+    const held = this.#held.get(lease);
+    if (held === undefined) return;
+    this.#held.delete(lease);
+    this.events.push({
+      after: number - 1,
+      atMs,
+      about: held.client,
+      text: `loses ${lossText(lease, held)}: ${reason}`,
+    });
+  }
+}
+
+function lossText(lease: string, { key, hasWon }: HeldLease): string {
+  if (key === undefined) return lease;
+  const contest = contestOf(key);
+  if (contest === null) return `${lease} of ${key}`;
+  return hasWon ? `the ${contest}` : `its place in the queue for the ${contest}`;
 }

@@ -27,14 +27,23 @@ export function messageText(message: RunMessage, subject: Pick<Subject, 'has'> |
   const known = parts.filter((part) => subject?.has(part));
   const shown = (known.length > 0 ? known : parts).slice(0, partsShown);
   const others = parts.length - shown.length;
-  const content = `${shown.map(({ text }) => text).join('; ')}${others > 0 ? ` (and ${others} more)` : ''}`;
+  const content = `${joined(shown.map(({ text }) => text))}${others > 0 ? ` (and ${others} more)` : ''}`;
   const kind = answers !== undefined ? `${type} to ${answers}` : type === 'events' ? `watch ${watch}` : type;
   const head = kind === type || content === '' ? kind : `${kind}:`;
   const repetition = repeats === undefined ? '' : `(retry of ${repeats}, whose outcome is indeterminate)`;
   return [head, content, repetition, faultText(message)].filter((text) => text !== '').join(' ');
 }
 
-function faultText({ fault, lateMs }: RunMessage): string {
+/** The writes of a transaction have the same condition, which is shown once. */
+function joined([first = '', ...others]: readonly string[]): string {
+  const [condition = ''] = / if .*/.exec(first) ?? [];
+  const isShared = condition !== '' && others.at(-1)?.endsWith(condition) === true;
+  return [isShared ? first.slice(0, -condition.length) : first, ...others].join('; ');
+}
+
+function faultText({ fault, lateMs, isOverdue }: RunMessage): string {
+  if (isOverdue && fault !== 'lost')
+    return `(${lateMs === undefined ? '' : `${durationText(lateMs)} late, `}after the timeout)`;
   if (lateMs !== undefined) return `(${durationText(lateMs)} late)`;
   return fault === undefined ? '' : `(${fault})`;
 }

@@ -27,7 +27,10 @@ const programPort = 'code';
 /** Statuses with which an API server says that it has done nothing. */
 const notDone: ReadonlySet<number> = new Set([429, 503]);
 
-type Query = Pick<RunMessage, 'number' | 'from' | 'to' | 'names'> & { readonly body: Body };
+type Query = Pick<RunMessage, 'number' | 'from' | 'to' | 'names'> & {
+  readonly body: Body;
+  readonly deadlineMs: number;
+};
 
 export class MessageLog extends Recorder {
   readonly messages: RunMessage[] = [];
@@ -104,11 +107,15 @@ export class MessageLog extends Recorder {
       ...(fault === null ? {} : { fault }),
       ...(lateMs === 0 ? {} : { lateMs }),
       ...(repeats === undefined ? {} : { repeats }),
+      ...(query !== null && atMs + lateMs > query.deadlineMs ? { isOverdue: true } : {}),
       ...(reason === undefined ? {} : { reason }),
       ...(line === undefined ? {} : { line }),
     });
-    if (envelope[0] === operation.ask || envelope[0] === operation.subscribe)
-      this.#asked.set(`${thread} ${envelope[0]} ${envelope[4]}`, { number, from, to, names, body: envelope[6] });
+    if (envelope[0] === operation.ask || envelope[0] === operation.subscribe) {
+      const deadlineMs = envelope[0] === operation.ask ? atMs + envelope[5] : Infinity;
+      const asked = { number, from, to, names, body: envelope[6], deadlineMs };
+      this.#asked.set(`${thread} ${envelope[0]} ${envelope[4]}`, asked);
+    }
     if (leadsTerm !== undefined && leadsTerm > (this.#terms.get(from) ?? 0)) {
       this.#terms.set(from, leadsTerm);
       this.#events.push({ after: number - 1, atMs, about: from, text: `leads the store in term ${leadsTerm}` });

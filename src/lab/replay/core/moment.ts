@@ -1,6 +1,7 @@
 /** Moments of a run, as people name them. */
 
 import { parseDurationMs } from '../../../base/duration.ts';
+import { hasName, lastSegment } from '../../stress/core/names.ts';
 import { seconds } from './lines.ts';
 import { isStore, placeOf } from './places.ts';
 import type { RunRecord } from './run-message.ts';
@@ -42,12 +43,14 @@ function ofMessage({ messages }: RunRecord, number: number): FoundMoment | undef
 
 /** A change has happened when a store tells anybody of it. */
 function ofChange({ messages }: RunRecord, reference: string, action: string): FoundMoment | null {
-  for (const { from, parts, atMs, number } of messages) {
-    const change = parts.find(
-      (part) => 'action' in part && isStore(from) && isAction(part, action) && isReference(reference, part.name),
-    );
-    if (change !== undefined) return { atMs, number, names: [change.name] };
-  }
+  // A whole name goes before a part of another one.
+  for (const isNamed of [isReference, isPartialReference])
+    for (const { from, parts, atMs, number } of messages) {
+      const change = parts.find(
+        (part) => 'action' in part && isStore(from) && isAction(part, action) && isNamed(reference, part.name),
+      );
+      if (change !== undefined) return { atMs, number, names: [change.name] };
+    }
   return null;
 }
 
@@ -58,11 +61,19 @@ function isAction({ type, action }: { readonly type: string; readonly action: st
 
 /** Returns whether `pod/web`, `pods/web` or the whole path names the object `pods/default/web`. */
 function isReference(reference: string, path: string): boolean {
-  if (reference === path) return true;
   const [kind = '', name] = reference.toLowerCase().split('/');
-  const segments = path.split('/');
+  return reference === path || (lastSegment(path) === name && isOfKind(path, kind));
+}
+
+/** Returns whether `web` or `pod/web` is a part of the name of `pods/default/web-x7k2p`. */
+function isPartialReference(reference: string, path: string): boolean {
+  const [kind = '', name = ''] = reference.toLowerCase().split('/');
+  return hasName(path, reference) || (hasName(lastSegment(path), name) && isOfKind(path, kind));
+}
+
+function isOfKind(path: string, kind: string): boolean {
   const plurals = new Set([kind, `${kind}s`, `${kind}es`, kind.replace(/y$/, 'ies')]);
-  return segments.at(-1) === name && segments.slice(0, 2).some((segment) => plurals.has(segment));
+  return path.split('/', 2).some((segment) => plurals.has(segment));
 }
 
 function ofEvent({ events }: RunRecord, member: string, what: string): FoundMoment | undefined {

@@ -2,7 +2,7 @@
 import type { RunMessage } from './run-message.ts';
 
 /** The actor of the program. It stands for all code of a test that is not a client with a name. */
-const programPath = 'main/bridge';
+export const programPath = 'main/bridge';
 /** The controller that `exploreCrashes` tests. */
 export const controllerPath = 'main/controller';
 
@@ -19,6 +19,11 @@ export function pathOfTarget(target: string): string {
 /** Returns whether an actor is a part of the test. */
 export function isProgram(path: string): boolean {
   return /^main\/(bridge|controller|client-\d+)$/.test(path);
+}
+
+/** Returns whether the code of the user sends the requests of an actor. */
+export function isUser(path: string): boolean {
+  return isProgram(path) || isSpawned(path);
 }
 
 export function isStore(path: string): boolean {

@@ -1,6 +1,8 @@
 /** The messages and events of a repeated run. */
 
 const uidShown = 4;
+const contentMax = 20_000;
+const valueShown = 80;
 
 export interface RunMessage {
   /** Counts all messages of the run, from 1. Equal runs have equal numbers. */
@@ -29,6 +31,8 @@ export interface RunMessage {
    * The earlier attempt with an indeterminate outcome that a client library retries with this write. Absent for others.
    */
   readonly repeats?: number;
+  /** True for a reply that arrives after the timeout of its request, so nobody reads it. Absent for others. */
+  readonly isOverdue?: true;
   /** The error message with which an API server rejected a request. Absent for others, and for Secrets. */
   readonly reason?: string;
   /** The line of your code that sent it, such as `worker.ts:12`. Absent for others. */
@@ -44,13 +48,19 @@ export type Part = Fact & {
   /** Short values, the lease of a key, and the owners of an object. */
   readonly related: readonly string[];
   readonly text: string;
+  /** The beginning of the value, the payload, or the object's data. Absent if there is none, and for Secrets. */
+  readonly content?: string;
   /** The uids of an object that an API server shows, and of its owners. Absent for other parts. */
-  readonly uids?: { readonly own: string; readonly owners: readonly string[] };
+  readonly uids?: { readonly own: string; readonly owners: readonly string[]; readonly isNamespaced: boolean };
 };
 
 type Fact =
-  /** Nothing that other messages could contradict. */
-  | { readonly type: 'mention' }
+  /** Nothing that other messages could contradict. The reply to a read that may be stale has a revision. */
+  | { readonly type: 'mention'; readonly revision?: number }
+  /** A request to watch the store, with the changes that it filters out. */
+  | { readonly type: 'watch'; readonly omits: readonly Action[] }
+  /** The reply to a contender for a lock or an election. The name is that of its key. */
+  | { readonly type: 'standing'; readonly isHeld: boolean }
   /** A request to write. */
   | {
       readonly type: 'write';
@@ -63,6 +73,8 @@ type Fact =
       readonly holders: readonly string[];
       /** The keys that must still exist, each since a revision. */
       readonly fences: readonly { readonly name: string; readonly since: number }[];
+      /** The keys and ranges that the conditions of a transaction compare. Absent for objects. */
+      readonly compared?: readonly string[];
     }
   /** The reply that a write is done. */
   | { readonly type: 'written'; readonly revision: number; readonly action: Action }
@@ -81,6 +93,22 @@ type Fact =
 /** Returns a part that only names something. */
 export function mention(name: string, text = name, related: readonly string[] = []): Part {
   return { type: 'mention', name, related, text };
+}
+
+/** Returns the beginning and the end of a long value, because a list grows at its end. */
+export function abridged(value: string): string {
+  const half = valueShown / 2;
+  return (value.length > valueShown ? `${value.slice(0, half)}...${value.slice(-half)}` : value).replace(/\s+/g, ' ');
+}
+
+/** Returns the member `content` of a part. */
+export function withContent(text: string): Pick<Part, 'content'> {
+  return text === '' ? {} : { content: text.slice(0, contentMax) };
+}
+
+/** Returns whether the name of a part is a key or an object, or a range (`seat/*`) or a collection that has it. */
+export function covers(name: string, key: string): boolean {
+  return name === key || key.startsWith(name.endsWith('*') ? name.slice(0, -1) : `${name}/`);
 }
 
 /** The first digits are enough to tell the objects of a trace apart. */

@@ -2,10 +2,11 @@
 
 import { groupBy } from '../../common/core/collections.ts';
 import type { Stuck } from '../../stress/core/verdict.ts';
+import { callsOf } from './causes/calls.ts';
 import { isInner, isProgram, isSpawned, isStore, placeOf } from './places.ts';
 import { earlyEnds, overdueLeases } from './remarks/leases.ts';
 import { keptObjects } from './remarks/owners.ts';
-import { lastRace } from './remarks/races.ts';
+import { raceOf } from './remarks/races.ts';
 import { type Evidence, type Remark, said, whileAsked } from './remarks/remark.ts';
 import { secondVotes, unconfirmedWrites } from './remarks/replicas.ts';
 import { brokenFences, circumstances, namedWrite, oldAnswers, overwrites } from './remarks/requests.ts';
@@ -23,6 +24,8 @@ export interface Selection {
   readonly end: number;
   /** The number of earlier messages that would belong to the trace if it were longer. */
   readonly leftOut: number;
+  /** Whether faults matter even if they come long before the messages, or hit other members. */
+  readonly hasAllFaults?: boolean;
 }
 
 /** When the trace ends. If neither is known, it ends at the first remark or with the run. */
@@ -65,7 +68,9 @@ export function selectStuck(
   stuck: Stuck,
   matters: (part: Part) => boolean,
 ): Selection {
-  const broken = rules.flatMap((rule) => rule({ messages, matters: ({ name }) => name === stuck.object }).slice(-1));
+  const broken = rules.flatMap((rule) =>
+    rule({ messages, events, matters: ({ name }) => name === stuck.object }).slice(-1),
+  );
   const remarks = [...stuckRemarks(messages, stuck, matters), ...broken];
   const needed = remarks
     .flatMap(({ about, cites }) => [about, ...cites])
@@ -75,23 +80,27 @@ export function selectStuck(
   return { messages: chosen, remarks: [...remarks, ...lostWithSender(chosen, events)], end, leftOut: 0 };
 }
 
-/** `isOfUser`: the claim is one of the user, so the watches of the cluster's own parts say nothing about it. */
-export function select(record: RunRecord, subject: Subject, ending: Ending, isOfUser = false): Selection {
-  const { messages } = record;
-  const evidence: Evidence = { messages, matters: (part) => subject.isVague || subject.has(part) };
+/** Returns the remarks about the cluster and about a failed actor of the subject, with the messages that they need. */
+export function brokenPromises(
+  record: RunRecord,
+  subject: Subject,
+  end: number,
+): Pick<Selection, 'remarks' | 'messages'> {
+  const evidence: Evidence = { ...record, matters: (part) => subject.has(part) };
+  const remarks = [...remarksOf(evidence, { number: end, revision: null }).remarks, ...failures(record, subject, end)];
+  return { remarks, messages: remarks.flatMap((remark) => neededFor(remark, record.messages, subject)) };
+}
+
+export function select(record: RunRecord, subject: Subject, ending: Ending): Selection {
+  const { messages, events } = record;
+  const evidence: Evidence = { messages, events, matters: (part) => subject.isVague || subject.has(part) };
   const { remarks: found, end } = remarksOf(evidence, ending);
   const explained = [...found, ...failures(record, subject, end)];
   // Clients race all the time. That is only a cause if the cluster has kept its promises.
   const isOfCluster = explained.some(({ text }) => text !== namedWrite);
-  // Neither is a race on any key the cause of a violation that names none, unless the user has made the claim.
-  const remarks =
-    isOfCluster || (subject.isVague && !isOfUser)
-      ? explained
-      : [...explained, ...lastRace(evidence, record.events, end)];
+  const remarks = isOfCluster || subject.isVague ? explained : [...explained, ...lastRace(record, subject, end)];
   const needed = new Set(remarks.flatMap((remark) => neededFor(remark, messages, subject)));
-  const isAside = ({ watch, to }: RunMessage): boolean =>
-    isOfUser && watch !== undefined && !isProgram(to) && !isSpawned(to);
-  const about = messages.slice(0, end).filter((each) => subject.concerns(each) && isTelling(each) && !isAside(each));
+  const about = messages.slice(0, end).filter((each) => subject.concerns(each) && isTelling(each));
   const others = withoutDuplicates(withoutGossip(about), subject).filter((message) => !needed.has(message));
   const outer = [...needed].filter((message) => !isInner(message));
   const actors = remarks.length === 0 ? null : new Set(outer.flatMap(({ from, to }) => [from, to]));
@@ -102,6 +111,12 @@ export function select(record: RunRecord, subject: Subject, ending: Ending, isOf
   const main = remarks.length === 0 ? ranked.filter((message) => rankOf(message, actors) === 0) : [];
   const leftOut = main.filter((message) => !chosen.includes(message)).length;
   return { messages: chosen.length > 0 ? chosen : causesOf(messages.slice(0, end)), remarks, end, leftOut };
+}
+
+function lastRace({ messages, events }: RunRecord, subject: Subject, end: number): readonly Remark[] {
+  const calls = callsOf(messages, end);
+  const writes = calls.all.filter((call) => call.revision > 0 && call.writes.some((part) => subject.has(part)));
+  return raceOf(writes.slice(-2).toReversed(), calls.all, calls, events);
 }
 
 /** Takes one remark of each rule: the nearest before a known end, or else the first. */
@@ -198,7 +213,7 @@ function rankOf(message: RunMessage, actors: ReadonlySet<string> | null): Rank {
 }
 
 /** Adds the request of each reply, and the other attempts at each repeated write with their replies. */
-function completed(some: readonly RunMessage[], all: readonly RunMessage[], end: number): readonly RunMessage[] {
+export function completed(some: readonly RunMessage[], all: readonly RunMessage[], end: number): readonly RunMessage[] {
   const chosen = some.flatMap((message) => [message, all[(message.answers ?? 0) - 1] ?? message]);
   const messages = all.slice(0, end);
   const shown = new Set(chosen.map(({ number }) => number));

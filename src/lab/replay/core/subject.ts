@@ -1,6 +1,7 @@
 /** Decides which messages are about the keys, objects, values or actors that a violation or a user names. */
 
-import { controllerPath } from './places.ts';
+import { hasName, isNumber } from '../../stress/core/names.ts';
+import { controllerPath, isProgram, placeOf } from './places.ts';
 import type { Part, RunMessage } from './run-message.ts';
 
 export class Subject {
@@ -30,17 +31,19 @@ export class Subject {
   }
 
   hasActor(path: string): boolean {
-    return this.#names.includes(path);
+    return this.#names.includes(path) || (isProgram(path) && this.#names.includes(placeOf(path)));
   }
 
   /** Returns whether a message is about the subject, or from or to one of its actors. */
-  concerns(message: RunMessage): boolean {
-    const { from, to, parts, answers = 0 } = message;
+  isIn({ from, to, parts, answers = 0 }: RunMessage): boolean {
     if (this.hasActor(from) || this.hasActor(to)) return true;
-    const request = this.#messages[answers - 1];
-    // Without a better hint, the trace tells what the user's code did last.
-    if (this.isVague && (request ?? message).line !== undefined) return true;
-    return [...parts, ...(request?.parts ?? [])].some((part) => this.has(part));
+    return [...parts, ...(this.#messages[answers - 1]?.parts ?? [])].some((part) => this.has(part));
+  }
+
+  /** Without a better hint, a trace tells what the user's code did last. */
+  concerns(message: RunMessage): boolean {
+    const request = this.#messages[(message.answers ?? 0) - 1] ?? message;
+    return this.isIn(message) || (this.isVague && request.line !== undefined);
   }
 
   /** An owner is only known by its name, which is the end of its path. */
@@ -48,13 +51,11 @@ export class Subject {
     return this.#linked.has(path) || this.#linked.has(path.slice(path.lastIndexOf('/') + 1));
   }
 
-  #isNamed({ name, related }: Part): boolean {
-    return this.#isIn(name) || related.some((each) => this.#names.includes(each));
-  }
-
-  /** A path such as `pods/default/web` is about each of its segments. */
-  #isIn(path: string): boolean {
-    return this.#names.some((name) => path.includes(name) && `/${path}/`.includes(`/${name}/`));
+  /** A small number is in too many values to be a name there. */
+  #isNamed({ name, related, content = '' }: Part): boolean {
+    const isIn = (each: string): boolean =>
+      hasName(name, each) || related.includes(each) || (!(isNumber(each) && each.length < 3) && hasName(content, each));
+    return this.#names.some(isIn);
   }
 
   #isOfController({ from, to }: RunMessage): boolean {

@@ -2,13 +2,13 @@
 
 import type { RunViolation } from '../../engine/core/violation.ts';
 import { shortened } from '../../reports/core/format.ts';
-import { namesInText } from '../../stress/core/names.ts';
 import { excerptOf } from '../../stress/core/source-line.ts';
 import type { Stuck } from '../../stress/core/verdict.ts';
-import { writtenNamesIn } from './focus.ts';
+import { explain } from './causes/explanation.ts';
+import { mentions, termsOf, vaguenessOf } from './causes/terms.ts';
 import { aligned, remarkRow, rowOf, seconds } from './lines.ts';
 import type { FoundMoment } from './moment.ts';
-import { controllerPath, isProgram, isSpawned, memberOf, placeOf } from './places.ts';
+import { controllerPath, isSpawned, isUser, memberOf, placeOf } from './places.ts';
 import { concerning } from './remarks/stuck.ts';
 import { inOrder, type Part, type RunEvent, type RunMessage, type RunRecord } from './run-message.ts';
 import { type Selection, select, selectStuck } from './selection.ts';
@@ -49,23 +49,37 @@ export function traceOf(record: RunRecord, violation: RunViolation): Trace {
     const selection = selectStuck({ ...record, messages }, stuck, subject.has);
     return tell(record, selection, subject, head, conclusionOf(stuck));
   }
-  const subject = subjectOf(violation, record.messages);
+  // A check can see a change long after it has happened.
+  const isThrown = violation.source !== undefined && !claim.startsWith('cluster:');
+  const changed = isThrown ? 0 : Number(/(?:"revision":|\(written at revision )(\d+)/.exec(text)?.[1] ?? 0);
+  const number = violation.message ?? replyToChange(record, changed) ?? (later === -1 ? null : later);
+  const causes = isOfUser(violation, record)
+    ? explain(record, violation, number ?? record.messages.length, changed)
+    : null;
+  if (causes !== null) return tell(record, causes.selection, causes.subject, head, causes.foot);
+  const subject = new Subject(names, record.messages);
   const [, revision] = /\brevision (\d+)/.exec(text) ?? [];
-  const number = violation.message ?? responseToChange(record, text) ?? (later === -1 ? null : later);
   const isOfWrite = revision !== undefined && violation.message === undefined && stuck === undefined;
-  const ending = { number, revision: isOfWrite ? Number(revision) : null };
-  return tell(record, select(record, subject, ending, violation.source !== undefined), subject, head);
+  return tell(
+    record,
+    select(record, subject, { number, revision: isOfWrite ? Number(revision) : null }),
+    subject,
+    head,
+  );
 }
 
-/** The error of a user names objects in its own words. They say more than that the controller was involved. */
-function subjectOf({ names, text, source }: RunViolation, messages: readonly RunMessage[]): Subject {
-  const isInWords =
-    source !== undefined && names.every((name) => name === controllerPath || namesInText(text).includes(name));
-  const written = isInWords ? writtenNamesIn(text, messages) : [];
-  return new Subject(
-    written.length === 0 ? names : [...written, ...names.filter((name) => name !== controllerPath)],
-    messages,
-  );
+/** The history that a workload of the user records has no line that could fail. */
+function isOfUser({ claim, source, message, stuck }: RunViolation, { messages }: RunRecord): boolean {
+  if (source !== undefined) return true;
+  const isOfCluster = message !== undefined || stuck !== undefined || claim.startsWith('cluster:');
+  return !isOfCluster && messages.some(({ line }) => line !== undefined);
+}
+
+/** Returns the names of a violation, with the ids in the error of a user. */
+export function namesOf(violation: RunViolation | null, { messages }: RunRecord): readonly string[] {
+  if (violation?.source === undefined) return violation?.names ?? [];
+  const isKnown = (term: string): boolean => messages.some(({ parts }) => parts.some((part) => mentions(part, term)));
+  return [...new Set([...violation.names, ...termsOf(violation, isKnown).filter((term) => vaguenessOf(term) === 0)])];
 }
 
 function conclusionOf({ debtor, notes }: Stuck): readonly string[] {
@@ -76,9 +90,7 @@ function conclusionOf({ debtor, notes }: Stuck): readonly string[] {
   return [owed, ...notes];
 }
 
-/** A check can see the change of a key long after it has happened. Returns the reply to its write, or undefined. */
-function responseToChange({ messages }: RunRecord, violation: string): number | undefined {
-  const revision = Number(/"revision":(\d+)/.exec(violation)?.[1]);
+function replyToChange({ messages }: RunRecord, revision: number): number | undefined {
   const isReply = (part: Part): boolean => part.type === 'written' && part.revision === revision;
   return messages.findLast(({ parts }) => parts.some(isReply))?.number;
 }
@@ -93,8 +105,9 @@ export function traceUntil(record: RunRecord, { number, atMs }: FoundMoment, nam
 /** Returns all messages about a key, an object or a value up to the message `end`, with a line for each. */
 export function traceAbout(record: RunRecord, name: string, end = record.messages.length): Trace {
   const subject = new Subject([name], record.messages);
-  const about = record.messages.slice(0, end).filter((message) => subject.concerns(message));
-  const head = about.length === 0 ? `No message is about ${name}.` : `${about.length} messages are about ${name}.`;
+  const about = record.messages.slice(0, end).filter((message) => subject.isIn(message));
+  const nothing = `No message is about ${name}: no key, object, value or actor has this name, or has it as a part.`;
+  const head = about.length === 0 ? nothing : `${about.length} messages are about ${name}.`;
   const leftOut = Math.max(0, about.length - listedMax);
   return tell(record, { messages: about.slice(-listedMax), remarks: [], end, leftOut }, subject, [head]);
 }
@@ -118,35 +131,42 @@ function tell(
 }
 
 /** Returns the leader at the beginning of a trace, and the events that concern its members. */
-function eventsOf({ events, messages: all }: RunRecord, { messages, end }: Selection): readonly RunEvent[] {
+function eventsOf({ events, messages: all }: RunRecord, selection: Selection): readonly RunEvent[] {
+  const { messages, end, hasAllFaults } = selection;
   const fromMs = (messages[0]?.atMs ?? 0) - lookBackMs;
   const untilMs = all[end]?.atMs ?? Number.POSITIVE_INFINITY;
   if (messages.length === 0) return [];
   const members = new Set(messages.flatMap(({ from, to }) => [memberOf(from), memberOf(to)]));
-  const shown = events.filter(({ atMs, about, text }) => {
-    if (atMs > untilMs || repeatedEvent.test(text)) return false;
+  const names = new Set(messages.flatMap((message) => message.names));
+  // A contender that waits has a lease without a key.
+  const isIdle = (text: string): boolean =>
+    /^loses lease \d+:/.test(text) && !names.has(text.slice('loses '.length, text.indexOf(':')));
+  const past = events.filter(({ atMs, text }) => atMs <= untilMs && !repeatedEvent.test(text) && !isIdle(text));
+  if (hasAllFaults && past.length <= 2 * eventsMax) return past;
+  const shown = past.filter(({ atMs, about, text }) => {
     if (about === controllerPath || (isSpawned(about) && members.has(about) && !/ (begins|ends)$/.test(text)))
       return true;
     const isOfMember = about === '' || about.split(', ').some((path) => members.has(memberOf(path)));
     return atMs >= fromMs && (isOfMember || leading.test(text) || text === 'killed');
   });
   const leader = events.findLast(({ atMs, text }) => atMs < fromMs && leading.test(text));
-  const major = shown.filter(
-    ({ about, text }) => isProgram(about) || isSpawned(about) || !/ (begins|ends)$/.test(text),
-  );
+  const major = shown.filter(({ about, text }) => isUser(about) || !/ (begins|ends)$/.test(text));
   return [...(leader === undefined ? [] : [leader]), ...(shown.length > eventsMax ? major : shown)];
 }
 
-/** Adds the requests that a member had not answered when it was killed. */
-function withUnanswered(event: RunEvent, shown: readonly RunMessage[], { messages }: RunRecord): RunEvent {
+/** Adds the requests that a member or an actor had not answered when it was killed. */
+function withUnanswered(event: RunEvent, shown: readonly RunMessage[], { messages, events }: RunRecord): RunEvent {
   const { after, about, text } = event;
   if (text !== 'killed') return event;
   const answered = new Set(messages.slice(0, after).map(({ answers }) => answers));
-  const isOpen = ({ number, from, to, type }: RunMessage): boolean =>
+  const since = events.findLast((other) => other.text === text && other.about === about && other.after < after)?.after;
+  const isOpen = ({ number, from, to, type, answers, watch }: RunMessage): boolean =>
+    number > (since ?? 0) &&
     number <= after &&
-    isProgram(from) &&
-    !/^(watch$|tell )/.test(type) &&
-    memberOf(to) === memberOf(about) &&
+    isUser(from) &&
+    (answers ?? watch) === undefined &&
+    !/^(watch$|tell |subscribe )/.test(type) &&
+    `${to}/`.startsWith(`${about}/`) &&
     !answered.has(number);
   const open = shown.filter(isOpen).map(({ from, number }) => `; ${placeOf(from)} gets no reply to ${number}`);
   return { ...event, text: `${text}${open.join('')}` };

@@ -28,6 +28,8 @@ export interface Sight {
   readonly atMs: number;
   /** The keys, objects and values that the violation names. */
   readonly names: readonly string[];
+  /** The values that a failed assertion has compared. @internal */
+  readonly values?: readonly string[];
   /** The number of the offending message. Absent if the violation is not about a message. */
   readonly message?: number;
   /** The line of your code that threw the error or defined the invariant. */

@@ -10,6 +10,7 @@ import { asTimerOwner } from '../../../platform/io/scopes/timer-scope.ts';
 import type { Attempt } from '../../common/attempt.ts';
 import { attempt } from '../../common/attempt.ts';
 import { sourceOf } from '../../user-code/user-lines.ts';
+import { comparedValues } from '../core/names.ts';
 import type { KeyAnswer, KeyCall } from '../histories.ts';
 import type { WorkloadContext } from '../workload.ts';
 import { Workload } from '../workload.ts';
@@ -61,7 +62,10 @@ export class Own extends Workload {
 
   #take(outcome: Attempt<unknown>): Attempt<unknown> {
     if (outcome.type === 'failed' && outcome.error.name !== 'AbortError')
-      this.#invariant.note(String(outcome.error), { source: sourceOf(outcome.error) });
+      this.#invariant.note(String(outcome.error), {
+        source: sourceOf(outcome.error),
+        values: comparedValues(outcome.error),
+      });
     return outcome;
   }
 }

@@ -1,7 +1,7 @@
 /** Describes the messages of the user's actors. */
 import { shown } from '../../../../base/argument-checks.ts';
-import { nameOfValue } from '../../../stress/core/names.ts';
-import { type Description, described, mention } from '../run-message.ts';
+import { nameOfValue, scalarsIn } from '../../../stress/core/names.ts';
+import { type Description, described, mention, withContent } from '../run-message.ts';
 
 /** A payload with more texts is a list of everything, which says little about any one thing. */
 const namesMax = 8;
@@ -10,7 +10,8 @@ const namesMax = 8;
 export function ofPayload(type: string, payload: unknown): Description {
   const texts = textsIn(payload);
   const [name = '', ...related] = texts.length > namesMax ? [] : texts;
-  return described(type, [mention(name, payload === undefined ? '' : shown(payload), related)]);
+  const part = mention(name, payload === undefined ? '' : shown(payload), related);
+  return described(type, [{ ...part, ...withContent(scalarsIn(payload).join(' ')) }]);
 }
 
 function textsIn(value: unknown): readonly string[] {

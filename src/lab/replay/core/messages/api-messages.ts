@@ -9,13 +9,25 @@ import type {
   ResourceRequest,
 } from '../../../../kubernetes/protocol/apiserver.ts';
 import { shortened } from '../../../reports/core/format.ts';
-import { type Action, type Description, described, mention, type Part, shortUid } from '../run-message.ts';
+import { scalarsIn } from '../../../stress/core/names.ts';
+import {
+  type Action,
+  abridged,
+  type Description,
+  described,
+  mention,
+  type Part,
+  shortUid,
+  withContent,
+} from '../run-message.ts';
 
 /** The fields that a trace shows of any object, list, Status or event. */
 export interface Document {
   readonly metadata?: ObjectMeta;
   readonly data?: unknown;
-  readonly spec?: { readonly replicas?: number };
+  readonly spec?: { readonly replicas?: number; readonly holderIdentity?: string };
+  readonly status?: unknown;
+  readonly details?: { readonly name?: string };
   readonly items?: readonly Document[];
   readonly reason?: string;
   readonly message?: string;
@@ -31,25 +43,31 @@ export function ofApiRequest(request: ApiRequest): Description {
   const { verb, subresource, parameters, body } = request;
   const type = subresource === '' ? verb : `${verb} ${subresource} of`;
   if (!isWrite(request)) {
-    const { labelSelector: selector = '' } = parameters;
+    const { labelSelector: selector = '', resourceVersion: version = '' } = parameters;
     const name = pathOf(request, {});
-    return described(type, [mention(name, selector === '' ? name : `${name} with ${selector}`, valuesIn(selector))]);
+    const text = listed(selector === '' ? name : `${name} with ${selector}`, version && `resourceVersion ${version}`);
+    return described(type, [mention(name, text, valuesIn(selector))]);
   }
   const text = body?.encoding === 'json' && verb !== 'delete' ? utf8Text(body.bytes) : '';
   const object = documentOf(text);
   const { name, revision: basedOn, related: holders } = aboutObject(request, object);
-  const content =
-    verb === 'patch' ? [isSecret(name) ? '' : shortened(text)] : subresource === '' ? contentOf(object, name) : [];
+  const patch = isSecret(name) ? '' : text;
+  const whole = subresource === '' ? contentOf(object, name) : customFields({ status: object.status }, name);
+  const content = verb === 'patch' ? [abridged(patch)] : whole;
   const description = listed(name, ...content, basedOn === 0 ? '' : `based on revision ${basedOn}`);
+  if (parameters.dryRun !== undefined) return described(type, [mention(name, `${description} (dry run)`, holders)]);
+  const values = withContent(verb === 'patch' && !patch.startsWith('{') ? patch : valuesOf(object, name));
   const reactsTo = Math.max(0, ...(request.because?.revisions ?? []));
   const write = { type: 'write', isDeletion: verb === 'delete', basedOn, reactsTo, fences: [] } as const;
-  return described(type, [{ ...write, name, related: holders, holders, text: description }]);
+  return described(type, [{ ...write, name, related: holders, holders, text: description, ...values }]);
 }
 
 export function ofApiResponse({ status, bytes }: ApiResponse, request: ApiRequest): Description {
   if (request.type === 'nonResource') return described(`answer ${status}`);
   const object = documentOf(utf8Text(bytes));
-  if (status === 404 && request.verb === 'get' && request.subresource === '' && isNewest(request)) {
+  // Without details, the status says that the server does not know the resource.
+  const isAbsent = status === 404 && object.details?.name === request.name;
+  if (isAbsent && request.verb === 'get' && request.subresource === '' && isNewest(request)) {
     const name = pathOf(request, {});
     return described('answer', [{ type: 'read', revision: 0, name, related: [], text: `${name} does not exist` }]);
   }
@@ -61,17 +79,17 @@ export function ofApiResponse({ status, bytes }: ApiResponse, request: ApiReques
       ...(isReported && { reason: shortened(message, reasonMax) }),
     };
   }
-  return described('answer', isWrite(request) ? [partOfWrite(request, object)] : partsOfRead(request, object));
+  return described('answer', isWrite(request) ? [partOfWrite(request, object, status)] : partsOfRead(request, object));
 }
 
-function partOfWrite(request: ResourceRequest, object: Document): Part {
+function partOfWrite(request: ResourceRequest, object: Document, status: number): Part {
   const { verb, subresource, parameters } = request;
   const about = aboutObject(request, object);
   const { name, revision, related } = about;
   // The reply to a deletion can be the last state of the object. The store's reply tells what was written.
   if (revision === 0 || verb.startsWith('delete') || parameters.dryRun !== undefined)
     return mention(name, 'done', related);
-  const action = verb === 'create' && subresource === '' ? 'created' : 'changed';
+  const action = (verb === 'create' || status === 201) && subresource === '' ? 'created' : 'changed';
   const text = listed(action === 'created' ? `created ${name}, ${uidOf(object)}` : 'written', `revision ${revision}`);
   return { type: 'written', action, text, ...about };
 }
@@ -79,9 +97,9 @@ function partOfWrite(request: ResourceRequest, object: Document): Part {
 function partsOfRead(request: ResourceRequest, reply: Document): readonly Part[] {
   const partOf = (object: Document, content?: string): Part => {
     const about = aboutObject(request, object);
-    const { name, revision, related } = about;
+    const { name, revision } = about;
     const text = listed(name, content ?? (listed(...contentOf(object, name)) || uidOf(object)), `revision ${revision}`);
-    return isNewest(request) && revision > 0 ? { type: 'read', text, ...about } : mention(name, text, related);
+    return { type: isNewest(request) && revision > 0 ? 'read' : 'mention', text, ...about };
   };
   const objects = request.verb === 'list' ? reply.items : [reply];
   // A list can also come as a table.
@@ -96,6 +114,7 @@ export function ofApiItem(item: ApiStreamItem, request: ApiRequest): Description
   const parts = events.flatMap(({ type = '', object = {} }): readonly Part[] => {
     const action = actions[type];
     const about = aboutObject(request, object);
+    if (type === 'ERROR') return [mention('', `it ends with the error ${object.reason}`)];
     if (action === undefined) return [];
     const uid = action === 'changed' ? '' : uidOf(object);
     const text = listed(`${type} ${about.name}`, uid, replicasOf(object), `revision ${about.revision}`);
@@ -106,11 +125,13 @@ export function ofApiItem(item: ApiStreamItem, request: ApiRequest): Description
 
 /** Returns the path of an object, its revision or 0, its owners, and the uids. */
 function aboutObject(request: ResourceRequest, object: Document): Omit<Part, 'type' | 'text'> & { revision: number } {
-  const { resourceVersion, uid, ownerReferences } = object.metadata ?? {};
+  const { resourceVersion, uid, namespace, ownerReferences } = object.metadata ?? {};
   const owners = ownerReferences ?? [];
-  const uids = uid === undefined ? {} : { uids: { own: uid, owners: owners.map((owner) => owner.uid) } };
+  const isNamespaced = namespace !== undefined;
+  const uids = uid === undefined ? {} : { uids: { own: uid, owners: owners.map((owner) => owner.uid), isNamespaced } };
   const related = owners.map(({ name }) => name);
-  return { name: pathOf(request, object), revision: Number(resourceVersion) || 0, related, ...uids };
+  const name = pathOf(request, object);
+  return { name, revision: Number(resourceVersion) || 0, related, ...uids, ...withContent(valuesOf(object, name)) };
 }
 
 /** Returns whether a read must get the newest state. */
@@ -137,11 +158,29 @@ function contentOf(object: Document, path: string): readonly string[] {
   const { metadata, data } = object;
   const owners = metadata?.ownerReferences ?? [];
   return [
-    data === undefined || isSecret(path) ? '' : shortened(JSON.stringify(data)),
+    data === undefined || isSecret(path) ? '' : abridged(JSON.stringify(data)),
+    ...customFields(object, path),
     replicasOf(object),
+    object.spec?.holderIdentity === undefined ? '' : `held by ${object.spec.holderIdentity || 'nobody'}`,
     ...owners.map(({ kind, name, uid }) => `owned by ${kind} ${name} with ${shortUid(uid)}`),
     metadata?.deletionTimestamp === undefined ? '' : 'being deleted',
   ];
+}
+
+/** Only the names of custom resources have a dot in a group outside of k8s.io. */
+function customFields({ spec, status }: Document, path: string): readonly string[] {
+  if (!/^[^/]+\.[^/]+(?<!\.k8s\.io)\//.test(path)) return [];
+  return Object.entries({ spec, status }).flatMap(([field, value]) =>
+    value === undefined ? [] : `${field} ${abridged(JSON.stringify(value))}`,
+  );
+}
+
+/** Returns the values that a program can have put into an object. */
+function valuesOf({ metadata, data, spec, status }: Document, path: string): string {
+  const isOwn = data !== undefined || customFields({ spec, status } as Document, path).length > 0;
+  const own = isSecret(path) ? [] : [isOwn ? [data, spec, status] : spec?.holderIdentity, metadata?.annotations];
+  const keys = isSecret(path) ? [] : Object.keys(data ?? {});
+  return scalarsIn([own, keys, metadata?.labels]).join(' ');
 }
 
 function replicasOf({ spec }: Document): string {

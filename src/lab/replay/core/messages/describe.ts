@@ -1,6 +1,6 @@
 /** Says in a few words what a message is, and what it says about keys, objects and leases. */
 import type { ApiRequest, ApiResponse, ApiStreamItem } from '../../../../kubernetes/protocol/apiserver.ts';
-import type { WatchItem } from '../../../../kubernetes/protocol/store.ts';
+import type { WatchItem, WatchRequest } from '../../../../kubernetes/protocol/store.ts';
 import type { Body } from '../../../../runtime/actor/protocol.ts';
 import { operation } from '../../../../runtime/host/envelope.ts';
 import type { SentMessage } from '../../../../runtime/host/inspector.ts';
@@ -11,7 +11,7 @@ import { type Description, described, mention } from '../run-message.ts';
 import { ofPayload } from './actor-messages.ts';
 import { ofApiItem, ofApiRequest, ofApiResponse } from './api-messages.ts';
 import { ofPeerMessage } from './raft-messages.ts';
-import { ofStoreItem, ofStoreReply, ofStoreRequest } from './store-messages.ts';
+import { ofStoreItem, ofStoreReply, ofStoreRequest, ofStoreWatch } from './store-messages.ts';
 
 /** `asked` is the request to which a reply or an item belongs, or null. */
 export function describe({ from, to, envelope }: SentMessage, asked: Body | null): Description {
@@ -25,8 +25,10 @@ export function describe({ from, to, envelope }: SentMessage, asked: Body | null
         : described(envelope[4].type);
     case operation.ask:
     case operation.subscribe:
+      if (isSpawned(to) && 'control' in envelope[6] && envelope[6].control === 'start') return described('ask start');
       if (isSpawned(to))
         return ofPayload(`${verbOf(envelope[0], envelope[6])} ${envelope[6].type}`, envelope[6].request);
+      if (isStore(to) && envelope[6].type === 'watch') return ofStoreWatch(envelope[6].request as WatchRequest);
       return describeRequestTo(to, envelope[6]) ?? described(envelope[6].type);
     case operation.reply:
       if (isSpawned(from)) return ofPayload('answer', envelope[2]);

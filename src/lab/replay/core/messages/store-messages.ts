@@ -1,13 +1,23 @@
 /** Describes the requests to the store, its replies, and the items of its watches. */
 
 import { utf8Text } from '../../../../base/bytes.ts';
-import type { WatchItem } from '../../../../kubernetes/protocol/store.ts';
+import type { WatchItem, WatchRequest } from '../../../../kubernetes/protocol/store.ts';
 import { isSingleKey, type KeyRange } from '../../../../store/mvcc/key-range.ts';
 import type { KeyValue } from '../../../../store/mvcc/key-value.ts';
 import type { Compare, Operation, Transaction, TransactionResult } from '../../../../store/mvcc/transaction.ts';
 import type { StoreReply, StoreRequest } from '../../../../store/replica/store-request.ts';
 import { nameOfValue } from '../../../stress/core/names.ts';
-import { type Description, described, mention, type Part } from '../run-message.ts';
+import { contestOf } from '../contests.ts';
+import {
+  type Action,
+  abridged,
+  covers,
+  type Description,
+  described,
+  mention,
+  type Part,
+  withContent,
+} from '../run-message.ts';
 
 const objectsPrefix = '/registry/';
 const leaseDigits = 7;
@@ -19,8 +29,12 @@ export function leaseName(id: number): string {
 
 export function ofStoreRequest(request: StoreRequest): Description {
   switch (request.type) {
-    case 'range':
-      return described('get', [mention(nameOfRange(request.query.range))]);
+    case 'range': {
+      const { range, revision } = request.query;
+      const name = nameOfRange(range);
+      const mode = revision > 0 ? ` at revision ${revision}` : request.serializable ? ' (serializable)' : '';
+      return described('get', [mention(name, `${name}${mode}`)]);
+    }
     case 'transaction':
       return ofTransaction(request.transaction);
     case 'leaseGrant':
@@ -34,16 +48,26 @@ export function ofStoreRequest(request: StoreRequest): Description {
   }
 }
 
+export function ofStoreWatch({ options: { range, startRevision, noPut, noDelete } }: WatchRequest): Description {
+  const name = nameOfRange(range);
+  const omits: Action[] = [
+    ...(noPut ? (['created', 'changed'] as const) : []),
+    ...(noDelete ? (['deleted'] as const) : []),
+  ];
+  const text = `${name} from ${startRevision > 0 ? `revision ${startRevision}` : 'now on'}${noPut ? ' for deletions' : noDelete ? ' for puts' : ''}`;
+  return described('watch', [{ type: 'watch', omits, name, related: [], text }]);
+}
+
 function ofTransaction(transaction: Transaction): Description {
-  const { success, compares } = transaction;
-  const kinds = new Set(
-    success.map(({ type }) => (type === 'deleteRange' ? 'delete' : type === 'range' ? 'get' : type)),
-  );
-  const condition = compares.length === 0 ? '' : ` if ${compares.map(conditionText).join(' and ')}`;
-  const parts = partsOfTransaction(transaction).map((part) =>
-    part.type === 'write' ? { ...part, text: `${part.text}${condition.replaceAll(`${part.name} `, 'it ')}` } : part,
-  );
-  return described([...kinds].join(' and ') || 'compare', parts);
+  const kinds = new Set(verbsOf(transaction));
+  return described([...kinds].join(' and ') || 'compare', partsOfTransaction(transaction, true));
+}
+
+function verbsOf({ success }: Transaction): readonly string[] {
+  return success.flatMap((step) => {
+    if (step.type === 'transaction') return verbsOf(step.transaction);
+    return step.type === 'deleteRange' ? 'delete' : step.type === 'range' ? 'get' : step.type;
+  });
 }
 
 function conditionText({ type, range, operator, operand }: Compare): string {
@@ -54,36 +78,89 @@ function conditionText({ type, range, operator, operand }: Compare): string {
   return `${key} ${type === 'modRevision' ? 'is still at' : 'still exists since'} revision ${operand}`;
 }
 
-export function partsOfTransaction({ compares, success, failure }: Transaction): readonly Part[] {
-  const fences = compares.flatMap(({ type, range, operator, operand }) =>
-    type === 'createRevision' && operator === '=' && operand > 0 ? [{ name: nameOfRange(range), since: operand }] : [],
-  );
-  const write = { type: 'write', isDeletion: false, basedOn: 0, reactsTo: 0, holders: [], fences } as const;
-  const parts = [...success, ...failure].flatMap((step): readonly Part[] => {
-    if (step.type === 'transaction')
-      return partsOfTransaction({ ...step.transaction, compares: [...compares, ...step.transaction.compares] });
-    if (step.type === 'range') return [mention(nameOfRange(step.query.range))];
-    if (step.type === 'put') return [{ ...write, ...aboutKey(step), holders: leasesOf(step) }];
-    const name = nameOfRange(step.range);
-    return [{ ...write, isDeletion: true, name, related: [], text: name }];
+/** What must be true for an operation to run: all of `holding`, and not all of each list in `failing`. */
+interface Branch {
+  readonly holding: readonly Compare[];
+  readonly failing: readonly (readonly Compare[])[];
+}
+
+/** With `showsConditions`, the text of each write ends with its conditions. */
+export function partsOfTransaction(transaction: Transaction, showsConditions = false): readonly Part[] {
+  const parts = stepsOf(transaction, { holding: [], failing: [] }).map(([step, branch]): Part => {
+    if (step.type === 'range') return mention(nameOfRange(step.query.range));
+    const name = step.type === 'put' ? nameOfKey(step.key) : nameOfRange(step.range);
+    const about = step.type === 'put' ? aboutKey(step) : { name, related: [], text: name };
+    const fences = branch.holding.flatMap(({ type, range, operator, operand }) =>
+      type === 'createRevision' && operator === '=' && operand > 0 && isSingleKey(range)
+        ? [{ name: nameOfRange(range), since: operand }]
+        : [],
+    );
+    return {
+      type: 'write',
+      isDeletion: step.type === 'deleteRange',
+      basedOn: 0,
+      reactsTo: 0,
+      holders: step.type === 'put' ? leasesOf(step) : [],
+      fences,
+      compared: branch.holding.map(({ range }) => nameOfRange(range)),
+      ...about,
+      text: `${about.text}${showsConditions ? branchText(branch).replaceAll(` ${name} `, ' it ') : ''}`,
+    };
   });
-  // A transaction often reads the key that it could not write.
+  // A transaction often reads the key that it could not write, and one that enters a lock reads its queue.
   const isRepeated = ({ type, name }: Part, index: number): boolean =>
-    type === 'mention' && parts.findIndex((part) => part.name === name) < index;
+    type === 'mention' && parts.findIndex((part) => covers(name, part.name)) < index;
   return parts.filter((part, index) => !isRepeated(part, index));
+}
+
+type Step = readonly [Exclude<Operation, { type: 'transaction' }>, Branch];
+
+function stepsOf({ compares, success, failure }: Transaction, { holding, failing }: Branch): readonly Step[] {
+  const within = (operations: readonly Operation[], branch: Branch): readonly Step[] =>
+    operations.flatMap((step) => (step.type === 'transaction' ? stepsOf(step.transaction, branch) : [[step, branch]]));
+  return [
+    ...within(success, { holding: [...holding, ...compares], failing }),
+    ...within(failure, { holding, failing: [...failing, compares] }),
+  ];
+}
+
+function branchText({ holding, failing }: Branch): string {
+  const clause = (word: string, compares: readonly Compare[]): string =>
+    compares.length === 0 ? '' : ` ${word} ${compares.map(conditionText).join(' and ')}`;
+  return [clause('if', holding), ...failing.map((compares) => clause('unless', compares))].join('');
 }
 
 export function ofStoreReply(reply: StoreReply, request: StoreRequest): Description {
   if (reply.type === 'failed') return described(`refusal (${reply.error.code})`);
   if (reply.type === 'range' && request.type === 'range') return described('answer', partsOfRead(reply, request));
   if (reply.type === 'transaction' && request.type === 'transaction') {
-    const type = reply.succeeded ? 'answer' : 'answer (the condition does not hold)';
-    return described(type, partsOfResult(request.transaction, reply, reply.revision));
+    const parts = partsOfResult(request.transaction, reply, reply.revision);
+    const standing = standingOf(request.transaction, reply);
+    if (standing !== null) return described('answer', [...parts.filter(({ type }) => type === 'written'), standing]);
+    return described(hasSucceeded(reply) ? 'answer' : 'answer (the condition does not hold)', parts);
   }
   if (reply.type === 'leaseGranted') return described('answer', [renewal(reply.id, reply.ttlSeconds)]);
   if (reply.type === 'leaseKept' && request.type === 'leaseKeepAlive')
     return described('answer', [renewal(request.id, reply.ttlSeconds)]);
   return described('answer');
+}
+
+function hasSucceeded({ succeeded, results }: Omit<TransactionResult, 'type'>): boolean {
+  return succeeded && results.every((result) => result.type !== 'transaction' || hasSucceeded(result));
+}
+
+/** Returns null unless the transaction enters a lock or an election. The oldest key of either is that of its holder. */
+function standingOf({ success: [put], failure: [get] }: Transaction, { results }: TransactionResult): Part | null {
+  if (put?.type !== 'put' || put.lease === 0 || get?.type !== 'range') return null;
+  const contest = contestOf(put.key);
+  if (contest === null) return null;
+  const last = results.at(-1);
+  const queue = last?.type === 'range' ? last.range.keyValues : [];
+  const [holder = put] = queue.toSorted((one, other) => one.createRevision - other.createRevision);
+  const isHeld = holder.lease === put.lease;
+  const verb = contest.startsWith('lock') ? 'holds' : 'has won';
+  const text = `${isHeld ? 'it' : 'another client'} ${verb} the ${contest}`;
+  return { type: 'standing', isHeld, name: put.key, related: [], text };
 }
 
 function renewal(id: number, ttlSeconds: number): Part {
@@ -95,17 +172,18 @@ function partsOfRead(
   { keyValues, revision }: Extract<StoreReply, { type: 'range' }>,
   { query, serializable }: Extract<StoreRequest, { type: 'range' }>,
 ): readonly Part[] {
-  const isNewest = !serializable && query.revision === 0;
-  const read = (upTo: number) =>
-    isNewest ? ({ type: 'read', revision: upTo } as const) : ({ type: 'mention' } as const);
+  const type = !serializable && query.revision === 0 ? 'read' : 'mention';
   const name = nameOfRange(query.range);
   if (query.countOnly) return [];
   if (keyValues.length === 0)
-    return [{ ...read(revision), name, related: [], text: `${name} does not exist at revision ${revision}` }];
-  return keyValues.map((keyValue) => {
-    const about = aboutKey(keyValue);
-    return { ...read(keyValue.modRevision), ...about, text: `${about.text}, revision ${keyValue.modRevision}` };
-  });
+    return [{ type, revision, name, related: [], text: `${name} does not exist at revision ${revision}` }];
+  return keyValues.map((keyValue) => partOfKey(type, keyValue));
+}
+
+function partOfKey(type: 'read' | 'mention', keyValue: KeyValue): Part {
+  const about = aboutKey(keyValue);
+  const revision = keyValue.modRevision;
+  return { type, revision, ...about, text: `${about.text}, revision ${revision}` };
 }
 
 function partsOfResult(transaction: Transaction, result: TransactionResult, revision: number): readonly Part[] {
@@ -121,25 +199,38 @@ function partsOfResult(transaction: Transaction, result: TransactionResult, revi
       return written(nameOfRange(step.range), 'deleted');
     if (step.type === 'transaction' && done?.type === 'transaction')
       return partsOfResult(step.transaction, done, revision);
-    return [];
+    if (step.type !== 'range' || done?.type !== 'range') return [];
+    return done.range.keyValues.map((keyValue) => partOfKey('mention', keyValue));
   });
 }
 
 export function ofStoreItem(item: WatchItem): Description {
+  if (item.type === 'compacted')
+    return described('events', [
+      mention('', `it ends, because the history was compacted at revision ${item.compactRevision}`),
+    ]);
   if (item.type !== 'events') return described('item');
-  const parts = item.events.map(({ type, keyValue: { key, version, modRevision: revision } }): Part => {
+  const parts = item.events.map(({ type, keyValue: { key, value, version, modRevision: revision } }): Part => {
     const action = type === 'delete' ? 'deleted' : version === 1 ? 'created' : 'changed';
     const name = nameOfKey(key);
-    return { type: 'event', revision, action, name, related: [], text: `${name} was ${action}, revision ${revision}` };
+    const text = `${name} was ${action}, revision ${revision}`;
+    return { type: 'event', revision, action, name, related: [], text, ...withContent(textOfValue(key, value)) };
   });
   return described('events', parts);
 }
 
 function aboutKey({ key, value, lease }: Pick<KeyValue, 'key' | 'value' | 'lease'>): Omit<Part, 'type'> {
   const name = nameOfKey(key);
-  const short = key.startsWith(objectsPrefix) ? null : nameOfValue(utf8Text(value));
-  const text = `${name}${short === null ? '' : ` = ${short}`}${lease === 0 ? '' : ` with ${leaseName(lease)}`}`;
-  return { name, related: [...(short === null ? [] : [short]), ...leasesOf({ lease })], text };
+  const content = textOfValue(key, value);
+  const short = nameOfValue(content);
+  const shown = content === '' ? '' : ` = ${short ?? abridged(content)}`;
+  const text = `${name}${shown}${lease === 0 ? '' : ` with ${leaseName(lease)}`}`;
+  return { name, related: [...(short === null ? [] : [short]), ...leasesOf({ lease })], text, ...withContent(content) };
+}
+
+/** The messages of API servers show objects better than their stored form does. */
+function textOfValue(key: string, value: Uint8Array): string {
+  return key.startsWith(objectsPrefix) ? '' : utf8Text(value);
 }
 
 function leasesOf({ lease }: Pick<KeyValue, 'lease'>): readonly string[] {

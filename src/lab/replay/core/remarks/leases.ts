@@ -2,32 +2,47 @@
 
 import { durationText } from '../../../reports/core/format.ts';
 import { isStore } from '../places.ts';
-import { byName, type Evidence, type Remark, said } from './remark.ts';
+import { calmBefore } from './calm.ts';
+import { byName, type Evidence, lastBefore, type Remark, said } from './remark.ts';
 
-/** Each new leader gives a lease its whole time again, so a lease can last some times as long as it was asked for. */
+/** A lease ends a little late, because the leader must commit its revocation. The rest is a margin. */
 const overdueFactor = 5;
 
-/** Finds leases that the store ends by itself in the first half of their time. The clock of a store can be fast. */
+/**
+ * Finds leases that the store ends by itself in the first half of their time. A fast clock can explain that, and so can
+ * a former leader that does not know of the last renewal.
+ */
 export function earlyEnds(evidence: Evidence): readonly Remark[] {
   const renewals = byName(said(evidence, 'renewal'));
+  const calmMs = calmBefore(evidence.events);
   return [...byName(said(evidence, 'revocation')).values()].flatMap(([first]) => {
     if (first === undefined || !isStore(first.message.from)) return [];
     const { number, atMs } = first.message;
-    const last = renewals.get(first.name)?.findLast(({ message }) => message.number < number);
-    if (last === undefined || atMs - last.message.atMs > last.ttlMs / 2) return [];
+    const last = lastBefore(renewals.get(first.name), number);
+    // The time of a lease can begin as soon as the request is sent.
+    const asked = evidence.messages[(last?.message.answers ?? 0) - 1];
+    if (last === undefined || asked === undefined) return [];
+    if (atMs - asked.atMs > Math.min(last.ttlMs / 2, calmMs(first.message))) return [];
     const since = durationText(atMs - last.message.atMs);
     const renewed = `message ${last.message.number} granted a TTL of ${durationText(last.ttlMs)} only ${since} ago`;
     return [{ about: number, cites: [last.message.number], text: `No client revoked ${first.name}, and ${renewed}.` }];
   });
 }
 
-/** Finds keys that still exist long after the time of their lease. */
+/** Finds keys that still exist long after the time of their lease. Each new leader gives it its whole time again. */
 export function overdueLeases(evidence: Evidence): readonly Remark[] {
+  const { messages } = evidence;
   const renewals = byName(said(evidence, 'renewal'));
-  return said(evidence, 'read').flatMap(({ related, message: { number, atMs } }) => {
-    const ofLease = related.flatMap((name) => renewals.get(name) ?? []);
-    const last = ofLease.findLast(({ message }) => message.number < number);
-    if (last === undefined || atMs - last.message.atMs < last.ttlMs * overdueFactor) return [];
+  // A renewal whose reply is missing can have taken effect.
+  const attempts = byName(said({ messages: messages.filter(({ type }) => type === 'renew') }, 'mention'));
+  const calmMs = calmBefore(evidence.events);
+  return said(evidence, 'read').flatMap(({ related, message }) => {
+    const { number, atMs, answers = number } = message;
+    const last = lastBefore(renewals.get(related.at(-1) ?? ''), number);
+    const asked = messages[answers - 1];
+    if (last === undefined || asked === undefined) return [];
+    const renewedMs = Math.max(last.message.atMs, lastBefore(attempts.get(last.name), number)?.message.atMs ?? 0);
+    if (Math.min(asked.atMs - renewedMs, calmMs(asked)) < last.ttlMs * overdueFactor) return [];
     const renewed = `${durationText(atMs - last.message.atMs)} ago, for ${durationText(last.ttlMs)} (${last.message.number})`;
     const overdue = `The key still exists, although ${last.name} was last renewed ${renewed}`;
     const text = `${overdue}. No master has revoked the lease.`;

@@ -1,14 +1,22 @@
 /** Remarks about objects that outlive their owners. */
 
+import { groupBy } from '../../../common/core/collections.ts';
 import { durationText } from '../../../reports/core/format.ts';
 import { isCollector, isStore, placeOf } from '../places.ts';
 import { shortUid } from '../run-message.ts';
+import { calmBefore } from './calm.ts';
 import { byName, type Evidence, type Remark, type Said, said } from './remark.ts';
 
-/** The garbage collector needs milliseconds. The rest is time for elections and repeated requests. */
+/** The garbage collector needs milliseconds. The rest is time to recover from the last fault. */
 const overdueMs = 10_000;
 
 type Change = Said<'written' | 'event'>;
+
+/** The acknowledged writes of each object, and then its watch events. */
+interface Changes {
+  readonly ofUid: ReadonlyMap<string | undefined, readonly Change[]>;
+  readonly ofName: ReadonlyMap<string, readonly Change[]>;
+}
 
 /**
  * Finds objects that the garbage collector has seen, and that nobody has asked to delete, although a read shows them
@@ -19,27 +27,34 @@ export function keptObjects(evidence: Evidence): readonly Remark[] {
   if (owned.length === 0) return [];
   const all = { messages: evidence.messages };
   const changes = [...said(all, 'written'), ...said(all, 'event')];
+  const index = { ofUid: groupBy(changes, ({ uids }) => uids?.own), ofName: byName(changes) };
+  const calmMs = calmBefore(evidence.events);
   const deletions = byName(said(all, 'write').filter(({ isDeletion }) => isDeletion));
   const lastReads = [...byName(owned).values()].flatMap((reads) => reads.slice(-1));
   return lastReads
-    .filter(({ name }) => !deletions.has(name))
-    .flatMap((read) => keptObject(read, changes))
+    .filter(({ name, message }) => !deletions.has(name) && calmMs(message) >= overdueMs)
+    .flatMap((read) => keptObject(read, index))
     .toSorted((one, other) => one.about - other.about);
 }
 
-/** `changes` has the acknowledged writes of all objects, and then their watch events. */
-function keptObject({ name, uids, message: read }: Said<'read'>, changes: readonly Change[]): readonly Remark[] {
+function keptObject({ name, uids, message: read }: Said<'read'>, changes: Changes): readonly Remark[] {
   const owners = uids?.owners ?? [];
   const ends = owners.flatMap((uid) => endOf(uid, changes));
   const last = ends.toSorted((one, other) => one.deletion.revision - other.deletion.revision).at(-1);
-  const collected = changes.filter(({ message: { to, watch, fault } }) => watch && isCollector(to) && fault !== 'lost');
-  const seen = collected.findLast((event) => event.uids?.own === uids?.own && event.message.number < read.number);
+  const isCollected = ({ message: { to, watch, fault } }: Change): boolean =>
+    watch !== undefined && isCollector(to) && fault !== 'lost';
+  const ofObject = changes.ofUid.get(uids?.own) ?? [];
+  const seen = ofObject.findLast((event) => isCollected(event) && event.message.number < read.number);
+  // An object without a namespace cannot have an owner in one, so the collector leaves it alone.
+  if (uids?.isNamespaced === false && ends.some(({ creation }) => creation.uids?.isNamespaced)) return [];
   if (last === undefined || ends.length < owners.length || seen === undefined) return [];
   const { uid, creation, deletion } = last;
   const sinceMs = read.atMs - Math.max(seen.message.atMs, deletion.message.atMs);
   if (sinceMs < overdueMs) return [];
-  const successor = collected.find((event) => event.name === deletion.name && event.revision > deletion.revision);
-  const own = changes.find((change) => change.type === 'written' && change.uids?.own === uids?.own);
+  const successor = changes.ofName
+    .get(deletion.name)
+    ?.find((event) => isCollected(event) && event.revision > deletion.revision);
+  const own = ofObject.find(({ type }) => type === 'written');
   const sentences = [
     `${placeOf(seen.message.to)} sees ${name} here, but has not deleted it ${durationText(sinceMs)} later (${read.number}).`,
     `Its owner with ${shortUid(uid)} is deleted in ${deletion.message.number}.`,
@@ -50,10 +65,10 @@ function keptObject({ name, uids, message: read }: Said<'read'>, changes: readon
 }
 
 /** Returns the creation and the deletion of the object with a uid, or nothing if one of them is not known. */
-function endOf(uid: string, changes: readonly Change[]): { uid: string; creation: Change; deletion: Change }[] {
-  const creation = changes.find(({ uids }) => uids?.own === uid);
+function endOf(uid: string, { ofUid, ofName }: Changes): { uid: string; creation: Change; deletion: Change }[] {
+  const [creation] = ofUid.get(uid) ?? [];
   if (creation === undefined) return [];
-  const later = changes.filter(({ name, revision }) => name === creation.name && revision >= creation.revision);
+  const later = (ofName.get(creation.name) ?? []).filter(({ revision }) => revision >= creation.revision);
   const deletion = later.find(
     ({ type, action, message }) => type === 'written' && action === 'deleted' && isStore(message.from),
   );

@@ -1,100 +1,98 @@
-/** Finds writes of a client that rest on something which another client has changed since. */
+/** Finds writes of a client or an actor that rest on something which another one has changed since. */
 
-import { isProgram, placeOf } from '../places.ts';
-import type { Part, RunEvent, RunMessage } from '../run-message.ts';
-import { type Evidence, type Remark, type Said, said } from './remark.ts';
+import { type Call, type Calls, endOf, isUpkeep, revisionOf } from '../causes/calls.ts';
+import { interruptionsOf } from '../causes/suspicion.ts';
+import { contestOf } from '../contests.ts';
+import { isUser, placeOf } from '../places.ts';
+import { covers, type Part, type RunEvent } from '../run-message.ts';
+import { byRevision, type Remark } from './remark.ts';
 
-type Sight = Said<'read' | 'written'>;
-
-/** What a client has last learnt about a key, an object or a folder of them. */
+/** What a party has last learnt about a key, an object or a folder of them. */
 interface Knowledge {
   readonly name: string;
-  /** The reply from which it knows, and its parts. */
-  readonly answer: RunMessage;
-  readonly sights: readonly Sight[];
+  readonly call: Call;
 }
 
-/** Returns a remark with both sides of the race, for the last such write that was sent up to the message `end`. */
-export function lastRace(evidence: Evidence, events: readonly RunEvent[], end: number): readonly Remark[] {
-  const all = { messages: evidence.messages };
-  const writes = said(all, 'written').filter(({ message }) => isProgram(message.to));
-  const sights = [...said(all, 'read'), ...writes].filter(({ message }) => isProgram(message.to));
-  const suspects = writes.filter((write) => evidence.matters?.(write) !== false && (write.message.answers ?? 0) <= end);
-  for (const write of suspects.slice(-suspectsMax).toReversed()) {
-    for (const known of knowledgeBefore(write, sights, evidence.messages)) {
-      const missed = writes.findLast((other) => isMissed(other, known, write));
-      if (missed !== undefined) return [remarkOf(write, known, missed, evidence.messages, events)];
+/** The write that causes a violation is among the first suspects. */
+const suspectsMax = 2;
+/** Older knowledge of a party belongs to its earlier operations. */
+const repliesMax = 4;
+
+/** Returns a remark with both sides of a race, for the first of the suspects that has missed one of the `rivals`. */
+export function raceOf(
+  suspects: readonly Call[],
+  rivals: readonly Call[],
+  calls: Calls,
+  events: readonly RunEvent[],
+): readonly Remark[] {
+  const writes = suspects.filter(({ party, revision, reply, hold }) => isUser(party) && revision > 0 && reply && !hold);
+  const hasFailure = rivals.some(({ outcome, writes }) => outcome === 'failed' && writes.length > 0);
+  for (const [index, write] of writes.entries()) {
+    const own = (calls.ofParty.get(write.party) ?? []).filter(
+      (call) => call.party === write.party && endOf(call) < write.number && !isUpkeep(call),
+    );
+    for (const known of knowledgeOf(own, write)) {
+      const { name, call } = known;
+      const isRead = call.revision === 0;
+      const isInterrupted = interruptionsOf(write.party, events).some(
+        ({ after }) => after >= call.number && after < endOf(write),
+      );
+      // That a write rests on another key, or on an earlier write, is a guess. It needs a fault, or no better cause.
+      const isGuess = index < suspectsMax && (isInterrupted || (isRead && !hasFailure));
+      if (!isGuess && !(isRead && write.writes.some((part) => part.name === name))) continue;
+      const missed = byRevision(rivals.filter((other) => isMissed(other, known, write, own))).at(-1);
+      if (missed !== undefined) return [remarkOf(write, known, missed, calls, events)];
     }
   }
   return [];
 }
 
-/** A violation follows soon after the write that causes it. */
-const suspectsMax = 2;
-/** Older knowledge of a client belongs to its earlier operations. */
-const repliesMax = 4;
-
 /** Returns the last reply about each name, the one about the written name first, then the latest. */
-function knowledgeBefore(write: Sight, sights: readonly Sight[], messages: readonly RunMessage[]): Knowledge[] {
-  const { to, answers = 0 } = write.message;
-  const own = sights.filter(({ message }) => message.to === to && message.number < answers);
-  const last = [...new Set(own.map(({ message }) => message))].toSorted((one, other) => other.number - one.number);
+function knowledgeOf(own: readonly Call[], { writes: [write] }: Call): readonly Knowledge[] {
+  const replies = own.filter(({ reply, reads, revision }) => reply && (reads.length > 0 || revision > 0));
   const known = new Map<string, Knowledge>();
-  for (const answer of last.slice(0, repliesMax)) {
-    const name = askedPart(answer, messages)?.name ?? '';
-    if (!known.has(name)) known.set(name, { name, answer, sights: own.filter(({ message }) => message === answer) });
+  for (const call of replies.slice(-repliesMax).toReversed()) {
+    const { name = '' } = call.writes[0] ?? call.message.parts[0] ?? {};
+    if (!known.has(name) && contestOf(name) === null) known.set(name, { name, call });
   }
-  return [...known.values()].toSorted(
-    (one, other) => Number(other.name === write.name) - Number(one.name === write.name),
-  );
+  const isOwn = ({ name }: Knowledge): number => Number(name === write?.name);
+  return [...known.values()].toSorted((one, other) => isOwn(other) - isOwn(one));
 }
 
-function isMissed(other: Sight, { name, answer, sights }: Knowledge, write: Sight): boolean {
-  const isWithin = other.name === name || other.name.startsWith(name.endsWith('/') ? name : `${name}/`);
-  if (!isWithin || other.message.to === write.message.to || other.revision >= write.revision) return false;
-  const isSeen = sights.some((sight) => sight.name === other.name && sight.revision >= other.revision);
-  return !isSeen && other.message.number > (answer.answers ?? 0);
+function isMissed(other: Call, { name, call }: Knowledge, write: Call, own: readonly Call[]): boolean {
+  const { party, revision } = other;
+  if (party === write.party || revision === 0 || revision >= write.revision || endOf(other) < call.number) return false;
+  const key = other.writes.find((part) => covers(name, part.name))?.name;
+  if (key === undefined || call.revision >= revision) return false;
+  // The party can also know of the change from a watch, or from the condition of its write.
+  const isSeen = (part: Part): boolean => covers(part.name, key) && revisionOf(part) >= revision;
+  const isCompared = (part: Part): boolean =>
+    part.type === 'write' && (part.compared?.includes(key) === true || (part.name === key && part.basedOn > 0));
+  return !own.some(({ reads }) => reads.some(isSeen)) && !write.writes.some(isCompared);
 }
 
-function remarkOf(
-  write: Sight,
-  { name, answer, sights: [first, second] }: Knowledge,
-  missed: Sight,
-  messages: readonly RunMessage[],
-  events: readonly RunEvent[],
-): Remark {
-  const { number, to, answers = 0 } = write.message;
-  const written = (sight: Sight): string => valueText(askedPart(sight.message, messages) ?? sight);
-  const known =
-    first?.type === 'written'
-      ? `wrote ${written(first)}`
-      : `read ${first === undefined || second !== undefined ? name : valueText(first)}`;
-  const faultsOf = (client: string, until: number): readonly string[] => {
-    // The faults of a client since its last read can explain its write.
-    const since =
-      client === to ? answer : messages.slice(0, until).findLast((each) => each.to === client && isRead(each));
-    const own = events.filter(
-      ({ about, after }) => about === client && after >= (since?.answers ?? 0) && after < until,
-    );
+function remarkOf(write: Call, known: Knowledge, missed: Call, calls: Calls, events: readonly RunEvent[]): Remark {
+  const { name, call } = known;
+  const [first, second] = call.reads;
+  const written = ({ writes: [part] }: Call): string =>
+    part?.type === 'write' && part.isDeletion ? `the deletion of ${part.name}` : valueText(part);
+  const deed =
+    call.revision > 0 ? `wrote ${written(call)}` : `read ${first && second === undefined ? valueText(first) : name}`;
+  // The faults of a party since its last read can explain its write.
+  const faultsOf = (party: string, since: number, until: number): readonly string[] => {
+    const own = events.filter(({ about, after }) => about === party && after >= since && after < until);
     return [...new Set(own.flatMap(({ text }) => pastTense(text)))];
   };
-  const deeds = [known, ...faultsOf(to, answers)].join(', ');
-  const others = faultsOf(missed.message.to, missed.message.number);
-  const other = `${placeOf(missed.message.to)}${others.length === 0 ? '' : `, which ${others.join(' and ')},`}`;
-  const race = `wrote ${written(write)} after ${other} had written ${written(missed)}`;
-  const text = `${placeOf(to)} ${deeds}, and ${race}.`;
-  return { about: number, cites: [answer.number, missed.message.number], text };
+  const deeds = [deed, ...faultsOf(write.party, call.number, endOf(write))].join(', ');
+  const read = calls.ofParty.get(missed.party)?.findLast((each) => each.number < missed.number && each.reads[0]);
+  const others = faultsOf(missed.party, read?.number ?? 0, endOf(missed));
+  const other = `${placeOf(missed.party)}${others.length === 0 ? '' : `, which ${others.join(' and ')},`}`;
+  const text = `${placeOf(write.party)} ${deeds}, and wrote ${written(write)} after ${other} had written ${written(missed)}.`;
+  return { about: endOf(write), cites: [endOf(call), endOf(missed)], text };
 }
 
-function isRead({ parts }: RunMessage): boolean {
-  return parts.some(({ type }) => type === 'read');
-}
-
-function askedPart({ answers = 0 }: RunMessage, messages: readonly RunMessage[]): Part | undefined {
-  return messages[answers - 1]?.parts[0];
-}
-
-function valueText({ name, related: [value], text }: Part): string {
+function valueText(part: Part | undefined): string {
+  const { name = '', related: [value] = [], text = '' } = part ?? {};
   if (text.startsWith(`${name} does not exist`)) return `that ${name} did not exist`;
   return text.startsWith(`${name} = ${value}`) ? `${name} = ${value}` : name;
 }
@@ -102,5 +100,5 @@ function valueText({ name, related: [value], text }: Part): string {
 function pastTense(event: string): readonly string[] {
   if (event === 'paused') return ['was paused'];
   if (event === 'isolate begins') return ['was cut off'];
-  return event.startsWith('loses ') ? [event.replace(/^loses (.*): it has expired$/, 'lost $1')] : [];
+  return /^loses (the|lease \d+ of) /.test(event) ? [event.replace(/^loses (.*?): .*$/, 'lost $1')] : [];
 }

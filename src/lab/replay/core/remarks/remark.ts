@@ -1,10 +1,11 @@
 /**
  * Remarks point at messages that contradict a promise of the cluster, or that deserve attention. They follow from the
- * messages alone.
+ * messages and events alone. A remark accuses the cluster only if no option of a request and no fault can explain what
+ * it has done.
  */
 
-import { groupBy } from '../../../common/core/collections.ts';
-import type { Part, RunMessage } from '../run-message.ts';
+import { countUpTo, groupBy } from '../../../common/core/collections.ts';
+import type { Part, RunEvent, RunMessage } from '../run-message.ts';
 
 export interface Remark {
   /** The number of the message. */
@@ -17,6 +18,8 @@ export interface Remark {
 export interface Evidence {
   /** All messages of the run. */
   readonly messages: readonly RunMessage[];
+  /** Its faults and elections. */
+  readonly events?: readonly RunEvent[];
   /** Returns whether a part matters for the trace. Default: all do. */
   readonly matters?: (part: Part) => boolean;
 }
@@ -35,6 +38,31 @@ export function said<Type extends Part['type']>({ messages, matters }: Evidence,
 
 export function byName<Named extends { readonly name: string }>(all: readonly Named[]): Map<string, Named[]> {
   return groupBy(all, ({ name }) => name);
+}
+
+/** Counts the parts whose messages were sent before the message `number`. */
+export function countBefore(parts: readonly { readonly message: RunMessage }[], number: number): number {
+  return countUpTo(parts, number - 1, ({ message }) => message.number);
+}
+
+/** Returns the last part that was sent before the message `number`. */
+export function lastBefore<Sent extends { readonly message: RunMessage }>(
+  parts: readonly Sent[] = [],
+  number: number,
+): Sent | undefined {
+  return parts[countBefore(parts, number) - 1];
+}
+
+export function byRevision<Change extends { readonly revision: number }>(changes: readonly Change[]): Change[] {
+  return changes.toSorted((one, other) => one.revision - other.revision);
+}
+
+/** Returns the first change after a revision. They must be in the order of their revisions. */
+export function firstAfter<Change extends { readonly revision: number }>(
+  changes: readonly Change[] = [],
+  revision: number,
+): Change | undefined {
+  return changes[countUpTo(changes, revision, (change) => change.revision)];
 }
 
 /** Returns the messages between a request and its reply. */

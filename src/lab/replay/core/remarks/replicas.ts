@@ -1,8 +1,12 @@
 /** Remarks about the agreement between the stores of masters. */
 
-import { isStore, placeOf } from '../places.ts';
+import { groupBy } from '../../../common/core/collections.ts';
+import { placeOf } from '../places.ts';
 import type { RunMessage } from '../run-message.ts';
-import { type Evidence, type Remark, type Said, said, whileAsked } from './remark.ts';
+import { countBefore, type Evidence, type Remark, type Said, said, whileAsked } from './remark.ts';
+
+/** The messages that only a leader sends. */
+const ofLeader: ReadonlySet<string> = new Set(['append', 'commit', 'heartbeat', 'snapshot']);
 
 /**
  * Finds writes that a leader acknowledged before any follower had confirmed them. If some were never confirmed, returns
@@ -10,17 +14,21 @@ import { type Evidence, type Remark, type Said, said, whileAsked } from './remar
  */
 export function unconfirmedWrites(evidence: Evidence): readonly Remark[] {
   const { messages } = evidence;
-  const confirmations = said({ messages }, 'confirmation');
+  const confirmations = groupBy(said({ messages }, 'confirmation'), ({ message }) => message.to);
+  // The only voter of a cluster needs no vote, and no confirmation of its learners.
+  const elected = groupBy(said({ messages }, 'vote'), ({ message }) => message.to);
+  const removal = messages.find(({ type }) => type === 'memberRemove')?.number ?? Infinity;
   const found = said(evidence, 'written').flatMap(({ name, message }) => {
     const { number, from } = message;
-    const during = isStore(from) ? whileAsked(messages, message).filter((other) => other.from === from) : [];
+    if (number > removal || countBefore(elected.get(from) ?? [], number) === 0) return [];
+    const meanwhile = whileAsked(messages, message);
+    const during = meanwhile.filter((other) => other.from === from);
     const sent = said({ messages: during, matters: (part) => part.name === name }, 'entry');
     const [first] = sent;
-    // The write can have gone to an earlier leader, which has passed it on.
+    // The write can have gone to an earlier leader, which has passed it on, or a later leader has committed it.
     if (first === undefined || during.some(({ type }) => type === 'propose')) return [];
-    const confirmed = confirmations.find(
-      ({ index, message: reply }) => reply.number > first.message.number && reply.to === from && index >= first.index,
-    );
+    if (meanwhile.some(({ to, type }) => to === from && ofLeader.has(type))) return [];
+    const confirmed = confirmationOf(first, confirmations.get(from) ?? []);
     if (confirmed !== undefined && confirmed.message.number < number) return [];
     const isLost = confirmed === undefined || hasOtherLeader(messages.slice(number, confirmed.message.number), from);
     const early = `${placeOf(from)} acknowledged this write before any other master had confirmed that it has a copy.`;
@@ -30,18 +38,24 @@ export function unconfirmedWrites(evidence: Evidence): readonly Remark[] {
   return found.some(({ isLost }) => isLost) ? found.filter(({ isLost }) => isLost) : found;
 }
 
+function confirmationOf(entry: Said<'entry'>, all: readonly Said<'confirmation'>[]): Said<'confirmation'> | undefined {
+  let place = countBefore(all, entry.message.number);
+  while ((all[place]?.index ?? Infinity) < entry.index) place += 1;
+  return all[place];
+}
+
 function hasOtherLeader(messages: readonly RunMessage[], leader: string): boolean {
   return messages.some(({ from, type }) => type === 'heartbeat' && from !== leader);
 }
 
 /** Finds masters that vote for two candidates in one term. A candidate votes for itself. */
 export function secondVotes({ messages }: Evidence): readonly Remark[] {
-  const candidacies = said({ messages }, 'candidacy');
   const votes = said({ messages }, 'vote');
+  const terms = groupBy([...said({ messages }, 'candidacy'), ...votes], ({ term }) => term);
   const chosen = ({ type, message }: Said<'candidacy' | 'vote'>): string =>
     type === 'vote' ? message.to : message.from;
   return votes.flatMap(({ term, message: { number, from, to } }) => {
-    const ofTerm = [...candidacies, ...votes].filter((each) => each.term === term);
+    const ofTerm = terms.get(term) ?? [];
     const earlier = ofTerm.find(
       (each) => each.message.from === from && each.message.number < number && chosen(each) !== to,
     );

@@ -1,8 +1,21 @@
 /** Remarks about reads and writes. */
 
+import { addTo, groupBy } from '../../../common/core/collections.ts';
+import { lastSegment } from '../../../stress/core/names.ts';
 import { isInner, isStore, placeOf } from '../places.ts';
 import type { RunMessage } from '../run-message.ts';
-import { byName, type Evidence, type Remark, type Said, said, whileAsked } from './remark.ts';
+import {
+  byName,
+  byRevision,
+  countBefore,
+  type Evidence,
+  firstAfter,
+  lastBefore,
+  type Remark,
+  type Said,
+  said,
+  whileAsked,
+} from './remark.ts';
 
 export const namedWrite = 'The violation names this write.';
 
@@ -11,20 +24,22 @@ const alikeMax = 4;
 
 /** Finds reads that lack a write which was acknowledged, or shown by another read, before they began. */
 export function oldAnswers(evidence: Evidence): readonly Remark[] {
-  const acknowledged = said(evidence, 'written');
-  const writes = byName(acknowledged);
   const answered = said(evidence, 'read').filter(({ message }) => !isInner(message));
-  const reads = byName(answered);
-  const deletions = byName(said(evidence, 'write').filter(({ isDeletion }) => isDeletion));
-  return answered.flatMap(({ name, revision, message }) => {
+  const writes = newestOf(said(evidence, 'written'));
+  const reads = newestOf(answered);
+  // An object can be deleted through another API group, and with its lease.
+  const ending = said({ messages: evidence.messages }, 'write').filter(
+    ({ isDeletion, holders, message }) => isDeletion || (isStore(message.to) && holders.length > 0),
+  );
+  const deletions = groupBy(ending, ({ name }) => lastSegment(name));
+  return answered.flatMap(({ name, revision, uids, text, message }) => {
     const { number, from, answers = 0 } = message;
-    const mayBeGone = revision === 0 && deletions.get(name)?.some((each) => each.message.number < number) === true;
-    if (mayBeGone) return [];
-    // An empty list has the name of its folder.
-    const known = writes.get(name) ?? acknowledged.filter((write) => write.name.startsWith(`${name}/`));
-    const isNewer = (other: Said<'written' | 'read'>): boolean =>
-      other.message.number < answers && other.revision > revision;
-    const missed = known.findLast(isNewer) ?? reads.get(name)?.findLast(isNewer);
+    if (revision === 0 && countBefore(deletions.get(lastSegment(name)) ?? [], number) > 0) return [];
+    // An empty list has the name of its folder, and the revision of the whole store.
+    const place = uids === undefined && text.includes('no objects') ? `${name}/` : name;
+    const missed = [writes, reads]
+      .map((known) => lastBefore(known.get(place), answers))
+      .find((other) => other !== undefined && other.revision > revision);
     if (missed === undefined) return [];
     const earlier = missed.message.number;
     const newer = `${earlier} had ${missed.type === 'read' ? 'shown' : 'acknowledged'} revision ${missed.revision}`;
@@ -37,6 +52,17 @@ export function oldAnswers(evidence: Evidence): readonly Remark[] {
   });
 }
 
+/** Returns the replies that showed a newer revision than all before them, for each name and each folder (`pods/`). */
+function newestOf(replies: readonly Said<'written' | 'read'>[]): ReadonlyMap<string, Said<'written' | 'read'>[]> {
+  const newest = new Map<string, Said<'written' | 'read'>[]>();
+  for (const reply of replies) {
+    const folders = [...reply.name.matchAll(/\//g)].map(({ index }) => reply.name.slice(0, index + 1));
+    for (const place of [reply.name, ...folders])
+      if (reply.revision >= (newest.get(place)?.at(-1)?.revision ?? 0)) addTo(newest, place, reply);
+  }
+  return newest;
+}
+
 /** Returns whether a message can tell its sender that its data are the newest. A leader does this with heartbeats. */
 function isCheck({ type, to }: RunMessage): boolean {
   return isStore(to) && ['readIndex', 'readRevision', 'get', 'heartbeat'].includes(type);
@@ -46,17 +72,14 @@ function isCheck({ type, to }: RunMessage): boolean {
 export function overwrites(evidence: Evidence): readonly Remark[] {
   const { messages } = evidence;
   const acknowledged = said(evidence, 'written').filter(({ message }) => !isInner(message));
-  const writes = byName(acknowledged);
-  return acknowledged.flatMap(({ name, revision, message }) => {
+  const writes = byName(byRevision(acknowledged));
+  return acknowledged.flatMap(({ name, revision, action, message }) => {
     const [asked] = messages[(message.answers ?? 0) - 1]?.parts ?? [];
-    const basedOn = asked?.type === 'write' ? asked.basedOn : 0;
-    const unseen = writes.get(name)?.find((other) => {
-      // An update with the same content as the one before it gets the same revision.
-      const isEarlier =
-        other.revision < revision || (other.revision === revision && other.message.number < message.number);
-      return other.revision > basedOn && isEarlier;
-    });
-    if (basedOn === 0 || unseen === undefined) return [];
+    // An update or an apply can create an object that has been deleted.
+    const basedOn = asked?.type === 'write' && action !== 'created' ? asked.basedOn : 0;
+    const unseen = firstAfter(writes.get(name), basedOn);
+    // An update with the same content as the one before it gets the same revision, and is behind it in the list.
+    if (basedOn === 0 || unseen === undefined || unseen.message === message || unseen.revision > revision) return [];
     const other = unseen.message.answers ?? 0;
     const changed = `${other} had changed the object to revision ${unseen.revision}`;
     const outdated = `${message.answers} was based on revision ${basedOn}, but ${changed}`;
@@ -70,13 +93,20 @@ export function brokenFences(evidence: Evidence): readonly Remark[] {
   const { messages } = evidence;
   // A key that ends with its lease is deleted by no request, so only a watch shows that.
   const changes = [...said({ messages }, 'written'), ...said({ messages }, 'event')];
-  const deletions = byName(changes.filter(({ action }) => action === 'deleted'));
-  return said(evidence, 'written').flatMap(({ name, revision, message: { number, answers = 0, type } }) => {
-    const asked = messages[answers - 1]?.parts.find((part) => part.name === name);
-    const fences = asked?.type === 'write' && type === 'answer' ? asked.fences : [];
+  // A watch of an API server also shows a deletion if an object leaves its selector.
+  const deleted = changes.filter(({ action, message }) => action === 'deleted' && isStore(message.from));
+  const deletions = byName(byRevision(deleted));
+  return said(evidence, 'written').flatMap(({ name, revision, message: { number, answers = 0 } }) => {
+    // Several branches of a transaction can write the key, so only the fences of all of them count.
+    const branches = (messages[answers - 1]?.parts ?? []).flatMap((part) =>
+      part.type === 'write' && part.name === name ? [part.fences] : [],
+    );
+    const fences = (branches[0] ?? []).filter((fence) =>
+      branches.every((others) => others.some((other) => other.name === fence.name && other.since === fence.since)),
+    );
     return fences.flatMap(({ name: key, since }) => {
-      const deletion = deletions.get(key)?.find((each) => each.revision > since && each.revision < revision);
-      if (deletion === undefined) return [];
+      const deletion = firstAfter(deletions.get(key), since);
+      if (deletion === undefined || deletion.revision >= revision) return [];
       const gone = `${key} was deleted at revision ${deletion.revision}`;
       const text = `The store wrote this although the condition of ${answers} was false: ${gone}.`;
       return [{ about: number, cites: [deletion.message.number], text }];

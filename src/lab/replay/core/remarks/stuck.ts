@@ -79,14 +79,25 @@ function knowledge(
   const reported = events.findLast((event) => event.name === name);
   if (reported === undefined) return [];
   const { number, watch = 0 } = reported.message;
+  const isCurrent = (part: Part): boolean =>
+    part.name === name && 'revision' in part && (part.revision ?? 0) >= revision;
+  const list = messages
+    .slice(number)
+    .find(
+      ({ to, answers = 0, fault, parts }) =>
+        to === debtor && messages[answers - 1]?.type === 'list' && fault !== 'lost' && parts.some(isCurrent),
+    );
+  if (reported.revision < revision && list !== undefined)
+    return [{ about: list.number, cites: [], text: `${placeOf(debtor)} receives that revision here.` }];
   const text =
     reported.revision >= revision
       ? `${placeOf(debtor)} receives that revision here.`
       : `No watch sends ${placeOf(debtor)} a later revision of it than this one.`;
-  const resource = messages[watch - 1]?.parts[0]?.text;
+  const resourceOf = ({ parts }: RunMessage): string | undefined => parts[0]?.text.replace(/, resourceVersion .*/, '');
+  const resource = resourceOf(messages[watch - 1] ?? reported.message);
   const again = messages
     .slice(number)
-    .findLast(({ from, type, parts }) => from === debtor && type === 'watch' && parts[0]?.text === resource);
+    .findLast((each) => each.from === debtor && each.type === 'watch' && resourceOf(each) === resource);
   const reopened = again && {
     about: again.number,
     cites: [],

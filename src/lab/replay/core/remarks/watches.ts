@@ -1,39 +1,53 @@
 /** Remarks about watches that do not show what was written. */
 
-import { groupBy } from '../../../common/core/collections.ts';
+import { countUpTo, groupBy } from '../../../common/core/collections.ts';
 import { isStore } from '../places.ts';
-import { byName, type Evidence, type Remark, type Said, said } from './remark.ts';
+import type { Action } from '../run-message.ts';
+import { byName, byRevision, type Evidence, firstAfter, type Remark, type Said, said } from './remark.ts';
 
 type Change = Said<'written'>;
 type Shown = Said<'event'>;
 
-/** Finds watches of the store that showed a key, and later went past a change of it. */
+/** Finds watches of the store that showed a key, and later went past a change of it that they had asked for. */
 export function missedChanges(evidence: Evidence): readonly Remark[] {
-  const events = said({ messages: evidence.messages }, 'event').filter(({ message }) => isStore(message.from));
-  const changes = storedChanges(evidence);
-  const found = [...groupBy(events, ({ message }) => message.watch).values()].flatMap((shown) => {
-    const ofKeys = byName(shown);
-    return changes.flatMap((change) => missedIn(shown, ofKeys.get(change.name) ?? [], change));
+  const { messages } = evidence;
+  const events = said({ messages }, 'event').filter(({ message }) => isStore(message.from));
+  const changes = byName(byRevision(storedChanges(evidence)));
+  const found = [...groupBy(events, ({ message }) => message.watch ?? 0)].flatMap(([watch, shown]) => {
+    const [request] = messages[watch - 1]?.parts ?? [];
+    if (request?.type !== 'watch') return [];
+    return [...byName(shown)].flatMap(([name, ofKey]) =>
+      missedIn(shown, ofKey, changes.get(name) ?? [], request.omits),
+    );
   });
   return found.toSorted((one, other) => one.about - other.about);
 }
 
-function missedIn(shown: readonly Shown[], ofKey: readonly Shown[], { revision, message }: Change): readonly Remark[] {
-  const before = ofKey.findLast((event) => event.revision <= revision);
-  if (before === undefined || before.revision === revision) return [];
-  const after = shown.find((event) => event.revision > revision);
-  if (after === undefined) return [];
-  const past = `revision ${revision} (${message.number})`;
-  const text = `This watch has gone past ${past}, and never shows that change of ${before.name}.`;
-  return [{ about: after.message.number, cites: [before.message.number, message.number], text }];
+function missedIn(
+  shown: readonly Shown[],
+  ofKey: readonly Shown[],
+  changes: readonly Change[],
+  omits: readonly Action[],
+): readonly Remark[] {
+  const upTo = (all: readonly (Shown | Change)[], last = 0): number => countUpTo(all, last, ({ revision }) => revision);
+  const passed = changes.slice(upTo(changes, ofKey[0]?.revision), upTo(changes, shown.at(-1)?.revision));
+  return passed.flatMap(({ revision, action, message }) => {
+    const before = ofKey[upTo(ofKey, revision) - 1];
+    const after = firstAfter(shown, revision);
+    if (omits.includes(action) || before === undefined || before.revision === revision || after === undefined)
+      return [];
+    const past = `revision ${revision} (${message.number})`;
+    const text = `This watch has gone past ${past}, and never shows that change of ${before.name}.`;
+    return [{ about: after.message.number, cites: [before.message.number, message.number], text }];
+  });
 }
 
 /** Finds watches that show a deletion as something else. */
 export function wrongEvents(evidence: Evidence): readonly Remark[] {
-  const deletions = byName(storedChanges(evidence).filter(({ action }) => action === 'deleted'));
+  const deletions = byName(byRevision(storedChanges(evidence).filter(({ action }) => action === 'deleted')));
   return said(evidence, 'event').flatMap(({ name, revision, action, message }) => {
-    const deletion = deletions.get(name)?.find((each) => each.revision === revision);
-    if (deletion === undefined || action === 'deleted') return [];
+    const deletion = firstAfter(deletions.get(name), revision - 1);
+    if (deletion?.revision !== revision || action === 'deleted') return [];
     const { number } = deletion.message;
     const text = `Revision ${revision} deleted ${name} (${number}), but this watch does not show it as a deletion.`;
     return [{ about: message.number, cites: [number], text }];

@@ -1,0 +1,34 @@
+/** Links to the history of locks, elections and leases. */
+
+import { acquires, type Call, isUpkeep, leaseOf } from './calls.ts';
+import { type Graph, type Link, ranked } from './graph.ts';
+
+/** How a party got the lock under which it works, and for an acquisition: its renewals, and the other holders. */
+export function holdLinks(call: Call, graph: Graph): readonly Link[] {
+  const own = (graph.ofParty.get(call.party) ?? []).filter((other) => other.number < call.number && acquires(other));
+  if (isUpkeep(call)) return ranked(own.filter((other) => leaseOf(other) === call.hold).slice(-1), 0.2, graph, true);
+  if (call.hold === undefined) {
+    const troubled = own.filter((other) => graph.suspicions.has(other)).toReversed();
+    return [
+      ...ranked(own.slice(-1), troubled.at(0) === own.at(-1) ? 0.2 : 0.9, graph),
+      ...ranked(troubled, 0.9, graph),
+    ];
+  }
+  const isLost = graph.suspicions.get(call) === 'suspect' && acquires(call);
+  const others = graph.all.filter((other) => other.hold === call.hold && acquires(other));
+  const last = others.findLast(({ number }) => number < call.number);
+  const next = isLost ? others.find(({ number }) => number > call.number) : undefined;
+  return [
+    ...(last === undefined ? [] : ranked([last], graph.suspicions.has(last) ? 0.3 : 1.5, graph, true)),
+    ...(next === undefined ? [] : ranked([next], 0, graph, true)),
+    ...(isLost ? ranked(lastRenewals(call, graph), 0, graph, true) : []),
+  ];
+}
+
+/** Returns the last successful renewal of what a call has acquired, and a failed attempt after it. */
+function lastRenewals(call: Call, { ofParty }: Graph): readonly Call[] {
+  const lease = leaseOf(call);
+  const renewals = (ofParty.get(call.party) ?? []).filter((other) => isUpkeep(other) && other.hold === lease);
+  const last = renewals.findLastIndex(({ outcome, message }) => outcome === 'done' && message.type !== 'end');
+  return renewals.slice(Math.max(0, last), last + 2).filter(({ outcome }) => outcome !== 'refused');
+}

@@ -1,0 +1,85 @@
+/** Links between the calls of one client or actor, whose state connects them. */
+
+import { isSpawned } from '../places.ts';
+import { type Call, canChange } from './calls.ts';
+import { type Graph, isAlike, type Link, ranked, reactionMax, workOf } from './graph.ts';
+import { interruptionsOf } from './suspicion.ts';
+
+export function partyLinks(call: Call, graph: Graph): readonly Link[] {
+  return [earlierWork, interrupted, reactions, handling].flatMap((links) => links(call, graph));
+}
+
+/** What a party has read and done before. A call to an actor also depends on the state that earlier ones have left. */
+function earlierWork(call: Call, graph: Graph): readonly Link[] {
+  const { from, to, watch } = call.message;
+  if (watch !== undefined) return [];
+  return [from, to].flatMap((party) => {
+    const before = workOf(party, graph)
+      .filter(({ number }) => number < call.number)
+      .toReversed();
+    // The last call from the same line belongs to the operation before this one.
+    const last = before.findIndex((other) => isFromSameLine(other, call) && other.outcome === 'done');
+    const isState = isSpawned(party) && party === to;
+    const operation = before.slice(0, last === -1 || isState ? undefined : last);
+    const suspects = before.filter((other) => graph.suspicions.has(other));
+    return [
+      ...ranked(withoutBacklog(operation).slice(0, 2 * reactionMax), 0.6, graph),
+      ...ranked(suspects, isSpawned(party) ? 1.3 : 2, graph),
+    ];
+  });
+}
+
+/** A stream can deliver many items at once, so only the last one says something about the next call. */
+function withoutBacklog(calls: readonly Call[]): readonly Call[] {
+  const item = calls.find(({ message }) => message.watch !== undefined);
+  return calls.filter((call) => call === item || call.message.watch === undefined);
+}
+
+/** What a party did at the same line before its last interruption, and how it got its state after it. */
+function interrupted(call: Call, graph: Graph): readonly Link[] {
+  const { from, to, watch } = call.message;
+  return (watch === undefined && canChange(call) ? [from, to] : []).flatMap((party) => {
+    const last = interruptionsOf(party, graph.events).findLast(({ after }) => after < call.number);
+    if (last === undefined) return [];
+    const work = workOf(party, graph).filter(({ number }) => number < call.number);
+    const same = work.findLast((other) => other.number <= last.after && isAlike(other, call));
+    const loads = work.filter((other) => other.number > last.after && other.party === party && other.reads.length > 0);
+    const links = [
+      ...ranked(same === undefined ? [] : [same], 0.7, graph, true),
+      ...ranked(loads.slice(0, 2), 1, graph),
+    ];
+    // A client keeps its state during a fault, so the fault is more likely to matter soon after it.
+    return isSpawned(party) || work.filter(({ number }) => number > last.after).length <= 2 * reactionMax ? links : [];
+  });
+}
+
+/** What a party did after a call that went wrong, and the next steps of an operation, which can have gone wrong. */
+function reactions(call: Call, graph: Graph): readonly Link[] {
+  const after = workOf(call.party, graph).filter(({ number, party }) => number > call.number && party === call.party);
+  const next = after
+    .filter(({ series, message }) => series !== call.series && message.watch === undefined)
+    .slice(0, reactionMax);
+  if (call.outcome === 'failed') return ranked(next, 0.5, graph);
+  const again = next.findIndex((other) => isFromSameLine(other, call));
+  const operation = again === -1 ? next : next.slice(0, again);
+  const isTroubled = (other: Call): boolean => other.outcome !== 'done' || graph.suspicions.has(other);
+  if (!canChange(call)) return [];
+  return [...ranked(operation.filter(isTroubled), 0.7, graph), ...ranked(operation, 1.5, graph)];
+}
+
+/** The calls that an actor has made for an `ask`, and the `ask` for which it has made a call. */
+function handling(call: Call, graph: Graph): readonly Link[] {
+  const { from, to, watch } = call.message;
+  const until = ({ reply }: Call): number => reply?.number ?? 0;
+  const made = workOf(to, graph).filter(
+    ({ number, party }) => party === to && number > call.number && number < until(call),
+  );
+  const asks = workOf(from, graph).filter(
+    (ask) => ask.party !== from && ask.number < call.number && until(ask) > call.number,
+  );
+  return watch === undefined ? [...ranked(made, 0.4, graph), ...ranked(asks, 0.4, graph)] : [];
+}
+
+function isFromSameLine(one: Call, other: Call): boolean {
+  return one.party === other.party && isAlike(one, other);
+}

@@ -1,0 +1,71 @@
+/**
+ * Finds the calls that led to a violation. It starts with the symptoms, and follows the links from each call to its
+ * causes, the nearest first, until the trace is full.
+ */
+
+import { isUser } from '../places.ts';
+import { type Call, canChange, isCoordination, isUpkeep } from './calls.ts';
+import { type Graph, type Link, ranked } from './graph.ts';
+import { holdLinks } from './hold-links.ts';
+import { keyLinks } from './key-links.ts';
+import { partyLinks } from './party-links.ts';
+
+/** More messages would hide the cause. */
+const messagesMax = 36;
+/** A call that is further than this from the nearest one is unlikely to matter. */
+const distanceMax = 3.2;
+/** How far inside of that limit the calls under suspicion begin, even if no link leads to them. */
+const unlinked = 0.5;
+/** More equal calls than this are a poll, and no duplicate. */
+const duplicatesMax = 3;
+
+/** Returns the calls, the likeliest causes first. `seen` are the symptoms of the violation. */
+export function sliceOf(graph: Graph, seen: readonly Link[]): readonly Call[] {
+  const nearest = seen.reduce((least, [, distance]) => Math.min(least, distance), distanceMax);
+  const suspects = graph.all.filter((call) => graph.suspicions.has(call) && isUser(call.party));
+  const guesses = ranked(suspects.toReversed(), 0, graph);
+  const open = new Map<Call, number>();
+  const reach = (links: readonly Link[], from: number): void => {
+    for (const [call, distance] of links)
+      if (from + distance < (open.get(call) ?? distanceMax)) open.set(call, from + distance);
+  };
+  reach(seen, -nearest);
+  reach(guesses, distanceMax - unlinked);
+  const chosen = new Map<string, Call>();
+  const nextOf = (): Link | undefined => {
+    const [next] = [...open].filter(([call]) => !chosen.has(placeOf(call, graph))).toSorted(byDistance);
+    // If no link leads to a call under suspicion, the last one is still the best guess.
+    const hasSuspect = [...chosen.values()].some((call) => graph.suspicions.has(call));
+    return next ?? (hasSuspect ? undefined : guesses.toSorted(byDistance)[0]);
+  };
+  let messages = 0;
+  while (messages < messagesMax) {
+    const next = nextOf();
+    if (next === undefined) break;
+    const [call, distance] = next;
+    chosen.set(placeOf(call, graph), call);
+    messages += call.reply === undefined ? 1 : 2;
+    reach(linksOf(call, graph), distance);
+  }
+  // Of equal tells, the first one has changed the state of the receiver.
+  const firstOf = (call: Call): Call | undefined => graph.ofSeries.get(call.series)?.[0];
+  const isGossip = (place: string, call: Call): boolean =>
+    place === call.series && call.message.type.startsWith('tell ');
+  return [...chosen].map(([place, call]) => (isGossip(place, call) ? (firstOf(call) ?? call) : call));
+}
+
+function linksOf(call: Call, graph: Graph): readonly Link[] {
+  const kinds = isCoordination(call) ? [holdLinks] : [keyLinks, partyLinks, holdLinks];
+  return kinds.flatMap((links) => links(call, graph));
+}
+
+/** One call stands for its repetitions, unless a fault has hit only some of them. */
+function placeOf(call: Call, { suspicions, ofSeries }: Graph): string {
+  const isDuplicate = canChange(call) && (ofSeries.get(call.series)?.length ?? 0) <= duplicatesMax;
+  const isOwn = call.outcome === 'done' && (isDuplicate || suspicions.has(call) || isUpkeep(call));
+  return isOwn ? String(call.number) : call.series;
+}
+
+function byDistance([one, near]: Link, [other, far]: Link): number {
+  return near - far || other.number - one.number;
+}

@@ -1,0 +1,20 @@
+/** Faults and elections excuse a cluster that is late, or whose clocks disagree. */
+
+import { countUpTo } from '../../../common/core/collections.ts';
+import { isUser } from '../places.ts';
+import type { RunEvent, RunMessage } from '../run-message.ts';
+
+/** Returns a function that tells for how long the members had had no fault and no election when a message was sent. */
+export function calmBefore(events: readonly RunEvent[] = []): (message: RunMessage) => number {
+  let open = 0;
+  const changes = events.flatMap(({ after, atMs, about, text }) => {
+    if (about.split(', ').every(isUser)) return [];
+    if (/^(\w+ begins|paused|killed)$/.test(text)) open += 1;
+    if (/^(\w+ ends|resumed|restarted)$/.test(text)) open = Math.max(0, open - 1);
+    return [{ after, sinceMs: open > 0 ? Infinity : atMs }];
+  });
+  return ({ number, atMs }) => {
+    const last = changes[countUpTo(changes, number - 1, ({ after }) => after) - 1];
+    return Math.max(0, atMs - (last?.sinceMs ?? -Infinity));
+  };
+}

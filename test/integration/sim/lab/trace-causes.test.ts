@@ -1,0 +1,86 @@
+/**
+ * Goal: the trace of a user's bug shows its cause in a page, and no trace accuses a correct cluster. Method: the
+ * programs of benchmarks/user-bugs with their fault plans, and built-in workloads under faults.
+ */
+import { resolve } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { loadUserBug } from '../../../../benchmarks/user-bugs.ts';
+import { violationsOf } from '../../../../src/lab/engine/core/violation.ts';
+import { TrialPool } from '../../../../src/lab/engine/trial-pool.ts';
+import { rules } from '../../../../src/lab/replay/core/selection.ts';
+import { traceOf } from '../../../../src/lab/replay/core/trace.ts';
+
+const seedsMax = 20;
+const pool = new TrialPool(1);
+
+afterAll(() => pool[Symbol.dispose]());
+
+test.for(['archive', 'credits', 'meters', 'scanner'])('the trace of %s shows the cause', async (name) => {
+  const { buggy, faults, seed: first, cause } = await loadUserBug(name);
+  for (let seed = first; seed < first + seedsMax; seed += 1) {
+    const options = { faults, endsEarly: true };
+    const trial = { seed, subject: 'workloads', module: resolve(buggy), options, steps: [] } as const;
+    const { verdict, log } = await pool.run({ trial, record: 'messages' });
+    const [violation] = violationsOf(verdict);
+    if (violation === undefined) continue;
+    const { text, lines } = traceOf(log, violation);
+    for (const pattern of cause) expect(text).toMatch(pattern);
+    expect(lines.length).toBeLessThan(60);
+    expect(rules.flatMap((rule) => rule(log))).toEqual([]);
+    return;
+  }
+  throw new Error('no seed shows the bug');
+});
+
+const ofStore = ['registers', 'locks', 'elections', 'leases', 'ranges'];
+const ofApi = ['objects', 'counters', 'finalizers', 'watchers', 'reads', 'owners'];
+
+test.for([
+  [
+    ofStore,
+    { masters: 3 },
+    [
+      { at: '300ms', pause: 'leader', for: '1500ms' },
+      { driftClock: 'leader', rate: 4, for: '2s' },
+    ],
+  ],
+  [
+    ofStore,
+    { masters: 1 },
+    [
+      { at: '100ms', addMasters: 1 },
+      { at: '200ms', pause: 'random client', for: '1500ms' },
+    ],
+  ],
+  [
+    ofApi,
+    { masters: 3 },
+    [
+      { at: '200ms', kill: 'leader', for: '300ms' },
+      { at: '700ms', compact: 'history' },
+    ],
+  ],
+  [
+    ofApi,
+    { masters: 3 },
+    [
+      { delayWatches: 'every master', by: ['1ms', '400ms'], for: '1s' },
+      { at: '300ms', isolate: 'leader', for: '600ms' },
+    ],
+  ],
+] as const)('no remark accuses a correct cluster: case %$', async ([runs, cluster, steps]) => {
+  const workloads = runs.map((run) => ({ run, rate: 10 }));
+  const options = {
+    ...cluster,
+    nodes: 0,
+    controllers: ['garbage-collector'],
+    scheduler: false,
+    workloads,
+    seconds: 1.5,
+  };
+  const trial = { seed: 1, subject: 'workloads', module: null, options, steps } as const;
+  const { verdict, log } = await pool.run({ trial, record: 'messages' });
+  expect(violationsOf(verdict)).toEqual([]);
+  expect(log.messages.length).toBeGreaterThan(1_000);
+  expect(rules.flatMap((rule) => rule(log))).toEqual([]);
+});
