@@ -113,10 +113,10 @@ export function select(record: RunRecord, subject: Subject, ending: Ending): Sel
   return { messages: chosen.length > 0 ? chosen : causesOf(messages.slice(0, end)), remarks, end, leftOut };
 }
 
-function lastRace({ messages, events }: RunRecord, subject: Subject, end: number): readonly Remark[] {
-  const calls = callsOf(messages, end);
+function lastRace(record: RunRecord, subject: Subject, end: number): readonly Remark[] {
+  const calls = callsOf(record, end);
   const writes = calls.all.filter((call) => call.revision > 0 && call.writes.some((part) => subject.has(part)));
-  return raceOf(writes.slice(-2).toReversed(), calls.all, calls, events);
+  return raceOf(writes.slice(-2).toReversed(), calls.all, calls, record.events);
 }
 
 /** Takes one remark of each rule: the nearest before a known end, or else the first. */

@@ -8,7 +8,7 @@ import { explain } from './causes/explanation.ts';
 import { mentions, termsOf, vaguenessOf } from './causes/terms.ts';
 import { aligned, remarkRow, rowOf, seconds } from './lines.ts';
 import type { FoundMoment } from './moment.ts';
-import { controllerPath, isSpawned, isUser, memberOf, placeOf } from './places.ts';
+import { controllerPath, isProgram, isSpawned, isUser, memberOf, placeOf } from './places.ts';
 import { concerning } from './remarks/stuck.ts';
 import { inOrder, type Part, type RunEvent, type RunMessage, type RunRecord } from './run-message.ts';
 import { type Selection, select, selectStuck } from './selection.ts';
@@ -141,7 +141,10 @@ function eventsOf({ events, messages: all }: RunRecord, selection: Selection): r
   // A contender that waits has a lease without a key.
   const isIdle = (text: string): boolean =>
     /^loses lease \d+:/.test(text) && !names.has(text.slice('loses '.length, text.indexOf(':')));
-  const past = events.filter(({ atMs, text }) => atMs <= untilMs && !repeatedEvent.test(text) && !isIdle(text));
+  // No message shows by how much it was delayed on the link of a client.
+  const isTold = ({ about, text }: RunEvent): boolean =>
+    repeatedEvent.test(text) && !(text.startsWith('delay') && about.split(', ').some(isProgram));
+  const past = events.filter((event) => event.atMs <= untilMs && !isTold(event) && !isIdle(event.text));
   if (hasAllFaults && past.length <= 2 * eventsMax) return past;
   const shown = past.filter(({ atMs, about, text }) => {
     if (about === controllerPath || (isSpawned(about) && members.has(about) && !/ (begins|ends)$/.test(text)))

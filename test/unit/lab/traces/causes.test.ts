@@ -161,3 +161,22 @@ test('a stale read leads to the write that it has missed', () => {
   run.put(ann, 'sale-t123', 'low');
   expect(run.trace('t123 is wrong')).toMatch(/put price = high[^]*get price \(serializable\)[^]*put sale-t123/);
 });
+
+test.for([
+  ['drop', 'If this one is lost, it gets no reply to 21.'],
+  ['delay', 'so this reply can arrive late.'],
+])('a %s fault on a client leads to the reply that it has hit, and to the retry', ([fault, remark]) => {
+  const run = new Script();
+  times(60, (index) => {
+    run.put(ann, 'sum', String(index));
+    if (index !== 10) return;
+    const reply = run.messages.pop();
+    run.event(ann, `${fault} begins`);
+    run.messages.push(reply);
+    run.event(ann, `${fault} ends`);
+  });
+  run.get(check, 'sum');
+  expect(run.trace('it is wrong')).toMatch(
+    new RegExp(`put sum = 10 [^]*${fault} begins\\n.*reply to 21.*\\n.*${remark}[^]*put sum = 11 `),
+  );
+});

@@ -3,7 +3,8 @@
 import { addTo, groupBy } from '../../../common/core/collections.ts';
 import { contestOf } from '../contests.ts';
 import { isInner, isSpawned, isStore, isUser, programPath } from '../places.ts';
-import type { Part, RunMessage } from '../run-message.ts';
+import type { Part, RunMessage, RunRecord } from '../run-message.ts';
+import { duringClientFault } from './client-faults.ts';
 import { difference, idsIn } from './terms.ts';
 
 /** A request with its reply, a `tell`, or an item of a watch or a stream. */
@@ -54,7 +55,8 @@ const granting = 'grant a lease';
 const leaseObject = /^coordination\.k8s\.io\/leases\//;
 
 /** Returns the calls that begin up to the message `end`. */
-export function callsOf(messages: readonly RunMessage[], end: number): Calls {
+export function callsOf({ messages, events }: RunRecord, end: number): Calls {
+  const mayBeLost = duringClientFault(events, 'drop');
   const replies = new Map(messages.flatMap((each) => (each.answers === undefined ? [] : [[each.answers, each]])));
   const lastSent = new Map(messages.map((message) => [message.from, message]));
   const endMs = messages.at(-1)?.atMs ?? 0;
@@ -66,9 +68,8 @@ export function callsOf(messages: readonly RunMessage[], end: number): Calls {
     if (!isCall(message, messages)) return [];
     const answer = replies.get(message.number);
     const isLast = lastSent.get(message.from) === message && endMs - message.atMs < openMs;
-    return [
-      callOf(message, answer, { outcome: outcomeOf(message, answer, isLast), words: wordsOf(message, known) }, end),
-    ];
+    const outcome = answer !== undefined && mayBeLost(answer) ? 'failed' : outcomeOf(message, answer, isLast);
+    return [callOf(message, answer, { outcome, words: wordsOf(message, known) }, end)];
   });
   const ofParty = new Map<string, Call[]>();
   const ofId = new Map<string, Call[]>();

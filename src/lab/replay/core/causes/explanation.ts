@@ -10,6 +10,7 @@ import type { Part, RunMessage, RunRecord } from '../run-message.ts';
 import { brokenPromises, completed, type Selection } from '../selection.ts';
 import { Subject } from '../subject.ts';
 import { type Call, callsOf, endOf, revisionOf } from './calls.ts';
+import { duringClientFault } from './client-faults.ts';
 import type { Graph } from './graph.ts';
 import { namedAmong } from './key-links.ts';
 import { sliceOf } from './slice.ts';
@@ -28,7 +29,7 @@ export interface Explanation {
 /** `revision` is that of the change which has violated an invariant, or 0. Returns null if no call is related. */
 export function explain(record: RunRecord, violation: RunViolation, end: number, revision: number): Explanation | null {
   const events = record.events.filter(({ after }) => after <= end);
-  const calls = callsOf(record.messages, end);
+  const calls = callsOf(record, end);
   const terms = termsOf(violation, (term) => calls.all.some((call) => isAbout(call, term)));
   const graph = {
     ...calls,
@@ -45,10 +46,7 @@ export function explain(record: RunRecord, violation: RunViolation, end: number,
     ...broken.remarks,
     // Clients race all the time. That is only a cause if the cluster has kept its promises.
     ...(broken.remarks.length > 0 ? [] : raceOf(slice, slice, graph, events)),
-    ...slice.flatMap((call) => [
-      ...repetitions(call, calls.ofSeries.get(call.series) ?? []),
-      ...hiddenEffect(call, graph),
-    ]),
+    ...fatesOf(slice, graph),
   ];
   const cited = remarks.flatMap(({ about, cites }) => [about, ...cites].flatMap((n) => record.messages[n - 1] ?? []));
   const own = slice.flatMap((call) => [
@@ -71,6 +69,25 @@ export function explain(record: RunRecord, violation: RunViolation, end: number,
 function footOf(omitted: number, name = 'NAME'): readonly string[] {
   const advice = `To list all messages about a name, replay with --about ${name}`;
   return omitted === 0 ? [] : [`(${countText(omitted, 'other call')} of your code omitted. ${advice}.)`];
+}
+
+/** Tells what has become of calls, where their messages do not show it. */
+function fatesOf(slice: readonly Call[], graph: Graph): readonly Remark[] {
+  const mayBeLost = duringClientFault(graph.events, 'drop');
+  const mayBeLate = duringClientFault(graph.events, 'delay');
+  return slice.flatMap((call) => {
+    const { number, party, reply } = call;
+    const remark = (text: string): Remark => ({ about: endOf(call), cites: [], text });
+    const client = placeOf(party);
+    if (reply !== undefined && mayBeLost(reply))
+      return [remark(`A fault drops messages of ${client}. If this one is lost, it gets no reply to ${number}.`)];
+    const isLate = reply !== undefined && mayBeLate(reply) && graph.suspicions.has(call);
+    return [
+      ...(isLate ? [remark(`A fault delays messages of ${client}, so this reply can arrive late.`)] : []),
+      ...repetitions(call, graph.ofSeries.get(call.series) ?? []),
+      ...hiddenEffect(call, graph),
+    ];
+  });
 }
 
 /** A request that fails again and again is shown once. */

@@ -1,6 +1,6 @@
 /** Links between the calls of one client or actor, whose state connects them. */
 
-import { isSpawned } from '../places.ts';
+import { isProgram, isSpawned } from '../places.ts';
 import { type Call, canChange } from './calls.ts';
 import { type Graph, isAlike, type Link, ranked, reactionMax, workOf } from './graph.ts';
 import { interruptionsOf } from './suspicion.ts';
@@ -60,6 +60,8 @@ function reactions(call: Call, graph: Graph): readonly Link[] {
     .filter(({ series, message }) => series !== call.series && message.watch === undefined)
     .slice(0, reactionMax);
   if (call.outcome === 'failed') return ranked(next, 0.5, graph);
+  // Its party can have given up waiting for the reply, and retried.
+  if (graph.suspicions.get(call) === 'suspect' && isProgram(call.party)) return ranked(next, 0.7, graph);
   const again = next.findIndex((other) => isFromSameLine(other, call));
   const operation = again === -1 ? next : next.slice(0, again);
   const isTroubled = (other: Call): boolean => other.outcome !== 'done' || graph.suspicions.has(other);

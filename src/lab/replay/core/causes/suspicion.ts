@@ -4,6 +4,7 @@
  */
 
 import { countUpTo, groupBy } from '../../../common/core/collections.ts';
+import { isProgram } from '../places.ts';
 import type { RunEvent } from '../run-message.ts';
 import {
   acquires,
@@ -88,7 +89,11 @@ function aroundInterruptions({ ofParty }: Calls, events: readonly RunEvent[]): r
 /** Returns the events after which a party goes on with an outdated state, or with none. */
 export function interruptionsOf(party: string, events: readonly RunEvent[]): readonly RunEvent[] {
   const isOwn = (path: string): boolean => `${party}/`.startsWith(`${path}/`);
-  return events.filter(({ about, text }) => interruption.test(text) && about.split(', ').some(isOwn));
+  // The messages of an actor show these faults themselves.
+  const isOnLink = (text: string): boolean => isProgram(party) && /^(drop|delay) begins$/.test(text);
+  return events.filter(
+    ({ about, text }) => (interruption.test(text) || isOnLink(text)) && about.split(', ').some(isOwn),
+  );
 }
 
 /** Returns the acquisitions of what a party has lost later, each with the next acquisition. */
