@@ -121,7 +121,7 @@ export class Graph {
     if (present === undefined || (old !== null && object !== null && isAlike(old, object))) return [...keys];
     if (object === null) this.#unjudged.delete(`${cache} ${objectKey(present)}`);
     else if (concernsItself(object)) keys.add(`${cache} ${objectKey(object)}`);
-    if (object === null || (isBeingDeleted(object) && (old === null || !isBeingDeleted(old)))) {
+    if (object === null || begins(isBeingDeleted, old, object) || begins(isDeletingDependents, old, object)) {
       this.#addDependents(uidOf(present), object === null ? this.#resourceOf(cache) : undefined, caches, keys);
     }
     if (old === null) return [...keys];
@@ -279,6 +279,11 @@ function isAlike({ metadata: old }: KubeObject, { metadata }: KubeObject): boole
     equalJson(old.finalizers, metadata.finalizers) &&
     equalJson(old.ownerReferences, metadata.ownerReferences)
   );
+}
+
+/** A second deletion can turn an owner that was orphaning its dependents into one that waits for them. */
+function begins(isSo: (object: KubeObject) => boolean, old: KubeObject | null, object: KubeObject): boolean {
+  return isSo(object) && (old === null || !isSo(old));
 }
 
 function concernsItself(object: KubeObject): boolean {
