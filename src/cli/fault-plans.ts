@@ -5,7 +5,7 @@ import { parseFaultPlan } from '../cluster/faults/core/parse-plan.ts';
 import type { FaultPlan } from '../cluster/faults/core/plan.ts';
 import { FaultPlanError } from '../cluster/faults/core/plan-error.ts';
 import { readyFaultPlans } from '../cluster/faults/core/ready-plans.ts';
-import type { FaultReport } from '../cluster/faults/core/report.ts';
+import { type FaultReport, faultProblem } from '../cluster/faults/core/report.ts';
 import { describeKinds } from '../cluster/faults/core/typed-fault.ts';
 import { readStrictYaml } from '../kubernetes/api/yaml/yaml-text.ts';
 import { readTextFile } from '../platform/io/text-file.ts';
@@ -61,7 +61,7 @@ export async function askForFaults(
 ): Promise<number> {
   const report = (await ask(surroundings, name, command)) as FaultReport;
   printResult(surroundings.terminal, output, reportText(report), report);
-  return report.faults.every(({ prevented }) => prevented === null) ? 0 : 1;
+  return report.faults.every((fault) => faultProblem(fault) === null) ? 0 : 1;
 }
 
 /** Resolves with a built-in plan or the plan in a file. */
@@ -88,12 +88,12 @@ async function planIn(path: string): Promise<FaultPlan> {
 
 function reportText({ faults, fromMs, seed }: FaultReport): string {
   const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`;
-  const rows = faults.map(({ fault, targets, prevented, ...when }) => [
+  const rows = faults.map(({ fault, targets, ...rest }) => [
     fault,
     targets.join(', ') || '-',
-    seconds(when.fromMs - fromMs),
-    seconds(when.untilMs - fromMs),
-    prevented ?? '-',
+    seconds(rest.fromMs - fromMs),
+    seconds(rest.untilMs - fromMs),
+    faultProblem(rest) ?? '-',
   ]);
   return `${alignedColumns([['FAULT', 'TARGETS', 'FROM', 'UNTIL', 'PROBLEM'], ...rows])}\nseed ${seed}`;
 }

@@ -224,22 +224,23 @@ export class FaultRun {
     // The end can come while the fault is still being injected.
     const end$ = new ReplaySubject<Occurrence>(1);
     const listening = (step.until === null ? NEVER : this.#sources.occurrences$(step.until)).subscribe(end$);
-    let prevented: string | null = null;
+    let outcome: Pick<InjectedFault, 'prevented' | 'healError'> = { prevented: null };
     try {
       const { untilMs, ...begun } = known ?? (await this.#begin(step, { name, number, fromMs, random }));
       injection = begun.injection;
       if (untilMs !== null) {
-        if (!this.#isAborted) prevented = await this.#waitForEnd(name, untilMs, end$);
+        if (!this.#isAborted) outcome = { prevented: await this.#waitForEnd(name, untilMs, end$) };
         if (this.#heals) {
           await this.#change(() => this.#sources.injector.heal(injection));
           this.#tell('faultHealed', step, injection);
         }
       }
     } catch (error) {
-      prevented = (error as Error).message;
+      const { message } = error as Error;
+      outcome = this.#begun.has(name) ? { prevented: null, healError: message } : { prevented: message };
     }
     listening.unsubscribe();
-    this.#note(step, number, { targets: injection.targets, fromMs, prevented });
+    this.#note(step, number, { targets: injection.targets, fromMs, ...outcome });
   }
 
   /** Waits for the end of a fault. Resolves with the error of a trigger that cannot be watched, or with null. */
@@ -301,7 +302,7 @@ export class FaultRun {
   #note(
     { index: step, fault }: PlannedStep,
     number: number,
-    reported: Pick<InjectedFault, 'targets' | 'fromMs' | 'prevented'>,
+    reported: Pick<InjectedFault, 'targets' | 'fromMs' | 'prevented' | 'healError'>,
   ): void {
     const ended = { step, fault, untilMs: this.#sources.fabric.trueMs(), ...reported };
     this.#faults.push(ended);

@@ -22,7 +22,7 @@ import {
   runningStatus,
   type ToWall,
 } from './core/plan-objects/plan-status.ts';
-import type { FaultProgress } from './core/report.ts';
+import { type FaultProgress, faultProblem } from './core/report.ts';
 import type { FaultPlans } from './fault-plans.ts';
 import { StatusWriter } from './status-writer.ts';
 
@@ -118,7 +118,7 @@ export class PlanObjects {
     const onFault = (fault: FaultProgress): void => {
       faults[fault.number] = fault;
       writer.write(status());
-      if (fault.untilMs === null || fault.prevented !== null) void this.#tell(plan, fault);
+      if (fault.untilMs === null || faultProblem(fault) !== null) void this.#tell(plan, fault);
     };
     try {
       const report = await plans.run(plan.spec, { signal: abort.signal, onFault });

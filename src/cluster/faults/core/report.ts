@@ -11,8 +11,10 @@ export interface InjectedFault {
   /** When the fault began and ended, on the cluster's clock (`cluster.nowMs()`). */
   readonly fromMs: number;
   readonly untilMs: number;
-  /** The reason why the fault did not begin or did not end as planned, or null. */
+  /** The reason why the fault was not injected, or why it was ended at once, or null. */
   readonly prevented: string | null;
+  /** Present only if the fault was injected, but could not be healed: the reason. It may still be in effect. */
+  readonly healError?: string;
 }
 
 /** A fault of a running plan. It is reported when the fault begins, and again when it has ended. */
@@ -31,4 +33,9 @@ export interface FaultReport {
   readonly isAborted: boolean;
   /** The faults, in the order in which they began. */
   readonly faults: readonly InjectedFault[];
+}
+
+/** Returns why a fault did not begin or did not end as planned, or null. */
+export function faultProblem({ prevented, healError }: Pick<InjectedFault, 'prevented' | 'healError'>): string | null {
+  return healError === undefined ? prevented : `not healed: ${healError}`;
 }

@@ -1,6 +1,7 @@
 /** The effect of each type of fault on a simulated cluster, and the state after it has healed. */
 import { filter, firstValueFrom } from 'rxjs';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import { FaultInjector } from '../../../../src/cluster/faults/fault-injector.ts';
 import { Cluster, type FaultAction, type FaultReport } from '../../../../src/index.ts';
 
 /** What a cluster of three masters looks like at one moment. */
@@ -242,4 +243,11 @@ test('a part whose pause ends within a pause of its master runs again with the m
   ];
   await cluster.faults.run({ steps });
   expect(await cluster.store.put('key', 'value')).toBeGreaterThan(0);
+});
+
+test('a fault that cannot be healed is not reported as prevented', async () => {
+  await using cluster = await Cluster.start({ masters: 1, nodes: 0, simulated: { seed: 1 } });
+  vi.spyOn(FaultInjector.prototype, 'heal').mockRejectedValueOnce(new Error('it is stuck'));
+  const { faults } = await cluster.faults.run({ steps: [{ slowDisk: 'master-0', by: '1ms', for: '100ms' }] });
+  expect(faults).toMatchObject([{ targets: ['master-0'], prevented: null, healError: 'it is stuck' }]);
 });

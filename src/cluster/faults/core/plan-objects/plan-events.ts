@@ -2,17 +2,22 @@
 import type { KubeObject } from '../../../../kubernetes/api/object-meta.ts';
 import type { Occurrence } from '../../../../kubernetes/kinds/event/event-recorder.ts';
 import { memberOf } from '../../../../runtime/actor/address.ts';
-import type { FaultProgress } from '../report.ts';
+import { type FaultProgress, faultProblem } from '../report.ts';
 
-/** Returns what happened when a fault began, or could not begin. `nodes` are the names of all nodes. */
+/**
+ * Returns what happened when a fault began, could not begin, or could not be healed. `nodes` are the names of all
+ * nodes.
+ */
 export function eventsOf(plan: KubeObject, fault: FaultProgress, nodes: readonly string[]): readonly Occurrence[] {
   const { step, targets, prevented } = fault;
+  const problem = faultProblem(fault);
+  const failure = prevented === null ? 'FaultNotHealed' : 'FaultPrevented';
   const place = `step ${step} (${fault.fault})`;
   const about = (object: KubeObject, message: string): Occurrence => {
-    const type = prevented === null ? 'Normal' : 'Warning';
-    return { object, fieldPath: '', type, reason: prevented === null ? 'FaultBegan' : 'FaultPrevented', message };
+    const type = problem === null ? 'Normal' : 'Warning';
+    return { object, fieldPath: '', type, reason: problem === null ? 'FaultBegan' : failure, message };
   };
-  if (prevented !== null) return [about(plan, `${place}: ${prevented}`)];
+  if (problem !== null) return [about(plan, `${place}: ${problem}`)];
   const concerned = targets.flatMap((target) => objectOf(fault, target, nodes));
   const message = `${fault.fault} by the fault plan ${plan.metadata.name}`;
   return [about(plan, `${place} of ${targets.join(', ')}`), ...concerned.map((object) => about(object, message))];

@@ -2,7 +2,7 @@
 import type { WallMs } from '../../../../base/brand.ts';
 import { timestampMicros, timestampSeconds } from '../../../../base/time.ts';
 import type { Condition } from '../../../../kubernetes/kinds/condition.ts';
-import type { FaultProgress, FaultReport } from '../report.ts';
+import { type FaultProgress, type FaultReport, faultProblem } from '../report.ts';
 
 export interface FaultPlanStatus {
   readonly startTime?: string;
@@ -38,10 +38,12 @@ export function runningStatus(faults: readonly FaultProgress[], startMs: WallMs,
 
 /** Returns the conditions of a plan that has ended. `Succeeded` is True only if every fault happened. */
 export function finishedStatus({ faults, isAborted }: Ended, nowMs: WallMs): FaultPlanStatus {
-  const prevented = faults.find((fault) => fault.prevented !== null);
-  const message = prevented === undefined ? '' : `step ${prevented.step}, ${prevented.fault}: ${prevented.prevented}`;
+  const odd = faults.find((fault) => faultProblem(fault) !== null);
+  const message = odd === undefined ? '' : `step ${odd.step}, ${odd.fault}: ${faultProblem(odd)}`;
   if (isAborted) return endedStatus(nowMs, { reason: 'Aborted' }, { status: 'False', reason: 'Aborted', message });
-  const failed = prevented && ({ status: 'False', reason: 'FaultPrevented', message } as const);
+  const failed =
+    odd &&
+    ({ status: 'False', reason: odd.prevented === null ? 'FaultNotHealed' : 'FaultPrevented', message } as const);
   return endedStatus(nowMs, { reason: 'Completed' }, failed ?? { status: 'True', reason: 'EveryFaultHappened' });
 }
 
@@ -63,13 +65,14 @@ function endedStatus(nowMs: WallMs, finished: Partial<Condition>, succeeded: Omi
 
 type Ended = Pick<FaultReport, 'faults' | 'isAborted'>;
 
-function faultStatus({ step, fault, targets, fromMs, untilMs, prevented }: FaultProgress, toWall: ToWall): FaultStatus {
+function faultStatus({ step, fault, targets, fromMs, untilMs, ...rest }: FaultProgress, toWall: ToWall): FaultStatus {
+  const message = faultProblem(rest);
   return {
     step,
     fault,
     targets,
     startTime: timestampMicros(toWall(fromMs)),
     ...(untilMs === null ? {} : { endTime: timestampMicros(toWall(untilMs)) }),
-    ...(prevented === null ? {} : { message: prevented }),
+    ...(message === null ? {} : { message }),
   };
 }
