@@ -1,12 +1,14 @@
 /**
- * The table of all kinds of faults: the fields of a step, what is injected for it, and how a search draws it. The
- * parser, the JSON schema, the command, the dashboard and `fuzz` follow from it.
+ * The table of all kinds of faults: the fields of a step, what is injected for it, how a search draws it, and what it
+ * excuses in a check. The parser, the JSON schema, the CLI, the dashboard, `fuzz` and the verdicts follow from it.
  */
 
 import { Random } from '../../../base/random.ts';
 import { emulatedVersions } from '../../../kubernetes/kinds/features/features.ts';
 import { mastersMax } from '../../options/core/control-plane.ts';
 import type { LinkFault, PlannedAction, Targets } from './actions.ts';
+import type { FaultEffects } from './effects.ts';
+import { controlPlane, interruption, nodeParts, storage } from './effects.ts';
 import * as forms from './forms.ts';
 import type { FaultAction } from './plan.ts';
 
@@ -37,6 +39,8 @@ export interface FaultKind {
   /** How often a search chooses this kind for each type of target. */
   readonly weights: Readonly<Partial<Record<TargetType, number>>>;
   readonly draw: (target: string, duration: string, random: Random) => FaultAction;
+  /** What the fault can cause in a correct cluster. Checks make an allowance for nothing else. */
+  readonly excuses: FaultEffects;
 }
 
 type Values<Of extends Fields> = {
@@ -45,7 +49,7 @@ type Values<Of extends Fields> = {
 
 /** Gives `action` the types of the fields. Each fault that lasts can end early. */
 function kind<Subject, Needs extends Fields, May extends Fields>(
-  row: Pick<FaultKind, 'help' | 'weights' | 'draw'> & {
+  row: Pick<FaultKind, 'help' | 'weights' | 'draw' | 'excuses'> & {
     readonly subject: forms.Form<Subject>;
     readonly needs?: Needs;
     readonly may?: May;
@@ -60,6 +64,7 @@ const lasts = { for: forms.duration };
 const oneWay = { oneWay: forms.flag };
 const byChance = { ...lasts, chance: forms.chance };
 const onLinks = { to: forms.target, ...oneWay };
+const unreliableStore: FaultEffects = { lag: storage, lateWrites: storage, lostHeartbeats: storage };
 const healthyDisk = { type: 'disk', slowerByMs: 0, isFull: false, failure: 0 } as const;
 
 function links(
@@ -70,14 +75,16 @@ function links(
   return { type: 'links', targets, to: to ?? null, oneWay: isOneWay === true, fault };
 }
 
-function messageKind(name: 'drop' | 'duplicate' | 'reorder', help: string, weights: FaultKind['weights']): FaultKind {
+function messageKind(
+  name: 'drop' | 'duplicate' | 'reorder',
+  row: Pick<FaultKind, 'help' | 'weights' | 'excuses'>,
+): FaultKind {
   return kind({
-    help,
+    ...row,
     subject: forms.target,
     needs: byChance,
     may: onLinks,
     action: (targets, values) => links(targets, values, { [name]: values.chance }),
-    weights,
     draw: (target, duration, random) =>
       ({ [name]: target, chance: random.pick([0.05, 0.2, 0.5]), for: duration }) as unknown as FaultAction,
   });
@@ -91,6 +98,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     action: (targets) => ({ type: 'kill', targets }),
     weights: { master: 16, part: 6, node: 6, actor: 20, controller: 6, child: 20 },
     draw: (kill, duration) => ({ kill, for: duration }),
+    excuses: { ...interruption, endedContainers: ['runtime'], lateWrites: storage },
   }),
   pause: kind({
     help: 'pauses the targets',
@@ -99,6 +107,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     action: (targets) => ({ type: 'pause', targets }),
     weights: { master: 8, part: 4, node: 2, client: 16, actor: 14, controller: 6, child: 14 },
     draw: (pause, duration) => ({ pause, for: duration }),
+    excuses: interruption,
   }),
   slow: kind({
     help: 'throttles the targets, so that they run for only part of each period',
@@ -107,6 +116,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     action: (targets, { run, of }) => ({ type: 'slow', targets, runMs: run, ofMs: of }),
     weights: { master: 1, controller: 2, child: 4 },
     draw: (slow, duration, random) => ({ slow, run: '10ms', of: random.pick(['50ms', '200ms']), for: duration }),
+    excuses: { ...interruption, lostHeartbeats: controlPlane },
   }),
   isolate: kind({
     help: 'disconnects the targets, as one group, from all others',
@@ -116,6 +126,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     action: (targets, values) => ({ type: 'isolate', targets, oneWay: values.oneWay === true }),
     weights: { master: 12, part: 2, node: 6, client: 6, actor: 10, controller: 4, child: 10 },
     draw: (isolate, duration, random) => ({ isolate, ...(random.chance(0.3) ? { oneWay: true } : {}), for: duration }),
+    excuses: interruption,
   }),
   partition: kind({
     help: 'disconnects groups from each other',
@@ -134,6 +145,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
       ],
       for: duration,
     }),
+    excuses: interruption,
   }),
   delay: kind({
     help: 'delays messages',
@@ -143,11 +155,24 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     action: (targets, values) => links(targets, values, { delayMinMs: values.by[0], delayMaxMs: values.by[1] }),
     weights: { master: 5, node: 1, actor: 6 },
     draw: (delay, duration, random) => ({ delay, by: random.pick(['20ms', '100ms', '400ms']), for: duration }),
+    excuses: interruption,
   }),
-  drop: messageKind('drop', 'drops messages', { master: 3, actor: 8 }),
+  drop: messageKind('drop', {
+    help: 'drops messages',
+    weights: { master: 3, actor: 8 },
+    excuses: { ...interruption, lostHeartbeats: controlPlane },
+  }),
   // Spawned actors are promised each message at most once and in order, so a search leaves theirs alone.
-  duplicate: messageKind('duplicate', 'duplicates one-way messages (tells)', { master: 2 }),
-  reorder: messageKind('reorder', 'reorders one-way messages (tells)', { master: 2 }),
+  duplicate: messageKind('duplicate', {
+    help: 'duplicates one-way messages (tells)',
+    weights: { master: 2 },
+    excuses: { lateWrites: storage },
+  }),
+  reorder: messageKind('reorder', {
+    help: 'reorders one-way messages (tells)',
+    weights: { master: 2 },
+    excuses: { lateWrites: storage },
+  }),
   slowDisk: kind({
     help: 'adds latency to each disk operation',
     subject: forms.target,
@@ -155,6 +180,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     action: (targets, { by }) => ({ ...healthyDisk, targets, slowerByMs: by }),
     weights: { master: 5 },
     draw: (slowDisk, duration, random) => ({ slowDisk, by: random.pick(['20ms', '100ms']), for: duration }),
+    excuses: unreliableStore,
   }),
   fullDisk: kind({
     help: 'fills the disks',
@@ -163,6 +189,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     action: (targets) => ({ ...healthyDisk, targets, isFull: true }),
     weights: { master: 1 },
     draw: (fullDisk, duration) => ({ fullDisk, for: duration }),
+    excuses: unreliableStore,
   }),
   failingDisk: kind({
     help: 'makes disk writes fail, which stops the store replica until the fault ends',
@@ -171,6 +198,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     action: (targets, { chance }) => ({ ...healthyDisk, targets, failure: chance }),
     weights: { master: 1 },
     draw: (failingDisk, duration) => ({ failingDisk, chance: 0.2, for: duration }),
+    excuses: unreliableStore,
   }),
   skewClock: kind({
     help: 'shifts the wall clocks',
@@ -183,6 +211,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
       by: random.pick(['-30s', '-1s', '1s', '30s']),
       for: duration,
     }),
+    excuses: { wrongTime: ['apiserver', 'controllers', ...nodeParts] },
   }),
   driftClock: kind({
     help: 'makes the clocks run faster or slower',
@@ -192,6 +221,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     weights: { master: 1 },
     // Leases assume that clocks run at about the same speed.
     draw: (driftClock, duration, random) => ({ driftClock, rate: random.pick([0.95, 1.05]), for: duration }),
+    excuses: { wrongTime: ['apiserver', 'controllers', ...nodeParts], wrongClockRate: controlPlane },
   }),
   refuseWrites: kind({
     help: 'makes the API servers of the targets refuse writes with status 500',
@@ -205,6 +235,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
       chance: random.pick([0.2, 0.5, 1]),
       for: duration,
     }),
+    excuses: { lag: ['apiserver'], lostHeartbeats: ['apiserver'] },
   }),
   delayWatches: kind({
     help: 'delays watch events from the API servers of the targets, but not other responses',
@@ -217,6 +248,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
       by: ['1ms', random.pick(['50ms', '400ms'])],
       for: duration,
     }),
+    excuses: { lag: ['apiserver'], lostHeartbeats: ['apiserver'] },
   }),
   compact: kind({
     help: 'compacts the store, so that lagging watchers must relist',
@@ -224,6 +256,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     action: () => ({ type: 'compact' }),
     weights: { master: 6 },
     draw: () => ({ compact: 'history' }),
+    excuses: {},
   }),
   deletePods: kind({
     help: 'deletes pods without a grace period',
@@ -231,6 +264,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     action: (pods) => ({ type: 'deletePods', pods }),
     weights: { node: 3 },
     draw: () => ({ deletePods: 'random pod' }),
+    excuses: { deletedPods: ['pod'] },
   }),
   upgrade: kind({
     help: 'stops masters, and starts them with another emulated version at the end',
@@ -240,6 +274,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     // A test relies on the APIs of its version. So a search upgrades only the clusters whose versions it has drawn.
     weights: {},
     draw: (upgrade, duration, random) => ({ upgrade, version: random.pick(emulatedVersions), for: duration }),
+    excuses: { lag: controlPlane, lateWrites: storage, otherVersion: controlPlane },
   }),
   addMasters: kind({
     help: 'adds masters, and with a duration removes them at the end',
@@ -248,6 +283,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     action: (count) => ({ type: 'addMasters', count }),
     weights: { master: 2 },
     draw: (_target, duration) => ({ addMasters: 1, for: duration }),
+    excuses: { lag: storage, lateWrites: storage },
   }),
   removeMasters: kind({
     help: 'removes masters, and with a duration adds new ones at the end',
@@ -256,6 +292,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     action: (targets) => ({ type: 'removeMasters', targets }),
     weights: { master: 2 },
     draw: (removeMasters, duration) => ({ removeMasters, for: duration }),
+    excuses: { lag: controlPlane, lateWrites: storage },
   }),
 };
 
