@@ -4,6 +4,7 @@
  *   npm run sim -- --seeds 1000 [--from 1] [--scenario store] [--threads 2]
  *   npm run sim -- --scenario store --seed 42 --trace        repeats one seed and prints its events
  *   npm run sim -- search [--from 1] [--times 1]             runs all scenarios, and demands their marks
+ *   npm run sim -- checks [--from 1] [--runs 200]            fuzzes the cluster, and demands that each check is applied
  *   npm run sim -- corpus [--candidates 20]                  chooses the seeds of `npm test` again
  *
  * If an invariant is violated, exits with 1 and prints the command that reproduces the run.
@@ -11,6 +12,8 @@
 import { writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { Command, InvalidArgumentError } from 'commander';
+import { fuzz } from '../src/lab/index.ts';
+import { catalog } from '../src/lab/stress/catalog.ts';
 import { chooseSeeds, corpusFile } from '../test/sim/corpus.ts';
 import { describeViolation, type Scenario, type ScenarioResult } from '../test/sim/scenario.ts';
 import { scenarios } from '../test/sim/scenarios/scenarios.ts';
@@ -25,6 +28,8 @@ interface Options {
   readonly trace?: true;
   readonly threads: number;
 }
+
+const searchesMax = 4;
 
 const program = new Command('npm run sim --')
   .enablePositionalOptions()
@@ -46,6 +51,12 @@ program
   .option('--times <count>', 'multiplies the numbers of seeds', wholeNumber, 1)
   .action(search);
 program
+  .command('checks')
+  .description('Fuzzes the cluster, and fails for a violation or for a check that no run applies.')
+  .option('--from <seed>', 'the seed of the first search', wholeNumber, 1)
+  .option('--runs <count>', 'the runs of each search', wholeNumber, 200)
+  .action(applyChecks);
+program
   .command('corpus')
   .description(`Writes cheap seeds that reach all marks to ${corpusFile}.`)
   .option('--candidates <count>', 'the seeds of each scenario to choose from, at least', wholeNumber, 20)
@@ -56,6 +67,28 @@ async function search({ from, times }: { readonly from: number; readonly times: 
   for (const scenario of scenarios.values()) await runUntilMarks(scenario, from, scenario.searchSeeds * times);
   if (process.exitCode === 1)
     console.error(`To repeat the search: npm run sim -- search --from ${from} --times ${times}`);
+}
+
+/** Runs further searches while a check has not been applied, because some need rare objects. */
+async function applyChecks({ from, runs }: { readonly from: number; readonly runs: number }): Promise<void> {
+  const applied = new Set<string>();
+  const listed = new Set<string>();
+  const missing = (): readonly string[] => [
+    ...[...listed].filter((claim) => !applied.has(claim)),
+    // The general checks judge `ranges`.
+    ...Object.keys(catalog).filter(
+      (name) => ![...listed].some((claim) => claim.startsWith(`${name}: `)) && name !== 'ranges',
+    ),
+  ];
+  for (let seed = from; seed < from + searchesMax && missing().length > 0; seed += 1) {
+    const report = await fuzz(null, { seed, runs });
+    console.log(report.text);
+    if (!report.ok) process.exitCode = 1;
+    for (const check of report.checks) listed.add(check.claim);
+    for (const check of report.checks) if (check.applied > 0) applied.add(check.claim);
+  }
+  for (const claim of missing()) console.error(`never applied: ${claim}`);
+  if (missing().length > 0) process.exitCode = 1;
 }
 
 async function writeCorpus({ candidates }: { readonly candidates: number }): Promise<void> {

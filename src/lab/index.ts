@@ -53,6 +53,7 @@ export type {
 } from './designs/options.ts';
 export { type SweepValues, sweep } from './designs/sweep.ts';
 export { shrink } from './engine/shrink.ts';
+export type { AppliedCheck } from './fuzz/core/check-tally.ts';
 export type { FuzzFailure, FuzzProgress, FuzzReport } from './fuzz/core/report.ts';
 export { type FuzzOptions, fuzz, type HuntOptions, hunt } from './fuzz/fuzz.ts';
 export type { ReplayOptions, ReplaySearch } from './fuzz/search-again.ts';
@@ -85,7 +86,7 @@ export { type ScoreOptions, score } from './score/score.ts';
 export type { WorkloadName } from './stress/catalog.ts';
 export type { MeterReading, OutcomeFigures, OutcomeKind } from './stress/core/meter.ts';
 export type { SourceLine } from './stress/core/source-line.ts';
-export type { Finding, SlowMaster, StressVerdict, WorkloadFigures } from './stress/core/verdict.ts';
+export type { Finding, NotApplied, SlowMaster, StressVerdict, WorkloadFigures } from './stress/core/verdict.ts';
 export type { StressFaults } from './stress/faults.ts';
 export type { KeyAnswer, KeyCall } from './stress/histories.ts';
 export type { StressOptions, StressProgress, WorkloadOptions } from './stress/options.ts';

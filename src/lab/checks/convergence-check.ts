@@ -17,15 +17,17 @@ import type { KeyValue, LeaseId, Revision } from '../../store/mvcc/key-value.ts'
 import { attempt } from '../common/attempt.ts';
 import { groupBy } from '../common/core/collections.ts';
 import { lastSegment, namesInText } from '../stress/core/names.ts';
-import { type Finding, type Stuck, unknownFinding } from '../stress/core/verdict.ts';
+import { type CheckResult, findingOf, notApplied, type Stuck, unknownFinding } from '../stress/core/verdict.ts';
 import { WorkloadInvariant } from '../stress/core/workload-invariant.ts';
+import { admissionObstacle } from './core/admission-reach.ts';
+import type { Skipped } from './core/claim.ts';
 import { ClusterState } from './core/cluster-state.ts';
 import {
-  canJudgeObjects,
   convergenceClaims,
+  type ObjectWork,
+  objectWork,
   type PendingWork,
   PendingWorkTracker,
-  pendingObjectWork,
 } from './core/convergence.ts';
 import { type Core, findCore } from './core/core.ts';
 import { containerProblems } from './core/pod-rules.ts';
@@ -38,13 +40,15 @@ export interface ConvergenceSources {
   readonly cluster: Cluster;
   /** Null on real threads. */
   readonly model: ModelCheck | null;
-  /** Objects up to this revision existed before the run. */
+  /** The revision at the start of the run. */
   readonly startRevision: number;
   /** The time for a step of the cluster, in addition to its own timeouts. */
   readonly maxWaitMs: number;
   readonly isOver: () => boolean;
 }
 
+const liveness = 'a healthy majority converges while faults last';
+const fullStore = { skipped: 'the store is full, and refuses the writes of components' };
 const pauseMinMs = 100;
 /** The pause between two looks is this share of the time waited, so that a long wait is cheap. */
 const pauseShare = 0.25;
@@ -67,6 +71,8 @@ export class ConvergenceCheck {
   readonly #servers = new Map<string, ApiClient>();
   /** The invariants that a look has tested. */
   readonly #tested = new Set<PendingWork['claim']>();
+  /** What the last look could not judge. */
+  #skipped: ObjectWork['skipped'] = [];
 
   constructor(sources: ConvergenceSources) {
     this.#sources = sources;
@@ -74,8 +80,8 @@ export class ConvergenceCheck {
     this.#objects = sources.model?.objects ?? new StoredObjects();
   }
 
-  /** `duringFaults`: tests only a cluster that has faults and a core, and returns only violations. */
-  async findings(duringFaults: boolean): Promise<readonly Finding[]> {
+  /** `duringFaults`: tests only a cluster that has faults and a core, and returns one result unless it fails. */
+  async results(duringFaults: boolean): Promise<readonly CheckResult[]> {
     const cluster = this.#cluster;
     const { timing } = cluster.inspection.options;
     const maxWaitMs = this.#sources.maxWaitMs + timing.nodeGraceMs + 4 * timing.jobBackoffMs;
@@ -86,7 +92,15 @@ export class ConvergenceCheck {
     const firstMs = startMs;
     for (let core = coreOf(cluster); !this.#sources.isOver(); core = coreOf(cluster)) {
       const hasCore = core.masters.length > 0;
-      if (duringFaults ? core.isWhole || (!hasCore && cluster.nowMs() - firstMs > coreWithinMs) : !hasCore) return [];
+      if (duringFaults && core.isWhole) return [notApplied('cluster', liveness, 'no fault lasted until the check')];
+      if (!hasCore && (!duringFaults || cluster.nowMs() - firstMs > coreWithinMs))
+        return [
+          notApplied(
+            'cluster',
+            duringFaults ? liveness : 'it converges',
+            'faults leave no majority of healthy masters',
+          ),
+        ];
       const shape = JSON.stringify([core.masters, [...core.nodes]]);
       if (shape !== former) pending = new PendingWorkTracker();
       const found = hasCore ? await this.#look(core, pending.isBusy, cluster.nowMs() - startMs > suspiciousMs) : [];
@@ -99,8 +113,10 @@ export class ConvergenceCheck {
       await cluster.sleep(Math.max(pauseMinMs, waitedMs * pauseShare));
     }
     const lasting = this.#sources.isOver() ? [] : pending.since(cluster.nowMs() - maxWaitMs / 2);
-    const findings = await this.#judge(lasting, duringFaults);
-    return findings.filter(({ outcome }) => !duringFaults || outcome === 'violated');
+    const results = await this.#judge(lasting, duringFaults);
+    if (!duringFaults) return results;
+    const failed = results.filter(({ outcome }) => outcome === 'violated' || outcome === 'unknown');
+    return failed.length > 0 ? failed : [findingOf('cluster', liveness, [])];
   }
 
   /** Explains the object that a workload has waited for in vain. Null if its violation names no stored object. */
@@ -118,7 +134,7 @@ export class ConvergenceCheck {
     return own === undefined ? stuck : { ...stuck, notes: [`${own.text}.`, ...stuck.notes] };
   }
 
-  async #judge(lasting: readonly PendingWork[], duringFaults: boolean): Promise<readonly Finding[]> {
+  async #judge(lasting: readonly PendingWork[], duringFaults: boolean): Promise<readonly CheckResult[]> {
     const cluster = this.#cluster;
     const { etcd } = cluster.inspection.options;
     const atMs = cluster.nowMs();
@@ -135,13 +151,14 @@ export class ConvergenceCheck {
           duringFaults ? `${work.text}, while faults affect only a minority of the masters` : work.text,
           explained.get(work),
         );
-      return own.length > 0 || this.#tested.has(name as PendingWork['claim']) ? [claim.finding()] : [];
+      for (const { skipped } of this.#skipped.filter((each) => each.claim === name)) claim.skip(skipped);
+      return own.length > 0 || this.#tested.has(name as PendingWork['claim']) ? claim.results() : [];
     });
   }
 
   /** Asks the members only when the objects are in order or will never be, because that takes many messages. */
   async #look(core: Core, isBusy: boolean, isSuspicious: boolean): Promise<readonly PendingWork[]> {
-    const { model, startRevision } = this.#sources;
+    const { model } = this.#sources;
     this.#tested.add('progress');
     const read = await attempt(async () => {
       const revision = model?.log.revision ?? (await this.#cluster.store.revision());
@@ -151,30 +168,33 @@ export class ConvergenceCheck {
     const { revision, keyValues } = read.value;
     const stored = keyValues.filter(({ key }) => key.startsWith('/registry/'));
     const state = this.#stateOf(stored, core);
-    const older = stored
-      .filter((each) => each.createRevision <= startRevision)
-      .map((each) => uidOf(this.#objects.of(each)));
-    const isJudged = canJudgeObjects(state) && !(await this.#isFull());
+    const isFull = await this.#isFull();
+    const obstacleTo = isFull ? () => fullStore : admissionObstacle(state);
     const keys = new Map(stored.map((each) => [this.#objects.of(each), each.key]));
-    const pending = (isJudged ? pendingObjectWork(state, new Set(older)) : []).map((each) => ({
-      key: each.object && keys.get(each.object),
-      ...each,
-    }));
-    if (isJudged && core.nodes.size > 0) this.#tested.add('pods');
-    if (isJudged && this.#cluster.inspection.options.controllers.length > 0)
-      this.#tested.add('workloads').add('deletions');
+    const ofObjects = objectWork(state, obstacleTo);
+    const pending = ofObjects.pending.map((each) => ({ key: each.object && keys.get(each.object), ...each }));
+    this.#skipped = ofObjects.skipped;
+    if (core.nodes.size > 0) this.#tested.add('pods');
+    if (this.#cluster.inspection.options.controllers.length > 0) this.#tested.add('workloads').add('deletions');
     const live = [...core.nodes.keys()].filter((node) => core.nodes.get(node) === 'live');
     const members = new Set([...core.masters, ...live]);
     if (pending.length > 0 && !isBusy) return [...pending, ...(isSuspicious ? this.#pendingInformerWork(members) : [])];
     this.#tested.add('leases').add('caches');
     const found = await Promise.all([
       ...this.#withPart(core, 'apiserver').map((master) => this.#pendingMasterWork(master, stored)),
-      ...(isJudged && state.facts.components.has('kubelet') ? live : []).map((node) =>
-        this.#pendingNodeWork(node, state),
+      ...(state.facts.components.has('kubelet') ? live : []).map(async (node) =>
+        (await this.#pendingNodeWork(node, state)).filter(
+          ({ object }) => !this.#isSkipped(object && obstacleTo(object)),
+        ),
       ),
       this.#pendingStoreWork(core, keyValues, revision),
     ]);
     return [...pending, ...found.flat(), ...this.#pendingInformerWork(members)];
+  }
+
+  #isSkipped(obstacle: Skipped | null | undefined): boolean {
+    if (obstacle) this.#skipped = [...this.#skipped, { claim: 'pods', ...obstacle }];
+    return Boolean(obstacle);
   }
 
   /** A master may have left since the core was found. */

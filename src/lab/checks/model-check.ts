@@ -1,6 +1,7 @@
 /**
  * Compares every reply and watch event in a simulated cluster with the committed log, whoever the client is, and the
- * messages between replicas with the rules of Raft. It only listens, so the run is the same as without it.
+ * messages between replicas with the rules of Raft, and audits each commit. It only listens, so the run is the same as
+ * without it.
  */
 
 import { filter, type Observable, Subject, startWith } from 'rxjs';
@@ -23,15 +24,18 @@ import { raftMessageOf } from '../engine/core/flood.ts';
 import { apiRequestIn } from '../replay/core/messages/describe.ts';
 import { isApiServer, isStore } from '../replay/core/places.ts';
 import { namesInText } from '../stress/core/names.ts';
-import type { Sight } from '../stress/core/verdict.ts';
+import type { WorkloadInvariant } from '../stress/core/workload-invariant.ts';
 import { ApiModel } from './core/api-model.ts';
+import type { Claim } from './core/claim.ts';
+import { CommitCheck } from './core/commit-check.ts';
 import { CommittedLog } from './core/committed-log.ts';
 import { DeletionAudit } from './core/deletion-audit.ts';
 import { RaftModel } from './core/raft-model.ts';
 import { ReplicaStates } from './core/replica-states.ts';
 import { StoreLedger } from './core/store-ledger.ts';
 import { compactionProblem, ReplicaFollower, storeReplyProblem, storeWatchJudge } from './core/store-model.ts';
-import { StoredObjects } from './core/view.ts';
+import { StoredObjects, versionsOf, versionsProblem, viewOf } from './core/view.ts';
+import { Writers } from './core/writers.ts';
 
 /** An open question or watch. `judge` returns what is wrong with a reply or an item, or null. */
 interface Exchange {
@@ -42,35 +46,40 @@ interface Exchange {
   readonly judgeLoss?: () => string | null;
 }
 
-type Claim = { readonly note: (violation: string, sight: Partial<Sight>) => void };
-
-type Claims = Readonly<Record<'agreement' | 'deletions', Claim>>;
+type Claims = Readonly<Record<'agreement' | 'deletions' | 'changes', Pick<WorkloadInvariant, 'note' | 'skip'>>>;
 
 type Judges = Pick<Exchange, 'judge' | 'judgeLoss'>;
+
+const compareEveryMs = 250;
 
 export class ModelCheck {
   readonly log = new CommittedLog();
   readonly objects = new StoredObjects();
-  readonly deletions = new DeletionAudit(this.log, this.objects);
+  readonly writers = new Writers();
   /** The error that has ended the check, or null. */
   failure: string | null = null;
   readonly #universe: Universe;
   readonly #claims: Claims;
   readonly #confirmsReads: boolean;
-  readonly #api = new ApiModel(this.log, this.objects);
+  readonly #api = new ApiModel(this.log, this.objects, (reason) => this.#claims.agreement.skip(reason));
+  readonly #deletions = new DeletionAudit(this.log, this.objects, this.writers, this.#claim('deletions'));
+  readonly #commits = new CommitCheck(this.log, this.objects, this.writers, this.#claim('changes'));
   readonly #changes$ = new Subject<Event>();
   readonly #ledger = new StoreLedger();
   readonly #raft = new RaftModel();
   readonly #states = new ReplicaStates();
   readonly #known = new WeakSet<Replica>();
   readonly #replicas = new ReplicaFollower(this.log, (change) => {
-    this.#note('the store', this.#ledger.committed(change, this.#universe.nowMs));
-    const unwanted = this.deletions.committed(change);
-    if (unwanted !== null) this.#claims.deletions.note(unwanted, { names: traceNames(unwanted) });
+    const problem = this.#ledger.committed(change, this.#universe.nowMs);
+    if (typeof problem === 'string') this.#note('the store', problem);
+    else if (problem !== null) this.#claims.agreement.skip(problem.skipped);
+    this.#deletions.committed(change, this.#universe.wallMs);
+    this.#commits.committed(change);
     this.#changes$.next(change);
   });
-  /** Once a clock has run too fast, leases can end early. */
-  #hasDrifted = false;
+  /** The revision at which each informer was last compared with the log, and the time of the next comparison. */
+  readonly #comparedAt = new WeakMap<object, number>();
+  #compareMs = 0;
   /** By the thread of the client and its number for the exchange. */
   readonly #asks = new Map<string, Exchange>();
   readonly #streams = new Map<string, Exchange>();
@@ -119,15 +128,40 @@ export class ModelCheck {
   /** An error here would count as one of the sender. */
   readonly #listener = (message: SentMessage): void => {
     try {
-      this.#hasDrifted ||= this.#universe.hostFaults.clocks.some(({ rate }) => rate > 1);
-      if (this.#hasDrifted) this.#ledger.forgetLeases();
+      const { clocks } = this.#universe.hostFaults;
+      if (clocks.length > 0) this.#deletions.wrongClockRevision = this.log.revision;
+      if (clocks.some(({ rate }) => rate > 1)) this.#ledger.fastClockMs = this.#universe.nowMs;
       this.#follow(message.thread, message.from, raftMessageOf(message.envelope));
       this.#take(message, true);
+      if (this.#universe.nowMs >= this.#compareMs) this.#compareInformers();
     } catch (error) {
       this.failure = String(error);
       this.close();
     }
   };
+
+  #claim(name: keyof Claims): Claim {
+    return {
+      note: (violation) => this.#claims[name].note(violation, { names: traceNames(violation) }),
+      skip: (reason) => this.#claims[name].skip(reason),
+    };
+  }
+
+  /** A cache that has missed an event is right again after the object's next change, or after a relist. */
+  #compareInformers(): void {
+    const { log } = this;
+    const isBusy = log.revision !== this.#comparedAt.get(log);
+    this.#compareMs = this.#universe.nowMs + compareEveryMs;
+    this.#comparedAt.set(log, log.revision);
+    for (const { path, informer } of isBusy ? this.informers() : []) {
+      const { revision, selection, indexer } = informer;
+      const isNew = revision > log.base && this.#comparedAt.get(informer) !== revision;
+      const view = isNew ? viewOf(log, this.objects, selection) : null;
+      this.#comparedAt.set(informer, revision);
+      const problem = view && versionsProblem(versionsOf(view.prefix, indexer.values()), view.at(revision));
+      this.#note(`an informer of ${path}`, problem && `at revision ${revision} ${problem}`);
+    }
+  }
 
   #follow(thread: string, path: string, raft: ReturnType<typeof raftMessageOf> = null): void {
     const [replica] = isStore(path) ? this.#exposed<Replica>(thread, path, 'replica') : [];
@@ -144,7 +178,7 @@ export class ModelCheck {
       case operation.ask:
       case operation.subscribe: {
         const exchanges = envelope[0] === operation.ask ? this.#asks : this.#streams;
-        if (isStore(to) && !isApiServer(from) && writesObjects(envelope[6])) this.deletions.seesAllRequests = false;
+        if (isStore(to) && !isApiServer(from) && writesObjects(envelope[6])) this.writers.bypassesApi = true;
         const judges = isStore(to)
           ? this.#storeJudges(to, envelope[6], isNew)
           : this.#apiJudges(to, envelope[6], isNew);
@@ -201,9 +235,10 @@ export class ModelCheck {
     const known = this.log.revision;
     const asked = apiRequestIn(server, body);
     if (asked?.type !== 'resource') return null;
-    const settle = this.deletions.asked(asked);
+    const settle = this.#deletions.asked(asked);
+    this.#commits.asked(asked);
     const judgeReply = (response: ApiResponse): string | null => {
-      if (response.status < 300 || response.status === 404) settle?.();
+      if (response.status < 500) settle?.();
       return this.#api.replyProblem(asked, response, known);
     };
     if (body.type === 'call') return { judge: judgeReply };

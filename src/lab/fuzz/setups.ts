@@ -67,7 +67,9 @@ const builtIn: readonly (TestOptions & Pick<Setup, 'share'>)[] = [
     workloads: [{ run: 'registers', clients: 4, rate: 20 }, ...paced(['handovers'])],
   },
   // The longest runs begin each spec once.
-  { ...oneMaster, seconds: 1.5, workloads: paced(['conformance']) },
+  { ...oneMaster, nodes: 5, seconds: 1.5, workloads: paced(['conformance']) },
+  { ...clusterWithNodes, share: 0.3, seconds: 6, workloads: paced(['service']) },
+  { ...bareCluster, threadsPerMaster: 1, share: 0.2, workloads: paced(['masters', 'registers']) },
 ];
 
 const fuzzModule: ModuleForm = {

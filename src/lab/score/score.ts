@@ -37,6 +37,8 @@ export interface ScoreOptions {
   readonly onProgress?: (score: BugScore) => void;
 }
 
+type Failure = FailedTrial & { readonly isUndecided: boolean };
+
 const seedsDefault = 20;
 
 const scoreOptions: Check = options({
@@ -69,7 +71,9 @@ export async function score(options: ScoreOptions = {}): Promise<ScoreReport> {
   const runControl = async (seed: number): Promise<readonly ControlFailure[]> => {
     const failed = await firstFailure(pool, trialsOf(null, seed, seed));
     if (failed === null) return [];
-    return [{ seen: sightingOf(failed), file: writeFailure(join(options.folder ?? '', `score-${seed}.json`), failed) }];
+    const { isUndecided, ...saved } = failed;
+    const file = writeFailure(join(options.folder ?? '', `score-${seed}.json`), saved);
+    return [{ seen: sightingOf(failed), file, ...(isUndecided && { undecided: failed.violation.text }) }];
   };
   const planted = await runEach(bugs, lookFor, { threads });
   const controlSeeds = Array.from({ length: control }, (_, index) => index + 1);
@@ -84,14 +88,14 @@ function* trialsOf(bug: BugName | null, firstSeed: number, lastSeed: number): Ge
 }
 
 /** An undecided run is a failure only without a bug. It notices nothing, and a busy machine can be its cause. */
-async function firstFailure(pool: TrialPool, trials: Iterable<Trial>): Promise<FailedTrial | null> {
-  let failed: FailedTrial | null = null;
+async function firstFailure(pool: TrialPool, trials: Iterable<Trial>): Promise<Failure | null> {
+  let failed: Failure | null = null;
   await search<Trial, TrialResult>(listed(trials), (trial) => pool.run({ trial }), {
     isOver: () => failed !== null,
     onResult: (trial, { verdict, trace }) => {
       const undecided = trial.options['bugs'] === undefined ? undecidedOf(verdict) : [];
       const [violation] = [...violationsOf(verdict), ...undecided];
-      if (violation !== undefined) failed = { trial, trace, violation };
+      if (violation !== undefined) failed = { trial, trace, violation, isUndecided: verdict.outcome !== 'violated' };
     },
   });
   return failed;

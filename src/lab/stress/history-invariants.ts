@@ -4,35 +4,40 @@
  */
 
 import { registryPrefix } from '../../control-plane/apiserver/objects/storage/storage-prefix.ts';
-import { History, punctualNodes, unbrokenNodes, untouchedNodes, type Violation } from '../checks/core/history.ts';
+import { overlapping, unknownFaults } from '../checks/core/excuses.ts';
+import { type ExcusableViolation, History } from '../checks/core/history.ts';
 import { type HistoryClaim, historyChecks } from '../checks/core/history-checks.ts';
 import type { WorkloadInvariant } from './core/workload-invariant.ts';
-import { Workload } from './workload.ts';
-
-const failoverMs = 6_000;
+import type { Workload } from './workload.ts';
 
 export class HistoryInvariants {
   /** The uids of the pods that the workload deletes without a grace period. */
   readonly forced = new Set<string>();
   readonly #workload: Workload;
-  /** The violations that a fault of a node would excuse, each once. */
-  readonly #suspected = new Map<string, readonly [WorkloadInvariant, Exclude<Violation, string>]>();
+  /** The checks that no change has concerned so far. */
+  readonly #idle: Set<WorkloadInvariant>;
+  /** The violations that a fault might excuse, each once. */
+  readonly #suspected = new Map<string, readonly [WorkloadInvariant, ExcusableViolation, atMs: number]>();
 
   /** By default, the checks see the objects whose names begin with the prefix of the workload. */
   constructor(workload: Workload, claims: readonly HistoryClaim[], scope = `default/${workload.prefix}-`) {
     this.#workload = workload;
     const history = new History(scope);
-    const { nodeGraceMs } = workload.cluster.inspection.options.timing;
-    const checks = claims.map(
-      (claim) => [workload.invariant(claim), historyChecks[claim](this.forced, nodeGraceMs)] as const,
-    );
-    workload.follow(registryPrefix, (change) => {
-      const entry = history.add(change, workload.cluster.nowMs());
+    const facts = { ...workload.cluster.inspection.options.timing, forced: this.forced };
+    const checks = claims.map((claim) => {
+      const { concerns, begin } = historyChecks[claim];
+      return { invariant: workload.invariant(claim), concerns, check: begin(facts) };
+    });
+    this.#idle = new Set(checks.map(({ invariant }) => invariant));
+    workload.follow(registryPrefix, ({ key, value, revision }) => {
+      const entry = history.add(key, () => value && JSON.parse(value), workload.cluster.nowMs());
       if (entry === null) return;
-      for (const [invariant, check] of checks) {
+      for (const { invariant, concerns, check } of checks) {
+        if (this.#idle.has(invariant) && concerns(entry)) this.#idle.delete(invariant);
         const violation = check(entry);
-        if (typeof violation === 'string') invariant.note(`${violation}, at revision ${change.revision}`);
-        else if (violation !== null) this.#suspected.set(violation.text, [invariant, violation]);
+        if (typeof violation === 'string') invariant.note(`${violation}, at revision ${revision}`);
+        else if (violation !== null && !this.#suspected.has(violation.text))
+          this.#suspected.set(violation.text, [invariant, violation, entry.atMs]);
       }
     });
   }
@@ -40,20 +45,18 @@ export class HistoryInvariants {
   /** Waits for all changes so far. */
   async judge(): Promise<void> {
     await this.#workload.catchUp();
-    const nodes = this.#workload.cluster.nodes();
-    const problems = this.#workload.faults;
-    const { nodeGraceMs, evictionSeconds } = this.#workload.cluster.inspection.options.timing;
-    // With less time, a kubelet may not find a working API server before its pods are evicted.
-    const isPatient = nodeGraceMs + evictionSeconds * 1_000 >= failoverMs;
-    // On real threads, a change arrives some time after its commit.
-    const hasTrueTimes = this.#workload.isSimulated && problems?.every(({ fault }) => fault !== 'driftClock');
-    const spared = {
-      untouched: untouchedNodes(isPatient ? nodes : [], problems),
-      unbroken: unbrokenNodes(nodes, problems),
-      punctual: punctualNodes(nodes, problems),
-      timed: new Set(hasTrueTimes ? nodes : []),
-    };
-    for (const [invariant, { text, node, ifNodeIs }] of this.#suspected.values())
-      if (spared[ifNodeIs].has(node)) invariant.note(text);
+    for (const invariant of this.#idle) invariant.skipAll('no change in this run concerned it');
+    for (const suspected of this.#suspected.values()) this.#judgeSuspected(...suspected);
+  }
+
+  #judgeSuspected(invariant: WorkloadInvariant, violation: ExcusableViolation, atMs: number): void {
+    const { excuses, isSimulated } = this.#workload;
+    const { text, node, effects, sinceMs } = violation;
+    const excuse = excuses.of(effects, { nodes: [node] }).find(overlapping({ fromMs: sinceMs, untilMs: atMs }));
+    if (excuse !== undefined) invariant.skip(excuse.reason);
+    else if (!excuses.areKnown) invariant.doubt ??= `${text}; ${unknownFaults}`;
+    else if (!isSimulated && effects.includes('wrongClockRate'))
+      invariant.doubt ??= `${text}; on real threads, the time of a change is not known exactly, so try a simulation`;
+    else invariant.note(text, { atMs });
   }
 }

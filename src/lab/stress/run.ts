@@ -10,6 +10,7 @@ import type { FaultReport } from '../../cluster/faults/core/report.ts';
 import { isOutageForced } from '../../cluster/faults/forced-outage.ts';
 import { prepareOutputFile } from '../../platform/io/output-file.ts';
 import { ConvergenceCheck } from '../checks/convergence-check.ts';
+import { Excuses, recoveryMs } from '../checks/core/excuses.ts';
 import { oneLeaderATerm } from '../checks/core/invariants/built-in.ts';
 import { each, type Invariant, never } from '../checks/core/invariants/operators.ts';
 import { schedulerOf } from '../checks/invariants/clock.ts';
@@ -26,6 +27,7 @@ import { LongestGap } from './core/longest-gap.ts';
 import type { MeterReading } from './core/meter.ts';
 import { comparedValues, namesIn } from './core/names.ts';
 import {
+  type CheckResult,
   type Finding,
   findingOf,
   type StressVerdict,
@@ -68,13 +70,15 @@ export class StressRun {
   readonly #modelClaims = {
     agreement: this.#claim(agreement),
     deletions: this.#claim('objects are deleted only for a reason'),
+    changes: this.#claim('no commit writes an impossible state'),
   };
   readonly #workloads: Workload[] = [];
   /** The time until the last client of each workload had its reply. */
   readonly #workedMs = new Map<Workload, number>();
   #model: ModelCheck | null = null;
   #startRevision = 0;
-  readonly #findings: Finding[] = [];
+  readonly #findings: CheckResult[] = [];
+  #hasFailedToConverge = false;
   readonly #slowMasters: SlowMasters;
   readonly #crashes: ActorCrashes;
   readonly #subscriptions = new Subscription();
@@ -150,21 +154,23 @@ export class StressRun {
     this.#over.abort();
     this.#conduct.onFaultTime?.(false);
     this.#judgeService();
-    if (this.#options.liveness === true) this.#add(...(await this.#convergence().findings(true)));
+    if (this.#options.liveness === true) this.#add(...(await this.#convergence().results(true)));
     this.#faultsOver.abort();
     const report = await this.#finish(working, failing);
     progress.unsubscribe();
     const injected = typeof faults === 'function' ? null : ((report as FaultReport | undefined)?.faults ?? []);
+    const excuses = new Excuses(injected, recoveryMs(cluster.inspection.options.timing));
     for (const workload of this.#workloads) {
-      workload.faults = injected;
-      if (!this.#hasEnded) this.#add(...(await workload.findings()));
+      workload.excuses = excuses;
+      if (!this.#hasEnded) this.#add(...(await workload.results()));
     }
     await this.#check();
-    this.#add(...(await this.#convergence().findings(false)));
+    if (!this.#hasFailedToConverge) this.#add(...(await this.#convergence().results(false)));
     this.#add(...this.#crashes.findings());
     for (const claim of Object.values(this.#modelClaims)) {
       claim.doubt = this.#model?.failure ?? null;
-      if (this.#model !== null) this.#add(claim.finding());
+      if (this.#model === null) claim.skipAll('it needs a simulated cluster');
+      this.#add(...claim.results());
     }
     if (!this.#hasEnded) await this.#judgeInvariants(invariants, watch);
     return report;
@@ -182,6 +188,15 @@ export class StressRun {
     else if (outcome.type !== 'done')
       invariant.note(String(outcome.error), { source: sourceOf(outcome.error), values: comparedValues(outcome.error) });
     this.#add(invariant.finding());
+  }
+
+  /** For workloads. A failure counts, even if the cluster converges later. */
+  async #hasConverged(): Promise<boolean> {
+    if (this.#hasFailedToConverge) return false;
+    const results = await this.#convergence().results(false);
+    this.#hasFailedToConverge = results.some(({ outcome }) => outcome === 'violated' || outcome === 'unknown');
+    if (this.#hasFailedToConverge) this.#add(...results);
+    return !this.#hasFailedToConverge;
   }
 
   /** After a long outage, controllers wait about as long again before their next attempt. */
@@ -229,7 +244,7 @@ export class StressRun {
     if (this.#conduct.endsEarly) this.#add(finding);
   }
 
-  #add(...findings: readonly Finding[]): void {
+  #add(...findings: readonly CheckResult[]): void {
     if (this.#hasEnded) return;
     this.#findings.push(...findings);
     if (this.#conduct.endsEarly && findings.some(({ outcome }) => outcome === 'violated')) this.end();
@@ -250,13 +265,12 @@ export class StressRun {
     const run = `stress-${this.#startRevision}`;
     const confirmsReads = options.timing.raft.settings?.readMode !== 'lease';
     if (isSimulated) this.#model = new ModelCheck(universe, this.#modelClaims, confirmsReads);
-    if (options.stages.manifests.length > 0) this.#model?.deletions.customized.add('kubelet');
-    if (options.scheduler?.modules.length) this.#model?.deletions.customized.add('kube-scheduler');
+    if (options.stages.manifests.length > 0) this.#model?.writers.customized.add('kubelet');
+    if (options.scheduler?.modules.length) this.#model?.writers.customized.add('kube-scheduler');
     this.#subscriptions.add(cluster.inspection.events$.subscribe((event) => this.#crashes.take(event)));
     await this.#options.setup?.(cluster);
     const onViolation = (finding: Finding): void => this.#violated(finding);
-    const hasConverged = async () =>
-      (await this.#convergence().findings(false)).every(({ outcome }) => outcome === 'holds');
+    const hasConverged = () => this.#hasConverged();
     const explain = (violation: string) => this.#convergence().explain(violation);
     const shared = { cluster, seed: this.#seed, history, model: this.#model, signal: this.#over.signal, onViolation };
     for (const [index, { make, name, clients }] of this.#checked.entries())

@@ -5,10 +5,10 @@ import { Random } from '../../base/random.ts';
 import type { ApiClient } from '../../cluster/api/api-client.ts';
 import { StatusError } from '../../cluster/api/api-client.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import type { FaultReport } from '../../cluster/faults/core/report.ts';
 import type { KubernetesObject, NewObject } from '../../kubernetes/api/kubernetes-object.ts';
 import type { ObjectMeta } from '../../kubernetes/api/object-meta.ts';
 import { prefixRange } from '../../store/mvcc/key-range.ts';
+import { Excuses } from '../checks/core/excuses.ts';
 import { feedsCaughtUp, type KeyChange, keyChangeOf, keys$ } from '../checks/invariants/feed.ts';
 import type { ModelCheck } from '../checks/model-check.ts';
 import { type Attempt, attempt, poll, unlessAbsent } from '../common/attempt.ts';
@@ -16,7 +16,7 @@ import type { LongestGap } from './core/longest-gap.ts';
 import type { Kind } from './core/manifests.ts';
 import { manifest } from './core/manifests.ts';
 import { Meter, type OutcomeKind } from './core/meter.ts';
-import type { Finding, Stuck } from './core/verdict.ts';
+import type { CheckResult, Finding, Stuck } from './core/verdict.ts';
 import { unknownFinding } from './core/verdict.ts';
 import { WorkloadInvariant } from './core/workload-invariant.ts';
 import { Histories, type HistoryOptions } from './histories.ts';
@@ -25,6 +25,12 @@ import { Histories, type HistoryOptions } from './histories.ts';
 export const maxWaitMs = 60_000;
 /** The object is gone or has changed, its version is too old, a budget forbids it, or nobody can serve. */
 const expectedCodes: ReadonlySet<number> = new Set([404, 409, 410, 429, 503]);
+const explained = /fault plan|no (member|master) /;
+
+/** Returns whether the API has refused a request for a reason that neither a fault nor a race explains. */
+export function isOddStatus(error: Error): error is StatusError {
+  return error instanceof StatusError && !expectedCodes.has(error.status.code ?? 0) && !explained.test(error.message);
+}
 
 /** What a run gives to one of its workloads. */
 export interface WorkloadContext
@@ -46,7 +52,7 @@ export abstract class Workload {
   readonly clients: number;
   /** Aborted when clients must not start new operations. */
   readonly signal: AbortSignal;
-  /** Waits until the cluster has converged. Resolves with false if it does not. */
+  /** Waits until the cluster has converged. Resolves with false if it does not, which the verdict then reports. */
   readonly hasConverged: () => Promise<boolean>;
   readonly isSimulated: boolean;
   readonly meter = new Meter();
@@ -55,8 +61,8 @@ export abstract class Workload {
   readonly subscriptions = new Subscription();
   /** The downtime. Set when the clients start. */
   gap: LongestGap | null = null;
-  /** The faults of the run, when they have ended. Null if a function has caused them. */
-  faults: FaultReport['faults'] | null = null;
+  /** What the faults of the run excuse. Set when they have ended. */
+  excuses = new Excuses(null, 0);
   readonly #context: WorkloadContext;
   readonly #invariants: WorkloadInvariant[] = [];
   readonly #random: readonly Random[];
@@ -88,13 +94,13 @@ export abstract class Workload {
   /** Checks the final state, after all clients and faults have ended. */
   protected async judge(): Promise<void> {}
 
-  /** Judges the workload, and resolves with a finding for each of its claims. */
-  async findings(): Promise<readonly Finding[]> {
+  /** Judges the workload, and resolves with the results of its checks. */
+  async results(): Promise<readonly CheckResult[]> {
     await this.judge();
     const linearizable = await this.histories.finish(this.name);
     const isTested = this.meter.countOf('done') > 0;
     return [
-      ...this.#invariants.map((invariant) => invariant.finding()),
+      ...this.#invariants.flatMap((invariant) => invariant.results()),
       ...(linearizable === null ? [] : [linearizable]),
       ...(isTested ? [] : [unknownFinding(this.name, 'it was tested', 'none of its operations succeeded')]),
     ];
@@ -160,8 +166,7 @@ export abstract class Workload {
     if (outcome.type === 'done') return outcome;
     const { type, error } = outcome;
     if (type === 'unclear') return outcome;
-    const isOdd = error instanceof StatusError ? !expectedCodes.has(error.status.code ?? 0) : type === 'failed';
-    if (isOdd && !/fault plan|no (member|master) /.test(error.message))
+    if (isOddStatus(error) || (type === 'failed' && !explained.test(error.message)))
       invariant.note(`a request failed with ${error}`);
     return outcome;
   }

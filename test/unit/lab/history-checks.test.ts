@@ -1,6 +1,6 @@
 /** Tests the checks of histories: they find each falsified history, and accept the correct one. */
 import { expect, test } from 'vitest';
-import { History as Objects, untouchedNodes } from '../../../src/lab/checks/core/history.ts';
+import { History as Objects } from '../../../src/lab/checks/core/history.ts';
 import { historyChecks } from '../../../src/lab/checks/core/history-checks.ts';
 
 type Change = readonly [key: string, object: object | null];
@@ -11,15 +11,21 @@ function historyOf(...changes: History): History {
   return changes;
 }
 
+const failed = new Set<string>();
+
+/** A violation that a fault could excuse counts only on the nodes that were `spared`. */
 function checkOf(claim: keyof typeof historyChecks) {
   return (changes: History, spared = new Set<string>(), forced = new Set<string>()): readonly string[] => {
-    const [history, check] = [new Objects('default/'), historyChecks[claim](forced, 50)];
-    return changes.flatMap(([key, object], index) => {
-      const entry = history.add({ key, value: object === null ? null : JSON.stringify(object) }, index * 10);
+    const history = new Objects('default/');
+    const check = historyChecks[claim].begin({ forced, nodeGraceMs: 50, evictionSeconds: 10 });
+    const violations = changes.flatMap(([key, object], index) => {
+      const entry = history.add(key, () => object, index * 10);
       const violation = entry === null ? null : check(entry);
       if (violation === null || typeof violation === 'string') return violation ?? [];
       return spared.has(violation.node) ? violation.text : [];
     });
+    if (violations.length > 0) failed.add(claim);
+    return violations;
   };
 }
 
@@ -70,7 +76,7 @@ test('a restart, another container and an eviction on an untouched node are foun
   const bad: readonly (readonly Change[])[] = [
     [pod('a', 'node-1', container('x', 0)), pod('a', 'node-1', container('x', 1))],
     [pod('a', 'node-1', container('x', 0)), pod('a', 'node-1', container('y', 0))],
-    [pod('a', 'node-1', evicted)],
+    [['/registry/nodes/node-1', { metadata: { name: 'node-1' } }], pod('a', 'node-1', evicted)],
   ];
   for (const changes of bad) {
     expect(checkUntouched(historyOf(...changes), new Set(['node-1']))).toHaveLength(1);
@@ -105,14 +111,6 @@ test('a pod too many for a node is found, unless another one has ended', () => {
   const first = [node, pod('a', 'node-1')];
   expect(checkRoom(historyOf(...first, pod('b', 'node-1')))).toEqual(['b does not fit on node-1']);
   expect(checkRoom(historyOf(...first, pod('a', 'node-1', { phase: 'Failed' }), pod('b', 'node-1')))).toEqual([]);
-});
-
-test('a node is untouched if no fault names it, and none can keep its reports from the controllers', () => {
-  const after = (fault: string, target: string): string[] => [
-    ...untouchedNodes(['node-0', 'node-1'], [{ fault, targets: [target] } as never]),
-  ];
-  expect(after('kill', 'node-0/kubelet')).toEqual(['node-1']);
-  expect(after('refuseWrites', 'master-0')).toEqual([]);
 });
 
 test('a pod that is removed while its containers run is found', () => {
@@ -278,10 +276,47 @@ const budget = (disruptionsAllowed: number): Change =>
   );
 const service = (name: string, clusterIP: string): Change => stored(`services/default/${name}`, { clusterIP });
 const claim = (finalizers: string[]): Change => stored('persistentvolumeclaims/default/a', {}, {}, { finalizers });
-const slice: Change = [
-  '/registry/discovery.k8s.io/endpointslices/default/a',
-  { endpoints: [{ conditions: { ready: true }, targetRef: { uid: 'a' } }] },
-];
+const web = (spec: object = {}): Change =>
+  stored('services/default/web', { selector: {}, ...spec }, {}, { namespace: 'default' });
+const slice = (address = 'a'): Change => {
+  const labels = {
+    'endpointslice.kubernetes.io/managed-by': 'endpointslice-controller.k8s.io',
+    'kubernetes.io/service-name': 'web',
+  };
+  const endpoints = [{ conditions: { ready: true }, addresses: [address], targetRef: { uid: 'a' } }];
+  return [
+    '/registry/discovery.k8s.io/endpointslices/default/a',
+    { metadata: { namespace: 'default', labels }, endpoints },
+  ];
+};
+const owned = (uid: string): Change =>
+  stored('pods/default/a', {}, {}, { ownerReferences: [{ uid, controller: true }] });
+const counting = (status: object): Change => stored('apps/replicasets/default/work', {}, status);
+const complete = (succeeded: number): Change =>
+  work({ completions: 2 }, { succeeded, conditions: [{ type: 'Complete', status: 'True' }] });
+const rollout = (availableReplicas: number, ...conditions: object[]): Change =>
+  stored(
+    'apps/deployments/default/web',
+    { replicas: 3 },
+    { observedGeneration: 1, updatedReplicas: 3, availableReplicas, conditions },
+    { generation: 1 },
+  );
+const available = (status: string): object => ({ type: 'Available', status });
+const rolledOut = { type: 'Progressing', reason: 'NewReplicaSetAvailable' };
+const volumeOf = (uid: string): Change => stored('persistentvolumes/disk', { claimRef: { uid } });
+const boundClaim = stored('persistentvolumeclaims/default/a', { volumeName: 'disk' }, { phase: 'Bound' });
+const autoscaler = (desiredReplicas: number): Change =>
+  stored('autoscaling/horizontalpodautoscalers/default/a', { maxReplicas: 2 }, { desiredReplicas });
+const cronJob = (suspend: boolean): Change => stored('batch/cronjobs/default/tick', { suspend }, {}, { generation: 1 });
+const scheduledJob = stored(
+  'batch/jobs/default/a',
+  {},
+  {},
+  {
+    ownerReferences: [{ name: 'tick', uid: 'set', controller: true }],
+    annotations: { 'batch.kubernetes.io/cronjob-scheduled-timestamp': '' },
+  },
+);
 const calm = stored('nodes/node-1', {});
 const lost = stored(
   'nodes/node-1',
@@ -313,10 +348,67 @@ test.each<readonly [keyof typeof historyChecks, right: History, wrong: History]>
   ['claims are protected and retained', [claim(['kubernetes.io/pvc-protection'])], [claim([])]],
   ['a disruption budget keeps its minimum', [budget(1)], [budget(2)]],
   ['no address is given twice', [service('a', '1'), service('a', '1')], [service('a', '1'), service('b', '1')]],
-  ['only pods that were ready get requests', [running(true), slice], [pod('a', ''), slice]],
+  [
+    'only pods that were ready get requests',
+    [web(), running(true), slice()],
+    [web(), pod('a', '', { podIP: 'a' }), slice()],
+  ],
+  [
+    'only pods that were ready get requests',
+    [web({ publishNotReadyAddresses: true }), pod('a', '', { podIP: 'a' }), slice()],
+    [web(), running(true), slice('b')],
+  ],
+  [
+    'only pods that were ready get requests',
+    [web(), web({ selector: { a: 'b' } }), running(true), slice()],
+    [web({ selector: { a: 'b' } }), running(true), slice()],
+  ],
+  [
+    'the status of a pod agrees with its containers',
+    [pod('a', ''), pod('a', '', { phase: 'Failed' })],
+    [pod('a', '', { phase: 'Failed' }), pod('a', '')],
+  ],
+  [
+    'a pod keeps its controller',
+    [owned('one'), stored('pods/default/a', {}), owned('two')],
+    [owned('one'), owned('two')],
+  ],
+  [
+    'a status counts only pods that have existed',
+    [running(true), pod('a', ''), counting({ readyReplicas: 1 })],
+    [pod('a', ''), counting({ readyReplicas: 1 })],
+  ],
+  [
+    'a status counts only pods that have existed',
+    [pod('a', ''), pod('b', ''), counting({ replicas: 2 })],
+    [pod('a', ''), [pod('a', '')[0], null], pod('b', ''), counting({ replicas: 2 })],
+  ],
+  ['the conditions of a workload agree with its counts', [work({}), complete(2)], [work({}), complete(1)]],
+  [
+    'the conditions of a workload agree with its counts',
+    [rollout(0), rollout(3, available('True'))],
+    [rollout(0), rollout(1, available('True'))],
+  ],
+  [
+    'the conditions of a workload agree with its counts',
+    [rollout(0), rollout(1, available('False'))],
+    [rollout(0), rollout(3, available('False'))],
+  ],
+  [
+    'the conditions of a workload agree with its counts',
+    [rollout(0), rollout(3, rolledOut), rollout(2, rolledOut)],
+    [rollout(0), rollout(2, rolledOut)],
+  ],
+  ['a claim is bound only to a volume that names it', [volumeOf('set'), boundClaim], [volumeOf('other'), boundClaim]],
+  ['an autoscaler keeps to its maximum', [autoscaler(0), autoscaler(2)], [autoscaler(0), autoscaler(3)]],
+  ['a suspended CronJob starts no Job', [cronJob(false), scheduledJob], [cronJob(true), scheduledJob]],
   ['a node is lost only after its grace period', [renewal, calm, calm, lost], [calm, renewal, renewal, lost]],
   ['a pod stays for as long as it tolerates a taint', [calm, lost, evicted(0)], [calm, lost, evicted(1)]],
 ])('%s', (name, right, wrong) => {
   expect(checkOf(name)(right, new Set(['node-1']))).toEqual([]);
   expect(checkOf(name)(wrong, new Set(['node-1']))).toHaveLength(1);
+});
+
+test('each check has failed in a test above', () => {
+  expect(Object.keys(historyChecks).filter((name) => !failed.has(name))).toEqual([]);
 });

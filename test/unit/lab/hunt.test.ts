@@ -206,7 +206,7 @@ test('an undecided run makes the search undecided', () => {
     wrong: 'A loop.',
     file: 'a.json',
   };
-  const gaps = { neverTried: [], neverReached: [], warnings: [], doubts: [] };
+  const gaps = { neverTried: [], neverReached: [], checks: [], warnings: [], doubts: [] };
   const { outcome, text } = fuzzReport([], [run], { ...progress, rare: new Set() }, gaps);
   expect(outcome).toBe('unknown');
   expect(text.split('\n').slice(1)).toEqual([

@@ -177,3 +177,14 @@ test('a replica that differs in more than its keys is found', () => {
   detached.keyspace.commit();
   expect(compare({}, detached)).toContain('a to lease 7');
 });
+
+test('a fast clock excuses only the leases that were renewed before it was right again', () => {
+  const expiry = (renewedMs: number) => {
+    const ledger = new StoreLedger();
+    ledger.fastClockMs = 500;
+    ledger.asked({ type: 'leaseKeepAlive', id: 7 } as never, renewedMs)({ type: 'leaseKept', ttlSeconds: 1 } as never);
+    return ledger.committed({ ...changes[0], type: 'delete', previous: put(2, 'a', 'x', 7).keyValue }, 1_000);
+  };
+  expect(expiry(400)).toEqual({ skipped: expect.stringContaining('a clock ran fast') });
+  expect(expiry(600)).toBe('deletes a 600 ms before its lease expires');
+});

@@ -13,7 +13,16 @@ import type { ApiResponse, ResourceRequest } from '../../../kubernetes/protocol/
 import type { Event } from '../../../store/mvcc/event.ts';
 import type { KeyValue } from '../../../store/mvcc/key-value.ts';
 import { type CommittedLog, WatchPosition } from './committed-log.ts';
-import { keyOf, prefixOf, type StoredObjects, type View, versionsOf, versionsProblem, viewOf } from './view.ts';
+import {
+  isKnownSelector,
+  keyOf,
+  prefixOf,
+  type StoredObjects,
+  type View,
+  versionsOf,
+  versionsProblem,
+  viewOf,
+} from './view.ts';
 
 export interface ShownEvent {
   readonly type: string;
@@ -27,18 +36,22 @@ interface List {
 
 /** Pages whose token is forgotten are not judged. */
 const tokensMax = 1_000;
+const unknownSelector = 'a field selector has rules of its own';
 const withoutVersion = { resourceVersion: undefined, managedFields: undefined };
 
 export class ApiModel {
   readonly #log: CommittedLog;
   readonly #objects: StoredObjects;
+  readonly #skip: (reason: string) => void;
   readonly #builtIn = builtInRegistry();
   /** The revision and the last key of each page that has a next one, by its request and token. */
   readonly #pages = new Map<string, { readonly revision: number; readonly last: string }>();
   /** Watches share the objects that they show. */
   readonly #compared = new WeakSet<KubeObject>();
 
-  constructor(log: CommittedLog, objects: StoredObjects) {
+  /** `skip` counts a reply or a watch that cannot be compared. */
+  constructor(log: CommittedLog, objects: StoredObjects, skip: (reason: string) => void) {
+    this.#skip = skip;
     this.#log = log;
     this.#objects = objects;
   }
@@ -48,6 +61,7 @@ export class ApiModel {
     const { verb, subresource, output, parameters } = request;
     const { status } = response;
     const isPlain = output !== 'table' && response.contentType === 'application/json' && response.isForwarded !== true;
+    if (!isPlain && subresource === '') this.#skip('the reply is a table, is not JSON, or is from an extension server');
     if (!isPlain || known < this.#log.base || 'dryRun' in parameters || !['', 'status'].includes(subresource))
       return null;
     if ((status >= 300 && status !== 404) || verb === 'deletecollection') return null;
@@ -55,6 +69,7 @@ export class ApiModel {
     const body = readForPrograms(utf8Text(response.bytes)) as unknown;
     const { resourceVersion = '' } = parameters;
     const oldest = resourceVersion === '' || (verb !== 'get' && verb !== 'list') ? known : Number(resourceVersion);
+    if (verb === 'list' && status === 200 && !isKnownSelector(parameters['fieldSelector'])) this.#skip(unknownSelector);
     if (verb === 'list') return status === 200 ? this.#listProblem(request, body as List, oldest) : null;
     if (status === 404 || verb === 'delete') return this.#absenceProblem(request, body as Status, oldest);
     return this.#objectProblem(request, body as KubeObject, oldest);
@@ -65,6 +80,8 @@ export class ApiModel {
     const log = this.#log;
     const { resourceVersion = '', sendInitialEvents, allowWatchBookmarks } = request.parameters;
     const start = Number(resourceVersion);
+    if (request.output === 'table') this.#skip('the watch shows a table');
+    else if (!isKnownSelector(request.parameters['fieldSelector'])) this.#skip(unknownSelector);
     let view: View | null = null;
     const isSelected = (change: Event): boolean => typeOf(view as View, change) !== null;
     const after = (revision: number): WatchPosition =>

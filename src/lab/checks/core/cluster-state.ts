@@ -15,6 +15,7 @@ import { compileLabelSelector, matchesLabels } from '../../../kubernetes/api/sel
 import { isConditionTrue } from '../../../kubernetes/kinds/condition.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import { addTo } from '../../common/core/collections.ts';
+import type { Skipped } from './claim.ts';
 import type { NodeHealth } from './core.ts';
 
 export interface ClusterFacts {
@@ -34,9 +35,11 @@ export interface Rule {
   /** With its group, such as `apps/Deployment`. `*` stands for all kinds. */
   readonly kind: string;
   readonly component: string;
-  /** Returns what is missing, or null. */
-  readonly check: (object: never, state: ClusterState) => string | null;
+  readonly check: (object: never, state: ClusterState) => RuleResult;
 }
+
+/** What is missing, or why the rule cannot tell, or null. */
+export type RuleResult = string | Skipped | null;
 
 export class ClusterState {
   readonly facts: ClusterFacts;

@@ -1,7 +1,8 @@
 /** Finds what a cluster still has to do, and tells what lasts from what passes. */
 
-import { controllerOf, generationOf, type KubeObject, objectKey, uidOf } from '../../../kubernetes/api/object-meta.ts';
+import { generationOf, type KubeObject, objectKey, uidOf } from '../../../kubernetes/api/object-meta.ts';
 import { autoscalerRule } from './autoscaler-rule.ts';
+import type { Skipped } from './claim.ts';
 import type { ClusterState, Rule } from './cluster-state.ts';
 import { deletionRules, followerRules } from './object-rules.ts';
 import { podRules } from './pod-rules.ts';
@@ -30,38 +31,33 @@ export interface PendingWork {
   readonly actor?: string;
 }
 
-const rules: readonly (readonly [PendingWork['claim'], readonly Rule[]])[] = [
-  ['pods', podRules],
-  ['workloads', [...workloadRules, ...followerRules, autoscalerRule]],
-  ['deletions', deletionRules],
+const rules: readonly (readonly [PendingWork['claim'], Rule])[] = [
+  ...podRules.map((rule) => ['pods', rule] as const),
+  ...[...workloadRules, ...followerRules, autoscalerRule].map((rule) => ['workloads', rule] as const),
+  ...deletionRules.map((rule) => ['deletions', rule] as const),
 ];
 
-/** These can refuse or change any write of a controller. */
-const admissionKinds = ['ValidatingWebhookConfiguration', 'MutatingWebhookConfiguration']
-  .concat('ValidatingAdmissionPolicyBinding', 'MutatingAdmissionPolicyBinding')
-  .map((kind) => `admissionregistration.k8s.io/${kind}`);
-
-/** Whether the rules for objects apply. */
-export function canJudgeObjects(state: ClusterState): boolean {
-  return admissionKinds.every((kind) => state.all(kind).length === 0);
+export interface ObjectWork {
+  readonly pending: readonly PendingWork[];
+  /** An entry for each object that a rule could not judge. */
+  readonly skipped: readonly (Skipped & Pick<PendingWork, 'claim'>)[];
 }
 
-/** `older` has the uids of the objects from before the run. They and their dependents are spared, except for nodes. */
-export function pendingObjectWork(state: ClusterState, older: ReadonlySet<string>): readonly PendingWork[] {
-  const isSpared = (object: KubeObject): boolean => {
-    const owner = state.withUid(controllerOf(object)?.uid);
-    const uids = [uidOf(object), controllerOf(object)?.uid, owner && controllerOf(owner)?.uid];
-    return object.kind !== 'Node' && uids.some((uid) => older.has(uid ?? ''));
-  };
-  const pendingWorkOf = (claim: PendingWork['claim'], { kind, component, check }: Rule): readonly PendingWork[] =>
-    (state.facts.components.has(component) ? state.all(kind) : []).flatMap((object) => {
-      const problem = isSpared(object) ? null : check(object as never, state);
+/** `obstacleTo` returns what can keep any component from working on an object, or null. */
+export function objectWork(state: ClusterState, obstacleTo: (object: KubeObject) => Skipped | null): ObjectWork {
+  const pending: PendingWork[] = [];
+  const skipped: ObjectWork['skipped'][number][] = [];
+  for (const [claim, { kind, component, check }] of rules) {
+    for (const object of state.facts.components.has(component) ? state.all(kind) : []) {
+      const problem = check(object as never, state);
+      const result = typeof problem === 'string' ? (obstacleTo(object) ?? problem) : problem;
       const id = `${component} ${uidOf(object)} ${generationOf(object)}`;
-      return problem === null
-        ? []
-        : [{ claim, id, object, component, text: `${object.kind} ${objectKey(object)} ${problem}` }];
-    });
-  return rules.flatMap(([claim, group]) => group.flatMap((rule) => pendingWorkOf(claim, rule)));
+      if (typeof result === 'string')
+        pending.push({ claim, id, object, component, text: `${object.kind} ${objectKey(object)} ${result}` });
+      else if (result !== null) skipped.push({ claim, ...result });
+    }
+  }
+  return { pending, skipped };
 }
 
 /** One change leads to about this many steps in a row, such as from a Deployment to the endpoints of its pods. */

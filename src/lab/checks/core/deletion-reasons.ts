@@ -1,4 +1,6 @@
 /** The reasons for which each component may delete an object, as the documentation of Kubernetes gives them. */
+import { parseTimestamp } from '../../../base/time.ts';
+import { equalJson } from '../../../kubernetes/api/json/json.ts';
 import {
   annotationsOf,
   controllerOf,
@@ -24,33 +26,36 @@ import { tolerates } from '../../../kubernetes/kinds/pod/toleration.ts';
 import { type Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import { type ReplicaSet } from '../../../kubernetes/kinds/replicaset/strategy.ts';
 import { type StatefulSet } from '../../../kubernetes/kinds/statefulset/strategy.ts';
+import type { Skipped } from './claim.ts';
 import { hasEnded, isActive } from './cluster-state.ts';
+import { type DeletionRule, rule, wrongClock } from './deletion-rule.ts';
+import { followerReasons } from './follower-deletions.ts';
 import type { Lifetime } from './lifetime.ts';
 import { admits } from './pod-rules.ts';
 import { hasFinished } from './workload-rules.ts';
-
-export interface DeletionRule {
-  readonly component: string;
-  /** `*` stands for all kinds. */
-  readonly kind: string;
-  /** Completes "although". */
-  readonly objection: string;
-  readonly hasReason: (incarnation: Lifetime<never>) => boolean;
-}
 
 export const deletionReasons: readonly DeletionRule[] = [
   rule('garbage-collector', '*', 'it has no owner, or its owner is not being deleted', isGarbage),
   rule('namespace-controller', '*', 'its namespace is not being deleted', isInDeletedNamespace),
   rule('replicaset-controller', 'Pod', 'its ReplicaSet never had surplus pods', byController(isSurplusReplica)),
+  rule(
+    'replicationcontroller-controller',
+    'Pod',
+    'its controller never had surplus pods',
+    byController(isSurplusReplica),
+  ),
   rule('deployment-controller', 'ReplicaSet', 'it is within the history limit', byController(isOldHistory)),
   rule('statefulset-controller', 'Pod', 'it is wanted, and not due for an update', byController(isUnwantedOrdinal)),
   rule('daemonset-controller', 'Pod', 'its node needs it', byController(isUnwantedDaemon)),
+  rule('statefulset-controller', 'ControllerRevision', 'it is within the history limit', byController(isOldRevision)),
+  rule('daemonset-controller', 'ControllerRevision', 'it is within the history limit', byController(isOldRevision)),
   rule('job-controller', 'Pod', 'its Job needs it', byController(isUnwantedWorker)),
   rule('cronjob-controller', 'Job', 'it is neither replaced nor beyond the history limit', byController(isOldJob)),
-  rule('ttl-after-finished-controller', 'Job', 'it has no TTL, or is still running', isExpired),
+  rule('ttl-after-finished-controller', 'Job', 'its TTL has not expired', isExpired),
   rule('node-controller', 'Pod', 'it tolerates the taints of its node', isIntolerant),
   rule('pod-garbage-collector', 'Pod', 'its node exists', isStray),
   rule('persistentvolume-provisioner', 'PersistentVolume', 'its claim exists, or it is retained', isReclaimed),
+  ...followerReasons,
   rule('kube-scheduler', 'Pod', 'no pod of higher priority was pending', isVictim),
   rule(
     'kubelet',
@@ -60,56 +65,58 @@ export const deletionReasons: readonly DeletionRule[] = [
   ),
 ];
 
-function rule<T extends KubeObject>(
-  component: string,
-  kind: string,
-  objection: string,
-  hasReason: (incarnation: Lifetime<T>) => boolean,
-): DeletionRule {
-  return { component, kind, objection, hasReason };
-}
-
-/** An object whose controller is not known for all its incarnation may have any reason. */
 function byController<T extends KubeObject, Owner extends KubeObject>(
-  hasReason: (incarnation: Lifetime<T>, owners: readonly Owner[]) => boolean,
-): (incarnation: Lifetime<T>) => boolean {
-  return (incarnation) => {
-    const owners = incarnation.controller<Owner>();
-    return owners === null || hasReason(incarnation, owners);
+  hasReason: (lifetime: Lifetime<T>, owners: readonly Owner[]) => boolean,
+): (lifetime: Lifetime<T>) => boolean | Skipped {
+  return (lifetime) => {
+    const owners = lifetime.controller<Owner>();
+    if (lifetime.wasAlwaysOrphan) return false;
+    return owners === null
+      ? { skipped: 'the object has changed its controller, or its controller is older than the run' }
+      : hasReason(lifetime, owners);
   };
 }
 
 /** Returns the test for objects that these states of a controller own or may adopt. */
-function claimedBy([owner]: readonly (ReplicaSet | Deployment | DaemonSet | Job)[]): (other: KubeObject) => boolean {
-  const selector = compileLabelSelector(owner?.spec.selector);
+function claimedBy([owner]: readonly (ReplicaSet | Deployment | StatefulSet | DaemonSet | Job)[]): (
+  other: KubeObject,
+) => boolean {
+  const given = owner?.spec.selector;
+  const selector = compileLabelSelector(
+    owner?.kind === 'ReplicationController' ? { matchLabels: given as never } : given,
+  );
   return (other) => matchesLabels(selector, labelsOf(other));
 }
 
-function isGarbage(incarnation: Lifetime): boolean {
-  const references = ownerReferencesOf(incarnation.object);
+function isGarbage(lifetime: Lifetime): boolean {
+  const references = ownerReferencesOf(lifetime.object);
   const waits = (owner: KubeObject | null): boolean =>
     owner !== null && isBeingDeleted(owner) && hasFinalizer(owner, 'foregroundDeletion');
-  const owners = references.map((reference) => incarnation.owner(reference));
+  const owners = references.map((reference) => lifetime.owner(reference));
   return owners.length > 0 && owners.every((states) => !states.at(-1) || states.some(waits));
 }
 
-function isInDeletedNamespace(incarnation: Lifetime): boolean {
-  const states = incarnation.statesOf(`namespaces/${namespaceOf(incarnation.object)}`);
+function isInDeletedNamespace(lifetime: Lifetime): boolean {
+  const states = lifetime.statesOf(`namespaces/${namespaceOf(lifetime.object)}`);
   return states.at(-1) === null || states.some((state) => state !== null && isBeingDeleted(state));
 }
 
-function isSurplusReplica(incarnation: Lifetime<Pod>, sets: readonly ReplicaSet[]): boolean {
+function isSurplusReplica(lifetime: Lifetime<Pod>, sets: readonly ReplicaSet[]): boolean {
   const [size = 1, ...others] = sets.map(({ spec }) => spec.replicas ?? 1);
   const isClaimed = claimedBy(sets);
-  return (
-    others.some((other) => other < size) || incarnation.hasExceeded(size, (pod) => isActive(pod) && isClaimed(pod))
-  );
+  return others.some((other) => other < size) || lifetime.hasExceeded(size, (pod) => isActive(pod) && isClaimed(pod));
 }
 
 /** A paused Deployment may have no ReplicaSet for its current template. */
-function isOldHistory(incarnation: Lifetime<ReplicaSet>, deployments: readonly Deployment[]): boolean {
+function isOldHistory(lifetime: Lifetime<ReplicaSet>, deployments: readonly Deployment[]): boolean {
   const kept = deployments.map(({ spec }) => (spec.revisionHistoryLimit ?? 10) + (spec.paused ? 0 : 1));
-  return incarnation.hasExceeded(Math.min(...kept), claimedBy(deployments));
+  return lifetime.hasExceeded(Math.min(...kept), claimedBy(deployments));
+}
+
+/** The limit does not count the revisions that are in use, of which there is at least one. */
+function isOldRevision(lifetime: Lifetime, sets: readonly (StatefulSet | DaemonSet)[]): boolean {
+  const kept = sets.map(({ spec }) => (spec.revisionHistoryLimit ?? 10) + 1);
+  return lifetime.hasExceeded(Math.min(...kept), claimedBy(sets));
 }
 
 function isUnwantedOrdinal({ object: pod }: Lifetime<Pod>, sets: readonly StatefulSet[]): boolean {
@@ -125,8 +132,8 @@ function isUnwantedOrdinal({ object: pod }: Lifetime<Pod>, sets: readonly Statef
 }
 
 /** A taint that only keeps new pods away is no reason. */
-function isUnwantedDaemon(incarnation: Lifetime<Pod>, sets: readonly DaemonSet[]): boolean {
-  const pod = incarnation.object;
+function isUnwantedDaemon(lifetime: Lifetime<Pod>, sets: readonly DaemonSet[]): boolean {
+  const pod = lifetime.object;
   const nodeOf = (each: Pod): string => each.spec.nodeName || `${[...(pinnedNodes(each) ?? [])]}`;
   const repels = (node: Node | null): boolean =>
     node === null ||
@@ -137,71 +144,81 @@ function isUnwantedDaemon(incarnation: Lifetime<Pod>, sets: readonly DaemonSet[]
   // A late creation can have the template of an earlier generation.
   const differs = (set: DaemonSet): boolean =>
     generationOf(set) > 1 && set.spec.template.spec?.containers[0]?.image !== pod.spec.containers[0]?.image;
-  const hasNewTemplate =
-    new Set(sets.map(generationOf)).size > 1 || sets.some((set) => set.status?.collisionCount || differs(set));
-  if (hasEnded(pod) || hasNewTemplate || incarnation.statesOf<Node>(`nodes/${nodeOf(pod)}`).some(repels)) return true;
+  const isEdited = (set: DaemonSet): boolean => !equalJson(set.spec.template, sets[0]?.spec.template);
+  const hasNewTemplate = sets.some((set) => isEdited(set) || set.status?.collisionCount || differs(set));
+  if (hasEnded(pod) || hasNewTemplate || lifetime.statesOf<Node>(`nodes/${nodeOf(pod)}`).some(repels)) return true;
   const isClaimed = claimedBy(sets);
-  return incarnation.hasExceeded(1, (other) => isActive(other) && isClaimed(other) && nodeOf(other) === nodeOf(pod));
+  return lifetime.hasExceeded(1, (other) => isActive(other) && isClaimed(other) && nodeOf(other) === nodeOf(pod));
 }
 
-/** The conditions of a Job say that it is suspended, has failed or has succeeded. */
-function isUnwantedWorker(incarnation: Lifetime<Pod>, jobs: readonly Job[]): boolean {
-  const job = jobs.at(-1) as Job;
-  if (generationOf(job) > 1 || job.status?.conditions?.length) return true;
-  const { parallelism = 1, completions = Infinity, completionMode } = job.spec;
-  const wanted = Math.min(
-    completionMode === 'Indexed' ? 1 : parallelism,
-    completions - (job.status?.succeeded ?? 0) - (job.status?.uncountedTerminatedPods?.succeeded?.length ?? 0),
-  );
+/** The conditions of a Job say that it has failed or has succeeded. */
+function isUnwantedWorker(lifetime: Lifetime<Pod>, jobs: readonly Job[]): boolean {
+  const { spec, status = {} } = jobs.at(-1) as Job;
+  const isDecided = status.conditions?.some((each) => each.type !== 'Suspended' && each.status === 'True');
+  if (isDecided || jobs.some((job) => job.spec.suspend)) return true;
+  const least = (field: 'parallelism' | 'completions'): number =>
+    Math.min(...jobs.map((job) => job.spec[field] ?? Infinity));
+  const succeeded = (status.succeeded ?? 0) + (status.uncountedTerminatedPods?.succeeded?.length ?? 0);
+  // Without `completions`, the first success ends the need for new pods, but not the running ones.
+  const wanted = Math.min(least('parallelism'), least('completions') - succeeded);
   const isClaimed = claimedBy(jobs);
-  return incarnation.hasExceeded(wanted, (pod) => isActive(pod) && isClaimed(pod));
+  if (lifetime.hasExceeded(wanted, (pod) => isActive(pod) && isClaimed(pod))) return true;
+  if (spec.completionMode !== 'Indexed') return false;
+  const indexOf = (pod: Pod): number => Number(annotationsOf(pod)['batch.kubernetes.io/job-completion-index']);
+  const index = indexOf(lifetime.object);
+  const isTwin = (pod: Pod): boolean => isClaimed(pod) && indexOf(pod) === index && pod.status?.phase !== 'Failed';
+  return !(index < least('completions')) || lifetime.hasExceeded(1, isTwin);
 }
 
-function isOldJob(incarnation: Lifetime<Job>, cronJobs: readonly CronJob[]): boolean {
+function isOldJob(lifetime: Lifetime<Job>, cronJobs: readonly CronJob[]): boolean {
   if (cronJobs.some(({ spec }) => spec.concurrencyPolicy === 'Replace')) return true;
-  const hasSucceeded = incarnation.object.status?.completionTime !== undefined;
+  const hasSucceeded = lifetime.object.status?.completionTime !== undefined;
   const limits = cronJobs.map(
     ({ spec }) => (hasSucceeded ? spec.successfulJobsHistoryLimit : spec.failedJobsHistoryLimit) ?? 0,
   );
   const isKept = (job: Job): boolean =>
-    hasFinished(job) && controllerOf(job)?.uid === controllerOf(incarnation.object)?.uid;
-  return hasFinished(incarnation.object) && incarnation.hasExceeded(Math.min(...limits), isKept);
+    hasFinished(job) && controllerOf(job)?.uid === controllerOf(lifetime.object)?.uid;
+  return hasFinished(lifetime.object) && lifetime.hasExceeded(Math.min(...limits), isKept);
 }
 
-function isExpired({ object: job }: Lifetime<Job>): boolean {
-  return hasFinished(job) && job.spec.ttlSecondsAfterFinished !== undefined;
+function isExpired({ object: job, wallMs }: Lifetime<Job>): boolean | Skipped {
+  const { ttlSecondsAfterFinished } = job.spec;
+  const end = job.status?.conditions?.find(({ type, status }) => /^(Complete|Failed)$/.test(type) && status === 'True');
+  const endMs = parseTimestamp(end?.lastTransitionTime ?? '');
+  if (ttlSecondsAfterFinished === undefined || endMs === undefined) return false;
+  return wallMs === null ? wrongClock : wallMs >= endMs + ttlSecondsAfterFinished * 1_000;
 }
 
 /** Of several tolerations for a taint, the first one counts. */
-function isIntolerant(incarnation: Lifetime<Pod>): boolean {
-  const { nodeName, tolerations = [] } = incarnation.object.spec;
-  const taints = incarnation.statesOf<Node>(`nodes/${nodeName}`).flatMap((node) => node?.spec?.taints ?? []);
+function isIntolerant(lifetime: Lifetime<Pod>): boolean {
+  const { nodeName, tolerations = [] } = lifetime.object.spec;
+  const taints = lifetime.statesOf<Node>(`nodes/${nodeName}`).flatMap((node) => node?.spec?.taints ?? []);
+  // An edit can add a toleration after the controller has decided.
+  const isEdited = generationOf(lifetime.object) > 1;
+  return taints.some((taint) => {
+    const toleration = tolerations.find((each) => tolerates(each, taint));
+    const mayEvict = isEdited || toleration === undefined || toleration.tolerationSeconds !== undefined;
+    return taint.effect === 'NoExecute' && mayEvict;
+  });
+}
+
+function isStray(lifetime: Lifetime<Pod>): boolean {
   return (
-    generationOf(incarnation.object) > 1 ||
-    taints.some((taint) => {
-      const toleration = tolerations.find((each) => tolerates(each, taint));
-      return taint.effect === 'NoExecute' && (toleration === undefined || toleration.tolerationSeconds !== undefined);
-    })
+    (hasEnded(lifetime.object) &&
+      !lifetime.object.status?.conditions?.some(({ reason }) => reason === 'DeletionByPodGC')) ||
+    lifetime.statesOf(`nodes/${lifetime.object.spec.nodeName}`).includes(null)
   );
 }
 
-function isStray(incarnation: Lifetime<Pod>): boolean {
-  return (
-    (hasEnded(incarnation.object) &&
-      !incarnation.object.status?.conditions?.some(({ reason }) => reason === 'DeletionByPodGC')) ||
-    incarnation.statesOf(`nodes/${incarnation.object.spec.nodeName}`).includes(null)
-  );
-}
-
-function isReclaimed(incarnation: Lifetime<PersistentVolume>): boolean {
-  const { claimRef, persistentVolumeReclaimPolicy } = incarnation.object.spec ?? {};
-  const claim = incarnation.statesOf(`persistentvolumeclaims/${claimRef?.namespace}/${claimRef?.name}`).at(-1);
+function isReclaimed(lifetime: Lifetime<PersistentVolume>): boolean {
+  const { claimRef, persistentVolumeReclaimPolicy } = lifetime.object.spec ?? {};
+  const claim = lifetime.statesOf(`persistentvolumeclaims/${claimRef?.namespace}/${claimRef?.name}`).at(-1);
   return persistentVolumeReclaimPolicy === 'Delete' && (!claim || uidOf(claim) !== claimRef?.uid);
 }
 
-function isVictim(incarnation: Lifetime<Pod>): boolean {
-  const { priority = 0 } = incarnation.object.spec;
+function isVictim(lifetime: Lifetime<Pod>): boolean {
+  const { priority = 0 } = lifetime.object.spec;
   const preempts = ({ spec }: Pod): boolean =>
     !spec.nodeName && (spec.priority ?? 0) > priority && spec.preemptionPolicy !== 'Never';
-  return incarnation.hasExceeded(0, preempts, '/registry/pods/');
+  return lifetime.hasExceeded(0, preempts, '/registry/pods/');
 }

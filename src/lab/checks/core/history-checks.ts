@@ -14,71 +14,98 @@ import type { ReplicaSet } from '../../../kubernetes/kinds/replicaset/strategy.t
 import type { StatefulSet } from '../../../kubernetes/kinds/statefulset/strategy.ts';
 import type { VolumeAttachment } from '../../../kubernetes/kinds/volumeattachment/strategy.ts';
 import { hasEnded, isActive, isReady, isTracked } from './cluster-state.ts';
-import { type Entry, type HistoryCheck, PodCensus, Recent, type Violation } from './history.ts';
-import { boundOnce, ordinalOnce } from './invariants/built-in.ts';
-import { checkGrace, checkTolerations } from './node-checks.ts';
+import {
+  changesOf,
+  type Entry,
+  type HistoryCheck,
+  type HistoryRule,
+  ofPods,
+  PodCensus,
+  podsOf,
+  podsWith,
+  Recent,
+  type Violation,
+} from './history.ts';
+import { ordinalOnce } from './invariants/built-in.ts';
+import { checkGrace, checkTolerations, noExecuteTaints } from './node-checks.ts';
 import { admits, fits, shortSeconds } from './pod-rules.ts';
 import { checkReplicaSets, checkRollouts } from './rollouts.ts';
 import {
   checkAddresses,
   checkBudgetStatus,
+  checkController,
   checkCreations,
-  checkEndpoints,
   checkJobEnds,
-  checkMetadata,
   checkPodMemory,
-  checkPodStatus,
   checkRetention,
 } from './status-checks.ts';
+import { universalChecks } from './universal-checks.ts';
 
-/** Each function returns a new check. `forced` has the uids of the pods that a user deletes without a grace period. */
+export interface HistoryFacts {
+  /** The uids of the pods that a user deletes without a grace period. */
+  readonly forced: ReadonlySet<string>;
+  readonly nodeGraceMs: number;
+  readonly evictionSeconds: number;
+}
+
+function rule(
+  concerns: (entry: Entry) => boolean,
+  begin: (facts: HistoryFacts) => HistoryCheck,
+): HistoryRule<HistoryFacts> {
+  return { concerns, begin };
+}
+
+const boundPods = podsWith(({ spec }) => spec.nodeName);
+const startedPods = podsWith(({ status }) => status?.containerStatuses?.some(({ containerID }) => containerID));
+
 export const historyChecks = {
-  'no pod is bound twice': checkBindings,
-  'no node gets more pods than it has room for': checkRoom,
-  'a pod is bound only to a node that allows it': checkChoices,
-  'a node accepts a pod that fits exactly': checkAdmission,
-  'a ReplicaSet with replicas is deleted only with its owner': () => checkCollection,
-  'a pod is removed only when its containers have ended': checkRemovals,
-  'pods on nodes without faults are not evicted': checkEvictions,
-  'containers are restarted only if they have ended': () => ofPods(checkRestart),
-  'no ReplicaSet has more pods than replicas': checkReplicaSets,
-  'rollouts keep to maxSurge and maxUnavailable': checkRollouts,
-  'the pods of a StatefulSet start in order': checkOrdinals,
-  'a DaemonSet has one pod on a node': checkDaemons,
-  'no Job runs more pods at a time than its parallelism': () => checkJobPods('parallelism', isActive),
-  'no Job starts more pods than it needs': checkJobStarts,
-  'a Job counts each succeeded pod once': checkJobCounts,
-  'evictions keep to the disruption budgets': checkBudgets,
-  'a disk has one node and one claim': checkDisks,
-  'objects keep their identity, and generations only rise': () => checkMetadata,
-  'the status of a pod agrees with its containers': () => checkPodStatus,
-  'a kubelet forgets nothing about running pods': () => checkPodMemory,
-  'a Job fails only for a reason, and ends once': checkJobEnds,
-  'controllers create only pods that are asked for': checkCreations,
-  'claims are protected and retained': () => checkRetention,
-  'a disruption budget keeps its minimum': () => checkBudgetStatus,
-  'no address is given twice': checkAddresses,
-  'only pods that were ready get requests': checkEndpoints,
-  'a node is lost only after its grace period': (_forced: unknown, nodeGraceMs: number) => checkGrace(nodeGraceMs),
-  'a pod stays for as long as it tolerates a taint': checkTolerations,
-} satisfies Readonly<Record<string, (forced: ReadonlySet<string>, nodeGraceMs: number) => HistoryCheck>>;
+  ...universalChecks,
+  'no node gets more pods than it has room for': rule(boundPods, checkRoom),
+  'a pod is bound only to a node that allows it': rule(boundPods, checkChoices),
+  'a node accepts a pod that fits exactly': rule(
+    podsWith((pod) => nameOf(pod).startsWith(fillerPrefix) && pod.spec.nodeName),
+    checkAdmission,
+  ),
+  'a ReplicaSet with replicas is deleted only with its owner': rule(changesOf('replicasets'), () => checkCollection),
+  'a pod is removed only when its containers have ended': rule(
+    podsWith((_, { object }) => object === null),
+    checkRemovals,
+  ),
+  'pods on nodes without faults are not evicted': rule(boundPods, checkEvictions),
+  'containers are restarted only if they have ended': rule(startedPods, () => ofPods(checkRestart)),
+  'no ReplicaSet has more pods than replicas': rule(podsOf('ReplicaSet'), checkReplicaSets),
+  'rollouts keep to maxSurge and maxUnavailable': rule(changesOf('replicasets'), checkRollouts),
+  'the pods of a StatefulSet start in order': rule(podsOf('StatefulSet'), checkOrdinals),
+  'a DaemonSet has one pod on a node': rule(podsOf('DaemonSet'), checkDaemons),
+  'no Job runs more pods at a time than its parallelism': rule(podsOf('Job'), () =>
+    checkJobPods('parallelism', isActive),
+  ),
+  'no Job starts more pods than it needs': rule(podsOf('Job'), checkJobStarts),
+  'a Job counts each succeeded pod once': rule(changesOf('jobs'), checkJobCounts),
+  'evictions keep to the disruption budgets': rule(changesOf('poddisruptionbudgets'), checkBudgets),
+  'a disk has one node and one claim': rule(changesOf('persistentvolumes'), checkDisks),
+  'a pod keeps its controller': rule(podsWith(controllerOf), () => checkController),
+  'a kubelet forgets nothing about running pods': rule(startedPods, () => checkPodMemory),
+  'a Job fails only for a reason, and ends once': rule(changesOf('jobs'), checkJobEnds),
+  'controllers create only pods that are asked for': rule(podsWith(controllerOf), checkCreations),
+  'claims are protected and retained': rule(changesOf('persistentvolumeclaims'), () => checkRetention),
+  'a disruption budget keeps its minimum': rule(changesOf('poddisruptionbudgets'), () => checkBudgetStatus),
+  'no address is given twice': rule(changesOf('services'), checkAddresses),
+  'a node is lost only after its grace period': rule(changesOf('leases'), ({ nodeGraceMs }) => checkGrace(nodeGraceMs)),
+  'a pod stays for as long as it tolerates a taint': rule(
+    ({ resource, object }) => resource === 'nodes' && noExecuteTaints(object).length > 0,
+    checkTolerations,
+  ),
+} satisfies Readonly<Record<string, HistoryRule<HistoryFacts>>>;
 
 /** Pods with such names come when no other pod is on its way to a node or from it. */
 export const fillerPrefix = 'filler-';
 /** A binding can wait for a master for much longer than a cache lags. */
 const bindingMs = 10_000;
+/** The time in which a kubelet finds a working API server. */
+const failoverMs = 6_000;
 
 export type HistoryClaim = keyof typeof historyChecks;
-
-/** For a deletion, the check gets the last state of the pod. */
-function ofPods(check: (pod: Pod, entry: Entry) => Violation | null): HistoryCheck {
-  return (entry) => (entry.resource === 'pods' ? check((entry.object ?? entry.previous) as Pod, entry) : null);
-}
-
-function checkBindings(): HistoryCheck {
-  const isMoved = boundOnce();
-  return ofPods((pod, { object }) => isMoved({ type: object === null ? 'delete' : 'put', object: pod }));
-}
 
 function checkRoom(): HistoryCheck {
   const bound = new Map<string, Pod>();
@@ -134,7 +161,7 @@ function checkCollection({ resource, object, previous, history }: Entry): Violat
   return owner === undefined || isBeingDeleted(owner) ? null : `${nameOf(set)} was deleted for no reason`;
 }
 
-function checkRemovals(forced: ReadonlySet<string>): HistoryCheck {
+function checkRemovals({ forced }: HistoryFacts): HistoryCheck {
   return ofPods((pod, { object }) =>
     object === null && !forced.has(uidOf(pod)) && pod.spec.terminationGracePeriodSeconds !== 0
       ? ordinalOnce({ type: 'delete', object: pod })
@@ -143,10 +170,17 @@ function checkRemovals(forced: ReadonlySet<string>): HistoryCheck {
 }
 
 /** Only a user's taint is a reason to evict the pods of a node without faults. */
-function checkEvictions(): HistoryCheck {
+function checkEvictions({ nodeGraceMs, evictionSeconds }: HistoryFacts): HistoryCheck {
+  const silenceMs = nodeGraceMs + evictionSeconds * 1_000;
+  const effects = [
+    'nodeOutage',
+    'lostHeartbeats',
+    'wrongTime',
+    ...(silenceMs < failoverMs ? (['lag'] as const) : []),
+  ] as const;
   const tainted = new Set<string>();
   const isOfUser = ({ key, effect }: Taint): boolean => effect === 'NoExecute' && !key.includes('kubernetes.io/');
-  return ({ resource, object }) => {
+  return ({ resource, object, atMs, history }) => {
     if (resource === 'nodes' && (object as Node | null)?.spec?.taints?.some(isOfUser))
       tainted.add(nameOf(object as Node));
     if (resource !== 'pods' || object === null) return null;
@@ -156,12 +190,14 @@ function checkEvictions(): HistoryCheck {
     } = object as Pod;
     const { reason = '' } = findCondition(status?.conditions, 'DisruptionTarget') ?? {};
     const text = `${nameOf(object)} on ${node} was evicted: ${reason}`;
-    return reason.startsWith('DeletionBy') && !tainted.has(node) ? { node, ifNodeIs: 'untouched', text } : null;
+    return reason.startsWith('DeletionBy') && !tainted.has(node) && history.get('nodes', node) !== undefined
+      ? { text, node, effects, sinceMs: atMs - silenceMs }
+      : null;
   };
 }
 
 /** Only the containers of Jobs end by themselves. */
-function checkRestart(pod: Pod, { object, previous }: Entry): Violation | null {
+function checkRestart(pod: Pod, { object, previous, createdMs }: Entry): Violation | null {
   if (object === null || previous === null) return null;
   const before = previous as Pod;
   const node = pod.spec.nodeName ?? '';
@@ -171,7 +207,7 @@ function checkRestart(pod: Pod, { object, previous }: Entry): Violation | null {
     ...(status?.containerStatuses ?? []),
     ...(status?.initContainerStatuses ?? []),
   ];
-  const ofNode = { node, ifNodeIs: 'unbroken' } as const;
+  const ofNode = { node, effects: ['endedContainers'], sinceMs: createdMs } as const;
   for (const now of statusesOf(pod)) {
     const then = statusesOf(before).find(({ name }) => name === now.name);
     if (!then?.containerID || !now.containerID) continue;

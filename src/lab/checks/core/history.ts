@@ -1,70 +1,107 @@
-/** The changes of the objects in a namespace and of those without one, in the order of the store. */
+/** The changes of objects in the order of the store, and what checks of single changes share. */
 
-import type { FaultReport } from '../../../cluster/faults/core/report.ts';
+import type { FaultEffect } from '../../../cluster/faults/core/effects.ts';
 import type { KubeObject } from '../../../kubernetes/api/object-meta.ts';
-import { controllerOf, uidOf } from '../../../kubernetes/api/object-meta.ts';
-import { memberOf } from '../../../runtime/actor/address.ts';
+import { controllerOf, nameOf, uidOf } from '../../../kubernetes/api/object-meta.ts';
+import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 
 export interface Entry {
   readonly atMs: number;
+  /** When the history first had the object. */
+  readonly createdMs: number;
   readonly resource: string;
   /** Null for a deletion. */
   readonly object: KubeObject | null;
   readonly previous: KubeObject | null;
-  /** Has the current state of the other objects. */
-  readonly history: History;
+  /** The current state of the other objects in its namespace, and of those without one. */
+  readonly history: Neighbours;
 }
 
-/** Some changes are wrong only on a node that the faults have spared. That is known when the run has ended. */
-export type Violation =
-  | string
-  | {
-      readonly text: string;
-      readonly node: string;
-      readonly ifNodeIs: 'untouched' | 'unbroken' | 'timed' | 'punctual';
-    };
+/** A change that is wrong unless a fault has caused it. That is known when the run has ended. */
+export interface ExcusableViolation {
+  readonly text: string;
+  /** The fault must have had one of these effects, on this node or on the masters, since this time. */
+  readonly effects: readonly FaultEffect[];
+  readonly node: string;
+  readonly sinceMs: number;
+}
+
+export type Violation = string | ExcusableViolation;
 
 /** Takes each change, and remembers what it needs. */
-export type HistoryCheck = (entry: Entry) => Violation | null;
+export type HistoryCheck<Result = Violation> = (entry: Entry) => Result | null;
+
+/** A row in a table of checks. */
+export interface HistoryRule<Facts, Result = Violation> {
+  /** Whether a change could violate the check. Without such a change, the check was not applied. */
+  readonly concerns: (entry: Entry) => boolean;
+  readonly begin: (facts: Facts) => HistoryCheck<Result>;
+}
+
+export function changesOf(...resources: readonly string[]): (entry: Entry) => boolean {
+  return ({ resource }) => resources.includes(resource);
+}
+
+/** For a deletion, the function gets the last state of the pod. */
+export function ofPods<Result>(take: (pod: Pod, entry: Entry) => Result): (entry: Entry) => Result | null {
+  return (entry) => (entry.resource === 'pods' ? take((entry.object ?? entry.previous) as Pod, entry) : null);
+}
+
+export function podsWith(test: (pod: Pod, entry: Entry) => unknown): (entry: Entry) => boolean {
+  const isConcerned = ofPods(test);
+  return (entry) => Boolean(isConcerned(entry));
+}
+
+export function podsOf(kind: string): (entry: Entry) => boolean {
+  return podsWith((pod) => controllerOf(pod)?.kind === kind);
+}
+
+/** Returns the name of the object with the first text whose condition is true, or null. */
+export function firstProblem(object: KubeObject, problems: Readonly<Record<string, unknown>>): string | null {
+  const text = Object.keys(problems).find((each) => problems[each]);
+  return text === undefined ? null : `${nameOf(object)} ${text}`;
+}
 
 const followed =
-  /^\/registry\/(?:[\w.]+\/)?(pods|replicasets|deployments|statefulsets|daemonsets|services|endpointslices|persistentvolumeclaims|leases|jobs|poddisruptionbudgets|nodes|persistentvolumes|volumeattachments)\/(?:(.+)\/)?([^/]+)$/;
-/** These faults leave a node that has none of its own a way to report, or stop the controllers that would miss it. */
-const harmless: ReadonlySet<string> = new Set([
-  'kill',
-  'pause',
-  'isolate',
-  'partition',
-  'delay',
-  'duplicate',
-  'reorder',
-  'compact',
-]);
+  /^\/registry\/(?:apps\/|batch\/|policy\/|autoscaling\/|\w+\.k8s\.io\/)?(pods|replicasets|deployments|statefulsets|daemonsets|services|endpoints|endpointslices|persistentvolumeclaims|leases|jobs|cronjobs|poddisruptionbudgets|horizontalpodautoscalers|nodes|persistentvolumes|volumeattachments)\/(?:(.+)\/)?([^/]+)$/;
+
+type Known = Map<string, { readonly object: KubeObject; readonly createdMs: number }>;
 
 export class History {
   readonly #scope: string;
-  readonly #objects = new Map<string, KubeObject>();
+  readonly #known: Known = new Map();
 
-  /** `scope` is a namespace with a slash, and may go on with the beginning of the names. */
+  /** `scope` is a namespace with a slash, and may go on with the beginning of the names. Empty for all namespaces. */
   constructor(scope: string) {
     this.#scope = scope;
   }
 
-  /** Returns null for a change of another object. */
-  add({ key, value }: { readonly key: string; readonly value: string | null }, atMs: number): Entry | null {
-    const [, resource, namespace, name] = followed.exec(key) ?? [];
+  /** `read` returns the new state, or null for a deletion. Returns null for a change of another object. */
+  add(key: string, read: () => KubeObject | null, atMs: number): Entry | null {
+    const [, resource, namespace = '', name] = followed.exec(key) ?? [];
     const scope = resource === 'leases' ? 'kube-node-lease/' : this.#scope;
     if (resource === undefined || (namespace && !`${namespace}/${name}`.startsWith(scope))) return null;
-    const id = `${resource} ${name}`;
-    const object = value === null ? null : (JSON.parse(value) as KubeObject);
-    const previous = this.#objects.get(id) ?? null;
-    if (object === null) this.#objects.delete(id);
-    else this.#objects.set(id, object);
-    return { atMs, resource, object, previous, history: this };
+    const id = `${resource} ${namespace}/${name}`;
+    const object = read();
+    const { object: previous = null, createdMs = atMs } = this.#known.get(id) ?? {};
+    if (object === null) this.#known.delete(id);
+    else this.#known.set(id, { object, createdMs });
+    return { atMs, createdMs, resource, object, previous, history: new Neighbours(this.#known, namespace) };
+  }
+}
+
+class Neighbours {
+  readonly #known: Known;
+  readonly #namespace: string;
+
+  constructor(known: Known, namespace: string) {
+    this.#known = known;
+    this.#namespace = namespace;
   }
 
   get<T extends KubeObject>(resource: string, name: string): T | undefined {
-    return this.#objects.get(`${resource} ${name}`) as T | undefined;
+    const found = this.#known.get(`${resource} ${this.#namespace}/${name}`) ?? this.#known.get(`${resource} /${name}`);
+    return found?.object as T | undefined;
   }
 
   /** Returns the controller of an object, if it still exists and is of this resource. */
@@ -107,32 +144,4 @@ export class PodCensus {
     else this.#groups.set(uidOf(pod), group);
     return previous === null && counts ? [...this.#groups.values()].filter((each) => each === group).length : 0;
   }
-}
-
-/** Returns the nodes whose containers no fault has ended. A kubelet that dies leaves them running. */
-export function unbrokenNodes(nodes: readonly string[], problems: FaultReport['faults'] | null): ReadonlySet<string> {
-  const killed = new Set(
-    problems?.flatMap(({ fault, targets }) => (fault === 'kill' || fault === 'failingDisk' ? targets : [])),
-  );
-  return new Set(problems === null ? [] : nodes.filter((node) => !killed.has(node) && !killed.has(`${node}/runtime`)));
-}
-
-/** Returns the nodes whose pods the faults must not have disturbed. `problems` is null if they are unknown. */
-export function untouchedNodes(nodes: readonly string[], problems: FaultReport['faults'] | null): ReadonlySet<string> {
-  if (problems === null || !problems.every(({ fault }) => harmless.has(fault))) return new Set();
-  const touched = new Set(problems.flatMap(({ targets }) => targets.map(memberOf)));
-  return new Set(touched.has('program') ? [] : nodes.filter((node) => !touched.has(node)));
-}
-
-/**
- * Returns the unbroken nodes if no fault can have held back a write of a kubelet. As in Kubernetes, a late status
- * replaces a newer one.
- */
-export function punctualNodes(nodes: readonly string[], problems: FaultReport['faults'] | null): ReadonlySet<string> {
-  const holdsNoWrite = ({ fault, targets }: FaultReport['faults'][number]): boolean => {
-    if (['refuseWrites', 'delayWatches', 'compact', 'deletePods'].includes(fault)) return true;
-    const bystanders = fault === 'kill' ? /^node-|\/(controllers|scheduler|apiserver)$/ : /^node-/;
-    return ['kill', 'pause', 'isolate'].includes(fault) && targets.every((target) => bystanders.test(target));
-  };
-  return unbrokenNodes(problems?.every(holdsNoWrite) ? nodes : [], problems);
 }

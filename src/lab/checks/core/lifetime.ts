@@ -18,16 +18,27 @@ import { prefixOf, type StoredObjects } from './view.ts';
 export class Lifetime<T extends KubeObject = KubeObject> {
   /** The last state of the object. */
   readonly object: T;
+  /** The time of its deletion. Null if a clock has been wrong since its last change. */
+  readonly wallMs: number | null;
   readonly #log: CommittedLog;
   readonly #objects: StoredObjects;
   readonly #stored: KeyValue;
 
-  /** The log must begin before the creation of the object. */
-  constructor(log: CommittedLog, objects: StoredObjects, stored: KeyValue) {
+  constructor(log: CommittedLog, objects: StoredObjects, stored: KeyValue, wallMs: number | null) {
+    this.wallMs = wallMs;
     this.#log = log;
     this.#objects = objects;
     this.#stored = stored;
     this.object = objects.of(stored) as T;
+  }
+
+  /** False if the object is older than the log, so that some states are unknown. */
+  get isComplete(): boolean {
+    return this.#stored.createRevision > this.#log.base;
+  }
+
+  get wasAlwaysOrphan(): boolean {
+    return this.#states(this.#stored.key, this.#firstRevision).every((state) => !state || !controllerOf(state));
   }
 
   /** Returns all known states of any object, such as `nodes/node-0`. Null stands for its absence. */
@@ -35,10 +46,10 @@ export class Lifetime<T extends KubeObject = KubeObject> {
     return this.#states(`/registry/${path}`, this.#log.base);
   }
 
-  /** Returns the states of an owner during this incarnation. It has none if its kind is not built in. */
+  /** Returns the states of an owner during this lifetime. It has none if its kind is not built in. */
   owner<Owner extends KubeObject>(
     { apiVersion, kind, name, uid }: OwnerReference,
-    since: number = this.#stored.createRevision,
+    since: number = this.#firstRevision,
   ): readonly (Owner | null)[] {
     const [version = '', group = ''] = apiVersion.split('/').toReversed();
     const info = builtInRegistry().kind({ group, version, kind });
@@ -52,9 +63,8 @@ export class Lifetime<T extends KubeObject = KubeObject> {
    * unknown, or if it has not always had this controller.
    */
   controller<Owner extends KubeObject>(): readonly Owner[] | null {
-    const { key, createRevision } = this.#stored;
     const reference = controllerOf(this.object);
-    const isLoyal = this.#states(key, createRevision).every(
+    const isLoyal = this.#states(this.#stored.key, this.#firstRevision).every(
       (state) => !state || controllerOf(state)?.uid === reference?.uid,
     );
     if (reference === undefined || !isLoyal) return null;
@@ -65,17 +75,29 @@ export class Lifetime<T extends KubeObject = KubeObject> {
     return isComplete ? known.filter((state) => generationOf(state) >= observed) : null;
   }
 
-  /** Whether more than `limit` objects of its kind have counted at one time, by default in its namespace. */
-  hasExceeded(limit: number, counts: (other: T) => boolean, prefix = this.#stored.key.replace(/[^/]+$/, '')): boolean {
-    const { createRevision } = this.#stored;
+  /** Whether more than `limit` objects have counted at one time, by default those of its kind in its namespace. */
+  hasExceeded(limit: number, isCounted: (other: T) => boolean, prefix?: string): boolean {
+    return this.counts(isCounted, prefix).some((count) => count > limit);
+  }
+
+  /** Returns how many objects with a prefix counted at its creation, and after each later change of them. */
+  counts<Other extends KubeObject>(
+    isCounted: (other: Other) => boolean,
+    prefix = this.#stored.key.replace(/[^/]+$/, ''),
+  ): readonly number[] {
     const weight = (stored: KeyValue | null): number =>
-      Number(stored !== null && counts(this.#objects.of(stored) as T));
-    let count = this.#log.range(prefixRange(prefix), createRevision).filter(weight).length;
-    for (const { type, keyValue, previous } of this.#log.between(createRevision, Infinity, prefix)) {
-      if (count > limit) break;
+      Number(stored !== null && isCounted(this.#objects.of(stored) as Other));
+    let count = this.#log.range(prefixRange(prefix), this.#firstRevision).filter(weight).length;
+    const counts = [count];
+    for (const { type, keyValue, previous } of this.#log.between(this.#firstRevision, Infinity, prefix)) {
       count += weight(type === 'put' ? keyValue : null) - weight(previous);
+      counts.push(count);
     }
-    return count > limit;
+    return counts;
+  }
+
+  get #firstRevision(): number {
+    return Math.max(this.#stored.createRevision, this.#log.base);
   }
 
   #states<Other extends KubeObject>(key: string, revision: number): readonly (Other | null)[] {

@@ -1,5 +1,5 @@
 /** The node controller waits for the grace period of a node, and for the toleration of a pod. */
-import { nameOf } from '../../../kubernetes/api/object-meta.ts';
+import { type KubeObject, nameOf } from '../../../kubernetes/api/object-meta.ts';
 import { findCondition } from '../../../kubernetes/kinds/condition.ts';
 import { type Node } from '../../../kubernetes/kinds/node/strategy.ts';
 import type { Taint } from '../../../kubernetes/kinds/pod/scheduling-types.ts';
@@ -9,6 +9,7 @@ import type { HistoryCheck } from './history.ts';
 
 /** The clock of a controller may run a little fast. */
 const certainPart = 0.8;
+const effects = ['wrongClockRate'] as const;
 
 /** The write of the controller can be late, so any earlier silence of the node is a reason. */
 export function checkGrace(graceMs: number): HistoryCheck {
@@ -24,16 +25,19 @@ export function checkGrace(graceMs: number): HistoryCheck {
     const isLost = (each: Node): boolean => findCondition(each.status?.conditions, 'Ready')?.status === 'Unknown';
     if (previous === null || isLost(previous as Node) || !isLost(object as Node)) return null;
     const text = `${node} was marked unreachable, although it renewed its Lease in time`;
-    return wereSilent.has(node) || !renewedMs.has(node) ? null : { text, node, ifNodeIs: 'timed' };
+    return wereSilent.has(node) || !renewedMs.has(node) ? null : { text, node, effects, sinceMs: atMs - graceMs };
   };
+}
+
+export function noExecuteTaints(node: KubeObject | null): readonly Taint[] {
+  return (node as Node | null)?.spec?.taints?.filter(({ effect }) => effect === 'NoExecute') ?? [];
 }
 
 /** A toleration counts from the first taint of the node at the earliest. */
 export function checkTolerations(): HistoryCheck {
   const tainted = new Map<string, { readonly sinceMs: number; readonly taints: Map<string, Taint> }>();
   return ({ resource, object, previous, atMs }) => {
-    const taints = (resource === 'nodes' && (object as Node | null)?.spec?.taints) || [];
-    for (const taint of taints.filter(({ effect }) => effect === 'NoExecute')) {
+    for (const taint of noExecuteTaints(resource === 'nodes' ? object : null)) {
       const name = nameOf(object as Node);
       const known = tainted.get(name) ?? { sinceMs: previous === null ? -Infinity : atMs, taints: new Map() };
       known.taints.set(taint.key, taint);
@@ -54,6 +58,6 @@ export function checkTolerations(): HistoryCheck {
       return atMs - known.sinceMs >= tolerationSeconds * 1_000 * certainPart;
     };
     const text = `${nameOf(object)} was evicted from ${node} before its toleration expired`;
-    return [...known.taints.values()].some(isOver) ? null : { text, node, ifNodeIs: 'timed' };
+    return [...known.taints.values()].some(isOver) ? null : { text, node, effects, sinceMs: known.sinceMs };
   };
 }

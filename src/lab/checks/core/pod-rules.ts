@@ -18,7 +18,7 @@ import type { PodAffinityTerm } from '../../../kubernetes/kinds/pod/scheduling-t
 import { tolerates, untoleratedTaint } from '../../../kubernetes/kinds/pod/toleration.ts';
 import type { Container, Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { RuntimeContainer } from '../../../kubernetes/protocol/runtime.ts';
-import { type ClusterState, hasEnded, isActive, isReady, type Rule } from './cluster-state.ts';
+import { type ClusterState, hasEnded, isActive, isReady, type Rule, type RuleResult } from './cluster-state.ts';
 
 /** The checks wait for delays up to this length that a user has asked for. */
 export const shortSeconds = 5;
@@ -51,16 +51,17 @@ function nodeConditionProblem(node: Node, state: ClusterState): string | null {
     : `is Ready, but has the taint ${taint.key}`;
 }
 
-function bindingProblem(pod: Pod, state: ClusterState): string | null {
+function bindingProblem(pod: Pod, state: ClusterState): RuleResult {
   const { nodeName, schedulerName, schedulingGates = [] } = pod.spec;
   if (nodeName || !isActive(pod) || schedulerName !== 'default-scheduler' || schedulingGates.length > 0) return null;
   const repelsWidely = (each: Pod): boolean => repulsions(each).some(({ topologyKey }) => topologyKey !== hostname);
   const isSimple = hasOnlyPlainNeeds(pod) && !state.all<Pod>('Pod').some(repelsWidely);
+  if (!isSimple) return { skipped: 'a pending pod has volumes, devices, the host network or anti-affinity by zone' };
   const canRun = (node: Node): boolean => hasRoom(node, pod, state) && hasRightNeighbours(node, pod, state);
-  const node = isSimple ? state.all<Node>('Node').find(canRun) : undefined;
+  const node = state.all<Node>('Node').find(canRun);
   if (node !== undefined) return `is not bound, although ${nameOf(node)} can run it`;
   const hasReason = findCondition(pod.status?.conditions, 'PodScheduled') !== undefined;
-  return hasReason || !isSimple ? null : 'is not bound, and its status gives no reason';
+  return hasReason ? null : 'is not bound, and its status gives no reason';
 }
 
 function hasOnlyPlainNeeds({ spec }: Pod): boolean {
@@ -94,10 +95,7 @@ export function admits(node: Node, pod: Pick<Pod, 'spec'>): boolean {
   );
 }
 
-/**
- * Pods of lower priority make room, unless the node is in the middle of that or of a resize. A pod waits for its
- * victims before it looks for others, even if their node is dead.
- */
+/** Pods of lower priority make room, unless the node is in the middle of that or of a resize. */
 function hasRoom(node: Node, pod: Pod, state: ClusterState): boolean {
   const name = nameOf(node);
   if (state.healthOf(name) !== 'live' || node.spec?.unschedulable || !admits(node, pod)) return false;
@@ -107,10 +105,19 @@ function hasRoom(node: Node, pod: Pod, state: ClusterState): boolean {
   const bound = state.podsOn(name).filter((each) => !hasEnded(each));
   if (bound.some(isResized) || state.all<Pod>('Pod').some(isNominated)) return false;
   const { priority = 0, preemptionPolicy } = pod.spec;
-  const nominated = pod.status?.nominatedNodeName;
-  const awaitsVictims = nominated !== undefined && state.podsOn(nominated).some(isBeingDeleted);
-  const preempts = preemptionPolicy !== 'Never' && !awaitsVictims && bound.every(isActive);
+  const preempts = preemptionPolicy !== 'Never' && !awaitsVictims(pod, state) && bound.every(isActive);
   return fits(node, [pod, ...bound.filter(({ spec }) => !preempts || (spec.priority ?? 0) >= priority)]);
+}
+
+/** A pod waits for the pods that it has preempted, as long as their node could run it. */
+function awaitsVictims(pod: Pod, state: ClusterState): boolean {
+  const node = state.get<Node>('Node', pod.status?.nominatedNodeName ?? '');
+  if (node === undefined || node.spec?.unschedulable || !admits(node, pod)) return false;
+  const isVictim = (other: Pod): boolean =>
+    isBeingDeleted(other) &&
+    (other.spec.priority ?? 0) < (pod.spec.priority ?? 0) &&
+    findCondition(other.status?.conditions, 'DisruptionTarget')?.reason === 'PreemptionByScheduler';
+  return state.podsOn(nameOf(node)).some(isVictim);
 }
 
 function repulsions({ spec }: Pod): readonly PodAffinityTerm[] {
@@ -139,7 +146,7 @@ export function roomOn({ status }: Node, pods: readonly Pod[]): ReadonlyMap<stri
   return free;
 }
 
-function kubeletProblem(pod: Pod, state: ClusterState): string | null {
+function kubeletProblem(pod: Pod, state: ClusterState): RuleResult {
   const { spec, status = {} } = pod;
   if (state.healthOf(spec.nodeName) !== 'live') return null;
   const states = (status.containerStatuses ?? []).map((each) => each.state ?? {});
@@ -147,12 +154,14 @@ function kubeletProblem(pod: Pod, state: ClusterState): string | null {
   if (isBeingDeleted(pod)) {
     const isDue =
       (parseTimestamp(pod.metadata.deletionTimestamp ?? '') ?? 0) < state.facts.wallMs + shortSeconds * 1_000;
-    if (!isDue && !(isPlain && spec.containers.every(({ lifecycle }) => lifecycle === undefined))) return null;
+    if (!isDue && !(isPlain && spec.containers.every(({ lifecycle }) => lifecycle === undefined)))
+      return { skipped: 'a terminating pod has a long grace period' };
     return hasEnded(pod) && finalizersOf(pod).length > 0 ? null : 'is stuck terminating';
   }
   if (hasEnded(pod)) return isReady(pod) ? 'has terminated, but is still Ready' : null;
   if (status.startTime === undefined) return `is not picked up by the kubelet of ${spec.nodeName}`;
-  if (!isPlain) return null;
+  if (!isPlain)
+    return isReady(pod) ? null : { skipped: 'a pod that is not Ready has commands, probes, volumes or other needs' };
   if (states.length === 0 || states.some(({ waiting }) => waiting?.reason === 'ContainerCreating'))
     return 'does not start';
   if (annotationsOf(pod)['threemaster.dev/run-ms'] !== undefined)

@@ -1,5 +1,4 @@
 /** What no component may write, however old its cache is: a state that contradicts itself, or takes back a fact. */
-import { equalSemantic } from '../../../kubernetes/api/json/json.ts';
 import {
   annotationsOf,
   controllerOf,
@@ -12,70 +11,26 @@ import {
   uidOf,
 } from '../../../kubernetes/api/object-meta.ts';
 import { findCondition, isConditionTrue } from '../../../kubernetes/kinds/condition.ts';
-import { type EndpointSlice } from '../../../kubernetes/kinds/endpointslice/types.ts';
 import { type Job } from '../../../kubernetes/kinds/job/types.ts';
 import { type Node } from '../../../kubernetes/kinds/node/strategy.ts';
 import { type Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import { type PodDisruptionBudget } from '../../../kubernetes/kinds/poddisruptionbudget/strategy.ts';
 import { type Service } from '../../../kubernetes/kinds/service/types.ts';
 import { type StatefulSet } from '../../../kubernetes/kinds/statefulset/strategy.ts';
-import { hasEnded, isActive, isReady } from './cluster-state.ts';
-import { type Entry, type HistoryCheck, PodCensus, type Violation } from './history.ts';
+import { hasEnded, isActive } from './cluster-state.ts';
+import { type Entry, firstProblem, type HistoryCheck, PodCensus, type Violation } from './history.ts';
 import { hasFinished } from './workload-rules.ts';
 
-type Reconciled = KubeObject & { readonly spec?: object; readonly status?: { readonly observedGeneration?: number } };
-
-/** Returns the name of the object with the first text whose condition is true, or null. */
-function firstProblem(object: KubeObject, problems: Readonly<Record<string, unknown>>): string | null {
-  const text = Object.keys(problems).find((each) => problems[each]);
-  return text === undefined ? null : `${nameOf(object)} ${text}`;
-}
-
-export function checkMetadata({ resource, object, previous }: Entry): Violation | null {
-  if (object === null || previous === null) return null;
-  const now: Reconciled = object;
-  const before: Reconciled = previous;
-  const observed = now.status?.observedGeneration ?? 0;
-  const isWorkload = /(sets|deployments|jobs)$/.test(resource);
-  return firstProblem(now, {
-    'has changed its identity':
-      uidOf(now) !== uidOf(before) || now.metadata.creationTimestamp !== before.metadata.creationTimestamp,
-    'is no longer terminating': isBeingDeleted(before) && !isBeingDeleted(now),
-    'has an earlier generation': generationOf(now) < generationOf(before),
-    'has a new spec without a new generation':
-      isWorkload && generationOf(now) === generationOf(before) && !equalSemantic(now.spec, before.spec),
-    'has an observedGeneration above its generation': observed > generationOf(now),
-    'has a status of an earlier generation than before':
-      isWorkload && observed < (before.status?.observedGeneration ?? 0),
-    'was taken from its controller':
-      controllerOf(now) &&
-      controllerOf(before) &&
-      resource === 'pods' &&
-      controllerOf(now)?.uid !== controllerOf(before)?.uid,
-  });
-}
-
-export function checkPodStatus({ resource, object }: Entry): Violation | null {
-  if (resource !== 'pods' || object === null) return null;
-  const pod = object as Pod;
-  const { phase, podIP, containerStatuses: main = [], initContainerStatuses: init = [] } = pod.status ?? {};
-  const isSidecar = (name: string): boolean =>
-    pod.spec.initContainers?.find((each) => each.name === name)?.restartPolicy === 'Always';
-  const runs = main.some(({ state }) => state?.running);
-  return firstProblem(pod, {
-    'is Ready without ready containers or an address': isReady(pod) && !(podIP && main.every(({ ready }) => ready)),
-    'has a ready container that does not run': main.some(({ ready, state }) => ready && !state?.running),
-    'runs before its init containers have succeeded':
-      runs && init.some(({ name, state }) => !isSidecar(name) && state?.terminated?.exitCode !== 0),
-    'has succeeded, but its containers have not':
-      phase === 'Succeeded' && main.some(({ state }) => state?.terminated?.exitCode !== 0),
-    'has succeeded, although it must be restarted':
-      phase === 'Succeeded' && pod.spec.restartPolicy === 'Always' && !isBeingDeleted(pod),
-  });
+/** A controller adopts only orphans. */
+export function checkController({ resource, object, previous }: Entry): Violation | null {
+  const [now, before] = [object, previous].map((pod) => pod && controllerOf(pod)?.uid);
+  return resource === 'pods' && object && now && before && now !== before
+    ? `${nameOf(object)} was taken from its controller`
+    : null;
 }
 
 /** The containers of the built-in workloads pass their probes. So a new kubelet must find them as they were. */
-export function checkPodMemory({ resource, object, previous }: Entry): Violation | null {
+export function checkPodMemory({ resource, object, previous, createdMs }: Entry): Violation | null {
   if (resource !== 'pods' || object === null || previous === null || isBeingDeleted(object)) return null;
   const { spec, status: now = {} } = object as Pod;
   const { status: before = {} } = previous as Pod;
@@ -90,7 +45,9 @@ export function checkPodMemory({ resource, object, previous }: Entry): Violation
     'was Running, and is now rejected for insufficient resources':
       before.phase === 'Running' && now.reason?.startsWith('OutOf'),
   });
-  return text === null ? null : { text, node: spec.nodeName ?? '', ifNodeIs: 'punctual' };
+  return text === null
+    ? null
+    : { text, node: spec.nodeName ?? '', effects: ['endedContainers', 'lateWrites'], sinceMs: createdMs };
 }
 
 /** A pod that is deleted before its end counts as failed. So do the running pods of a Job that fails. */
@@ -185,16 +142,5 @@ export function checkAddresses(): HistoryCheck {
     const holder = holders.get(address);
     holders.set(address, nameOf(object));
     return holder === undefined ? null : `${holder} and ${nameOf(object)} have ${address}`;
-  };
-}
-
-/** A Service sends requests only to pods that have been ready. */
-export function checkEndpoints(): HistoryCheck {
-  const wereReady = new Set<string | undefined>();
-  return ({ resource, object }) => {
-    if (resource === 'pods' && object !== null && isReady(object as Pod)) wereReady.add(uidOf(object));
-    const endpoints = (resource === 'endpointslices' && (object as EndpointSlice | null)?.endpoints) || [];
-    const early = endpoints.find(({ conditions, targetRef }) => conditions?.ready && !wereReady.has(targetRef?.uid));
-    return early === undefined ? null : `${early.targetRef?.name} is a ready endpoint, but has never been Ready`;
   };
 }

@@ -9,15 +9,18 @@ import { containsKey, isSingleKey, type KeyRange } from '../../../store/mvcc/key
 import type { KeyValue } from '../../../store/mvcc/key-value.ts';
 import type { Operation } from '../../../store/mvcc/transaction.ts';
 import type { StoreReply, StoreRequest } from '../../../store/replica/store-request.ts';
+import type { Skipped } from './claim.ts';
 
 /** A larger ledger begins again. */
 const entriesMax = 100_000;
 
 export class StoreLedger {
+  /** The last time at which a clock ran too fast. Leases that were renewed until then can end early. */
+  fastClockMs = -Infinity;
   /** For each key and value: the requests that may still write it. */
   readonly #open = new Map<string, number>();
-  /** For each lease: the time until which it must last. */
-  readonly #promisedMs = new Map<number, number>();
+  /** For each lease: the time until which it must last, and when a client asked for that. */
+  readonly #promises = new Map<number, { readonly askedMs: number; readonly untilMs: number }>();
   readonly #revoked = new Set<number>();
   /** What clients have asked to delete, or to write with the value that it has. */
   readonly #keys = new Set<string>();
@@ -26,7 +29,7 @@ export class StoreLedger {
 
   /** Takes a request. Returns the judge of its reply, which gets null if the request has certainly not arrived. */
   asked(request: StoreRequest, nowMs: number): (reply: StoreReply | null) => string | null {
-    if (this.#open.size + this.#promisedMs.size + this.#keys.size > entriesMax) this.#forget();
+    if (this.#open.size + this.#promises.size + this.#keys.size > entriesMax) this.#forget();
     if (request.type === 'leaseRevoke') this.#revoked.add(request.id);
     const { success = [], failure = [] } = request.type === 'transaction' ? request.transaction : {};
     const ifHolds = this.#expect(success);
@@ -34,31 +37,28 @@ export class StoreLedger {
     return (reply) => {
       if (reply === null || (reply.type === 'failed' && reply.error.definite))
         return this.#refuse([...ifHolds, ...ifNot]);
-      if (reply.type === 'leaseGranted') this.#promise(reply.id, nowMs + reply.ttlSeconds * 1_000);
-      if (reply.type === 'leaseKept' && 'id' in request) this.#promise(request.id, nowMs + reply.ttlSeconds * 1_000);
+      if (reply.type === 'leaseGranted') this.#promise(reply.id, nowMs, reply.ttlSeconds);
+      if (reply.type === 'leaseKept' && 'id' in request) this.#promise(request.id, nowMs, reply.ttlSeconds);
       return reply.type === 'transaction' ? this.#refuse(reply.succeeded ? ifNot : ifHolds) : null;
     };
   }
 
   /** Takes a change when it is committed. Returns what is wrong with it, or null. */
-  committed({ type, keyValue, previous }: Event, nowMs: number): string | null {
+  committed({ type, keyValue, previous }: Event, nowMs: number): string | Skipped | null {
     const { key, modRevision } = keyValue;
     if (type === 'put') {
       const isWanted = this.#take(writeOf(keyValue)) || this.#keys.has(`= ${key}`);
       return isWanted ? null : `writes ${key} at revision ${modRevision} twice, or after it rejected the write`;
     }
     const lease = previous?.lease ?? 0;
-    const earlyMs = (this.#promisedMs.get(lease) ?? 0) - nowMs;
+    const { askedMs = 0, untilMs = 0 } = this.#promises.get(lease) ?? {};
+    const earlyMs = untilMs - nowMs;
     if (this.#keys.has(key) || this.#ranges.some((range) => containsKey(range, key))) return null;
     const isWatched = previous !== null && !this.#hasForgotten && this.#open.has(writeOf(previous));
     if (lease === 0 && isWatched) return `deletes ${key}, which has no lease, although no client requested it`;
     if (earlyMs <= 0 || this.#revoked.has(lease)) return null;
+    if (askedMs <= this.fastClockMs) return { skipped: 'a clock ran fast, so a lease could expire early' };
     return `deletes ${key} ${Math.ceil(earlyMs)} ms before its lease expires`;
-  }
-
-  /** Must be called while a clock runs too fast. Leases then end early. */
-  forgetLeases(): void {
-    this.#promisedMs.clear();
   }
 
   /** Returns the writes of some operations. */
@@ -87,12 +87,13 @@ export class StoreLedger {
     return open !== 0;
   }
 
-  #promise(lease: number, untilMs: number): void {
-    this.#promisedMs.set(lease, Math.max(untilMs, this.#promisedMs.get(lease) ?? 0));
+  #promise(lease: number, askedMs: number, ttlSeconds: number): void {
+    const untilMs = askedMs + ttlSeconds * 1_000;
+    if (untilMs > (this.#promises.get(lease)?.untilMs ?? 0)) this.#promises.set(lease, { askedMs, untilMs });
   }
 
   #forget(): void {
-    for (const entries of [this.#open, this.#promisedMs, this.#revoked, this.#keys]) entries.clear();
+    for (const entries of [this.#open, this.#promises, this.#revoked, this.#keys]) entries.clear();
     this.#ranges = [];
     this.#hasForgotten = true;
   }

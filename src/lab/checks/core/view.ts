@@ -32,6 +32,7 @@ const plainFields: ReadonlySet<string> = new Set([
   'metadata.namespace',
   'spec.nodeName',
   'status.phase',
+  'type',
 ]);
 
 /** Parses each stored version once. */
@@ -65,6 +66,10 @@ export function keyOf(prefix: string, object: KubeObject): string {
   return prefix + (/^[ -~]*$/.test(name) ? name : binaryText(utf8(name)));
 }
 
+export function isKnownSelector(fieldSelector = ''): boolean {
+  return parseFieldSelector(fieldSelector).requirements.every(({ field }) => plainFields.has(field));
+}
+
 /**
  * Returns null if the log cannot tell what is selected: the store has never had such an object, so the resource may
  * not be stored at all, or a selector has a field with rules of its own.
@@ -73,11 +78,10 @@ export function viewOf(log: CommittedLog, objects: StoredObjects, selection: Sel
   const { resource, namespace = '', name = '', labelSelector = '', fieldSelector = '' } = selection;
   const prefix = prefixOf(resource);
   const anyKey = log.anyKey(prefix);
-  if (anyKey === null) return null;
+  if (anyKey === null || !isKnownSelector(fieldSelector)) return null;
   const labels = parseLabelSelector(labelSelector);
   const fields = [...parseFieldSelector(fieldSelector).requirements];
   if (name !== '') fields.push({ field: 'metadata.name', operator: '=', value: name });
-  if (!fields.every(({ field }) => plainFields.has(field))) return null;
   const folder = namespace !== '' && anyKey.includes('/', prefix.length) ? `${prefix}${namespace}/` : prefix;
   const selects = (keyValue: KeyValue | null): boolean => {
     if (keyValue === null || !keyValue.key.startsWith(folder)) return false;
@@ -106,6 +110,6 @@ export function versionsOf(prefix: string, objects: Iterable<KubeObject>): Reado
 }
 
 function textAt(object: KubeObject, path: string): unknown {
-  const [part = '', field = ''] = path.split('.');
-  return (object as unknown as Record<string, Record<string, unknown> | undefined>)[part]?.[field] ?? '';
+  const fieldOf = (value: unknown, name: string): unknown => (value as Record<string, unknown> | undefined)?.[name];
+  return path.split('.').reduce(fieldOf, object) ?? '';
 }

@@ -23,13 +23,24 @@ import { pinnedNodes } from '../../../kubernetes/kinds/pod/node-selector.ts';
 import type { Pod, PodTemplateSpec } from '../../../kubernetes/kinds/pod/types.ts';
 import type { ReplicaSet } from '../../../kubernetes/kinds/replicaset/strategy.ts';
 import type { StatefulSet } from '../../../kubernetes/kinds/statefulset/strategy.ts';
-import { type ClusterState, countProblem, hasEnded, isActive, isReady, isTracked, type Rule } from './cluster-state.ts';
+import {
+  type ClusterState,
+  countProblem,
+  hasEnded,
+  isActive,
+  isReady,
+  isTracked,
+  type Rule,
+  type RuleResult,
+} from './cluster-state.ts';
 import { admits, shortSeconds } from './pod-rules.ts';
 
 type Workload = KubeObject & { readonly spec: { readonly template: PodTemplateSpec } };
 
 /** A Job waits twice as long after each failed pod. */
 const failuresAwaited = 2;
+const endedPods = { skipped: 'the pods of a workload terminate by themselves' };
+const slowPods = { skipped: 'a workload has a long minReadySeconds' };
 
 export const workloadRules: readonly Rule[] = [
   workloadRule('apps/ReplicaSet', 'replicaset-controller', replicaSetProblem),
@@ -46,19 +57,22 @@ export const workloadRules: readonly Rule[] = [
 function workloadRule<T extends Workload>(
   kind: string,
   component: string,
-  problemOf: (workload: T, pods: readonly Pod[], state: ClusterState) => string | null,
+  problemOf: (workload: T, pods: readonly Pod[], state: ClusterState) => RuleResult,
 ): Rule {
-  const check = (workload: T, state: ClusterState): string | null => {
+  const check = (workload: T, state: ClusterState): RuleResult => {
+    if (isBeingDeleted(workload) || isBeingDeleted(state.get('Namespace', namespaceOf(workload)) ?? workload))
+      return null;
+    const problem = problemOf(workload, state.controlled<Pod>(workload, 'Pod'), state);
+    if (typeof problem !== 'string') return problem;
     const { spec } = workload.spec.template;
     const isRefusal = ({ involvedObject, reason, message = '' }: Event): boolean =>
       involvedObject?.uid === uidOf(workload) && reason === 'FailedCreate' && /forbidden|invalid/i.test(message);
     const mayBeRefused =
       state.beside<KubeObject & { spec?: object }>(workload, 'ResourceQuota').some((quota) => limitsPods(quota.spec)) ||
       state.beside(workload, 'LimitRange').length > 0 ||
-      state.beside<Event>(workload, 'Event').some(isRefusal) ||
-      isBeingDeleted(state.get('Namespace', namespaceOf(workload)) ?? workload);
-    if (mayBeRefused || spec?.nodeName || spec?.os || isBeingDeleted(workload)) return null;
-    return problemOf(workload, state.controlled<Pod>(workload, 'Pod'), state);
+      state.beside<Event>(workload, 'Event').some(isRefusal);
+    if (mayBeRefused) return { skipped: 'a quota, a LimitRange or admission can refuse the pods of a workload' };
+    return spec?.nodeName || spec?.os ? { skipped: 'a kubelet can refuse the pods of a workload' } : problem;
   };
   return { kind, component, check };
 }
@@ -67,10 +81,10 @@ function limitsPods({ hard = {} }: { readonly hard?: object } = {}): boolean {
   return Object.keys(hard).some((name) => !/configmaps|secrets|services/.test(name));
 }
 
-function replicaSetProblem(set: ReplicaSet, pods: readonly Pod[], state: ClusterState): string | null {
+function replicaSetProblem(set: ReplicaSet, pods: readonly Pod[], state: ClusterState): RuleResult {
   const { replicas = 1, minReadySeconds = 0 } = set.spec;
   const active = pods.filter(isActive);
-  if (pods.filter(hasEnded).length > replicas + failuresAwaited) return null;
+  if (pods.filter(hasEnded).length > replicas + failuresAwaited) return endedPods;
   const selected = new Set(state.selectedBy(set, set.spec.selector));
   const isMisplaced = (pod: Pod): boolean =>
     (controllerOf(pod) === undefined || active.includes(pod)) && active.includes(pod) !== selected.has(pod);
@@ -122,7 +136,7 @@ function isSameTemplate(one: PodTemplateSpec, other: PodTemplateSpec): boolean {
   return equalSemantic(withoutHash(one), withoutHash(other));
 }
 
-function statefulSetProblem(set: StatefulSet, pods: readonly Pod[], state: ClusterState): string | null {
+function statefulSetProblem(set: StatefulSet, pods: readonly Pod[], state: ClusterState): RuleResult {
   const { replicas = 1, ordinals, podManagementPolicy, updateStrategy, minReadySeconds = 0 } = set.spec;
   const names = Array.from({ length: replicas }, (_, index) => `${nameOf(set)}-${(ordinals?.start ?? 0) + index}`);
   const named = names.map((name) => state.get<Pod>('Pod', `${namespaceOf(set)}/${name}`));
@@ -130,8 +144,10 @@ function statefulSetProblem(set: StatefulSet, pods: readonly Pod[], state: Clust
     .beside(set, 'PersistentVolumeClaim')
     .filter((claim) => nameOf(claim).includes(`-${nameOf(set)}-`));
   const isOwn = (pod: Pod | undefined): boolean => pod === undefined || pods.includes(pod);
-  if (!named.every(isOwn) || pods.some(hasEnded) || claims.some(isBeingDeleted) || minReadySeconds > shortSeconds)
-    return null;
+  if (!named.every(isOwn) || claims.some(isBeingDeleted))
+    return { skipped: 'a StatefulSet waits for a name or a claim' };
+  if (pods.some(hasEnded)) return endedPods;
+  if (minReadySeconds > shortSeconds) return slowPods;
   const isSteady = pods.every((pod) => isActive(pod) && isReady(pod));
   if (isSteady || podManagementPolicy === 'Parallel') {
     if (named.includes(undefined)) return `lacks the pod ${names[named.indexOf(undefined)]}`;
@@ -151,10 +167,12 @@ function statefulSetProblem(set: StatefulSet, pods: readonly Pod[], state: Clust
   });
 }
 
-function daemonSetProblem(set: DaemonSet, pods: readonly Pod[], state: ClusterState): string | null {
+function daemonSetProblem(set: DaemonSet, pods: readonly Pod[], state: ClusterState): RuleResult {
   const { template, updateStrategy, minReadySeconds = 0 } = set.spec;
   const nodes = state.all<Node>('Node');
-  if (pods.some(hasEnded) || template.spec === undefined || minReadySeconds > shortSeconds) return null;
+  if (template.spec === undefined) return null;
+  if (pods.some(hasEnded)) return endedPods;
+  if (minReadySeconds > shortSeconds) return slowPods;
   const isSteady = pods.every((pod) => isActive(pod) && isReady(pod));
   for (const node of nodes.filter((each) => state.healthOf(nameOf(each)) === 'live' && !each.spec?.taints?.length)) {
     const own = pods.filter((pod) => (pod.spec.nodeName ?? [...(pinnedNodes(pod) ?? [])][0]) === nameOf(node));
@@ -175,10 +193,12 @@ function daemonSetProblem(set: DaemonSet, pods: readonly Pod[], state: ClusterSt
   });
 }
 
-function jobProblem({ spec, status = {} }: Job, pods: readonly Pod[]): string | null {
+function jobProblem({ spec, status = {} }: Job, pods: readonly Pod[]): RuleResult {
   const { parallelism = 1, completions, suspend, managedBy, backoffLimit = 6 } = spec;
   if (managedBy !== undefined || spec.successPolicy || spec.podFailurePolicy || spec.backoffLimitPerIndex !== undefined)
-    return null;
+    return managedBy === undefined && !hasFinished({ status } as Job)
+      ? { skipped: 'a running Job has a success or failure policy' }
+      : null;
   const { succeeded = 0, failed = 0, uncountedTerminatedPods: uncounted } = status;
   const has = (type: string): boolean => isConditionTrue(status.conditions, type);
   const active = pods.filter(isActive).length;

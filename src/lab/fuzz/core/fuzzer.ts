@@ -6,6 +6,7 @@ import { isUntested, undecidedOf } from '../../engine/core/violation.ts';
 import type { RecordedRequests } from '../../operators/core/crash-point.ts';
 import type { CrashRun } from '../../operators/core/crash-report.ts';
 import type { StressVerdict } from '../../stress/core/verdict.ts';
+import { CheckTally } from './check-tally.ts';
 import type { Coverage } from './coverage.ts';
 import { labelsOfCluster } from './draw-cluster.ts';
 import type { FuzzGenerator } from './feedback.ts';
@@ -38,6 +39,7 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
   readonly rare = new Set<RareSituation>();
   readonly #generator: FuzzGenerator;
   readonly #tried = new Set<string>();
+  readonly #checks = new CheckTally();
   /** Whether any run has tested each workload. */
   readonly #isTested = new Map<string, boolean>();
   readonly #warnings = new Set<string>();
@@ -66,6 +68,7 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
     for (const name of [...coverage.clients, ...coverage.actors]) this.#own.add(name);
     for (const name of coverage.targets ?? []) this.#hit.add(name);
     this.#hasFaults ||= coverage.faults.length > 0 || (controller?.run.isHit === true && trial.steps.length > 0);
+    this.#checks.take(verdict);
     if (verdict.profile !== undefined) this.#profiles.add(verdict.profile);
     if (verdict.warning !== undefined) this.#warnings.add(verdict.warning);
     for (const { workload } of verdict.workloads) {
@@ -88,6 +91,7 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
       runsByCluster: { wholeCluster: all, storeOnly: store, singleReplica: replica },
       neverReached:
         aims.length === 0 ? [] : [...rareSituations, ...marks].filter((situation) => !this.rare.has(situation)),
+      checks: this.#checks.checks(),
       profiles: [...this.#profiles],
       warnings: [...this.#warnings],
       doubts: [

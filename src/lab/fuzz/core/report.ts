@@ -7,6 +7,7 @@ import { countText, profileNote } from '../../reports/core/format.ts';
 import { outcomeOf } from '../../reports/core/outcome.ts';
 import type { TextReport } from '../../reports/core/report.ts';
 import { excerptOf, type SourceLine } from '../../stress/core/source-line.ts';
+import { type AppliedCheck, checkLines } from './check-tally.ts';
 import type { RareSituation } from './rare-situations.ts';
 
 export interface FuzzFailure {
@@ -49,6 +50,8 @@ export interface FuzzGaps {
     readonly singleReplica: number;
   };
   readonly neverReached: readonly RareSituation[];
+  /** How often each check was applied, the least applied first. */
+  readonly checks: readonly AppliedCheck[];
   /** The timing profiles that the runs used. */
   readonly profiles?: readonly string[];
   /** The warnings of the verdicts. */
@@ -107,6 +110,7 @@ export function fuzzReport(
     ...clusterNote(gaps),
     ...listed('faults and setups never tried', gaps.neverTried),
     ...listed('rare paths never reached', gaps.neverReached),
+    ...checkLines(gaps.checks),
     ...(gaps.profiles?.length ? [profileNote(gaps.profiles)] : []),
     ...gaps.warnings.map((warning) => `warning: ${warning}`),
     ...doubts.map((doubt) => `UNDECIDED  ${doubt}`),

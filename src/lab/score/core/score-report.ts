@@ -27,9 +27,11 @@ export interface BugScore {
   readonly seen: Sighting | null;
 }
 
-/** A violation in a cluster without a planted bug. */
+/** A violated or undecided run of a cluster without a planted bug. */
 export interface ControlFailure {
   readonly seen: Sighting;
+  /** Present if nothing was violated: why the run could not be decided. */
+  readonly undecided?: string;
   /** The failure file for `replay`. Null if the run timed out. */
   readonly file: string | null;
 }
@@ -58,7 +60,8 @@ export function scoreReport(bugs: readonly BugScore[], failures: readonly Contro
   };
 }
 
-function failureLines({ seen: { seed, by, claim }, file }: ControlFailure): readonly string[] {
-  const violated = `VIOLATED  ${by}: ${claim}, without a bug, at seed ${seed}`;
-  return file === null ? [violated] : [violated, replayAdvice(file)];
+function failureLines({ seen: { seed, by, claim }, undecided, file }: ControlFailure): readonly string[] {
+  const run = `${by}: ${claim}, without a bug, at seed ${seed}`;
+  const head = undecided === undefined ? `VIOLATED  ${run}` : `UNDECIDED  ${run}: ${undecided}`;
+  return file === null ? [head] : [head, replayAdvice(file)];
 }

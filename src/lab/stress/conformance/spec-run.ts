@@ -18,11 +18,11 @@ export interface SpecSurroundings {
   readonly objects: ReadonlyMap<string, KubeObject>;
   /** The nodes that all runs share, in a random order. */
   readonly nodes: readonly string[];
-  /** Returns null if there is none, or if another run has it. */
+  /** Returns null if none is left. */
   readonly takeSpareNode: () => string | null;
 }
 
-/** Ends a spec that can neither hold nor fail any more. */
+/** Ends a spec that can neither hold nor fail any more. The message says why. */
 class Abandoned extends Error {}
 
 export class SpecRun implements Scene {
@@ -31,6 +31,12 @@ export class SpecRun implements Scene {
   readonly random: Random;
   readonly expectations: Expectations;
   state: 'running' | 'ended' | 'abandoned' = 'running';
+  /** Why it was abandoned, or null. */
+  abandonment: string | null = null;
+  /** From its start until it has ended or has seen a forbidden state. */
+  readonly fromMs: number;
+  untilMs = Infinity;
+  dependsOnTime = false;
   /** The number of finished steps. */
   steps = 0;
   /** The nodes with a kubelet that its pods use. */
@@ -44,12 +50,13 @@ export class SpecRun implements Scene {
     this.promise = promise;
     this.namespace = around.workload.nextName();
     this.random = random;
+    this.fromMs = around.workload.cluster.nowMs();
     this.expectations = new Expectations(around.objects);
     this.#around = around;
   }
 
   /** What has gone wrong, or what the spec still waits for. */
-  get fault(): string | null {
+  get problem(): string | null {
     const awaited = this.state === 'running' ? (this.expectations.missing() ?? this.#refusal) : null;
     const problem = this.expectations.violation ?? awaited;
     return problem && `in ${this.namespace}, ${problem}`;
@@ -65,7 +72,15 @@ export class SpecRun implements Scene {
     } catch (error) {
       if (!(error instanceof Abandoned || this.#isOver)) throw error;
       this.state = 'abandoned';
+      this.abandonment = (error as Error).message;
     }
+    this.#decide();
+  }
+
+  /** Takes the new state of a key, or null for its deletion. */
+  take(key: string, object: KubeObject | null): void {
+    this.expectations.take(key, object);
+    if (this.expectations.violation !== null) this.#decide();
   }
 
   /** Deletes its namespace, and its objects without one. */
@@ -83,6 +98,10 @@ export class SpecRun implements Scene {
 
   spareNode(): string {
     return this.#use(this.#around.takeSpareNode());
+  }
+
+  usesTime(): void {
+    this.dependsOnTime = true;
   }
 
   id(name: string): string {
@@ -120,7 +139,7 @@ export class SpecRun implements Scene {
   }
 
   async expect<T = KubeObject>(kind: Kind, name: string, ...patterns: readonly Pattern[]): Promise<readonly T[]> {
-    if (!(await this.#around.workload.catchUp())) throw new Abandoned();
+    if (!(await this.#around.workload.catchUp())) throw new Abandoned('the store did not respond');
     const expectation = this.expectations.expect({ kind, name }, patterns);
     await this.#until(() => expectation.met !== null);
     return expectation.met as readonly T[];
@@ -142,8 +161,12 @@ export class SpecRun implements Scene {
     return this.#around.workload.subscriptions.closed;
   }
 
+  #decide(): void {
+    this.untilMs = Math.min(this.untilMs, this.#around.workload.cluster.nowMs());
+  }
+
   #use(node: string | null): string {
-    if (node === null) throw new Abandoned();
+    if (node === null) throw new Abandoned('the spec needs a node for itself, and none was free');
     this.usedNodes.add(node);
     return node;
   }
@@ -156,7 +179,7 @@ export class SpecRun implements Scene {
   ): Promise<void> {
     await this.#until(async () => {
       const outcome = await this.#around.workload.measure(request);
-      if (outcome.type === 'unclear') throw new Abandoned();
+      if (outcome.type === 'unclear') throw new Abandoned('a request of the spec had an indeterminate outcome');
       if (outcome.type !== 'done') this.#refusal = `${complaint}: ${outcome.error.message}`;
       return isFinal(outcome);
     });
@@ -165,7 +188,8 @@ export class SpecRun implements Scene {
 
   async #until(isDone: () => boolean | Promise<boolean>): Promise<void> {
     const { cluster } = this.#around.workload;
-    if (!(await poll(cluster, isDone, (done) => done || this.#isOver, Infinity))) throw new Abandoned();
+    if (!(await poll(cluster, isDone, (done) => done || this.#isOver, Infinity)))
+      throw new Abandoned('the run has ended');
     this.steps += 1;
   }
 }

@@ -20,8 +20,10 @@ export interface Scene {
   node(): string;
   /** Returns two such nodes, or one if there is no other. */
   nodes(): readonly string[];
-  /** Returns a node with a kubelet that no other spec uses. Only one spec of a run gets it, and the others end here. */
+  /** Returns a node with a kubelet that no other spec uses. If none is left, the spec ends here. */
   spareNode(): string;
+  /** Declares that the spec depends on timestamps, so that it is not applied while a clock is wrong. */
+  usesTime(): void;
   /** Returns the name for an object without a namespace. */
   id(name: string): string;
   create(kind: Kind, name: string, fields?: object, metadata?: Partial<ObjectMeta>): Promise<void>;

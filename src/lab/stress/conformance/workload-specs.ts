@@ -152,6 +152,8 @@ export const workloadSpecs: Specs = {
   'the failure policy of a Job decides what an exit code means': async (it) => {
     const rule = (action: string, operator: string) => ({ action, onExitCodes: { operator, values: [1] } });
     const fields = { backoffLimit: 0, podFailurePolicy: { rules: [rule('FailJob', 'NotIn'), rule('Ignore', 'In')] } };
+    // The backoff between two pods counts from a timestamp.
+    it.usesTime();
     it.forbid('Job', 'ignored', condition('FailureTarget', 'True'));
     await job(it, fields, { container: { command: ['false'] } }, 'ignored');
     await job(it, fields, { behaviour: { 'exit-code': 3 } });

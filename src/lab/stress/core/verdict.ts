@@ -1,11 +1,12 @@
 /**
  * The result of a stress run: figures for each workload, and findings. Each finding is an invariant that holds, is
- * violated, or could not be decided.
+ * violated, or could not be decided. Where a check was not applied, the verdict says why and how often.
  */
 
-import type { FaultReport, InjectedFault } from '../../../cluster/faults/core/report.ts';
+import { type FaultReport, faultProblem, type InjectedFault } from '../../../cluster/faults/core/report.ts';
 import type { HistoryRecord } from '../../checks/core/linearizability/history.ts';
-import { profileNote, secondsText } from '../../reports/core/format.ts';
+import { groupBy } from '../../common/core/collections.ts';
+import { countText, profileNote, secondsText } from '../../reports/core/format.ts';
 import { outcomeOf } from '../../reports/core/outcome.ts';
 import type { TextReport } from '../../reports/core/report.ts';
 import type { MeterReading, OutcomeKind } from './meter.ts';
@@ -22,6 +23,20 @@ export interface Finding {
   /** The violations whose times are known, in order. */
   readonly seen?: readonly Sight[];
 }
+
+/** The cases to which a check was not applied for one reason. */
+export interface NotApplied {
+  /** The check, as in a finding. It has no finding if it was not applied at all. */
+  readonly about: string;
+  readonly claim: string;
+  readonly outcome: 'notApplied';
+  /** Such as `kill of node-0 ends containers`. */
+  readonly reason: string;
+  /** The number of requests, changes, objects or specs that were left out, or 1 if the whole check was. */
+  readonly count: number;
+}
+
+export type CheckResult = Finding | NotApplied;
 
 export interface Sight {
   /** In cluster time. */
@@ -74,6 +89,8 @@ export interface StressVerdict extends TextReport {
   readonly seconds: number;
   readonly workloads: readonly WorkloadFigures[];
   readonly findings: readonly Finding[];
+  /** What the checks left out, each with a reason and a count. */
+  readonly notApplied: readonly NotApplied[];
   /** Masters that were slow, but not dead. */
   readonly slowMasters: readonly SlowMaster[];
   /** The report of the fault plan, or the result of the fault function. */
@@ -85,6 +102,7 @@ export interface StressVerdict extends TextReport {
 }
 
 const detailsShown = 5;
+const claimsShown = 3;
 const faultsShown = 20;
 
 /** Returns a finding that holds if there are no violations. */
@@ -96,15 +114,28 @@ export function unknownFinding(about: string, claim: string, reason: string): Fi
   return { about, claim, outcome: 'unknown', details: [reason] };
 }
 
-/** Completes the verdict from figures and findings. A violation takes precedence over an undecided claim. */
-export function verdictOf(run: Omit<StressVerdict, 'ok' | 'outcome' | 'text'>): StressVerdict {
+export function notApplied(about: string, claim: string, reason: string, count = 1): NotApplied {
+  return { about, claim, outcome: 'notApplied', reason, count };
+}
+
+type Run = Omit<StressVerdict, 'ok' | 'outcome' | 'text'>;
+
+/** Completes the verdict from figures and results. A violation takes precedence over an undecided claim. */
+export function verdictOf(
+  given: Omit<Run, 'findings' | 'notApplied'> & { readonly findings: readonly CheckResult[] },
+): StressVerdict {
+  const run = {
+    ...given,
+    findings: given.findings.filter((result) => result.outcome !== 'notApplied'),
+    notApplied: given.findings.filter((result) => result.outcome === 'notApplied'),
+  };
   const those = (outcome: Finding['outcome']) => run.findings.filter((finding) => finding.outcome === outcome);
   const outcome = outcomeOf(those('violated'), those('unknown'));
   return { ...run, ok: outcome === 'ok', outcome, text: textOf(run, outcome) };
 }
 
 /** Returns the verdict of a run without workloads, which has ended at this time. */
-export function bareVerdict(findings: readonly Finding[], seed: number, endMs: number): StressVerdict {
+export function bareVerdict(findings: readonly CheckResult[], seed: number, endMs: number): StressVerdict {
   const nothing = { workloads: [], slowMasters: [], faults: undefined, history: [] };
   return verdictOf({ seed, seconds: endMs / 1_000, findings, ...nothing });
 }
@@ -118,7 +149,7 @@ export function withAdvice(verdict: StressVerdict, advice: string): StressVerdic
   return { ...verdict, text: `${verdict.text}\n${advice}` };
 }
 
-function textOf(run: Omit<StressVerdict, 'ok' | 'outcome' | 'text'>, outcome: StressVerdict['outcome']): string {
+function textOf(run: Run, outcome: StressVerdict['outcome']): string {
   const head = `${outcome.toUpperCase()} after ${run.seconds.toFixed(1)} s, seed ${run.seed}`;
   const findings = run.findings.flatMap(({ about, claim, outcome: each, details }) => [
     `${(each === 'holds' ? each : each.toUpperCase()).padEnd(8)}  ${about}: ${claim}`,
@@ -131,8 +162,26 @@ function textOf(run: Omit<StressVerdict, 'ok' | 'outcome' | 'text'>, outcome: St
     ...faultLines(run.faults),
     ...run.slowMasters.map(slowText),
     ...findings,
+    ...notAppliedLines(run),
     ...(run.profile === undefined ? [] : [profileNote([run.profile])]),
   ].join('\n');
+}
+
+/** Checks of one workload that were not applied at all, and for the same reason, share their lines. */
+function notAppliedLines({ findings, notApplied: all }: Run): readonly string[] {
+  const wasApplied = ({ about, claim }: NotApplied): boolean =>
+    findings.some((finding) => finding.about === about && finding.claim === claim);
+  const groups = groupBy(all, (each) => [each.about, each.reason, wasApplied(each) ? each.claim : ''].join('\n'));
+  return [...groups.values()].flatMap((group) => {
+    const [first] = group as [NotApplied];
+    const count = group.reduce((sum, each) => sum + each.count, 0);
+    const claims = group.slice(0, claimsShown).map(({ claim }) => claim);
+    const rest = group.length > claimsShown ? [`and ${group.length - claimsShown} more`] : [];
+    return [
+      `${'skipped'.padEnd(10)}${first.about}: ${[...claims, ...rest].join('; ')}`,
+      `            not applied ${count === 1 && !wasApplied(first) ? 'at all' : `in ${countText(count, 'case')}`}: ${first.reason}`,
+    ];
+  });
 }
 
 /** A report begins with the first error that has a line of the user. */
@@ -148,8 +197,10 @@ function withFirstError(head: string, findings: readonly Finding[]): readonly st
 function faultLines(report: unknown): readonly string[] {
   const { faults, fromMs: startMs } = (report ?? {}) as Partial<FaultReport>;
   if (!Array.isArray(faults) || startMs === undefined) return [];
-  const lines = (faults as readonly InjectedFault[]).map(({ fault, targets, fromMs, untilMs, prevented }) => {
-    const lasted = prevented === null ? `for ${secondsText(untilMs - fromMs)}` : `prevented: ${prevented}`;
+  const lines = (faults as readonly InjectedFault[]).map(({ fault, targets, fromMs, untilMs, ...rest }) => {
+    const { prevented } = rest;
+    const end = rest.healError === undefined ? '' : `, ${faultProblem(rest)}`;
+    const lasted = prevented === null ? `for ${secondsText(untilMs - fromMs)}${end}` : `prevented: ${prevented}`;
     return `${'fault'.padEnd(10)}${[fault, ...targets].join(' ')}, ${secondsText(fromMs - startMs)} after the start, ${lasted}`;
   });
   const rest = lines.length - faultsShown;

@@ -1,19 +1,24 @@
 /** An invariant whose violations are noticed while the clients work, each with its time. */
 
+import { assert } from '../../../base/assert.ts';
 import { namesInText } from './names.ts';
-import { type Finding, findingOf, type Sight, unknownFinding } from './verdict.ts';
+import { type CheckResult, type Finding, findingOf, notApplied, type Sight, unknownFinding } from './verdict.ts';
 
 const violationsMax = 100;
 
 export class WorkloadInvariant {
   /** The reason why the claim is undecided if it is not violated, or null. */
   doubt: string | null = null;
+  /** False if the check had nothing to judge. Then only what it has skipped is reported. */
+  isApplied = true;
   readonly #about: string;
   readonly #text: string;
   readonly #nowMs: () => number;
   readonly #onViolation: (finding: Finding) => void;
   readonly #details: string[] = [];
   readonly #seen: Sight[] = [];
+  /** The number of cases by reason. */
+  readonly #skipped = new Map<string, number>();
 
   /** `about` is the name of the workload, or `cluster`. */
   constructor(about: string, text: string, nowMs: () => number, onViolation: (finding: Finding) => void = () => {}) {
@@ -34,6 +39,25 @@ export class WorkloadInvariant {
   /** Adds violations that were only found at the end, and so have no time. */
   conclude(violations: string | readonly string[] | null): void {
     for (const violation of [violations ?? []].flat()) this.#details.push(violation);
+  }
+
+  /** Counts cases to which the check is not applied. */
+  skip(reason: string, count = 1): void {
+    if (count > 0) this.#skipped.set(reason, (this.#skipped.get(reason) ?? 0) + count);
+  }
+
+  /** Reports that the check is not applied at all. */
+  skipAll(reason: string, count = 1): void {
+    this.isApplied = false;
+    this.skip(reason, count);
+  }
+
+  results(): readonly CheckResult[] {
+    const finding = this.finding();
+    const skipped = Array.from(this.#skipped, ([reason, count]) => notApplied(this.#about, this.#text, reason, count));
+    if (this.isApplied || finding.outcome !== 'holds') return [finding, ...skipped];
+    assert(skipped.length > 0, 'a check that is not applied says why', { claim: this.#text });
+    return skipped;
   }
 
   finding(): Finding {

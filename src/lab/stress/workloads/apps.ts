@@ -36,6 +36,7 @@ interface App {
   readonly name: string;
 }
 
+const recovery = 'pods that any node can run get ready, and then no more are created';
 const appsMax = 5;
 /** A drain that meets a budget tries again this often, and then gives up. */
 const evictEveryMs = 200;
@@ -84,7 +85,7 @@ export class Apps extends Workload {
     if (await this.hasConverged()) {
       const random = this.randomOf(0);
       for (const app of random.chance(0.5) ? this.#apps : []) await attempt(() => this.#change(app, random));
-      await this.eventually('pods that any node can run get ready, and then no more are created', async () => {
+      await this.eventually(recovery, async () => {
         await this.#restore({});
         const pods = await this.#api.list<Pod>('pods', { ...this.#place, selector: modestLabel });
         // A kubelet rejects a pod if its node got a taint after the scheduler's choice. Such a pod is replaced.
@@ -94,7 +95,7 @@ export class Apps extends Workload {
         return this.cluster.nowMs() - this.#createdMs < restMs ? 'pods keep being recreated' : null;
       });
       await attempt(() => this.#fillNodes());
-    }
+    } else this.invariant(recovery).skipAll('the cluster did not converge');
     await this.#history.judge();
   }
 

@@ -4,21 +4,23 @@
  */
 
 import type { Random } from '../../../base/random.ts';
+import type { FaultEffect } from '../../../cluster/faults/core/effects.ts';
 import { hasDefaultParts } from '../../../cluster/options/default-parts.ts';
 import { ClusterOptionsError } from '../../../cluster/options/options-error.ts';
 import { registryPrefix } from '../../../control-plane/apiserver/objects/storage/storage-prefix.ts';
 import { type KubeObject, nameOf, namespaceOf } from '../../../kubernetes/api/object-meta.ts';
 import { isConditionTrue } from '../../../kubernetes/kinds/condition.ts';
+import { emulatedVersions } from '../../../kubernetes/kinds/features/features.ts';
 import type { Node } from '../../../kubernetes/kinds/node/strategy.ts';
-import { unbrokenNodes } from '../../checks/core/history.ts';
+import { type Excuse, overlapping, unknownFaults } from '../../checks/core/excuses.ts';
 import type { KeyChange } from '../../checks/invariants/feed.ts';
-import { groupBy } from '../../common/core/collections.ts';
+import { addTo, groupBy } from '../../common/core/collections.ts';
 import { SpecRun } from '../conformance/spec-run.ts';
 import { specs } from '../conformance/specs.ts';
 import { maxWaitMs, Workload } from '../workload.ts';
 
-/** These change what a spec has set up, or the times on which it counts. */
-const spoiling: ReadonlySet<string> = new Set(['deletePods', 'skewClock', 'driftClock', 'upgrade']);
+/** So many specs need a node for themselves. */
+const spareNodesMax = 3;
 
 export class Conformance extends Workload {
   /** The objects without a namespace, by their keys. */
@@ -26,11 +28,13 @@ export class Conformance extends Workload {
   /** The last run of each spec. */
   readonly #last = new Map<string, SpecRun>();
   readonly #runs: SpecRun[] = [];
-  /** The nodes that were not Ready at some time. */
-  readonly #lost = new Set<string>();
+  /** The times in which each node was not Ready. */
+  readonly #outages = new Map<string, (Excuse & { untilMs: number })[]>();
   readonly #mistakes: unknown[] = [];
   #waiting: string[] = [];
-  #spareNode: string | null = null;
+  /** The nodes that all specs use, and those that are left for specs that need one for themselves. */
+  #sharedNodes: readonly string[] = [];
+  #spareNodes: string[] = [];
 
   override async begin(): Promise<void> {
     const nodes = this.cluster.nodes();
@@ -39,7 +43,9 @@ export class Conformance extends Workload {
         'conformance needs a node with simulated containers, all controllers, the default scheduler and the newest ' +
           'release: leave out the options controllers, scheduler, runtime, stages and emulatedVersion',
       );
-    this.#spareNode = nodes.slice(1).at(-1) ?? null;
+    const sharedCount = nodes.length <= 2 ? 1 : Math.max(2, nodes.length - spareNodesMax);
+    this.#sharedNodes = nodes.slice(0, sharedCount);
+    this.#spareNodes = nodes.slice(sharedCount);
     this.follow(registryPrefix, (change) => this.#take(change));
     await this.catchUp();
   }
@@ -51,39 +57,47 @@ export class Conformance extends Workload {
     const spec = specs[promise];
     const former = this.#last.get(promise);
     if (spec === undefined || former?.state === 'running') return { type: 'done' };
-    const nodes = this.cluster.nodes();
     const run = new SpecRun(promise, random.fork(`${this.#runs.length}`), {
       workload: this,
       objects: this.#objects,
-      nodes: random.shuffle(nodes.slice(0, Math.max(1, nodes.length - 1))),
-      takeSpareNode: () => this.#takeSpareNode(),
+      nodes: random.shuffle(this.#sharedNodes),
+      takeSpareNode: () => this.#spareNodes.pop() ?? null,
     });
     this.#runs.push(run);
     this.#last.set(promise, run);
     // A failed run keeps its objects.
-    const cleared = former?.fault === null ? former.clear() : Promise.resolve();
+    const cleared = former?.problem === null ? former.clear() : Promise.resolve();
     cleared.then(() => run.play(spec)).catch((error: unknown) => this.#mistakes.push(error));
     return { type: 'done' };
   }
 
-  /** Makes an invariant for each spec that was decided. A spec may take any time as long as some spec gets on. */
+  /** Makes an invariant for each spec. A spec may take any time as long as some spec gets on. */
   override async judge(): Promise<void> {
-    const fair = this.#runs.filter((run) => this.#isFair(run));
-    const stepsDone = (): number => fair.reduce((sum, { steps }) => sum + steps, 0);
-    const awaited = (): string | null => fair.find(({ state }) => state === 'running')?.promise ?? null;
+    const running = (): readonly SpecRun[] =>
+      this.#runs.filter((run) => run.state === 'running' && this.#reasonToSkip(run) === null);
+    const stepsDone = (): number => this.#runs.reduce((sum, { steps }) => sum + steps, 0);
+    const awaited = (): string | null => running()[0]?.promise ?? null;
     const withinMs = maxWaitMs + this.cluster.inspection.options.timing.nodeGraceMs;
     for (let steps = -1; steps < stepsDone(); await this.settle(awaited, withinMs)) steps = stepsDone();
     if (this.#mistakes.length > 0) throw this.#mistakes[0];
     // The general checks name the cause if the whole cluster is stuck.
-    const blamed = awaited() === null || (await this.hasConverged()) ? fair : [];
-    const decided = this.#runs.filter((run) => (run.fault === null ? run.state === 'ended' : blamed.includes(run)));
-    for (const [promise, runs] of groupBy(decided, (run) => run.promise)) {
-      const invariant = this.invariant(promise);
-      for (const { fault } of runs) {
-        if (this.faults !== null) invariant.note(fault);
-        else if (fault !== null)
-          invariant.doubt = `${fault}; the fault function may have caused this, so use a fault plan to get a definite result`;
-      }
+    const isStuck = awaited() !== null && !(await this.hasConverged());
+    const runsOf = groupBy(this.#runs, ({ promise }) => promise);
+    for (const promise of Object.keys(specs)) this.#judgeSpec(promise, runsOf.get(promise) ?? [], isStuck);
+  }
+
+  #judgeSpec(promise: string, runs: readonly SpecRun[], isStuck: boolean): void {
+    const invariant = this.invariant(promise);
+    invariant.isApplied = false;
+    if (runs.length === 0) invariant.skip('the run ended before the spec began');
+    for (const run of runs) {
+      const { problem } = run;
+      const isWaiting = run.state === 'running' && run.expectations.violation === null;
+      const reason = this.#reasonToSkip(run) ?? (isWaiting && isStuck ? 'the cluster did not converge' : null);
+      if (reason !== null) invariant.skip(reason);
+      else if (this.excuses.areKnown) invariant.note(problem);
+      else if (problem !== null) invariant.doubt = `${problem}; ${unknownFaults}`;
+      invariant.isApplied ||= reason === null;
     }
   }
 
@@ -91,18 +105,34 @@ export class Conformance extends Workload {
     for (const run of this.#last.values()) await run.clear();
   }
 
-  /** Returns whether the known faults have left the spec a way to hold. */
-  #isFair({ usedNodes }: SpecRun): boolean {
-    const problems = this.faults ?? [];
-    if (problems.some(({ fault }) => spoiling.has(fault))) return false;
-    const unbroken = unbrokenNodes([...usedNodes], problems);
-    return [...usedNodes].every((node) => unbroken.has(node) && !this.#lost.has(node));
+  /** Returns what has taken the premise of a run away before it was decided, whether it has passed or not. */
+  #reasonToSkip(run: SpecRun): string | null {
+    if (run.abandonment !== null && run.expectations.violation === null) return run.abandonment;
+    const { roster } = this.cluster.inspection;
+    const newest = emulatedVersions.at(-1);
+    const isOlder = roster.present().some((master) => (roster.optionsOf(master).emulatedVersion ?? newest) !== newest);
+    const nodes = [...run.usedNodes];
+    const effects: readonly FaultEffect[] = [
+      'endedContainers',
+      'deletedPods',
+      ...(isOlder ? (['otherVersion'] as const) : []),
+      ...(run.dependsOnTime ? (['wrongTime'] as const) : []),
+    ];
+    const excuses = [
+      ...this.excuses.of(effects, { nodes, pods: `${run.namespace}/` }),
+      ...nodes.flatMap((node) => this.#outages.get(node) ?? []),
+    ];
+    return excuses.find(overlapping(run))?.reason ?? null;
   }
 
-  #takeSpareNode(): string | null {
-    const node = this.#spareNode;
-    this.#spareNode = null;
-    return node;
+  #noteReadiness(node: Node): void {
+    const name = nameOf(node);
+    const nowMs = this.cluster.nowMs();
+    const open = this.#outages.get(name)?.find(({ untilMs }) => untilMs === Infinity);
+    const isReady = isConditionTrue(node.status?.conditions, 'Ready');
+    if (open !== undefined && isReady) open.untilMs = nowMs;
+    if (open === undefined && !isReady)
+      addTo(this.#outages, name, { reason: `${name} was not Ready`, fromMs: nowMs, untilMs: Infinity });
   }
 
   #take({ key, value, previous }: KeyChange): void {
@@ -113,10 +143,8 @@ export class Conformance extends Workload {
     const namespace = namespaceOf(changed);
     if (namespace === '' && object !== null) this.#objects.set(key, object);
     else this.#objects.delete(key);
-    if (changed.kind === 'Node' && !isConditionTrue((changed as Node).status?.conditions, 'Ready'))
-      this.#lost.add(nameOf(changed));
+    if (changed.kind === 'Node') this.#noteReadiness(changed as Node);
     for (const run of this.#last.values())
-      if (run.state === 'running' && (namespace === '' || namespace === run.namespace))
-        run.expectations.take(key, object);
+      if (run.state === 'running' && (namespace === '' || namespace === run.namespace)) run.take(key, object);
   }
 }

@@ -12,6 +12,7 @@ import type { LockHandle } from '../../../cluster/api/coordination.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { putOperation } from '../../../store/mvcc/transaction.ts';
 import { type Fence, fenced } from '../../../store/replica/recipes/election.ts';
+import { overlapping, unknownFaults } from '../../checks/core/excuses.ts';
 import type { Attempt } from '../../common/attempt.ts';
 import { attempt } from '../../common/attempt.ts';
 import { checkHoldings, type Holding } from '../core/holdings.ts';
@@ -85,11 +86,12 @@ export class Locks extends Workload {
     for (const { last, next } of this.#surprises) {
       const text = `${next.holder} acquired ${next.lock} at ${next.fromMs.toFixed(1)} ms, while ${last.holder} still believed it held it`;
       // A lease that runs on a fast clock ends early.
-      const hadWrongClock = this.faults?.some(
-        ({ fault, fromMs, untilMs }) => fault === 'driftClock' && fromMs <= next.fromMs && untilMs >= last.fromMs,
-      );
-      if (hadWrongClock === false) this.#reported.conclude(text);
-      else this.#reported.doubt = `${text}, but a clock may have been skewed`;
+      const drift = this.excuses
+        .of(['wrongClockRate'])
+        .find(overlapping({ fromMs: last.fromMs, untilMs: next.fromMs }));
+      if (drift !== undefined) this.#reported.doubt = `${text}, but ${drift.reason}`;
+      else if (this.excuses.areKnown) this.#reported.conclude(text);
+      else this.#reported.doubt = `${text}; ${unknownFaults}`;
     }
   }
 
@@ -102,8 +104,11 @@ export class Locks extends Workload {
   /** Notes a new holder. One that is paused cannot be told anything. */
   #believe(believer: Believer, held: LockHandle): Believer {
     const next = believer.holding;
-    for (const { holding: last, cluster } of this.#believers)
-      if (last.lock === next.lock && !cluster.inspection.isClientPaused()) this.#surprises.push({ last, next });
+    for (const { holding: last, cluster } of this.#believers) {
+      if (last.lock !== next.lock) continue;
+      if (cluster.inspection.isClientPaused()) this.#reported.skip(`the former ${this.role} was paused`);
+      else this.#surprises.push({ last, next });
+    }
     this.#believers.add(believer);
     held.signal.addEventListener('abort', () => this.#believers.delete(believer));
     return believer;

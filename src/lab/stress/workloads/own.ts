@@ -4,6 +4,8 @@
  */
 
 import type { Random } from '../../../base/random.ts';
+import { StoreRequestError } from '../../../cluster/actor-api/store/store-request-error.ts';
+import type { StatusError } from '../../../cluster/api/api-client.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import type { TimerOwner } from '../../../platform/io/scopes/timer-scope.ts';
 import { asTimerOwner } from '../../../platform/io/scopes/timer-scope.ts';
@@ -13,7 +15,7 @@ import { sourceOf } from '../../user-code/user-lines.ts';
 import { comparedValues } from '../core/names.ts';
 import type { KeyAnswer, KeyCall } from '../histories.ts';
 import type { WorkloadContext } from '../workload.ts';
-import { Workload } from '../workload.ts';
+import { isOddStatus, Workload } from '../workload.ts';
 
 export interface OwnWorkloadContext {
   readonly cluster: Cluster;
@@ -38,6 +40,8 @@ export type OwnWorkload = (context: OwnWorkloadContext) => Promise<unknown>;
 export class Own extends Workload {
   readonly #run: OwnWorkload;
   readonly #invariant = this.invariant('it throws no error');
+  /** The reason in the verdict for each status code. */
+  readonly #refusals = new Map<number, string>();
   readonly #clusters = this.openClients();
 
   constructor(context: WorkloadContext, run: OwnWorkload) {
@@ -61,11 +65,19 @@ export class Own extends Workload {
   override async clear(): Promise<void> {}
 
   #take(outcome: Attempt<unknown>): Attempt<unknown> {
-    if (outcome.type === 'failed' && outcome.error.name !== 'AbortError')
-      this.#invariant.note(String(outcome.error), {
-        source: sourceOf(outcome.error),
-        values: comparedValues(outcome.error),
-      });
+    if (outcome.type === 'done') return outcome;
+    const { type, error } = outcome;
+    const isInvalid = error instanceof StoreRequestError && error.code === 'invalidRequest';
+    if (isInvalid || (type === 'failed' && error.name !== 'AbortError'))
+      this.#invariant.note(String(error), { source: sourceOf(error), values: comparedValues(error) });
+    else if (type === 'refused' && isOddStatus(error)) this.#skipRefused(error);
     return outcome;
+  }
+
+  /** A test may provoke a refusal on purpose, but the rest of that operation has not run. */
+  #skipRefused({ status: { code = 0 }, message }: StatusError): void {
+    const reason = this.#refusals.get(code) ?? `an operation ended with status ${code}, for example: ${message}`;
+    this.#refusals.set(code, reason);
+    this.#invariant.skip(reason);
   }
 }

@@ -12,7 +12,6 @@ import type { KubeObject } from '../../../kubernetes/api/object-meta.ts';
 import { keyOf, prefixOf, type Selection, versionsOf, versionsProblem } from '../../checks/core/view.ts';
 import { selectedAt } from '../../checks/stored-state.ts';
 import type { Attempt } from '../../common/attempt.ts';
-import { attempt } from '../../common/attempt.ts';
 import { builtInResource, configMaps, Reader } from '../reader.ts';
 import { Workload } from '../workload.ts';
 
@@ -42,11 +41,15 @@ export class Reads extends Workload {
   override async judge(): Promise<void> {
     const { cluster } = this;
     const problemOf = async ({ selection, versions, stream }: Follower): Promise<string | null> => {
-      const stored = await attempt(async () => selectedAt(cluster, selection, await cluster.store.revision()));
-      const problem = stored.type === 'done' ? versionsProblem(versions, stored.value) : null;
+      const stored = await this.read(async () => selectedAt(cluster, selection, await cluster.store.revision()));
+      if (stored === null) this.#lists.doubt = 'the store does not respond';
+      const problem = stored && versionsProblem(versions, stored.value);
       return problem === null || stream.closed ? null : `a watch ${problem}`;
     };
-    for (const follower of this.#followers) this.#lists.note(await this.settle(() => problemOf(follower)));
+    for (const follower of this.#followers) {
+      this.#lists.note(await this.settle(() => problemOf(follower)));
+      if (follower.stream.closed) this.#lists.skip('the version of a watch was compacted');
+    }
   }
 
   /** Objects come and go, and move into and out of selections. */

@@ -16,7 +16,10 @@ const rolledOutWithinMs = 60_000;
 export class Rollouts extends Workload {
   /** The possible final images of each client: the last acknowledged one, and later ones with indeterminate outcome. */
   readonly #images = Array.from({ length: this.clients }, () => ['web:0']);
-  readonly #history = new HistoryInvariants(this, ['no ReplicaSet has more pods than replicas']);
+  readonly #history = new HistoryInvariants(this, [
+    'no ReplicaSet has more pods than replicas',
+    'rollouts keep to maxSurge and maxUnavailable',
+  ]);
   #made = 0;
 
   override async begin(): Promise<void> {

@@ -1,37 +1,32 @@
 /**
- * Sends requests to a Service while its Deployment is updated and scaled. Pods and clients are on the last node. If
- * that node has no fault, no request may be lost, whatever happens to the masters. There is one exception, as in
- * Kubernetes: with faults, the proxy may hear too late that a pod terminates, and a request can be cut off by its end.
+ * Sends requests to a Service while its Deployment is updated and scaled. Pods and clients are on the last node. No
+ * request may be lost unless a fault explains that very loss.
  */
 
 import { Random } from '../../../base/random.ts';
 import { ClusterOptionsError } from '../../../cluster/options/options.ts';
 import { isBeingDeleted } from '../../../kubernetes/api/object-meta.ts';
+import { isConditionTrue } from '../../../kubernetes/kinds/condition.ts';
 import type { Deployment } from '../../../kubernetes/kinds/deployment/strategy.ts';
-import { untouchedNodes } from '../../checks/core/history.ts';
+import { unknownFaults } from '../../checks/core/excuses.ts';
 import { hostname } from '../../checks/core/pod-rules.ts';
 import type { Attempt } from '../../common/attempt.ts';
 import { attempt } from '../../common/attempt.ts';
 import { ServiceClient } from '../../common/service-client.ts';
 import { imagePatch, podSpec, quickProbe, replicatedSpec, serviceSpec } from '../core/manifests.ts';
 import { lastSegment } from '../core/names.ts';
+import { excusedRequests, type ServiceRequest, stopMs } from '../core/service-requests.ts';
 import { Workload } from '../workload.ts';
 import { rolloutProblem } from './rollouts.ts';
-
-interface Loss {
-  readonly text: string;
-  /** A terminating pod had accepted the request. */
-  readonly isCutOff: boolean;
-}
 
 const changeChance = 0.02;
 
 export class Service extends Workload {
   readonly #node = this.cluster.nodes().at(-1) ?? '';
   readonly #client = new ServiceClient(this.cluster, this.#node);
-  readonly #losses: Loss[] = [];
-  /** The names of the pods that were deleted. */
-  readonly #terminating = new Set<string>();
+  readonly #requests: ServiceRequest[] = [];
+  readonly #deletedMs = new Map<string, number>();
+  readonly #nodeLostMs: number[] = [];
   #version = 0;
 
   override async begin(): Promise<void> {
@@ -40,41 +35,62 @@ export class Service extends Workload {
       throw new ClusterOptionsError(
         'the workload service needs a simulated cluster with a node: pass simulated and nodes',
       );
-    // It still serves for a moment when it is asked to end, as servers do.
-    const annotations = { 'threemaster.dev/ready-delay-ms': '50', 'threemaster.dev/stop-latency-ms': '100' };
+    const annotations = { 'threemaster.dev/ready-delay-ms': '50', 'threemaster.dev/stop-latency-ms': `${stopMs}` };
     const place = { nodeSelector: { [hostname]: this.#node }, priorityClassName: 'system-cluster-critical' };
     const pod = podSpec({ readinessProbe: quickProbe }, { ...place, terminationGracePeriodSeconds: 30 });
     const strategy = { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } };
     const spec = { strategy, ...replicatedSpec(name, 2, pod, { annotations }) };
     await cluster.api.create(this.own('Deployment', name, { spec }));
     await cluster.api.create(this.own('Service', name, { spec: serviceSpec(name) }));
-    await this.settle(async () => (await this.#ask())?.text ?? null);
+    await this.settle(async () => (await this.#ask()).loss);
     this.follow(`/registry/pods/default/${name}-`, ({ key, value }) => {
-      if (value === null || isBeingDeleted(JSON.parse(value))) this.#terminating.add(lastSegment(key));
+      const isDeleted = value === null || isBeingDeleted(JSON.parse(value));
+      if (isDeleted && !this.#deletedMs.has(lastSegment(key))) this.#deletedMs.set(lastSegment(key), cluster.nowMs());
+    });
+    this.follow(`/registry/nodes/${this.#node}`, ({ key, value }) => {
+      const isReady = value !== null && isConditionTrue(JSON.parse(value).status?.conditions, 'Ready');
+      if (lastSegment(key) === this.#node && !isReady) this.#nodeLostMs.push(cluster.nowMs());
     });
   }
 
   operate(_client: number, random: Random): Promise<Attempt<void>> {
     if (random.chance(changeChance)) void attempt(() => this.#change(random.pick([0, 0, 0, 0, 1, 2, 3, 4])));
     return this.measure(async () => {
-      const loss = await this.#ask();
-      if (loss === null) return;
-      this.#losses.push(loss);
-      throw new Error(loss.text);
+      const request = await this.#ask();
+      this.#requests.push(request);
+      if (request.loss !== null) throw new Error(request.loss);
     });
   }
 
   override async judge(): Promise<void> {
-    if (!untouchedNodes(this.cluster.nodes(), this.faults).has(this.#node)) return;
-    const losses = this.#losses.filter(({ isCutOff }) => !isCutOff || this.faults?.length === 0);
-    this.invariant('a Service on a node without faults answers every request').conclude(losses.map(({ text }) => text));
+    const invariant = this.invariant('a Service on a node without faults answers every request');
+    const requests = this.#requests;
+    const history = {
+      node: this.#node,
+      pods: `default/${this.prefix}-`,
+      requests,
+      deletedMs: this.#deletedMs,
+      nodeLostMs: this.#nodeLostMs,
+    };
+    const reasons = excusedRequests(history, this.excuses);
+    invariant.isApplied = reasons.length === 0 || reasons.includes(null);
+    for (const [index, { loss, untilMs }] of requests.entries()) {
+      const reason = reasons[index] ?? null;
+      if (reason !== null) invariant.skip(reason);
+      else if (this.excuses.areKnown) invariant.note(loss, { atMs: untilMs });
+      else if (loss !== null) invariant.doubt ??= `${loss}; ${unknownFaults}`;
+    }
+    if (await this.hasConverged())
+      await this.eventually('a Service answers again when the faults have ended', async () => (await this.#ask()).loss);
   }
 
-  async #ask(): Promise<Loss | null> {
+  async #ask(): Promise<ServiceRequest> {
+    const fromMs = this.cluster.nowMs();
     const outcome = await this.#client.get(`default/${this.prefix}`, 80);
-    if (outcome.type === 'answered') return null;
-    const isCutOff = outcome.type === 'lost' && this.#terminating.has(outcome.pod);
-    return { text: `a request was ${outcome.type}: ${outcome.message}`, isCutOff };
+    const times = { fromMs, untilMs: this.cluster.nowMs() };
+    if (outcome.type === 'answered') return { loss: null, ...times };
+    const loss = `a request was ${outcome.type}: ${outcome.message}`;
+    return { loss, ...times, ...(outcome.type === 'lost' && { pod: outcome.pod }) };
   }
 
   /**

@@ -201,6 +201,7 @@ test('a controller that deletes a pod which it needs is found, although the clus
   );
   expect(found).toEqual({
     'objects are deleted only for a reason': expect.stringContaining('by replicaset-controller, although'),
+    'no commit writes an impossible state': expect.stringContaining('has replicas 2 in its status'),
   });
 });
 
@@ -299,11 +300,75 @@ test('without controllers, requests reach a deleted pod until its end cuts them 
     const [pod] = await cluster.api.list('pods');
     await cluster.api.delete(`pod/${pod.metadata.name}`);
   });
-  const { outcome, text, workloads } = await stress(cluster, {
+  const { outcome, text, workloads, notApplied } = await stress(cluster, {
     workloads: [{ run: 'service', rate: 2_000, clients: 32 }],
     seconds: 0.5,
     faults: { steps: [{ pause: 'master-0/controllers', for: '400ms' }] },
   });
   expect(outcome, text).toBe('ok');
   expect(workloads[0].outcomes.failed?.count).toBeGreaterThan(0);
+  expect(notApplied).toContainEqual(
+    expect.objectContaining({
+      about: 'service',
+      count: workloads[0].outcomes.failed.count,
+      reason: expect.stringContaining('a pod was deleted while pause'),
+    }),
+  );
+});
+
+test('a status that is wrong only for a moment is found under any workload, unless a client has written it', async () => {
+  const changes = 'no commit writes an impossible state';
+  const workloads = once((cluster) => cluster.apply(deployment('web') as never));
+  const { by } = Indexer.prototype;
+  let lies = 1;
+  const found = await violations({ workloads }, () =>
+    vi.spyOn(Indexer.prototype, 'by').mockImplementation(function (this: Indexer, index, value) {
+      const objects = by.call(this, index, value);
+      const isDoubled = objects[0]?.kind === 'ReplicaSet' && objects[0].status?.replicas === 1 && lies-- > 0;
+      return isDoubled ? [{ ...objects[0], status: { ...objects[0].status, replicas: 2 } }] : objects;
+    }),
+  );
+  expect(found).toEqual({
+    [changes]: expect.stringContaining('web has replicas 2 in its status, but never had more than 1'),
+  });
+  vi.restoreAllMocks();
+  const faked = once(async ({ api }) => {
+    await api.create(deployment('web') as never);
+    await api.patch('deployment/web', { status: { replicas: 9 } }, { subresource: 'status' });
+  });
+  const { outcome, notApplied } = await stress({ ...bare, workloads: faked, seconds: 1, simulated: { seed: 1 } });
+  expect(outcome).toBe('ok');
+  expect(notApplied).toMatchObject([
+    { claim: changes, count: 1, reason: expect.stringContaining('a client has written') },
+  ]);
+});
+
+test('an informer that misses a change is found, although the next change repairs its cache', async () => {
+  const { set } = Indexer.prototype;
+  const workloads = once(async (cluster) => {
+    for (const step of ['first', 'missed', 'last']) {
+      await cluster.api.apply({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'note', labels: { step } } });
+      await cluster.sleep(600);
+    }
+  });
+  const found = await violations({ ...bare, controllers: ['garbage-collector'], workloads, seconds: 2 }, () =>
+    vi.spyOn(Indexer.prototype, 'set').mockImplementation(function (this: Indexer, ...given) {
+      return JSON.stringify(given).includes('"missed"') ? undefined : set.apply(this, given);
+    }),
+  );
+  expect(found).toEqual({
+    [agreement]: expect.stringMatching(/an informer of \S+garbage-collector at revision \d+ has revision/),
+  });
+});
+
+test('a key whose lease a replica does not know is found', async () => {
+  await using cluster = await Cluster.start({ ...bare, simulated: { seed: 1 } });
+  const request = cluster.store.request.bind(cluster.store);
+  cluster.store.request = async (asked, ...rest) =>
+    asked.type === 'leaseList' ? { ids: [] } : request(asked, ...rest);
+  const workloads = once(async ({ store }) => store.put('key', 'value', { lease: await store.grantLease(3_600) }));
+  const { findings } = await stress(cluster, { workloads, seconds: 1 });
+  expect(findings.filter(({ outcome }) => outcome !== 'holds')).toMatchObject([
+    { claim: convergenceClaims.leases, outcome: 'violated' },
+  ]);
 });

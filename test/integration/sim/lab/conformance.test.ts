@@ -1,17 +1,23 @@
 /** The workload `conformance` passes in a sound cluster, and names the promise that another one breaks. */
-import { expect, test } from 'vitest';
+import { afterEach, expect, test, vi } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
 import { stress } from '../../../../src/lab/index.ts';
+import { SpecRun } from '../../../../src/lab/stress/conformance/spec-run.ts';
 import { specs } from '../../../../src/lab/stress/conformance/specs.ts';
 
 const everySpec = { workloads: [{ run: 'conformance', rate: 80 }], seconds: 1 } as const;
 
+afterEach(() => vi.restoreAllMocks());
+
 test('each spec holds, and the objects are removed', async () => {
   await using cluster = await Cluster.start({ masters: 1, nodes: 3, simulated: { seed: 1 } });
-  const { outcome, findings, text } = await stress(cluster, everySpec);
+  const { outcome, findings, notApplied, text } = await stress(cluster, everySpec);
   expect(outcome, text).toBe('ok');
   // Only one of three specs gets the spare node.
   expect(findings.filter(({ claim }) => claim in specs)).toHaveLength(Object.keys(specs).length - 2);
+  expect(
+    notApplied.filter(({ claim, reason }) => claim in specs && reason.includes('a node for itself')).length,
+  ).toBeGreaterThanOrEqual(2);
   expect(await cluster.api.list('nodes')).toHaveLength(3);
 });
 
@@ -25,9 +31,35 @@ async function startForgetful(): Promise<Cluster> {
   return cluster;
 }
 
-test('a state that does not come and a forbidden one violate their specs', async () => {
+test('each spec fails if no object ever changes after its creation', async () => {
+  const { take } = SpecRun.prototype;
+  vi.spyOn(SpecRun.prototype, 'spareNode').mockReturnValue('node-0');
+  const seen = new Set<string>();
+  vi.spyOn(SpecRun.prototype, 'take').mockImplementation(function (this: SpecRun, key, object) {
+    const id = `${this.namespace} ${key}`;
+    if (!seen.has(id)) take.call(this, key, object);
+    seen.add(id);
+  });
+  const { findings } = await stress({ ...everySpec, masters: 1, nodes: 1, simulated: { seed: 1 } });
+  const failed = new Set(findings.filter(({ outcome }) => outcome === 'violated').map(({ claim }) => claim));
+  expect(Object.keys(specs).filter((claim) => !failed.has(claim))).toEqual([]);
+});
+
+test('a state that does not come and a forbidden one violate their specs, also after faults that cannot explain them', async () => {
   await using cluster = await startForgetful();
-  const { findings } = await stress(cluster, everySpec);
+  const steps = [{ skewClock: 'master-0', by: '1s', for: '1s' }, { deletePods: 'random pod' }];
+  await cluster.api.create({
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name: 'other' },
+    spec: { containers: [{ name: 'main', image: 'web' }] },
+  });
+  const { findings, notApplied } = await stress(cluster, { ...everySpec, faults: { steps } });
+  const timed = 'the failure policy of a Job decides what an exit code means';
+  expect(notApplied).toContainEqual(
+    expect.objectContaining({ claim: timed, reason: 'skewClock of master-0 changes timestamps' }),
+  );
+  expect(findings.map(({ claim }) => claim)).not.toContain(timed);
   const violated = findings
     .filter(({ outcome }) => outcome !== 'holds')
     .map(({ claim, details }) => [claim, ...details]);

@@ -7,11 +7,27 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { ApiClient } from '../../../../src/cluster/api/api-client.ts';
 import { Cluster } from '../../../../src/index.ts';
 import type { KubernetesObject, NewObject } from '../../../../src/kubernetes/api/kubernetes-object.ts';
-import { stress, type WorkloadName } from '../../../../src/lab/index.ts';
-import { paced } from '../../../../src/lab/stress/catalog.ts';
+import { historyChecks } from '../../../../src/lab/checks/core/history-checks.ts';
+import { ServiceClient } from '../../../../src/lab/common/service-client.ts';
+import { stress as runStress, type WorkloadName } from '../../../../src/lab/index.ts';
+import { catalog, paced } from '../../../../src/lab/stress/catalog.ts';
+import { modestLabel } from '../../../../src/lab/stress/core/app-manifests.ts';
 import { noLease } from '../../../../src/store/mvcc/key-value.ts';
 
 type Lie = (cluster: Cluster) => void;
+
+/** Whether each check of a workload has failed in some test. */
+const hasFailed = new Map<string, boolean>();
+
+async function stress(cluster: Cluster, options: object) {
+  const verdict = await runStress(cluster, options);
+  for (const { about, claim, outcome } of verdict.findings) {
+    const check = `${about}: ${claim.replace(/^\d+ /, '')}`;
+    if (about !== 'cluster' && claim !== 'it was tested' && !(claim in historyChecks))
+      hasFailed.set(check, hasFailed.get(check) || outcome === 'violated');
+  }
+  return verdict;
+}
 
 /** Replaces a method of one object. */
 function replace<Target extends object, Name extends keyof Target>(
@@ -280,6 +296,52 @@ const collectedEarly: Lie = ({ api }) =>
 
 const patientPods = withSpec('Pod', { tolerations: [{ operator: 'Exists' }] });
 
+const keptFinalizer = atEachServer((api) =>
+  replace(
+    api,
+    'patch',
+    (patch) => (reference, body) => patch(reference, body.metadata?.finalizers === null ? {} : body),
+  ),
+);
+
+const keptDependent: Lie = ({ api }) =>
+  replace(
+    api,
+    'create',
+    (create) => (object) =>
+      create(
+        object.kind === 'ConfigMap'
+          ? { ...object, metadata: { ...object.metadata, finalizers: ['example.com/keep'] } }
+          : object,
+      ),
+  );
+
+const lostImage: Lie = ({ api }) => {
+  const isLie = nowAndThen(3);
+  replace(
+    api,
+    'patch',
+    (patch) =>
+      (reference, ...rest) =>
+        isLie() ? api.get(reference) : patch(reference, ...rest),
+  );
+};
+
+const hiddenDeletions = atEachServer((api) =>
+  replace(api, 'stream', (stream) => (request) => stream(request).pipe(filter((event) => event.type !== 'DELETED'))),
+);
+
+const brokenJoin: Lie = (cluster) => replace(cluster, 'addMaster', () => () => Promise.reject(new TypeError('broken')));
+
+const oddRefusal: Lie = ({ api }) =>
+  replace(api, 'scale', (scale) => (reference, _replicas, options) => scale(reference, -1, options));
+
+const unreadyPods: Lie = ({ api }) =>
+  replace(api, 'list', (list) => async (resource, options) => {
+    const found = await list(resource, options);
+    return options?.selector === modestLabel ? [{ metadata: { name: 'modest' } }] : found;
+  });
+
 const brokenPromises: readonly (readonly [string, WorkloadName, Lie, string])[] = [
   ['an ignored compare', 'transfers', oneCompare, 'transfers keep the sum of all accounts'],
   ['a replica that differs', 'replicas', otherReplica, 'all replicas have the same keys at one revision'],
@@ -296,16 +358,82 @@ const brokenPromises: readonly (readonly [string, WorkloadName, Lie, string])[] 
   ['a second creation', 'races', ignoredRefusal, 'only one creation of a name succeeds'],
   ['a server that misses a new object', 'races', notFoundYet, 'an object can be changed as soon as it is created'],
   ['an ignored precondition', 'races', ignoredPrecondition, 'only one write of a version succeeds'],
+  ['a finalizer that stays', 'finalizers', keptFinalizer, 'a deleted object is gone with its last finalizer'],
+  ['a dependent that stays', 'owners', keptDependent, 'an object is deleted with its owner'],
+  ['a lost image', 'rollouts', lostImage, 'the last acknowledged image runs everywhere'],
+  ['a deletion without an event', 'watchers', hiddenDeletions, 'each watcher sees every deletion'],
+  [
+    'a watch without deletions',
+    'reads',
+    hiddenDeletions,
+    'each list, and the watch that follows it, has the state of the store',
+  ],
+  ['a join that breaks off', 'masters', brokenJoin, 'each change of the masters is done completely, or is refused'],
+  ['a refusal of a valid request', 'apps', oddRefusal, 'requests fail only for lack of service or by a conflict'],
+  [
+    'a pod that never gets ready',
+    'apps',
+    unreadyPods,
+    'pods that any node can run get ready, and then no more are created',
+  ],
   ['a pod that stays on a dead node', 'evictions', patientPods, 'the pods of a dead node are evicted'],
 ];
 
+const denser = { apps: [{ run: 'apps', rate: 30 }], reads: [{ run: 'reads', rate: 30 }] };
+
 test.each(brokenPromises)('%s is found by %s', async (_lie, workload, lie, claim) => {
   await using cluster = await Cluster.start({ masters: 2, nodes: 1, simulated: { seed: 31 } });
-  const options = { workloads: paced([workload]), seconds: 2 };
+  const options = { workloads: denser[workload] ?? paced([workload]), seconds: 2 };
   expect(await stress(cluster, options)).toMatchObject({ outcome: 'ok' });
   lie(cluster);
   const { findings } = await stress(cluster, options);
   // Some of the lies also reach the general checks.
   const violated = findings.filter(({ about, outcome }) => outcome !== 'holds' && about !== 'cluster');
   expect(violated).toMatchObject([{ about: workload, claim, outcome: 'violated' }]);
+});
+
+test('a lost request is found by service under faults that do not explain it, and is undecided under unknown ones', async () => {
+  await using cluster = await Cluster.start({ masters: 3, nodes: 1, simulated: { seed: 31 } });
+  const { get } = ServiceClient.prototype;
+  let isLie = nowAndThen(10);
+  vi.spyOn(ServiceClient.prototype, 'get').mockImplementation(async function (this: ServiceClient, ...given) {
+    return isLie() ? { type: 'lost', pod: 'running', message: 'a lie' } : get.apply(this, given);
+  });
+  const judged = async (faults: unknown): Promise<string[]> => {
+    const { findings } = await stress(cluster, { workloads: ['service'], seconds: 1, faults });
+    return findings.filter(({ about }) => about === 'service').map(({ outcome }) => outcome);
+  };
+  expect(await judged({ steps: [{ slowDisk: 'follower', by: '20ms', for: '1s' }] })).toEqual(['violated', 'holds']);
+  expect(await judged(async () => {})).toEqual(['unknown', 'holds']);
+  isLie = () => true;
+  expect(await judged(undefined)).toEqual(['violated', 'violated', 'unknown']);
+});
+
+test('an election with two leaders and without a fence is found by elections', async () => {
+  const { winElection } = Cluster.prototype;
+  let candidates = 0;
+  vi.spyOn(Cluster.prototype, 'winElection').mockImplementation(function lie(this: Cluster, name, ...rest) {
+    candidates += 1;
+    return winElection.call(this, `${name}-${candidates % 2}`, ...rest);
+  });
+  await using cluster = await Cluster.start({ masters: 1, nodes: 0, simulated: { seed: 31 } });
+  droppedFence(cluster);
+  const { findings } = await stress(cluster, { workloads: ['elections'], seconds: 2 });
+  expect(findings.filter(({ about }) => about === 'elections').map(({ outcome }) => outcome)).toEqual(
+    Array(3).fill('violated'),
+  );
+});
+
+test('each check of each workload has failed in a test above', () => {
+  expect([...hasFailed].filter(([, failed]) => !failed)).toEqual([]);
+  // These have only specs, checks of histories, or the general checks, which other files test.
+  const tested = new Set([
+    'conformance',
+    'jobs',
+    'ordinals',
+    'placements',
+    'ranges',
+    ...[...hasFailed.keys()].map((check) => check.split(':')[0]),
+  ]);
+  expect(Object.keys(catalog).filter((workload) => !tested.has(workload))).toEqual([]);
 });

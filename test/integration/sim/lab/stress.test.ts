@@ -200,3 +200,14 @@ test('a lock that could not be released is free when its lease is over', async (
   await cluster.acquireLock('door');
   expect(cluster.nowMs() - sinceMs).toBeLessThan(5_000);
 });
+
+test('an error that no fault explains is not hidden among the refused operations', async () => {
+  const run = (workload) =>
+    stress({ masters: 1, nodes: 0, seconds: 1, simulated: { seed: 1 }, workloads: [{ run: workload, rate: 3 }] });
+  const invalid = await run(({ cluster }) => cluster.store.transaction({ success: 'nothing' }));
+  expect(invalid.outcome).toBe('violated');
+  const refused = await run(({ cluster }) =>
+    cluster.api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'A' } }),
+  );
+  expect(refused.notApplied).toMatchObject([{ count: 3, reason: expect.stringMatching(/status 422.*is invalid/) }]);
+});

@@ -1,0 +1,24 @@
+/** A row in the tables of the deletion audit. A component may delete only the kinds for which it has a row. */
+import type { KubeObject } from '../../../kubernetes/api/object-meta.ts';
+import type { Skipped } from './claim.ts';
+import type { Lifetime } from './lifetime.ts';
+
+export interface DeletionRule {
+  readonly component: string;
+  /** `*` stands for all kinds. */
+  readonly kind: string;
+  /** Completes "although". */
+  readonly objection: string;
+  readonly hasReason: (lifetime: Lifetime<never>) => boolean | Skipped;
+}
+
+export const wrongClock: Skipped = { skipped: 'a clock was wrong, and the deletion depends on the time' };
+
+export function rule<T extends KubeObject>(
+  component: string,
+  kind: string,
+  objection: string,
+  hasReason: (lifetime: Lifetime<T>) => boolean | Skipped,
+): DeletionRule {
+  return { component, kind, objection, hasReason };
+}

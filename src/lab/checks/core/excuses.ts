@@ -1,0 +1,104 @@
+/** Finds the fault that excuses an operation: a kind with that effect, on that member, overlapping the operation. */
+
+import { type FaultEffect, faultEffects, nodeParts } from '../../../cluster/faults/core/effects.ts';
+import { faultKinds } from '../../../cluster/faults/core/kinds.ts';
+import type { InjectedFault } from '../../../cluster/faults/core/report.ts';
+
+export interface Interval {
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
+/** The time in which a fault has an effect. */
+export interface Excuse extends Interval {
+  /** Such as `kill of node-0 ends containers`. */
+  readonly reason: string;
+}
+
+/** What an operation depends on, besides the masters. */
+export interface Dependencies {
+  /** Faults of other nodes excuse nothing. */
+  readonly nodes?: readonly string[];
+  /** The beginning of the names of its pods, such as `default/web-`. */
+  readonly pods?: string;
+  /** Faults of other single controllers excuse nothing. */
+  readonly controller?: string;
+}
+
+/** A cluster needs time to recover from these effects after the fault has ended. */
+const lingering: ReadonlySet<FaultEffect> = new Set([
+  'nodeOutage',
+  'lag',
+  'lostHeartbeats',
+  'lateWrites',
+  'deletedPods',
+]);
+const masterParts = ['store', 'apiserver', 'controllers', 'scheduler'];
+
+/** Completes the text of a failure that cannot be judged, because the faults are unknown. */
+export const unknownFaults = 'the fault function may have caused this, so use a fault plan to get a definite result';
+
+export class Excuses {
+  /** False if a function has injected the faults. Then a failure that a fault might explain is undecided. */
+  readonly areKnown: boolean;
+  readonly #faults: readonly InjectedFault[];
+  readonly #recoveryMs: number;
+
+  /** `faults` are in the order in which they began. `recoveryMs` is the time that a cluster gets to recover. */
+  constructor(faults: readonly InjectedFault[] | null, recoveryMs: number) {
+    this.areKnown = faults !== null;
+    this.#faults = faults ?? [];
+    this.#recoveryMs = recoveryMs;
+  }
+
+  /** Returns the times in which faults had one of these effects. */
+  of(effects: readonly FaultEffect[], dependencies: Dependencies = {}): readonly Excuse[] {
+    return this.#faults.flatMap((fault) =>
+      effects.flatMap((effect) => {
+        const target = targetWith(effect, fault, dependencies);
+        const reason = `${fault.fault} of ${target} ${faultEffects[effect]}`;
+        return target === undefined ? [] : [{ reason, fromMs: fault.fromMs, untilMs: this.#endOf(effect, fault) }];
+      }),
+    );
+  }
+
+  #endOf(effect: FaultEffect, fault: InjectedFault): number {
+    if (effect === 'otherVersion') return Infinity;
+    if (!lingering.has(effect)) return healedMs(fault);
+    let endMs = healedMs(fault) + this.#recoveryMs;
+    // Recovery waits for the control plane.
+    for (const other of this.#faults) {
+      if (other.fromMs <= endMs && targetWith('lag', other, {}) !== undefined)
+        endMs = Math.max(endMs, healedMs(other) + this.#recoveryMs);
+    }
+    return endMs;
+  }
+}
+
+/** Returns the time in which roles fail over, requests time out, and a new pod passes its first probe. */
+export function recoveryMs(timing: { readonly roleLeaseSeconds: number; readonly writeTimeoutMs: number }): number {
+  return Math.max(timing.roleLeaseSeconds * 1_000, timing.writeTimeoutMs) + 1_000;
+}
+
+export function overlapping({ fromMs, untilMs }: Interval): (other: Interval) => boolean {
+  return (other) => other.fromMs <= untilMs && fromMs <= other.untilMs;
+}
+
+function healedMs({ untilMs, healError }: InjectedFault): number {
+  return healError === undefined ? untilMs : Infinity;
+}
+
+/** Returns the first target at which a fault has this effect on the operation. */
+function targetWith(effect: FaultEffect, { fault, targets }: InjectedFault, on: Dependencies): string | undefined {
+  const components = faultKinds[fault].excuses[effect] ?? [];
+  if (components.includes('pod')) return targets.find((pod) => on.pods !== undefined && pod.startsWith(on.pods));
+  return targets.find((target) => componentsOf(target, on).some((component) => components.includes(component)));
+}
+
+function componentsOf(target: string, { nodes = [], controller }: Dependencies): readonly string[] {
+  const [member = '', part, child] = target.split('/');
+  if (nodes.includes(member)) return part === undefined ? nodeParts : [part];
+  if (!/^master-\d+$/.test(member)) return [member];
+  if (part === undefined) return masterParts;
+  return child === undefined || (controller ?? child) === child ? [part] : [];
+}

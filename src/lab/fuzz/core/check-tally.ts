@@ -1,0 +1,75 @@
+/** Counts in how many runs of a search each check was applied. */
+
+import { groupBy } from '../../common/core/collections.ts';
+import { isUntested } from '../../engine/core/violation.ts';
+import { countText } from '../../reports/core/format.ts';
+import type { StressVerdict } from '../../stress/core/verdict.ts';
+
+/** How often a search has applied one check. */
+export interface AppliedCheck {
+  /** Such as `locks: one holder at a time`. */
+  readonly claim: string;
+  /** The number of runs that had the check. A run that ends at a violation does not reach the other checks. */
+  readonly runs: number;
+  /** The number of these runs in which it was applied. */
+  readonly applied: number;
+  /** The number of cases to which it was not applied, by reason. */
+  readonly notApplied: Readonly<Record<string, number>>;
+}
+
+const checksShown = 8;
+
+export class CheckTally {
+  readonly #checks = new Map<string, { runs: number; applied: number; readonly notApplied: Record<string, number> }>();
+
+  take({ findings, notApplied }: Pick<StressVerdict, 'findings' | 'notApplied'>): void {
+    const untested = new Set(findings.filter(({ claim }) => claim === 'it was tested').map(({ about }) => about));
+    const results = [...findings.filter((finding) => !isUntested(finding)), ...notApplied];
+    for (const [claim, own] of groupBy(results, (result) => `${result.about}: ${withoutFigures(result.claim)}`)) {
+      const tally = this.#checks.get(claim) ?? { runs: 0, applied: 0, notApplied: {} };
+      const skip = (reason: string, count: number): void => {
+        tally.notApplied[reason] = (tally.notApplied[reason] ?? 0) + count;
+      };
+      this.#checks.set(claim, tally);
+      tally.runs += 1;
+      for (const result of own) if (result.outcome === 'notApplied') skip(withoutTarget(result.reason), result.count);
+      const decided = own.find(({ outcome }) => outcome === 'holds' || outcome === 'violated');
+      if (decided?.outcome === 'holds' && untested.has(decided.about)) skip('no operation succeeded', 1);
+      else if (decided !== undefined) tally.applied += 1;
+      else if (own.some(({ outcome }) => outcome === 'unknown')) skip('it could not be decided', 1);
+    }
+  }
+
+  /** Returns the checks, the least applied first. */
+  checks(): readonly AppliedCheck[] {
+    return Array.from(this.#checks, ([claim, tally]) => ({ claim, ...tally })).toSorted(
+      (one, other) => one.applied / one.runs - other.applied / other.runs,
+    );
+  }
+}
+
+/** Sums up the checks, and names those that were applied least. */
+export function checkLines(checks: readonly AppliedCheck[]): readonly string[] {
+  if (checks.length === 0) return [];
+  const partial = checks.filter(
+    ({ runs, applied, notApplied }) => applied < runs || Object.keys(notApplied).length > 0,
+  );
+  const never = checks.filter(({ applied }) => applied === 0).length;
+  const head = `${countText(checks.length, 'check')}: ${checks.length - partial.length} always applied, ${partial.length - never} in part, ${never} never`;
+  const lines = partial.slice(0, checksShown).map(({ claim, runs, applied, notApplied }) => {
+    const [[reason, count] = ['', 0]] = Object.entries(notApplied).toSorted((one, other) => other[1] - one[1]);
+    return `  applied in ${applied} of ${countText(runs, 'run')}: ${claim} (not applied in ${countText(count, 'case')}: ${reason})`;
+  });
+  const rest = partial.length - checksShown;
+  return [head, ...lines, ...(rest > 0 ? [`  and ${rest} more, in the field checks of the report`] : [])];
+}
+
+/** The claim of linearizability has the number of operations, and that of a controller has its faults. */
+function withoutFigures(claim: string): string {
+  return claim.replace(/^\d+ operations/, 'operations').replace(/^it survives '.*'$/, 'it survives faults');
+}
+
+/** `kill of node-0 ends containers` and the same for `node-1` count together. */
+function withoutTarget(reason: string): string {
+  return reason.replace(/\b(node|master)-\d+/, 'a $1').replace(/ of \S+\/\S+ deletes/, ' deletes');
+}

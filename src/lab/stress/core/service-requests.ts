@@ -1,0 +1,52 @@
+/** Decides which requests to a Service had to be answered, given the faults and what happened to its pods. */
+
+import { type Excuse, type Excuses, type Interval, overlapping } from '../../checks/core/excuses.ts';
+
+export interface ServiceRequest extends Interval {
+  /** Null if it was answered. */
+  readonly loss: string | null;
+  /** The pod that accepted the request and did not answer. */
+  readonly pod?: string;
+}
+
+export interface ServiceHistory {
+  /** The node of the pods and of the clients. */
+  readonly node: string;
+  /** The beginning of the names of the pods, with their namespace. */
+  readonly pods: string;
+  /** In the order in which they ended. */
+  readonly requests: readonly ServiceRequest[];
+  /** When the deletion of each pod began. */
+  readonly deletedMs: ReadonlyMap<string, number>;
+  /** When the node was marked as not Ready. */
+  readonly nodeLostMs: readonly number[];
+}
+
+/** A pod still serves for this time when it is asked to end, as servers do. */
+export const stopMs = 100;
+
+/** Returns, for each request, the reason why it need not have been answered, or null. */
+export function excusedRequests(history: ServiceHistory, excuses: Excuses): readonly (string | null)[] {
+  const { node, pods, requests, deletedMs, nodeLostMs } = history;
+  const on = { nodes: [node], pods };
+  // The node controller takes the pods of a node out of service when it misses the node's heartbeats.
+  const silences = excuses.of(['lag', 'lostHeartbeats', 'wrongTime'], on).flatMap((excuse) => {
+    const fromMs = nodeLostMs.find((atMs) => excuse.fromMs <= atMs && atMs <= excuse.untilMs);
+    return fromMs === undefined ? [] : [{ ...excuse, fromMs }];
+  });
+  const outages = [...excuses.of(['nodeOutage', 'deletedPods'], on), ...silences];
+  const lags = excuses.of(['lag'], { ...on, controller: 'endpointslice-controller' });
+  let outage: Excuse | undefined;
+  return requests.map((request) => {
+    const isDuring = overlapping(request);
+    // Pods that an outage has cost can take any time to return. The first answer shows that they have.
+    outage = outages.find(isDuring) ?? (request.loss === null ? undefined : outage);
+    if (outage !== undefined || request.loss === null) return outage?.reason ?? null;
+    // As in Kubernetes, a proxy that learns too late of a deletion still sends requests to the pod.
+    const deletions = request.pod === undefined ? [...deletedMs.values()] : [deletedMs.get(request.pod) ?? Infinity];
+    const hides = ({ fromMs }: Excuse): boolean =>
+      deletions.some((atMs) => fromMs - stopMs <= atMs && atMs <= request.untilMs);
+    const lag = lags.find((each) => isDuring(each) && hides(each));
+    return lag === undefined ? null : `a pod was deleted while ${lag.reason}`;
+  });
+}
