@@ -1,42 +1,63 @@
 /** Runs `threemaster lab operator`: tests a program with faults, and prints the report. */
 
+import { existsSync } from 'node:fs';
 import { buffer } from 'node:stream/consumers';
+import { inSequence } from '../../base/shell-word.ts';
 import { manifestText } from '../../cluster/options/manifest.ts';
 import type { Failure } from '../../lab/engine/core/failure.ts';
 import { operatorGrammar } from '../../lab/operators/core/process/operator-fault.ts';
 import type { CrashProgress, ProgramCrashOptions } from '../../lab/operators/options.ts';
-import { exploreOperator, replayProgram } from '../../lab/operators/search/explore-operator.ts';
-import { typedWord } from '../../platform/system/user-shell.ts';
+import { exploreOperator, type Presenter, replayProgram } from '../../lab/operators/search/explore-operator.ts';
+import { typedWord, userShell } from '../../platform/system/user-shell.ts';
 import { CommandError } from '../command-error.ts';
-import type { OperatorRequest, StepArgument } from '../core/lab-operator.ts';
+import { type OperatorRequest, repeatingWords } from '../core/lab-operator.ts';
 import type { ReplayRequest } from '../core/lab-replay.ts';
 import { progressLine } from '../core/progress-line.ts';
 import type { Terminal } from '../terminal.ts';
-import { ownCommand } from '../typed-command.ts';
+import { asTyped, typedCommand } from '../typed-command.ts';
 import { printReport } from './reports.ts';
 
-const defaultSearchFile = 'search-operator.jsonl';
+/** A signal often arrives twice: for the process group, and from a parent such as npx. */
+const echoMs = 2_000;
 /** How often a log gets a line with the progress. A terminal shows it all the time. */
 const logEveryMs = 30_000;
 
-/** Returns 0 only if the program survives. Ctrl-C ends the test, with a report until then. */
+/** Returns 0 only if the program survives. A signal ends the test, with a report until then. */
 export async function testOperator(request: OperatorRequest, terminal: Terminal): Promise<number> {
   if (request.only !== null) checkFaults(request.only);
   const options = { ...(await optionsOf(request)), signal: interruption(), onProgress: showingProgress(terminal) };
+  const presenter: Presenter = {
+    repeat: (faults) => repeatingCommand(request, faults),
+    replay: (file) => `Run it again: ${replayCommand(file)}`,
+    show: (report) => {
+      terminal.progress('');
+      terminal.print(report.text);
+      if (report.omitted + report.unsteady.length > 0 && request.only === null && existsSync(options.searchFile))
+        terminal.print(`To try the rest, run the same command with --continue ${typedWord(options.searchFile)}`);
+    },
+  };
   terminal.progress('three runs without faults');
-  const report = await exploreOperator(options, (faults) => commandFor(request, faults)).finally(() =>
-    terminal.progress(''),
-  );
-  await printReport(report, terminal);
-  if (report.omitted + report.unsteady.length > 0 && request.only === null)
-    terminal.print(`To try the rest, run the same command with --continue ${typedWord(options.searchFile)}`);
+  const report = await exploreOperator(options, presenter).finally(() => terminal.progress(''));
   return report.ok ? 0 : 1;
 }
 
 async function optionsOf(request: OperatorRequest): Promise<ProgramCrashOptions & { readonly searchFile: string }> {
   const { program, scenario, prepare, replicas, faultsPerRun, runsMax, minutesMax, quietMs, settleMs, jobs } = request;
   const { only, deployment, isolate, namespace, ignore, masters, nodes, controllers, scheduler, bugs } = request;
-  const optional = { only, runsMax, jobs, deployment, isolate, namespace, ignore, junitFile: request.junit };
+  const { programs, shard } = request;
+  const defaultSearchFile = `search-operator${shard ? `-${shard.replace('/', '-of-')}` : ''}.jsonl`;
+  const optional = {
+    programs,
+    shard,
+    only,
+    runsMax,
+    jobs,
+    deployment,
+    isolate,
+    namespace,
+    ignore,
+    junitFile: request.junit,
+  };
   return {
     program,
     scenario,
@@ -93,14 +114,21 @@ export async function replayOperator(failure: Failure, request: ReplayRequest, t
       `${file} is from an operator test, which records no messages to change or show: pass only the file`,
     );
   terminal.warn(`running ${(failure.options['program'] as readonly string[]).map(typedWord).join(' ')}`);
-  const report = await replayProgram(failure, `${ownCommand()} lab replay ${typedWord(file)}`, interruption());
+  const report = await replayProgram(failure, replayCommand(file), interruption());
   await printReport(report, terminal);
   return report.ok ? 0 : 1;
 }
 
+/** A later signal ends the process at once. The report is written by then. */
 function interruption(): AbortSignal {
   const interrupt = new AbortController();
-  process.once('SIGINT', () => interrupt.abort());
+  let firstMs = Infinity;
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
+    process.on(signal, () => {
+      if (performance.now() - firstMs > echoMs) process.exit(1);
+      firstMs = Math.min(firstMs, performance.now());
+      interrupt.abort(`by ${signal}`);
+    });
   return interrupt.signal;
 }
 
@@ -112,33 +140,20 @@ function checkFaults(only: string): void {
   }
 }
 
-function stepFlag(step: StepArgument): string {
-  if (typeof step === 'string') return `--scenario ${typedWord(step)}`;
-  return 'command' in step ? `--exec ${typedWord(step.command)}` : `--until ${typedWord(step.until)}`;
+/** Returns null if the command cannot be printed as one line that works. The failure file has no such limits. */
+function repeatingCommand(request: OperatorRequest, faults: string): string | null {
+  const line = repeatingWords(request, faults)?.map(typedWord).join(' ');
+  return line === undefined || /\p{Cc}/u.test(line) || asTyped(line) !== line ? null : commandHere(line);
 }
 
-/** Returns the command that repeats these faults. */
-function commandFor(request: OperatorRequest, faults: string): string {
-  const { scenario, prepare, program, replicas, masters, nodes, controllers, bugs, quietMs, settleMs } = request;
-  const { manifests, deployment, namespace, ignore, isolate, scheduler } = request;
-  const texts = Object.entries({ manifests, deployment, namespace, ignore });
-  return [
-    ownCommand(),
-    'lab operator',
-    ...(scenario.every((step) => typeof step === 'string') ? [scenario.join()] : scenario).map(stepFlag),
-    ...texts.flatMap(([name, value]) => (value === undefined ? [] : [`--${name} ${typedWord(String(value))}`])),
-    ...(isolate === undefined ? [] : [isolate ? '--isolate' : '--no-isolate']),
-    ...(scheduler ? [] : ['--no-scheduler']),
-    ...(prepare.length === 0 ? [] : [`--prepare ${typedWord(prepare.join(','))}`]),
-    ...(replicas === 1 ? [] : [`--replicas ${replicas}`]),
-    ...(masters === undefined ? [] : [`--masters ${masters}`]),
-    ...(controllers === undefined ? [] : [`--controllers=${typedWord(controllers.join())}`]),
-    ...(quietMs === 700 ? [] : [`--quiet ${quietMs}ms`]),
-    ...(settleMs === 10_000 ? [] : [`--settle ${settleMs}ms`]),
-    ...(nodes === undefined ? [] : [`--nodes ${nodes}`]),
-    ...(bugs.length === 0 ? [] : [`--bug ${bugs.join()}`]),
-    `--only ${typedWord(faults)}`,
-    '--',
-    ...program.map(typedWord),
-  ].join(' ');
+function replayCommand(file: string): string {
+  return commandHere(`lab replay ${typedWord(file.startsWith('-') ? `./${file}` : file)}`);
+}
+
+/** The operator and its files are found from the working directory, which `npm run` changes. */
+function commandHere(line: string): string {
+  const folder = process.cwd();
+  const { PATH: searchPath = '', INIT_CWD: typedIn = folder } = process.env;
+  const command = `${typedCommand({ searchPath, folder, file: process.argv[1] ?? '' })} ${line}`;
+  return typedIn === folder ? command : inSequence(`cd ${typedWord(folder)}`, command, userShell());
 }

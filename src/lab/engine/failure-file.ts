@@ -71,7 +71,7 @@ export async function readFailure(file: string): Promise<Failure> {
 }
 
 /** Returns the version of this package. */
-function packageVersion(): string {
+export function packageVersion(): string {
   const { version } = JSON.parse(readFileSync(join(packageFolder(), 'package.json'), 'utf8')) as { version: string };
   return version;
 }

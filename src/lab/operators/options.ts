@@ -8,6 +8,7 @@ import {
   exactFields,
   listOf,
   numberFrom,
+  recordOf,
   text,
   trueOrFalse,
   wholeNumber,
@@ -20,6 +21,7 @@ import type { Manifest } from '../../cluster/options/manifest.ts';
 import type { ClusterOptions } from '../../cluster/options/options.ts';
 import { bugs, checkArguments, clusterOf, type Fields, file, positive } from '../common/argument-checks.ts';
 import { type TestModule, withModule } from '../user-code/test-module.ts';
+import { parseShard } from './core/process/shard.ts';
 import type { Controller } from './simulated/controller-run.ts';
 
 export interface CrashOptions {
@@ -97,6 +99,11 @@ export interface ProgramCrashOptions
   /** The operator's workload in `manifests`, as `NAME` or `NAME/CONTAINER`, if there are several. */
   readonly deployment?: string;
   /**
+   * Programs for other workloads of `manifests`, such as a webhook server, by `NAME` or `NAME/CONTAINER`. They get the
+   * same placeholders as `program`, but no faults.
+   */
+  readonly programs?: Readonly<Record<string, ScenarioCommand>>;
+  /**
    * Sandboxes the operator with the files and ports of a pod, and no network except the cluster's API. Default: true if
    * `manifests` contain a workload and the machine has Linux namespaces.
    */
@@ -114,8 +121,10 @@ export interface ProgramCrashOptions
    * everything.
    */
   readonly searchFile?: string;
-  /** Resumes the search from `searchFile`. Default: false. */
+  /** Resumes the search from `searchFile`. Results of code that has changed since are run again. Default: false. */
   readonly resume?: boolean;
+  /** Tries only a part of the faults, such as `'1/4'` for the first of four. All parts together cover every fault. */
+  readonly shard?: string;
   /**
    * The changes to make while the operator runs. Each step starts once the cluster has settled after the previous one.
    */
@@ -133,7 +142,7 @@ export interface ProgramCrashOptions
   readonly check?: (cluster: Cluster) => unknown;
   /** The maximum number of faults and pairs to try. Default: all. */
   readonly runsMax?: number;
-  /** No new run starts after this time. Default: 60. */
+  /** Stops the test after this time, like `signal`. The runs without faults count, too. Default: 60. */
   readonly minutes?: number;
   /** @deprecated Use {@link ProgramCrashOptions.minutes}. */
   readonly minutesMax?: number;
@@ -174,6 +183,13 @@ const operatorChecks = exactFields(
     check: callback,
     manifests: listOf(anything, 'a list of manifests'),
     deployment: text('the name of a workload'),
+    programs: recordOf(
+      accepting('a shell command line or a list of arguments', (value) => {
+        const words: readonly unknown[] = [value].flat();
+        return Boolean(words[0]) && words.every((word) => typeof word === 'string');
+      }),
+    ),
+    shard: accepting("a part such as '1/4'", (value) => typeof value === 'string' && parseShard(value) !== null),
     isolate: trueOrFalse,
     namespace: text('the name of a namespace'),
     ignore: listOf(accepting('an object or a field', (value) => typeof value === 'string' && value !== '')),

@@ -56,10 +56,10 @@ export const crashKinds: Readonly<
   crashAfter: [
     'crash after request {number}',
     writes,
-    'crash: the request took effect, but the response was never seen',
+    'crash: the request reached the cluster, but the response was never seen',
   ],
   refusal: ['refusal of request {number}', /./, 'rejected without taking effect'],
-  lostAnswer: ['lost answer to request {number}', writes, 'took effect, but the response was a timeout'],
+  lostAnswer: ['lost answer to request {number}', writes, 'reached the cluster, but the response was a timeout'],
   conflict: [
     'conflict at request {number}',
     /^update$/,

@@ -45,8 +45,10 @@ export interface Tested extends Pick<CrashRun, 'isHit' | 'steps' | 'source'> {
   readonly faults: string;
   /** What is wrong with the final state. */
   readonly errors: readonly string[];
-  /** True if a run failed, but passed when it was rerun. */
+  /** True if a run failed, but no second run had the same error. */
   readonly isUnsteady?: boolean;
+  /** The number of runs with these faults. Default: 1. */
+  readonly runs?: number;
 }
 
 export interface Explored<Result extends Tested> {
@@ -55,9 +57,16 @@ export interface Explored<Result extends Tested> {
   readonly omitted: number;
   /** Doubts that do not follow from the results. */
   readonly doubts?: readonly string[];
+  /** True if there are faults, but all of them belong to other shards. */
+  readonly isShardEmpty?: boolean;
 }
 
 const errorsMax = 8;
+const idleText = {
+  controller: 'the controller sends no request in this scenario',
+  operator: 'the operator changes no object in this scenario',
+};
+const missedMax = 10;
 
 /** `advice` tells how to replay a failure. `details` are further lines of the text. */
 export function summaryOf<Result extends Tested>(
@@ -66,7 +75,7 @@ export function summaryOf<Result extends Tested>(
   advice: (failure: Result) => string,
   details: readonly string[],
 ): Omit<CrashReport, 'failures'> {
-  const { results, omitted } = explored;
+  const { results, omitted, isShardEmpty = false } = explored;
   const failures = results.filter(({ errors, isUnsteady }) => errors.length > 0 && !isUnsteady);
   const [first, ...others] = failures;
   const unsteady = results.filter(({ isUnsteady }) => isUnsteady);
@@ -74,24 +83,28 @@ export function summaryOf<Result extends Tested>(
   const hit = faulty.filter(({ isHit }) => isHit).length;
   const points = faulty.length;
   const doubts = [...(explored.doubts ?? [])];
-  const idle = points + omitted === 0 ? `the ${subject} changes no object in this scenario` : 'no fault was injected';
-  if (hit + doubts.length + failures.length === 0) doubts.push(`Nothing was tested: ${idle}.`);
-  if (unsteady.length > 0) doubts.push('Undecided: a run failed, but passed when it was rerun.');
+  const idle = points + omitted === 0 ? idleText[subject] : 'no fault was injected';
+  if (hit + doubts.length + failures.length === 0 && !isShardEmpty) doubts.push(`Nothing was tested: ${idle}.`);
+  if (unsteady.length > 0) doubts.push('Undecided: a run failed, but no second run had the same error.');
   if (omitted > 0) doubts.push(`The search was cut short, with ${countText(omitted, 'fault')} left to try.`);
   const outcome = outcomeOf(failures, doubts);
-  const failure = first?.faults ? `does not survive: ${first.faults}` : 'fails even without faults:';
+  const verb = first?.isHit ? 'does not survive' : 'fails, although not all of this was injected';
+  const failure = first?.faults ? `${verb}: ${first.faults}` : 'fails even without faults:';
+  const success = isShardEmpty ? 'No fault belongs to this shard, so none was tried.' : `The ${subject} survives.`;
+  const missed = faulty.flatMap(({ isHit, faults }) => (isHit ? [] : [faults]));
   // If only one thing was tested, somebody wants to know how it went.
   const shown = first ?? (points === 1 ? faulty[0] : undefined);
   const unknown = doubts.map((doubt) => `UNKNOWN  ${doubt}`).join('\n');
   const text = [
-    { ok: `The ${subject} survives.`, violated: `The ${subject} ${failure}`, unknown }[outcome],
+    { ok: success, violated: `The ${subject} ${failure}`, unknown }[outcome],
     ...(first?.source === undefined ? [] : [`  ${first.errors[0]}`, ...excerptOf(first.source)]),
     ...indented(shown?.steps ?? []),
     ...(first === undefined ? [] : [`Final state: ${atMost(errorsMax, first.errors).join('\n             ')}`]),
     ...(first?.faults ? [advice(first)] : []),
     ...section('It does not survive these either:', briefLines(others)),
-    ...section('These failed once, but passed when rerun:', briefLines(unsteady)),
+    ...section('These failures are not confirmed:', briefLines(unsteady)),
     ...(first === undefined ? [] : (explored.doubts ?? [])),
+    ...section('These faults were tried, but did not occur:', atMost(missedMax, missed)),
     ...details,
     `${hit} of ${points} faults were injected${omitted === 0 ? '' : `, ${omitted} were skipped`}.`,
   ].join('\n');
@@ -101,7 +114,11 @@ export function summaryOf<Result extends Tested>(
 /** Returns a line for each fault. Each error is printed once. */
 function briefLines(results: readonly Tested[]): readonly string[] {
   return [...groupBy(results, ({ errors }) => errors[0])].flatMap(([error, same]) =>
-    same.map(({ faults }, index) => `${faults}: ${index === 0 ? error : 'same error'}`),
+    same.map(({ faults, isHit, isUnsteady, runs = 1 }, index) => {
+      const repetition = runs === 1 ? 'was not run again' : `${runs} runs`;
+      const remarks = [...(isHit ? [] : ['not injected']), ...(isUnsteady ? [repetition] : [])].join(', ');
+      return `${faults}${remarks && ` (${remarks})`}: ${index === 0 ? error : 'same error'}`;
+    }),
   );
 }
 

@@ -42,8 +42,9 @@ export async function beginFailover(
     const times = { takeoverMs: hasMoved() ? since(election.acquiredMs) : null, firstWriteMs: firstWriteMs() };
     await undo();
     const deadlineMs = (): number | null => election.deadlineMs(leader.number);
-    await until(context, () => cluster.nowMs() > (deadlineMs() ?? 0), timeoutMs);
-    if (deadlineMs() !== null) trace.note(`replica ${leader.number} must have noticed by now that it lost the Lease`);
+    const hasPassed = await until(context, () => cluster.nowMs() > (deadlineMs() ?? 0), timeoutMs);
+    if (hasPassed && deadlineMs() !== null)
+      trace.note(`the deadline for replica ${leader.number} to stop writing has passed`);
     return times;
   };
 }

@@ -30,6 +30,7 @@ import {
 import { steadyPath } from '../core/process/object-history.ts';
 import type { OperatorFault } from '../core/process/operator-fault.ts';
 import type { TraceEntry } from '../core/process/trace.ts';
+import { requireBackend } from './companions.ts';
 import { failWatch, type ProxiedExchange, refuse, throttle } from './proxied-exchange.ts';
 import type { Replica } from './replica.ts';
 import type { RunContext } from './run-context.ts';
@@ -37,7 +38,7 @@ import type { RunContext } from './run-context.ts';
 export type FaultAtRequest = Extract<OperatorFault, { readonly point: InjectionPoint }>;
 
 /** Is called when the request of a fault has come, before or after the cluster gets it. */
-type OnFault = (fault: FaultAtRequest, replica: Replica) => Promise<void>;
+type OnFault = (fault: FaultAtRequest, replica: Replica, hasEffect?: boolean) => Promise<void>;
 
 /** A request for a resource. */
 interface Call {
@@ -58,6 +59,10 @@ export class OperatorGate {
   readonly forbidden = new Map<string, boolean>();
   /** When the cluster has accepted each write of a leader. */
   readonly leaderWritesMs: number[] = [];
+  /** How often the operator has written Events and locks, which are not compared. */
+  readonly asideWrites = { events: 0, locks: 0 };
+  /** The number of lists that were answered from a stale cache. */
+  staleListCount = 0;
   readonly watched = new Set<string>();
   /** Whether a replica has asked for more than a Lease. */
   hasWorked = false;
@@ -121,8 +126,15 @@ export class OperatorGate {
   #route(exchange: ProxiedExchange, replica: Replica): Promise<void> {
     const { history, activity, clock } = this.#context;
     const { asked } = exchange;
+    if (asked?.resource === 'events' && isWrite(asked)) this.asideWrites.events += 1;
     if (asked === null || isAside(asked)) return this.#pass({ exchange, replica });
     const described = describeRequest(asked);
+    if (replica.number === 0) {
+      // A companion gets no faults, but what it writes is compared.
+      if (isWrite(asked) && !this.#isOfLock(asked, described.object))
+        history.willWrite(asked.resource, described.object);
+      return this.#pass({ exchange, replica });
+    }
     const request = { ...described, step: history.step, object: this.#steadyTarget(asked.resource, described.object) };
     const call: Call = { exchange, replica, asked, request };
     if (this.#isOfLock(asked, described.object)) return this.#lease(call);
@@ -156,11 +168,13 @@ export class OperatorGate {
     await this.#respond(call.exchange, await call.exchange.send());
   }
 
-  /** Gives the operator a response, and takes note if RBAC has refused the request. */
+  /** Gives the operator a response, and takes note if the request has lacked a permission or a backend. */
   async #respond(exchange: ProxiedExchange, respond: IncomingMessage, read?: Uint8Array): Promise<void> {
-    if (respond.statusCode !== 403) return exchange.pass(respond, read);
+    const { statusCode = 0 } = respond;
+    if (statusCode !== 403 && statusCode < 500) return exchange.pass(respond, read);
     const body = read ?? (await buffer(respond));
     const text = utf8Text(body);
+    requireBackend(this.#context, exchange.asked, statusCode, text);
     // In protobuf, the message ends at a control character.
     const { message = text.replace(/\p{Cc}/gu, '\n') } = documentOf(text) as { readonly message?: string };
     const [rule] = missingRule.exec(message) ?? [];
@@ -229,14 +243,15 @@ export class OperatorGate {
     const respond = await exchange.sendForJson();
     const body = await buffer(respond);
     const { statusCode = 0, statusMessage = '' } = respond;
+    const hasEffect = statusCode < 400 && hasChanged(request, documentOf(utf8Text(body)), revision);
     if (statusCode >= 400) outcome.annotation = `${statusCode} ${statusMessage}`.trim();
-    else if (hasChanged(request, documentOf(utf8Text(body)), revision)) this.#noteWrite(asked, point);
-    else outcome.isIdle = outcome === entry && election.deadlineMs(replica.number) === null;
+    else if (hasEffect) this.#noteWrite(asked, point);
+    else outcome.isIdle = outcome === entry && fault === undefined && election.deadlineMs(replica.number) === null;
     const isLeader = replica.number === election.leader && !replica.isCutOff;
     if (statusCode < 400 && isLeader) this.leaderWritesMs.push(cluster.nowMs());
     if (fault?.type === 'conflict' && statusCode === 409) await this.#onFault(fault, replica);
     if (fault?.type !== 'crashAfter' && fault?.type !== 'lostAnswer') return this.#respond(exchange, respond, body);
-    await this.#onFault(fault, replica);
+    await this.#onFault(fault, replica, hasEffect);
     exchange.cut();
   }
 
@@ -255,6 +270,7 @@ export class OperatorGate {
     if (setup.replicas > 1 && replica.state === 'starting') replica.state = 'working';
     if (verb === 'get' && !leases.has(lease)) leases.set(lease, false);
     if (!isWrite(request)) return verb === 'watch' ? this.#watch(call) : this.#pass(call);
+    this.asideWrites.locks += 1;
     await this.#untilConnected(call);
     const respond = await exchange.sendForJson();
     const body = await buffer(respond);
@@ -280,6 +296,7 @@ export class OperatorGate {
     const stale = this.#staleRevision(request.resource);
     if (stale === null || stale < (oldestAllowed(asked) ?? Infinity))
       return this.#respond(exchange, await exchange.send());
+    this.staleListCount += 1;
     const lag = this.#context.history.lagAt(stale, request.resource);
     if (lag.length > 0) this.#trace(call).annotation = `old, ${lag.join(', ')}`;
     return this.#respond(exchange, await exchange.send({ ...asked.parameters, ...exactlyAt(stale) }));

@@ -5,49 +5,60 @@ import { buildRequest } from '../../../cluster/api/build-request.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { ClusterOptionsError } from '../../../cluster/options/options.ts';
 import { type AnyObject, nameOf } from '../../../kubernetes/api/object-meta.ts';
+import type { Deployment } from '../../../kubernetes/kinds/deployment/strategy.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import { errorText } from '../../reports/core/format.ts';
 import type { Operator } from '../core/process/installation.ts';
+import type { ScenarioCommand } from '../options.ts';
 import { OperatorContainer } from './pod/container.ts';
-import type { RunContext } from './run-context.ts';
+import { type RunContext, throwIfEnded, untilReturned } from './run-context.ts';
 
-export interface Installed {
-  /** The token of the operator's ServiceAccount, or that of the administrator. */
+/** A process that stands for a pod: a replica of the operator, or a companion such as its webhook server. */
+export interface Member {
+  /** Of a replica, from 1. A companion has 0. */
+  readonly number: number;
+  /** Its name in a report. */
+  readonly title: string;
+  readonly program: ScenarioCommand;
+  /** The token of its ServiceAccount, or that of the administrator. */
   readonly token: string;
-  /** One for each replica. Empty if the manifests have no workload. */
-  readonly containers: readonly OperatorContainer[];
+  readonly namespace: string;
+  /** Both are null if the manifests have no workload for it. */
+  readonly workload: Deployment | null;
+  readonly container: OperatorContainer | null;
 }
 
 /** Rejects with ClusterOptionsError if the cluster refuses an object. */
-export async function install(context: RunContext): Promise<Installed> {
+export async function install(context: RunContext): Promise<readonly Member[]> {
   const { setup, cluster, warnings } = context;
   const { prepare, installation } = setup;
-  const { definitions, objects, operator, namespace } = installation;
-  await applyAll(cluster, definitions, namespace);
-  if (typeof prepare === 'function') await prepare(cluster);
-  else await applyAll(cluster, prepare, setup.namespace);
+  const { definitions, objects, namespace } = installation;
+  await applyAll(context, definitions, namespace);
+  if (typeof prepare === 'function') await untilReturned(context, () => prepare(cluster));
+  else await applyAll(context, prepare, setup.namespace);
   const foreign = await withoutDefinition(cluster, objects);
   for (const { kind, apiVersion } of foreign)
     if (!apiVersion.startsWith('cert-manager.io/')) warnings.add(`${kind} has no CRD, so its objects are skipped`);
   const known = objects.filter((object) => !foreign.includes(object));
   await applyAll(
-    cluster,
+    context,
     known.filter((object) => !('webhooks' in object)),
     namespace,
   );
-  const installed =
-    operator === null ? { token: cluster.access.token, containers: [] } : await createPods(context, operator);
+  const members = await createMembers(context);
   // Webhooks come last, because nobody answers them yet.
   await applyAll(
-    cluster,
+    context,
     known.filter((object) => 'webhooks' in object),
     namespace,
   );
-  return installed;
+  return members;
 }
 
-async function applyAll(cluster: Cluster, objects: readonly AnyObject[], namespace: string): Promise<void> {
+async function applyAll(context: RunContext, objects: readonly AnyObject[], namespace: string): Promise<void> {
+  const { cluster } = context;
   for (const object of objects) {
+    throwIfEnded(context);
     const reference = `${object.kind.toLowerCase()}/${nameOf(object)}`;
     const isDefinition = object.kind === 'CustomResourceDefinition';
     const apply = (): Promise<unknown> => cluster.api.apply(object, { namespace });
@@ -67,27 +78,48 @@ async function withoutDefinition(cluster: Cluster, objects: readonly AnyObject[]
   return custom.filter(({ apiVersion }) => !names.some((name) => name.endsWith(`.${apiVersion.split('/')[0]}`)));
 }
 
-/** Creates a pod for each replica, because some operators read their own. */
-async function createPods(
+async function createMembers(context: RunContext): Promise<readonly Member[]> {
+  const { program, programs, replicas, installation } = context.setup;
+  const members: Member[] = [];
+  for (let number = 1; number <= replicas; number += 1) {
+    const title = replicas === 1 ? 'the operator' : `replica ${number}`;
+    members.push({ number, title, program, ...(await createPod(context, installation.operator, number)) });
+  }
+  for (const [name, companion] of installation.companions) {
+    const own = must(programs[name], 'a companion has a program');
+    members.push({
+      number: 0,
+      title: `the program for ${name}`,
+      program: own,
+      ...(await createPod(context, companion, 1)),
+    });
+  }
+  return members;
+}
+
+/** The pod exists because some operators read their own. */
+async function createPod(
   { setup, cluster, history }: RunContext,
-  { workload, container }: Operator,
-): Promise<Installed> {
-  const { namespace } = setup.installation;
+  operator: Operator | null,
+  number: number,
+): Promise<Omit<Member, 'number' | 'title' | 'program'>> {
+  const namespace = operator?.workload.metadata.namespace || setup.installation.namespace;
+  if (operator === null) return { token: cluster.access.token, namespace, workload: null, container: null };
+  const { workload, container } = operator;
   const { metadata, spec } = workload.spec.template;
   const token = await accountToken(cluster, namespace, spec.serviceAccountName || spec.serviceAccount || 'default');
-  const containers: OperatorContainer[] = [];
-  for (let number = 1; number <= setup.replicas; number += 1) {
-    const name = `${nameOf(workload).slice(0, 50)}-replica-${number}`;
-    const pod = await cluster.api.create<Pod>({
-      apiVersion: 'v1',
-      kind: 'Pod',
-      metadata: { ...metadata, name, namespace },
-      spec,
-    });
-    const own = pod.spec.containers.find((each) => each.name === container);
-    containers.push(new OperatorContainer(pod, must(own, 'the pod has the containers of its template'), history));
-  }
-  return { token, containers };
+  const name = `${nameOf(workload).slice(0, 50)}-replica-${number}`;
+  const pod = await cluster.api.create<Pod>({
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { ...metadata, name, namespace },
+    spec,
+  });
+  const own = must(
+    pod.spec.containers.find((each) => each.name === container),
+    'the pod has the containers of its template',
+  );
+  return { token, namespace, workload, container: new OperatorContainer(pod, own, history) };
 }
 
 async function accountToken({ api }: Cluster, namespace: string, name: string): Promise<string> {

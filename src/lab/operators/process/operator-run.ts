@@ -14,16 +14,26 @@ import { Activity } from '../core/process/activity.ts';
 import { subjectOf } from '../core/process/difference.ts';
 import { Election, type FailoverTimes } from '../core/process/election.ts';
 import { type Changes, ObjectHistory, type ObjectState, type StepRecord } from '../core/process/object-history.ts';
-import { type FailoverFault, type OperatorFault, operatorGrammar } from '../core/process/operator-fault.ts';
+import { counted, type Excuse } from '../core/process/omissions.ts';
+import { type FailoverFault, faultNote, type OperatorFault, operatorGrammar } from '../core/process/operator-fault.ts';
 import type { OperatorResult } from '../core/process/operator-report.ts';
 import { Trace } from '../core/process/trace.ts';
+import { waitForBackends } from './companions.ts';
 import { beginFailover, type FinishFailover } from './failover.ts';
 import { type FaultAtRequest, OperatorGate } from './gate.ts';
-import { type Installed, install } from './install.ts';
+import { install, type Member } from './install.ts';
 import { Pace, silence } from './pace.ts';
 import { ServiceRoutes } from './pod/service-routes.ts';
 import { Replica } from './replica.ts';
-import { type OperatorSetup, RunClock, type RunContext, startMs, throwIfEnded, until } from './run-context.ts';
+import {
+  type OperatorSetup,
+  RunClock,
+  type RunContext,
+  startMs,
+  throwIfEnded,
+  until,
+  untilReturned,
+} from './run-context.ts';
 import { isDeletion, type ReadStep } from './scenario.ts';
 import { User } from './user.ts';
 
@@ -33,6 +43,9 @@ export interface RunResult {
   readonly changes: Changes;
   readonly pausesMs: readonly number[];
   readonly warnings: readonly string[];
+  readonly probes: RunContext['probes'];
+  /** Lines about the writes that are not compared. */
+  readonly omissions: readonly string[];
 }
 
 /** An error, and what it is about. */
@@ -40,14 +53,9 @@ type Problem = readonly [subject: string, text: string];
 type StaleFault = Extract<OperatorFault, { readonly after: number }>;
 
 const lookAgainMs = 250;
-const faultNotes = {
-  crashBefore: 'the operator crashed: the request was not sent',
-  crashAfter: 'the operator crashed: the request took effect',
-  lostAnswer: 'the connection broke: the request took effect, but the response was lost',
-  refusal: 'the API server failed: the request had no effect',
-  throttling: 'the API server was overloaded: the request had no effect',
-  conflict: 'another client had changed the object: the request had no effect',
-} as const;
+/** A companion gets this time to start before the operator. It may need something from the operator first. */
+const headStartMs = 5_000;
+const companionLinesMax = 3;
 
 export class OperatorRun {
   readonly #context: RunContext;
@@ -57,7 +65,9 @@ export class OperatorRun {
   readonly #pace: Pace;
   readonly #user: User;
   readonly #routes: ServiceRoutes;
-  readonly #replicas: Replica[] = [];
+  /** The replicas and the companions. */
+  readonly #members: Replica[] = [];
+  readonly #excuses = new Set<Excuse>();
   readonly #times: FailoverTimes[] = [];
   #failover: Promise<FinishFailover> | null = null;
 
@@ -68,13 +78,23 @@ export class OperatorRun {
       election: new Election(),
       activity: new Activity(),
     };
-    this.#context = { setup, cluster, clock: new RunClock(), warnings: new Set(), error: null, ...records };
+    this.#context = {
+      setup,
+      cluster,
+      clock: new RunClock(),
+      warnings: new Set(),
+      probes: new Map(),
+      error: null,
+      ...records,
+    };
     this.#faults = faults;
-    this.#gate = new OperatorGate(this.#context, faults, (fault, replica) => this.#inject(fault, replica));
-    this.#pace = new Pace(this.#context, this.#gate, this.#replicas, faults);
+    this.#gate = new OperatorGate(this.#context, faults, (...call) => this.#inject(...call));
+    this.#pace = new Pace(this.#context, this.#gate, this.#members, faults);
     this.#user = new User(this.#context, () => this.#endFaults(Infinity));
-    this.#routes = new ServiceRoutes(cluster.api, setup.installation, (socket, target) => {
-      const reachable = this.#replicas.filter(({ isCutOff, state }) => !isCutOff && state !== 'down');
+    this.#routes = new ServiceRoutes(cluster.api, setup.installation, (socket, target, workload) => {
+      const reachable = this.#members.filter(
+        ({ member, isCutOff, state }) => member.workload === workload && !isCutOff && state !== 'down',
+      );
       const replica = reachable.find(({ number }) => number === records.election.leader) ?? reachable[0];
       return replica === undefined ? socket.destroy() : replica.pod.pass(socket, target);
     });
@@ -85,7 +105,7 @@ export class OperatorRun {
    * is called when the operator has begun to work. The operator stays up until the result of that call has settled.
    */
   async run(onStarted: () => unknown): Promise<RunResult> {
-    const { cluster, clock, history, warnings } = this.#context;
+    const { cluster, clock, history, warnings, probes } = this.#context;
     const feed = keys$(cluster, '/registry/')
       .pipe(tap((change) => this.#note(change)))
       .subscribe({ error: (error: unknown) => this.#fail(error) });
@@ -99,18 +119,32 @@ export class OperatorRun {
         return [['the scenario', errorText(error)]];
       });
       const { pausesMs } = this.#pace;
-      return { result: this.#result(problems), changes: [...history.changes], pausesMs, warnings: [...warnings] };
+      const { events, locks } = this.#gate.asideWrites;
+      const omissions = [
+        ...counted(events, 'write', 'of Events'),
+        ...counted(locks, 'write', 'of Leases that are locks'),
+      ];
+      const learnt = { changes: [...history.changes], pausesMs, warnings: [...warnings], probes, omissions };
+      return { result: this.#result(problems), ...learnt };
     } finally {
       await Promise.allSettled([awaited]);
       this.#fail(new Error('the run is over'));
       feed.unsubscribe();
       clock.stop();
-      await Promise.all([this.#user, this.#routes, ...this.#replicas].map(async (each) => each.close()));
+      await Promise.all([this.#user, this.#routes, ...this.#members].map(async (each) => each.close()));
     }
   }
 
   #fail(error: unknown): void {
     this.#context.error ??= error;
+  }
+
+  get #replicas(): readonly Replica[] {
+    return this.#members.filter(({ number }) => number > 0);
+  }
+
+  get #companions(): readonly Replica[] {
+    return this.#members.filter(({ number }) => number === 0);
   }
 
   get #isHit(): boolean {
@@ -132,10 +166,16 @@ export class OperatorRun {
       runs: 1,
       durationMs: clock.nowMs,
       steps: trace.lines,
-      output: this.#replicas.flatMap(({ output }) => output),
+      output: [
+        ...this.#replicas.flatMap(({ output }) => output),
+        ...this.#companions.flatMap(({ output, member }) =>
+          output.slice(-companionLinesMax).map((line) => `${member.title}: ${line}`),
+        ),
+      ],
+      excuses: [...this.#excuses],
       times: this.#times,
       writes: [...election.writes],
-      exits: this.#replicas.flatMap(({ exits }) => exits),
+      exits: this.#members.flatMap(({ exits }) => exits),
       forbidden: [...forbidden.keys()],
       record: {
         writes,
@@ -152,9 +192,11 @@ export class OperatorRun {
    * Plays the scenario until a step ends wrong, because the next one could hide the damage. Rejects if a step is
    * refused, or if the operator does not stay up or never gets its Lease.
    */
-  async #play(installed: Installed, onStarted: () => void): Promise<readonly Problem[]> {
+  async #play(members: readonly Member[], onStarted: () => void): Promise<readonly Problem[]> {
     const { setup, election } = this.#context;
-    await this.#start(installed);
+    await this.#start(members);
+    for (const { caller, targetPort } of await waitForBackends(this.#context, this.#companions, startMs))
+      this.#context.warnings.add(`${caller} could not be reached at port ${targetPort} of its program`);
     onStarted();
     await this.#pace.rest();
     await this.#finishFailover();
@@ -162,7 +204,8 @@ export class OperatorRun {
     for (const [index, step] of setup.scenario.entries()) {
       await this.#step(index + 1, step);
       if (setup.reference === null) this.#requirePermissions();
-      if (this.#isHit && !this.#pace.isHindered && this.#differences().length > 0) return this.#differences();
+      const problems = this.#isHit && !this.#pace.isHindered ? this.#differences() : [];
+      if (problems.length > 0) return problems;
     }
     if (this.#endFaults(Infinity)) await this.#pace.rest();
     if (this.#gate.writes.length === 0) this.#requireLease();
@@ -171,15 +214,20 @@ export class OperatorRun {
     return this.#differences();
   }
 
-  async #start(installed: Installed): Promise<void> {
+  async #start(members: readonly Member[]): Promise<void> {
     const { setup, cluster, history, election } = this.#context;
     const gate = this.#gate;
     await feedsCaughtUp(cluster);
     history.step = 0;
-    for (let number = 1; number <= setup.replicas; number += 1)
-      this.#replicas.push(await Replica.start(this.#context, number, installed, (...call) => gate.take(...call)));
+    const start = async (isWanted: (member: Member) => boolean): Promise<void> => {
+      for (const member of members.filter(isWanted))
+        this.#members.push(await Replica.start(this.#context, member, (...call) => gate.take(...call)));
+    };
+    await start(({ number }) => number === 0);
+    await waitForBackends(this.#context, this.#companions, headStartMs);
+    await start(({ number }) => number > 0);
     const hasBegun = (): boolean => gate.hasWorked && (setup.replicas === 1 || election.leader !== null);
-    if (await until(this.#context, hasBegun, startMs)) return;
+    if (await until(this.#context, hasBegun, startMs + (setup.reference === null ? 0 : setup.probeMs))) return;
     if (this.#replicas.some((replica) => replica.isComputing) && (await until(this.#context, hasBegun, 4 * startMs)))
       return;
     this.#requireLease();
@@ -198,6 +246,7 @@ export class OperatorRun {
 
   #differences(): readonly Problem[] {
     if (this.#context.setup.check !== undefined) return [];
+    for (const excuse of this.#pace.excuses) this.#excuses.add(excuse);
     return this.#pace.differences.map((difference) => [subjectOf(difference), difference.text]);
   }
 
@@ -208,7 +257,7 @@ export class OperatorRun {
     const passes = async (): Promise<boolean> => {
       throwIfEnded(this.#context);
       try {
-        await setup.check?.(cluster);
+        await untilReturned(this.#context, () => setup.check?.(cluster));
         return true;
       } catch (error) {
         failure = error;
@@ -267,7 +316,7 @@ export class OperatorRun {
   /** Waits for the user. If that can be a wait for the operator, faults end when nothing else happens any more. */
   async #accompany(work: Promise<void>, canWait: boolean): Promise<void> {
     const { setup, clock, activity } = this.#context;
-    const timeoutMs = 3 * (setup.reference?.durationMs ?? Infinity) + 4 * startMs;
+    const timeoutMs = 3 * (setup.reference?.durationMs ?? Infinity) + 4 * startMs + setup.probeMs;
     const deadline = new Deadline(clock, timeoutMs);
     let isDone = false;
     const done = (): void => {
@@ -303,10 +352,10 @@ export class OperatorRun {
     await this.#pace.rest();
   }
 
-  async #inject(fault: FaultAtRequest, replica: Replica): Promise<void> {
+  async #inject(fault: FaultAtRequest, replica: Replica, hasEffect = false): Promise<void> {
     if (fault.type === 'failover') return this.#beginFailover(fault, replica);
     this.#triggered.add(fault);
-    this.#context.trace.note(faultNotes[fault.type]);
+    this.#context.trace.note(faultNote(fault.type, hasEffect));
     if (fault.type !== 'crashAfter' || fault.downUntil === null) this.#pace.disturb();
     if (fault.type !== 'crashBefore' && fault.type !== 'crashAfter') return;
     replica.crash();
@@ -319,7 +368,7 @@ export class OperatorRun {
     let hasEnded = false;
     for (const fault of this.#faults) {
       if (fault.type === 'droppedEvents' && fault.to <= step && this.#gate.dropped.has(fault.resource)) {
-        this.#triggered.add(fault);
+        if (this.#gate.watched.has(fault.resource)) this.#triggered.add(fault);
         this.#context.trace.note(`watch events for ${fault.resource} resume, without the dropped ones`);
         this.#gate.endDropping(fault.resource);
         hasEnded = true;
@@ -339,6 +388,7 @@ export class OperatorRun {
     gate.stale = this.#staleCacheOf(fault);
     if (gate.stale === null) return;
     this.#triggered.add(fault);
+    const { staleListCount } = gate;
     const { resource } = gate.stale;
     trace.note(
       `the operator crashed, and reconnects to an API server with a stale cache${resource ? ` of ${resource}` : ''}`,
@@ -347,6 +397,7 @@ export class OperatorRun {
     replica?.crash();
     replica?.restart();
     await this.#pace.rest();
+    if (gate.staleListCount === staleListCount) this.#excuses.add('noStaleList');
     trace.note('the API server has caught up');
     gate.stale = null;
     gate.update();
@@ -403,7 +454,7 @@ export class OperatorRun {
     if (change === null) return;
     activity.changed(change, clock.nowMs);
     const { resource, former, object } = change;
-    if (resource === 'secrets' || resource === 'configmaps') for (const { pod } of this.#replicas) pod.updateVolumes();
+    if (resource === 'secrets' || resource === 'configmaps') for (const { pod } of this.#members) pod.updateVolumes();
     if (resource === 'services' && object.apiVersion === 'v1' && former === null)
       this.#routes.add(object as Service).catch((error: unknown) => this.#fail(error));
   }

@@ -7,6 +7,7 @@ import { allUnsettled, settlingResources } from '../../../kubernetes/kinds/unset
 import { feedsCaughtUp } from '../../checks/invariants/feed.ts';
 import { secondsText } from '../../reports/core/format.ts';
 import { type Difference, isLasting, subjectOf } from '../core/process/difference.ts';
+import type { Excuse } from '../core/process/omissions.ts';
 import type { OperatorFault } from '../core/process/operator-fault.ts';
 import type { OperatorGate } from './gate.ts';
 import type { Replica } from './replica.ts';
@@ -21,7 +22,8 @@ export class Pace {
   readonly pausesMs: number[] = [];
   readonly #context: RunContext;
   readonly #gate: OperatorGate;
-  readonly #replicas: readonly Replica[];
+  /** The replicas and the companions. */
+  readonly #members: readonly Replica[];
   readonly #faults: readonly OperatorFault[];
   /** Descriptions of workloads that have not become ready in an earlier step. */
   readonly #stuck = new Set<string>();
@@ -29,11 +31,23 @@ export class Pace {
   #disturbedMs = -Infinity;
   #compared: { readonly state: string; readonly differences: readonly Difference[] } | null = null;
 
-  constructor(context: RunContext, gate: OperatorGate, replicas: readonly Replica[], faults: readonly OperatorFault[]) {
+  constructor(context: RunContext, gate: OperatorGate, members: readonly Replica[], faults: readonly OperatorFault[]) {
     this.#context = context;
     this.#gate = gate;
-    this.#replicas = replicas;
+    this.#members = members;
     this.#faults = faults;
+  }
+
+  get #replicas(): readonly Replica[] {
+    return this.#members.filter(({ number }) => number > 0);
+  }
+
+  /** Why differences in the current state are not held against the operator. */
+  get excuses(): readonly Excuse[] {
+    const { setup, history } = this.#context;
+    const found: Excuse[] = [];
+    const all = setup.reference?.compare(history.changes, history.step, this.#faults, (each) => found.push(each)) ?? [];
+    return all.length > this.differences.length ? [...found, 'noise'] : found;
   }
 
   /** How the objects differ from those after the same step without faults. */
@@ -68,7 +82,7 @@ export class Pace {
   /** Resolves when the step is over. Rejects if the operator does not come up. */
   async rest(): Promise<void> {
     const { setup, cluster, history, activity, warnings } = this.#context;
-    const timeoutMs = stepMs + setup.settleMs;
+    const timeoutMs = stepMs + setup.settleMs + setup.probeMs;
     let isOver: boolean;
     do {
       isOver = await until(this.#context, () => this.#isOver(), timeoutMs);
@@ -93,16 +107,17 @@ export class Pace {
 
   #isOver(): boolean {
     const { setup, clock } = this.#context;
-    const isComputing = (): boolean => this.#replicas.some((replica) => replica.isComputing);
+    const isComputing = (): boolean => this.#members.some((member) => member.isComputing);
+    const mayRestart = (): boolean => this.#members.filter((member) => member.mayRestart()).length > 0;
     if (this.#replicas.some(({ state }) => state === 'starting')) {
       if (this.#disturbedMs >= 0) this.#disturbedMs = clock.nowMs;
-      if (this.#idleMs > startMs && !isComputing()) throw new Error(`${silence} of starting`);
+      if (this.#idleMs > startMs && !isComputing() && !mayRestart()) throw new Error(`${silence} of starting`);
       return false;
     }
     if (!this.isQuiet || clock.nowMs - this.#disturbedMs < setup.settleMs) return false;
     const maxWaitMs = setup.quietMs + Math.max(setup.settleMs, 2 * this.#usualPauseMs);
-    if (this.#idleMs >= maxWaitMs + startMs) return true;
-    return this.#isDone(this.#idleMs >= maxWaitMs) && !this.#gate.isBusy && !isComputing();
+    const isIdle = (): boolean => this.#isDone(this.#idleMs >= maxWaitMs) && !this.#gate.isBusy && !isComputing();
+    return (this.#idleMs >= maxWaitMs + startMs || isIdle()) && !mayRestart();
   }
 
   #isDone(isTimeOver: boolean): boolean {

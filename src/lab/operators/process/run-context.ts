@@ -19,6 +19,7 @@ import type { ReadStep } from './scenario.ts';
 
 type Completed =
   | 'program'
+  | 'programs'
   | 'replicas'
   | 'cluster'
   | 'quietMs'
@@ -37,6 +38,8 @@ export interface OperatorSetup extends Required<Pick<ProgramCrashOptions, Comple
   readonly certificates: ClusterCertificates;
   /** The certificate of the operator's webhooks. */
   readonly servingFiles: TlsFiles;
+  /** The longest time that probes need to restart a program that hangs. */
+  readonly probeMs: number;
   readonly check: ProgramCrashOptions['check'] | undefined;
   /** Ends the run. Its result then says nothing. */
   readonly signal: AbortSignal | undefined;
@@ -52,6 +55,8 @@ export interface Reference {
   /** For each step from 0: the longest time that nothing happened before an object changed, as for a requeue. */
   readonly pausesMs: readonly number[];
   readonly durationMs: number;
+  /** The names of the probes that have passed. Only these are run. */
+  readonly probes: ReadonlySet<string>;
   /** Grows during the search. */
   readonly noise: Noise;
 }
@@ -67,6 +72,8 @@ export interface RunContext {
   /** With a single replica, it never has a leader. */
   readonly election: Election;
   readonly warnings: Set<string>;
+  /** For each probe: null if it has passed, or else why it has not. */
+  readonly probes: Map<string, string | null>;
   /** Why the run cannot go on, or null. */
   error: unknown;
 }
@@ -108,6 +115,18 @@ export async function until(context: RunContext, condition: () => boolean, timeo
     return condition();
   };
   return (await waitUntil(new Deadline(context.clock, timeoutMs), check, () => tickMs)) !== null;
+}
+
+/** Waits for a function of the user, which need not ever return. Rejects like the function, or if the run has ended. */
+export async function untilReturned(context: RunContext, call: () => unknown): Promise<void> {
+  const work = Promise.resolve().then(call);
+  let isDone = false;
+  const done = (): void => {
+    isDone = true;
+  };
+  work.then(done, done);
+  await until(context, () => isDone, Infinity);
+  await work;
 }
 
 export function throwIfEnded({ error, setup }: RunContext): void {

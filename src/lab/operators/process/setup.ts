@@ -4,7 +4,13 @@ import { availableParallelism, totalmem } from 'node:os';
 import { mastersOf } from '../../../cluster/options/core/control-plane.ts';
 import { type ClusterOptions, ClusterOptionsError } from '../../../cluster/options/options.ts';
 import type { AnyObject } from '../../../kubernetes/api/object-meta.ts';
-import { type Installation, installationOf, withCertificate } from '../core/process/installation.ts';
+import {
+  type Installation,
+  installationOf,
+  withCertificate,
+  workloadsWithProgram,
+} from '../core/process/installation.ts';
+import { reactionMs } from '../core/process/probe-plan.ts';
 import type { ProgramCrashOptions } from '../options.ts';
 import { readObjects } from './manifest-folders.ts';
 import { sandboxObstacle } from './pod/sandbox.ts';
@@ -19,7 +25,7 @@ const bytesPerJob = 768 * 1024 * 1024;
 /** Rejects with ClusterOptionsError, and like `readManifest`. */
 export async function setupOf(options: ProgramCrashOptions): Promise<OperatorSetup> {
   const { program, replicas = 1, quietMs = 700, settleMs = 10_000, prepare = [], check, signal } = options;
-  const { namespace = 'default', ignore = [], jobs = defaultJobs(options) } = options;
+  const { namespace = 'default', ignore = [], programs = {}, jobs = defaultJobs(options) } = options;
   if (program.length === 0)
     throw new ClusterOptionsError('program must not be empty: pass the executable of the operator and its arguments');
   if (options.cluster?.simulated !== undefined)
@@ -33,8 +39,13 @@ export async function setupOf(options: ProgramCrashOptions): Promise<OperatorSet
   const certificates = await makeCertificates();
   const { certificate, key } = await makeServingCertificate(certificates, 'localhost', '127.0.0.1', ...shipped.hosts);
   const servingFiles = { 'tls.crt': certificate, 'tls.key': key, 'ca.crt': certificates.authority };
+  const reactionsMs = workloadsWithProgram(shipped).map((each) =>
+    reactionMs(each.workload.spec.template.spec, each.container),
+  );
   return {
     program,
+    programs,
+    probeMs: Math.max(0, ...reactionsMs),
     replicas,
     quietMs,
     settleMs,
@@ -57,19 +68,19 @@ export async function setupOf(options: ProgramCrashOptions): Promise<OperatorSet
 
 function checkedInstallation(
   objects: readonly AnyObject[],
-  { program, deployment, manifests = [] }: ProgramCrashOptions,
+  { program, programs = {}, deployment, manifests = [] }: ProgramCrashOptions,
 ): Installation {
   if (manifests.length > 0 && objects.length === 0)
     throw new ClusterOptionsError('the manifests have no objects; did the command that generates them fail?');
   try {
-    return installationOf(objects, program[0] ?? '', deployment);
+    return installationOf(objects, program[0] ?? '', deployment, Object.keys(programs));
   } catch (error) {
     throw error instanceof RangeError ? new ClusterOptionsError(error.message) : error;
   }
 }
 
-function isIsolated(wish: boolean | undefined, { operator }: Installation): boolean {
-  if (!(wish ?? operator !== null)) return false;
+function isIsolated(wish: boolean | undefined, installation: Installation): boolean {
+  if (!(wish ?? workloadsWithProgram(installation).length > 0)) return false;
   const obstacle = sandboxObstacle();
   if (wish && obstacle !== null) throw new ClusterOptionsError(`the operator cannot be isolated: ${obstacle}`);
   return obstacle === null;

@@ -21,6 +21,7 @@ import { errorText, secondsText, shortened } from '../../reports/core/format.ts'
 import { describeRequest } from '../core/process/injection-point.ts';
 import { type ObjectState, steadyPath } from '../core/process/object-history.ts';
 import type { ScenarioCommand } from '../options.ts';
+import { requireBackend } from './companions.ts';
 import type { ProxiedExchange } from './proxied-exchange.ts';
 import { type OperatorProxy, openProxy } from './proxy.ts';
 import { type RunContext, startMs, throwIfEnded } from './run-context.ts';
@@ -72,7 +73,7 @@ export class User {
   /** Resolves when the conditions of a step hold. Rejects if that takes too long. */
   async waitFor({ conditions }: ReadStep): Promise<void> {
     const { setup, clock } = this.#context;
-    const timeoutMs = startMs + 10 * setup.settleMs;
+    const timeoutMs = startMs + 10 * setup.settleMs + (setup.reference === null ? 0 : setup.probeMs);
     const deadline = new Deadline(clock, timeoutMs);
     for (const condition of conditions) {
       const look = async (): Promise<unknown> => {
@@ -162,10 +163,11 @@ export class User {
   async #send<Result extends Reply>(request: ResourceRequest, send: () => Promise<Result>): Promise<Result> {
     const { cluster, history, trace, clock, setup } = this.#context;
     const { verb, resource, object: path } = describeRequest({ ...request, subresource: '' });
-    const deadline = new Deadline(clock, startMs + setup.settleMs);
+    const deadline = new Deadline(clock, startMs + setup.settleMs + (setup.reference === null ? 0 : setup.probeMs));
     this.#requestCount += 1;
     if (isWrite(request)) history.willWrite(resource, path);
     let answer = await send();
+    if (answer.status >= 500) requireBackend(this.#context, request, answer.status, utf8Text(answer.bytes));
     while (this.#context.error === null && !deadline.hasPassed && this.#needsOperator(answer)) {
       await cluster.sleep(againMs);
       answer = await send();

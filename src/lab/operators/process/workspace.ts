@@ -45,10 +45,14 @@ export class Workspace {
   }
 
   /** Starts a process group: a line for the shell, or words that no shell reads. Rejects with ClusterOptionsError. */
-  async start(command: string | readonly string[], variables: Readonly<Record<string, string>>): Promise<ChildProcess> {
+  async start(
+    command: string | readonly string[],
+    variables: Readonly<Record<string, string>>,
+    output: 'pipe' | 'ignore' = 'pipe',
+  ): Promise<ChildProcess> {
     const env = { ...process.env, ...variables, [markVariable]: `${this.folder}/1` };
     const shell = typeof command === 'string';
-    const child = startTree([command].flat(), { env, shell, stdio: ['ignore', 'pipe', 'pipe'] });
+    const child = startTree([command].flat(), { env, shell, stdio: ['ignore', output, output] });
     const collect = (text: string): void => {
       this.#output = `${this.#output}${text}`.slice(-20_000);
     };

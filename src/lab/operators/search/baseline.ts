@@ -4,9 +4,11 @@ import { ClusterOptionsError } from '../../../cluster/options/options.ts';
 import { typedWord } from '../../../platform/system/user-shell.ts';
 import { sleep } from '../../../waiting/real-timers.ts';
 import { atMost, section } from '../core/crash-report.ts';
+import { unservedLines } from '../core/process/backends.ts';
 import { comparisonWith } from '../core/process/end-state.ts';
 import { Noise } from '../core/process/noise.ts';
 import { steadyPath } from '../core/process/object-history.ts';
+import { omissionsOf } from '../core/process/omissions.ts';
 import { logLines, type OperatorResult } from '../core/process/operator-report.ts';
 import { learnNameMask } from '../core/process/random-names.ts';
 import type { RunResult } from '../process/operator-run.ts';
@@ -18,16 +20,18 @@ export interface Learnt {
   readonly setup: OperatorSetup & { readonly reference: Reference };
   readonly control: OperatorResult;
   readonly warnings: readonly string[];
+  /** What is not compared or not applied, one line for each reason. */
+  readonly omissions: readonly string[];
 }
 
 /** The two runs are this far apart, so that times in seconds differ between them. */
 const offsetMs = 1_500;
 const differencesMax = 10;
 const sequential =
-  'two concurrent runs interfered with each other, so the search ran sequentially. ' +
+  'two concurrent runs without faults went differently, so the search ran sequentially. ' +
   'If the operator listens on fixed ports, use {port} in its arguments, or --isolate';
 
-/** Rejects with ClusterOptionsError if the operator fails without faults. */
+/** Rejects with ClusterOptionsError if the operator fails without faults, and when the signal is aborted. */
 export async function learn(runner: Runner, first: OperatorSetup): Promise<Learnt> {
   const pair = first.jobs > 1 ? await sideBySide(runner, first) : null;
   const one = checked(first, pair?.[0] ?? (await runner.once(first)));
@@ -38,8 +42,30 @@ export async function learn(runner: Runner, first: OperatorSetup): Promise<Learn
   return {
     setup,
     control: control.result,
-    warnings: [...one.warnings, ...(setup.jobs < first.jobs ? [sequential] : [])],
+    warnings: [
+      ...one.warnings,
+      ...unservedLines(first.installation.unserved),
+      ...(setup.jobs < first.jobs ? [sequential] : []),
+    ],
+    omissions: omissionLines(setup, one, other),
   };
+}
+
+function omissionLines(
+  { check, reference, programs }: Learnt['setup'],
+  one: RunResult,
+  other: RunResult,
+): readonly string[] {
+  const probes = [...one.probes].filter(([name]) => !reference.probes.has(name));
+  const ofObjects =
+    check === undefined
+      ? [...omissionsOf(one.changes, other.changes), ...one.omissions]
+      : ['all objects, because `check` replaces the comparison'];
+  return [
+    ...ofObjects,
+    ...probes.map(([name, reason]) => `${name}, because ${reason}`),
+    ...Object.keys(programs).map((name) => `faults of the program for ${name}, because only the operator gets faults`),
+  ];
 }
 
 /** Returns the doubts that a control run and the noise cast on the comparison. */
@@ -50,7 +76,7 @@ export function controlDoubts({ errors }: OperatorResult, { differences }: Noise
     .join('');
   const texts = Array.from(differences.values(), ({ text }) => text.replace('in a fault-free run', 'in other runs'));
   const lines = section(
-    'A control run without faults reached a different final state:',
+    'A control run without faults failed, or reached a different final state:',
     atMost(differencesMax, [...errors, ...texts]),
   );
   const advice = `If the operator needs more time, raise --settle.${flags && ` If the differences are harmless, add${flags}`}`;
@@ -69,7 +95,7 @@ async function sideBySide(runner: Runner, setup: OperatorSetup): Promise<readonl
   const [one, other] = both.map(
     ({ result }) => `${result.failed} ${result.exits.length} ${result.record.writes.length > 0}`,
   );
-  return one === other || setup.signal?.aborted === true ? both : null;
+  return one === other ? both : null;
 }
 
 function referenceOf(one: RunResult, other: RunResult, ignore: readonly string[]): Reference {
@@ -79,6 +105,7 @@ function referenceOf(one: RunResult, other: RunResult, ignore: readonly string[]
     compare: comparisonWith(one.changes, other.changes, ignore),
     maskTarget: learnNameMask(targets(one), targets(other)),
     pausesMs: one.pausesMs.map((pauseMs, step) => Math.max(pauseMs, other.pausesMs[step] ?? 0)),
+    probes: new Set([...one.probes, ...other.probes].flatMap(([name, problem]) => (problem === null ? [name] : []))),
     noise: new Noise(),
     durationMs: one.result.durationMs,
   };
@@ -91,13 +118,19 @@ function checked(setup: OperatorSetup, run: RunResult): RunResult {
     exits,
     forbidden,
   } = run.result;
-  if (error === undefined || setup.signal?.aborted === true) return run;
+  if (error === undefined) return run;
   const refused = section(
     'RBAC denied these requests:',
     forbidden.filter((text) => !error.includes(text)),
   );
   const hasPodTrouble = !setup.isolate && (exits.length > 0 || error.includes('calling webhook'));
-  const lines = [error, ...refused, ...logLines(output), ...(hasPodTrouble ? podAdvice() : [])];
+  const lines = [
+    error,
+    ...unservedLines(setup.installation.unserved),
+    ...refused,
+    ...logLines(output),
+    ...(hasPodTrouble ? podAdvice() : []),
+  ];
   throw new ClusterOptionsError(`the scenario fails even without faults: ${lines.join('\n')}`);
 }
 

@@ -181,6 +181,8 @@ export class ControllerRun {
     if (type === 'conflict') return errorResponse(conflict(request, request.name));
     if (type === 'refusal') return errorResponse(internalError('the lab refused this request'));
     const response = type === 'crashBefore' ? never() : await send();
+    if ((type === 'crashAfter' || type === 'lostAnswer') && 'status' in response && response.status >= 400)
+      this.#note(`the cluster had rejected the request with status ${response.status}`);
     if (type === 'crashBefore' || type === 'crashAfter') this.#startAgain(downMs);
     return type === 'lostAnswer' ? errorResponse(timeout('the lab lost the answer to this request')) : response;
   }

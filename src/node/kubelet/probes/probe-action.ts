@@ -5,13 +5,13 @@
 import type { IntOrString } from '../../../kubernetes/api/int-or-string.ts';
 import type { Container, Handler, Probe } from '../../../kubernetes/kinds/pod/types.ts';
 import type { ProbeAction } from '../../../kubernetes/protocol/runtime.ts';
-import { addressOf, type PodScope } from '../context/pod-context.ts';
+import { addressOf, type EnvironmentScope } from '../context/pod-context.ts';
 
 /** Returns null for a handler without httpGet, tcpSocket and grpc. */
 export function probeActionOf(
   handler: Handler & Pick<Probe, 'grpc'>,
   container: Container,
-  scope: PodScope,
+  scope: EnvironmentScope,
 ): ProbeAction | null {
   const address = addressOf(scope);
   if (handler.httpGet !== undefined) {

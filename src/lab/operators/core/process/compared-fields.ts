@@ -3,6 +3,7 @@
 import { decodeBase64 } from '../../../../base/base64.ts';
 import { isJsonObject, type JsonObject, sortedJson } from '../../../../kubernetes/api/json/json.ts';
 import { type AnyObject, isBeingDeleted } from '../../../../kubernetes/api/object-meta.ts';
+import { allocated, isBookkeeping, writtenFields } from './cluster-values.ts';
 import { contentOf } from './object-history.ts';
 
 /** Values as JSON, by paths such as `spec.containers[web].image`. */
@@ -13,22 +14,19 @@ export const deletionField = 'deletion';
 /** The annotation that the lab changes to cause a conflict. */
 export const conflictAnnotation = 'threemaster.dev/conflict';
 
-const counters: ReadonlySet<string> = new Set(['collisionCount', 'observedGeneration', 'resourceVersion']);
-/** Labels and annotations in which Kubernetes keeps its books. */
-const bookkeeping = [
+/** Whether `status.observedGeneration` is the generation of the object. The number depends on the way there. */
+export const generationField = 'status.observedGeneration';
+
+/** Versions and locks, whoever writes them. The last applied configuration repeats the fields of its object. */
+const versions: ReadonlySet<string> = new Set([
   conflictAnnotation,
   'control-plane.alpha.kubernetes.io/leader',
-  'deployment.kubernetes.io/',
   'deprecated.daemonset.template.generation',
-  'endpoints.kubernetes.io/',
   'kubectl.kubernetes.io/last-applied-configuration',
-  'pod-template-generation',
-  'pv.kubernetes.io/',
-  'volume.kubernetes.io/selected-node',
-];
-/** The cluster chooses these values, so only their presence counts. */
-const chosen: ReadonlySet<string> = new Set(['healthCheckNodePort', 'nodeName', 'nodePort', 'volumeName']);
-/** The rest of their status tells where and how often the kubelet has started containers. */
+  'observedGeneration',
+  'resourceVersion',
+]);
+/** The rest of the status that a kubelet writes tells where and how often it has started containers. */
 const statusFields: Readonly<Record<string, readonly string[]>> = {
   Node: ['allocatable', 'capacity', 'conditions'],
   Pod: ['conditions', 'phase'],
@@ -36,22 +34,38 @@ const statusFields: Readonly<Record<string, readonly string[]>> = {
 const timeOrTokenVolume =
   /\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)?|(?<=kube-api-access-)[a-z0-9]{5}/g;
 
-export function fieldsOf(object: AnyObject): Fields {
-  const { annotations, finalizers = [], labels, ownerReferences } = object.metadata;
+/** `isOfCluster` says whether the cluster has chosen a value. `onSkipped` is called for each value that is left out. */
+export function fieldsOf(
+  object: AnyObject,
+  isOfCluster: (name: string, value: unknown) => boolean = () => true,
+  onSkipped: () => void = () => {},
+): Fields {
+  const { annotations, finalizers = [], labels, ownerReferences, generation } = object.metadata;
   const fields = new Map<string, string>();
   const add = (value: unknown, path: string): void => {
     if (Array.isArray(value)) for (const [key, item] of keyedItems(value, path)) add(item, `${path}[${key}]`);
     else if (typeof value === 'object' && value !== null) addMembers(value, `${path}.`);
-    else if (value !== undefined && value !== null) fields.set(path, masked(sortedJson(value)));
+    else if (value !== undefined && value !== null) {
+      const text = sortedJson(value);
+      fields.set(path, masked(text));
+      if (fields.get(path) !== text) onSkipped();
+    }
   };
   const addMembers = (members: object, prefix: string): void => {
     for (const [name, value] of Object.entries(members)) {
-      if (counters.has(name) || bookkeeping.some((each) => name.startsWith(each))) continue;
-      add(chosen.has(name) && value ? '*' : value, prefix + name);
+      const isAllocated = allocated.has(name) && Boolean(value) && isOfCluster(name, value);
+      if (isAllocated) fields.set(prefix + name, '"*"');
+      if (isAllocated || versions.has(name) || (isBookkeeping(name) && isOfCluster(name, value))) onSkipped();
+      else add(value, prefix + name);
     }
   };
   const metadata = { annotations, finalizers: finalizers.toSorted(), labels, ownerReferences };
-  addMembers({ ...metadata, ...contentOf(object), ...decodedData(object), status: comparedStatus(object) }, '');
+  const isWritten = writtenFields(object);
+  const status = comparedStatus(object, isWritten, onSkipped);
+  addMembers({ ...metadata, ...contentOf(object), ...decodedData(object), status }, '');
+  const observed = isJsonObject(object.status) ? object.status['observedGeneration'] : undefined;
+  if (typeof observed === 'number' && generation !== undefined && isWritten('observedGeneration'))
+    fields.set(generationField, observed === generation ? 'current' : 'outdated');
   return fields.set(deletionField, String(isBeingDeleted(object)));
 }
 
@@ -79,14 +93,19 @@ function decodedData(object: AnyObject): object {
 }
 
 /** Returns the status with its conditions by type. Their messages and times tell the way to the state. */
-function comparedStatus(object: AnyObject): unknown {
+function comparedStatus(object: AnyObject, isWritten: (name: string) => boolean, onSkipped: () => void): unknown {
   const { kind, status } = object;
   if (!isJsonObject(status)) return status;
-  const own = Object.fromEntries(Object.entries(status).filter(([name]) => statusFields[kind]?.includes(name) ?? true));
-  const byType = conditionsOf(object).map(({ type, ...condition }) => {
-    const kept = Object.entries(condition).filter(([name]) => !/^message$|Time(stamp)?$/.test(name));
-    return [String(type), Object.fromEntries(kept)];
-  });
+  const only = (members: object, isKept: (name: string) => boolean): object => {
+    const entries = Object.entries(members);
+    for (const [name] of entries) if (!isKept(name)) onSkipped();
+    return Object.fromEntries(entries.filter(([name]) => isKept(name)));
+  };
+  const own = only(status, (name) => (statusFields[kind]?.includes(name) ?? true) || isWritten(name));
+  const byType = conditionsOf(object).map(({ type, ...condition }) => [
+    String(type),
+    only(condition, (name) => !/^message$|Time(stamp)?$/.test(name)),
+  ]);
   return byType.length === 0 ? own : { ...own, conditions: Object.fromEntries(byType) };
 }
 

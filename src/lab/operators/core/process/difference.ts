@@ -1,7 +1,7 @@
 /** A difference between a run and the runs without faults: how grave it is, and whether the user ignores it. */
 
 /** The gravest first. */
-const types = ['loss', 'existence', 'content', 'kept', 'restart', 'metadata', 'status'] as const;
+const types = ['loss', 'existence', 'content', 'replaced', 'kept', 'restart', 'metadata', 'status'] as const;
 
 export interface Difference {
   readonly type: (typeof types)[number];
@@ -20,7 +20,7 @@ export function byGravity(one: Difference, other: Difference): number {
 
 /** Whether the operator cannot correct it any more. */
 export function isLasting({ type }: Difference): boolean {
-  return type === 'loss' || type === 'restart';
+  return type === 'loss' || type === 'replaced' || type === 'restart';
 }
 
 /** Returns the pattern that ignores a difference, such as `secret/shop:data.key`. */

@@ -1,45 +1,56 @@
 /**
  * Compares the state after a step with that of two runs without faults: which objects there are, their fields, and how
  * often they were replaced. A value that differs between these two runs is random. It must still be present, and
- * still be equal to its copies.
+ * pass the checks of random-values.ts.
  */
 
 import { redacted } from '../../../../kubernetes/api/redaction.ts';
 import { shortened } from '../../../reports/core/format.ts';
-import { deletionField } from './compared-fields.ts';
+import { deletionField, generationField } from './compared-fields.ts';
 import { isPastCondition } from './conditions.ts';
 import { byGravity, type Difference, ignoring } from './difference.ts';
 import type { Changes } from './object-history.ts';
+import type { Excuse } from './omissions.ts';
 import { hidesStep, type OperatorFault } from './operator-fault.ts';
 import { learnNameMask } from './random-names.ts';
-import { deletionSteps, isRetainedClaim, missedReplacement, rolloutSteps, surplusStep } from './replacements.ts';
-import { RunState } from './run-state.ts';
+import {
+  brokenCopies,
+  type Finding,
+  isEmpty,
+  isRandom,
+  type Place,
+  randomPlaces,
+  replacedValues,
+  type States,
+  valueAt,
+} from './random-values.ts';
+import { isRetainedClaim, missedReplacement, surplusDeletions, surplusRollouts } from './replacements.ts';
+import { isRevision, RunState } from './run-state.ts';
 
-/** Returns the differences of a run with these faults after a step, by default the last. The gravest comes first. */
-export type Comparison = (changes: Changes, step?: number, faults?: readonly OperatorFault[]) => readonly Difference[];
+/**
+ * Returns the differences of a run with these faults after a step, by default the last. The gravest comes first.
+ * `onExcuse` is called for each difference that is not held against the operator.
+ */
+export type Comparison = (
+  changes: Changes,
+  step?: number,
+  faults?: readonly OperatorFault[],
+  onExcuse?: (excuse: Excuse) => void,
+) => readonly Difference[];
 
-interface Runs {
-  readonly one: RunState;
-  readonly other: RunState;
-  readonly found: RunState;
+interface Runs extends States {
   readonly faults: readonly OperatorFault[];
+  /** Takes note of an excuse, and returns no findings. */
+  readonly excuse: (reason: Excuse) => readonly Finding[];
 }
-
-type Place = Pick<Difference, 'name' | 'path'>;
-type Finding = Omit<Difference, 'isWritten'>;
-
-const absent = 'absent';
-const revisions = /^(controllerrevision\/|replicaset\/.*\*)/;
-/** Shorter values can be equal to another, or be a part of it, by chance. */
-const equalLengthMin = 4;
-const partLengthMin = 8;
 
 /** `ignored` has patterns as for `ignoring`. */
 export function comparisonWith(first: Changes, second: Changes, ignored: readonly string[] = []): Comparison {
   const maskName = learnNameMask(new RunState(first).names, new RunState(second).names);
   const isIgnored = ignoring(ignored);
   const usual = new Map<number, Pick<Runs, 'one' | 'other'>>();
-  return (changes, step = Infinity, faults = []) => {
+  const whole = { one: new RunState(first, maskName), other: new RunState(second, maskName) };
+  return (changes, step = Infinity, faults = [], onExcuse = () => {}) => {
     const stateOf = (all: Changes): RunState =>
       new RunState(
         all.filter((change) => change.step <= step),
@@ -48,10 +59,17 @@ export function comparisonWith(first: Changes, second: Changes, ignored: readonl
     const { one, other } = usual.get(step) ?? { one: stateOf(first), other: stateOf(second) };
     usual.set(step, { one, other });
     const found = stateOf(changes);
-    const runs = { one, other, found, faults };
+    const excuse = (reason: Excuse): readonly Finding[] => {
+      onExcuse(reason);
+      return [];
+    };
+    const runs = { one, other, found, faults, excuse };
+    const random = randomPlaces(one, other);
+    const copies = random.filter((place) => !isIgnored(place));
+    const ofRandom = [...brokenCopies(copies, runs), ...replacedValues(random, { found, ...whole })];
     const names = [...new Set([...one.names, ...found.names])].toSorted();
-    return [...names.flatMap((name) => ofObjects(name, runs)), ...ofCopies(runs, isIgnored)]
-      .filter((finding) => !isIgnored(finding))
+    return [...names.flatMap((name) => ofObjects(name, runs)), ...ofRandom]
+      .flatMap((finding) => (isIgnored(finding) ? excuse('ignored') : [finding]))
       .map((finding): Difference => {
         const isWritten = [one, found].some((run) => run.get(finding.name).changes.some((change) => change.isWritten));
         return { ...finding, isWritten, text: `${finding.text} in a fault-free run` };
@@ -61,7 +79,7 @@ export function comparisonWith(first: Changes, second: Changes, ignored: readonl
 }
 
 function ofObjects(name: string, runs: Runs): readonly Finding[] {
-  const { one, other, found, faults } = runs;
+  const { one, other, found, faults, excuse } = runs;
   const {
     count: usual,
     changes: [creation],
@@ -69,19 +87,29 @@ function ofObjects(name: string, runs: Runs): readonly Finding[] {
   const { count, changes } = found.get(name);
   const isSteady = usual === other.get(name).count;
   if (isSteady && count === usual) return [...ofFields(name, runs), ...ofReplacements(name, runs)];
-  if (!isSteady && (count > 0 || usual === 0 || other.get(name).count === 0)) return [];
+  if (!isSteady && (count > 0 || usual === 0 || other.get(name).count === 0)) return excuse('unsteadyCount');
   const isSkipped = creation !== undefined && changes.length === 0 && hidesStep(faults, creation.step);
-  if (isSkipped && isRetainedClaim(creation, one.changes)) return [];
+  if (isSkipped && isRetainedClaim(creation, one.changes)) return excuse('unseenState');
+  const unseen = one
+    .get(name)
+    .changes.filter((each) => isRevision(each) && !each.former && hidesStep(faults, each.step));
+  if (count < usual && usual - count <= unseen.length) return excuse('unseenState');
   return [{ type: 'existence', name, path: '', text: countText(name, usual, count) }];
 }
 
-function ofFields(name: string, { one, other, found }: Runs): readonly Finding[] {
+function ofFields(name: string, { one, other, found, faults, excuse }: Runs): readonly Finding[] {
   const paths = new Set([...one.get(name).fields.keys(), ...found.get(name).fields.keys()]);
   return [...paths].flatMap((path): readonly Finding[] => {
     const place = { name, path };
     const expected = valueAt(one, place);
     const value = valueAt(found, place);
     if (value === expected || value === valueAt(other, place)) return [];
+    if (path === generationField && value === 'current') return [];
+    // Revisions are numbered in the order in which the operator has seen the templates.
+    if (/^revision$|^annotations\..*\/revision$/.test(path) && one.get(name).changes.some(isRevision)) {
+      if (hasStaleCache(faults)) return excuse('staleState');
+      if (one.changes.some(({ step }) => hidesStep(faults, step))) return excuse('unseenState');
+    }
     const finding = (usual: string): Finding => ({
       type: typeOf(path),
       text: fieldText(place, value, usual),
@@ -94,71 +122,40 @@ function ofFields(name: string, { one, other, found }: Runs): readonly Finding[]
     if (owner !== undefined && owner === found.versionOwner(value)) return [];
     const type = /^status\.conditions\.(.*)\./.exec(path)?.[1];
     const isPast = type !== undefined && isPastCondition(type, one.get(name).changes, found.get(name).changes);
-    return isPast ? [] : [finding(expected)];
+    return isPast ? excuse('pastCondition') : [finding(expected)];
   });
 }
 
-function ofReplacements(name: string, { one, other, found, faults }: Runs): readonly Finding[] {
-  if (revisions.test(name)) return [];
+function ofReplacements(name: string, { one, other, found, faults, excuse }: Runs): readonly Finding[] {
   const usual = [one.get(name).changes, other.get(name).changes];
   const { changes, fields } = found.get(name);
-  const isPod = name.startsWith('pod/');
-  const at = (step: number | undefined, type: Finding['type'], text: string): readonly Finding[] =>
-    step === undefined ? [] : [{ type, name, path: 'restarts', text: `${name} ${text}` }];
-  const deleted = surplusStep(usual, changes, (some) => deletionSteps(some, name.includes('*')));
-  const rolled = surplusStep(usual, changes, rolloutSteps);
+  if (changes.some(isRevision) && !changes.some(({ isWritten }) => isWritten)) return [];
+  const finding = (type: Finding['type'], text: string): readonly Finding[] =>
+    // Every controller follows the old wish that a stale cache shows. Pods are made to be replaced.
+    type === 'restart' && hasStaleCache(faults)
+      ? excuse('staleState')
+      : [{ type, name, path: 'restarts', text: `${name} ${text}` }];
+  const deleted = surplusDeletions(usual, changes, name.includes('*'));
+  const rolled = surplusRollouts(usual, changes);
   const kept = missedReplacement(usual, changes);
   // An operator that misses a change and its reversal has nothing to do, unless the change should have destroyed data.
   const isSkipped = one.get(name).changes.some(({ isGone, step }) => isGone && hidesStep(faults, step));
   const hasData =
     name.startsWith('persistentvolumeclaim/') ||
     (name.startsWith('secret/') && [...fields.keys()].some((path) => isRandom({ name, path }, one, other)));
-  // Every controller follows the old wish that a stale cache shows. Pods are made to be replaced.
-  const isStale = faults.some((fault) => 'after' in fault);
+  const ofKept = (): readonly Finding[] =>
+    isSkipped && !hasData
+      ? excuse('unseenState')
+      : finding('kept', `was not replaced; it is deleted and created by step ${kept}`);
   return [
-    ...at(deleted, isPod ? 'restart' : 'loss', `was deleted in step ${deleted}, and created again; it stays`),
-    ...at(rolled, 'restart', `has restarted its pods once more in step ${rolled}; it does not`),
-    ...(isSkipped && !hasData ? [] : at(kept, 'kept', `was not replaced; it is deleted and created by step ${kept}`)),
-  ].filter(({ type }) => type !== 'restart' || !isStale);
+    ...(deleted === undefined ? [] : finding(name.startsWith('pod/') ? 'restart' : 'loss', deleted)),
+    ...(rolled === undefined ? [] : finding('restart', rolled)),
+    ...(kept === undefined ? [] : ofKept()),
+  ];
 }
 
-/** Finds fields that no longer have the random value of another field, such as a password. */
-function ofCopies({ one, other, found }: Runs, isIgnored: (place: Place) => boolean): readonly Finding[] {
-  const places = one.names
-    .flatMap((name) => Array.from(one.get(name).fields.keys(), (path) => ({ name, path })))
-    .filter((place) => isRandom(place, one, other) && !isEmpty(valueAt(found, place)) && !isIgnored(place));
-  return places.flatMap((copy, index): readonly Finding[] => {
-    const isBroken = (source: Place, position: number): boolean => {
-      // Of two equal fields, the later one counts as the copy.
-      if (position >= index && contains(one, source, copy)) return false;
-      return contains(one, copy, source) && contains(other, copy, source) && !contains(found, copy, source);
-    };
-    const source = places.find(isBroken);
-    if (source === undefined) return [];
-    const text = `${copy.path} of ${copy.name} does not match ${source.path} of ${source.name}; it does`;
-    return [{ type: 'content', text, ...copy }];
-  });
-}
-
-function contains(run: RunState, copy: Place, source: Place): boolean {
-  const texts = ({ name, path }: Place): readonly string[] =>
-    (run.get(name).fields.get(path) ?? []).map((value) => value.replace(/^"|"$/g, ''));
-  const has = (text: string, part: string): boolean =>
-    part.length >= partLengthMin ? text.includes(part) : part.length >= equalLengthMin && text === part;
-  return texts(copy).every((text) => texts(source).some((part) => has(text, part)));
-}
-
-function valueAt(run: RunState, { name, path }: Place): string {
-  return run.get(name).fields.get(path)?.join(' ') ?? absent;
-}
-
-function isEmpty(value: string): boolean {
-  return value === absent || value === '""';
-}
-
-function isRandom(place: Place, one: RunState, other: RunState): boolean {
-  const values = [valueAt(one, place), valueAt(other, place)];
-  return values[0] !== values[1] && !values.some(isEmpty);
+function hasStaleCache(faults: readonly OperatorFault[]): boolean {
+  return faults.some((fault) => 'after' in fault);
 }
 
 function typeOf(path: string): Finding['type'] {
@@ -170,12 +167,12 @@ function typeOf(path: string): Finding['type'] {
 function countText(name: string, usual: number, found: number): string {
   if (found === 0 && usual === 1) return `${name} is missing; it exists`;
   if (found === 1 && usual === 0) return `${name} exists; it does not`;
-  return `there are ${found} ${name}; there are ${usual}`;
+  return `there ${found === 1 ? 'is' : 'are'} ${found} ${name}; there ${usual === 1 ? 'is' : 'are'} ${usual}`;
 }
 
 function fieldText({ name, path }: Place, value: string, expected: string): string {
   if (path === deletionField)
-    return value.includes('true') ? `${name} is being deleted; it stays` : `${name} is not being deleted; it is`;
+    return value.includes('true') ? `${name} is being deleted; it is not` : `${name} is not being deleted; it is`;
   const isSecret = name.startsWith('secret/') && path.startsWith('data.');
   const reported = (text: string, secret: string): string => (isSecret && !isEmpty(text) ? secret : shortened(text));
   const usual = reported(expected, isEmpty(value) ? 'present' : 'different');

@@ -33,6 +33,7 @@ export class Noise {
     return {
       ...result,
       errors,
+      ...(kept.includes(false) && { excuses: [...(result.excuses ?? []), 'noise' as const] }),
       subjects: result.subjects.filter(isOwn),
       failed: errors.length > 0 ? result.failed : 0,
     };

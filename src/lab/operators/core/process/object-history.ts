@@ -3,6 +3,7 @@
 import { assert, must } from '../../../../base/assert.ts';
 import { equalJson } from '../../../../kubernetes/api/json/json.ts';
 import { type AnyObject, isBeingDeleted, uidOf } from '../../../../kubernetes/api/object-meta.ts';
+import { clusterValuesOf, type NamedValue } from './cluster-values.ts';
 import { steadyName } from './random-names.ts';
 
 /** An object at one moment. */
@@ -26,6 +27,7 @@ export interface ObjectChange extends ObjectState {
   readonly isGone: boolean;
   /** Whether the operator or the scenario has written the object by then. */
   readonly isWritten: boolean;
+  readonly clusterValues: readonly NamedValue[];
 }
 
 export type Changes = readonly ObjectChange[];
@@ -94,7 +96,16 @@ export class ObjectHistory {
     const { resource, path } = state;
     const isWritten = [path, steadyPath(state)].some((each) => this.#written.has(`${resource} ${each}`));
     if (resource === 'events' || (resource === 'leases' && !isWritten)) return null;
-    const change: ObjectChange = { step: this.step, revision, key, former, isGone: next === null, isWritten, ...state };
+    const authors = { isWritten, clusterValues: clusterValuesOf(state.object) };
+    const change: ObjectChange = {
+      step: this.step,
+      revision,
+      key,
+      former,
+      isGone: next === null,
+      ...authors,
+      ...state,
+    };
     this.changes.push(change);
     this.#latest.set(`${resource} ${path}`, change);
     return change;

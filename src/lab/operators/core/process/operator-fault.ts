@@ -80,6 +80,22 @@ export const operatorGrammar = new FaultGrammar<OperatorFault>(
   { point, resource, step, downUntil: step, from: step, to: step, after: step, before: step, change: step },
 );
 
+/** Returns the line of a trace for a fault at a request. `hasEffect`: the request has changed an object. */
+export function faultNote(
+  type: Exclude<Extract<OperatorFault, { readonly point: unknown }>['type'], 'failover'>,
+  hasEffect: boolean,
+): string {
+  const effect = hasEffect ? 'the request took effect' : 'the request had no effect';
+  return {
+    crashBefore: 'the operator crashed: the request was not sent',
+    crashAfter: `the operator crashed: ${effect}`,
+    lostAnswer: `the connection broke: ${effect}, ${hasEffect ? 'but' : 'and'} the response was lost`,
+    refusal: `the API server failed: ${effect}`,
+    throttling: `the API server was overloaded: ${effect}`,
+    conflict: `another client had changed the object: ${effect}`,
+  }[type];
+}
+
 /** Whether a fault lasts from this step into the next, so that the operator may never see the state between them. */
 export function hidesStep(faults: readonly OperatorFault[], step: number): boolean {
   return faults.some((fault) => {

@@ -4,6 +4,7 @@ import { countText, profileNote, secondsText, shortened } from '../../../reports
 import { atMost, type CrashReport, type Explored, section, summaryOf, type Tested } from '../crash-report.ts';
 import type { OperatorRecord } from './choose-faults.ts';
 import type { FailoverTimes, UnleasedWrite } from './election.ts';
+import { type Excuse, excuses } from './omissions.ts';
 
 /** A failure of the operator, summarized over all runs with the same faults. */
 export interface ProgramFailure extends Pick<Tested, 'faults' | 'steps' | 'errors'> {
@@ -29,30 +30,49 @@ export interface ProgramReport extends Omit<CrashReport, 'failures'> {
   readonly triggered: number;
   /** The faults that the operator does not survive, the most promising first. */
   readonly failures: readonly ProgramFailure[];
-  /** Flaky failures: faults with which a run failed once, but passed when it was rerun. */
+  /** Unconfirmed failures: faults with which a run failed, but no second run had the same error. */
   readonly unsteady: readonly ProgramFailure[];
   /** Empty with one replica. */
   readonly failovers: readonly ProgramFailover[];
-  /** When and how the operator exited on its own, one line each. The exit of a former leader is not listed. */
+  /**
+   * When and how the operator exited on its own or after a failed probe, one line each. The exit of a former leader is
+   * not listed.
+   */
   readonly exits: readonly string[];
   /** The requests that RBAC denied, as the API server's error messages. */
   readonly forbidden: readonly string[];
 }
 
 /** The runs with the same faults, and the first of them that failed, or else the first of all. */
-export interface OperatorResult extends Omit<ProgramFailure, 'wrong'>, ProgramFailover, Tested {
+export interface OperatorResult extends Omit<ProgramFailure, 'wrong'>, ProgramFailover, Omit<Tested, 'runs'> {
   readonly exits: readonly string[];
   readonly record: OperatorRecord;
   readonly forbidden: readonly string[];
   /** What each error is about. Unlike its text, this is the same when the error happens again. */
   readonly subjects: readonly string[];
   readonly durationMs: number;
+  /** Why the run was judged less strictly than others. */
+  readonly excuses?: readonly Excuse[];
+  /** True if it comes from a search file. */
+  readonly isResumed?: boolean;
 }
 
 /** What the runs without faults have shown. */
 export interface Baseline extends Pick<OperatorResult, 'exits' | 'forbidden'> {
   readonly warnings: readonly string[];
+  /** What is not compared or not applied, one line for each reason. */
+  readonly omissions: readonly string[];
   readonly profile?: string | undefined;
+}
+
+/** All that a search has found out, however it has ended. */
+export interface Searched {
+  readonly baseline: Baseline;
+  readonly explored: Explored<OperatorResult>;
+  /** The faults that were planned, but have no result. */
+  readonly untried: readonly string[];
+  /** Sentences about the search itself. */
+  readonly notes: readonly string[];
 }
 
 const writeTitles: Readonly<Record<UnleasedWrite['type'], string>> = {
@@ -63,10 +83,16 @@ const writeTitles: Readonly<Record<UnleasedWrite['type'], string>> = {
 };
 const listedMax = 3;
 const linesMax = 10;
+const resumedMax = 20;
 const logWidth = 240;
 
 export function isUnsteady({ failed }: Pick<OperatorResult, 'failed'>): boolean {
   return failed === 1;
+}
+
+/** Whether the runs neither show that the operator survives the faults, nor that it does not. */
+export function isUndecided(result: OperatorResult): boolean {
+  return isUnsteady(result) || (result.failed === 0 && result.excuses?.includes('noise') === true);
 }
 
 /**
@@ -97,11 +123,10 @@ export function logLines(output: readonly string[]): readonly string[] {
   );
 }
 
-/** `advice` returns how to replay a run with these faults. */
+/** `advice` returns how to replay a run with these faults, or null if that is told elsewhere. */
 export function operatorReport(
-  baseline: Baseline,
-  explored: Explored<OperatorResult>,
-  advice: (faults: string) => string,
+  { baseline, explored, notes }: Omit<Searched, 'untried'>,
+  advice: (faults: string) => string | null,
 ): ProgramReport {
   const results = explored.results.map((result) => ({ isUnsteady: isUnsteady(result), ...result }));
   const all = results.map(({ faults, steps, errors, failed, runs, output }) => {
@@ -116,25 +141,40 @@ export function operatorReport(
     [...new Set(some)].map((exit) => `${faults}: ${exit}`),
   );
   const forbidden = [...new Set([baseline, ...results].flatMap((run) => run.forbidden))];
-  const missed = results.flatMap(({ isHit, faults }) => (isHit ? [] : [faults]));
-  const again = ({ faults, failed, runs, output }: OperatorResult): string =>
-    [...logLines(output), `This happened in ${failed} of ${runs} runs. Run it again: ${advice(faults)}`].join('\n');
+  const again = ({ faults, failed, runs, output, isResumed }: OperatorResult): string => {
+    const command = advice(faults);
+    const count = `This happened in ${failed} of ${runs} runs${isResumed ? ' of an earlier search' : ''}.`;
+    return [...logLines(output), command === null ? count : `${count} Run it again: ${command}`].join('\n');
+  };
+  const resumed = results.flatMap(({ isResumed, faults }) => (isResumed ? [faults] : []));
+  const resumedTitle =
+    `${countText(resumed.length, 'result')} taken over from an earlier search, without a run ` +
+    '(no change was found in the code, but not every change can be detected):';
   const summary = summaryOf('operator', { ...explored, results }, again, [
+    ...section(resumedTitle, atMost(resumedMax, resumed)),
+    ...notes,
     ...section('Failovers:', failovers.flatMap(failoverLines)),
-    ...section('The operator exited on its own and was restarted:', atMost(linesMax, exits)),
+    ...section('Exits that the test did not inject:', atMost(linesMax, exits)),
     ...section('RBAC denied these requests:', atMost(linesMax, forbidden)),
-    ...section('These faults were not injected, because the operator took a different path:', atMost(linesMax, missed)),
+    ...section('Not compared or not applied:', [...baseline.omissions, ...excuseLines(results)]),
     ...baseline.warnings.map((warning) => `warning: ${warning}`),
     profileNote([baseline.profile]),
   ]);
   return { ...summary, triggered: summary.hit, failures, unsteady, failovers, exits, forbidden };
 }
 
+function excuseLines(results: readonly OperatorResult[]): readonly string[] {
+  return Object.entries(excuses).flatMap(([excuse, reason]) => {
+    const count = results.filter((result) => result.excuses?.some((each) => each === excuse)).length;
+    return count === 0 ? [] : [`with ${count} of ${countText(results.length, 'fault')}, ${reason}`];
+  });
+}
+
 function failoverLines({ faults, times, writes }: ProgramFailover): readonly string[] {
   const durations = times.map(({ takeoverMs, firstWriteMs }) => {
     const lease =
       takeoverMs === null
-        ? 'the Lease stayed with its holder'
+        ? 'the other replica did not take over'
         : `the other replica took over after ${secondsText(takeoverMs)}`;
     return firstWriteMs === null ? lease : `${lease}; first write after ${secondsText(firstWriteMs)}`;
   });

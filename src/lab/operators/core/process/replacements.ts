@@ -8,12 +8,43 @@ import { type Changes, type ObjectChange, objectsAfter } from './object-history.
 
 const workloads: ReadonlySet<string> = new Set(['daemonsets', 'deployments', 'statefulsets']);
 
+/** Describes the first step with more deletions than in each usual run, if there is one. */
+export function surplusDeletions(
+  usual: readonly Changes[],
+  found: Changes,
+  hasRandomName: boolean,
+): string | undefined {
+  const step = surplusStep(usual, found, (some) => deletionSteps(some, hasRandomName));
+  if (step === undefined) return undefined;
+  const isDeletion = (change: ObjectChange): boolean => change.isGone && change.step === step;
+  const count = found.filter(isDeletion).length;
+  const usualCount = Math.max(...usual.map((changes) => changes.filter(isDeletion).length));
+  const isBack = found.slice(found.findLastIndex(isDeletion)).some(({ former }) => former === null);
+  const times = count === 1 && usualCount === 0 ? '' : ` ${timesText(count)}`;
+  const regular = usualCount === 0 ? 'is not deleted' : `is deleted ${timesText(usualCount)}`;
+  return `was deleted${times} in step ${step}${isBack ? ', and created again' : ''}; it ${regular} in that step`;
+}
+
+/** Describes the first step with more changes of a workload's template than in each usual run, if there is one. */
+export function surplusRollouts(usual: readonly Changes[], found: Changes): string | undefined {
+  const step = surplusStep(usual, found, rolloutSteps);
+  if (step === undefined) return undefined;
+  const countIn = (changes: Changes): number => rolloutSteps(changes).filter((each) => each === step).length;
+  const usualCount = Math.max(...usual.map(countIn));
+  const regular = usualCount === 0 ? 'gets none' : `gets one ${timesText(usualCount)}`;
+  return `got a new pod template ${timesText(countIn(found))} in step ${step}; it ${regular} in that step`;
+}
+
+function timesText(count: number): string {
+  return ['once', 'twice'][count - 1] ?? `${count} times`;
+}
+
 /**
  * Returns the steps in which objects were deleted. Among objects with random names, one that goes in the step of its
  * creation was a duplicate, and its deletion is the repair. Pods count if the operator deletes them: the others go
  * with their workload or its template.
  */
-export function deletionSteps(changes: Changes, hasRandomName: boolean): readonly number[] {
+function deletionSteps(changes: Changes, hasRandomName: boolean): readonly number[] {
   const isDuplicate = (change: ObjectChange): boolean => hasRandomName && creationStep(change, changes) === change.step;
   const isDirect = ({ resource, isWritten }: ObjectChange): boolean => isWritten || resource !== 'pods';
   return changes.filter((change) => change.isGone && isDirect(change) && !isDuplicate(change)).map(({ step }) => step);
@@ -23,7 +54,7 @@ export function deletionSteps(changes: Changes, hasRandomName: boolean): readonl
  * Returns the steps in which a workload got another template, so that its pods were restarted. In the step of its
  * creation, the operator is still completing it from caches that fill in any order.
  */
-export function rolloutSteps(changes: Changes): readonly number[] {
+function rolloutSteps(changes: Changes): readonly number[] {
   const template = ({ spec }: AnyObject): Json => (spec as { readonly template?: Json } | undefined)?.template ?? null;
   const isRollout = ({ resource, former, object }: ObjectChange): boolean =>
     workloads.has(resource) && former !== null && !equalJson(template(former), template(object));
@@ -36,7 +67,7 @@ export function rolloutSteps(changes: Changes): readonly number[] {
  * Returns the first step that `stepsOf` lists more often than in each usual run, although the object should stay. An
  * event that only comes later than usual does not count.
  */
-export function surplusStep(
+function surplusStep(
   usual: readonly Changes[],
   found: Changes,
   stepsOf: (changes: Changes) => readonly number[],

@@ -3,10 +3,13 @@
 import { posix } from 'node:path';
 import { ClusterOptionsError } from '../../../../cluster/options/options.ts';
 import type { KubeObject } from '../../../../kubernetes/api/object-meta.ts';
-import type { Container, Pod } from '../../../../kubernetes/kinds/pod/types.ts';
+import type { Container, Pod, Probe } from '../../../../kubernetes/kinds/pod/types.ts';
+import type { ProbeAction } from '../../../../kubernetes/protocol/runtime.ts';
 import { environmentOf, expand } from '../../../../node/kubelet/container/environment.ts';
 import type { PodPlace } from '../../../../node/kubelet/context/downward.ts';
 import type { ObjectSource } from '../../../../node/kubelet/context/object-cache.ts';
+import type { EnvironmentScope } from '../../../../node/kubelet/context/pod-context.ts';
+import { probeActionOf } from '../../../../node/kubelet/probes/probe-action.ts';
 import { volumeContentOf } from '../../../../node/kubelet/volumes/volume-content.ts';
 import type { ObjectHistory } from '../../core/process/object-history.ts';
 
@@ -30,10 +33,18 @@ export class OperatorContainer {
     };
   }
 
+  get #scope(): EnvironmentScope {
+    return { pod: this.pod, facts: { objects: this.#objects, ...place }, sandbox: { podIp: place.hostIp } };
+  }
+
+  /** Returns null for a probe that runs a command. */
+  probeAction(probe: Probe): ProbeAction | null {
+    return probeActionOf(probe, this.spec, this.#scope);
+  }
+
   /** Throws ClusterOptionsError if a Secret or a ConfigMap is missing. */
   variables(): Readonly<Record<string, string>> {
-    const scope = { pod: this.pod, facts: { objects: this.#objects, ...place }, sandbox: { podIp: place.hostIp } };
-    const environment = environmentOf(this.spec, scope);
+    const environment = environmentOf(this.spec, this.#scope);
     if (environment.type === 'missing')
       throw new ClusterOptionsError(
         `an environment variable of the operator cannot be resolved: ${environment.message}; add it with --prepare`,

@@ -1,16 +1,21 @@
-/** The surroundings of one replica, in place of a pod: its command line, variables, files and ports. */
+/** The surroundings of one program, in place of a pod: its command line, variables, files and ports. */
 
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { join, posix } from 'node:path';
 import { pipeline } from 'node:stream';
 import { nodeSystem } from '../../../../platform/cluster/node-system.ts';
+import { probeNetwork } from '../../../../platform/io/programs/network-probe.ts';
+import { typedWord } from '../../../../platform/system/user-shell.ts';
+import type { ScenarioCommand } from '../../options.ts';
+import type { Member } from '../install.ts';
 import type { OperatorProxy } from '../proxy.ts';
 import type { OperatorSetup } from '../run-context.ts';
 import type { OperatorContainer } from './container.ts';
 import { Sandbox } from './sandbox.ts';
 
 const host = '127.0.0.1';
+const connectMs = 1_000;
 const accountFolder = '/var/run/secrets/kubernetes.io/serviceaccount';
 /** controller-runtime looks here unless it is told otherwise. */
 const certificateFolder = '/tmp/k8s-webhook-server/serving-certs';
@@ -19,7 +24,7 @@ const placeholder = /\{(kubeconfig|replica|root|port(?::[\w-]+)?)\}/g;
 export class OperatorPod {
   readonly container: OperatorContainer | null;
   readonly #setup: OperatorSetup;
-  readonly #number: number;
+  readonly #member: Member;
   readonly #proxy: OperatorProxy;
   readonly #root: string;
   readonly #kubeconfig: string;
@@ -28,23 +33,17 @@ export class OperatorPod {
   readonly #files = new Map<string, Buffer>();
   #sandbox: Sandbox | null = null;
 
-  constructor(
-    setup: OperatorSetup,
-    number: number,
-    folder: string,
-    proxy: OperatorProxy,
-    container: OperatorContainer | null,
-  ) {
-    this.container = container;
+  constructor(setup: OperatorSetup, member: Member, folder: string, proxy: OperatorProxy) {
+    this.container = member.container;
     this.#setup = setup;
-    this.#number = number;
+    this.#member = member;
     this.#proxy = proxy;
     this.#root = join(folder, 'root');
     this.#kubeconfig = join(folder, 'kubeconfig');
   }
 
   get #name(): string {
-    return this.container?.pod.metadata.name ?? `replica-${this.#number}`;
+    return this.container?.pod.metadata.name ?? `replica-${this.#member.number}`;
   }
 
   async open(): Promise<void> {
@@ -54,7 +53,7 @@ export class OperatorPod {
     if (isolate) this.#sandbox = await Sandbox.open(this.#root, this.#name, this.#proxy.port);
     this.#sandbox?.server.on('connection', this.#proxy.accept);
     this.#write(certificateFolder, null);
-    const account = { token: this.#proxy.token, 'ca.crt': certificates.authority, namespace: installation.namespace };
+    const account = { token: this.#proxy.token, 'ca.crt': certificates.authority, namespace: this.#member.namespace };
     for (const [name, text] of Object.entries(account)) this.#write(`${accountFolder}/${name}`, Buffer.from(text));
     const isMounted = this.container?.spec.volumeMounts?.some(({ mountPath }) =>
       mountPath.startsWith(certificateFolder),
@@ -74,13 +73,24 @@ export class OperatorPod {
   }
 
   /** Resolves with the command for the next start, without placeholders. */
-  async command(): Promise<readonly string[]> {
-    const { program, isolate } = this.#setup;
-    const given = isolate && program.length === 1 ? [...program, '{args}'] : program;
-    const words: string[] = [];
+  async command(): Promise<ScenarioCommand> {
+    const { isolate } = this.#setup;
+    const { program } = this.#member;
+    const args = (): readonly string[] => this.container?.args() ?? [];
     this.#ports.clear();
-    for (const word of given)
-      words.push(...(word === '{args}' ? (this.container?.args() ?? []) : [await this.#filled(word)]));
+    if (typeof program === 'string' && /\s/.test(program)) {
+      const line = (await this.#filled(program)).replaceAll('{args}', () => args().map(typedWord).join(' '));
+      return isolate ? this.inside(['sh', '-c', line]) : line;
+    }
+    const given = [program].flat();
+    const words: string[] = [];
+    for (const word of isolate && given.length === 1 ? [...given, '{args}'] : given)
+      words.push(...(word === '{args}' ? args() : [await this.#filled(word)]));
+    return this.inside(words);
+  }
+
+  /** Returns the command that runs another one in the sandbox, if there is one. */
+  inside(words: readonly string[]): readonly string[] {
     return this.#sandbox?.enter(words) ?? words;
   }
 
@@ -99,14 +109,18 @@ export class OperatorPod {
 
   /** Leads a connection to a port of the container, given by its name or its number. */
   pass(socket: Socket, target: string | number): void {
-    const declared = this.container?.spec.ports?.find(
-      ({ name, containerPort }) => name === target || containerPort === target,
-    );
-    const number = declared?.containerPort ?? Number(target);
-    const port = this.#ports.get(`port:${declared?.name}`) ?? this.#ports.get(`port:${number}`) ?? number;
+    const port = this.#portFor(target);
     if (Number.isNaN(port)) socket.destroy();
     else if (this.#sandbox === null) pipeline(socket, connect(port, host), socket, () => {});
     else this.#sandbox.pass(socket, port);
+  }
+
+  /** Resolves with whether a port of the container accepts a connection. */
+  async isListening(target: string | number): Promise<boolean> {
+    const port = this.#portFor(target);
+    if (Number.isNaN(port)) return false;
+    if (this.#sandbox !== null) return this.#sandbox.isListening(port);
+    return (await probeNetwork({ type: 'tcp', host, port }, host, connectMs)).isSuccessful;
   }
 
   close(): void {
@@ -114,10 +128,19 @@ export class OperatorPod {
     this.#sandbox?.close();
   }
 
+  /** Returns NaN for a name that the container does not declare. */
+  #portFor(target: string | number): number {
+    const declared = this.container?.spec.ports?.find(
+      ({ name, containerPort }) => name === target || containerPort === target,
+    );
+    const number = declared?.containerPort ?? Number(target);
+    return this.#ports.get(`port:${declared?.name}`) ?? this.#ports.get(`port:${number}`) ?? number;
+  }
+
   async #filled(word: string): Promise<string> {
     const fixed: Readonly<Record<string, string>> = {
       kubeconfig: this.#kubeconfig,
-      replica: String(this.#number),
+      replica: String(this.#member.number || 1),
       root: this.#root,
     };
     const values: string[] = [];

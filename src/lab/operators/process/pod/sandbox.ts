@@ -31,7 +31,12 @@ const { pipeline } = require('node:stream');
 process.chdir(process.argv[1]);
 const server = createServer().listen(Number(process.argv[2]), '127.0.0.1', () =>
   process.send('listening', server, () => server.close()));
-process.on('message', (port, socket) => socket && pipeline(socket, connect(port, '127.0.0.1'), socket, () => {}));
+process.on('message', ({ port, question }, socket) => {
+  if (socket) pipeline(socket, connect(port, '127.0.0.1'), socket, () => {});
+  if (question === undefined) return;
+  const reply = (isListening) => (trial.destroy(), process.send({ question, isListening }));
+  const trial = connect(port, '127.0.0.1', () => reply(true)).on('error', () => reply(false));
+});
 process.on('disconnect', () => process.exit());`;
 
 /** Returns why this machine cannot make a sandbox, or null if it can. */
@@ -47,6 +52,9 @@ export class Sandbox {
   readonly #holder: ChildProcess;
   /** Gets the connections to the port that was given to `open`. */
   readonly server: Server;
+  /** The calls of `isListening` that wait for the holder. */
+  readonly #questions = new Map<number, (isListening: boolean) => void>();
+  #questionCount = 0;
 
   /** `root` is an empty folder. Rejects with ClusterOptionsError. */
   static async open(root: string, hostname: string, port: number): Promise<Sandbox> {
@@ -70,6 +78,13 @@ export class Sandbox {
     this.#root = root;
     this.#holder = child;
     this.server = server;
+    child.on('message', ({ question, isListening }: { question: number; isListening: boolean }) => {
+      this.#questions.get(question)?.(isListening);
+      this.#questions.delete(question);
+    });
+    child.once('exit', () => {
+      for (const reply of this.#questions.values()) reply(false);
+    });
   }
 
   /** Returns the command that runs an operator inside. */
@@ -92,7 +107,17 @@ export class Sandbox {
 
   /** Leads a connection to a port inside. */
   pass(socket: Socket, port: number): void {
-    this.#holder.send(port, socket, (error) => error && socket.destroy());
+    this.#holder.send({ port }, socket, (error) => error && socket.destroy());
+  }
+
+  /** Resolves with whether a port inside accepts a connection. */
+  isListening(port: number): Promise<boolean> {
+    this.#questionCount += 1;
+    const question = this.#questionCount;
+    return new Promise((resolve) => {
+      this.#questions.set(question, resolve);
+      this.#holder.send({ port, question }, (error) => error && resolve(false));
+    });
   }
 
   close(): void {

@@ -1,16 +1,18 @@
-/** Leads the Services that select the operator's pod to its operator, so that API servers reach its webhooks. */
+/** Leads the Services that select the pod of a program to that program, so that API servers reach its webhooks. */
 
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import type { ApiClient } from '../../../../cluster/api/api-client.ts';
 import { nameOf, namespaceOf } from '../../../../kubernetes/api/object-meta.ts';
+import type { Deployment } from '../../../../kubernetes/kinds/deployment/strategy.ts';
 import { serviceNameLabel } from '../../../../kubernetes/kinds/endpointslice/labels.ts';
 import type { Service } from '../../../../kubernetes/kinds/service/types.ts';
 import { system } from '../../../../platform/system/system.ts';
-import type { Installation } from '../../core/process/installation.ts';
+import { selects } from '../../core/process/backends.ts';
+import { type Installation, workloadsWithProgram } from '../../core/process/installation.ts';
 
-/** Takes a connection for a `targetPort`. */
-type Pass = (socket: Socket, target: string | number) => void;
+/** Takes a connection for a `targetPort`. The workload is null for an operator without one. */
+type Pass = (socket: Socket, target: string | number, workload: Deployment | null) => void;
 
 /**
  * An endpoint must not have the address 127.0.0.1. On a machine with no other loopback address, API servers take that
@@ -32,11 +34,12 @@ export class ServiceRoutes {
     this.#pass = pass;
   }
 
-  /** Gives a new Service an EndpointSlice, if it is one of the operator. */
+  /** Gives a new Service an EndpointSlice, if it leads to a program. */
   async add(service: Service): Promise<void> {
-    if (!this.#isOfOperator(service)) return;
+    const workload = this.#workloadOf(service);
+    if (workload === undefined) return;
     const listening = (service.spec.ports ?? []).map(async ({ name = '', port, targetPort = port }) => {
-      const server = createServer({ pauseOnConnect: true }, (socket) => this.#pass(socket, targetPort));
+      const server = createServer({ pauseOnConnect: true }, (socket) => this.#pass(socket, targetPort, workload));
       this.#servers.push(server);
       await once(server.listen(0, host), 'listening');
       return { name, port: (server.address() as AddressInfo).port };
@@ -56,15 +59,12 @@ export class ServiceRoutes {
     for (const server of this.#servers) server.close();
   }
 
-  #isOfOperator(service: Service): boolean {
+  #workloadOf(service: Service): Deployment | null | undefined {
     const { operator, namespace, hosts } = this.#installation;
-    if (operator === null) return hosts.includes(`${nameOf(service)}.${namespaceOf(service)}.svc`);
-    const labels = operator.workload.spec.template.metadata?.labels ?? {};
-    const selector = Object.entries(service.spec.selector ?? {});
-    return (
-      namespaceOf(service) === namespace &&
-      selector.length > 0 &&
-      selector.every(([key, value]) => labels[key] === value)
+    const selected = workloadsWithProgram(this.#installation).find(({ workload }) =>
+      selects(service, workload, namespace),
     );
+    const isCalled = hosts.includes(`${nameOf(service)}.${namespaceOf(service)}.svc`);
+    return selected?.workload ?? (operator === null && isCalled ? null : undefined);
   }
 }
