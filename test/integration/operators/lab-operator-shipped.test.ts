@@ -55,7 +55,7 @@ test.concurrent('a search that was cut short is undecided, and finds the mistake
   expect(report).toMatchObject({ outcome: 'violated', points: 2, omitted: 3 });
   expect(report.text).toMatch(/survive: refusal of create.*secret\/sites-shop is missing.*its log:\n {2}500 /s);
   expect(report.text).not.toContain('list configmaps');
-  expect(readFileSync(files.junitFile, 'utf8')).toContain('tests="3" failures="1" errors="1"');
+  expect(readFileSync(files.junitFile, 'utf8')).toContain('tests="6" failures="1" errors="1" skipped="3"');
 });
 
 test.concurrent('a control run that ends differently leaves the outcome unknown', { timeout }, async () => {
@@ -80,7 +80,7 @@ test.concurrent('a program with a fixed port gets one run at a time', { timeout 
     jobs: 2,
     runsMax: 0,
   });
-  expect(report.text).toContain('warning: two concurrent runs interfered with each other');
+  expect(report.text).toContain('warning: two concurrent runs without faults went differently');
 });
 
 const script = join(folder, 'step.mjs');

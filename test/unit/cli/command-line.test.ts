@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { parseCommandLine } from '../../../src/cli/core/command-line.ts';
 import { commandGroups, startFlagGroups } from '../../../src/cli/core/help-groups.ts';
 import type { Invocation } from '../../../src/cli/core/invocation.ts';
+import { type OperatorRequest, repeatingWords } from '../../../src/cli/core/lab-operator.ts';
 
 const parse = (line: string): Invocation => parseCommandLine(line === '' ? [] : line.split(' '), '1.2.3');
 const inText = { name: 'default', output: 'text' } as const;
@@ -403,8 +404,24 @@ test('an operator is tested with its own arguments, and with a file for each ste
       bugs: ['stale-api'],
     },
   });
-  for (const wrong of ['-- ./manager', '--scenario a.yaml', '--scenario a.yaml, -- ./manager'])
+  for (const wrong of [
+    '-- ./manager',
+    '--scenario a.yaml',
+    '--scenario a.yaml, -- ./manager',
+    '--scenario a --shard 3/2 b',
+    '--scenario a --program b c',
+  ])
     expect(parseCommandLine(['lab', 'operator', ...wrong.split(' ')], '1.0.0')).toMatchObject({ exitCode: 2 });
+});
+
+test('the arguments that repeat a fault of an operator describe the same test', () => {
+  const requestOf = (words: readonly string[]) =>
+    (parseCommandLine(words, '1.0.0') as { request: OperatorRequest }).request;
+  const flags =
+    '--scenario a --exec b --manifests c --program d=e --no-isolate --jobs 1 --save f --nodes 0 --controllers= --only g';
+  const request = requestOf(`lab operator ${flags} -- h --i`.split(' '));
+  expect(requestOf(repeatingWords({ ...request, shard: '1/2' }, 'g') ?? [])).toEqual(request);
+  expect(repeatingWords({ ...request, manifests: ['-'] }, 'g')).toBeNull();
 });
 
 test('images are loaded, saved and listed', () => {

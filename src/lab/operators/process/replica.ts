@@ -119,6 +119,8 @@ export class Replica {
   restart(delayMs = 0): void {
     if (this.state !== 'down') return;
     this.state = 'starting';
+    // The silence of the former process says nothing about this one.
+    this.#context.activity.activeMs = this.#context.clock.nowMs;
     this.#then(async () => {
       const { setup, election, trace } = this.#context;
       await sleep(delayMs);

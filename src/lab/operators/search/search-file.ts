@@ -124,7 +124,7 @@ function testDigest(setup: OperatorSetup): string {
 }
 
 function fileDigest(path: string): string {
-  return orNull(() => digest(readFileSync(path))) ?? 'unreadable';
+  return orNull(() => digest(readFileSync(resolve(path)))) ?? 'unreadable';
 }
 
 function digest(content: string | Uint8Array): string {

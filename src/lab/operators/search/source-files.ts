@@ -13,7 +13,7 @@ const source =
   /\.(?:[cm]?[jt]sx?|py|rb|go|rs|java|kt|scala|groovy|cs|php|pl|pm|lua|exs?|sh|bash|ps1|jar|dll|wasm|lock|sum|mod)$|(?:^|[/\\])(?:package-lock\.json|pnpm-lock\.yaml|requirements\.txt|pom\.xml)$/;
 const configuration = /\.(?:json|ya?ml|toml|ini|conf|cfg|properties|env|tpl|tmpl|j2)$/;
 const dependencies = /^(?:\..*|node_modules|__pycache__|venv|site-packages|vendor)$/;
-const literal = /['"`]([^'"`\s]{1,200})['"`]/g;
+const literal = /['"`]([^'"`\s]{1,200})(?=['"`])/g;
 const imported = /(?:from|import|require)[\s(]*['"]([^'"\s]+)['"]/g;
 /** The working directory can be the root of the machine. */
 const entriesMax = 20_000;

@@ -4,6 +4,7 @@ import type { JsonObject } from '../../../../src/kubernetes/api/json/json.ts';
 import { Activity } from '../../../../src/lab/operators/core/process/activity.ts';
 import { comparisonWith } from '../../../../src/lab/operators/core/process/end-state.ts';
 import { ObjectHistory, objectsAfter } from '../../../../src/lab/operators/core/process/object-history.ts';
+import { omissionsOf } from '../../../../src/lab/operators/core/process/omissions.ts';
 import { operatorGrammar } from '../../../../src/lab/operators/core/process/operator-fault.ts';
 
 /** One change: the step, the name of a Secret or `Kind/name`, and its new content. Null deletes it. */
@@ -54,7 +55,7 @@ test('missing objects, other counts and other fields are reported', () => {
   expect(textsOf(usual, usual.slice(1))).toEqual(['secret/volume is missing; it exists in a fault-free run']);
   expect(textsOf(usual, [...usual, [1, 'old', {}]])).toEqual(['secret/old exists; it does not in a fault-free run']);
   expect(textsOf(usual, [...usual, [1, 'key-fghij', {}, { generateName: 'key-' }]])).toEqual([
-    'there are 2 secret/key-*; there are 1 in a fault-free run',
+    'there are 2 secret/key-*; there is 1 in a fault-free run',
   ]);
   expect(textsOf(usual, [...usual, [1, 'volume', { data: { size: 2 } }]])).toEqual([
     'data.size of secret/volume is <redacted>; it is different in a fault-free run',
@@ -131,7 +132,7 @@ test('a random value must be present, and equal to its copies', () => {
   expect(textsFor(run('cccccccc', 'dddddddd'))).toMatch(/^data.url of configmap\/app does not match data.password/);
 });
 
-test('objects of the cluster count only if the program writes them, and former revisions never', () => {
+test('objects of the cluster count only if the program writes them, and so do former revisions', () => {
   const revision = (hash: string, replicas: number): Step => [
     1,
     `ReplicaSet/web-${hash}`,
@@ -145,6 +146,87 @@ test('objects of the cluster count only if the program writes them, and former r
   ]);
 });
 
+const written = { annotations: {} };
+
+test('revisions that the operator writes count, except for states that a fault has hidden', () => {
+  const revision = (step: number, name: string, number: number): Step => [
+    step,
+    `ControllerRevision/${name}`,
+    { revision: number },
+    written,
+  ];
+  const usual = [revision(1, 'a', 1), revision(2, 'b', 2)];
+  expect(textsOf(usual, [...usual, revision(2, 'c', 3)])).toEqual([
+    expect.stringMatching(/^controllerrevision\/c exists/),
+  ]);
+  expect(textsOf(usual, [revision(2, 'b', 1)])).toHaveLength(2);
+  expect(textsOf(usual, [revision(2, 'b', 1)], { only: 'no news of sites from step 1 to 2' })).toEqual([]);
+  const idle: Step = [
+    1,
+    'ReplicaSet/web',
+    { spec: { replicas: 0 } },
+    { labels: { 'pod-template-hash': 'aaaaaa' }, ...written },
+  ];
+  expect(textsOf([idle], [])).toHaveLength(1);
+});
+
+test.each<[string, (value: string) => readonly [string, JsonObject, JsonObject?]]>([
+  ['nodePort', (value) => ['Service/web', { spec: { ports: [{ nodePort: value }] } }]],
+  ['ingress', (value) => ['Service/web', { status: { loadBalancer: { ingress: [{ ip: `10.0.0.${value}` }] } } }]],
+  ['nodeName', (value) => ['Pod/web', { spec: { nodeName: `node-${value}` } }]],
+  ['reason', (value) => ['Pod/web', { status: { reason: value } }]],
+  ['controller-revision-hash', (value) => ['Pod/web', {}, { labels: { 'controller-revision-hash': `aaaaa${value}` } }]],
+  ['pv.kubernetes.io/a', (value) => ['Secret/web', {}, { annotations: { 'pv.kubernetes.io/a': value } }]],
+])('%s counts if the operator has written it, and not if the cluster has', (field, objectWith) => {
+  const run = (value: string, manager: string): Step[] => {
+    const [name, content, metadata] = objectWith(value);
+    return [[1, name, content, { ...metadata, managedFields: [{ manager, fieldsV1: { [`f:${field}`]: {} } }] }]];
+  };
+  expect(textsOf(run('1', 'manager'), run('2', 'manager'))).toHaveLength(1);
+  expect(textsOf(run('1', 'kubelet'), run('2', 'kubelet'))).toEqual([]);
+});
+
+test('an observed generation must be current, whatever its number', () => {
+  const managedFields = [{ manager: 'manager', fieldsV1: { 'f:observedGeneration': {} } }];
+  const run = (generation: number, observedGeneration: number): Step[] => [
+    [1, 'a', { status: { observedGeneration } }, { generation, managedFields }],
+  ];
+  expect(textsOf(run(2, 2), run(3, 3))).toEqual([]);
+  expect(textsOf(run(2, 1), run(2, 2))).toEqual([]);
+  expect(textsOf(run(2, 2), run(2, 1)).join()).toMatch(
+    /^status.observedGeneration of secret\/a is outdated; it is current/,
+  );
+});
+
+test('a random value must not be replaced, unless it is a time or also changes without faults', () => {
+  const run = (...values: string[]): Step[] => values.map((key) => [1, 'login', { data: { key } }, written]);
+  const textsFor = (one: string[], other: string[], found: string[]) =>
+    textsOf(run(...one), run(...found), { second: run(...other) });
+  expect(textsFor(['aaaaaa'], ['bbbbbb'], ['cccccc', 'dddddd'])).toEqual([
+    'the random value in data.key of secret/login was replaced in step 1; it never changes in a fault-free run',
+  ]);
+  expect(textsFor(['pending', 'aaaaaa'], ['pending', 'bbbbbb'], ['pending', 'cccccc'])).toEqual([]);
+  expect(textsFor(['pending', 'aaaaaa'], ['pending', 'bbbbbb'], ['cccccc', 'pending', 'dddddd'])).toHaveLength(1);
+  expect(textsFor(['aaaaaa', 'eeeeee'], ['bbbbbb'], ['cccccc', 'dddddd'])).toEqual([]);
+  expect(textsFor(['1767225600'], ['1767225602'], ['1767225610', '1767225611'])).toEqual([]);
+});
+
+test('what is left out is counted, and each excused difference is told', () => {
+  const run = (key: string) =>
+    historyOf([
+      [1, 'login', { data: { key, made: '2026-01-01T00:00:00Z' } }],
+      [1, 'EndpointSlice/web', {}],
+    ]).changes;
+  expect(omissionsOf(run('a'), run('b'))).toEqual([
+    '1 object that only the cluster writes: EndpointSlice',
+    expect.stringMatching(/^1 field with a timestamp/),
+    expect.stringMatching(/^1 random value/),
+  ]);
+  const excuses: string[] = [];
+  comparisonWith(run('a'), run('a'), ['secret'])(run('b'), 1, [], (excuse) => excuses.push(excuse));
+  expect(excuses).toEqual(['ignored']);
+});
+
 test('a restart must not be missing or too many, unless the fault has hidden its reason or shown an old one', () => {
   const run = (name: string, ...steps: number[]): Step[] => [
     [1, name, {}, { annotations: {} }],
@@ -156,7 +238,9 @@ test('a restart must not be missing or too many, unless the fault has hidden its
   const [pod, claim] = ['Pod/web', 'PersistentVolumeClaim/data'];
   const blind = { only: 'no news of sites from step 2 to 3' };
   expect(textsOf(run(pod, 2), run(pod)).join()).toMatch(/^pod\/web was not replaced/);
-  expect(textsOf(run(pod, 2), run(pod, 2, 2)).join()).toMatch(/^pod\/web was deleted in step 2/);
+  expect(textsOf(run(pod, 2), run(pod, 2, 2)).join()).toMatch(
+    /^pod\/web was deleted twice in step 2, and created again; it is deleted once in that step/,
+  );
   expect(textsOf(run(pod, 2), [[2, pod, {}]])).toEqual([]);
   expect(textsOf(run(pod, 2), run(pod, 2, 2), { only: 'old cache of pods after step 2' })).toEqual([]);
   expect(textsOf(run(pod, 2, 3), run(pod), blind)).toEqual([]);
@@ -201,7 +285,7 @@ test('an object that is deleted while it should stay has lost its content', () =
     [3, 'volume', {}],
   ];
   expect(textsOf(usual, [...usual, ...again])).toEqual([
-    'secret/volume was deleted in step 3, and created again; it stays in a fault-free run',
+    'secret/volume was deleted in step 3, and created again; it is not deleted in that step in a fault-free run',
   ]);
   // In step 2 it should go, however often.
   const twice: Step[] = [
@@ -228,7 +312,7 @@ test('what differs between two runs without faults is ignored later', () => {
   const differences = (steps: readonly Step[]) => comparisonWith(one.changes, other.changes)(historyOf(steps).changes);
   expect(differences(run('z', 's3'))).toEqual([]);
   expect(differences([...run('z', 's3'), [1, 'job-t4', {}]]).map(({ text }) => text)).toEqual([
-    'there are 2 secret/job-*; there are 1 in a fault-free run',
+    'there are 2 secret/job-*; there is 1 in a fault-free run',
   ]);
 });
 

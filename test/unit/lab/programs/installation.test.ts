@@ -2,7 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { parseManifest } from '../../../../src/cluster/options/manifest.ts';
+import { hasNeeded, unservedLines } from '../../../../src/lab/operators/core/process/backends.ts';
 import { installationOf, withCertificate } from '../../../../src/lab/operators/core/process/installation.ts';
+import { probesOf } from '../../../../src/lab/operators/core/process/probe-plan.ts';
 
 const text = readFileSync('test/fixtures/shipped-operator/install.yaml', 'utf8');
 const shipped = parseManifest(text);
@@ -27,6 +29,29 @@ test('among several workloads, the name of the program or the user decides', () 
     'name one with --deployment: sites/proxy, sites/manager, backups/',
   );
   expect(() => installationOf(both, 'node', 'site')).toThrow('no workload site;');
+});
+
+test('each workload that an API server calls needs a program', () => {
+  const service = { name: 'webhook', namespace: 'sites' };
+  const conversion = { webhook: { clientConfig: { service } } };
+  const all = [
+    ...shipped,
+    ...parseManifest(text.replaceAll('sites', 'backups'), ['Deployment']),
+    { apiVersion: 'v1', kind: 'APIService', metadata: { name: 'v1.example.com' }, spec: { service } },
+    { apiVersion: 'v1', kind: 'CustomResourceDefinition', metadata: { name: 'a' }, spec: { conversion } },
+  ];
+  const { unserved } = installationOf(all, 'node', 'backups');
+  expect(unservedLines(unserved)).toEqual([expect.stringMatching(/needs the Deployment sites, .*--program 'sites=/)]);
+  expect(unserved.map((backend) => hasNeeded(backend, 'example.com', 503, ''))).toEqual([false, true, false]);
+  const served = installationOf(all, 'node', undefined, ['sites']);
+  expect(served).toMatchObject({ unserved: [], operator: { workload: { metadata: { name: 'backups' } } } });
+  expect(served.companions.get('sites')?.container).toBe('manager');
+  expect(() => installationOf(all, 'node', undefined, ['site'])).toThrow('their workloads are: sites, backups');
+});
+
+test('a probe for another host is not run', () => {
+  const container = { name: 'a', livenessProbe: { tcpSocket: { host: 'example.com', port: 80 } } };
+  expect(probesOf('sites', container, true)).toMatchObject([{ obstacle: 'it names another host, example.com' }]);
 });
 
 test.each(['', 'Certificate'])('a webhook gets a certificate, also without the kind %j', (missing) => {

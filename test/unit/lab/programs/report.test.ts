@@ -1,7 +1,9 @@
 /** The outcome and the text of the report about a program. */
 import { expect, test } from 'vitest';
+import { crashReport } from '../../../../src/lab/operators/core/crash-report.ts';
 import { junitText } from '../../../../src/lab/operators/core/process/junit.ts';
 import { Noise } from '../../../../src/lab/operators/core/process/noise.ts';
+import { faultNote } from '../../../../src/lab/operators/core/process/operator-fault.ts';
 import {
   combined,
   type OperatorResult,
@@ -26,7 +28,10 @@ const nothing = {
 };
 const passed: OperatorResult = { faults, isHit: true, failed: 0, runs: 1, ...nothing };
 const reportOf = (results: readonly OperatorResult[], omitted = 0, exits: readonly string[] = []) =>
-  operatorReport({ exits, forbidden: [], warnings: [] }, { results, omitted }, (only) => `again --only '${only}'`);
+  operatorReport(
+    { baseline: { exits, forbidden: [], warnings: [], omissions: [] }, explored: { results, omitted }, notes: [] },
+    (only) => `again --only '${only}'`,
+  );
 
 test('a report has the trace of a failure and the command that repeats it', () => {
   const trace = new Trace();
@@ -86,9 +91,26 @@ test('a failure needs the same error twice, after its fault, and not in a contro
 
 test('JUnit XML has a case for each fault, and no character that XML forbids', () => {
   const results = [passed, { ...passed, isHit: false }, { ...failing('<a>\u0007'), failed: 2 }];
-  const text = junitText(reportOf(results), results);
+  const text = junitText([], results);
   expect(text).toContain('tests="4" failures="1" errors="0" skipped="1"');
   expect(text).toContain('<failure message="&lt;a&gt;">');
+});
+
+test('a fault that is untried, or whose failure a control run shares, is no pass in JUnit XML', () => {
+  const struck = new Noise().strikeFrom({ ...failing('a'), failed: 2 }, ['a']);
+  expect(junitText(['cut short'], [struck], ['refusal'])).toContain('tests="3" failures="0" errors="1" skipped="2"');
+  expect(reportOf([passed, struck]).text).toContain('with 1 of 2 faults, a difference also occurred without faults');
+});
+
+test('a report claims no rerun, effect or fault that was not seen', () => {
+  const { text } = reportOf([combined([failing('a'), failing('b'), failing('c')]) ?? passed]);
+  expect(text).toContain(`These failures are not confirmed:\n  ${faults} (3 runs): a`);
+  expect(text).not.toContain('passed');
+  expect(faultNote('crashAfter', false)).toBe('the operator crashed: the request had no effect');
+  const point = { type: 'refusal', number: 9 } as const;
+  expect(crashReport([{ point, points: [point], isHit: false, steps: [], wrong: 'lost' }], 1).text).toMatch(
+    /^The controller fails, although not all of this was injected: refusal of request 9/,
+  );
 });
 
 test('exits, the times of failovers and unavoidable writes are facts, and no failures', () => {
@@ -103,7 +125,7 @@ Failovers:
   pause leader before step 1
     the other replica took over after 15.2 s; first write after 15.4 s
     1 write already in flight when the Lease was lost (not a failure): create secrets default/a
-The operator exited on its own and was restarted:
+Exits that the test did not inject:
   without faults: by a signal: bye
   pause leader before step 1: with exit code 2: panic
 ${profileNote(['fast'])}

@@ -26,7 +26,6 @@ const bookkeeping = [
   'collisionCount',
   'deployment.kubernetes.io/',
   'endpoints.kubernetes.io/',
-  'observedGeneration',
   'pod-template-generation',
   'pv.kubernetes.io/',
   'volume.kubernetes.io/selected-node',

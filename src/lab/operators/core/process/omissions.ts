@@ -24,7 +24,8 @@ export function omissionsOf(first: Changes, second: Changes): readonly string[] 
   const maskName = learnNameMask(new RunState(first).names, new RunState(second).names);
   const one = new RunState(first, maskName);
   const ofCluster = objectsAfter(first).filter(
-    (change) => change.step >= 0 && (!isRelevant(change) || isFormerRevision(change)),
+    // Nodes report their status all the time.
+    (change) => change.step >= 0 && change.resource !== 'nodes' && (!isRelevant(change) || isFormerRevision(change)),
   );
   const kinds = [...new Set(ofCluster.map(({ object }) => object.kind))].toSorted().join(', ');
   const skipped = one.names.reduce((sum, name) => sum + one.get(name).skippedCount, 0);

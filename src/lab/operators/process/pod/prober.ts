@@ -61,7 +61,7 @@ export class Prober {
 
   /**
    * Returns whether the process is unhealthy, so that a restart may follow, or whether that is not known yet. It makes
-   * an additional attempt if the last one is old, which does not count towards a threshold.
+   * an additional attempt if the last one is old, whose failure does not count towards a threshold.
    */
   mayRestart(): boolean {
     const { setup, clock } = this.#context;
@@ -103,7 +103,6 @@ export class Prober {
     if (!this.#probes.includes(active)) return;
     const isVoid = problem !== null && (wasStarting || isStarting() || this.#process.isPaused());
     worker.answered(isVoid ? null : problem === null);
-    if (worker.verdict === 'success' && active.type === 'startup') this.#probes = this.#probes.slice(1);
     if (worker.verdict !== 'failure') return;
     this.#hasFailed = true;
     this.#process.fail(active, problem ?? '');
@@ -122,6 +121,7 @@ export class Prober {
     active.openCount -= 1;
     active.last = { atMs: clock.nowMs, problem };
     this.#hasPassed ||= problem === null;
+    if (problem === null && active.type === 'startup') this.#probes = this.#probes.filter((each) => each !== active);
     const remedy = probe.exec ? '' : '. Let the program listen on that port, or use {port:NUMBER} in its arguments';
     if (probes.get(name) !== null) probes.set(name, problem && `it never passed without faults: ${problem}${remedy}`);
     return problem;
