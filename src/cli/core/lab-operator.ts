@@ -5,7 +5,7 @@ import { clusterOptions } from '../../cluster/options/core/table.ts';
 import { bugs, duration, parser, wholeNumber } from './option-flags.ts';
 
 /** The path of manifests or of a script, a command, or the condition that ends the step before. */
-export type StepArgument = string | { readonly command: string } | { readonly until: string };
+type StepArgument = string | { readonly command: string } | { readonly until: string };
 
 export interface OperatorRequest {
   readonly type: 'operator';
@@ -63,7 +63,7 @@ interface Given
   readonly bug?: readonly BugName[];
 }
 
-export const defaultFailureFile = 'failure-operator.json';
+const defaultFailureFile = 'failure-operator.json';
 
 const example = `
 --scenario, --exec and --until run in the given order. Manifests are applied as with \`kubectl apply\`, and objects with

@@ -54,8 +54,8 @@ export class OperatorSearch {
   }
 
   /**
-   * Resolves as soon as the search is stopped, without waiting for its clusters to end. Rejects with ClusterOptionsError
-   * if the operator fails without faults.
+   * Resolves as soon as the search is stopped, without waiting for its clusters to end. Rejects with
+   * ClusterOptionsError if the operator fails without faults.
    */
   async run(): Promise<Searched> {
     const { results: known = [], notes = [] } = (this.#options.resume ? this.#file?.read() : null) ?? {};

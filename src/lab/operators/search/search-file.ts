@@ -45,9 +45,9 @@ export class SearchFile {
       ...(typeof action === 'object' && 'command' in action ? [action.command] : []),
       ...conditions.filter((each): each is ScenarioCommand => typeof each !== 'function'),
     ]);
-    const outputs = [path, options.failureFile, options.junitFile].flatMap((file) => (file ? [resolve(file)] : []));
+    const outputs = new Set([path, options.failureFile, options.junitFile].map((file) => file && resolve(file)));
     const files = sourceFiles([program, ...Object.values(programs), ...steps, ...(module === null ? [] : [[module]])])
-      .filter((file) => !outputs.includes(file))
+      .filter((file) => !outputs.has(file))
       .map((file) => relative('.', file));
     const secrets = JSON.stringify(
       manifests.filter(({ kind }) => kind === 'Secret'),

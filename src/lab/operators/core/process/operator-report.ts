@@ -58,7 +58,7 @@ export interface OperatorResult extends Omit<ProgramFailure, 'wrong'>, ProgramFa
 }
 
 /** What the runs without faults have shown. */
-export interface Baseline extends Pick<OperatorResult, 'exits' | 'forbidden'> {
+interface Baseline extends Pick<OperatorResult, 'exits' | 'forbidden'> {
   readonly warnings: readonly string[];
   /** What is not compared or not applied, one line for each reason. */
   readonly omissions: readonly string[];

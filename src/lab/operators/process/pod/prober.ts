@@ -48,7 +48,7 @@ export class Prober {
     const usable = planned.filter(
       ({ name, obstacle }) => obstacle === null && (setup.reference?.probes.has(name) ?? true),
     );
-    const [skipped] = planned.filter((each) => each.type === 'startup' && !usable.includes(each));
+    const skipped = planned.find((each) => each.type === 'startup' && !usable.includes(each));
     this.#probes = usable.map((each) => {
       const { initialDelaySeconds = 0, periodSeconds = 10 } = each.probe;
       // The kubelet's first tick comes before the container runs.
