@@ -211,6 +211,15 @@ test('a random value must not be replaced, unless it is a time or also changes w
   expect(textsFor(['1767225600'], ['1767225602'], ['1767225610', '1767225611'])).toEqual([]);
 });
 
+test('a random value may be renewed in place if the fault has hidden the deletion of its object', () => {
+  const value = (step: number, key: string): Step => [step, 'ConfigMap/token', { data: { key } }, written];
+  const run = (one: string, other: string): Step[] => [value(1, one), [2, 'ConfigMap/token', null], value(3, other)];
+  const found = [value(1, 'eeeeee'), value(3, 'ffffff')];
+  const textsFor = (only: string) => textsOf(run('aaaaaa', 'bbbbbb'), found, { second: run('cccccc', 'dddddd'), only });
+  expect(textsFor('no news of sites from step 2 to 3')).toEqual([]);
+  expect(textsFor('')[0]).toMatch(/^the random value/);
+});
+
 test('what is left out is counted, and each excused difference is told', () => {
   const run = (key: string) =>
     historyOf([

@@ -66,7 +66,11 @@ export function comparisonWith(first: Changes, second: Changes, ignored: readonl
     const runs = { one, other, found, faults, excuse };
     const random = randomPlaces(one, other);
     const copies = random.filter((place) => !isIgnored(place));
-    const ofRandom = [...brokenCopies(copies, runs), ...replacedValues(random, { found, ...whole })];
+    // An operator that has missed the deletion of an object can renew its values in place.
+    const replaced = replacedValues(random, { found, ...whole }).flatMap((finding) =>
+      hasHiddenDeletion(finding.name, runs) ? excuse('unseenState') : [finding],
+    );
+    const ofRandom = [...brokenCopies(copies, runs), ...replaced];
     const names = [...new Set([...one.names, ...found.names])].toSorted();
     return [...names.flatMap((name) => ofObjects(name, runs)), ...ofRandom]
       .flatMap((finding) => (isIgnored(finding) ? excuse('ignored') : [finding]))
@@ -139,7 +143,7 @@ function ofReplacements(name: string, { one, other, found, faults, excuse }: Run
   const rolled = surplusRollouts(usual, changes);
   const kept = missedReplacement(usual, changes);
   // An operator that misses a change and its reversal has nothing to do, unless the change should have destroyed data.
-  const isSkipped = one.get(name).changes.some(({ isGone, step }) => isGone && hidesStep(faults, step));
+  const isSkipped = hasHiddenDeletion(name, { one, faults });
   const hasData =
     name.startsWith('persistentvolumeclaim/') ||
     (name.startsWith('secret/') && [...fields.keys()].some((path) => isRandom({ name, path }, one, other)));
@@ -152,6 +156,10 @@ function ofReplacements(name: string, { one, other, found, faults, excuse }: Run
     ...(rolled === undefined ? [] : finding('restart', rolled)),
     ...(kept === undefined ? [] : ofKept()),
   ];
+}
+
+function hasHiddenDeletion(name: string, { one, faults }: Pick<Runs, 'one' | 'faults'>): boolean {
+  return one.get(name).changes.some(({ isGone, step }) => isGone && hidesStep(faults, step));
 }
 
 function hasStaleCache(faults: readonly OperatorFault[]): boolean {

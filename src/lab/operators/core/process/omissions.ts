@@ -11,7 +11,7 @@ export const excuses = {
   ignored: 'a difference matched --ignore',
   noise: 'a difference also occurred without faults, so it decides nothing',
   pastCondition: 'a condition differed that only records a past phase',
-  unseenState: 'a replacement, claim or revision was missing for a state that the fault hid from the operator',
+  unseenState: 'a replacement, claim or revision differed because of a state that the fault hid from the operator',
   staleState: 'a restart or a revision number followed from the stale cache',
   unsteadyCount: 'the number of some objects was not compared, because it differs between fault-free runs',
   noStaleList: 'the operator was restarted, but sent no list request that allows a stale reply',

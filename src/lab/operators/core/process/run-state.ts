@@ -96,7 +96,7 @@ export class RunState {
     const withoutNode = (text: string): string =>
       this.#chosen.has('nodeName') ? text.replaceAll(nodeName, 'node-*') : text;
     const isOfCluster = (name: string, value: unknown): boolean =>
-      this.#chosen.get(name)?.has(value) === true || withoutNode(`"${value}"`) === '"node-*"';
+      this.#chosen.get(name)?.has(value) === true || withoutNode(JSON.stringify(value)) === '"node-*"';
     return Array.from(fieldsOf(object, isOfCluster, onSkipped), ([path, value]) => [
       this.#masked(path),
       withoutNode(this.#masked(value)),
