@@ -18,6 +18,7 @@ const requests = [
   { ...sent, name: 'watch count', nextWrite: null, ttlMs: 0, replyMs: 0 },
   { ...sent, name: 'ask add', sender: 'actor a', receiver: 'actor b', nextWrite, ttlMs: 0 },
   { ...sent, name: 'get count', nextWrite, ttlMs: 0 },
+  { ...sent, name: 'put count', sender: 'actor a', nextWrite: null, ttlMs: 0 },
 ];
 
 test.each([

@@ -68,6 +68,22 @@ export const tactics: readonly Tactic[] = [
     steps: killedSender,
   },
   {
+    name: 'kill an actor whose writes are stuck',
+    weight: 3.5,
+    fits: (request) => isActor(request.sender) && isWrite(request) && !isActor(request.receiver),
+    steps: stuckWrites,
+  },
+  {
+    name: 'cut off an actor at the end',
+    weight: 3.5,
+    fits: ({ sender, receiver }) => isActor(sender) && isActor(receiver),
+    steps: ({ request: { sender }, runMs, tries }) => {
+      // Later work would overwrite what the actors get wrong while they are apart.
+      const forMs = Math.min(inTurn([500, 1_000, 250], tries), runMs / 2);
+      return [{ at: ms(runMs - forMs), isolate: sender, for: ms(forMs) }];
+    },
+  },
+  {
     name: 'pause a sender',
     weight: 2,
     fits: (request) => !holds(request) && !isUpkeep(request),
@@ -183,6 +199,15 @@ function killedSender(target: Target): readonly FaultStep[] {
   const laterMs = random.pick([0, request.replyMs / 2, request.replyMs]);
   if (random.chance(holds(request) ? 0.5 : 0.25)) return outage(target, (kill, lasts) => ({ kill, ...lasts }), laterMs);
   return [{ ...at(request, laterMs), kill: request.sender, for: ms(random.pick([20, 300])) }];
+}
+
+/** The actor goes on working with a state that is not durable yet, and then loses it. */
+function stuckWrites({ request, tries }: Target): readonly FaultStep[] {
+  const stuckMs = inTurn([600, 1_200, 200], tries);
+  return [
+    { ...at(request), delay: request.sender, to: 'every master', oneWay: true, by: ms(2 * stuckMs), for: ms(stuckMs) },
+    { ...at(request, stuckMs), kill: request.sender, for: '20ms' },
+  ];
 }
 
 /** The sender learns at once that the outcome is indeterminate. Few moments are late enough, so it tries several. */
