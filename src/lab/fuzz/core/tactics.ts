@@ -205,7 +205,7 @@ function killedSender(target: Target): readonly FaultStep[] {
 function stuckWrites({ request, tries }: Target): readonly FaultStep[] {
   const stuckMs = inTurn([600, 1_200, 200], tries);
   return [
-    { ...at(request), delay: request.sender, to: 'every master', oneWay: true, by: ms(2 * stuckMs), for: ms(stuckMs) },
+    { ...at(request), drop: request.sender, to: 'every master', oneWay: true, chance: 1, for: ms(stuckMs) },
     { ...at(request, stuckMs), kill: request.sender, for: '20ms' },
   ];
 }
