@@ -35,6 +35,9 @@ const randomFirst = 3;
 const quietEvery = 30;
 /** The chance that an aim at a recovery is chosen while others are untried, too. */
 const recoveryChance = 0.3;
+/** The time that a run lasts after any aimed request, and in addition on the first try, so that a bug can show. */
+const marginMs = 500;
+const aftermathMs = 1_000;
 const sightingsMax = 24;
 const aimsMax = 2_000;
 /** Longer plans are too costly to shrink. */
@@ -163,14 +166,15 @@ export class AimingGenerator implements FuzzGenerator {
     const inTime = least(isQuiet ? inQuietRuns : afterFaults, ({ trial, request }) => {
       const leftMs = this.#secondsFor(trial, request) * 1_000 - request.atMs;
       // Without time for a whole sequence, each second that is missing counts.
-      return isWatch(request) ? 0 : Math.ceil(Math.max(0, sequenceMs(request) + 500 - leftMs) / 1_000);
+      const neededMs = Math.max(sequenceMs(request), tries === 0 ? aftermathMs : 0) + marginMs;
+      return isWatch(request) ? 0 : Math.ceil(Math.max(0, neededMs - leftMs) / 1_000);
     });
     return this.#random.pick(least(inTime, ({ request }) => this.#triesOf(`${tactic.name} at ${lineOf(request)}`)));
   }
 
   /** A test that has not chosen its length runs for as long as its TTLs need. */
   #secondsFor({ options }: Trial, request: UserRequest): number {
-    const neededMs = this.#setup.mayLastLonger && request.ttlMs > 0 ? request.atMs + sequenceMs(request) + 500 : 0;
+    const neededMs = this.#setup.mayLastLonger && request.ttlMs > 0 ? request.atMs + sequenceMs(request) + marginMs : 0;
     return Math.max(Number(options['seconds']), Math.min(secondsMax, Math.ceil(neededMs / 1_000)));
   }
 
