@@ -1,4 +1,4 @@
-/** A hunt finds a bug that needs a kill at the right message, and reduces the faults. */
+/** A hunt finds a bug that needs a fault at the right message, and reduces the faults. */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,15 +14,15 @@ import { bareVerdict, findingOf } from '../../../../src/lab/stress/core/verdict.
 
 const module = new URL('seats.mjs', import.meta.url);
 
-test('a hunt finds the moment of a kill, and its file repeats the failure', async () => {
+test('a hunt finds a write without a reply, and its file repeats the failure', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'hunt-'));
   try {
-    const report = await hunt(module, { minutes: 5, runsMax: 1_000, failuresMax: 1, threads: 1, folder });
+    const report = await hunt(module, { minutes: 5, runsMax: 20, threads: 1, folder });
     const [failure] = report.failures;
     expect(failure?.claim).toBe('buy: it throws no error');
-    // The kill, and perhaps faults that delay the reply until then.
+    // A lost reply, or a kill and perhaps faults that delay the reply until then.
     expect(failure?.placed?.steps.length).toBeLessThanOrEqual(3);
-    // This cluster has no nodes, and the failure needs a kill during a request.
+    // This cluster has no nodes, and some run has a kill during a request.
     expect(report.neverTried).not.toContain('kill of a node');
     expect(report.neverReached).not.toContain('a request whose receiver died');
     expect(report.text).toContain(`again: threemaster lab replay ${quoted(join(folder, 'seats-1.json'))}`);
