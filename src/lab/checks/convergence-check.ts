@@ -72,7 +72,7 @@ export class ConvergenceCheck {
   /** The invariants that a look has tested. */
   readonly #tested = new Set<PendingWork['claim']>();
   /** What the last look could not judge. */
-  #skipped: ObjectWork['skipped'] = [];
+  #skipped: ObjectWork['skipped'][number][] = [];
 
   constructor(sources: ConvergenceSources) {
     this.#sources = sources;
@@ -173,7 +173,7 @@ export class ConvergenceCheck {
     const keys = new Map(stored.map((each) => [this.#objects.of(each), each.key]));
     const ofObjects = objectWork(state, obstacleTo);
     const pending = ofObjects.pending.map((each) => ({ key: each.object && keys.get(each.object), ...each }));
-    this.#skipped = ofObjects.skipped;
+    this.#skipped = [...ofObjects.skipped];
     if (core.nodes.size > 0) this.#tested.add('pods');
     if (this.#cluster.inspection.options.controllers.length > 0) this.#tested.add('workloads').add('deletions');
     const live = [...core.nodes.keys()].filter((node) => core.nodes.get(node) === 'live');
@@ -182,19 +182,12 @@ export class ConvergenceCheck {
     this.#tested.add('leases').add('caches');
     const found = await Promise.all([
       ...this.#withPart(core, 'apiserver').map((master) => this.#pendingMasterWork(master, stored)),
-      ...(state.facts.components.has('kubelet') ? live : []).map(async (node) =>
-        (await this.#pendingNodeWork(node, state)).filter(
-          ({ object }) => !this.#isSkipped(object && obstacleTo(object)),
-        ),
+      ...(state.facts.components.has('kubelet') ? live : []).map((node) =>
+        this.#pendingNodeWork(node, state, obstacleTo),
       ),
       this.#pendingStoreWork(core, keyValues, revision),
     ]);
     return [...pending, ...found.flat(), ...this.#pendingInformerWork(members)];
-  }
-
-  #isSkipped(obstacle: Skipped | null | undefined): boolean {
-    if (obstacle) this.#skipped = [...this.#skipped, { claim: 'pods', ...obstacle }];
-    return Boolean(obstacle);
   }
 
   /** A master may have left since the core was found. */
@@ -247,7 +240,11 @@ export class ConvergenceCheck {
     return (await Promise.all(compared)).flat();
   }
 
-  async #pendingNodeWork(node: string, state: ClusterState): Promise<readonly PendingWork[]> {
+  async #pendingNodeWork(
+    node: string,
+    state: ClusterState,
+    obstacleTo: (pod: KubeObject) => Skipped | null,
+  ): Promise<readonly PendingWork[]> {
     const { actors, clock } = this.#cluster.inspection;
     const outcome = await clock.drive(actors.ask(runtimeOf(node), { type: 'list', request: null }, replyWithinMs));
     if (outcome.type !== 'reply')
@@ -256,10 +253,12 @@ export class ConvergenceCheck {
     const deleted = changes.flatMap(({ type, previous }) =>
       type === 'delete' && previous ? [this.#objects.of(previous) as Pod] : [],
     );
-    const faults = containerProblems(node, outcome.reply.containers, state, deleted);
-    return Array.from(faults, ([id, text]) => {
+    return [...containerProblems(node, outcome.reply.containers, state, deleted)].flatMap(([id, text]) => {
       const object = state.withUid(id) ?? deleted.find((pod) => uidOf(pod) === id);
-      return { claim: 'pods', id, text, object, key: object && keyOf('/registry/pods/', object), component: 'kubelet' };
+      const obstacle = object && obstacleTo(object);
+      if (obstacle) this.#skipped.push({ claim: 'pods', ...obstacle });
+      const key = object && keyOf('/registry/pods/', object);
+      return obstacle ? [] : [{ claim: 'pods', id, text, object, key, component: 'kubelet' } as const];
     });
   }
 

@@ -30,11 +30,12 @@ import type { Claim } from './core/claim.ts';
 import { CommitCheck } from './core/commit-check.ts';
 import { CommittedLog } from './core/committed-log.ts';
 import { DeletionAudit } from './core/deletion-audit.ts';
+import { InformerCheck } from './core/informer-check.ts';
 import { RaftModel } from './core/raft-model.ts';
 import { ReplicaStates } from './core/replica-states.ts';
 import { StoreLedger } from './core/store-ledger.ts';
 import { compactionProblem, ReplicaFollower, storeReplyProblem, storeWatchJudge } from './core/store-model.ts';
-import { StoredObjects, versionsOf, versionsProblem, viewOf } from './core/view.ts';
+import { StoredObjects } from './core/view.ts';
 import { Writers } from './core/writers.ts';
 
 /** An open question or watch. `judge` returns what is wrong with a reply or an item, or null. */
@@ -50,8 +51,6 @@ type Claims = Readonly<Record<'agreement' | 'deletions' | 'changes', Pick<Worklo
 
 type Judges = Pick<Exchange, 'judge' | 'judgeLoss'>;
 
-const compareEveryMs = 250;
-
 export class ModelCheck {
   readonly log = new CommittedLog();
   readonly objects = new StoredObjects();
@@ -64,6 +63,7 @@ export class ModelCheck {
   readonly #api = new ApiModel(this.log, this.objects, (reason) => this.#claims.agreement.skip(reason));
   readonly #deletions = new DeletionAudit(this.log, this.objects, this.writers, this.#claim('deletions'));
   readonly #commits = new CommitCheck(this.log, this.objects, this.writers, this.#claim('changes'));
+  readonly #caches = new InformerCheck(this.log, this.objects);
   readonly #changes$ = new Subject<Event>();
   readonly #ledger = new StoreLedger();
   readonly #raft = new RaftModel();
@@ -77,9 +77,6 @@ export class ModelCheck {
     this.#commits.committed(change);
     this.#changes$.next(change);
   });
-  /** The revision at which each informer was last compared with the log, and the time of the next comparison. */
-  readonly #comparedAt = new WeakMap<object, number>();
-  #compareMs = 0;
   /** By the thread of the client and its number for the exchange. */
   readonly #asks = new Map<string, Exchange>();
   readonly #streams = new Map<string, Exchange>();
@@ -133,7 +130,9 @@ export class ModelCheck {
       if (clocks.some(({ rate }) => rate > 1)) this.#ledger.fastClockMs = this.#universe.nowMs;
       this.#follow(message.thread, message.from, raftMessageOf(message.envelope));
       this.#take(message, true);
-      if (this.#universe.nowMs >= this.#compareMs) this.#compareInformers();
+      if (!this.#caches.takeTurn(this.#universe.nowMs)) return;
+      for (const { path, informer } of this.informers())
+        this.#note(`an informer of ${path}`, this.#caches.problemOf(informer));
     } catch (error) {
       this.failure = String(error);
       this.close();
@@ -145,22 +144,6 @@ export class ModelCheck {
       note: (violation) => this.#claims[name].note(violation, { names: traceNames(violation) }),
       skip: (reason) => this.#claims[name].skip(reason),
     };
-  }
-
-  /** A cache that has missed an event is right again after the object's next change, or after a relist. */
-  #compareInformers(): void {
-    const { log } = this;
-    const isBusy = log.revision !== this.#comparedAt.get(log);
-    this.#compareMs = this.#universe.nowMs + compareEveryMs;
-    this.#comparedAt.set(log, log.revision);
-    for (const { path, informer } of isBusy ? this.informers() : []) {
-      const { revision, selection, indexer } = informer;
-      const isNew = revision > log.base && this.#comparedAt.get(informer) !== revision;
-      const view = isNew ? viewOf(log, this.objects, selection) : null;
-      this.#comparedAt.set(informer, revision);
-      const problem = view && versionsProblem(versionsOf(view.prefix, indexer.values()), view.at(revision));
-      this.#note(`an informer of ${path}`, problem && `at revision ${revision} ${problem}`);
-    }
   }
 
   #follow(thread: string, path: string, raft: ReturnType<typeof raftMessageOf> = null): void {

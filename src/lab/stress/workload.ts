@@ -98,12 +98,18 @@ export abstract class Workload {
   async results(): Promise<readonly CheckResult[]> {
     await this.judge();
     const linearizable = await this.histories.finish(this.name);
-    const isTested = this.meter.countOf('done') > 0;
+    const gap = this.#whyUntested();
     return [
       ...this.#invariants.flatMap((invariant) => invariant.results()),
       ...(linearizable === null ? [] : [linearizable]),
-      ...(isTested ? [] : [unknownFinding(this.name, 'it was tested', 'none of its operations succeeded')]),
+      ...(gap === null ? [] : [unknownFinding(this.name, 'it was tested', gap)]),
     ];
+  }
+
+  #whyUntested(): string | null {
+    if (this.meter.countOf('done') === 0) return 'none of its operations succeeded';
+    const isSkipped = this.#invariants.length > 0 && this.#invariants.every(({ isApplied }) => !isApplied);
+    return isSkipped ? 'none of its checks was applied' : null;
   }
 
   /** Removes the objects of `own`, and the keys with the prefix. */

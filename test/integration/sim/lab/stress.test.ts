@@ -2,12 +2,14 @@
  * `stress` in simulation: the verdict on a healthy cluster with faults, its repetition with the same seed, and the
  * limits of a verdict.
  */
+
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
 import { mayRetry } from '../../../../src/kubernetes/client/retry.ts';
+import { emulatedVersions } from '../../../../src/kubernetes/kinds/features/features.ts';
 import type { ApiRequest } from '../../../../src/kubernetes/protocol/apiserver.ts';
 import {
   checkHistory,
@@ -210,4 +212,17 @@ test('an error that no fault explains is not hidden among the refused operations
     cluster.api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'A' } }),
   );
   expect(refused.notApplied).toMatchObject([{ count: 3, reason: expect.stringMatching(/status 422.*is invalid/) }]);
+});
+
+test('a workload none of whose checks was applied leaves the verdict unknown', async () => {
+  const { outcome, text } = await stress({
+    masters: 1,
+    seconds: 0.5,
+    simulated: { seed: 1 },
+    workloads: [{ run: 'conformance', rate: 10 }],
+    faults: { steps: [{ upgrade: 'master-0', version: emulatedVersions.at(-2), for: '1ms' }] },
+  });
+  expect(outcome, text).toBe('unknown');
+  expect(text).toContain('none of its checks was applied');
+  expect(text).toContain('upgrade of master-0 changes the Kubernetes version');
 });
