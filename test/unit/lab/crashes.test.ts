@@ -86,7 +86,7 @@ test('a report shows the earliest failure, and names the others', () => {
       'It does not survive these either:',
       '  refusal of request 3: two pods',
       'Seed 7.',
-      '2 of 3 faults were injected.',
+      '2 of 3 faults happened.',
     ].join('\n'),
   );
 });
@@ -100,7 +100,7 @@ test('of two faults the earliest pair is shown, and what was left out is said', 
   const { text, omitted } = crashReport(runs, 1, 40);
   expect(text).toMatch(/^The controller does not survive: crash before request 2, then refusal of request 3\n/);
   expect(text).toContain("only: 'crash before request 2, then refusal of request 3'");
-  expect(text).toMatch(/2 of 2 faults were injected, 40 were skipped.$/);
+  expect(text).toMatch(/2 of 2 faults happened, 40 were skipped.$/);
   expect(omitted).toBe(40);
 });
 

@@ -106,7 +106,7 @@ export function summaryOf<Result extends Tested>(
     ...(first === undefined ? [] : (explored.doubts ?? [])),
     ...section('These faults were tried, but did not occur:', atMost(missedMax, missed)),
     ...details,
-    `${hit} of ${points} faults were injected${omitted === 0 ? '' : `, ${omitted} were skipped`}.`,
+    `${hit} of ${points} faults happened${omitted === 0 ? '' : `, ${omitted} were skipped`}.`,
   ].join('\n');
   return { ok: outcome === 'ok', outcome, doubts, hit, points, omitted, text };
 }

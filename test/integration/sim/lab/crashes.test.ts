@@ -86,7 +86,7 @@ test('an operator that survives every single fault is found by two: a crash, and
   const { failures } = await explore(reusedName, wrong, found);
   expect(failures).toMatchObject([{ isHit: true, wrong: 'the orders of the shop are lost' }]);
   expect((await explore(reusedName, right, found)).text).toMatch(
-    /^The controller survives.*1 of 1 faults were injected/s,
+    /^The controller survives.*1 of 1 faults happened/s,
   );
 });
 

@@ -50,7 +50,7 @@ The operator does not survive: crash after create secrets default/volume in step
 Final state: secret/volume is missing; it exists in a fault-free run
 This happened in 2 of 2 runs. Run it again: again --only 'crash after create secrets default/volume in step 1'
 ${profileNote(['fast'])}
-1 of 1 faults were injected, 3 were skipped.`);
+1 of 1 faults happened, 3 were skipped.`);
 });
 
 test.each<[string, readonly OperatorResult[], number, string]>([
@@ -129,5 +129,5 @@ Exits that the test did not inject:
   without faults: by a signal: bye
   pause leader before step 1: with exit code 2: panic
 ${profileNote(['fast'])}
-1 of 1 faults were injected.`);
+1 of 1 faults happened.`);
 });
