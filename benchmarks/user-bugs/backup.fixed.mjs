@@ -1,0 +1,3 @@
+import { backup } from './backup.mjs';
+
+export default backup(false);

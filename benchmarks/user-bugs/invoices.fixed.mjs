@@ -1,0 +1,3 @@
+import { invoices } from './invoices.mjs';
+
+export default invoices(false);

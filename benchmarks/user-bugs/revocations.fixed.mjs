@@ -1,0 +1,3 @@
+import { revocations } from './revocations.mjs';
+
+export default revocations(false);

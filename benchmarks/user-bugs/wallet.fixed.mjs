@@ -1,0 +1,3 @@
+import { wallet } from './wallet.mjs';
+
+export default wallet(false);
