@@ -61,7 +61,8 @@ export class ClientLinks {
       const timeOut = (): void => fail(sendFailures.deadlineExceeded);
       const cancel = remainingMs === Infinity ? null : this.#clock.after(remainingMs, timeOut);
       if (delayMs === Infinity) this.#resets.add(reset);
-      else this.#clock.after(delayMs, onLate);
+      // A continuation keeps the caller's async context, from which a trace gets the source line of the request.
+      else void new Promise<void>((arrive) => void this.#clock.after(delayMs, arrive)).then(onLate);
     });
   }
 }
