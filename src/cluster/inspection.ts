@@ -58,6 +58,8 @@ export interface ClusterView {
   sites(): ReadonlyMap<string, readonly string[]>;
   /** Returns the name of the client that has sent a request. */
   senderOf(request: object): string | undefined;
+  /** Returns how long a fault of its client has delayed the body of a request. */
+  delayOf(body: object): number | undefined;
   /** Reports each request of this program, until the returned function is called. */
   onAsk(listener: AskListener): () => void;
 }
@@ -105,6 +107,7 @@ export function viewCluster(running: RunningCluster): ClusterView {
     ungroupedNodes: () => running.nodes.names().length - running.nodes.grouped().length,
     sites: () => running.sites,
     senderOf: (request) => bridge.senders.get(request),
+    delayOf: (body) => bridge.delaysMs.get(body),
     onAsk(listener) {
       bridge.askListeners.add(listener);
       return () => void bridge.askListeners.delete(listener);

@@ -47,6 +47,8 @@ export class Bridge {
   answer: (asked: Ask<MembershipProtocol>) => Promise<MemberChangeReply> = () => new Promise(() => {});
   /** The name of the client that has sent each request, for the traces of simulated runs. */
   readonly senders = new WeakMap<object, string>();
+  /** How long a fault of its client has delayed each message, before the message has reached this bridge. */
+  readonly delaysMs = new WeakMap<object, number>();
   readonly #closed$ = new AsyncSubject<void>();
   readonly #exchanges = new Exchanges();
   readonly #watches = new Map<string, Set<(input: Extract<Input, { type: 'watched' }>) => void>>();

@@ -145,13 +145,15 @@ export class ClientBridge implements ActorCalls {
     const delayMs = place?.delayMs(to) ?? 0;
     if (delayMs > 0) await this.#travel(delayMs);
     const requestMs = this.links.delayMs(to, true);
+    const send = (withinMs: number) => {
+      if (requestMs > 0) this.#bridge.delaysMs.set(body, requestMs);
+      return this.#bridge.ask(to, this.#signed(body), withinMs);
+    };
     // A request that arrives after its timeout still takes effect.
-    const unsent =
-      requestMs > 0 &&
-      (await this.links.carry(requestMs, endMs, () => this.#bridge.ask(to, this.#signed(body), timeoutMs)));
+    const unsent = requestMs > 0 && (await this.links.carry(requestMs, endMs, () => send(timeoutMs)));
     if (unsent) return this.whenRunning({ type: 'failed', failure: unsent });
     const remainingMs = Math.max(1, endMs - this.#fabric.monotonicMs());
-    const outcome = await this.#bridge.ask(to, this.#signed(body), Math.min(remainingMs, place?.timeoutMs ?? Infinity));
+    const outcome = await send(Math.min(remainingMs, place?.timeoutMs ?? Infinity));
     if (place !== undefined && cannotServe(outcome))
       this.#avoidedUntilMs.set(to, this.#fabric.monotonicMs() + avoidedTimeouts * place.timeoutMs);
     if (delayMs > 0) await this.#travel(delayMs);

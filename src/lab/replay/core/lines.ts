@@ -41,7 +41,8 @@ function joined([first = '', ...others]: readonly string[]): string {
   return [isShared ? first.slice(0, -condition.length) : first, ...others].join('; ');
 }
 
-function faultText({ fault, lateMs, isOverdue }: RunMessage): string {
+function faultText({ fault, lateMs, isOverdue, issuedMs }: RunMessage): string {
+  if (issuedMs !== undefined && fault === undefined) return `(made at ${seconds(issuedMs)}, and delayed until now)`;
   if (isOverdue && fault !== 'lost')
     return `(${lateMs === undefined ? '' : `${durationText(lateMs)} late, `}after the timeout)`;
   if (lateMs !== undefined) return `(${durationText(lateMs)} late)`;

@@ -51,6 +51,8 @@ export class MessageLog extends Recorder {
   /** The last term in which each store has led. */
   readonly #terms = new Map<string, number>();
 
+  /** Returns how long a fault of its client has delayed a request, before the log sees it. */
+  delayOf: (body: object) => number | undefined = () => undefined;
   readonly #lineOf: (body: object) => string | undefined;
 
   /** `lineOf` returns the line of the user that has sent a message. */
@@ -94,6 +96,7 @@ export class MessageLog extends Recorder {
     const fault = decided.copies === 0 ? 'lost' : decided.delayMs > 0 ? 'late' : null;
     const { identity, body } = contentsOf(thread, peer, envelope) ?? {};
     const line = this.#lineOf(body as object);
+    const heldMs = this.delayOf(body as object);
     this.messages.push({
       number,
       atMs,
@@ -110,6 +113,7 @@ export class MessageLog extends Recorder {
       ...(query !== null && atMs + lateMs > query.deadlineMs ? { isOverdue: true } : {}),
       ...(reason === undefined ? {} : { reason }),
       ...(line === undefined ? {} : { line }),
+      ...(heldMs === undefined ? {} : { issuedMs: atMs - heldMs }),
     });
     if (envelope[0] === operation.ask || envelope[0] === operation.subscribe) {
       const deadlineMs = envelope[0] === operation.ask ? atMs + envelope[5] : Infinity;

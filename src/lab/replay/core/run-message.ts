@@ -33,6 +33,8 @@ export interface RunMessage {
   readonly repeats?: number;
   /** True for a reply that arrives after the timeout of its request, so nobody reads it. Absent for others. */
   readonly isOverdue?: true;
+  /** For a request that a fault of its client has delayed until `atMs`: when the client made it. */
+  readonly issuedMs?: number;
   /** The error message with which an API server rejected a request. Absent for others, and for Secrets. */
   readonly reason?: string;
   /** The line of your code that sent it, such as `worker.ts:12`. Absent for others. */

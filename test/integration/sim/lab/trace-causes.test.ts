@@ -32,12 +32,14 @@ test.for(['archive', 'credits', 'meters', 'scanner'])('the trace of %s shows the
   throw new Error('no seed shows the bug');
 });
 
-test('a request that is delayed beyond its timeout keeps its source line', async () => {
-  const { buggy, cause } = await loadUserBug('wallet');
+test('a request that is delayed beyond its timeout shows its source line, and when it was made', async () => {
+  const { buggy } = await loadUserBug('wallet');
   const steps = [{ when: 'client-0 sends put payment/*', delay: 'client-0', oneWay: true, by: '2400ms', for: '250ms' }];
   const trial = { seed: 1, subject: 'workloads', module: resolve(buggy), options: { faults: null }, steps } as const;
   const { verdict, log } = await pool.run({ trial, record: 'messages' });
-  expect(traceOf(log, violationsOf(verdict)[0]).text).toMatch(cause[0]);
+  expect(traceOf(log, violationsOf(verdict)[0]).text).toMatch(
+    /= paid .*\(made at 0\.\d+ s, and delayed until now\) +\[\S+wallet\.mjs:\d+\]/,
+  );
 });
 
 const ofStore = ['registers', 'locks', 'elections', 'leases', 'ranges'];
