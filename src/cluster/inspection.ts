@@ -6,7 +6,7 @@ import type { Universe } from '../runtime/sim/universe.ts';
 import type { ProgramClient } from './api/program-client.ts';
 import type { Cluster } from './cluster.ts';
 import type { ClusterEvent, Leadership, LogEntry } from './events.ts';
-import type { AskListener } from './fabric/bridge.ts';
+import type { AskListener, ClientFaultListener } from './fabric/bridge.ts';
 import type { ActorCalls, ClientOptions } from './fabric/client-bridge.ts';
 import type { Clock } from './fabric/fabric.ts';
 import type { FaultView } from './fabric/faults.ts';
@@ -58,8 +58,8 @@ export interface ClusterView {
   sites(): ReadonlyMap<string, readonly string[]>;
   /** Returns the name of the client that has sent a request. */
   senderOf(request: object): string | undefined;
-  /** Returns how long a fault of its client has delayed the body of a request. */
-  delayOf(body: object): number | undefined;
+  /** Reports the messages that a fault of their client hits. A later listener replaces this one. */
+  onClientFault(listener: ClientFaultListener): void;
   /** Reports each request of this program, until the returned function is called. */
   onAsk(listener: AskListener): () => void;
 }
@@ -107,7 +107,9 @@ export function viewCluster(running: RunningCluster): ClusterView {
     ungroupedNodes: () => running.nodes.names().length - running.nodes.grouped().length,
     sites: () => running.sites,
     senderOf: (request) => bridge.senders.get(request),
-    delayOf: (body) => bridge.delaysMs.get(body),
+    onClientFault(listener) {
+      bridge.onClientFault = listener;
+    },
     onAsk(listener) {
       bridge.askListeners.add(listener);
       return () => void bridge.askListeners.delete(listener);

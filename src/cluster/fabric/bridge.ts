@@ -31,6 +31,12 @@ interface BridgeEvents {
   readonly code: readonly Effect[];
 }
 
+/** `body` is that of the request, also for a reply. A lost message has an infinite delay. */
+export type ClientFaultListener = (
+  body: object,
+  hit: { readonly isRequest: boolean; readonly delayMs: number; readonly isOverdue: boolean },
+) => void;
+
 /** Is called with a request of user code. Returns a function that takes its outcome. */
 export type AskListener = (to: string, body: Body) => (outcome: AskOutcome<unknown>) => void;
 
@@ -47,8 +53,8 @@ export class Bridge {
   answer: (asked: Ask<MembershipProtocol>) => Promise<MemberChangeReply> = () => new Promise(() => {});
   /** The name of the client that has sent each request, for the traces of simulated runs. */
   readonly senders = new WeakMap<object, string>();
-  /** How long a fault of its client has delayed each message, before the message has reached this bridge. */
-  readonly delaysMs = new WeakMap<object, number>();
+  /** Is told of each request or reply that a fault of its client hits, for the traces of simulated runs. */
+  onClientFault: ClientFaultListener = () => {};
   readonly #closed$ = new AsyncSubject<void>();
   readonly #exchanges = new Exchanges();
   readonly #watches = new Map<string, Set<(input: Extract<Input, { type: 'watched' }>) => void>>();

@@ -146,7 +146,7 @@ export class ClientBridge implements ActorCalls {
     if (delayMs > 0) await this.#travel(delayMs);
     const requestMs = this.links.delayMs(to, true);
     const send = (withinMs: number) => {
-      if (requestMs > 0) this.#bridge.delaysMs.set(body, requestMs);
+      if (requestMs > 0) this.#bridge.onClientFault(body, { isRequest: true, delayMs: requestMs, isOverdue: false });
       return this.#bridge.ask(to, this.#signed(body), withinMs);
     };
     // A request that arrives after its timeout still takes effect.
@@ -158,6 +158,10 @@ export class ClientBridge implements ActorCalls {
       this.#avoidedUntilMs.set(to, this.#fabric.monotonicMs() + avoidedTimeouts * place.timeoutMs);
     if (delayMs > 0) await this.#travel(delayMs);
     const replyMs = this.links.delayMs(to, false);
+    if (replyMs > 0 && outcome.type === 'reply') {
+      const isOverdue = this.#fabric.monotonicMs() + replyMs >= endMs;
+      this.#bridge.onClientFault(body, { isRequest: false, delayMs: replyMs, isOverdue });
+    }
     const unanswered = replyMs > 0 && (await this.links.carry(replyMs, endMs));
     if (unanswered) return this.whenRunning({ type: 'failed', failure: unanswered });
     if (this.#network.isClosed && !(await this.#reconnectsBefore(endMs))) return this.whenRunning(timedOut);

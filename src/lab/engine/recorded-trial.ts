@@ -71,7 +71,7 @@ async function runRecorded({ trial, record, delays }: TrialTask): Promise<Record
     nowMs = () => cluster.inspection.clock.trueMs();
     if (log !== null) pictures.push({ recorder: new RunRecorder(cluster.inspection), fromMs: cluster.nowMs() });
     recorder?.open(cluster.inspection.senderOf);
-    if (log !== null) log.delayOf = cluster.inspection.delayOf;
+    if (log !== null) cluster.inspection.onClientFault(log.takeClientFault);
     cluster.inspection.marks$.subscribe(({ name }) => coverage?.reached(name));
     // A subscription of user code to `cluster.events$` could change when time passes.
     cluster.inspection.events$.subscribe((event) => {

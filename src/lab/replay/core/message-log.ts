@@ -4,6 +4,7 @@
  */
 
 import type { MonotonicMs } from '../../../base/brand.ts';
+import type { ClientFaultListener } from '../../../cluster/fabric/bridge.ts';
 import type { ApiRequest, ApiResponse } from '../../../kubernetes/protocol/apiserver.ts';
 import { sendFailures } from '../../../runtime/actor/failure.ts';
 import type { InputBody } from '../../../runtime/actor/input.ts';
@@ -51,8 +52,9 @@ export class MessageLog extends Recorder {
   /** The last term in which each store has led. */
   readonly #terms = new Map<string, number>();
 
-  /** Returns how long a fault of its client has delayed a request, before the log sees it. */
-  delayOf: (body: object) => number | undefined = () => undefined;
+  /** By the body of a request: how long a fault of its client has delayed it, and the number of its reply. */
+  readonly #heldMs = new WeakMap<object, number>();
+  readonly #replies = new WeakMap<object, number>();
   readonly #lineOf: (body: object) => string | undefined;
 
   /** `lineOf` returns the line of the user that has sent a message. */
@@ -79,6 +81,16 @@ export class MessageLog extends Recorder {
     });
   }
 
+  /** A fault of a client acts before its request is sent, or after the reply has been recorded. */
+  readonly takeClientFault: ClientFaultListener = (body, { isRequest, delayMs, isOverdue }) => {
+    if (isRequest) return void this.#heldMs.set(body, delayMs);
+    const index = (this.#replies.get(body) ?? 0) - 1;
+    const reply = this.messages[index];
+    if (reply === undefined) return;
+    const late = { lateMs: (reply.lateMs ?? 0) + delayMs, ...(isOverdue && { isOverdue }) };
+    this.messages[index] = { ...reply, ...(delayMs === Infinity ? { fault: 'lost' } : late) };
+  };
+
   override sends(message: SentMessage, planned: Disturbance): Disturbance {
     const decided = super.sends(message, planned);
     const { number, atMs, thread, peer, to, envelope } = message;
@@ -96,7 +108,9 @@ export class MessageLog extends Recorder {
     const fault = decided.copies === 0 ? 'lost' : decided.delayMs > 0 ? 'late' : null;
     const { identity, body } = contentsOf(thread, peer, envelope) ?? {};
     const line = this.#lineOf(body as object);
-    const heldMs = this.delayOf(body as object);
+    const heldMs = this.#heldMs.get(body as object);
+    this.#heldMs.delete(body as object);
+    if (query !== null && !isItem) this.#replies.set(query.body, number);
     this.messages.push({
       number,
       atMs,

@@ -42,6 +42,15 @@ test('a request that is delayed beyond its timeout shows its source line, and wh
   );
 });
 
+test('a reply that its client does not get is shown as lost', async () => {
+  const { buggy } = await loadUserBug('wallet');
+  const steps = [{ when: 'client-0 sends put payment/*', drop: 'client-0', chance: 1, for: '30ms' }];
+  const trial = { seed: 1, subject: 'workloads', module: resolve(buggy), options: { faults: null }, steps } as const;
+  const { log } = await pool.run({ trial, record: 'messages' });
+  const lost = log.messages.filter(({ fault }) => fault === 'lost');
+  expect(lost).toMatchObject([{ to: expect.stringContaining('client-0'), answers: expect.any(Number) }]);
+});
+
 const ofStore = ['registers', 'locks', 'elections', 'leases', 'ranges'];
 const ofApi = ['objects', 'counters', 'finalizers', 'watchers', 'reads', 'owners'];
 

@@ -163,20 +163,20 @@ test('a stale read leads to the write that it has missed', () => {
 });
 
 test.for([
-  ['drop', 'If this one is lost, it gets no reply to 21.'],
-  ['delay', 'so this reply can arrive late.'],
-])('a %s fault on a client leads to the reply that it has hit, and to the retry', ([fault, remark]) => {
+  ['drop', { fault: 'lost' }, 'lost'],
+  ['delay', { lateMs: 3_000, isOverdue: true }, 'after the timeout'],
+])('a %s fault on a client leads to the reply that it has hit, and to the retry', ([fault, hit, remark]) => {
   const run = new Script();
   times(60, (index) => {
     run.put(ann, 'sum', String(index));
     if (index !== 10) return;
     const reply = run.messages.pop();
     run.event(ann, `${fault} begins`);
-    run.messages.push(reply);
+    run.messages.push({ ...reply, ...hit });
     run.event(ann, `${fault} ends`);
   });
   run.get(check, 'sum');
   expect(run.trace('it is wrong')).toMatch(
-    new RegExp(`put sum = 10 [^]*${fault} begins\\n.*reply to 21.*\\n.*${remark}[^]*put sum = 11 `),
+    new RegExp(`put sum = 10 [^]*${fault} begins\\n.*reply to 21.*${remark}[^]*put sum = 11 `),
   );
 });

@@ -4,7 +4,6 @@ import { addTo, groupBy } from '../../../common/core/collections.ts';
 import { contestOf } from '../contests.ts';
 import { isInner, isSpawned, isStore, isUser, programPath } from '../places.ts';
 import type { Part, RunMessage, RunRecord } from '../run-message.ts';
-import { duringClientFault } from './client-faults.ts';
 import { difference, idsIn } from './terms.ts';
 
 /** A request with its reply, a `tell`, or an item of a watch or a stream. */
@@ -55,8 +54,7 @@ const granting = 'grant a lease';
 const leaseObject = /^coordination\.k8s\.io\/leases\//;
 
 /** Returns the calls that begin up to the message `end`. */
-export function callsOf({ messages, events }: RunRecord, end: number): Calls {
-  const mayBeLost = duringClientFault(events, 'drop');
+export function callsOf({ messages }: RunRecord, end: number): Calls {
   const replies = new Map(messages.flatMap((each) => (each.answers === undefined ? [] : [[each.answers, each]])));
   const lastSent = new Map(messages.map((message) => [message.from, message]));
   const endMs = messages.at(-1)?.atMs ?? 0;
@@ -68,7 +66,7 @@ export function callsOf({ messages, events }: RunRecord, end: number): Calls {
     if (!isCall(message, messages)) return [];
     const answer = replies.get(message.number);
     const isLast = lastSent.get(message.from) === message && endMs - message.atMs < openMs;
-    const outcome = answer !== undefined && mayBeLost(answer) ? 'failed' : outcomeOf(message, answer, isLast);
+    const outcome = outcomeOf(message, answer, isLast);
     return [callOf(message, answer, { outcome, words: wordsOf(message, known) }, end)];
   });
   const ofParty = new Map<string, Call[]>();

@@ -10,7 +10,6 @@ import type { Part, RunMessage, RunRecord } from '../run-message.ts';
 import { brokenPromises, completed, type Selection } from '../selection.ts';
 import { Subject } from '../subject.ts';
 import { type Call, callsOf, endOf, revisionOf } from './calls.ts';
-import { duringClientFault } from './client-faults.ts';
 import type { Graph } from './graph.ts';
 import { namedAmong } from './key-links.ts';
 import { sliceOf } from './slice.ts';
@@ -73,21 +72,10 @@ function footOf(omitted: number, name = 'NAME'): readonly string[] {
 
 /** Tells what has become of calls, where their messages do not show it. */
 function fatesOf(slice: readonly Call[], graph: Graph): readonly Remark[] {
-  const mayBeLost = duringClientFault(graph.events, 'drop');
-  const mayBeLate = duringClientFault(graph.events, 'delay');
-  return slice.flatMap((call) => {
-    const { number, party, reply } = call;
-    const remark = (text: string): Remark => ({ about: endOf(call), cites: [], text });
-    const client = placeOf(party);
-    if (reply !== undefined && mayBeLost(reply))
-      return [remark(`A fault drops messages of ${client}. If this one is lost, it gets no reply to ${number}.`)];
-    const isLate = reply !== undefined && mayBeLate(reply) && graph.suspicions.has(call);
-    return [
-      ...(isLate ? [remark(`A fault delays messages of ${client}, so this reply can arrive late.`)] : []),
-      ...repetitions(call, graph.ofSeries.get(call.series) ?? []),
-      ...hiddenEffect(call, graph),
-    ];
-  });
+  return slice.flatMap((call) => [
+    ...repetitions(call, graph.ofSeries.get(call.series) ?? []),
+    ...hiddenEffect(call, graph),
+  ]);
 }
 
 /** A request that fails again and again is shown once. */
