@@ -120,9 +120,19 @@ export class Conformance extends Workload {
     ];
     const excuses = [
       ...this.excuses.of(effects, { nodes, pods: `${run.namespace}/` }),
-      ...nodes.flatMap((node) => this.#outages.get(node) ?? []),
+      ...nodes.flatMap((node) => this.#explainedOutages(node)),
     ];
     return excuses.find(overlapping(run))?.reason ?? null;
+  }
+
+  /** A node that is lost during the run without a fault is no excuse. */
+  #explainedOutages(node: string): readonly Excuse[] {
+    const causes = this.excuses.of(['nodeOutage', 'lag', 'lostHeartbeats', 'wrongTime'], { nodes: [node] });
+    const isExplained = ({ fromMs }: Excuse): boolean =>
+      !this.excuses.areKnown ||
+      fromMs <= (this.#runs[0]?.fromMs ?? 0) ||
+      causes.some(overlapping({ fromMs, untilMs: fromMs }));
+    return this.#outages.get(node)?.filter(isExplained) ?? [];
   }
 
   #noteReadiness(node: Node): void {
