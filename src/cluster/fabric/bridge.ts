@@ -19,6 +19,7 @@ import type { ActorPath, Ask, Body, ItemOf, Protocol, ReplyOf, RequestOf } from 
 import { defineRole, type Role } from '../../runtime/actor/role.ts';
 import type { ThrownError } from '../../runtime/actor/thrown.ts';
 import { markCallSite } from '../actor-api/call-sites.ts';
+import type { ClientFaultListener } from '../faults/core/client-faults.ts';
 
 /** How many items can be on their way to user code. */
 const streamCredit = 256;
@@ -30,12 +31,6 @@ export type Pacing = Omit<StreamSource<unknown>, 'to' | 'body'>;
 interface BridgeEvents {
   readonly code: readonly Effect[];
 }
-
-/** `body` is that of the request, also for a reply. A lost message has an infinite delay. */
-export type ClientFaultListener = (
-  body: object,
-  hit: { readonly isRequest: boolean; readonly delayMs: number; readonly isOverdue: boolean },
-) => void;
 
 /** Is called with a request of user code. Returns a function that takes its outcome. */
 export type AskListener = (to: string, body: Body) => (outcome: AskOutcome<unknown>) => void;

@@ -85,6 +85,8 @@ test('a report shows the earliest failure, and names the others', () => {
       "Run it again: exploreCrashes({ ..., only: 'crash after request 1' })",
       'It does not survive these either:',
       '  refusal of request 3: two pods',
+      'These faults were tried, but did not occur:',
+      '  crash before request 4',
       'Seed 7.',
       '2 of 3 faults happened.',
     ].join('\n'),

@@ -291,7 +291,9 @@ const slice = (address = 'a'): Change => {
 };
 const owned = (uid: string): Change =>
   stored('pods/default/a', {}, {}, { ownerReferences: [{ uid, controller: true }] });
-const counting = (status: object): Change => stored('apps/replicasets/default/work', {}, status);
+const counting = (status: object): Change =>
+  stored('apps/replicasets/default/work', { selector: { matchLabels: { app: 'web' } } }, status);
+const orphan = (app: string): Change => stored('pods/default/a', {}, {}, { labels: { app } });
 const complete = (succeeded: number): Change =>
   work({ completions: 2 }, { succeeded, conditions: [{ type: 'Complete', status: 'True' }] });
 const rollout = (availableReplicas: number, ...conditions: object[]): Change =>
@@ -344,6 +346,11 @@ test.each<readonly [keyof typeof historyChecks, right: History, wrong: History]>
     'controllers create only pods that are asked for',
     [work({ suspend: true }, {}, 2), pod('a', '')],
     [work({ suspend: true }), pod('a', '')],
+  ],
+  [
+    'a status counts only pods that have existed',
+    [orphan('web'), counting({ replicas: 1 })],
+    [orphan('other'), counting({ replicas: 1 })],
   ],
   ['claims are protected and retained', [claim(['kubernetes.io/pvc-protection'])], [claim([])]],
   ['a disruption budget keeps its minimum', [budget(1)], [budget(2)]],

@@ -1,8 +1,18 @@
 /** A controller counts the dependents in its cache, so each count in its status has been true at some time. */
 
-import { controllerOf, type KubeObject, nameOf, uidOf } from '../../../kubernetes/api/object-meta.ts';
+import {
+  controllerOf,
+  type KubeObject,
+  labelsOf,
+  nameOf,
+  namespaceOf,
+  type StringMap,
+  uidOf,
+} from '../../../kubernetes/api/object-meta.ts';
+import { compileLabelSelector, matchesLabels } from '../../../kubernetes/api/selectors/label-selector.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { ReplicaSet } from '../../../kubernetes/kinds/replicaset/strategy.ts';
+import { addTo } from '../../common/core/collections.ts';
 import { isActive, isReady } from './cluster-state.ts';
 import type { HistoryCheck } from './history.ts';
 
@@ -24,26 +34,24 @@ export function checkCounts(): HistoryCheck<string> {
     owners.set(uid, tallies);
     return tallies;
   };
-  const add = (resource: string, dependent: KubeObject | null, sign: 1 | -1, isAdopted = false): void => {
-    const owner = dependent && controllerOf(dependent);
-    if (!dependent || !owner) return;
+  /** The labels of each state without a controller, by resource and namespace. */
+  const orphans = new Map<string, StringMap[]>();
+  const add = (resource: string, dependent: KubeObject | null, sign: 1 | -1): void => {
+    if (dependent === null) return;
+    const owner = controllerOf(dependent);
+    if (owner === undefined && sign === 1) addTo(orphans, `${resource} ${namespaceOf(dependent)}`, labelsOf(dependent));
+    if (owner === undefined) return;
     const { now, peak } = talliesOf(owner.uid);
     const weights = resource === 'pods' ? weightsOfPod(dependent as Pod, owner.kind) : weightsOfSet(dependent);
     for (const name of ['all', 'ready'] as const) {
       now[name] += sign * weights[name];
-      // A controller counts what it has adopted with the state in its cache, which is older than the adoption.
-      peak[name] = isAdopted ? Infinity : Math.max(peak[name], now[name]);
+      peak[name] = Math.max(peak[name], now[name]);
     }
   };
   return ({ resource, object, previous }) => {
     if (resource === 'pods' || resource === 'replicasets') {
       add(resource, previous, -1);
-      add(
-        resource,
-        object,
-        1,
-        object !== null && previous !== null && controllerOf(previous)?.uid !== controllerOf(object)?.uid,
-      );
+      add(resource, object, 1);
     }
     const fields = counted[resource];
     if (fields === undefined || object === null) return null;
@@ -51,6 +59,10 @@ export function checkCounts(): HistoryCheck<string> {
     const { peak } = talliesOf(uidOf(object));
     const [field, name] = Object.entries(fields).find(([each, its]) => (status[each] ?? 0) > peak[its]) ?? [];
     if (field === undefined || name === undefined) return null;
+    // A controller also counts the orphans that it is adopting, even if another one wins them.
+    const selector = compileLabelSelector((object as ReplicaSet).spec.selector);
+    const adoptable = orphans.get(`${resource === 'deployments' ? 'replicasets' : 'pods'} ${namespaceOf(object)}`);
+    if (adoptable?.some((labels) => matchesLabels(selector, labels))) return null;
     return `${nameOf(object)} has ${field} ${status[field]} in its status, but never had more than ${peak[name]}`;
   };
 }

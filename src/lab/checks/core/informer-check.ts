@@ -3,9 +3,15 @@
  * after the object's next change, or after a relist, so the final state would not show it.
  */
 
-import type { ExposedInformer } from '../../../kubernetes/informers/exposed-informer.ts';
+import type { KubeObject } from '../../../kubernetes/api/object-meta.ts';
 import type { CommittedLog } from './committed-log.ts';
-import { type StoredObjects, versionsOf, versionsProblem, viewOf } from './view.ts';
+import { type Selection, type StoredObjects, versionsOf, versionsProblem, viewOf } from './view.ts';
+
+interface Informer {
+  readonly revision: number;
+  readonly selection: Selection;
+  readonly indexer: { values(): Iterable<KubeObject> };
+}
 
 const compareEveryMs = 250;
 
@@ -30,7 +36,7 @@ export class InformerCheck {
   }
 
   /** Returns how the cache differs from the log at the informer's revision, or null. */
-  problemOf(informer: ExposedInformer['informer']): string | null {
+  problemOf(informer: Informer): string | null {
     const { revision, selection, indexer } = informer;
     if (revision <= this.#log.base || this.#compared.get(informer) === revision) return null;
     this.#compared.set(informer, revision);

@@ -85,9 +85,7 @@ test('an operator that survives every single fault is found by two: a crash, and
   const found = 'crash after request 5, then stale answer to request 6 by 2';
   const { failures } = await explore(reusedName, wrong, found);
   expect(failures).toMatchObject([{ isHit: true, wrong: 'the orders of the shop are lost' }]);
-  expect((await explore(reusedName, right, found)).text).toMatch(
-    /^The controller survives.*1 of 1 faults happened/s,
-  );
+  expect((await explore(reusedName, right, found)).text).toMatch(/^The controller survives.*1 of 1 faults happened/s);
 });
 
 test('pairs of faults are tried when single ones are survived, and the shortest is shown', async () => {
