@@ -46,7 +46,8 @@ async function story(
   const options = { controllers, seconds: 1, workloads: [{ run, rate: 0.01 }], endsEarly: true, ...more };
   const trial = { seed: 1, subject: 'workloads', module: null, options, steps } as const;
   const { verdict, log } = await recordTrial({ trial, record: 'messages' });
-  const { text } = traceOf(log, violationsOf(verdict)[0]);
+  const violations = violationsOf(verdict);
+  const { text } = traceOf(log, violations.find(({ stuck }) => stuck !== undefined) ?? violations[0]);
   expect(text.split('\n').length).toBeLessThan(30);
   return text;
 }
@@ -97,6 +98,8 @@ test('a controller whose cache keeps a pod after a relist', async () => {
       await cluster.api.delete(`pod/${metadata.name}`, { body: { gracePeriodSeconds: 0 } });
     },
     relist(400, 400),
+    // The wrong cache is a violation long before the controller counts as stuck.
+    { endsEarly: false },
   );
   expect(text).toMatch(
     /replicaset-controller should act next.\nIts cache differs from the store: .*pods\/default\/web-\w+, which/,
