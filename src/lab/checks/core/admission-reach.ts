@@ -1,5 +1,6 @@
 /** Finds the objects that admission webhooks and policies can keep from converging, by refusing or changing writes. */
 
+import { parseApiVersion } from '../../../kubernetes/api/group-version.ts';
 import { isBeingDeleted, type KubeObject, nameOf } from '../../../kubernetes/api/object-meta.ts';
 import { builtInRegistry } from '../../../kubernetes/kinds/registry.ts';
 import type { Skipped } from './claim.ts';
@@ -44,7 +45,7 @@ export function admissionObstacle(state: ClusterState): (object: KubeObject) => 
   if (Object.entries(shared).some(([apiGroup, resources]) => resources.some((each) => intercepts(apiGroup, each))))
     return () => obstacle;
   return (object) => {
-    const [version = '', apiGroup = ''] = (object.apiVersion ?? '').split('/').toReversed();
+    const { version = '', group: apiGroup = '' } = parseApiVersion(object.apiVersion ?? '') ?? {};
     const resource = builtInRegistry().kind({ group: apiGroup, version, kind: object.kind ?? '' })?.resource;
     // A deletion can wait for dependents or contents of any kind.
     const waits = isBeingDeleted(object) && (object.kind === 'Namespace' || state.dependents(object).length > 0);

@@ -3,6 +3,7 @@
 import { type FaultEffect, faultEffects, nodeParts } from '../../../cluster/faults/core/effects.ts';
 import { faultKinds } from '../../../cluster/faults/core/kinds.ts';
 import type { InjectedFault } from '../../../cluster/faults/core/report.ts';
+import { masterParts } from '../../../cluster/options/core/control-plane.ts';
 
 export interface Interval {
   readonly fromMs: number;
@@ -33,7 +34,6 @@ const lingering: ReadonlySet<FaultEffect> = new Set([
   'lateWrites',
   'deletedPods',
 ]);
-const masterParts = ['store', 'apiserver', 'controllers', 'scheduler'];
 
 /** Completes the text of a failure that cannot be judged, because the faults are unknown. */
 export const unknownFaults = 'the fault function may have caused this, so use a fault plan to get a definite result';

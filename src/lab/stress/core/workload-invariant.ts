@@ -47,9 +47,9 @@ export class WorkloadInvariant {
   }
 
   /** Reports that the check is not applied at all. */
-  skipAll(reason: string, count = 1): void {
+  skipAll(reason: string): void {
     this.isApplied = false;
-    this.skip(reason, count);
+    this.skip(reason);
   }
 
   results(): readonly CheckResult[] {
