@@ -108,8 +108,15 @@ export class SpawnedCode {
     }
     const result = actor.start(this.#userContext());
     this.#keep(resultsOf$(() => result).pipe(map((behaviour) => this.#behave(behaviour))));
-    // The function can wait for something that happens only after `spawn` has returned.
-    if (isPromise(result)) this.#work.add(this.#context.scheduler.schedule(() => this.#started()));
+    if (isPromise(result)) void Promise.resolve().then(() => this.#startedNextTurn());
+  }
+
+  /**
+   * An async function can wait for something that happens only after `spawn` has returned, so `spawn` cannot wait for
+   * its end. But if it has thrown, its rejection must come first, and no Promise settles during a turn of the host.
+   */
+  #startedNextTurn(): void {
+    if (this.#starters !== null) this.#work.add(this.#context.scheduler.schedule(() => this.#started()));
   }
 
   #behave(behaviour: unknown): void {

@@ -6,6 +6,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test 
 import { Cluster } from '../../../src/index.ts';
 import { cloneable, shapeOf } from '../../property/actor/cloneable.ts';
 import * as actors from './model-actors.ts';
+import slowlyLoading from './slowly-loading-actor.ts';
 
 const patient = { timeoutMs: 60_000 };
 const full = { name: 'RangeError', message: 'disk is full' };
@@ -75,6 +76,7 @@ describe.each([
     test('a first start that fails is reported with its own error, and leaves the name free', async () => {
       await expect(spawn('a', actors.failing)).rejects.toMatchObject(full);
       await expect(spawn('a', actors.rejecting, { supervision: 'stop' })).rejects.toMatchObject(full);
+      await expect(spawn('a', slowlyLoading)).rejects.toMatchObject(full);
       await expect((await spawn('a', actors.failingLate)).ask('anything')).rejects.toMatchObject({ cause: full });
     });
 
