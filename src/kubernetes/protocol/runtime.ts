@@ -127,6 +127,8 @@ export interface ContainerConfig {
   /** The container's standard input ends when the first `attach` ends. */
   readonly stdinOnce: boolean;
   readonly tty: boolean;
+  /** The name of the container whose process namespace it joins. Only Linux containers use it. */
+  readonly targetContainerName?: string;
   /** The file whose content becomes `RuntimeContainer.message`. */
   readonly terminationMessagePath: string;
   /** `FallbackToLogsOnError`: uses the end of the log if the file is empty and the container has failed. */

@@ -49,10 +49,12 @@ export class Input {
   #wake: (() => void) | null = null;
   #reported: (() => void) | null = null;
   #hasEnded: boolean;
+  readonly #isTerminal: boolean;
   /** Keeps the thread alive while the program waits for input. */
   readonly hold: (isWaiting: boolean) => void;
 
-  constructor(isOpen: boolean, hold: (isWaiting: boolean) => void) {
+  constructor(isOpen: boolean, hold: (isWaiting: boolean) => void, isTerminal = false) {
+    this.#isTerminal = isTerminal;
     this.#hasEnded = !isOpen;
     this.hold = hold;
   }
@@ -81,6 +83,8 @@ export class Input {
       next.taken();
       this.#hasEnded = next.isEnd;
       if (next.bytes.length > 0) return next.bytes;
+      // Ctrl-D ends only this read.
+      if (this.#isTerminal) return null;
     }
     return null;
   }

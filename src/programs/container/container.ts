@@ -14,6 +14,7 @@ import type { Server } from 'node:net';
 import { isIP } from 'node:net';
 import { posix } from 'node:path';
 import type { MessagePort } from 'node:worker_threads';
+import { interruptedExitCode } from '../../base/line-discipline.ts';
 import { system } from '../../platform/system/system.ts';
 import type { ContainerBirth, FromContainer, ToContainer } from '../../runtime/ports/container-thread.ts';
 import type { ProgramUser } from '../../runtime/ports/programs-port.ts';
@@ -73,7 +74,7 @@ export class Container {
     this.stdout = output('stdout');
     // A terminal has a single output stream.
     this.stderr = birth.tty ? this.stdout : output('stderr');
-    this.stdin = new Input(birth.stdin, (isWaiting) => (isWaiting ? port.ref() : port.unref()));
+    this.stdin = new Input(birth.stdin, (isWaiting) => (isWaiting ? port.ref() : port.unref()), birth.tty);
     port.on('message', (message: ToContainer) => this.#heard(message));
     port.unref();
   }
@@ -146,6 +147,12 @@ export class Container {
     this.#port.postMessage(message);
   }
 
+  /** As a terminal does on Ctrl-C, discards the lines that were typed ahead, and sends SIGINT. */
+  #interrupt(): void {
+    for (let line = this.stdin.take(); line instanceof Uint8Array; ) line = this.stdin.take();
+    if (!process.emit('SIGINT', 'SIGINT')) this.exit(interruptedExitCode);
+  }
+
   #heard(message: ToContainer): void {
     switch (message.type) {
       case 'input': {
@@ -161,6 +168,8 @@ export class Container {
         // Programs that were written for their own process use `process.on` for signals.
         if (process.emit(message.signal, message.signal)) return undefined;
         return this.exit(exitCodeOfTerm);
+      case 'interrupt':
+        return this.#interrupt();
       case 'measure':
         return this.#tell({ type: 'holds', memoryBytes: heldBytes() });
       case 'resize':

@@ -1,13 +1,12 @@
 /** The command `sh`. It runs a script from `-c`, a file or the standard input. In a terminal, it is interactive. */
+import { interruptedExitCode } from '../../base/line-discipline.ts';
 import { openCommandCharactersMax } from './limits.ts';
 import { parseLines, parseScript } from './parser.ts';
 import { applyShellOptions } from './shell-options.ts';
 import { ShellState } from './shell-state.ts';
 import { readLine, readText } from './streams.ts';
-import type { Task } from './tasks.ts';
+import type { Job, Task } from './tasks.ts';
 import { Interrupted, Leave, openReader, type Shell, type ToolCall } from './tool.ts';
-
-const interruptedCode = 130;
 
 /** Returns whether a command of this name is bash, which has more features than `sh`. */
 export function isBash(name: string): boolean {
@@ -32,6 +31,16 @@ export function* sh(call: ToolCall): Task<number> {
     return code;
   } catch (error) {
     return yield* shell.left(error);
+  }
+}
+
+/** Returns the exit code of a command that has ended, also if Ctrl-C has ended it. */
+export function exitCodeOf(job: Job<number>): number {
+  try {
+    return job.result() ?? 0;
+  } catch (error) {
+    if (error instanceof Interrupted) return interruptedExitCode;
+    throw error;
   }
 }
 
@@ -91,7 +100,7 @@ function* converse(shell: Shell, { stdout, stdin, memory }: ToolCall): Task<numb
       yield* shell.run(script);
     } catch (error) {
       if (error instanceof Leave && error.what === 'exit') return error.value;
-      shell.state.lastStatus = error instanceof Interrupted ? interruptedCode : yield* shell.left(error);
+      shell.state.lastStatus = error instanceof Interrupted ? interruptedExitCode : yield* shell.left(error);
     }
     waiting = '';
     prompt = promptOf(shell);

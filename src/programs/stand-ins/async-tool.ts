@@ -110,12 +110,14 @@ function asyncCall(machine: ToolHost, call: ToolCall, over: AbortSignal): AsyncC
       );
       machine.bell.ring();
     });
+  // A read that outlives its command would take the next line from the shell.
+  const reader = new Source(() => unlessAborted(over, call.stdin.read()));
   const writing = (writer: Writer, close: () => void): AsyncWriter => ({
     write: (chunk) => perform(writer.write(chunk)),
     close,
   });
   const { container } = machine;
-  const { stdin, stdout, stderr }: Streams = call;
+  const { stdout, stderr }: Streams = call;
   return {
     name: call.name,
     args: call.args,
@@ -126,14 +128,24 @@ function asyncCall(machine: ToolHost, call: ToolCall, over: AbortSignal): AsyncC
     stderr: writing(stderr, () => {}),
     over,
     askedToEnd: () => untilAsked(machine, over),
-    read: () => perform(stdin.read()),
-    input: () => perform(readAll(stdin, call.memory)),
+    read: () => perform(reader.read()),
+    input: () => perform(readAll(reader, call.memory)),
     create: (path) => {
       const file = openWriter(call, path, 'w');
       return writing(file, () => file.close());
     },
     run: (argv, streams = {}) => perform(call.run(argv, innerStreams(machine.bell, call, streams))),
   };
+}
+
+/** Runs a read, but ends it with null as soon as `signal` is aborted. */
+function* unlessAborted(signal: AbortSignal, read: Task<Uint8Array | null>): Task<Uint8Array | null> {
+  while (!signal.aborted) {
+    const { done, value } = read.next();
+    if (done === true) return value;
+    yield { ...value, isOver: () => signal.aborted || value.isOver() };
+  }
+  return null;
 }
 
 function untilAsked(machine: ToolHost, over: AbortSignal): Promise<void> {

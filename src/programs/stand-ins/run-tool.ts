@@ -30,5 +30,5 @@ export async function runTool(container: Container, argv: readonly string[] = co
   const state = new ShellState(env, shellFiles, name, args);
   const machine = new ShellMachine(container, tools);
   const shell = new Interpreter(state, machine, machine.streams());
-  return (await drive(machine, shell.runAlone([name, ...args]), stdin.hold)) ?? 0;
+  return await drive(machine, shell.runAlone([name, ...args]), stdin.hold);
 }

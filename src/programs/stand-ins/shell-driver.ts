@@ -6,25 +6,31 @@ import { randomFillSync } from 'node:crypto';
 import { setImmediate as turn } from 'node:timers/promises';
 import type { WallMs } from '../../base/brand.ts';
 import type { Container } from '../container/container.ts';
+import { exitCodeOf } from '../shell/sh.ts';
 import { Source, type Streams, writerTo } from '../shell/streams.ts';
-import { type Job, type Task, Tasks } from '../shell/tasks.ts';
-import type { Machine, ShellUser, Tool } from '../shell/tool.ts';
+import { type Task, Tasks } from '../shell/tasks.ts';
+import { Interrupted, type Machine, type ShellUser, type Tool } from '../shell/tool.ts';
 import { type AsyncTool, asTask, type ToolHost } from './async-tool.ts';
 import { ConditionVariable } from './condition-variable.ts';
 
 const stepsPerTurn = 1_000;
 
-/** Runs a task until it ends, together with the tasks that it starts. */
-export async function drive<Result>(
+/** Runs a command and the tasks that it starts, and resolves with its exit code. Ctrl-C interrupts it. */
+export async function drive(
   machine: ShellMachine,
-  task: Task<Result>,
+  task: Task<number>,
   hold: (isWaiting: boolean) => void,
-): Promise<Result | undefined> {
+): Promise<number> {
   const { tasks, bell } = machine;
-  const job: Job<Result> = tasks.start(task);
+  const job = tasks.start(task);
+  const interrupt = (): void => {
+    job.interrupt(new Interrupted());
+    bell.ring();
+  };
+  if (machine.tty) process.on('SIGINT', interrupt);
   for (;;) {
     const goesOn = tasks.run(performance.now(), stepsPerTurn);
-    if (job.isOver) return job.result();
+    if (job.isOver) return exitCodeOf(job);
     if (goesOn) await turn();
     else {
       // Input and signals do not keep the thread alive, so this call does.

@@ -51,8 +51,11 @@ export type ToContainer =
   | { readonly type: 'routes'; readonly changes: RouteChanges }
   /** The reply to `wantEndpoints` and `wantPod`: the addresses for a connection, in the order in which to try them. */
   | { readonly type: 'endpoints'; readonly id: number; readonly endpoints: readonly SocketAddress[] }
+  /** In a terminal, empty `bytes` stand for Ctrl-D: one read returns the end of the input. */
   | { readonly type: 'input'; readonly id: number; readonly bytes: Uint8Array; readonly isEnd: boolean }
   | { readonly type: 'signal'; readonly signal: 'SIGTERM' | 'SIGKILL' }
+  /** Ctrl-C was typed in the terminal. */
+  | { readonly type: 'interrupt' }
   /** Asks for the memory use of the thread. The reply is `holds`. */
   | { readonly type: 'measure' }
   | { readonly type: 'resize'; readonly columns: number; readonly rows: number }

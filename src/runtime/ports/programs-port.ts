@@ -106,6 +106,8 @@ interface LinuxSpec extends ProcessorLimits {
   /** The sandbox that `makeSandbox` has created. */
   readonly sandbox: string;
   readonly rights: ContainerPrivileges;
+  /** The container whose process namespace it joins. `container` is null if none of that name is running. */
+  readonly target?: { readonly name: string; readonly container: string | null };
 }
 
 export type ProgramSpec = MachineProgramSpec | ContainerProgramSpec;

@@ -190,6 +190,18 @@ describe.skipIf(skipped !== null)(`Linux containers ${skipped === null ? '' : `(
     expect(stderr).toContain('exec: "nothing": executable file not found in $PATH');
   });
 
+  test('an ephemeral container shares the processes of its target, and only then', async () => {
+    const firstProcess = async (name: string, options: string): Promise<string> => {
+      const image = await kubectl.ok('get pod box -o jsonpath={.spec.containers[0].image}');
+      await kubectl.ok(`debug box --image=${image} --profile=general -c ${name} ${options}-- cat /proc/1/cmdline`);
+      const logs = async (): Promise<string> => (await kubectl.run(`logs box -c ${name}`)).stdout;
+      await expect.poll(logs, { timeout: 20_000 }).not.toBe('');
+      return logs();
+    };
+    expect(await firstProcess('joined', '--target=main ')).toContain('echo hello');
+    expect(await firstProcess('alone', '')).toContain('/proc/1/cmdline');
+  });
+
   test('containers and workers reach Services, names and each other', async () => {
     const replicas = new Set<string>();
     for (let count = 0; count < 4; count += 1) replicas.add(await kubectl.ok('exec box -- wget -qO- http://web'));

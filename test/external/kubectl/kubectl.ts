@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Binary } from './binaries.ts';
+import { Terminal } from './terminal.ts';
 
 export interface Outcome {
   readonly code: number;
@@ -49,6 +50,11 @@ export class Kubectl implements Disposable {
   /** Starts a command that goes on by itself, such as a watch. */
   start(command: string): ChildProcess {
     return spawn(this.#binary.path, this.#arguments(command), { stdio: ['ignore', 'pipe', 'pipe'] });
+  }
+
+  /** Starts a command in a pseudo-terminal. */
+  terminal(command: string): Terminal {
+    return new Terminal([this.#binary.path, ...this.#arguments(command)]);
   }
 
   [Symbol.dispose](): void {

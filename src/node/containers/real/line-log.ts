@@ -7,9 +7,13 @@ import { LogRing } from '../../kubelet/log-ring.ts';
 const newline = 0x0a;
 
 export class LineLog {
-  readonly ring = new LogRing();
+  readonly ring: LogRing;
   /** The beginning of a line that is not complete yet. */
   #rest: Record<'stdout' | 'stderr', Uint8Array> = { stdout: emptyBytes, stderr: emptyBytes };
+
+  constructor(ring = new LogRing()) {
+    this.ring = ring;
+  }
 
   write(stream: 'stdout' | 'stderr', bytes: Uint8Array, atMs: WallMs): void {
     const all = this.#rest[stream].length === 0 ? bytes : concatBytes([this.#rest[stream], bytes]);

@@ -8,7 +8,7 @@ import type {
   RuntimeContainer,
   SandboxConfig,
 } from '../../../kubernetes/protocol/runtime.ts';
-import type { ProgramSpec, ProgramType } from '../../../runtime/ports/programs-port.ts';
+import type { ProgramSpec, ProgramsEvent, ProgramType } from '../../../runtime/ports/programs-port.ts';
 import { userOf } from '../user.ts';
 import { LineLog } from './line-log.ts';
 
@@ -33,6 +33,8 @@ export class ProgramContainer {
   readonly log = new LineLog();
   /** The number of its program at the port. 0 before it is started. */
   program = 0;
+  /** The end of its program, while the report of it is delayed. */
+  delayedExit: Extract<ProgramsEvent, { type: 'exited' }> | null = null;
   readonly #createdAtMs: WallMs;
   #state: ContainerState = 'created';
   #startedAtMs: WallMs | null = null;

@@ -54,6 +54,8 @@ interface Stop {
 
 const killTimer = 'program:kill:';
 const placeTimer = 'program:place';
+const exitTimer = 'program:exit:';
+const exitDelayMs = 250;
 
 export class ProgramContainers {
   readonly #context: ContainersContext;
@@ -198,12 +200,21 @@ export class ProgramContainers {
     this.#queue.begin(container.program, this.#context.now().nowMs);
     const { image, command, args, stdin, tty, terminationMessagePath } = container.config;
     const spec: ProgramSpec = {
-      ...container.specOf(command, stdin, tty, this.sandboxOf(container)),
+      ...this.#withTarget(container.specOf(command, stdin, tty, this.sandboxOf(container)), container),
       image,
       args,
       messagePath: terminationMessagePath,
     };
     this.#context.push([toPort({ type: 'start', program: container.program, spec })]);
+  }
+
+  /** Adds the container whose processes an ephemeral Linux container shares. */
+  #withTarget(spec: ProgramSpec, { sandboxId, config: { targetContainerName: name } }: ProgramContainer): ProgramSpec {
+    if (spec.type !== 'containers' || name === undefined) return spec;
+    const found = this.#table
+      .inSandbox(sandboxId)
+      .find((each) => each.config.name === name && each.state === 'running');
+    return { ...spec, linux: { ...spec.linux, target: { name, container: found?.id ?? null } } };
   }
 
   /** Sends SIGTERM to a program, and kills it after `graceMs`. Responds when it has ended. */
@@ -307,6 +318,11 @@ export class ProgramContainers {
       this.#launchNext();
       return true;
     }
+    if (key.startsWith(exitTimer)) {
+      const container = this.#table.get(key.slice(exitTimer.length));
+      if (container?.delayedExit) this.#end(container, container.delayedExit);
+      return true;
+    }
     if (!key.startsWith(killTimer)) return false;
     this.kill(key.slice(killTimer.length));
     return true;
@@ -351,6 +367,14 @@ export class ProgramContainers {
   exited(exit: ProgramExit): boolean {
     const container = this.#byProgram.get(exit.program);
     if (container?.state !== 'running') return container !== undefined;
+    if (isAwaitedByClient(container.config)) {
+      container.delayedExit = exit;
+      this.#context.push([{ type: 'timer', key: `${exitTimer}${container.id}`, afterMs: exitDelayMs }]);
+    } else this.#end(container, exit);
+    return true;
+  }
+
+  #end(container: ProgramContainer, exit: ProgramExit): void {
     container.ended(exit, this.#context.now().wallMs);
     this.#context.push([
       { type: 'cancelTimer', key: `${killTimer}${container.id}` },
@@ -360,7 +384,6 @@ export class ProgramContainers {
     for (const request of this.#stops.get(container.id)?.requests ?? []) this.#done(request);
     this.#stops.delete(container.id);
     this.#finish(container.id);
-    return true;
   }
 
   #finish(containerId: string): void {
@@ -376,6 +399,14 @@ export class ProgramContainers {
   #fail(request: number, code: RuntimeFailureCode, message: string): void {
     this.#context.push([failure(request, code, message)]);
   }
+}
+
+/**
+ * Returns whether `kubectl run -i` may still be waiting to see a restarted container ready. The kubelet never writes
+ * that status for a command that ends at once, unless the exit is reported a little later.
+ */
+function isAwaitedByClient({ stdinOnce, attempt }: ContainerConfig): boolean {
+  return stdinOnce && attempt > 0;
 }
 
 /** Returns whether the program of a container is starting or running. */

@@ -86,7 +86,9 @@ export class ProgramExecs {
   attach(stream: StreamId, credit: number, asked: AttachRequest): readonly Effect[] {
     const { containerId, stdin, stdout, stderr, sessionId } = asked;
     const container = this.#context.container(containerId);
-    if (container?.state !== 'running') return refusal(stream, `container ${containerId} is not running`);
+    if (container?.state !== 'running' || container.delayedExit !== null) {
+      return refusal(stream, `container ${containerId} is not running`);
+    }
     const { program, config } = container;
     const sendsInput = stdin && config.stdin;
     const closesInput = sendsInput && config.stdinOnce;

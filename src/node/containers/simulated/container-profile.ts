@@ -49,6 +49,8 @@ export interface ContainerProfile {
   readonly isLastLineOpen: boolean;
   /** The part of the command that could not be simulated. It is shown in an event of the pod. */
   readonly remark: string;
+  /** True if it has `stdin` and the dry run could not predict its command, which then runs when a client attaches. */
+  readonly isInteractive: boolean;
   readonly cpuMillis: UsageCurve;
   readonly memoryBytes: UsageCurve;
 }
@@ -71,6 +73,7 @@ const defaultContainerProfile: ContainerProfile = {
   firstLines: [],
   isLastLineOpen: false,
   remark: '',
+  isInteractive: false,
   cpuMillis: steady(1),
   memoryBytes: steady(1_000_000),
 };
@@ -132,6 +135,7 @@ export function containerProfileOf(
     ...namedProfile(config.image, profiles),
     ...run,
     ...given,
+    isInteractive: config.stdin && run.runMs === undefined,
     remark: problem === undefined ? '' : `${problem}; the container lives as its defaults say`,
   };
 }

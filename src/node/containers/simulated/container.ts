@@ -120,6 +120,12 @@ export class SimulatedContainer {
         : terminatedExitCode;
   }
 
+  /** Makes it end with `exitCode` at the next `advance`. */
+  exit(exitCode: number): void {
+    this.#stopAtMs = this.#sinceMs;
+    this.#stopExitCode = exitCode;
+  }
+
   /** Ends it if its time has come. Returns whether it has ended. */
   advance(nowMs: MonotonicMs, wallMs: WallMs): boolean {
     if (this.dueAtMs > nowMs) return false;

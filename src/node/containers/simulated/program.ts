@@ -15,4 +15,6 @@ export interface Program {
   write(bytes: Uint8Array, isEnd: boolean): void;
   /** The time of its next output without more input. Infinite if there is none. */
   readonly dueAtMs: number;
+  /** Called when its session has ended. */
+  close?(): void;
 }

@@ -107,6 +107,12 @@ export class SimulatedRuntime {
     return known.files;
   }
 
+  /** Ends a container in the next step, because its command has exited in a session. */
+  exit(container: SimulatedContainer, exitCode: number): void {
+    container.exit(exitCode);
+    this.#watch(container);
+  }
+
   /** Sets the time for files that sessions write. */
   noteTime(wallMs: WallMs): void {
     this.#wallMs = wallMs;

@@ -5,11 +5,11 @@
 
 import { ownBytes } from '../../../base/bytes.ts';
 import type { AttachRequest, ConnectRequest, ExecRequest, SessionItem } from '../../../kubernetes/protocol/runtime.ts';
-import { noSession, type SessionInput, sessionChunkBytesMax } from '../../../kubernetes/protocol/session.ts';
+import { noSession, type SessionInput } from '../../../kubernetes/protocol/session.ts';
 import type { Effect } from '../../../runtime/actor/effect.ts';
 import type { ClockReading, RequestId, StreamId } from '../../../runtime/actor/input.ts';
-import type { LogPosition } from '../../kubelet/log-ring.ts';
 import { userOf } from '../user.ts';
+import { ConsoleClient, ContainerConsole, LogProgram } from './attach.ts';
 import type { SimulatedContainer } from './container.ts';
 import type { Program } from './program.ts';
 import type { SimulatedRuntime } from './runtime.ts';
@@ -36,12 +36,12 @@ interface Session {
 }
 
 const killedExitCode = 137;
-const followMs = 100;
 
 export class SimulatedSessions {
   readonly #runtime: SimulatedRuntime;
   readonly #sessions = new Map<StreamId, Session>();
   readonly #streamOf = new Map<string, StreamId>();
+  readonly #consoles = new WeakMap<SimulatedContainer, ContainerConsole>();
 
   constructor(runtime: SimulatedRuntime) {
     this.#runtime = runtime;
@@ -113,14 +113,31 @@ export class SimulatedSessions {
   }
 
   #programOf(opening: SessionOpening, container: SimulatedContainer): Program {
-    const sandbox = this.#runtime.sandbox(container.sandboxId);
-    const { name, env, command: own, args, rights } = container.config;
-    if (opening.type === 'attach') return new LogProgram(container, this.#runtime);
-    if (opening.type === 'connect') {
-      return new SimulatedServer(`${name} of pod ${sandbox?.config.namespace}/${sandbox?.config.name}`);
+    if (opening.type === 'attach') return this.#attach(container, opening.request);
+    if (opening.type === 'exec') return this.#shell(container, opening.request.command, opening.request);
+    const pod = this.#runtime.sandbox(container.sandboxId)?.config;
+    return new SimulatedServer(`${container.config.name} of pod ${pod?.namespace}/${pod?.name}`);
+  }
+
+  #attach(container: SimulatedContainer, { stdin }: AttachRequest): Program {
+    const { config, profile } = container;
+    if (stdin && profile.isInteractive && !this.#consoles.has(container)) {
+      const words = [...config.command, ...config.args];
+      const command = this.#shell(container, words.length === 0 ? ['sh'] : words, config);
+      this.#consoles.set(container, new ContainerConsole(container, command, this.#runtime));
     }
-    const { command } = opening.request;
-    return new SimulatedShell(command, opening.request, {
+    const running = this.#consoles.get(container);
+    return running === undefined ? new LogProgram(container, this.#runtime) : new ConsoleClient(running, stdin);
+  }
+
+  #shell(
+    container: SimulatedContainer,
+    command: readonly string[],
+    streams: Pick<ExecRequest, 'tty' | 'stdin'>,
+  ): Program {
+    const sandbox = this.#runtime.sandbox(container.sandboxId);
+    const { env, command: own, args, rights } = container.config;
+    return new SimulatedShell(command, streams, {
       hostname: sandbox?.config.hostname ?? '',
       address: sandbox?.config.podIp ?? '127.0.0.1',
       command: [...own, ...args],
@@ -157,7 +174,8 @@ export class SimulatedSessions {
     return { type: 'exited', exitCode: killedExitCode };
   }
 
-  #forget(stream: StreamId, { sessionId, inputs }: Session): readonly Effect[] {
+  #forget(stream: StreamId, { sessionId, program, inputs }: Session): readonly Effect[] {
+    program.close?.();
     this.#sessions.delete(stream);
     this.#streamOf.delete(sessionId);
     return inputs.map(({ request }) => ({ type: 'reply', request, body: noSession(sessionId) }));
@@ -170,46 +188,4 @@ function refusalOf(opening: SessionOpening): SessionItem {
       ? `dial tcp4 127.0.0.1:${opening.request.port}: connect: connection refused`
       : `container ${opening.request.containerId} is not running`;
   return { type: 'failed', code: opening.type === 'connect' ? 'wrongState' : 'notFound', message };
-}
-
-/**
- * The output of the container itself, from now on. Input is ignored, but its end also ends the session if the container
- * keeps its standard input open.
- */
-class LogProgram implements Program {
-  readonly wantsInput = true;
-  readonly #container: SimulatedContainer;
-  readonly #runtime: SimulatedRuntime;
-  #position: LogPosition;
-  #lookedAtMs = 0;
-  #isOver = false;
-
-  constructor(container: SimulatedContainer, runtime: SimulatedRuntime) {
-    this.#container = container;
-    this.#runtime = runtime;
-    this.#position = container.log.end;
-  }
-
-  get dueAtMs(): number {
-    return this.#lookedAtMs + followMs;
-  }
-
-  write(_bytes: Uint8Array, isEnd: boolean): void {
-    const { stdin, stdinOnce } = this.#container.config;
-    this.#isOver ||= isEnd && stdin && !stdinOnce;
-  }
-
-  read({ monotonicMs, wallMs }: ClockReading): SessionItem | null {
-    this.#lookedAtMs = monotonicMs;
-    const { id, log } = this.#container;
-    this.#runtime.container(id, wallMs);
-    if (this.#position < log.end) {
-      const { bytes, next } = log.read(this.#position, false, sessionChunkBytesMax);
-      this.#position = next;
-      return { type: 'stdout', bytes: bytes.subarray(0, sessionChunkBytesMax) };
-    }
-    if (this.#isOver) return { type: 'exited', exitCode: 0 };
-    const { state, exitCode } = this.#container.status();
-    return state === 'running' ? null : { type: 'exited', exitCode };
-  }
 }

@@ -4,12 +4,13 @@
  */
 
 import type { WallMs } from '../../../base/brand.ts';
-import { concatBytes, emptyBytes, ownBytes, utf8 } from '../../../base/bytes.ts';
+import { LineDiscipline, type TerminalEvent, withCarriageReturns } from '../../../base/line-discipline.ts';
 import { Random } from '../../../base/random.ts';
 import type { SessionItem } from '../../../kubernetes/protocol/runtime.ts';
 import { sessionChunkBytesMax } from '../../../kubernetes/protocol/session.ts';
 import type { Files } from '../../../programs/shell/files.ts';
 import { Interpreter } from '../../../programs/shell/interpreter.ts';
+import { exitCodeOf } from '../../../programs/shell/sh.ts';
 import { ShellState } from '../../../programs/shell/shell-state.ts';
 import { bytesOf, Source, type Writer } from '../../../programs/shell/streams.ts';
 import { type Job, type Task, Tasks } from '../../../programs/shell/tasks.ts';
@@ -18,7 +19,6 @@ import type { ClockReading } from '../../../runtime/actor/input.ts';
 import { shellStepsPerTurn } from '../../kubelet/limits.ts';
 import { shellVariables } from './command.ts';
 import type { Program } from './program.ts';
-import { TerminalLine } from './terminal-line.ts';
 
 export interface ShellContext {
   readonly hostname: string;
@@ -32,18 +32,20 @@ export interface ShellContext {
 }
 
 const inputBytesMax = 64 * 1024;
-const interruptedExitCode = 130;
+const notFoundExitCode = 127;
+const simulatedAdvice =
+  'This container is simulated, so it has only a built-in shell and its tools. To run the programs of an image, ' +
+  'start the cluster with --runtime containers.\n';
 /** The simulated time that a busy command needs for the steps of one turn. */
 const busyMs = 1;
-const newline = 0x0a;
-const carriageReturn = 0x0d;
 
 export class SimulatedShell implements Program {
-  readonly #tty: TerminalLine | null;
+  readonly #tty: LineDiscipline | null;
   readonly #output: SessionItem[] = [];
   readonly #tasks = new Tasks(0);
   readonly #job: Job<number>;
-  #input: Uint8Array = emptyBytes;
+  /** The input that was not read yet. Null stands for Ctrl-D, which ends only the command that is reading. */
+  readonly #input: (Uint8Array | null)[] = [];
   #isInputEnded: boolean;
   #wallMs = 0 as WallMs;
   /** The time at which it can continue after it has used all steps of its turn. */
@@ -54,7 +56,7 @@ export class SimulatedShell implements Program {
     { tty, stdin }: { readonly tty: boolean; readonly stdin: boolean },
     context: ShellContext,
   ) {
-    this.#tty = tty ? new TerminalLine() : null;
+    this.#tty = tty ? new LineDiscipline() : null;
     this.#isInputEnded = !stdin;
     const { files, env, hostname } = context;
     const variables = shellVariables(env, hostname, files.folder);
@@ -74,20 +76,18 @@ export class SimulatedShell implements Program {
   }
 
   get wantsInput(): boolean {
-    return this.#output.length === 0 && this.#input.length < inputBytesMax;
+    const unreadBytes = this.#input.reduce((sum, bytes) => sum + (bytes?.length ?? 1), 0);
+    return this.#output.length === 0 && unreadBytes < inputBytesMax;
   }
 
   write(bytes: Uint8Array, isEnd: boolean): void {
-    if (this.#tty === null) {
-      this.#input = concatBytes([this.#input, bytes]);
-      this.#isInputEnded ||= isEnd;
-      return;
+    if (this.#tty === null) this.#receive({ type: 'input', bytes });
+    else {
+      const { echo, events } = this.#tty.type(bytes, isEnd);
+      this.#echo(echo);
+      for (const event of events) this.#receive(event);
     }
-    const { echo, input, isInterrupted, isEnded } = this.#tty.type(ownBytes(bytes));
-    if (echo !== '') this.#output.push({ type: 'stdout', bytes: utf8(echo) });
-    this.#input = isInterrupted ? utf8(input) : concatBytes([this.#input, utf8(input)]);
-    this.#isInputEnded ||= isEnd || isEnded;
-    if (isInterrupted) this.#job.interrupt(new Interrupted());
+    this.#isInputEnded ||= isEnd;
   }
 
   read({ monotonicMs, wallMs }: ClockReading): SessionItem | null {
@@ -100,22 +100,27 @@ export class SimulatedShell implements Program {
     if (said !== undefined) return said;
     if (!this.#job.isOver) return null;
     this.#tasks.cancel();
-    return { type: 'exited', exitCode: this.#job.result() ?? 0 };
+    return { type: 'exited', exitCode: exitCodeOf(this.#job) };
+  }
+
+  #echo(bytes: Uint8Array): void {
+    for (let at = 0; at < bytes.length; at += sessionChunkBytesMax) {
+      this.#output.push({ type: 'stdout', bytes: bytes.slice(at, at + sessionChunkBytesMax) });
+    }
+  }
+
+  #receive(event: TerminalEvent): void {
+    if (event.type === 'interrupt') {
+      this.#input.length = 0;
+      this.#job.interrupt(new Interrupted());
+    } else if (event.type === 'endOfFile') this.#input.push(null);
+    else if (event.bytes.length > 0) this.#input.push(event.bytes);
   }
 
   *#read(): Task<Uint8Array | null> {
-    while (this.#input.length === 0 && !this.#isInputEnded) {
-      yield { isOver: () => this.#input.length > 0 || this.#isInputEnded };
-    }
-    if (this.#input.length > 0) {
-      const bytes = this.#input;
-      this.#input = emptyBytes;
-      return bytes;
-    }
-    // In a terminal, the end of the input only applies to the command that is reading. The shell continues to read
-    // after that.
-    if (this.#tty !== null) this.#isInputEnded = false;
-    return null;
+    const hasArrived = (): boolean => this.#input.length > 0 || this.#isInputEnded;
+    while (!hasArrived()) yield { isOver: hasArrived };
+    return this.#input.shift() ?? null;
   }
 
   /**
@@ -127,7 +132,7 @@ export class SimulatedShell implements Program {
     const isTerminal = this.#tty !== null;
     return {
       *write(chunk) {
-        const bytes = isTerminal ? withReturns(bytesOf(chunk)) : bytesOf(chunk);
+        const bytes = isTerminal ? withCarriageReturns(bytesOf(chunk)) : bytesOf(chunk);
         for (let at = 0; at < bytes.length; at += sessionChunkBytesMax) {
           if (output.length > 0) yield { isOver: () => output.length === 0 };
           output.push({ type: isTerminal ? 'stdout' : stream, bytes: bytes.slice(at, at + sessionChunkBytesMax) });
@@ -157,23 +162,7 @@ export class SimulatedShell implements Program {
 }
 
 function* run(shell: Interpreter, command: readonly string[]): Task<number> {
-  try {
-    return yield* shell.runAlone(command);
-  } catch (error) {
-    // Ctrl-C can also arrive while an error message waits for the client.
-    if (error instanceof Interrupted) return interruptedExitCode;
-    throw error;
-  }
-}
-
-function withReturns(bytes: Uint8Array): Uint8Array {
-  const count = bytes.reduce((sum, byte) => sum + (byte === newline ? 1 : 0), 0);
-  if (count === 0) return bytes;
-  const shown = new Uint8Array(bytes.length + count);
-  let at = 0;
-  for (const byte of bytes) {
-    if (byte === newline) shown[at++] = carriageReturn;
-    shown[at++] = byte;
-  }
-  return shown;
+  const exitCode = yield* shell.runAlone(command);
+  if (exitCode === notFoundExitCode && shell.machine.tty) yield* shell.streams.stderr.write(simulatedAdvice);
+  return exitCode;
 }

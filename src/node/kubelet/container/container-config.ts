@@ -4,7 +4,13 @@
  */
 import { annotationsOf, controllerOf, nameOf, namespaceOf, uidOf } from '../../../kubernetes/api/object-meta.ts';
 import { milliValueOf, parseQuantity, type Quantity, valueOf } from '../../../kubernetes/api/quantity.ts';
-import type { Container, Pod, ResourceRequirements, VolumeMount } from '../../../kubernetes/kinds/pod/types.ts';
+import type {
+  Container,
+  EphemeralContainer,
+  Pod,
+  ResourceRequirements,
+  VolumeMount,
+} from '../../../kubernetes/kinds/pod/types.ts';
 import type { Volume } from '../../../kubernetes/kinds/pod/volume-types.ts';
 import type { ContainerConfig, Mount, MountedImage } from '../../../kubernetes/protocol/runtime.ts';
 import type { PodScope } from '../context/pod-context.ts';
@@ -74,6 +80,7 @@ export function containerConfigOf(
     parts.map((part) => expand(part, (name) => values.get(name)));
   const rights = privilegesOf(spec, scope.pod);
   const cpuRequestMillis = cpuRequestOf(spec.resources ?? {});
+  const { targetContainerName = '' }: EphemeralContainer = spec;
   const config: ContainerConfig = {
     name: spec.name,
     attempt,
@@ -91,6 +98,7 @@ export function containerConfigOf(
     stdin: spec.stdin === true,
     stdinOnce: spec.stdinOnce === true,
     tty: spec.tty === true,
+    ...(targetContainerName === '' ? {} : { targetContainerName }),
     terminationMessagePath: spec.terminationMessagePath ?? defaultTerminationMessagePath,
     terminationMessagePolicy: spec.terminationMessagePolicy ?? 'File',
   };

@@ -48,6 +48,8 @@ interface Container {
   readonly folder: string;
   readonly image: StoredImage;
   readonly binds: readonly BindMount[];
+  /** The id of its first process in the namespaces of the node, while it runs. */
+  pid: number | null;
   /** The folders of its cgroup, once it has started. */
   cgroup: { readonly memory: string; readonly cpu: string } | null;
 }
@@ -160,7 +162,13 @@ export class LinuxContainers implements ProgramRuntime {
     const placed = await bindParts(node, join(folder, 'parts'), found);
     const declared = await makeImageVolumes(node, join(folder, 'volumes'), image, placed);
     const binds = await makeContainerRoot(folder, image.root, files, placed);
-    this.#containers.set(container, { folder, image, binds: [...binds, ...placed, ...declared], cgroup: null });
+    this.#containers.set(container, {
+      folder,
+      image,
+      binds: [...binds, ...placed, ...declared],
+      pid: null,
+      cgroup: null,
+    });
   }
 
   async removeFolder(container: string): Promise<void> {
@@ -194,7 +202,7 @@ export class LinuxContainers implements ProgramRuntime {
       hostname: spec.hostname,
       binds: container.binds,
       sharedMemory: place.sharedMemory,
-      namespaces: place,
+      namespaces: { ...place, pid: this.#pidNamespaceOf(place, linux.target) },
       cgroup: isInUserNamespace() ? null : `${this.#node.cgroup}/${spec.container}`,
       limits: { ...linux, memoryLimitBytes: spec.memoryLimitBytes },
       counted: countedBy(this.#node),
@@ -239,6 +247,17 @@ export class LinuxContainers implements ProgramRuntime {
     this.#node?.close();
   }
 
+  /** Returns the process namespace for a new container. Throws if it must join one that does not exist. */
+  #pidNamespaceOf(
+    place: PodPlace,
+    target: Extract<ProgramSpec, { type: 'containers' }>['linux']['target'],
+  ): string | null {
+    if (target === undefined || place.pid !== 'own') return place.pid;
+    const pid = this.#containers.get(target.container ?? '')?.pid ?? null;
+    if (pid === null) throw new Error(`the target container "${target.name}" is not running`);
+    return `/proc/${pid}/ns/pid`;
+  }
+
   #processOf(spec: ProgramSpec, rights: ContainerPrivileges, { config, root }: StoredImage): ProcessPlan {
     const { command, args, env, hostname, workingDirectory, tty } = spec;
     const argv = spec.image === null ? command : commandLineOf(config, { command, args });
@@ -267,10 +286,12 @@ export class LinuxContainers implements ProgramRuntime {
       textOf(node.pathOf(join('/sys/fs/cgroup', container.cgroup?.[kind] ?? 'none', name)));
     return {
       onStart: (pid) => {
+        container.pid = pid;
         if (isInUserNamespace()) return;
         container.cgroup = cgroupFolders(textOf(node.pathOf(`/proc/${pid}/cgroup`)));
       },
       onExit: async () => {
+        container.pid = null;
         const events = file('memory', 'memory.oom_control') + file('memory', 'memory.events');
         // Other processes can remain if they are not in a process namespace of the container.
         await node.run('runc --root "$1" delete --force "$2"', [this.#runcRoot(), id]).catch(() => {});

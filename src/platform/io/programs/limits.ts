@@ -23,3 +23,5 @@ export const openFoldersMax = 256;
 
 /** A worker whose module blocks, or waits at its top level, counts as started after this time. */
 export const firstTurnWaitMs = 2_000;
+/** The input that a terminal accepts before its program reads it. */
+export const typeaheadBytesMax = 64 * 1024;

@@ -5,13 +5,15 @@
 
 import type { ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
+import { emptyBytes } from '../../../base/bytes.ts';
 import type { ProgramLimits } from '../../../runtime/ports/programs-port.ts';
 import { signalTree, startTree } from '../../system/processes.ts';
 import { system } from '../../system/system.ts';
 import { ChildStreams } from './child-streams.ts';
 import { type Guard, markVariable } from './guard.ts';
 import type { ProcessTable } from './process-table.ts';
-import { exitCodes, type Program, type ProgramListener, type ProgramUsage } from './program.ts';
+import { exitCodes, type ProgramListener, type ProgramUsage } from './program.ts';
+import type { ForegroundProgram } from './terminal-program.ts';
 
 export interface ProcessProgramOptions {
   readonly argv: readonly string[];
@@ -37,7 +39,7 @@ const listenErrors =
 /** How long output can follow the exit of a program, if its descendants cannot be ended. */
 const lastOutputMs = 1_000;
 
-export class ProcessProgram implements Program {
+export class ProcessProgram implements ForegroundProgram {
   readonly #options: ProcessProgramOptions;
   readonly #child: ChildProcess;
   readonly #streams: ChildStreams;
@@ -86,12 +88,21 @@ export class ProcessProgram implements Program {
     if (signal === 'SIGKILL') this.#options.table.killMarked(this.#group);
   }
 
+  interrupt(): void {
+    if (this.#group !== 0 && !this.#hasEnded) signalTree(this.#child, 'SIGINT');
+  }
+
+  /** A pipe can end only once, so this also ends the input of a shell that has started the reader. */
+  endOfFile(): void {
+    this.write(emptyBytes, true, () => {});
+  }
+
   limit({ memoryLimitBytes }: ProgramLimits): void {
     this.#options.table.limit(this.#group, memoryLimitBytes);
   }
 
   resize(): void {
-    // The process has no terminal, so there is nothing to resize.
+    // The process has no kernel terminal, so there is nothing to resize.
   }
 
   async usage(): Promise<ProgramUsage | null> {

@@ -1,7 +1,7 @@
 /** Runs the programs of the type `process`: programs of this machine, with the privileges of its user. */
 
 import { existsSync, mkdirSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { basename, delimiter, join } from 'node:path';
 import { threadId } from 'node:worker_threads';
 import { defaultServiceNetwork } from '../../../base/service-network.ts';
 import type { MountedImage, ProgramSpec, SandboxSpec } from '../../../runtime/ports/programs-port.ts';
@@ -16,8 +16,17 @@ import { ProcessProgram, sharedPortsAdvice } from './process-program.ts';
 import { ProcessTable } from './process-table.ts';
 import type { Program, ProgramListener } from './program.ts';
 import type { FoundImage, MakeFolder, NodeParts, ProgramRuntime } from './program-runtime.ts';
+import { startWithTerminal } from './terminal-program.ts';
 
 const note = 'The runtime "process" runs programs of the machine: the image is a name only.';
+
+/** The options that make a shell interactive although its streams are pipes, without job control and line editing. */
+const interactiveOptions = new Map([
+  ['sh', ['-i', '+m']],
+  ['ash', ['-i', '+m']],
+  ['dash', ['-i', '+m']],
+  ['bash', ['--noediting', '-i', '+m']],
+]);
 
 export class ProcessRuntime implements ProgramRuntime {
   readonly #node: NodeParts;
@@ -64,19 +73,17 @@ export class ProcessRuntime implements ProgramRuntime {
   }
 
   start(program: number, spec: ProgramSpec, listener: ProgramListener): Program {
-    const { container, command, args, stdin, memoryLimitBytes } = spec;
+    const { container, stdin, tty, memoryLimitBytes } = spec;
     const { folders, guard } = this.#node;
-    const argv = [...command, ...args];
-    if (argv.length === 0) throw new Error('the runtime "process" starts programs of the machine: name one as command');
+    const [name = '', ...rest] = commandLineOf(spec);
     const root = folders.root(container);
     const own = withoutOuterServices(environmentOf(spec, searchPath(), root));
     const env = { ...systemVariables(), ...this.#addresses(), ...own };
     const workingDirectory = ContainerPath.of(spec.workingDirectory).below(root);
     if (!existsSync(workingDirectory))
       throw new Error(`chdir to cwd ("${spec.workingDirectory}") set in config failed`);
-    const [name = '', ...rest] = argv;
     this.#sharePorts(spec);
-    return new ProcessProgram({
+    const options = {
       argv: [inRoot(name, root, env['PATH'] ?? ''), ...rest],
       env,
       workingDirectory,
@@ -85,8 +92,8 @@ export class ProcessRuntime implements ProgramRuntime {
       mark: `${folders.base()}/${program}`,
       guard: guard(),
       table: this.#table,
-      listener,
-    });
+    };
+    return startWithTerminal(tty, listener, (told) => new ProcessProgram({ ...options, listener: told }));
   }
 
   read(container: string, path: string, bytesMax: number): string {
@@ -114,6 +121,14 @@ export class ProcessRuntime implements ProgramRuntime {
     const { nameServer } = this.#node.settings;
     return nameServer === undefined ? {} : { THREEMASTER_DNS: `${nameServer.address}:${nameServer.port}` };
   }
+}
+
+/** Returns the command line of a program. An interactive container without a command gets a shell. */
+function commandLineOf({ command, args, stdin, tty }: ProgramSpec): readonly string[] {
+  const [name = stdin ? 'sh' : undefined, ...rest] = [...command, ...args];
+  if (name === undefined) throw new Error('the runtime "process" starts programs of the machine: name one as command');
+  const options = stdin && tty && rest.length === 0 ? interactiveOptions.get(basename(name)) : undefined;
+  return [name, ...(options ?? rest)];
 }
 
 /**

@@ -4,13 +4,14 @@ import { createRequire } from 'node:module';
 import { setTimeout as delay } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { type ResourceLimits, threadId, Worker } from 'node:worker_threads';
-import { ownBytes } from '../../../base/bytes.ts';
+import { emptyBytes, ownBytes } from '../../../base/bytes.ts';
 import type { ContainerBirth, FromContainer, ToContainer } from '../../../runtime/ports/container-thread.ts';
 import type { RouteChanges } from '../../../runtime/ports/routes.ts';
 import { portTable } from '../../system/port-mapping.ts';
 import { firstTurnWaitMs, killWaitMs, measureWaitMs, workerHeapMbMin } from './limits.ts';
-import { exitCodes, type Program, type ProgramListener, type ProgramUsage } from './program.ts';
+import { exitCodes, type ProgramListener, type ProgramUsage } from './program.ts';
 import type { SharedMemory } from './shared-memory.ts';
+import type { ForegroundProgram } from './terminal-program.ts';
 import { threadNanoseconds } from './thread-time.ts';
 import type { WorkerRoutes } from './worker-routes.ts';
 
@@ -31,7 +32,7 @@ const entry = '#workers/container';
 /** By default, V8 lets the young generation of each thread grow to 48 MB. A limit of memory allows more. */
 const youngGenerationMb = 4;
 
-export class WorkerProgram implements Program {
+export class WorkerProgram implements ForegroundProgram {
   readonly #worker: Worker;
   readonly #options: WorkerProgramOptions;
   readonly #outputBytes: Int32Array;
@@ -101,6 +102,14 @@ export class WorkerProgram implements Program {
     this.#isKilled = true;
     const impatient = setTimeout(() => void this.#worker.terminate(), killWaitMs);
     this.#worker.once('exit', () => clearTimeout(impatient));
+  }
+
+  interrupt(): void {
+    this.#tell({ type: 'interrupt' });
+  }
+
+  endOfFile(): void {
+    this.write(emptyBytes, false, () => {});
   }
 
   resize(columns: number, rows: number): void {

@@ -15,6 +15,7 @@ import { findImage } from './images.ts';
 import type { Program, ProgramListener } from './program.ts';
 import type { FindImage, FoundImage, MakeFolder, NodeParts, ProgramRuntime } from './program-runtime.ts';
 import { SharedMemory } from './shared-memory.ts';
+import { startWithTerminal } from './terminal-program.ts';
 import { WorkerProgram } from './worker-program.ts';
 
 /** The default PATH of a container, if neither its image nor its pod sets one. */
@@ -109,7 +110,7 @@ export class WorkerRuntime implements ProgramRuntime {
       const line = start.type === 'tool' ? argv : [start.type === 'builtIn' ? start.name : 'node', ...argv];
       layOutFiles(root, { 'proc/1/cmdline': line.join('\0') }, folders.mounts(container));
     }
-    return new WorkerProgram({
+    const options = {
       birth: {
         container,
         root,
@@ -131,8 +132,9 @@ export class WorkerRuntime implements ProgramRuntime {
       memory: this.#memory,
       routes,
       podUid,
-      listener: complaint === '' ? listener : { ...listener, startFailed: () => listener.startFailed(complaint) },
-    });
+    };
+    const told = complaint === '' ? listener : { ...listener, startFailed: () => listener.startFailed(complaint) };
+    return startWithTerminal(tty, told, (own) => new WorkerProgram({ ...options, listener: own }));
   }
 
   read(container: string, path: string, bytesMax: number): string {
