@@ -5,6 +5,7 @@
 import { writeFileSync } from 'node:fs';
 import * as faults from '../src/cluster/faults/core/limits.ts';
 import { faultPlanSchema } from '../src/cluster/faults/core/schema.ts';
+import { configSchemaText } from '../src/cluster/options/config-schema.ts';
 import { mastersMax } from '../src/cluster/options/core/control-plane.ts';
 import { nodesMax } from '../src/cluster/options/core/table.ts';
 import * as api from '../src/control-plane/apiserver/objects/limits.ts';
@@ -83,4 +84,5 @@ Each forwarded connection uses two file descriptors, so reaching the connection 
 if (process.argv[1]?.endsWith('limits.ts')) {
   writeFileSync('docs/reference/limits.md', limitsPage());
   writeFileSync('docs/fault-plan.schema.json', faultPlanSchemaText());
+  writeFileSync('docs/cluster.schema.json', configSchemaText());
 }

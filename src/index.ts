@@ -104,6 +104,7 @@ export {
   ClusterOptionsError,
   type LoadBalancerOptions,
   type RegistryOptions,
+  type StartOptions,
 } from './cluster/options/options.ts';
 export type { SchedulerOptions } from './cluster/options/scheduler-options.ts';
 export { type ProfileName, type TimingOptions, type TimingProfile, timingProfiles } from './cluster/options/timing.ts';

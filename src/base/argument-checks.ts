@@ -2,6 +2,7 @@
  * The one validator for what users pass: arguments of calls, options, flags and fault plans. Programs in JavaScript
  * can pass anything. A wrong value is found where it arrives, and the message names it.
  */
+import { nearestName } from './nearest-name.ts';
 
 /** What is wrong. `at` is the place in the value, such as `.metadata.name`, and empty for the value itself. */
 export interface Problem {
@@ -15,7 +16,20 @@ export interface Problem {
 }
 
 /** Returns what is wrong with a value, or null. */
-export type Check = (value: unknown) => Problem | null;
+export interface Check {
+  (value: unknown): Problem | null;
+  /** Accepts all JSON values that the check accepts, and perhaps more. Absent for any value. */
+  readonly schema?: Schema | undefined;
+}
+
+/** A JSON Schema. */
+export interface Schema {
+  readonly type?: string | readonly string[];
+  readonly properties?: Readonly<Record<string, Schema>>;
+  readonly additionalProperties?: Schema | false;
+  readonly items?: Schema;
+  readonly [keyword: string]: unknown;
+}
 
 /** A program has passed a wrong value. The message says what was expected. */
 export class ArgumentError extends TypeError {
@@ -26,23 +40,32 @@ const shownCharactersMax = 80;
 /** Messages with more levels cannot be encoded. */
 const levelsMax = 1_000;
 
-export function accepting(expected: string, isRight: (value: unknown) => boolean): Check {
-  return (value) => (isRight(value) ? null : { at: '', expected, value });
+export function withSchema(schema: Schema | undefined, check: (value: unknown) => Problem | null): Check {
+  return Object.assign(check, { schema });
+}
+
+export function accepting(expected: string, isRight: (value: unknown) => boolean, schema?: Schema): Check {
+  return withSchema(schema, (value) => (isRight(value) ? null : { at: '', expected, value }));
 }
 
 /** `expected` describes the text, with an example if possible. */
 export function text(expected = 'a string'): Check {
-  return accepting(expected, (value) => typeof value === 'string');
+  return accepting(expected, (value) => typeof value === 'string', { type: 'string' });
 }
 
-export const number: Check = accepting('a number', (value) => typeof value === 'number' && !Number.isNaN(value));
-export const trueOrFalse: Check = accepting('true or false', (value) => typeof value === 'boolean');
+export const number: Check = accepting('a number', (value) => typeof value === 'number' && !Number.isNaN(value), {
+  type: 'number',
+});
+export const trueOrFalse: Check = accepting('true or false', (value) => typeof value === 'boolean', {
+  type: 'boolean',
+});
 export const callback: Check = accepting('a function', (value) => typeof value === 'function');
 export const bytes: Check = accepting('a Uint8Array', (value) => value instanceof Uint8Array);
 export const anything: Check = () => null;
 export const pathOrUrl: Check = accepting(
   'a path or a URL',
   (value) => typeof value === 'string' || Object.prototype.toString.call(value) === '[object URL]',
+  { type: 'string' },
 );
 
 export function wholeNumber(min: number, max: number): Check {
@@ -63,26 +86,28 @@ export interface Bounds {
 
 export function numberWithin(expected: string, bounds: Bounds): Check {
   const { type, minimum = -Infinity, exclusiveMinimum, maximum = Infinity } = bounds;
-  return accepting(expected, (value) => {
+  const isWithin = (value: unknown): boolean => {
     if (typeof value !== 'number' || (type === 'integer' && !Number.isSafeInteger(value))) return false;
     return value >= minimum && value <= maximum && (exclusiveMinimum === undefined || value > exclusiveMinimum);
-  });
+  };
+  return accepting(expected, isWithin, { type: 'number', ...bounds });
 }
 
 export function textMatching(pattern: RegExp, expected: string): Check {
-  return accepting(expected, (value) => typeof value === 'string' && pattern.test(value));
+  const schema = { type: 'string', pattern: pattern.source };
+  return accepting(expected, (value) => typeof value === 'string' && pattern.test(value), schema);
 }
 
 export function exactly(wanted: boolean | null): Check {
-  return accepting(String(wanted), (value) => value === wanted);
+  return accepting(String(wanted), (value) => value === wanted, { const: wanted });
 }
 
 /** Keeps a wrong value out of the message. */
 export function secret(check: Check): Check {
-  return (value) => {
+  return withSchema(check.schema, (value) => {
     const problem = check(value);
     return problem === null ? null : { isSecret: true, ...problem };
-  };
+  });
 }
 
 /** Accepts what actors can send to each other. */
@@ -92,35 +117,36 @@ export const plainData: Check = (value) => {
 };
 
 export function object(expected = 'an object'): Check {
-  return accepting(expected, isObject);
+  return accepting(expected, isObject, { type: 'object' });
 }
 
 /** Accepts one of these texts. */
 export function oneOf(...texts: readonly string[]): Check {
   const expected = texts.length > 2 ? `one of ${texts.join(', ')}` : texts.map((each) => `"${each}"`).join(' or ');
-  return accepting(expected, (value) => texts.includes(value as string));
+  return accepting(expected, (value) => texts.includes(value as string), { enum: texts });
 }
 
 /** Accepts a value that one of the checks accepts. */
 export function either(expected: string, ...checks: readonly Check[]): Check {
-  return accepting(expected, (value) => checks.some((check) => check(value) === null));
+  return accepting(expected, (value) => checks.some((check) => check(value) === null), { anyOf: checks.map(schemaOf) });
 }
 
 export function optional(check: Check): Check {
-  return (value) => (value === undefined ? null : check(value));
+  return withSchema(check.schema, (value) => (value === undefined ? null : check(value)));
 }
 
 /** Accepts an object whose fields are right. Other fields can have any value. */
 export function fields(checks: Readonly<Record<string, Check>>, expected = 'an object'): Check {
   const entries = Object.entries(checks).map(([name, check]) => ({ name, check }));
-  return (value) => {
+  const properties = Object.fromEntries(entries.map(({ name, check }) => [name, schemaOf(check)]));
+  return withSchema({ type: 'object', properties }, (value) => {
     if (!isObject(value)) return { at: '', expected, value };
     for (const { name, check } of entries) {
       const problem = check((value as Readonly<Record<string, unknown>>)[name]);
       if (problem !== null) return { ...problem, at: `.${name}${problem.at}` };
     }
     return null;
-  };
+  });
 }
 
 type Checks = Readonly<Record<string, Check>>;
@@ -130,10 +156,11 @@ export function exactFields(required: Checks, optionals: Checks = {}, expected =
   const others = Object.entries(optionals).map(([name, check]) => [name, optional(check)]);
   const check = fields({ ...required, ...Object.fromEntries(others) }, expected);
   const known = [...Object.keys(required), ...Object.keys(optionals)];
-  return (value) => {
+  const needed = Object.keys(required).length === 0 ? {} : { required: Object.keys(required) };
+  return withSchema({ ...check.schema, ...needed, additionalProperties: false }, (value) => {
     const unknown = isObject(value) ? Object.keys(value).find((name) => !known.includes(name)) : undefined;
     return unknown === undefined ? check(value) : { at: `.${unknown}`, expected, value: undefined, known };
-  };
+  });
 }
 
 /** Accepts undefined, and an object with any of these fields and no others. */
@@ -143,25 +170,25 @@ export function options(checks: Checks): Check {
 
 /** Accepts an object with any field names. */
 export function recordOf(check: Check, expected = 'an object'): Check {
-  return (value) => {
+  return withSchema({ type: 'object', additionalProperties: schemaOf(check) }, (value) => {
     if (!isObject(value)) return { at: '', expected, value };
     for (const [name, inner] of Object.entries(value as object)) {
       const problem = check(inner);
       if (problem !== null) return { ...problem, at: `[${JSON.stringify(name)}]${problem.at}` };
     }
     return null;
-  };
+  });
 }
 
 export function listOf(check: Check, expected = 'a list'): Check {
-  return (value) => {
+  return withSchema({ type: 'array', items: schemaOf(check) }, (value) => {
     if (!Array.isArray(value)) return { at: '', expected, value };
     for (const [index, inner] of value.entries()) {
       const problem = check(inner);
       if (problem !== null) return { ...problem, at: `[${index}]${problem.at}` };
     }
     return null;
-  };
+  });
 }
 
 /** Accepts a list with `min` to `max` items. Its problem is always that of the list as a whole. */
@@ -170,7 +197,12 @@ export function listBetween(min: number, max: number, item: Check, expected = 'a
   return accepting(
     expected,
     (value) => Array.isArray(value) && value.length >= min && value.length <= max && items(value) === null,
+    { ...items.schema, minItems: min, maxItems: max },
   );
+}
+
+function schemaOf({ schema = {} }: Check): Schema {
+  return schema;
 }
 
 /** Returns in words what a check accepts. The check must refuse undefined. */
@@ -196,7 +228,9 @@ function problemIn(value: unknown, level: number): unknown {
 export function describeProblem(name: string, { at, expected, value, known, isSecret }: Problem): string {
   const place = name === '' ? at.slice(1) || 'the options' : `${name}${at}`;
   if (known === undefined) return `${place} must be ${expected}${isSecret ? '' : `, not ${shown(value)}`}`;
-  return `unknown option ${place}; ${known.length === 0 ? 'there are none' : `the options are ${known.join(', ')}`}`;
+  if (known.length === 0) return `unknown option ${place}; there are none`;
+  const nearest = nearestName(at.slice(at.lastIndexOf('.') + 1), known);
+  return `unknown option ${place}; the options are ${known.join(', ')}${nearest ? `. Did you mean ${nearest}?` : ''}`;
 }
 
 /** Returns the sentence about what is wrong with a value, or null. */

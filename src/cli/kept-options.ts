@@ -1,5 +1,6 @@
 /** The options that a cluster keeps for its next start. */
 import { resolve } from 'node:path';
+import { type MasterGroup, mastersOf } from '../cluster/options/core/control-plane.ts';
 import { collect, type NamesWith, type Rows } from '../cluster/options/core/row.ts';
 import { startOptions } from '../cluster/options/core/table.ts';
 import { clusterWideOptions } from '../cluster/options/join-options.ts';
@@ -9,10 +10,14 @@ type Transient = NamesWith<typeof startOptions, { flag: { isTransient: true } }>
 type Defaults = Required<Pick<StartRequest, 'masters' | 'nodes' | 'profile'>>;
 type Kept = Omit<StartRequest, Transient | 'join' | 'dataDirectory' | 'kubeconfigFile'>;
 
-/** Paths are absolute. An option that was removed is absent, and so are newer options in files of earlier versions. */
+/**
+ * Paths are absolute. An option that was removed is absent, and so are newer options in files of earlier versions. A
+ * config file can add any option of the library.
+ */
 export type KeptOptions = Defaults & { readonly [Name in keyof Kept]?: NonNullable<Kept[Name]> } & {
   /** The API of the cluster that this machine has joined. Absent if it has started the cluster. */
   readonly joined?: string;
+  readonly controlPlane?: readonly MasterGroup[];
   /** Null if the data is lost when the process ends. */
   readonly dataDirectory: string | null;
   readonly kubeconfigFile: string | null;
@@ -24,15 +29,24 @@ type Values = Readonly<Record<string, unknown>>;
 
 /** Returns the options of the command line. Missing ones come from the last start, or else from the defaults. */
 export function keptOptions(request: StartRequest, earlier: KeptOptions | undefined): KeptOptions {
-  const former = request.join === undefined ? earlier : ownOptions(earlier);
-  const chosen: Values = { ...defaults, ...former, ...withAbsolutePaths(startOptions, request) };
-  const kept = collect(startOptions, ({ flag }, name) => {
-    const isRemoved = chosen[name] === null || chosen[name] === false || chosen[name] === '';
-    return isRemoved || flag?.isTransient ? undefined : chosen[name];
+  const chosen: Values = { ...defaults, ...inherited(request, earlier), ...withAbsolutePaths(startOptions, request) };
+  const kept = collect(startOptions, (row, name) => {
+    const isRemoved = chosen[name] === null || chosen[name] === '' || (chosen[name] === false && row.default === false);
+    return isRemoved || row.flag?.isTransient ? undefined : chosen[name];
   });
+  const masters = request.masters ?? mastersOf(kept).length;
   const server = request.join?.server ?? earlier?.joined;
   const joined = server === undefined ? {} : { joined: server };
-  return { dataDirectory: null, kubeconfigFile: null, ...joined, ...kept } as KeptOptions;
+  return { dataDirectory: null, kubeconfigFile: null, ...joined, ...kept, masters } as KeptOptions;
+}
+
+/** Returns the options of the last start that apply to this one. */
+function inherited({ join, config }: StartRequest, earlier: KeptOptions | undefined): Values | undefined {
+  if (join !== undefined) return ownOptions(earlier);
+  if (config === undefined || earlier === undefined) return earlier;
+  // A file describes the whole cluster. But if it does not say where the data is, the data must not be left behind.
+  const { dataDirectory, etcd, kubeconfigFile } = earlier;
+  return { dataDirectory, etcd, kubeconfigFile };
 }
 
 /** Returns the options with which a machine joins: its earlier ones, without those that the cluster decides. */
@@ -50,7 +64,13 @@ function withAbsolutePaths(rows: Rows, values: Values): Values {
   return collect(rows, ({ isPath, fieldFlags }, name) => {
     const value = values[name];
     if (!value) return value;
-    if (fieldFlags !== undefined) return withAbsolutePaths(fieldFlags, value as Values);
-    return isPath ? resolve(value as string) : value;
+    if (fieldFlags !== undefined) return { ...value, ...withAbsolutePaths(fieldFlags, value as Values) };
+    if (!isPath) return value;
+    return Array.isArray(value) ? value.map(absolute) : absolute(value);
   });
+}
+
+/** A config file can have a manifest in the place of its path. */
+function absolute(value: unknown): unknown {
+  return typeof value === 'string' && !value.includes('\n') ? resolve(value) : value;
 }

@@ -66,7 +66,10 @@ export async function register(
   }
 }
 
-/** Updates the numbers of masters and nodes, which can have changed since the start. */
+/** Updates the masters and the number of nodes, which can have changed since the start. */
 export function asItIs(options: KeptOptions, cluster: Cluster): KeptOptions {
-  return { ...options, masters: cluster.masters().length, nodes: cluster.inspection.ungroupedNodes() };
+  const { inspection } = cluster;
+  const masters = cluster.masters().map((name) => inspection.roster.optionsOf(name));
+  const counted = { ...options, masters: masters.length, nodes: inspection.ungroupedNodes() };
+  return options.controlPlane === undefined ? counted : { ...counted, controlPlane: masters };
 }

@@ -1,6 +1,7 @@
 /** Parses the command line, and runs the command. */
 
 import { readFileSync } from 'node:fs';
+import { withConfig } from './config.ts';
 import {
   type CommandContext,
   control,
@@ -65,7 +66,9 @@ async function carryOut(invocation: Invocation, detach: Start): Promise<number> 
       process.title = titleOf(invocation.name);
       const start = invocation.isDetached ? detach : startHere;
       const request = { ...tokenOfEnvironment(process.env), ...invocation.request };
-      return start(surroundings, { name: invocation.name, request }, invocation.output);
+      const order = await withConfig({ name: invocation.name, request }, invocation.isUnnamed === true);
+      process.title = titleOf(order.name);
+      return start(surroundings, order, invocation.output);
     }
     case 'serve':
       return serveDetached(surroundings);

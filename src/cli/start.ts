@@ -4,24 +4,23 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { exportLine } from '../base/shell-word.ts';
 import type { EtcdAccess } from '../cluster/access.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import { clusterOptions } from '../cluster/options/core/table.ts';
-import type { ClusterOptions } from '../cluster/options/options.ts';
+import { simulatesPods } from '../cluster/options/machines.ts';
 import { logLine, plainLine, warningSink } from '../cluster/reports/log-lines.ts';
 import { mastersIn } from '../platform/data-directory/data-folder.ts';
 import { checkFile } from '../platform/data-directory/kubeconfig-file.ts';
 import { ownProcess } from '../platform/data-directory/process-identity.ts';
 import { lockFolder } from '../platform/data-directory/process-lock.ts';
 import { obstacleToContainers } from '../platform/io/linux/node-namespaces.ts';
-import { readTextFile } from '../platform/io/text-file.ts';
 import { userShell } from '../platform/system/user-shell.ts';
 import { CommandError } from './command-error.ts';
 import type { CommandContext } from './control.ts';
 import type { OutputFormat, StartRequest } from './core/invocation.ts';
+import { simulatedPodsText } from './core/reports.ts';
 import { EndSignals, exitCodeOf } from './end-signals.ts';
-import { readEtcdOptions } from './etcd-files.ts';
 import type { Home } from './home.ts';
 import { checkKeptDirectory } from './kept-directory.ts';
-import { type KeptOptions, keptOptions, transientOptions } from './kept-options.ts';
+import { type KeptOptions, keptOptions } from './kept-options.ts';
+import { libraryOptions } from './library-options.ts';
 import { asItIs, type Registration, register } from './registration.ts';
 import { beginRespawn, respawnWhenQuiet } from './standby/respawn.ts';
 import { startOrJoin } from './start-or-join.ts';
@@ -36,6 +35,8 @@ export interface Started {
   readonly pid: number;
   readonly masters: number;
   readonly nodes: number;
+  /** The nodes run no programs, unless a pod has a RuntimeClass. */
+  readonly simulatesPods: boolean;
   readonly url: string;
   /** The address of the image registry, or null. */
   readonly registry: string | null;
@@ -127,7 +128,7 @@ export async function serve(
     progress(`starting cluster ${name}: ${count(options.masters, 'master')}, ${count(options.nodes, 'node')}`);
     const obstacle = options.runtime === 'containers' ? obstacleToContainers() : null;
     if (obstacle !== null) progress(`warning: the pods will not start: ${obstacle}`);
-    const all = { name, log, progress, ...(await libraryOptions(options)), ...transientOptions(request) };
+    const all = { name, log, progress, ...(await libraryOptions(options, request)) };
     await home.writeIfSpace(name, { options, running: null, starting: ownProcess() });
     const cluster = await startUnlessEnded(() => startOrJoin({ home, name, request, kept: options }, all), signals);
     if (cluster === null) {
@@ -135,7 +136,6 @@ export async function serve(
       return exitCodeOf(await signals.asked);
     }
     const startMs = Math.round(performance.now() - beganMs);
-    await publishAll(cluster, options);
     await runUntilStopped({ home, name, options, cluster, signals }, (pid) => {
       isRegistered = true;
       const { url, registry, etcd } = cluster.access;
@@ -147,6 +147,7 @@ export async function serve(
         pid,
         masters,
         nodes,
+        simulatesPods: cluster.nodes().length > 0 && simulatesPods(cluster.inspection.options),
         url,
         registry,
         etcd,
@@ -163,16 +164,6 @@ export async function serve(
     }
     await locked.lock.release();
     if (!isRegistered && earlier === null) await home.remove(name);
-  }
-}
-
-/** Publishes the Services. Stops the cluster if a port is taken, because the user asked for these ports. */
-async function publishAll(cluster: Cluster, { publish = [] }: KeptOptions): Promise<void> {
-  try {
-    for (const { service, ...place } of publish) await cluster.publish(service, place);
-  } catch (error) {
-    await cluster.stop();
-    throw error;
   }
 }
 
@@ -211,30 +202,13 @@ async function withMastersHeld(options: KeptOptions, { masters }: StartRequest):
   return { ...options, masters: masters ?? held ?? options.masters };
 }
 
-/** Returns the options for `Cluster.start`, with the content of the files that they name. */
-async function libraryOptions(kept: KeptOptions): Promise<ClusterOptions> {
-  const { registry, dataDirectory, etcd, stagesFile, ...others } = kept;
-  const inLibrary = Object.entries(others).filter(([name]) => Object.hasOwn(clusterOptions, name));
-  return {
-    ...(Object.fromEntries(inLibrary) as typeof others),
-    ...(registry === undefined ? {} : { registry: typeof registry === 'number' ? { port: registry } : registry }),
-    ...(dataDirectory === null ? {} : { dataDirectory }),
-    ...(etcd === undefined ? {} : { etcd: await readEtcdOptions(etcd) }),
-    ...(stagesFile === undefined ? {} : { stages: await readStages(stagesFile) }),
-  };
-}
-
-function readStages(path: string): Promise<string> {
-  return readTextFile(path).catch((error: Error) => {
-    throw new CommandError(`cannot read the --stages file: ${error.message}`);
-  });
-}
-
-export function startedText({ name, startMs, masters, nodes, kubeconfig, url, registry, etcd }: Started): string {
+export function startedText(started: Started): string {
+  const { name, startMs, masters, nodes, kubeconfig, url, registry, etcd } = started;
   return [
     `cluster ${name} is ready after ${startMs} ms: ${count(masters, 'master')}, ${count(nodes, 'node')}, ${url}`,
     `  ${exportLine({ KUBECONFIG: kubeconfig }, userShell())}`,
     '  kubectl get nodes',
+    ...(started.simulatesPods ? [`Pods are ${simulatedPodsText}`] : []),
     ...(registry === null ? [] : [`The image registry is at ${registry}`]),
     ...(etcd === null ? [] : etcdText(etcd)),
   ].join('\n');

@@ -48,7 +48,7 @@ import type { MasterOptions } from './options/core/control-plane.ts';
 import { needed } from './options/environment.ts';
 import type { JoinOptions } from './options/join-options.ts';
 import type { Manifest } from './options/manifest.ts';
-import { type ClusterOptions, ClusterOptionsError } from './options/options.ts';
+import { type ClusterOptions, ClusterOptionsError, type StartOptions } from './options/options.ts';
 import type { RecoveryOptions, RecoveryReport, SavedSnapshot } from './recovery/core/recovery-report.ts';
 import { recoverRunning } from './recovery/recover.ts';
 import { readActors } from './reports/actors.ts';
@@ -92,7 +92,7 @@ export class Cluster implements AsyncDisposable {
    * fails, everything that was already started is stopped.
    * @example await using cluster = await Cluster.start({ masters: 3, nodes: 2 });
    */
-  static async start(options: ClusterOptions = {}): Promise<Cluster> {
+  static async start(options: StartOptions = {}): Promise<Cluster> {
     return Cluster.startOn(Cluster.#platform(), options);
   }
 

@@ -10,7 +10,7 @@ import { join, parse, relative } from 'node:path';
 import { type RunnerTask, type TestAPI, test, vi } from 'vitest';
 import { callback, either, exactFields, numberFrom, oneOf, text } from '../base/argument-checks.ts';
 import { timerDelayMs } from '../base/timer-limit.ts';
-import { type ClusterOptions, checkAgainstTable } from '../cluster/options/options.ts';
+import { checkStartOptions, type StartOptions } from '../cluster/options/options.ts';
 import { requireOption } from '../cluster/options/options-error.ts';
 import { Cluster } from '../platform/cluster/node-platform.ts';
 import { checkArguments } from './common/argument-checks.ts';
@@ -42,10 +42,10 @@ const timeoutMsOfVitest = 5_000;
  * @example const test = clusterTest({ masters: 3, simulated: { seed: 1 } });
  */
 export function clusterTest(
-  options: ClusterOptions = {},
+  options: StartOptions = {},
   testOptions: ClusterTestOptions = {},
 ): TestAPI<ClusterFixtures> {
-  checkAgainstTable(options);
+  checkStartOptions(options);
   requireOption('', exactFields({}, { scope: oneOf('test', 'file'), timeoutMs: numberFrom(0) }), testOptions);
   const { scope = 'test', timeoutMs: wantedMs = configuredTimeoutMs() } = testOptions;
   const timeoutMs = timerDelayMs(wantedMs);

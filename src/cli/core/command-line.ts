@@ -187,9 +187,10 @@ function addStart(program: Command, take: Take): void {
       'start a cluster and run until Ctrl-C, or with --detach, return when it is ready. An existing cluster restarts with its previous options',
     )
     .option('--detach', 'return when the cluster is ready, and keep it running in the background', false)
-    .action(({ name, output, detach }: Common & { readonly detach: boolean }) =>
-      take({ type: 'start', name, output, isDetached: detach, request: request() }),
-    );
+    .action(({ name, output, detach }: Common & { readonly detach: boolean }) => {
+      const isUnnamed = request().config !== undefined && start.getOptionValueSource('name') === 'default';
+      take({ type: 'start', name, output, isDetached: detach, request: request(), ...(isUnnamed && { isUnnamed }) });
+    });
 }
 
 interface PushOptions extends Common {

@@ -14,7 +14,8 @@ export const commandGroups: Groups = {
 };
 
 export const startFlagGroups: Groups = {
-  'The cluster:': 'name masters nodes node-group dedicated-threads detach kubeconfig port token output help',
+  'The cluster:':
+    'config name masters nodes node-group apply dedicated-threads detach kubeconfig port token output help',
   'Data:': 'data-dir cut-damaged-log',
   'The Kubernetes API:': 'emulated-version feature-gates runtime-config controllers',
   'Failover and Raft:': 'profile pre-vote check-quorum read-mode serve-fault-plans bug',

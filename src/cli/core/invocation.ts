@@ -79,6 +79,8 @@ export type Invocation =
       readonly name: string;
       readonly output: OutputFormat;
       readonly isDetached: boolean;
+      /** `name` is only the default, which the config file can replace. */
+      readonly isUnnamed?: true;
       readonly request: StartRequest;
     }
   /** The command of the detached process. It gets its options from its parent. */

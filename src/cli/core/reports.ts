@@ -52,6 +52,8 @@ export function listReport(clusters: readonly ClusterSummary[], command: string)
   return alignedColumns([['NAME', 'STATE', 'MASTERS', 'NODES', 'URL'], ...rows]);
 }
 
+export const simulatedPodsText = 'simulated; to run real programs, start with --runtime worker, process or containers';
+
 export function statusReport({ name, url, kubeconfig, status }: NamedStatus): string {
   const { leaders, term, commitIndex, revision, masters, nodes, machines = [], notes = [], deadLetters = 0 } = status;
   const members = [...masters, ...nodes].map((member) => [
@@ -65,6 +67,7 @@ export function statusReport({ name, url, kubeconfig, status }: NamedStatus): st
     `  address     ${url ?? '-'}`,
     `  kubeconfig  ${kubeconfig}`,
     `  store       ${storeText(status)}, term ${term}, commit index ${commitIndex}, revision ${revision}`,
+    ...(status.simulatesPods === true ? [`  pods        ${simulatedPodsText}`] : []),
     ...(deadLetters === 0
       ? []
       : [

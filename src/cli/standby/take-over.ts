@@ -24,8 +24,8 @@ export interface Wanted {
 export function wantedBy(call: Call, home: Home): Wanted | null {
   const invocation = parse(call.argv.slice(2));
   // A process that has just been killed keeps its locks for a moment. This process would be fast enough to find them.
-  const isWanted = invocation.type === 'demo' || (invocation.type === 'start' && !home.hasLock(invocation.name));
-  return isWanted ? { call, invocation } : null;
+  const isFree = invocation.type === 'start' && !invocation.isUnnamed && !home.hasLock(invocation.name);
+  return isFree || invocation.type === 'demo' ? { call, invocation } : null;
 }
 
 /** Resolves when the cluster has stopped. */

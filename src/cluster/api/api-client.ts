@@ -54,7 +54,8 @@ import type { ObjectChange } from '../actor-api/actor-api.ts';
 import { checkCalls } from '../actor-api/checked-calls.ts';
 import type { ActorCalls } from '../fabric/client-bridge.ts';
 import type { Fabric } from '../fabric/fabric.ts';
-import { type Manifest, readManifest } from '../options/manifest.ts';
+import type { Manifest } from '../options/manifest.ts';
+import { readObjects } from '../options/manifest-folders.ts';
 import { apiCalls } from './api-calls.ts';
 import { type ApiGate, openGate } from './api-gate.ts';
 import {
@@ -297,7 +298,8 @@ export class ApiClient {
   /**
    * Creates the objects of a manifest, or updates the fields that differ. Fields that an earlier manifest set and this
    * one does not have are removed. A manifest is YAML or JSON with one or more documents, given as the path of a file,
-   * a string or bytes. Resolves with a result for each object, in order. Rejects at the first error.
+   * a string or bytes. A folder stands for its kustomization, or else for the manifests directly in it. Resolves with a
+   * result for each object, in order. Rejects at the first error, and for a manifest without objects.
    * @example const [applied] = await cluster.api.apply('web.yaml', { validate: 'strict' });
    */
   async apply(manifest: Manifest, options: ApplyOptions = {}): Promise<Applied[]> {
@@ -309,7 +311,7 @@ export class ApiClient {
       send: (request: ApiRequest) => this.send(request, remainderOf(deadline)),
       newUid: () => newUid(this.#parts.random),
     };
-    for (const object of await readManifest(manifest, environment.os)) {
+    for (const object of await readObjects(manifest, environment.os)) {
       const info = await this.#kinds.find(findKindOf, object, deadline);
       applied.push(await applyObject(object, { info, ...client }, options));
     }

@@ -62,7 +62,10 @@ export async function applyObject(object: AnyObject, target: ApplyTarget, option
   const before = current.metadata.annotations?.[lastApplied];
   const removed = before === undefined ? {} : (makeMergePatch(readJson(before), treeOf(wanted)) as JsonObject);
   const body = mergePatches(removed, treeOf(remembered));
-  return applied(await send('patch', { name, body, patch: 'merge', parameters }), current, target);
+  // Admission adds items to the lists of a pod, which then cannot be replaced.
+  const isSamePod = object.apiVersion === 'v1' && object.kind === 'Pod' && !('spec' in removed);
+  const patch = isSamePod ? 'strategic' : 'merge';
+  return applied(await send('patch', { name, body, patch, parameters }), current, target);
 }
 
 function applied(response: ApiResponse, former: KubernetesObject | null, { environment }: ApplyTarget): Applied {

@@ -1,19 +1,11 @@
 /** Ports of this machine that lead to Services. The proxy of the machine listens at them. */
 import type { PublishedPort } from '../../node/network/service-routes.ts';
+import type { PublishOptions } from '../options/core/publish-request.ts';
 import type { OperatingSystem } from '../options/environment.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import { listenHost } from '../topology/names.ts';
 
-export interface PublishOptions {
-  /** The local port. Default, and for 0: any free port. */
-  readonly port?: number;
-  /** Default: 127.0.0.1, which other machines cannot reach. */
-  readonly address?: string;
-  /** The port of the Service, as a number or name. Default: its first port. */
-  readonly servicePort?: number | string;
-  /** Default: `default`. */
-  readonly namespace?: string;
-}
+export type { PublishOptions };
 
 /** A Service that is published on a local port. */
 export interface Published {

@@ -10,7 +10,14 @@ import { Bridge } from '../fabric/bridge.ts';
 import type { FabricEvents } from '../fabric/fabric.ts';
 import { hasPart, type MasterOptions, masterParts } from '../options/core/control-plane.ts';
 import { needed } from '../options/environment.ts';
-import { type CheckedOptions, type ClusterOptions, ClusterOptionsError, checkOptions } from '../options/options.ts';
+import {
+  type CheckedOptions,
+  type ClusterOptions,
+  ClusterOptionsError,
+  checkOptions,
+  checkStartOptions,
+  type StartOptions,
+} from '../options/options.ts';
 import type { DataFolder } from '../topology/data-folder.ts';
 import { foundersOf } from '../topology/masters.ts';
 import { firstMemberList, MemberList, type MemberListRecord } from '../topology/member-list.ts';
@@ -23,6 +30,7 @@ import type { Platform, StartVariant } from './platform.ts';
 import { OtherSize, restoreNodes, type Sizing } from './restore-nodes.ts';
 import type { RunningCluster } from './running-cluster.ts';
 import { simulatedBackend } from './simulated-backend.ts';
+import { applyStartManifests, readStartManifests } from './start-manifests.ts';
 
 export type { StartVariant };
 
@@ -32,18 +40,20 @@ const cutDamagedLogError =
 /** Starts a cluster, or this machine's part of one. Resolves when it is ready. */
 export async function startCluster(
   platform: Platform,
-  options: ClusterOptions,
+  given: StartOptions,
   variant: StartVariant = {},
 ): Promise<RunningCluster> {
   refuseInActorFile();
+  const options = await withConfigFile(platform, given);
   const sized = (nodes: number | undefined): CheckedOptions =>
     checkOptions(nodes === undefined ? options : { ...options, nodes }, platform.os);
-  const count = options?.nodes ?? undefined;
+  const count = options.nodes;
   const checked = await withPlugins(sized(count ?? variant.defaultNodes), platform);
   if (checked.dataDirectory !== null && variant.openThreadBackend === undefined) {
     const again = await platform.services?.rejoiningStart(options);
     if (again) return startCluster(platform, again.options, { ...variant, ...again.variant });
   }
+  const manifests = await readStartManifests(checked.apply, platform.os);
   const bridge = new Bridge(bridgePath);
   let cluster: RunningCluster | undefined;
   const events: FabricEvents = {
@@ -77,6 +87,8 @@ export async function startCluster(
       machine,
     });
     await launch(cluster, backend, { count, sized });
+    for (const { service, ...place } of asked.publish) await cluster.publish(service, place);
+    await applyStartManifests(manifests, cluster.api, asked.progress);
     cluster.announceReady(fabric.monotonicMs() - startedMs);
     return cluster;
   } catch (error) {
@@ -88,6 +100,15 @@ export async function startCluster(
     if (error instanceof OtherSize) return startCluster(platform, options, { ...variant, defaultNodes: error.nodes });
     throw explained;
   }
+}
+
+/** Resolves with the options that include those of their config file. */
+async function withConfigFile(platform: Platform, given: StartOptions): Promise<ClusterOptions> {
+  const { config, others } = checkStartOptions(given);
+  if (config === undefined) return others;
+  const { readConfig } = await import('../options/config-file.ts');
+  const complete = (written: ClusterOptions): ClusterOptions => ({ ...written, ...others });
+  return complete(await readConfig(config, platform, complete));
 }
 
 async function openBackend(platform: Platform, options: CheckedOptions, variant: StartVariant): Promise<Backend> {

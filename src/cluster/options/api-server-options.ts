@@ -100,12 +100,14 @@ const fields: Readonly<Record<keyof ApiServerOptions, Check>> = {
   warnings: listOf(text()),
 };
 
+export const apiServerShape: Check = exactFields({}, fields);
+
 /** Returns the settings, or a string that says what is wrong. */
 export function checkApiServerOptions(
   options: ApiServerOptions,
   os: OperatingSystem | null,
 ): CheckedApiServer | string {
-  const wrong = complaint('apiServer', exactFields({}, fields), options);
+  const wrong = complaint('apiServer', apiServerShape, options);
   if (wrong !== null) return wrong;
   const { host, certificate, key, clientAuthorities, tokenKey, acceptedTokenKeys, tokens, ...others } = options;
   const { serviceNetwork, certificateFolder, ...flags } = others;

@@ -36,9 +36,14 @@ export interface OperatingSystem {
   shell(): Shell;
   joinPath(...parts: readonly string[]): string;
   absolutePath(path: string): string;
+  /** Returns the absolute path of a `file:` URL, or of a path that is relative to `folder` or begins with `~/`. */
+  pathOf(place: string | URL, folder?: string): string;
   fileUrl(path: string): string;
   /** Returns null if nothing is at the path. */
   fileType(path: string): 'file' | 'folder' | null;
+  namesIn(folder: string): readonly string[];
+  /** Resolves with the manifests of a kustomization, or with null if neither kustomize nor kubectl is installed. */
+  kustomize(folder: string): Promise<string | null>;
   /** Returns why nothing may be written to a path that belongs to a data directory, or null. */
   dataFileProblem(path: string): string | null;
   /** Rejects with TextFileError. */

@@ -1,6 +1,14 @@
 /** The option `etcd`: an etcd outside of the cluster that has its data. */
 
-import { anything, complaint, exactFields, secret, text, textMatching } from '../../base/argument-checks.ts';
+import {
+  anything,
+  type Check,
+  complaint,
+  exactFields,
+  secret,
+  text,
+  textMatching,
+} from '../../base/argument-checks.ts';
 import type { GrpcCredentials } from '../../runtime/ports/grpc-client-port.ts';
 import { defaultEtcdPrefix } from '../../store/etcd/client/key-space.ts';
 import type { PemReader } from './environment.ts';
@@ -29,14 +37,14 @@ export interface CheckedEtcd {
 const pem = secret(
   textMatching(/^$|-----BEGIN /, 'the contents of a PEM file, which has a line that starts with -----BEGIN'),
 );
-const checkFields = exactFields({ endpoints: anything }, { ca: pem, cert: pem, key: pem, prefix: text() });
+export const etcdShape: Check = exactFields({ endpoints: anything }, { ca: pem, cert: pem, key: pem, prefix: text() });
 const etcdPort = '2379';
 /** The ports that URLs leave out. */
 const schemePorts: Readonly<Record<string, string>> = { 'http:': '80', 'https:': '443' };
 
 /** Fills in defaults. Returns a string that says what is wrong if something is not allowed. */
 export function checkEtcdOptions(options: EtcdOptions, reader: PemReader): CheckedEtcd | string {
-  const malformed = complaint('etcd', checkFields, options);
+  const malformed = complaint('etcd', etcdShape, options);
   if (malformed !== null) return malformed;
   const { endpoints, ca = '', cert = '', key = '', prefix = defaultEtcdPrefix } = options;
   if (!Array.isArray(endpoints) || endpoints.length === 0) {

@@ -25,12 +25,16 @@ export type MachineProfile = Partial<Omit<NodeDescription, 'name' | 'address'>> 
   readonly runtime?: RuntimeHandler;
 };
 
-const word = accepting('a non-empty string', (value) => typeof value === 'string' && value !== '');
+const word = accepting('a non-empty string', (value) => typeof value === 'string' && value !== '', {
+  type: 'string',
+  minLength: 1,
+});
 
 export const resourceList: Check = recordOf(
   accepting(
     'a quantity such as "4" or "16Gi"',
     (value) => typeof value === 'string' && parseQuantity(value) !== undefined,
+    { type: 'string' },
   ),
 );
 
@@ -53,7 +57,18 @@ const fields: Readonly<Record<keyof MachineProfile, Check>> = {
   runtime: oneOf(...runtimeHandlers),
 };
 
+export const machinesShape: Check = listOf(exactFields({}, fields));
+
 /** Returns the first error in the profiles as one line, or null if they are valid. */
 export function checkMachines(machines: readonly MachineProfile[]): string | null {
-  return complaint('machines', listOf(exactFields({}, fields)), machines);
+  return complaint('machines', machinesShape, machines);
+}
+
+/** Returns whether some nodes simulate the pods that have no RuntimeClass. */
+export function simulatesPods(options: {
+  readonly runtime: RuntimeHandler;
+  readonly machines: readonly MachineProfile[];
+}): boolean {
+  const profiles: readonly MachineProfile[] = options.machines.length === 0 ? [{}] : options.machines;
+  return profiles.some(({ runtime = options.runtime }) => runtime === 'simulated');
 }

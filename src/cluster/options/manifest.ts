@@ -13,17 +13,12 @@ import { YamlError } from '../../kubernetes/api/yaml/read-document.ts';
 import { readStream } from '../../kubernetes/api/yaml/read-stream.ts';
 import type { OperatingSystem } from './environment.ts';
 import { needed } from './environment.ts';
-import { yamlErrorText } from './yaml-error-text.ts';
+import { foreignSpaceText, yamlErrorText } from './yaml-error-text.ts';
 
-/** A manifest: a YAML or JSON string, the path or URL of a file, its bytes, or the objects themselves. */
+/** A manifest: a YAML or JSON string, the path or URL of a file or a folder, bytes, or the objects themselves. */
 export type Manifest = string | URL | Uint8Array | ManifestObject | readonly ManifestObject[];
 /** An object of any kind, also with the types of @kubernetes/client-node. */
 type ManifestObject = NewObject | TypedObject;
-
-/**
- * Matches a line that is indented with special spaces, as in text copied from web pages. YAML treats them as letters.
- */
-const foreignSpace = /^ *[\u00A0\u2000-\u200B\u202F\u3000]/m;
 
 /** Resolves with the objects of a manifest; see `parseManifest`. An error in a file begins with its path. */
 export async function readManifest(
@@ -32,15 +27,25 @@ export async function readManifest(
   kinds: readonly string[] = [],
 ): Promise<AnyObject[]> {
   const text = await manifestText(manifest, os);
+  return isFile(manifest) ? parseManifestFile(text, String(manifest), kinds) : parseManifest(text, kinds);
+}
+
+/** Does the same as `parseManifest`, but an error begins with the path. */
+export function parseManifestFile(text: string, path: string, kinds: readonly string[] = []): AnyObject[] {
   try {
     return parseManifest(text, kinds);
   } catch (error: unknown) {
-    throw isBadRequest(error) && isFile(manifest) ? badRequest(`${manifest}: ${error.message}`) : error;
+    throw isBadRequest(error) ? badRequest(`${path}: ${error.message}`) : error;
   }
 }
 
-function isFile(manifest: Manifest): boolean {
-  return manifest instanceof URL || (typeof manifest === 'string' && !/[\r\n]|^\s*([{[#]|---|$)|:\s/.test(manifest));
+/** Returns whether a value names a file or a folder. */
+export function isFile(manifest: unknown): manifest is string | URL {
+  return manifest instanceof URL || (typeof manifest === 'string' && isPath(manifest));
+}
+
+function isPath(text: string): boolean {
+  return !/[\r\n]|^\s*([{[#]|---|$)|:\s/.test(text);
 }
 
 /**
@@ -54,7 +59,7 @@ export async function manifestText(manifest: Manifest, os: OperatingSystem | nul
     return decoded.text;
   }
   const read = (file: string | URL): Promise<string> => needed(os, 'a manifest in a file').readTextFile(file);
-  if (typeof manifest === 'string') return isFile(manifest) ? read(manifest) : plainText(manifest);
+  if (typeof manifest === 'string') return isPath(manifest) ? read(manifest) : plainText(manifest);
   return manifest instanceof URL ? read(manifest) : textOfObjects(manifest);
 }
 
@@ -70,7 +75,8 @@ function textOfObjects(objects: ManifestObject | readonly ManifestObject[]): str
  */
 export function parseManifest(text: string, kinds: readonly string[] = []): AnyObject[] {
   const documents = documentsIn(text);
-  if (foreignSpace.test(text)) refuseForeignSpaces(documents, text);
+  const foreignSpace = foreignSpaceText(documents, text);
+  if (foreignSpace !== undefined) throw malformed(foreignSpace);
   const isWanted = ({ kind }: Partial<AnyObject>): boolean => kinds.length === 0 || kinds.includes(kind ?? '');
   return documents.flatMap((document) => unfold(document, isWanted));
 }
@@ -81,25 +87,6 @@ function documentsIn(text: string): readonly Json[] {
   } catch (error: unknown) {
     throw error instanceof YamlError ? malformed(yamlErrorText(error, text)) : error;
   }
-}
-
-function refuseForeignSpaces(documents: readonly Json[], text: string): void {
-  const key = firstForeignKey(documents);
-  if (key === undefined) return;
-  const line = text.split('\n').findIndex((each) => each.replace(/^ */, '').startsWith(key)) + 1;
-  throw malformed(
-    `line ${line} is indented with a character that YAML does not allow, such as a no-break space; use plain spaces`,
-  );
-}
-
-/** Returns a field name that begins with a special space. */
-function firstForeignKey(value: unknown): string | undefined {
-  if (typeof value !== 'object' || value === null) return undefined;
-  for (const [name, inner] of Object.entries(value)) {
-    const found = foreignSpace.test(name) ? name : firstForeignKey(inner);
-    if (found !== undefined) return found;
-  }
-  return undefined;
 }
 
 function malformed(problem: string): Error {

@@ -1,6 +1,6 @@
 /** Checks the option `nodeGroups` and fills in defaults. */
 
-import { complaint, exactFields, listOf, recordOf, text, wholeNumber } from '../../base/argument-checks.ts';
+import { type Check, complaint, exactFields, listOf, recordOf, text, wholeNumber } from '../../base/argument-checks.ts';
 import { groupLabel, type NodeGroup } from '../../control-plane/controllers/nodeautoscaler/plan-nodes.ts';
 import { defaultNodeCapacity } from '../../node/kubelet/node/node-object.ts';
 import { clusterOptions } from './core/table.ts';
@@ -20,7 +20,7 @@ export interface NodeGroupOptions {
 }
 
 const size = wholeNumber(0, 1_000);
-const checkGroups = listOf(
+export const nodeGroupsShape: Check = listOf(
   exactFields(
     { name: clusterOptions.name.check, min: size, max: size },
     { capacity: resourceList, labels: recordOf(text()), zone: text() },
@@ -29,7 +29,7 @@ const checkGroups = listOf(
 
 /** Returns the checked groups, or the first error as one line. */
 export function checkNodeGroups(groups: readonly NodeGroupOptions[]): readonly NodeGroup[] | string {
-  const wrong = complaint('nodeGroups', checkGroups, groups);
+  const wrong = complaint('nodeGroups', nodeGroupsShape, groups);
   if (wrong !== null) return wrong;
   const checked: NodeGroup[] = [];
   for (const { name, min, max, capacity, labels, zone } of groups) {

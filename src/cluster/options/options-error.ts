@@ -3,8 +3,8 @@ import { type Check, complaint } from '../../base/argument-checks.ts';
 
 /** An invalid option. The message says in one line what is allowed. */
 export class ClusterOptionsError extends Error {
-  constructor(message: string) {
-    super(message);
+  constructor(message: string, options?: ErrorOptions) {
+    super(message, options);
     this.name = 'ClusterOptionsError';
   }
 }

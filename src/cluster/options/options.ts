@@ -1,6 +1,6 @@
 /** The options of `Cluster.start`, and the checks of them. */
 
-import { exactFields, object, wholeNumber } from '../../base/argument-checks.ts';
+import { exactFields, fields, object, optional, pathOrUrl, wholeNumber } from '../../base/argument-checks.ts';
 import type { BugName } from '../../base/bugs.ts';
 import { chooseControllers, defaultControllers } from '../../control-plane/controllers/choose-controllers.ts';
 import type { NodeGroup } from '../../control-plane/controllers/nodeautoscaler/plan-nodes.ts';
@@ -13,6 +13,7 @@ import type { LogEntry } from '../events.ts';
 import { type ApiServerOptions, type CheckedApiServer, checkApiServerOptions } from './api-server-options.ts';
 import { type CniOptions, checkCniOptions } from './cni-options.ts';
 import { hasPart, type MasterGroup, type MasterOptions, mastersOf } from './core/control-plane.ts';
+import type { PublishOptions } from './core/publish-request.ts';
 import { collect, type Row } from './core/row.ts';
 import { clusterOptions } from './core/table.ts';
 import type { OperatingSystem } from './environment.ts';
@@ -20,6 +21,7 @@ import { needed } from './environment.ts';
 import { type CheckedEtcd, checkEtcdOptions, type EtcdOptions } from './etcd-options.ts';
 import { forNodeCount } from './large-clusters.ts';
 import { checkMachines, type MachineProfile } from './machines.ts';
+import type { Manifest } from './manifest.ts';
 import { controlPlaneProblem } from './master-options.ts';
 import { checkNodeGroups, type NodeGroupOptions } from './node-group-options.ts';
 import { ClusterOptionsError, requireOption } from './options-error.ts';
@@ -199,6 +201,13 @@ export interface ClusterOptions {
    */
   readonly cni?: CniOptions;
   /**
+   * Manifests, or folders with manifests, that are applied before `start` resolves. It does not wait for their pods. An
+   * object that is refused, even for an unknown field, fails the start.
+   */
+  readonly apply?: Manifest | readonly Manifest[];
+  /** Services to publish on local ports, as with `cluster.publish`. They can be created later. */
+  readonly publish?: readonly (PublishOptions & { readonly service: string })[];
+  /**
    * Serves etcd's v3 API on loopback, with one endpoint per master; see `access.etcd`. Default false. See
    * docs/reference/etcd-api.md.
    */
@@ -219,6 +228,15 @@ export interface ClusterOptions {
   readonly log?: (entry: LogEntry) => void;
   /** Called with a line of text about the progress of startup, such as what it is waiting for. It must not throw. */
   readonly progress?: (text: string) => void;
+}
+
+/** The options of `Cluster.start`. */
+export interface StartOptions extends ClusterOptions {
+  /**
+   * A YAML or JSON file with options, which `threemaster start --config` also reads. The other options override those
+   * in the file. See docs/reference/config-file.md.
+   */
+  readonly config?: string | URL;
 }
 
 export interface RegistryOptions {
@@ -267,6 +285,7 @@ interface Derived {
   /** `file:` URLs by image name. */
   readonly images: Readonly<Record<string, string>>;
   readonly stages: CheckedStages;
+  readonly apply: readonly Manifest[];
   /** Null if there is no registry. Port 0 means any free port. */
   readonly registry: Required<RegistryOptions> | null;
   /** Null if the masters have a store of their own. */
@@ -315,6 +334,7 @@ export function checkOptions(options: ClusterOptions, os: OperatingSystem | null
     nodeGroups: refuse(checkNodeGroups(all.nodeGroups)),
     images: Object.fromEntries(Object.entries(all.images).map(([name, place]) => [name, fileUrl(String(place), os)])),
     stages: refuse(checkStages(all.stages)),
+    apply: [all.apply].flat(),
     registry: registry === false ? null : withRegistryDefaults(registry === true ? {} : registry),
     cni: cni && refuse(checkCniOptions(cni, needed(os, 'cni'))),
     etcd: etcd && refuse(checkEtcdOptions(etcd, needed(os, 'etcd').pem)),
@@ -346,6 +366,16 @@ export function checkAgainstTable(options: ClusterOptions): ClusterOptions {
     if (other !== undefined) refuse(`${name} and ${other} are mutually exclusive: ${excludes[other]}`);
   }
   return given;
+}
+
+/** Checks the options as `checkAgainstTable` does, and separates the config file from them. */
+export function checkStartOptions(options: StartOptions): {
+  readonly config: StartOptions['config'];
+  readonly others: ClusterOptions;
+} {
+  requireOption('', fields({ config: optional(pathOrUrl) }), options);
+  const { config, ...others } = options;
+  return { config, others: checkAgainstTable(others) };
 }
 
 /** Throws the result of a check if it is a message, and returns it otherwise. */

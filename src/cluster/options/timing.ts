@@ -140,8 +140,10 @@ export const timingFields: Readonly<Record<keyof TimingOptions, Check>> = {
 };
 
 /** Returns the timings of a profile, some of them replaced, or the first error as one line. */
+export const timingShape: Check = exactFields({}, timingFields);
+
 export function timingOf(name: ProfileName, options: TimingOptions): TimingProfile | string {
-  const malformed = complaint('timing', exactFields({}, timingFields), options);
+  const malformed = complaint('timing', timingShape, options);
   if (malformed !== null) return malformed;
   const profile = timingProfiles[name];
   const { tickMs, raft } = profile;

@@ -1,6 +1,8 @@
 /** Error messages for YAML that cannot be parsed. */
 import type { YamlError } from '../../kubernetes/api/yaml/read-document.ts';
 
+/** Matches a line that is indented with special spaces, as in text from web pages. YAML treats them as letters. */
+const foreignSpace = /^ *[\u00A0\u2000-\u200B\u202F\u3000]/m;
 const foreignSpaceBehindKey = /^[^#'"]*:[\u00A0\u2000-\u200B\u202F\u3000]/;
 
 /** Matches the part of a parser message that quotes the text. */
@@ -23,4 +25,22 @@ export function yamlErrorText({ code, message, line, column }: YamlError, text: 
     return `line ${glued + 1} has a special space after the colon, such as a no-break space; use a plain one`;
   const problem = message.replace(quotation, '');
   return line === 0 ? problem : `${problem} at line ${line}, column ${column}`;
+}
+
+/** Returns the error in a string that YAML has parsed, if special spaces have become parts of its keys. */
+export function foreignSpaceText(documents: readonly unknown[], text: string): string | undefined {
+  const key = foreignSpace.test(text) ? firstForeignKey(documents) : undefined;
+  if (key === undefined) return undefined;
+  const line = text.split('\n').findIndex((each) => each.replace(/^ */, '').startsWith(key)) + 1;
+  return `line ${line} is indented with a character that YAML does not allow, such as a no-break space; use plain spaces`;
+}
+
+/** Returns a field name that begins with a special space. */
+function firstForeignKey(value: unknown): string | undefined {
+  if (typeof value !== 'object' || value === null) return undefined;
+  for (const [name, inner] of Object.entries(value)) {
+    const found = foreignSpace.test(name) ? name : firstForeignKey(inner);
+    if (found !== undefined) return found;
+  }
+  return undefined;
 }

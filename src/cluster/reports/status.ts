@@ -20,6 +20,7 @@ import { withinTime } from '../fabric/deadline.ts';
 import type { Fabric } from '../fabric/fabric.ts';
 import type { Faults } from '../fabric/faults.ts';
 import { timingNotes } from '../options/large-clusters.ts';
+import { simulatesPods } from '../options/machines.ts';
 import type { CheckedOptions } from '../options/options.ts';
 import { usesOwnReplica } from '../topology/masters.ts';
 import type { MemberList } from '../topology/member-list.ts';
@@ -282,6 +283,7 @@ export class StatusReader {
       }),
       masters: masterStatuses,
       nodes: nodeStatuses,
+      simulatesPods: nodes().length > 0 && simulatesPods(options),
       ...(machines === null ? {} : { machines }),
     };
   }

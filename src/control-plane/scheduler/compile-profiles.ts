@@ -4,10 +4,11 @@
  * Models kubernetes pkg/scheduler/apis/config/v1 default_plugins.go and pkg/scheduler/framework/runtime
  * expandMultiPointPlugins.
  */
+import { anything, complaint, describeProblem, exactFields } from '../../base/argument-checks.ts';
 import { argumentChecks } from './argument-checks.ts';
 import {
   type ConfigurablePoint,
-  configurablePoints,
+  configurationShape,
   type PluginSet,
   type ProfileConfiguration,
   type SchedulerConfiguration,
@@ -43,24 +44,13 @@ type Point = keyof typeof methodOf;
 /** Names with their weights, in order. */
 type Weights = ReadonlyMap<string, number>;
 
-const configurationKeys = [
-  'apiVersion',
-  'kind',
-  'profiles',
-  'percentageOfNodesToScore',
-  'podInitialBackoffSeconds',
-  'podMaxBackoffSeconds',
-];
-const profileKeys = ['schedulerName', 'percentageOfNodesToScore', 'plugins', 'pluginConfig'];
-
 export function compileProfiles(configuration: SchedulerConfiguration, registry: Registry): readonly Profile[] {
-  checkKeys('scheduler', configuration, configurationKeys);
+  checkShape(configuration);
   const { apiVersion = 'kubescheduler.config.k8s.io/v1', kind = 'KubeSchedulerConfiguration' } = configuration;
   if (apiVersion !== 'kubescheduler.config.k8s.io/v1') refuse(`scheduler.apiVersion ${apiVersion} is not supported`);
   if (kind !== 'KubeSchedulerConfiguration') refuse('scheduler.kind must be KubeSchedulerConfiguration');
   const configured = configuration.profiles ?? [{}];
-  if (!Array.isArray(configured) || configured.length === 0)
-    refuse('scheduler.profiles must be a list of at least one');
+  if (configured.length === 0) refuse('scheduler.profiles must be a list of at least one');
   const percentage = checkNumber(
     'scheduler.percentageOfNodesToScore',
     configuration.percentageOfNodesToScore ?? 0,
@@ -94,14 +84,8 @@ export function limitsOf(
 }
 
 function compileProfile(path: string, given: ProfileConfiguration, percentage: number, registry: Registry): Profile {
-  checkKeys(path, given, profileKeys);
   const { schedulerName = defaultName, plugins = {} } = given;
-  if (typeof schedulerName !== 'string' || schedulerName === '') refuse(`${path}.schedulerName must not be empty`);
-  for (const key of Object.keys(plugins)) {
-    if (key === 'preFilter' || key === 'preScore')
-      refuse(`${path}.plugins.${key}: here it is one point with ${key === 'preFilter' ? 'filter' : 'score'}`);
-  }
-  checkKeys(`${path}.plugins`, plugins, configurablePoints);
+  if (schedulerName === '') refuse(`${path}.schedulerName must not be empty`);
   for (const [point, set] of Object.entries(plugins)) checkSet(`${path}.plugins.${point}`, set, registry);
   const make = makerOf(path, given, registry);
   const everywhere = applySet(defaultWeightsOf(), plugins.multiPoint);
@@ -215,13 +199,14 @@ function checkArguments(
   args: Readonly<Record<string, unknown>>,
   known: readonly string[],
 ): void {
-  checkKeys(path, args, ['apiVersion', 'kind', ...known]);
-  const complaint = argumentChecks[name]?.(args) ?? null;
-  if (complaint !== null) refuse(`${path}: ${complaint}`);
+  const names = Object.fromEntries(['apiVersion', 'kind', ...known].map((each) => [each, anything]));
+  const unknown = complaint(path, exactFields({}, names), args);
+  if (unknown !== null) refuse(unknown);
+  const problem = argumentChecks[name]?.(args) ?? null;
+  if (problem !== null) refuse(`${path}: ${problem}`);
 }
 
 function checkSet(path: string, set: PluginSet | undefined, registry: Registry): void {
-  checkKeys(path, set ?? {}, ['enabled', 'disabled']);
   const { enabled = [], disabled = [] } = set ?? {};
   for (const { name, weight } of [...enabled, ...disabled.filter((each) => each.name !== '*')]) {
     if (!registry.has(name)) refuse(`${path}: unknown plugin ${name}; there are ${[...registry.keys()].join(', ')}`);
@@ -229,12 +214,12 @@ function checkSet(path: string, set: PluginSet | undefined, registry: Registry):
   }
 }
 
-function checkKeys(path: string, value: object, known: readonly string[]): void {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) refuse(`${path} must be an object`);
-  for (const key of Object.keys(value)) {
-    if (known.includes(key)) continue;
-    refuse(`unknown option ${path}.${key}; there ${known.length === 0 ? 'is none' : `are ${known.join(', ')}`}`);
-  }
+function checkShape(configuration: SchedulerConfiguration): void {
+  const problem = configurationShape(configuration);
+  if (problem === null) return;
+  const [, point] = /\.plugins\.pre(Filter|Score)$/.exec(problem.at) ?? [];
+  if (point !== undefined) refuse(`scheduler${problem.at}: here it is one point with ${point.toLowerCase()}`);
+  refuse(describeProblem('scheduler', problem));
 }
 
 function checkNumber(path: string, value: number, min: number, max: number): number {

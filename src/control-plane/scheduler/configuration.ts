@@ -3,6 +3,7 @@
  * extension point, weights and arguments. It is plain data, which `compileProfiles` checks.
  * Models k8s.io/kube-scheduler/config/v1 types.go.
  */
+import { anything, type Check, exactFields, listOf, number, object, text } from '../../base/argument-checks.ts';
 
 export interface PluginReference {
   readonly name: string;
@@ -20,7 +21,7 @@ export interface PluginSet {
  * The extension points in a configuration. PreFilter and Filter are one point here, and so are PreScore and Score;
  * `multiPoint` stands for all points.
  */
-export const configurablePoints = [
+const configurablePoints = [
   'multiPoint',
   'queueSort',
   'preEnqueue',
@@ -56,6 +57,31 @@ export interface SchedulerConfiguration {
   readonly podInitialBackoffSeconds?: number;
   readonly podMaxBackoffSeconds?: number;
 }
+
+const references = listOf(exactFields({ name: text() }, { weight: number }));
+const pluginSet = exactFields({}, { enabled: references, disabled: references });
+const profile = exactFields(
+  {},
+  {
+    schedulerName: text(),
+    percentageOfNodesToScore: number,
+    plugins: exactFields({}, Object.fromEntries(configurablePoints.map((point) => [point, pluginSet]))),
+    pluginConfig: listOf(exactFields({ name: text() }, { args: object() })),
+  },
+);
+
+/** Checks the names and types of the fields. */
+export const configurationShape: Check = exactFields(
+  {},
+  {
+    apiVersion: anything,
+    kind: anything,
+    profiles: listOf(profile, 'a list of at least one'),
+    percentageOfNodesToScore: number,
+    podInitialBackoffSeconds: number,
+    podMaxBackoffSeconds: number,
+  },
+);
 
 /** The configuration is invalid. The message has one line and says what is allowed. */
 export class SchedulerConfigurationError extends Error {

@@ -73,26 +73,77 @@ const lists = ['clusters', 'users', 'contexts'] as const;
 /** The entries of a file by name. */
 export type KubeconfigEntries = Readonly<Record<(typeof lists)[number], readonly Named[]>>;
 
+/** The extension of a context that names the context that was current before it. kubectl preserves extensions. */
+const formerExtension = 'threemaster.dev/former-context';
+
 /**
  * Adds the entries of `config` to a file, which is given as YAML or JSON. Replaces entries with the same names, and
  * selects the new context. All else stays as it is, also comments. Throws an Error if the text is not a kubeconfig.
  */
 export function mergeKubeconfig(text: string, config: Kubeconfig): string {
   const present = openKubeconfig(text);
-  const current = config['current-context'];
-  return present === null ? `${text}${formatKubeconfig(config)}` : changed(text, present, config, [], current);
+  if (present === null) return `${text}${formatKubeconfig(config)}`;
+  const name = config['current-context'];
+  const { successor, relinked } = unlink(present, config.contexts);
+  const former = present['current-context'] === name ? successor : present['current-context'];
+  const contexts = [...relinked, ...config.contexts.map((entry) => withFormer(entry, former))];
+  return changed(text, present, { ...config, contexts }, [], name);
 }
 
 /**
- * Removes entries by name. If the current context is one of them, no context is selected afterwards. Throws an Error if
- * the text is not a kubeconfig.
+ * Removes entries by name. If the current context is one of them, the context that was current before it is selected
+ * again. Throws an Error if the text is not a kubeconfig.
  */
 export function removeFromKubeconfig(text: string, entries: KubeconfigEntries): string {
   const present = openKubeconfig(text);
   if (present === null) return text;
-  const current = present['current-context'];
-  const isRemoved = entries.contexts.some(({ name }) => name === current);
-  return changed(text, present, { clusters: [], users: [], contexts: [] }, entries, isRemoved ? '' : undefined);
+  const { successor, relinked } = unlink(present, entries.contexts);
+  const isCurrent = entries.contexts.some(({ name }) => name === present['current-context']);
+  return changed(
+    text,
+    present,
+    { clusters: [], users: [], contexts: relinked },
+    entries,
+    isCurrent ? successor : undefined,
+  );
+}
+
+/**
+ * Takes a context out of the chain of former contexts, so that the user's own one comes back in whichever order the
+ * clusters are deleted. Returns the context before it, and the entries that must now name that one.
+ */
+function unlink(
+  file: JsonObject,
+  own: readonly Named[],
+): { readonly successor: string; readonly relinked: readonly Named[] } {
+  const all = (file['contexts'] ?? []) as readonly object[] as readonly ContextEntry[];
+  const isOwn = (context: string): boolean => own.some(({ name }) => name === context);
+  const successor = formerOf(all.find(({ name }) => isOwn(name)));
+  const later = all.filter((entry) => !isOwn(entry.name) && isOwn(formerOf(entry)));
+  return { successor, relinked: later.map((entry) => withFormer(entry, successor)) };
+}
+
+interface ContextEntry extends Named {
+  readonly context?: { readonly extensions?: unknown };
+}
+
+function extensionsOf(entry: ContextEntry | undefined): readonly JsonObject[] {
+  const extensions = entry?.context?.extensions;
+  return Array.isArray(extensions) ? extensions.filter(isJsonObject) : [];
+}
+
+function formerOf(entry: ContextEntry | undefined): string {
+  const extension = extensionsOf(entry).find(({ name }) => name === formerExtension)?.['extension'];
+  return isJsonObject(extension) && typeof extension['name'] === 'string' ? extension['name'] : '';
+}
+
+function withFormer(entry: ContextEntry, former: unknown): ContextEntry {
+  const extensions = [
+    ...extensionsOf(entry).filter(({ name }) => name !== formerExtension),
+    ...(typeof former === 'string' && former !== '' ? [{ name: formerExtension, extension: { name: former } }] : []),
+  ];
+  const others = Object.entries(entry.context ?? {}).filter(([field]) => field !== 'extensions');
+  return { ...entry, context: { ...Object.fromEntries(others), ...(extensions.length > 0 && { extensions }) } };
 }
 
 /**

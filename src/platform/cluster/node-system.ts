@@ -3,11 +3,11 @@
 import { AsyncResource } from 'node:async_hooks';
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
-import { existsSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { availableParallelism } from 'node:os';
+import { availableParallelism, homedir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Environment, OperatingSystem } from '../../cluster/options/environment.ts';
 import { clearTimeout, setTimeout } from '../../waiting/real-timers.ts';
 import { readAcceptedKeys, readTokenKey } from '../data-directory/token-keys.ts';
@@ -32,11 +32,17 @@ export const nodeSystem: OperatingSystem = {
   shell: userShell,
   joinPath: join,
   absolutePath: resolve,
+  pathOf(place, folder = '.') {
+    if (typeof place !== 'string' || place.startsWith('file:')) return fileURLToPath(place);
+    return place.startsWith('~/') ? join(homedir(), place.slice(2)) : resolve(folder, place);
+  },
   fileUrl: (path) => pathToFileURL(resolve(path)).href,
   fileType(path) {
     if (!existsSync(path)) return null;
     return statSync(path).isDirectory() ? 'folder' : 'file';
   },
+  namesIn: (folder) => readdirSync(folder),
+  kustomize: async (folder) => (await import('./kustomize.ts')).kustomize(folder),
   dataFileProblem,
   readTextFile,
   listenablePort,

@@ -2,12 +2,13 @@
  * Prepares a server in the user's own process that API servers connect to: its manifests, a port, and a certificate
  * that the certificate authority of the cluster has signed.
  */
-import { mkdir, readdir, stat, writeFile } from 'node:fs/promises';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { must } from '../../base/assert.ts';
 import type { RunningCluster } from '../../cluster/lifecycle/running-cluster.ts';
 import type { InstalledServer, InstallFiles, InstallOptions } from '../../cluster/options/install-options.ts';
-import { type Manifest, parseManifest, readManifest } from '../../cluster/options/manifest.ts';
+import { isFile, type Manifest, parseManifest, readManifest } from '../../cluster/options/manifest.ts';
+import { manifestsIn } from '../../cluster/options/manifest-folders.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import { listenHost } from '../../cluster/topology/names.ts';
 import type { KubernetesObject } from '../../kubernetes/api/kubernetes-object.ts';
@@ -48,21 +49,11 @@ async function objectsOf(file: Manifest | KubernetesObject, kinds: readonly stri
   if (typeof file !== 'string' && !(file instanceof URL) && !(file instanceof Uint8Array)) {
     return parseManifest(JSON.stringify(file), kinds);
   }
-  const names = await namesInFolder(file);
-  if (names === null) return await readManifest(file, nodeSystem, kinds);
+  const isFolder = isFile(file) && nodeSystem.fileType(nodeSystem.pathOf(file)) === 'folder';
   const found: AnyObject[] = [];
-  for (const name of names) found.push(...(await readManifest(join(String(file), name), nodeSystem, kinds)));
+  for (const each of isFolder ? manifestsIn(nodeSystem.pathOf(file), nodeSystem) : [file])
+    found.push(...(await readManifest(each, nodeSystem, kinds)));
   return found;
-}
-
-/** Resolves with the names of the files in a folder, or with null if `file` is not a folder. */
-async function namesInFolder(file: Manifest): Promise<string[] | null> {
-  if (typeof file !== 'string' || file.includes('\n')) return null;
-  const isFolder = await stat(file).then(
-    (found) => found.isDirectory(),
-    () => false,
-  );
-  return isFolder ? (await readdir(file)).filter((name) => /\.(ya?ml|json)$/.test(name)).sort() : null;
 }
 
 /** Resolves with `port`, or with a free port if it is 0. */

@@ -258,3 +258,24 @@ test('the commands that a demo suggests work as typed', async () => {
   expect(suggested.map((line) => line.split(' ').slice(0, 3).join(' '))).toContain('node dist/command.js kill');
   expect((await commands.run('stop --name demo')).code).toBe(0);
 });
+
+test('a cluster starts from its file, and again with the masters that it has gained', async () => {
+  await using command = new CommandLine();
+  const config = join(command.folder, 'cluster.yaml');
+  writeFileSync(join(command.folder, 'map.yaml'), 'apiVersion: v1\nkind: ConfigMap\nmetadata: { name: greeting }');
+  writeFileSync(config, 'name: lab\nnodes: 4\ncontrolPlane: [{}, { parts: [apiserver] }]\napply: map.yaml\ndataDir: d');
+  const refused = await command.run(`start --detach --config ${config}`);
+  expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining(`${config}:5: unknown option dataDir`)]);
+
+  writeFileSync(config, readFileSync(config, 'utf8').replace('dataDir', 'dataDirectory'));
+  const { stdout, stderr } = await command.run(`start --detach --config ${config} --nodes 1`);
+  expect(stdout).toMatch(/^cluster lab is ready .*: 2 masters, 1 node,.*Pods are simulated; .*--runtime worker/s);
+  expect(stderr).toContain('applied 1 object of ');
+  expect(existsSync(join(command.folder, 'd', 'cluster.json'))).toBe(true);
+  expect((await command.run('why configmap/greeting --name lab')).code).toBe(0);
+  expect((await command.run('status --name lab')).stdout).toMatch(/pods +simulated; .*--runtime worker/);
+  await command.json('add-master --name lab');
+  await command.json('stop --name lab');
+  const again = await command.json('start --detach --name lab --runtime worker');
+  expect(again).toMatchObject({ masters: 3, nodes: 1, simulatesPods: false });
+});

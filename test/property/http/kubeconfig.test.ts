@@ -109,7 +109,8 @@ test('only the own entries of a kubeconfig change', () => {
     for (const name of ['clusters', 'users', 'contexts'] as const) {
       const expected = [...((before[name] ?? []) as []), ...config('https://two')[name]];
       expect(after[name]).toHaveLength(expected.length);
-      expect(after[name]).toEqual(expect.arrayContaining(expected));
+      const entries = JSON.stringify(after[name], (key, value) => (key === 'extensions' ? undefined : value));
+      expect(JSON.parse(entries)).toEqual(expect.arrayContaining(expected));
     }
     const lines = merged.split(/\r?\n/);
     const isKept = (line: string): boolean => {
@@ -128,7 +129,7 @@ test('only the own entries of a kubeconfig change', () => {
     expect(left).toMatchObject({
       ...before,
       ...Object.fromEntries(emptied.filter(([name]) => left[name as string] !== undefined)),
-      'current-context': '',
+      'current-context': before['current-context'] ?? '',
     });
   });
   fc.assert(property, { numRuns: 150, seed: 1 });

@@ -80,3 +80,22 @@ test('a start keeps its options with absolute paths, until another start changes
 test('the flag of a field is refused without the main flag of its option', () => {
   expect(() => request('start --cni-bin-dir b')).toThrow('--cni-bin-dir needs --cni-conf-dir');
 });
+
+test('a flag that turns off what is on by default is kept', () => {
+  const kept = keptOptions(request('start --no-pre-vote --no-check-quorum'), undefined);
+  expect(keptOptions(request('start'), kept)).toMatchObject({ preVote: false, checkQuorum: false });
+});
+
+test('a config file replaces the options of earlier starts, except for the place of the data', () => {
+  const first = keptOptions(request('start --nodes 7 --serve-etcd --data-dir d --apply a --apply b'), undefined);
+  expect(first).toMatchObject({ apply: [resolve('a'), resolve('b')] });
+  const written = { controlPlane: [{ count: 2 }], scheduler: false, etcd: { endpoints: ['http://a'] } };
+  expect(keptOptions({ ...written, ...request('start --config c') }, first)).toEqual({
+    ...written,
+    masters: 2,
+    nodes: 3,
+    profile: 'fast',
+    dataDirectory: resolve('d'),
+    kubeconfigFile: null,
+  });
+});

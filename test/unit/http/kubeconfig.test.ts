@@ -33,10 +33,27 @@ test('a cluster goes in beside the others and becomes current; a second time it 
   expect(twice.users.map(({ name }: { name: string }) => name)).toEqual(['someone', 'threemaster-a-admin']);
 });
 
-test('taken out again, it leaves what the others had, and no current context if it was it', () => {
+test('taken out again, it leaves what the others had, and their current context', () => {
   const after = parse(removeFromKubeconfig(mergeKubeconfig(others, config('https://one')), entries));
-  expect(after).toEqual({ ...parse(others), 'current-context': '' });
+  expect(after).toEqual(parse(others));
   expect(removeFromKubeconfig(others, entries)).toBe(others);
+});
+
+test.each([
+  ['+a +b -b', 'a'],
+  ['+a +b -a', 'b'],
+  ['+a +b -a -b', 'other'],
+  ['+a +b -b -a', 'other'],
+  ['+a +a -a', 'other'],
+  ['+a +b +a -a', 'b'],
+  ['+a +b +a -a -b', 'other'],
+  ['+a +b +c +b -c -b -a', 'other'],
+])('after the starts and deletions %s, the current context is %s', (steps, current) => {
+  const text = steps.split(' ').reduce((file, [sign, name]) => {
+    const own = kubeconfig({ name, server: 'https://one', userName: 'admin', token: 't' });
+    return sign === '+' ? mergeKubeconfig(file, own) : removeFromKubeconfig(file, own);
+  }, others);
+  expect(parse(text)['current-context']).toBe(current);
 });
 
 const written = `# mine
@@ -73,8 +90,7 @@ test.each([
     ]),
     'current-context': 'threemaster-a',
   });
-  const unselected = text.replace(/(current-context"?:) ?"?other"?/, '$1 ""');
-  expect(removeFromKubeconfig(merged, entries)).toBe(unselected);
+  expect(removeFromKubeconfig(merged, entries)).toBe(text.replace('"current-context":"', '"current-context": "'));
 });
 
 test.each(['kind: Config', 'clusters: []\r\nusers:\r\ncontexts: null # none\r\n', '{}', '# nothing\n'])(

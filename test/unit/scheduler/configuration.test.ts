@@ -107,7 +107,7 @@ describe('profiles', () => {
   });
 
   test.each<[unknown, string]>([
-    [{ profile: [] }, 'unknown option scheduler.profile; there are apiVersion, kind, profiles,'],
+    [{ profile: [] }, 'unknown option scheduler.profile; the options are apiVersion, kind, profiles,'],
     [{ apiVersion: 'v1' }, 'scheduler.apiVersion v1 is not supported'],
     [{ profiles: [] }, 'scheduler.profiles must be a list of at least one'],
     [{ profiles: [{}, {}] }, 'scheduler.profiles must have different schedulerNames'],

@@ -1,5 +1,16 @@
 /** Parses `--publish 8080:web:80`, which publishes a Service on a port of this machine. */
 
+export interface PublishOptions {
+  /** The local port. Default, and for 0: any free port. */
+  readonly port?: number;
+  /** Default: 127.0.0.1, which other machines cannot reach. */
+  readonly address?: string;
+  /** The port of the Service, as a number or name. Default: its first port. */
+  readonly servicePort?: number | string;
+  /** Default: `default`. */
+  readonly namespace?: string;
+}
+
 export interface PublishRequest {
   /** Absent for loopback. */
   readonly address?: string;

@@ -17,6 +17,8 @@ export interface Row extends Partial<ValueType> {
   /** The flags for the fields of an option. One is required, and if it is empty, the option is removed. */
   readonly fieldFlags?: Rows;
   readonly isRequired?: true;
+  /** Only a program can pass the option. A config file cannot have it. */
+  readonly isForPrograms?: true;
   /** The environment variable that sets the option for the programs of envtest. */
   readonly variable?: { readonly name: string; readonly default?: unknown; readonly help?: string };
 }

@@ -1,6 +1,7 @@
 /**
  * The table of options. The checks and defaults of `Cluster.start`, the flags of the command, the options that it keeps
- * for the next start, the variables of envtest and the tables of the manual (`npm run docs`) follow from it.
+ * for the next start, the keys of config files and their schema, the variables of envtest and the tables of the manual
+ * (`npm run docs`) follow from it.
  */
 import {
   accepting,
@@ -8,6 +9,7 @@ import {
   either,
   exactFields,
   exactly,
+  fields,
   listOf,
   numberFrom,
   object,
@@ -18,6 +20,7 @@ import {
   text,
   textMatching,
   wholeNumber,
+  withSchema,
 } from '../../../base/argument-checks.ts';
 import { bugNames } from '../../../base/bugs.ts';
 import { masterGroups, mastersMax } from './control-plane.ts';
@@ -44,12 +47,24 @@ const token = matching(/^[!-~]{8,256}$/, '8 to 256 visible ASCII characters');
 const passwords = accepting(
   'an object with a password for each user name, and no colon in the names',
   (users) => object()(users) === null && Object.entries(users as object).every(isUser),
+  { type: 'object', additionalProperties: { type: 'string' } },
 );
 const registryFields = exactFields(
   {},
   { port: wholeNumber(0, 65_535), users: secret(passwords) },
   'true, false or an object',
 );
+const publishedPort = exactFields(
+  { service: text('the name of a Service') },
+  {
+    port: wholeNumber(0, 65_535),
+    address: text(),
+    servicePort: either('a port as a number or name', text(), wholeNumber(1, 65_535)),
+    namespace: text(),
+  },
+  'an object such as { service: "web", port: 8080 }',
+);
+const manifest = either('a path, a URL, YAML or an object', pathOrUrl, fields({ kind: text() }));
 const noSockets = { simulated: 'a simulated cluster has no sockets' };
 const ownStore = { etcd: 'with an external etcd, the masters have no store of their own' };
 
@@ -263,7 +278,9 @@ export const clusterOptions = {
   },
   registry: {
     ...(port as ValueType<number | boolean>),
-    check: (value) => (typeof value === 'boolean' ? null : registryFields(value)),
+    check: withSchema({ ...registryFields.schema, type: ['boolean', 'object'] }, (value) =>
+      typeof value === 'boolean' ? null : registryFields(value),
+    ),
     default: false,
     help: 'serves an image registry on loopback, at the given port or any free one',
     page: 'images.md',
@@ -306,6 +323,30 @@ export const clusterOptions = {
     default: [],
     help: 'Stage objects of KWOK, which define the behaviour of simulated pods',
     page: 'simulated-containers.md#stages',
+  },
+  apply: {
+    check: either('a manifest or a folder, or a list of them', manifest, listOf(manifest)),
+    parse: repeated(path.parse),
+    form: 'a path',
+    isPath: true,
+    default: [],
+    help: 'manifests, or folders with manifests, that are applied at each start',
+    page: 'config-file.md#manifests',
+    flag: { usage: '--apply <path>', isRepeatable: true, negation: { value: [], help: 'applies no manifests' } },
+  },
+  publish: {
+    check: listOf(publishedPort),
+    parse: repeated(readPublishRequest),
+    form: 'PORT:SERVICE or PORT:SERVICE:PORT, such as 8080:web:80',
+    default: [],
+    help: "publishes Services on ports of 127.0.0.1, such as `[{ service: 'web', port: 8080 }]`",
+    page: 'network.md#published-ports',
+    excludes: noSockets,
+    flag: {
+      usage: '--publish <port:service:port>',
+      help: 'publishes a Service on a port of 127.0.0.1, as `[ADDRESS:]PORT:[NAMESPACE/]SERVICE[:PORT]`',
+      isRepeatable: true,
+    },
   },
   serveFaultPlans: {
     ...onOrOff,
@@ -379,13 +420,25 @@ export const clusterOptions = {
     help: '`{ seed }` runs the cluster on a simulated clock, network and disk, on the calling thread',
     page: 'library.md#simulated-clusters',
     excludes: { etcd: noSockets.simulated },
+    isForPrograms: true,
   },
-  log: { check: callback, help: 'a function that receives the log entries of the actors' },
-  progress: { check: callback, default: (): void => {}, help: 'a callback that reports what startup is waiting for' },
+  log: { check: callback, help: 'a function that receives the log entries of the actors', isForPrograms: true },
+  progress: {
+    check: callback,
+    default: (): void => {},
+    help: 'a callback that reports what startup is waiting for',
+    isForPrograms: true,
+  },
 } as const satisfies Rows;
 
 /** The options of `threemaster start`: those of the library, and its own. */
 export const startOptions = {
+  config: {
+    ...path,
+    help: 'reads options from a YAML or JSON file. They replace those of earlier starts, and flags override them',
+    page: 'config-file.md',
+    flag: { usage: '--config <file>', isTransient: true },
+  },
   ...clusterOptions,
   stagesFile: {
     ...anyText,
@@ -398,14 +451,6 @@ export const startOptions = {
     ...path,
     help: 'also adds the cluster to this kubeconfig file, and makes it the current context',
     flag: { usage: '--kubeconfig <file>' },
-  },
-  publish: {
-    check: listOf(object()),
-    parse: repeated(readPublishRequest),
-    form: 'PORT:SERVICE or PORT:SERVICE:PORT, such as 8080:web:80',
-    help: 'publishes a Service on a port of 127.0.0.1, as `[ADDRESS:]PORT:[NAMESPACE/]SERVICE[:PORT]`',
-    page: 'network.md#published-ports',
-    flag: { usage: '--publish <port:service:port>', isRepeatable: true },
   },
 } as const satisfies Rows;
 

@@ -90,6 +90,8 @@ export interface ClusterStatus {
   /** The masters and nodes of this machine. */
   readonly masters: readonly MemberStatus[];
   readonly nodes: readonly MemberStatus[];
+  /** True if a node of this machine simulates the pods that have no RuntimeClass. */
+  readonly simulatesPods?: boolean;
   /** All machines with nodes. Absent if other machines cannot join. */
   readonly machines?: readonly MachineStatus[];
   /**

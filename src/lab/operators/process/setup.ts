@@ -2,8 +2,11 @@
 
 import { availableParallelism, totalmem } from 'node:os';
 import { mastersOf } from '../../../cluster/options/core/control-plane.ts';
+import type { Manifest } from '../../../cluster/options/manifest.ts';
+import { readObjects } from '../../../cluster/options/manifest-folders.ts';
 import { type ClusterOptions, ClusterOptionsError } from '../../../cluster/options/options.ts';
 import type { AnyObject } from '../../../kubernetes/api/object-meta.ts';
+import { nodeSystem } from '../../../platform/cluster/node-system.ts';
 import {
   type Installation,
   installationOf,
@@ -12,7 +15,6 @@ import {
 } from '../core/process/installation.ts';
 import { reactionMs } from '../core/process/probe-plan.ts';
 import type { ProgramCrashOptions } from '../options.ts';
-import { readObjects } from './manifest-folders.ts';
 import { sandboxObstacle } from './pod/sandbox.ts';
 import type { OperatorSetup } from './run-context.ts';
 import { readScenario } from './scenario.ts';
@@ -22,7 +24,7 @@ const jobsPerCpu = 8;
 const jobsMax = 32;
 const bytesPerJob = 768 * 1024 * 1024;
 
-/** Rejects with ClusterOptionsError, and like `readManifest`. */
+/** Rejects with ClusterOptionsError, and like `readObjects`. */
 export async function setupOf(options: ProgramCrashOptions): Promise<OperatorSetup> {
   const { program, replicas = 1, quietMs = 700, settleMs = 10_000, prepare = [], check, signal } = options;
   const { namespace = 'default', ignore = [], programs = {}, jobs = defaultJobs(options) } = options;
@@ -33,7 +35,7 @@ export async function setupOf(options: ProgramCrashOptions): Promise<OperatorSet
       'an operator process cannot connect to a simulated cluster: remove `simulated` from `cluster`',
     );
   const scenario = await readScenario(options.scenario);
-  const manifests = await readObjects(options.manifests ?? []);
+  const manifests = await readAll(options.manifests ?? []);
   const shipped = checkedInstallation(manifests, options);
   const { makeCertificates, makeServingCertificate } = await import('../../../platform/data-directory/certificates.ts');
   const certificates = await makeCertificates();
@@ -58,7 +60,7 @@ export async function setupOf(options: ProgramCrashOptions): Promise<OperatorSet
     manifests,
     certificates,
     servingFiles,
-    prepare: typeof prepare === 'function' ? prepare : await readObjects(prepare),
+    prepare: typeof prepare === 'function' ? prepare : await readAll(prepare),
     installation: withCertificate(shipped, servingFiles),
     isolate: isIsolated(options.isolate, shipped),
     cluster: clusterOf(options, shipped),
@@ -106,4 +108,8 @@ function defaultJobs({ prepare, check, scenario, replicas, cluster }: ProgramCra
   const forCpus = availableParallelism() * (replicas === 2 ? 1 : jobsPerCpu);
   const memory = Math.min(totalmem(), process.constrainedMemory() || Infinity);
   return Math.max(1, Math.min(forCpus, jobsMax, Math.floor(memory / bytesPerJob)));
+}
+
+async function readAll(manifests: readonly Manifest[]): Promise<readonly AnyObject[]> {
+  return (await Promise.all(manifests.map((manifest) => readObjects(manifest, nodeSystem)))).flat();
 }

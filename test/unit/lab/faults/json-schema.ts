@@ -8,14 +8,17 @@ const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 const unless = (isMeant: boolean, holds: () => boolean): boolean => !isMeant || holds();
 
+function isOfType(value: unknown, type: string): boolean {
+  if (type === 'integer') return Number.isInteger(value);
+  if (type === 'array') return Array.isArray(value);
+  return type === 'object' ? isObject(value) : typeof value === type;
+}
+
 const checks: Readonly<Record<string, Check>> = {
   $ref: (name: string, value, _schema, root) =>
     fits(value, (root['$defs'] as Record<string, Schema>)[name.replace('#/$defs/', '')] as Schema, root),
-  type: (type: string, value) => {
-    if (type === 'integer') return Number.isInteger(value);
-    if (type === 'array') return Array.isArray(value);
-    return type === 'object' ? isObject(value) : typeof value === type;
-  },
+  type: (types: string | readonly string[], value) => [types].flat().some((type) => isOfType(value, type)),
+  const: (wanted: unknown, value) => value === wanted,
   enum: (values: readonly unknown[], value) => values.includes(value),
   pattern: (pattern: string, value) =>
     unless(typeof value === 'string', () => new RegExp(pattern, 'u').test(value as string)),
@@ -42,8 +45,12 @@ const checks: Readonly<Record<string, Check>> = {
         return schema === undefined || fits(each, schema, root);
       }),
     ),
-  additionalProperties: (_no: false, value, { properties }) =>
-    unless(isObject(value), () => Object.keys(value as object).every((name) => name in (properties as object))),
+  additionalProperties: (others: Schema | false, value, { properties = {} }, root) =>
+    unless(isObject(value), () =>
+      Object.entries(value as object).every(
+        ([name, each]) => name in (properties as object) || (others !== false && fits(each, others, root)),
+      ),
+    ),
   not: (schema: Schema, value, _schema, root) => !fits(value, schema, root),
   allOf: (all: readonly Schema[], value, _schema, root) => all.every((schema) => fits(value, schema, root)),
   anyOf: (any: readonly Schema[], value, _schema, root) => any.some((schema) => fits(value, schema, root)),

@@ -1,0 +1,22 @@
+/** `threemaster start --config`: the options in a file count as flags that come before those of the command line. */
+import type { ClusterOptions } from '../cluster/options/options.ts';
+import { nodeEnvironment } from '../platform/cluster/node-system.ts';
+import type { StartRequest } from './core/invocation.ts';
+import { keptOptions } from './kept-options.ts';
+import { libraryOptions } from './library-options.ts';
+import type { ServeOrder } from './start.ts';
+
+/**
+ * Resolves with the order that includes the options of its file. The name in the file counts if the order `isUnnamed`.
+ * Rejects with ClusterOptionsError.
+ */
+export async function withConfig(order: ServeOrder, isUnnamed: boolean): Promise<ServeOrder> {
+  const { config } = order.request;
+  if (config === undefined) return order;
+  const { readConfig } = await import('../cluster/options/config-file.ts');
+  const requestWith = (written: ClusterOptions): StartRequest => ({ ...written, ...order.request }) as StartRequest;
+  const { name = order.name, ...written } = await readConfig(config, nodeEnvironment, (some) =>
+    libraryOptions(keptOptions(requestWith(some), undefined), requestWith(some)),
+  );
+  return { name: isUnnamed ? name : order.name, request: requestWith(written) };
+}

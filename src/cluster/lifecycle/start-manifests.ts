@@ -1,0 +1,47 @@
+/** The manifests of the option `apply`. They are read before the cluster starts, so that a wrong one costs no start. */
+import type { AnyObject } from '../../kubernetes/api/object-meta.ts';
+import { StatusError } from '../../kubernetes/api/status.ts';
+import type { ApiClient } from '../api/api-client.ts';
+import type { OperatingSystem } from '../options/environment.ts';
+import { isFile, type Manifest } from '../options/manifest.ts';
+import { readObjects } from '../options/manifest-folders.ts';
+import { ClusterOptionsError } from '../options/options-error.ts';
+
+export interface StartManifest {
+  /** The path, or the place in the option. */
+  readonly name: string;
+  readonly objects: readonly AnyObject[];
+}
+
+/** Rejects with ClusterOptionsError. */
+export async function readStartManifests(
+  manifests: readonly Manifest[],
+  os: OperatingSystem | null,
+): Promise<readonly StartManifest[]> {
+  const read: StartManifest[] = [];
+  for (const [index, manifest] of manifests.entries()) {
+    const objects = await readObjects(manifest, os).catch((cause: Error) => {
+      throw new ClusterOptionsError(`apply: ${cause.message}`, { cause });
+    });
+    read.push({ name: isFile(manifest) ? String(manifest) : `apply[${index}]`, objects });
+  }
+  return read;
+}
+
+/** Applies the objects in order, as strictly as kubectl does. Rejects with ClusterOptionsError if one is refused. */
+export async function applyStartManifests(
+  manifests: readonly StartManifest[],
+  api: ApiClient,
+  progress: (text: string) => void,
+): Promise<void> {
+  for (const { name, objects } of manifests) {
+    for (const object of objects) {
+      await api.apply(object, { validate: 'strict' }).catch((cause: unknown) => {
+        if (!(cause instanceof StatusError)) throw cause;
+        const refused = `${object.kind} ${object.metadata.name} of ${name}`;
+        throw new ClusterOptionsError(`cannot apply ${refused}: ${cause.message}`, { cause });
+      });
+    }
+    progress(`applied ${objects.length} ${objects.length === 1 ? 'object' : 'objects'} of ${name}`);
+  }
+}

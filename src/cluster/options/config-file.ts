@@ -1,0 +1,135 @@
+/** Reads a config file: the options of a cluster as YAML or JSON. */
+import { complaint, type Schema } from '../../base/argument-checks.ts';
+import { isJsonObject, type JsonObject } from '../../kubernetes/api/json/json.ts';
+import { forPrograms } from '../../kubernetes/api/json/json-for-programs.ts';
+import { type Place, placesIn, withoutSeparators } from '../../kubernetes/api/yaml/places.ts';
+import { readDocument, YamlError } from '../../kubernetes/api/yaml/read-document.ts';
+import { readStream } from '../../kubernetes/api/yaml/read-stream.ts';
+import { checkScheduler } from './check-scheduler.ts';
+import { configShape } from './config-schema.ts';
+import { type Environment, needed, type OperatingSystem } from './environment.ts';
+import { isFile } from './manifest.ts';
+import { type ClusterOptions, ClusterOptionsError, checkOptions } from './options.ts';
+import { foreignSpaceText, yamlErrorText } from './yaml-error-text.ts';
+
+type Values = Readonly<Record<string, unknown>>;
+
+interface ConfigFile {
+  readonly path: string;
+  readonly os: OperatingSystem;
+}
+
+/** Matches the options whose values are paths, and those that can also name a package. */
+const pathOptions =
+  /^(dataDirectory|stages|apply(\.\d+)?|images\..+|cni\.\w+|apiServer\.(certificateFolder|audit\.file))$/;
+const moduleOptions = /^scheduler\.modules\.\d+$/;
+
+/** Returns all options of a start, given those of its file. */
+type Complete = (written: ClusterOptions) => ClusterOptions | Promise<ClusterOptions>;
+
+/**
+ * Resolves with the options in a file, with absolute paths. Rejects with ClusterOptionsError if they are invalid
+ * together with those that `complete` adds. If the file is to blame, the message begins with its path and the line.
+ */
+export async function readConfig(
+  place: string | URL,
+  environment: Environment,
+  complete: Complete,
+): Promise<ClusterOptions> {
+  const os = needed(environment.os, 'config');
+  const path = os.pathOf(place);
+  const { tree, root } = parse(await readText(path, 'cannot read the config file', os), path);
+  const values = normalize(forPrograms(tree), configShape.schema ?? {}, root, '', { path, os }) as Values;
+  const written = without(values, (name) => name === '$schema' || (values[name] === null && isOption(name)));
+  const where = (keys: readonly string[]): string =>
+    `${path}:${keys.reduce((found, key) => found.children.get(key) ?? found, root).line}`;
+  if (isFile(written['stages']))
+    written['stages'] = await readText(written['stages'], `${where(['stages'])}: cannot read the stages file`, os);
+  const check = async (some: Values): Promise<string | null> =>
+    complaint('', configShape, some) ?? problemOf(await complete(some), environment);
+  const problem = await check(written);
+  if (problem === null) return written;
+  const named = keysNamedIn(problem);
+  // Checks that compare options do not say which one is wrong. It is one without which the problem disappears.
+  for (const name of [...named.slice(0, 1), ...Object.keys(written)]) {
+    if ((await check(without(written, (each) => each === name))) === problem) continue;
+    throw new ClusterOptionsError(`${where(name === named[0] ? named : [name])}: ${problem}`);
+  }
+  throw new ClusterOptionsError(problem);
+}
+
+function readText(path: string | URL, failure: string, os: OperatingSystem): Promise<string> {
+  return os.readTextFile(path).catch(({ message }: Error) => {
+    throw new ClusterOptionsError(`${failure}: ${message}`);
+  });
+}
+
+function parse(text: string, path: string): { readonly tree: JsonObject; readonly root: Place } {
+  const refuse = (problem: string): never => {
+    throw new ClusterOptionsError(`${path}: ${problem}`);
+  };
+  try {
+    const [tree, ...others] = readStream(text);
+    const expected = 'expected options such as `masters: 3`';
+    if (tree === undefined) return refuse(`the file is empty; ${expected}`);
+    if (!isJsonObject(tree)) return refuse(`the file is ${Array.isArray(tree) ? 'a list' : 'plain text'}; ${expected}`);
+    if ('apiVersion' in tree && 'kind' in tree)
+      return refuse(`this is a ${tree['kind']} of ${tree['apiVersion']}; ${expected}, with manifests under \`apply\``);
+    if (others.length > 0) return refuse('the file has several documents; list manifests under `apply`');
+    const problem = foreignSpaceText([tree], text) ?? readDocument(withoutSeparators(text)).repeated[0];
+    return problem === undefined ? { tree, root: placesIn(text) } : refuse(problem);
+  } catch (error) {
+    if (error instanceof YamlError) return refuse(yamlErrorText(error, text));
+    throw error;
+  }
+}
+
+/**
+ * Returns a value as a program would write it. YAML reads `cpu: 4` and `emulatedVersion: 1.30` as numbers, where the
+ * options are strings, and paths are relative to the file. `at` is the dotted name of the value.
+ */
+function normalize(value: unknown, schema: Schema, place: Place | undefined, at: string, file: ConfigFile): unknown {
+  if (typeof value === 'number' && schema.type === 'string')
+    return normalize(place?.source ?? String(value), schema, place, at, file);
+  if (typeof value === 'string') return withAbsolutePath(value, at, file);
+  if (typeof value !== 'object' || value === null) return value;
+  const entries = Object.entries(value).map(([key, inner]) => {
+    const innerSchema = schema.items ?? schema.properties?.[key] ?? (schema.additionalProperties || {});
+    const innerAt = at === '' ? key : `${at}.${key}`;
+    return [key, normalize(inner, innerSchema, place?.children.get(key), innerAt, file)] as const;
+  });
+  return Array.isArray(value) ? entries.map(([, inner]) => inner) : Object.fromEntries(entries);
+}
+
+function withAbsolutePath(value: string, at: string, { path, os }: ConfigFile): string {
+  const isModule = moduleOptions.test(at);
+  if (!(isModule || pathOptions.test(at)) || value === '' || value.includes('\n') || value.startsWith('data:'))
+    return value;
+  const absolute = os.pathOf(value, os.joinPath(path, '..'));
+  return isModule && !value.startsWith('.') && os.fileType(absolute) !== 'file' ? value : absolute;
+}
+
+function without(values: Values, isLeftOut: (name: string) => boolean): Record<string, unknown> {
+  return Object.fromEntries(Object.entries(values).filter(([name]) => !isLeftOut(name)));
+}
+
+function isOption(name: string): boolean {
+  return Object.hasOwn(configShape.schema?.properties ?? {}, name);
+}
+
+async function problemOf(options: ClusterOptions, environment: Environment): Promise<string | null> {
+  try {
+    const { scheduler } = checkOptions(options, environment.os);
+    if (scheduler !== null && options.scheduler !== undefined) await checkScheduler(scheduler, environment);
+    return null;
+  } catch (error) {
+    if (error instanceof ClusterOptionsError) return error.message;
+    throw error;
+  }
+}
+
+/** Returns the keys of the option with which a message begins, such as `machines[0].labels["a"]`. */
+function keysNamedIn(message: string): readonly string[] {
+  const [, path = ''] = /^(?:unknown option )?((?:\["[^"]*"\]|[^\s:;])+)/.exec(message) ?? [];
+  return [...path.matchAll(/"([^"]*)"|[^.[\]"]+/g)].map(([word, quoted]) => quoted ?? word);
+}
