@@ -18,6 +18,7 @@ import { Interrupted, type Machine, type ShellUser } from '../../../programs/she
 import type { ClockReading } from '../../../runtime/actor/input.ts';
 import { shellStepsPerTurn } from '../../kubelet/limits.ts';
 import { shellVariables } from './command.ts';
+import { networkTool } from './network-tools.ts';
 import type { Program } from './program.ts';
 
 export interface ShellContext {
@@ -153,7 +154,7 @@ export class SimulatedShell implements Program {
       tasks: this.#tasks,
       wallMs: () => this.#wallMs,
       random: (length) => Uint8Array.from({ length }, () => random.integer(0, 255)),
-      tool: () => undefined,
+      tool: networkTool,
       unsupported: () => {},
       // The profile of a simulated container decides when it ends.
       onTerminate: () => {},

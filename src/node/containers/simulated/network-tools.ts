@@ -1,0 +1,29 @@
+/** The network tools of a simulated container. It cannot open connections, so they say why and what to do instead. */
+import type { Tool } from '../../../programs/shell/tool.ts';
+
+const names: ReadonlySet<string> = new Set([
+  'curl',
+  'dig',
+  'getent',
+  'host',
+  'nc',
+  'netcat',
+  'netstat',
+  'nslookup',
+  'ping',
+  'wget',
+]);
+/** As for any other program that the image does not have. */
+const notFoundCode = 127;
+
+const explain: Tool = function* ({ name, stderr }) {
+  yield* stderr.write(
+    `${name}: not available, because this pod is simulated and cannot open connections. ` +
+      'Connect from your machine, or start the cluster with --runtime worker.\n',
+  );
+  return notFoundCode;
+};
+
+export function networkTool(name: string): Tool | undefined {
+  return names.has(name) ? explain : undefined;
+}
