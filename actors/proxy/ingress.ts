@@ -14,6 +14,7 @@ import {
   mergeMap,
   type Observable,
   of,
+  pairwise,
   scan,
   share,
   shareReplay,
@@ -21,17 +22,21 @@ import {
   switchMap,
   tap,
 } from 'rxjs';
-import { nameOf, namespaceOf, objectKey } from '../../src/kubernetes/api/object-meta.ts';
+import { nameOf, namespaceOf, objectKey, uidOf } from '../../src/kubernetes/api/object-meta.ts';
+import { recordEvents } from '../../src/kubernetes/client/event-flow.ts';
 import type { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';
 import { whenServing$ } from '../../src/kubernetes/informers/operators.ts';
+import { EventRecorder } from '../../src/kubernetes/kinds/event/event-recorder.ts';
 import type { Ingress, IngressClass } from '../../src/kubernetes/kinds/ingress/types.ts';
 import type { Secret } from '../../src/kubernetes/kinds/secret/strategy.ts';
 import type { IngressArgs } from '../../src/kubernetes/protocol/args/proxy.ts';
 import { backendRoutes } from '../../src/node/network/ingress/backends.ts';
 import { certificatesOf } from '../../src/node/network/ingress/certificates.ts';
 import { IngressExchanges } from '../../src/node/network/ingress/exchanges.ts';
+import { listenFailureEvent } from '../../src/node/network/ingress/listen-failure.ts';
 import { IngressRoutes } from '../../src/node/network/ingress/routes.ts';
 import { type IngressPort, servedIngresses, statusChange } from '../../src/node/network/ingress/served.ts';
+import { eventRetryMs } from '../../src/node/network/limits.ts';
 import { RouteTable } from '../../src/node/network/route-table.ts';
 import type { Actor, StreamContext } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
@@ -80,7 +85,7 @@ function serve$(
   context: StreamContext<IngressArgs>,
 ): Observable<IngressCommand> {
   const { args, random, now } = context;
-  const watch = new ServiceWatch(() => api, context);
+  const watch = new ServiceWatch(() => api, context, args);
   const table = new RouteTable(random.fork('ingress'));
   const backends$ = watch.routes$(backendRoutes).pipe(tap((changes) => table.apply(changes)));
   const exchanges = new IngressExchanges(new IngressRoutes([]), table, (key) => watch.state(key));
@@ -93,12 +98,21 @@ function serve$(
   const listen$ = from(ports).pipe(map(({ usual, isSecure }) => listenAt(args.address, usual, isSecure)));
   const elsewhere$ = events$.pipe(
     mergeMap((event): readonly IngressCommand[] => {
-      const failed = event.type === 'failed' ? ports.find(({ usual }) => usual === event.port) : undefined;
+      const failed = event.type === 'failed' ? usualPort(event.port) : undefined;
       return failed === undefined ? [] : [listenAt(args.address, failed.other, failed.isSecure)];
     }),
   );
-  const silent$ = merge(backends$, routes$, statuses$(served$, events$, api, context)).pipe(ignoreElements());
+  const silent$ = merge(
+    backends$,
+    routes$,
+    statuses$(served$, events$, api, context),
+    warnings$(served$, events$, api, context),
+  ).pipe(ignoreElements());
   return merge(silent$, elsewhere$, next$, certificates$(served$, api, args), listen$);
+}
+
+function usualPort(port: number): (typeof ports)[number] | undefined {
+  return ports.find(({ usual }) => usual === port);
 }
 
 function listenAt(host: string, port: number, isSecure: boolean): IngressCommand {
@@ -143,6 +157,36 @@ function statuses$(
           return run$(() => api.client.send({ ...patch, ...named, body }, () => now().monotonicMs));
         }),
       );
+    }),
+  );
+}
+
+/** Writes an event for each Ingress and each port at which the controller cannot listen. */
+function warnings$(
+  served$: Served$,
+  events$: Observable<IngressEvent>,
+  api: ApiConnection,
+  { args, random, run$, now }: StreamContext<IngressArgs>,
+): Observable<unknown> {
+  const recorder = new EventRecorder({ component: 'ingress-controller', host: '' }, random.fork('events'));
+  const added$ = served$.pipe(
+    startWith([]),
+    pairwise(),
+    mergeMap(([before, after]) => {
+      const known = new Set(before.map(uidOf));
+      return after.filter((each) => !known.has(uidOf(each)));
+    }),
+  );
+  return events$.pipe(
+    filter((event) => event.type === 'failed'),
+    mergeMap((failure) =>
+      added$.pipe(map((each) => listenFailureEvent(each, args.address, failure, usualPort(failure.port)?.other))),
+    ),
+    map((occurrence) => occurrence && recorder.record(occurrence, now().wallMs)),
+    filter((write) => write !== null),
+    mergeMap((write) => {
+      const writes = [write];
+      return run$(() => recordEvents(api.client, () => writes.shift(), eventRetryMs));
     }),
   );
 }

@@ -6,7 +6,7 @@ import { recordEvents } from '../../src/kubernetes/client/event-flow.ts';
 import { EventRecorder, type EventWrite } from '../../src/kubernetes/kinds/event/event-recorder.ts';
 import type { Service } from '../../src/kubernetes/kinds/service/types.ts';
 import type { ProxyInput } from '../../src/kubernetes/protocol/args/proxy.ts';
-import { listenRetryMs } from '../../src/node/network/limits.ts';
+import { eventRetryMs, listenRetryMs } from '../../src/node/network/limits.ts';
 import { hasAddress, refusalToListen } from '../../src/node/network/listening.ts';
 import { plainChanges } from '../../src/node/network/route-feed.ts';
 import type { ServiceEndpoint } from '../../src/node/network/service-endpoint.ts';
@@ -28,8 +28,6 @@ export interface ListenersOptions {
   /** Returns the Service that has the address. */
   readonly serviceAt: (address: string) => Service | null;
 }
-
-const eventRetryMs = 500;
 
 export function listen$(options: ListenersOptions, api: Connect, context: StreamContext): Observable<Effect> {
   const { inputs$, routes$, checks$, silent$, place } = options;

@@ -2,7 +2,7 @@
  * The proxy for programs of the machine that do not run in a pod of the runtime `worker`. It listens at the addresses
  * of Services, and at the ports that the cluster has published. In a cluster of several machines, it also listens for
  * the pods of the others, and watches pods. It always watches Services, and tells the proxies of the nodes whether
- * there are node ports.
+ * there are node ports. All connections to simulated pods pass through its dialer.
  */
 
 import {
@@ -18,6 +18,7 @@ import {
   shareReplay,
   startWith,
   switchMap,
+  take,
   withLatestFrom,
 } from 'rxjs';
 import { equalJson } from '../../src/kubernetes/api/json/json.ts';
@@ -28,11 +29,13 @@ import { declaredRoutes, endpointRoutes, type PodState, withTunnels } from '../.
 import { silentAddresses } from '../../src/node/network/listening.ts';
 import { hasNodePorts, machineRoutes, type ServiceRoute } from '../../src/node/network/service-routes.ts';
 import type { ServiceState } from '../../src/node/network/service-table.ts';
+import { withSubstitutes } from '../../src/node/network/unprivileged-ports.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
-import { tells } from '../../src/runtime/actor/inputs.ts';
+import { eventsOf, tells } from '../../src/runtime/actor/inputs.ts';
 import { tell } from '../../src/runtime/actor/messages.ts';
 import { noTunnels } from '../../src/runtime/ports/routes.ts';
+import { dialer$ } from './dialer.ts';
 import { podStates$, tunnels$ } from './distant-pods.ts';
 import { type KnownNodes, watchNodeNames, watchNodes } from './known-nodes.ts';
 import { finderOf, listen$ } from './listeners.ts';
@@ -47,21 +50,25 @@ export function machineProxy(
   const { args: place, args$ } = context;
   let { published = [] } = place;
   let tunnels = noTunnels;
+  let isUnprivileged = false;
+  const ofService = (state: ServiceState): readonly ServiceRoute[] => {
+    const routes = machineRoutes(state, place, published);
+    return withTunnels(isUnprivileged ? withSubstitutes(routes) : routes, tunnels);
+  };
   const ofMachine = (state: ServiceState | PodState): readonly ServiceRoute[] =>
-    'pod' in state
-      ? declaredRoutes(state, tunnels)
-      : [...withTunnels(machineRoutes(state, place, published), tunnels), ...endpointRoutes(state, tunnels)];
+    'pod' in state ? declaredRoutes(state, tunnels) : [...ofService(state), ...endpointRoutes(state, tunnels)];
   const { machine } = place;
   const published$ = args$.pipe(map((args) => args.published ?? []));
   const pods$ = machine === undefined ? of([]) : podStates$(api());
   const known = machine === undefined ? null : watchNodes(api());
   const nodes = known ?? (place.hasAddresses ? watchNodeNames(api()) : null);
   const tunnelsNow$ = machine === undefined || known === null ? of(noTunnels) : tunnels$(known, machine);
-  const routes$ = combineLatest([published$, tunnelsNow$]).pipe(
+  const routes$ = combineLatest([published$, tunnelsNow$, isUnprivileged$(inputs$)]).pipe(
     distinctUntilChanged((left, right) => equalJson(left, right)),
-    switchMap(([ports, present]) => {
+    switchMap(([ports, present, wasRefused]) => {
       published = ports;
       tunnels = present;
+      isUnprivileged = wasRefused;
       // Before another machine joins, no pods are watched.
       const hasOthers = Object.keys(present.pods).length > 0;
       return watch.routes$(ofMachine, hasOthers ? pods$ : of([]));
@@ -69,8 +76,21 @@ export function machineProxy(
   );
   const serviceAt = finderOf(watch, ofMachine, place);
   const silent$ = watch.states$.pipe(mergeMap((states) => states.flatMap(silentAddresses)));
-  const listeners$ = listen$({ inputs$, routes$, checks$: EMPTY, silent$, place, serviceAt }, api, context);
+  const listeners$ = merge(
+    dialer$(inputs$, watch, context),
+    listen$({ inputs$, routes$, checks$: EMPTY, silent$, place, serviceAt }, api, context),
+  );
   return nodes === null || !place.hasAddresses ? listeners$ : merge(listeners$, reportedNodes$(inputs$, watch, nodes));
+}
+
+/** Emits false, and true when the system has refused a port for lack of privileges. */
+function isUnprivileged$(inputs$: Observable<ProxyInput>): Observable<boolean> {
+  return eventsOf(inputs$, 'forward').pipe(
+    filter((event) => event.type === 'failed' && event.code === 'EACCES'),
+    take(1),
+    map(() => true),
+    startWith(false),
+  );
 }
 
 /** Tells nodes whether there are node ports: all nodes when this changes, and each new node. */

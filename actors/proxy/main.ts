@@ -1,5 +1,6 @@
 /** The roles of the proxies and the ingress controller on a real thread. */
 
+import { openDialer } from '../../src/platform/io/forwarding/dialer.ts';
 import { openForwarder } from '../../src/platform/io/forwarding/forwarder.ts';
 import { openTunnel } from '../../src/platform/io/forwarding/tunnel.ts';
 import { openIngressServer } from '../../src/platform/io/http/ingress-server.ts';
@@ -8,6 +9,10 @@ import { ingressActor } from './ingress.ts';
 import { proxyActor } from './proxy.ts';
 import { tunnelMachine } from './tunnel.ts';
 
-export const proxyRole = defineRole({ name: 'proxy', actor: proxyActor, ports: { forward: openForwarder } });
+export const proxyRole = defineRole({
+  name: 'proxy',
+  actor: proxyActor,
+  ports: { forward: openForwarder, dialer: openDialer },
+});
 export const tunnelRole = defineRole({ name: 'tunnel', machine: tunnelMachine, ports: { tunnel: openTunnel } });
 export const ingressRole = defineRole({ name: 'ingress', actor: ingressActor, ports: { ingress: openIngressServer } });

@@ -34,8 +34,8 @@ function serve(
     if (connection === undefined) connection$.next((connection = connectToApi('kube-proxy', context)));
     return connection;
   };
-  const { balancer, nodeName, triesOneEndpoint } = context.args;
-  const watch = new ServiceWatch(api, context, triesOneEndpoint);
+  const { balancer, nodeName } = context.args;
+  const watch = new ServiceWatch(api, context, context.args);
   const proxy$ = (nodeName === '' ? machineProxy : nodeProxy)(inputs$, watch, api, context);
   const begun$ = balancer === undefined ? proxy$ : whenServing$(balancer, context).pipe(switchMap(() => proxy$));
   const upkeep$ = connection$.pipe(switchMap((each) => each.upkeep$));

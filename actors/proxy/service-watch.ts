@@ -21,7 +21,12 @@ import type { Service } from '../../src/kubernetes/kinds/service/types.ts';
 import { healthCheckOf } from '../../src/node/network/listening.ts';
 import { RouteFeed } from '../../src/node/network/route-feed.ts';
 import type { ServiceEndpoint } from '../../src/node/network/service-endpoint.ts';
-import type { ProxyPlace, ServiceRoute } from '../../src/node/network/service-routes.ts';
+import {
+  type ProxyPlace,
+  type RouteOptions,
+  type ServiceRoute,
+  withOptions,
+} from '../../src/node/network/service-routes.ts';
 import { type ServiceState, ServiceTable } from '../../src/node/network/service-table.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 import type { HealthCheck } from '../../src/runtime/ports/forward-port.ts';
@@ -39,13 +44,13 @@ export class ServiceWatch {
   /** Emits all Services when they are known, then at the end of each turn the changed ones. */
   readonly states$: Observable<readonly ServiceState[]>;
   readonly #table = new ServiceTable();
-  readonly #triesOneEndpoint: boolean;
+  readonly #options: RouteOptions;
   #services: Informer<Service> | undefined;
   #slices: Informer<EndpointSlice> | undefined;
   #isKnown = false;
 
-  constructor(connect: Connect, { turnEnds$ }: StreamContext, triesOneEndpoint = false) {
-    this.#triesOneEndpoint = triesOneEndpoint;
+  constructor(connect: Connect, { turnEnds$ }: StreamContext, options: RouteOptions) {
+    this.#options = options;
     const changes$ = defer(() => this.#changes$(connect())).pipe(ignoreElements());
     const changed$ = turnEnds$.pipe(
       filter(() => this.#services?.hasSynced === true && this.#slices?.hasSynced === true),
@@ -66,8 +71,9 @@ export class ServiceWatch {
     others$: Observable<readonly Other[]> = of([]),
   ): Observable<RouteChanges<ServiceEndpoint>> {
     return defer(() => {
-      const marked: typeof routesOf = (state) => routesOf(state).map((route) => ({ ...route, triesOneEndpoint: true }));
-      const feed = new RouteFeed(this.#triesOneEndpoint ? marked : routesOf);
+      const feed = new RouteFeed<ServiceState | Other>((state) =>
+        routesOf(state).map((route) => withOptions(route, this.#options)),
+      );
       return together$(this.states$, others$).pipe(
         map((states) => feed.take(states)),
         filter((changes) => changes !== null),
@@ -95,6 +101,10 @@ export class ServiceWatch {
 
   state(key: string): ServiceState {
     return this.#table.state(key);
+  }
+
+  slices(): Iterable<EndpointSlice> {
+    return this.#slices?.indexer.values() ?? [];
   }
 
   /** Returns the first Service for which `fits` returns true. */

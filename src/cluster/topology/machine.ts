@@ -37,6 +37,7 @@ export function proxyArgs(blueprint: BlueprintOptions, place: Omit<ProxyPlace, '
     ...place,
     apiServers: blueprint.roster.withPart('apiserver').map(apiServerPath),
     triesOneEndpoint: !hasShortcut(blueprint.options.timing, 'nextEndpoint'),
+    simulatesPods: blueprint.options.runtime === 'simulated',
     hasAddresses: networksOfCluster(blueprint).hasAddresses,
     ...placeAmongMachines(blueprint),
   };
@@ -89,6 +90,7 @@ export function balancerThread(blueprint: BlueprintOptions): ThreadDesign[] {
     apiServers: roster.withPart('apiserver').map(apiServerPath),
     balancer: balancerPath,
     address: networks.hasAddresses ? ingressAddress(networks.services) : listenHost,
+    simulatesPods: options.runtime === 'simulated',
     certificate: identity.certificates.server,
     key: identity.certificates.serverKey,
   });

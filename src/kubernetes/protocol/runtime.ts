@@ -171,6 +171,15 @@ export interface ConnectRequest extends SessionRequest {
   readonly port: number;
 }
 
+/** Connects to a port of a simulated pod for a client of a Service, which does not know the sandbox. */
+export interface DialRequest extends SessionRequest {
+  readonly podUid: string;
+  readonly port: number;
+}
+
+/** The first item is `accepted`, or `failed` if the pod refuses the connection or is not simulated. */
+export type DialItem = { readonly type: 'accepted' } | SessionItem;
+
 export type ContainerState = 'created' | 'running' | 'exited';
 
 export interface RuntimeContainer {
@@ -394,6 +403,7 @@ export interface RuntimeProtocol extends Protocol {
     /** Connects to the streams of a container. Unsubscribing does not stop the container. */
     readonly attach: { readonly request: AttachRequest; readonly item: SessionItem };
     readonly connect: { readonly request: ConnectRequest; readonly item: SessionItem };
+    readonly dial: { readonly request: DialRequest; readonly item: DialItem };
     /**
      * Delivers the new state of each container that changes. Starts with the next change. Call `list` for the current
      * state.

@@ -9,3 +9,5 @@ export const endpointAttemptsMax = 16;
 export const affinityClientsMax = 10_000;
 /** A port that another program uses is tried again after this time, and whenever the Services change. */
 export const listenRetryMs = 5_000;
+/** The pause before an event that could not be written is retried. */
+export const eventRetryMs = 500;

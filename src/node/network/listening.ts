@@ -8,6 +8,7 @@ import { routeKey } from '../../runtime/ports/routes.ts';
 import { endpointsOf, protocolOf } from './service-endpoint.ts';
 import type { ProxyPlace, ServiceRoute } from './service-routes.ts';
 import type { ServiceState } from './service-table.ts';
+import { substitutePort } from './unprivileged-ports.ts';
 
 /**
  * Returns the health check that tells load balancers whether the node has endpoints; null if the Service has none.
@@ -54,13 +55,28 @@ export function hasAddress(
 /** Returns the event that says why the node cannot listen at an address of a Service, and how to solve that. */
 export function refusalToListen(service: Service, address: string, code: string): Occurrence {
   const [protocol = '', place = ''] = address.split(' ');
+  const substitute = code === 'EACCES' ? substituteFor(service, place) : null;
   return {
     object: { ...service, apiVersion: 'v1', kind: 'Service' },
     fieldPath: '',
     type: 'Warning',
     reason: 'CannotListen',
-    message: messageFor(protocol, place, adviceFor(code)),
+    message: substitute === null ? messageFor(protocol, place, adviceFor(code)) : detourFor(place, substitute),
   };
+}
+
+/** Returns the address that stands in for one with a privileged port, or null. Both have the form `HOST:PORT`. */
+function substituteFor({ spec }: Service, place: string): string | null {
+  const [host = '', privileged = ''] = place.split(':');
+  const port = substitutePort(host, Number(privileged));
+  return port === null || spec.ports?.some((each) => each.port === port) ? null : `${host}:${port}`;
+}
+
+function detourFor(place: string, substitute: string): string {
+  return (
+    `From this machine, connect to ${substitute} instead of ${place}, because this user may not listen at ports below 1024. ` +
+    `Pods reach ${place} as usual. To allow the port: sysctl -w net.ipv4.ip_unprivileged_port_start=0`
+  );
 }
 
 function messageFor(protocol: string, place: string, advice: string): string {

@@ -79,10 +79,11 @@ export function plainChanges(
   { isWhole, set, removed }: RouteChanges<ServiceEndpoint>,
   { hasAddresses }: Pick<ProxyPlace, 'hasAddresses'>,
 ): RouteChanges {
-  const plain = ({ host, port, pod, via }: ServiceEndpoint): SocketAddress => ({
+  const plain = ({ host, port, pod, via, isSimulated }: ServiceEndpoint): SocketAddress => ({
     host: pod === null || hasAddresses || isInDefaultPodNetwork(host) ? host : loopback,
     port,
     ...(via === undefined ? {} : { via }),
+    ...(isSimulated ? { isSimulated } : {}),
   });
   return { isWhole, set: set.map((route) => ({ ...route, endpoints: route.endpoints.map(plain) })), removed };
 }

@@ -44,6 +44,14 @@ export interface PublishedPort {
   readonly servicePort: string;
 }
 
+/** What the settings of the cluster add to each route. */
+export interface RouteOptions {
+  /** See `Route`. */
+  readonly triesOneEndpoint?: boolean;
+  /** Pods are simulated, unless their node or RuntimeClass says otherwise. */
+  readonly simulatesPods?: boolean;
+}
+
 const defaultAffinitySeconds = 10_800;
 
 export function podRoutes(state: ServiceState, place: Origin): readonly ServiceRoute[] {
@@ -103,6 +111,13 @@ function publishedRoutes({ service, slices }: ServiceState, published: Published
   if (protocol === 'sctp') return [];
   const endpoints = clusterEndpoints(endpointsOf(slices, port.name ?? '', protocol), anywhere);
   return [routeOf(spec, protocol, host, publishedPort, endpoints)];
+}
+
+export function withOptions(route: ServiceRoute, { triesOneEndpoint, simulatesPods }: RouteOptions): ServiceRoute {
+  const simulated = (each: ServiceEndpoint): ServiceEndpoint =>
+    each.pod === null ? each : { isSimulated: true, ...each };
+  const endpoints = simulatesPods ? route.endpoints.map(simulated) : route.endpoints;
+  return { ...route, endpoints, ...(triesOneEndpoint ? { triesOneEndpoint } : {}) };
 }
 
 export function hasNodePorts({ service }: ServiceState): boolean {

@@ -14,7 +14,6 @@ import { type HostFaults, noHostFaults } from '../../runtime/host/host-faults.ts
 import type { HostReport } from '../../runtime/host/host-report.ts';
 import { clearTimeout, lateValue, performance, setTimeout, wallClockMs } from '../../waiting/real-timers.ts';
 import { PortTable } from '../system/port-table.ts';
-import { system } from '../system/system.ts';
 import { Mesh } from '../threads/mesh.ts';
 import { linkThreads, OwnThread, type Thread, WorkerThread } from '../threads/thread.ts';
 import { ThreadClocks } from '../threads/thread-clocks.ts';
@@ -69,7 +68,7 @@ export class WorkerFabric implements Fabric {
   readonly #mesh: Mesh;
   readonly #workers = new Map<string, WorkerThread>();
   readonly #clocks = new ThreadClocks();
-  readonly #podPorts = system.hasLoopbackNetwork ? null : new PortTable();
+  readonly #podPorts = new PortTable();
   /** Threads that were paused by name. They remain paused when the whole cluster resumes. */
   readonly #paused = new Set<string>();
   #isPausedWhole = false;

@@ -1,7 +1,11 @@
 /**
- * Gives pods their own ports on a machine with one loopback address. The addresses are translated where Node.js passes
- * them to the operating system, so all sockets of a thread use and see those of pods. Only the threads of a cluster do
- * this, not the thread of the user.
+ * Gives pods the ports that the machine cannot give them:
+ *
+ *   with one loopback address    each port of a pod is a free port at 127.0.0.1
+ *   with the addresses of pods   a port that needs privileges, such as 80, is a free port at the pod's address
+ *
+ * The addresses are translated where Node.js passes them to the operating system, so all sockets of a thread use and
+ * see those of pods. Only the threads of a cluster do this, not the thread of the user.
  */
 import { threadId } from 'node:worker_threads';
 import { isInDefaultPodNetwork } from '../../base/pod-network.ts';
@@ -16,6 +20,7 @@ import {
   type UdpHandle,
   udpPrototype,
 } from './socket-handles.ts';
+import { system } from './system.ts';
 
 const loopback = '127.0.0.1';
 /** An IPv4 address has this prefix in the notation of IPv6. */
@@ -23,6 +28,8 @@ const sixPrefix = '::ffff:';
 
 let table: PortTable | null = null;
 let parent = threadId;
+/** The address of the pod whose program runs on this thread. */
+let ownAddress: string | null = null;
 
 /**
  * Makes the sockets of this thread use a table. A later call replaces it. `creator` is the id of the thread that has
@@ -35,12 +42,19 @@ export function mapPodPorts(ports: PortTable, creator = threadId): void {
   if (!isFirst) return;
   const streams = tcpPrototype();
   const datagrams = udpPrototype();
-  if (streams === null || datagrams === null)
+  if (streams === null || datagrams === null) {
+    if (system.hasLoopbackNetwork) return;
     throw new Error(`Node.js ${process.version} cannot map the ports of pods`);
+  }
   mapOwnEnd('tcp', streams);
   mapOwnEnd('udp', datagrams);
   mapConnections(streams);
   mapDatagrams(datagrams);
+}
+
+/** Lets this thread listen at all ports of a pod's address, as root can in a container. */
+export function allowPrivilegedPorts(address: string): void {
+  ownAddress = address;
 }
 
 /** Returns the table of this thread, or null if it does not map ports. */
@@ -48,23 +62,29 @@ export function portTable(): PortTable | null {
   return table;
 }
 
-/** Returns whether this thread translates an address. */
+/** Returns whether this thread translates an address to 127.0.0.1. */
 export function isMapped(host: string): boolean {
-  return table !== null && isInDefaultPodNetwork(host.replace(sixPrefix, ''));
+  return table !== null && !system.hasLoopbackNetwork && isInDefaultPodNetwork(withoutPrefix(host));
 }
 
 /** Returns where the operating system has a port, in the same notation. Returns null if no program has it. */
 function onMachine(protocol: Protocol, host: string, port: number): PodPort | null {
-  if (!isMapped(host)) return { host, port };
-  const found = table?.machinePortOf(protocol, { host: host.replace(sixPrefix, ''), port }) ?? null;
+  const found = table?.machinePortOf(protocol, { host: withoutPrefix(host), port }) ?? null;
+  if (!isMapped(host)) return { host, port: found ?? port };
   return found === null ? null : { host: like(host, loopback), port: found };
 }
 
 /** Replaces an address of the machine with that of the pod for which it stands. */
-function showPod(protocol: Protocol, end: Partial<SocketEnd>): void {
+export function showPod(protocol: Protocol, end: Partial<SocketEnd>): void {
   const { address = '', port = 0 } = end;
-  const pod = address.replace(sixPrefix, '') === loopback ? table?.podPortOf(protocol, port) : null;
+  const host = withoutPrefix(address);
+  const isShared = host === loopback && !system.hasLoopbackNetwork;
+  const pod = table?.podPortOf(protocol, port, isShared ? null : host);
   if (pod) Object.assign(end, { address: like(address, pod.host), port: pod.port });
+}
+
+function withoutPrefix(host: string): string {
+  return host.replace(sixPrefix, '');
 }
 
 function like(notation: string, host: string): string {
@@ -77,12 +97,17 @@ function mapOwnEnd(protocol: Protocol, prototype: BoundHandle): void {
   for (const name of ['bind', 'bind6'] as const) {
     const bind = prototype[name];
     prototype[name] = function (this: BoundHandle, host, port, flags): number {
-      if (table === null || !isMapped(host)) return bind.call(this, host, port, flags);
+      if (table === null) return bind.call(this, host, port, flags);
+      if (!isMapped(host)) {
+        const result = bind.call(this, host, port, flags);
+        if (withoutPrefix(host) !== ownAddress || result !== errorNumber('EACCES')) return result;
+      }
       const end: Partial<SocketEnd> = {};
-      const error = bind.call(this, like(host, loopback), 0, flags) || getsockname.call(this, end);
+      const error =
+        bind.call(this, isMapped(host) ? like(host, loopback) : host, 0, flags) || getsockname.call(this, end);
       if (error !== 0) return error;
       const { port: machinePort = 0 } = end;
-      const pod = { host: host.replace(sixPrefix, ''), port: port || machinePort };
+      const pod = { host: withoutPrefix(host), port: port || machinePort };
       const added = table.add(protocol, pod, machinePort, { thread: threadId, parent });
       if (typeof added === 'string') return errorNumber(added);
       removals.set(this, added);

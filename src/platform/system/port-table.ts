@@ -1,6 +1,6 @@
 /**
- * The ports of pods on a machine that does not have their addresses. Each is a free port at 127.0.0.1. All threads of
- * a cluster share the memory of the table, so a port can be reached as soon as a program listens at it.
+ * The ports of pods that the machine cannot give them, each with the free port that stands for it. All threads of a
+ * cluster share the memory of the table, so a port can be reached as soon as a program listens at it.
  */
 
 export type Protocol = 'tcp' | 'udp';
@@ -20,11 +20,12 @@ export interface PortOwner {
 /** Ports of all pods of a cluster. Each is an open file of this process. */
 const mappedPortsMax = 16_384;
 
-/** `machine` marks a pod whose programs use the ports of the machine. */
-const kinds = { tcp: 1, udp: 2, machine: 3 } as const;
+/** `machine` marks a pod whose programs use the ports of the machine. `dialer` stands for all simulated pods. */
+const kinds = { tcp: 1, udp: 2, machine: 3, dialer: 4 } as const;
 /** The 32-bit cells of an entry. `key` has the kind and the port of the pod, and is 0 while the entry is not valid. */
 const cells = { thread: 0, parent: 1, address: 2, machinePort: 3, key: 4 } as const;
 const entryCells = 5;
+const anyHost = '0.0.0.0';
 
 export class PortTable {
   readonly memory: SharedArrayBuffer;
@@ -54,24 +55,33 @@ export class PortTable {
 
   /** Records that the programs of a pod listen at the ports of the machine. Returns the function that undoes it. */
   share(host: string, owner: PortOwner): () => void {
-    const entry = this.#claim(keyOf('machine', 0), host, 0, owner);
-    if (entry === null) throw new Error(`the pods of this cluster have more than ${mappedPortsMax} ports`);
-    return () => this.#free(entry);
+    return this.#record(keyOf('machine', 0), host, 0, owner);
   }
 
-  /** Returns the port at 127.0.0.1 for a port of a pod, or null if no program has it. */
+  /** Records the port at which simulated pods are reached. Returns the function that removes it. */
+  setDialer(machinePort: number, owner: PortOwner): () => void {
+    return this.#record(keyOf('dialer', 0), anyHost, machinePort, owner);
+  }
+
+  dialerPort(): number | null {
+    const entry = this.#find(keyOf('dialer', 0), anyHost);
+    return entry === null ? null : this.#read(entry, 'machinePort');
+  }
+
+  /** Returns the port of the machine for a port of a pod, or null if no program has it. */
   machinePortOf(protocol: Protocol, { host, port }: PodPort): number | null {
     const entry = this.#find(keyOf(protocol, port), host);
     if (entry !== null) return this.#read(entry, 'machinePort');
     return this.#find(keyOf('machine', 0), host) === null ? null : port;
   }
 
-  /** Returns the pod and the port for which a port at 127.0.0.1 stands, or null. */
-  podPortOf(protocol: Protocol, machinePort: number): PodPort | null {
+  /** Returns the pod and the port for which a port of the machine stands, or null. `host` selects one pod. */
+  podPortOf(protocol: Protocol, machinePort: number, host: string | null = null): PodPort | null {
     for (let entry = this.#used() - 1; entry >= 0; entry -= 1) {
       const key = this.#read(entry, 'key');
       if (key >>> 16 !== kinds[protocol] || this.#read(entry, 'machinePort') !== machinePort) continue;
       const address = this.#read(entry, 'address');
+      if (host !== null && address !== numberOf(host)) continue;
       return { host: [24, 16, 8, 0].map((shift) => (address >>> shift) & 255).join('.'), port: key & 0xffff };
     }
     return null;
@@ -82,6 +92,12 @@ export class PortTable {
     for (let entry = this.#used() - 1; entry >= 0; entry -= 1) {
       if (this.#read(entry, 'thread') === thread + 1 || this.#read(entry, 'parent') === thread + 1) this.#free(entry);
     }
+  }
+
+  #record(key: number, host: string, machinePort: number, owner: PortOwner): () => void {
+    const entry = this.#claim(key, host, machinePort, owner);
+    if (entry === null) throw new Error(`the pods of this cluster have more than ${mappedPortsMax} ports`);
+    return () => this.#free(entry);
   }
 
   #claim(key: number, host: string, machinePort: number, { thread, parent }: PortOwner): number | null {

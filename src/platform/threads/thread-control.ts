@@ -58,7 +58,7 @@ export interface ThreadAssignment {
   /** One 32-bit cell with one of `threadStates`. */
   readonly state: SharedArrayBuffer;
   readonly clock: ClockShare;
-  /** The memory of the cluster's PortTable. Null if the machine has the addresses of pods. */
+  /** The memory of the cluster's PortTable. Null for a thread outside of a cluster. */
   readonly podPorts: SharedArrayBuffer | null;
   readonly reports: MessagePort;
 }

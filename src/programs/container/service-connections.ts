@@ -7,8 +7,8 @@
  * If an endpoint refuses the connection, the next one is tried before the program gets an error. All datagrams of one
  * socket go to the same endpoint, as long as it exists.
  *
- * The system cannot connect to pods of other machines. The node does that, and this thread connects to the node. For
- * datagrams, see `relayed-datagrams.ts`.
+ * The system cannot connect to simulated pods and to pods of other machines. The node does that, and this thread
+ * connects to the node. For datagrams, see `relayed-datagrams.ts`.
  */
 
 import { performance } from 'node:perf_hooks';
@@ -22,7 +22,7 @@ import {
   udpPrototype,
 } from '../../platform/system/socket-handles.ts';
 import { inUsualNotation } from '../../runtime/ports/connection-rules.ts';
-import { routeKey, type SocketAddress } from '../../runtime/ports/routes.ts';
+import { routeKey, type SocketAddress, waysTo } from '../../runtime/ports/routes.ts';
 import { DatagramPeers } from './datagram-peers.ts';
 import { relayDatagrams } from './relayed-datagrams.ts';
 import type { ServiceRoutes } from './service-routes.ts';
@@ -32,6 +32,9 @@ const timedOut = errorNumber('ETIMEDOUT');
 const aborted = errorNumber('ECONNABORTED');
 const canceled = errorNumber('ECANCELED');
 const closed = errorNumber('EBADF');
+
+/** Does the same as `TcpHandle.connect`, for one way to an endpoint. */
+type Connect = (this: TcpHandle, request: ConnectRequest, way: SocketAddress) => number;
 
 /** Takes effect for the whole thread, from now on. */
 export function leadToServices(routes: ServiceRoutes): void {
@@ -49,9 +52,9 @@ function leadStreams(routes: ServiceRoutes): void {
     setImmediate(() => request.oncomplete(timedOut, handle, request, false, false));
     return 0;
   };
-  const connect: TcpHandle['connect'] = function (this: TcpHandle, request, host, port): number {
+  const connect: Connect = function (request, { host, port, isSimulated }): number {
     if (!routes.permits('TCP', { host, port })) return refuse(this, request);
-    if (!routes.isDistant(host)) return open.call(this, request, host, port);
+    if (!isSimulated && !routes.isDistant(host)) return open.call(this, request, host, port);
     routes.reach({ host, port }, (address) => {
       const start = (each: ConnectRequest): number =>
         address === null ? refused : open.call(this, each, address.host, address.port);
@@ -67,10 +70,13 @@ function leadStreams(routes: ServiceRoutes): void {
     const key = routeKey({ protocol: 'tcp', host, port });
     const known = routes.choose(key);
     const others = isForServices(host) ? [] : [{ host, port }];
-    if (known === null && others.length > 0) return connect.call(this, request, host, port);
+    if (known === null && others.length > 0 && !routes.canBeSimulated(host))
+      return connect.call(this, request, { host, port });
     const attempt = new Attempt(this, connect, request);
-    if (known !== undefined) attempt.next(known ?? others);
-    else routes.ask(key, (endpoints) => attempt.next(endpoints ?? others));
+    const begin = (endpoints: readonly SocketAddress[] | null): void =>
+      attempt.next((endpoints ?? others).flatMap((each) => (routes.canBeSimulated(each.host) ? waysTo(each) : each)));
+    if (known !== undefined) begin(known);
+    else routes.ask(key, begin);
     return 0;
   };
   // An address such as `::ffff:127.0.0.1` is one of IPv4, for which the same rules apply.
@@ -101,12 +107,12 @@ function renewed(request: ConnectRequest): ConnectRequest {
 /** One connection attempt of a program. */
 class Attempt {
   readonly #handle: TcpHandle;
-  readonly #connect: TcpHandle['connect'];
+  readonly #connect: Connect;
   readonly #request: ConnectRequest;
   readonly #oncomplete: ConnectRequest['oncomplete'];
   #isFirst = true;
 
-  constructor(handle: TcpHandle, connect: TcpHandle['connect'], request: ConnectRequest) {
+  constructor(handle: TcpHandle, connect: Connect, request: ConnectRequest) {
     this.#handle = handle;
     this.#connect = connect;
     this.#request = request;
@@ -124,7 +130,7 @@ class Attempt {
     return undefined;
   }
 
-  #start({ host, port }: SocketAddress, endpoints: readonly SocketAddress[], index: number): number {
+  #start(endpoint: SocketAddress, endpoints: readonly SocketAddress[], index: number): number {
     const request = this.#isFirst ? this.#request : renewed(this.#request);
     this.#isFirst = false;
     request.oncomplete = (status, _handle, _request, ...ends) => {
@@ -132,7 +138,7 @@ class Attempt {
       if (isLast) this.#oncomplete.call(this.#request, status, this.#handle, this.#request, ...ends);
       else this.next(endpoints, index + 1, status);
     };
-    return this.#connect.call(this.#handle, request, host, port);
+    return this.#connect.call(this.#handle, request, endpoint);
   }
 
   /** Reports the result asynchronously, as the operating system does. */

@@ -5,6 +5,7 @@
 import { randomInt } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
 import type { MessagePort } from 'node:worker_threads';
+import { isInDefaultPodNetwork } from '../../base/pod-network.ts';
 import { Random } from '../../base/random.ts';
 import { admits, RouteTable } from '../../node/network/route-table.ts';
 import { isPermitted, unlimited } from '../../runtime/ports/connection-rules.ts';
@@ -112,7 +113,13 @@ export class ServiceRoutes {
     return tunnelTo(host, this.#tunnels) !== undefined;
   }
 
-  /** Passes on an address of this machine for one connection to a pod of another machine; null if it is refused. */
+  /** Returns whether an address can belong to another pod of this machine. Use `reach` if that pod is simulated. */
+  canBeSimulated(host: string): boolean {
+    const isPod = isInDefaultPodNetwork(host) || (host.startsWith('127.') && !host.startsWith('127.0.'));
+    return isPod && host !== this.#address && !this.isDistant(host);
+  }
+
+  /** Passes on an address of this machine for one connection to a simulated or distant pod; null if it is refused. */
   reach(pod: SocketAddress, take: (address: SocketAddress | null) => void): void {
     const id = this.#nextRequest();
     this.#port.postMessage({ type: 'wantPod', id, pod } satisfies FromContainer);

@@ -4,7 +4,7 @@ import { getPriority, setPriority } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { parentPort, workerData } from 'node:worker_threads';
 import { must } from '../../base/assert.ts';
-import { mapPodPorts } from '../../platform/system/port-mapping.ts';
+import { allowPrivilegedPorts, mapPodPorts } from '../../platform/system/port-mapping.ts';
 import { PortTable } from '../../platform/system/port-table.ts';
 import { system } from '../../platform/system/system.ts';
 import type { ContainerBirth, FromContainer } from '../../runtime/ports/container-thread.ts';
@@ -31,7 +31,10 @@ export function runContainer(load: ImportProgram): void {
   captureOutput(container);
   // This comes first, so that all other redirections see the addresses of pods.
   if (birth.podPorts !== undefined) mapPodPorts(new PortTable(birth.podPorts.memory), birth.podPorts.nodeThread);
-  if (birth.hasOwnNetwork) confineToPod(birth.address, birth.hostname);
+  if (birth.hasOwnNetwork) {
+    allowPrivilegedPorts(birth.address);
+    confineToPod(birth.address, birth.hostname);
+  }
   leadToServices(new ServiceRoutes(birth, must(parentPort, 'a container runs in a worker thread')));
   resolveAsPod(birth);
   (globalThis as { container?: Container }).container = container;

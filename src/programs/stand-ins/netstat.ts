@@ -1,6 +1,7 @@
 /** The tool `netstat`. It reads the sockets of the machine from /proc, and shows those at the address of the pod. */
 
 import { readFile } from 'node:fs/promises';
+import { showPod } from '../../platform/system/port-mapping.ts';
 import { system } from '../../platform/system/system.ts';
 import { optionTable, readOptions } from '../shell/options.ts';
 import { UnsupportedError } from '../shell/tool.ts';
@@ -63,8 +64,8 @@ function socketsIn(text: string, protocol: OpenSocket['protocol']): readonly Ope
       const name = states[Number.parseInt(state, 16) - 1] ?? '';
       return {
         protocol,
-        local: addressOf(local),
-        remote: addressOf(remote).replace(/:0$/, ':*'),
+        local: addressOf(local, protocol),
+        remote: addressOf(remote, protocol).replace(/:0$/, ':*'),
         // An unconnected UDP socket has the state CLOSE, which is not shown.
         state: protocol === 'udp' && name === 'CLOSE' ? '' : name,
       };
@@ -73,8 +74,10 @@ function socketsIn(text: string, protocol: OpenSocket['protocol']): readonly Ope
 }
 
 /** Reads an address such as `0100007F:0050`, with the bytes of the address in reverse. */
-function addressOf(text: string): string {
+function addressOf(text: string, protocol: OpenSocket['protocol']): string {
   const [address = '', port = ''] = text.split(':');
   const bytes = (address.match(/../g) ?? []).reverse().map((byte) => Number.parseInt(byte, 16));
-  return `${bytes.join('.')}:${Number.parseInt(port, 16)}`;
+  const end = { address: bytes.join('.'), port: Number.parseInt(port, 16) };
+  showPod(protocol, end);
+  return `${end.address}:${end.port}`;
 }

@@ -36,7 +36,7 @@ export interface ContainerBirth {
   readonly hasOwnNetwork: boolean;
   /** The routes of connections to Services. Null if they will be sent soon. */
   readonly routes: RouteChanges | null;
-  /** The table of the ports of pods, and the id of the node's thread. Absent if the machine has their addresses. */
+  /** The table of the ports of pods, and the id of the node's thread. Absent outside of a cluster. */
   readonly podPorts?: { readonly memory: SharedArrayBuffer; readonly nodeThread: number };
   /** Absent if there is no name server. */
   readonly nameServer?: NameServerPlace;

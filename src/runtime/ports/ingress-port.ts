@@ -2,6 +2,7 @@
  * The Ingress port: an HTTP server whose requests wait until the actor chooses a backend. Bodies, answers, WebSockets
  * and other upgraded connections are forwarded without being read.
  */
+import type { SocketAddress } from './routes.ts';
 
 /** A certificate and its hosts. `*.example.com` covers one label. */
 export interface HostCertificate {
@@ -24,7 +25,7 @@ export type IngressCommand =
   | { readonly type: 'close' }
   /** Replaces all certificates. The first one is for clients that name no host or an unknown host. */
   | { readonly type: 'certify'; readonly certificates: readonly HostCertificate[] }
-  | { readonly type: 'forward'; readonly exchange: number; readonly host: string; readonly port: number }
+  | ({ readonly type: 'forward'; readonly exchange: number } & SocketAddress)
   | { readonly type: 'answer'; readonly exchange: number; readonly status: number; readonly text: string };
 
 export type IngressEvent =

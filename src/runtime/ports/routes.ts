@@ -13,6 +13,8 @@ export interface SocketAddress {
   readonly port: number;
   /** The tunnel of the machine that has the address. Absent for an address of this machine. */
   readonly via?: SocketAddress;
+  /** The address is expected to belong to a simulated pod, which is reached through the dialer. */
+  readonly isSimulated?: true;
 }
 
 /** A connection to this address is forwarded to one of the endpoints. */
@@ -72,6 +74,17 @@ export function tunnelTo(host: string, tunnels: Tunnels): SocketAddress | undefi
 export function tunnelToPod(host: string, { pods }: Tunnels): SocketAddress | undefined {
   const range = `${host.slice(0, host.lastIndexOf('.'))}.0/24`;
   return Object.hasOwn(pods, range) ? pods[range] : undefined;
+}
+
+/**
+ * Returns the ways to connect to an endpoint, in the order in which to try them. Only its node knows whether a pod is
+ * simulated, so both are tried. The expected one is first, because a real pod should not wait for the dialer, and the
+ * address of a simulated one leads to any program of the machine that listens at 0.0.0.0.
+ */
+export function waysTo({ host, port, isSimulated }: SocketAddress): readonly [SocketAddress, SocketAddress] {
+  const direct = { host, port };
+  const dialed = { host, port, isSimulated: true } as const;
+  return isSimulated ? [dialed, direct] : [direct, dialed];
 }
 
 /** Returns a key for the address of a route. Equal addresses have equal keys. */

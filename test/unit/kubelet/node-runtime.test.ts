@@ -2,8 +2,9 @@
 import { expect, test } from 'vitest';
 import { type NodeRuntimeState, nodeRuntimeMachine } from '../../../actors/kubelet/node-runtime.ts';
 import type { MonotonicMs, WallMs } from '../../../src/base/brand.ts';
+import { utf8, utf8Text } from '../../../src/base/bytes.ts';
 import { Random } from '../../../src/base/random.ts';
-import type { RuntimeContainer, RuntimeProtocol } from '../../../src/kubernetes/protocol/runtime.ts';
+import type { DialItem, RuntimeContainer, RuntimeProtocol } from '../../../src/kubernetes/protocol/runtime.ts';
 import type { RuntimeInput } from '../../../src/node/kubelet/container-runtime.ts';
 import type { Effect } from '../../../src/runtime/actor/effect.ts';
 import { Memo } from '../../../src/runtime/actor/memo.ts';
@@ -25,6 +26,8 @@ class Bench {
   readonly replies = new Map<number, unknown>();
   /** What was notified of containers, as `name state`. */
   readonly changes: string[] = [];
+  /** The items of all sessions. */
+  readonly items: DialItem[] = [];
   readonly measuring: number[] = [];
   readonly #state: NodeRuntimeState;
   #lastRequest = 0;
@@ -69,6 +72,28 @@ class Bench {
     return containerId;
   }
 
+  /** Opens a session and returns its id. */
+  subscribe(type: 'dial' | 'exec', request: object): string {
+    this.#lastRequest += 1;
+    const sessionId = `session-${this.#lastRequest}`;
+    const body = { type, request: { sessionId, ...request } };
+    this.#take({ type: 'subscribed', from, stream: this.#lastRequest, credit: 100, body });
+    return sessionId;
+  }
+
+  /** Lets time pass until the sessions want to be woken up. */
+  wakeSessions(): void {
+    const timers = nodeRuntimeMachine.flush?.(this.#state, this.#stamp).filter((each) => each.type === 'timer') ?? [];
+    for (const { key, afterMs } of timers.filter((each) => each.key === 'runtime:sessions')) {
+      this.nowMs += afterMs;
+      this.#take({ type: 'timer', key });
+    }
+  }
+
+  get output(): string {
+    return this.items.map((item) => ('bytes' in item ? utf8Text(item.bytes) : '')).join('');
+  }
+
   happened(event: ProgramsEvent): void {
     this.#take({ type: 'io', port: 'programs', event });
   }
@@ -89,7 +114,8 @@ class Bench {
     } else if (effect.type === 'emit' && effect.stream === eventsStream) {
       const { config, state } = effect.body as RuntimeContainer;
       this.changes.push(`${config.name} ${state}`);
-    } else if (effect.type === 'io') this.#command(effect.command as ProgramsCommand);
+    } else if (effect.type === 'emit') this.items.push(effect.body as DialItem);
+    else if (effect.type === 'io') this.#command(effect.command as ProgramsCommand);
   }
 
   #command(command: ProgramsCommand): void {
@@ -134,3 +160,34 @@ test.each(['setVolume', 'removeVolumes'] as const)('%s for a pod without a sandb
   expect(bench.changes.toSorted()).toEqual(bothEnded);
   expect(bench.replies.get(request)).toMatchObject({ type: 'done' });
 });
+
+test('only a simulated pod accepts the clients of a Service through its runtime', () => {
+  const bench = new Bench();
+  bench.run('real', 'worker');
+  bench.run('web', '');
+  for (const name of ['real', 'absent', 'web']) bench.subscribe('dial', { podUid: `uid-${name}`, port: 80 });
+  expect(bench.items.map(({ type }) => type)).toEqual(['failed', 'failed', 'accepted']);
+});
+
+test('a client that was accepted just before the end of a simulated pod is answered, and then disconnected', () => {
+  const bench = new Bench();
+  const containerId = bench.run('web', '');
+  const sessionId = bench.subscribe('dial', { podUid: 'uid-web', port: 80 });
+  bench.ask('stopContainer', { containerId, graceMs: 0 });
+  expect(bench.changes.at(-1)).toBe('web exited');
+  bench.ask('sendInput', { sessionId, bytes: utf8('GET / HTTP/1.1\r\n\r\n'), isEnd: false });
+  expect(bench.output).toContain('simulated container web of pod default/web: GET /');
+  bench.wakeSessions();
+  expect(bench.items.map(({ type }) => type)).toEqual(['accepted', 'stdout', 'exited']);
+});
+
+test.each(['curl', 'wget', 'nslookup'])(
+  '%s in a simulated pod fails at once, and names the flag for real programs',
+  (name) => {
+    const bench = new Bench();
+    const streams = { stdin: false, stdout: true, stderr: true, tty: false };
+    bench.subscribe('exec', { containerId: bench.run('web', ''), command: [name, 'web'], ...streams });
+    expect(bench.output).toMatch(new RegExp(`^${name}: .*simulated.*--runtime worker`));
+    expect(bench.items.at(-1)).toEqual({ type: 'exited', exitCode: 127 });
+  },
+);

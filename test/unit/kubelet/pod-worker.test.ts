@@ -16,7 +16,7 @@ test('a pod starts with an image that has to be pulled', () => {
   ]);
   expect(bench.events).toEqual([
     'Pulling: Pulling image "app"',
-    'Pulled: Successfully pulled image "app" in 2s (2s including waiting). Image size: 10000000 bytes.',
+    'Pulled: Successfully pulled image "app" in 2s (2s including waiting). Image size: 10000000 bytes. The pod is simulated. To run real programs, use --runtime worker.',
     'Created: Created container: main',
     'Started: Started container main',
   ]);

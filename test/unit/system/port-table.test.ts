@@ -18,6 +18,16 @@ test('each pod and protocol has its own port, for all who share the memory', () 
   expect([other.machinePortOf('udp', one), other.podPortOf('udp', 50_002)]).toEqual([null, null]);
 });
 
+test('pods with addresses of their own can have the same port of the machine', () => {
+  const table = new PortTable();
+  for (const pod of [one, two]) table.add('tcp', pod, 50_001, owner);
+  expect([one.host, two.host, '127.0.0.1'].map((host) => table.podPortOf('tcp', 50_001, host))).toEqual([
+    one,
+    two,
+    null,
+  ]);
+});
+
 test('a port is in use until its socket is closed', () => {
   const table = new PortTable();
   const remove = table.add('tcp', one, 50_001, owner) as () => void;

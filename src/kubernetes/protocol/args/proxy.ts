@@ -1,6 +1,7 @@
 import type { MachinePlace } from '../../../node/network/distant-pods.ts';
-import type { ProxyPlace, PublishedPort } from '../../../node/network/service-routes.ts';
+import type { ProxyPlace, PublishedPort, RouteOptions } from '../../../node/network/service-routes.ts';
 import type { Input } from '../../../runtime/actor/input.ts';
+import type { DialerEvent } from '../../../runtime/ports/dialer-port.ts';
 import type { ForwardEvent } from '../../../runtime/ports/forward-port.ts';
 import type { TunnelCommand, TunnelCredentials } from '../../../runtime/ports/tunnel-port.ts';
 import type { ApiServerRef } from '../apiserver.ts';
@@ -10,15 +11,14 @@ import type { ProxyProtocol } from '../proxy.ts';
 /** The events of the ports of a proxy. */
 export interface ProxyEvents {
   readonly forward: ForwardEvent;
+  readonly dialer: DialerEvent;
 }
 
 export type ProxyInput = Input<ProxyProtocol, ProxyEvents>;
 
 /** `nodeName` is empty for the proxy of the machine's own programs. */
-export interface ProxyArgs extends ProxyPlace {
+export interface ProxyArgs extends ProxyPlace, RouteOptions {
   readonly apiServers: readonly ApiServerRef[];
-  /** See `Route`. */
-  readonly triesOneEndpoint?: boolean;
   /**
    * The path of the balancer, for a proxy that starts its watches when an API server is available. Absent: the proxy
    * starts its watches when they are needed.
@@ -32,7 +32,7 @@ export interface ProxyArgs extends ProxyPlace {
   readonly published?: readonly PublishedPort[];
 }
 
-export interface IngressArgs {
+export interface IngressArgs extends Pick<RouteOptions, 'simulatesPods'> {
   readonly apiServers: readonly ApiServerRef[];
   /** The path of the balancer. */
   readonly balancer: BalancerRef;

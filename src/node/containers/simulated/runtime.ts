@@ -56,6 +56,9 @@ type RuntimeAsk = Ask<RuntimeProtocol>;
 export type VolumeAsk = Extract<RuntimeAsk, { type: 'setVolume' | 'removeVolumes' }>;
 type Due = { readonly type: 'container'; readonly id: string } | { readonly type: 'run'; readonly run: () => void };
 
+/** Appears in the event `Pulled`, and so in `kubectl describe pod`. */
+const note = 'The pod is simulated. To run real programs, use --runtime worker.';
+
 export class SimulatedRuntime {
   readonly #profiles: ImageProfiles;
   readonly #sandboxes = new Map<string, SandboxStatus>();
@@ -139,6 +142,12 @@ export class SimulatedRuntime {
     return this.#containers.inSandbox(sandboxId).find((container) => container.isServing(nowMs));
   }
 
+  /** Does the same for the current sandbox of a pod. */
+  servingPod(podUid: string, nowMs: MonotonicMs): SimulatedContainer | undefined {
+    const sandbox = this.sandboxes().find(({ config, state }) => config.uid === podUid && state === 'ready');
+    return sandbox && this.serving(sandbox.id, nowMs);
+  }
+
   /** Returns the resource usage of running containers at the time of the last step. */
   usage(): RuntimeUsage {
     const containers = this.#containers
@@ -213,7 +222,7 @@ export class SimulatedRuntime {
       case 'removePodSandbox':
         return this.#removeSandbox(request, ask.request.sandboxId);
       case 'imageStatus':
-        return this.#reply(request, { type: 'done', imageId: this.#images.idOf(ask.request.image), note: '' });
+        return this.#reply(request, { type: 'done', imageId: this.#images.idOf(ask.request.image), note });
       case 'listImages':
         return this.#reply(request, { type: 'done', images: this.images() });
       case 'pullImage':
@@ -302,7 +311,7 @@ export class SimulatedRuntime {
         return;
       }
       const { id: imageId, sizeBytes } = this.#images.add(image, imageBytes);
-      this.#reply(request, { type: 'done', imageId, sizeBytes, note: '' });
+      this.#reply(request, { type: 'done', imageId, sizeBytes, note });
     });
   }
 

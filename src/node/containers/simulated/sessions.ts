@@ -4,7 +4,13 @@
  */
 
 import { ownBytes } from '../../../base/bytes.ts';
-import type { AttachRequest, ConnectRequest, ExecRequest, SessionItem } from '../../../kubernetes/protocol/runtime.ts';
+import type {
+  AttachRequest,
+  ConnectRequest,
+  DialRequest,
+  ExecRequest,
+  SessionItem,
+} from '../../../kubernetes/protocol/runtime.ts';
 import { noSession, type SessionInput } from '../../../kubernetes/protocol/session.ts';
 import type { Effect } from '../../../runtime/actor/effect.ts';
 import type { ClockReading, RequestId, StreamId } from '../../../runtime/actor/input.ts';
@@ -19,7 +25,8 @@ import { SimulatedShell } from './shell.ts';
 export type SessionOpening =
   | { readonly type: 'exec'; readonly request: ExecRequest }
   | { readonly type: 'attach'; readonly request: AttachRequest }
-  | { readonly type: 'connect'; readonly request: ConnectRequest };
+  | { readonly type: 'connect'; readonly request: ConnectRequest }
+  | { readonly type: 'dial'; readonly request: DialRequest };
 
 interface Session {
   readonly sessionId: string;
@@ -31,11 +38,15 @@ interface Session {
    * the container ends.
    */
   readonly isAttached: boolean;
+  /** Until this time, the session outlives its container. */
+  readonly lingersUntilMs: number;
   credit: number;
   readonly inputs: { readonly request: RequestId; readonly input: SessionInput }[];
 }
 
 const killedExitCode = 137;
+/** As a server that shuts down gracefully, a pod still answers the clients of Services that it has just accepted. */
+const lingerMs = 1_000;
 
 export class SimulatedSessions {
   readonly #runtime: SimulatedRuntime;
@@ -65,9 +76,13 @@ export class SimulatedSessions {
     }
     const program = this.#programOf(opening, container);
     const isAttached = opening.type === 'attach';
-    this.#sessions.set(stream, { sessionId, program, container, isAttached, credit, inputs: [] });
+    const isDialed = opening.type === 'dial';
+    const accepted: readonly Effect[] = isDialed ? [{ type: 'emit', stream, body: { type: 'accepted' } }] : [];
+    const lingersUntilMs = isDialed ? moment.monotonicMs + lingerMs : 0;
+    const left = credit - accepted.length;
+    this.#sessions.set(stream, { sessionId, program, container, isAttached, lingersUntilMs, credit: left, inputs: [] });
     this.#streamOf.set(sessionId, stream);
-    return this.#pump(stream, moment);
+    return [...accepted, ...this.#pump(stream, moment)];
   }
 
   grant(stream: StreamId, messages: number, moment: ClockReading): readonly Effect[] {
@@ -101,14 +116,17 @@ export class SimulatedSessions {
   /** Returns when `advance` must be called next, or infinity if nothing is planned. */
   nextAtMs(): number {
     let nextAtMs = Number.POSITIVE_INFINITY;
-    for (const { program, credit } of this.#sessions.values()) {
+    for (const { program, container, lingersUntilMs, credit } of this.#sessions.values()) {
       if (credit > 0) nextAtMs = Math.min(nextAtMs, program.dueAtMs);
+      if (credit > 0 && lingersUntilMs > 0 && container.state !== 'running')
+        nextAtMs = Math.min(nextAtMs, lingersUntilMs);
     }
     return nextAtMs;
   }
 
   #containerOf(opening: SessionOpening, { monotonicMs, wallMs }: ClockReading): SimulatedContainer | undefined {
     if (opening.type === 'connect') return this.#runtime.serving(opening.request.sandboxId, monotonicMs);
+    if (opening.type === 'dial') return this.#runtime.servingPod(opening.request.podUid, monotonicMs);
     return this.#runtime.container(opening.request.containerId, wallMs);
   }
 
@@ -169,8 +187,8 @@ export class SimulatedSessions {
     }
   }
 
-  #next({ program, container, isAttached }: Session, moment: ClockReading): SessionItem | null {
-    if (container.state === 'running' || isAttached) return program.read(moment);
+  #next({ program, container, isAttached, lingersUntilMs }: Session, moment: ClockReading): SessionItem | null {
+    if (container.state === 'running' || isAttached || moment.monotonicMs < lingersUntilMs) return program.read(moment);
     return { type: 'exited', exitCode: killedExitCode };
   }
 
@@ -182,10 +200,10 @@ export class SimulatedSessions {
   }
 }
 
-function refusalOf(opening: SessionOpening): SessionItem {
-  const message =
-    opening.type === 'connect'
-      ? `dial tcp4 127.0.0.1:${opening.request.port}: connect: connection refused`
-      : `container ${opening.request.containerId} is not running`;
-  return { type: 'failed', code: opening.type === 'connect' ? 'wrongState' : 'notFound', message };
+function refusalOf({ request }: SessionOpening): SessionItem {
+  if ('containerId' in request) {
+    return { type: 'failed', code: 'notFound', message: `container ${request.containerId} is not running` };
+  }
+  const message = `dial tcp4 127.0.0.1:${request.port}: connect: connection refused`;
+  return { type: 'failed', code: 'wrongState', message };
 }

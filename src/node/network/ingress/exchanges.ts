@@ -56,7 +56,8 @@ export class IngressExchanges {
   #next(exchange: number, [endpoint, ...others]: readonly SocketAddress[]): IngressCommand {
     if (endpoint === undefined) return reply(exchange, 503, 'no pod behind this address takes requests');
     this.#left.set(exchange, others);
-    return { type: 'forward', exchange, host: endpoint.host, port: endpoint.port };
+    const { host, port, isSimulated } = endpoint;
+    return { type: 'forward', exchange, host, port, ...(isSimulated ? { isSimulated } : {}) };
   }
 }
 

@@ -1,12 +1,17 @@
 /**
- * Connects to an endpoint: directly, or through the tunnel of the machine that has it. A tunnel is an HTTPS server of
- * the same cluster that answers CONNECT (RFC 9110 section 9.3.6).
+ * Connects to an endpoint: directly, through the dialer if it is a simulated pod, or through the tunnel of the machine
+ * that has it. Dialer and tunnel are servers of the same cluster that answer CONNECT (RFC 9110 section 9.3.6).
  */
+import { type ClientRequest, request as plainRequest } from 'node:http';
 import { type RequestOptions, request } from 'node:https';
 import { connect, type Socket } from 'node:net';
-import type { SocketAddress } from '../../../runtime/ports/routes.ts';
+import { type SocketAddress, waysTo } from '../../../runtime/ports/routes.ts';
 import type { TunnelCredentials } from '../../../runtime/ports/tunnel-port.ts';
-import { endpointConnectMs } from './limits.ts';
+import { portTable } from '../../system/port-mapping.ts';
+import { dialerHost, endpointConnectMs } from './limits.ts';
+
+type Connected = (socket: Socket) => void;
+type Failed = (reason: string) => void;
 
 /** The name in the serving certificates of all machines. */
 const serverName = 'kubernetes';
@@ -18,30 +23,46 @@ const serverName = 'kubernetes';
 export function connectEndpoint(
   endpoint: SocketAddress,
   credentials: TunnelCredentials | null,
-  connected: (socket: Socket) => void,
-  failed: () => void,
+  connected: Connected,
+  failed: Failed,
 ): void {
-  const { host, port, via } = endpoint;
+  const { via } = endpoint;
   if (via !== undefined) {
-    if (credentials === null) return failed();
-    return connectThrough(via, endpoint, credentials, connected, failed);
+    if (credentials === null) return failed('no other machine can be reached');
+    return connectThrough(request({ ...optionsOfTunnel(via, credentials), ...askFor(endpoint) }), connected, failed);
   }
+  const [first, second] = waysTo(endpoint);
+  return connectLocally(first, connected, (reason) => connectLocally(second, connected, () => failed(reason)));
+}
+
+function connectLocally(way: SocketAddress, connected: Connected, failed: Failed): void {
+  return (way.isSimulated ? connectSimulated : connectDirectly)(way, connected, failed);
+}
+
+/** Does the same as `connectEndpoint`, but fails unless the address is that of a simulated pod of this machine. */
+export function connectSimulated(pod: SocketAddress, connected: Connected, failed: Failed): void {
+  const port = portTable()?.dialerPort() ?? null;
+  if (port === null) return failed('there is no dialer');
+  const dialer = { host: dialerHost, port, agent: false, timeout: endpointConnectMs };
+  return connectThrough(plainRequest({ ...dialer, ...askFor(pod) }), connected, failed);
+}
+
+function connectDirectly({ host, port }: SocketAddress, connected: Connected, failed: Failed): void {
   const socket = connect({ host, port, noDelay: true, allowHalfOpen: true });
   const decide = once();
-  const fail = (): void =>
+  const fail = ({ message }: Error): void =>
     decide(() => {
       socket.destroy();
-      failed();
+      failed(message);
     });
   socket.on('error', fail);
-  socket.setTimeout(endpointConnectMs, fail);
+  socket.setTimeout(endpointConnectMs, () => fail(new Error(`${host}:${port} does not answer`)));
   socket.on('connect', () =>
     decide(() => {
       socket.setTimeout(0);
       connected(socket);
     }),
   );
-  return undefined;
 }
 
 /** Returns the options of a request to the tunnel of another machine. */
@@ -53,29 +74,20 @@ export function optionsOfTunnel(
   return { host, port, ...trust, agent: false, timeout: endpointConnectMs };
 }
 
-function connectThrough(
-  tunnel: SocketAddress,
-  { host, port }: SocketAddress,
-  credentials: TunnelCredentials,
-  connected: (socket: Socket) => void,
-  failed: () => void,
-): void {
-  const options: RequestOptions & { readonly allowHalfOpen: true } = {
-    ...optionsOfTunnel(tunnel, credentials),
-    method: 'CONNECT',
-    path: `${host}:${port}`,
-    allowHalfOpen: true,
-  };
-  const asked = request(options);
+function askFor({ host, port }: SocketAddress): RequestOptions & { readonly allowHalfOpen: true } {
+  return { method: 'CONNECT', path: `${host}:${port}`, allowHalfOpen: true };
+}
+
+function connectThrough(asked: ClientRequest, connected: Connected, failed: Failed): void {
   const decide = once();
-  asked.on('error', () => decide(failed));
+  asked.on('error', ({ message }) => decide(() => failed(message)));
   asked.on('timeout', () => asked.destroy(new Error('the tunnel does not answer')));
   // Any other reply than to CONNECT.
   asked.on('response', () => asked.destroy(new Error('this is no tunnel')));
   asked.on('connect', ({ statusCode }, socket, first) => {
     if (statusCode !== 200) {
       socket.destroy();
-      return decide(failed);
+      return decide(() => failed(`CONNECT failed with status ${statusCode}`));
     }
     socket.setTimeout(0);
     if (first.length > 0) socket.unshift(first);

@@ -1,12 +1,13 @@
 /**
- * Connects programs that can only reach addresses of this machine to pods of other machines. The connection to the pod
- * is opened first, so that the program is refused if the pod refuses. Then this machine listens for the program alone.
+ * Connects programs that can only reach sockets of this machine to pods that have none here: those of other machines,
+ * and simulated ones. The connection to the pod is opened first, so that the program is refused if the pod refuses.
+ * Then this machine listens for the program alone.
  */
 import { createServer, type Socket } from 'node:net';
 import type { SocketAddress } from '../../../runtime/ports/routes.ts';
 import type { TunnelCredentials } from '../../../runtime/ports/tunnel-port.ts';
 import { reset } from '../resets.ts';
-import { connectEndpoint } from './endpoint-connection.ts';
+import { connectEndpoint, connectSimulated } from './endpoint-connection.ts';
 import { joinSockets } from './joined-sockets.ts';
 import { endpointConnectMs } from './limits.ts';
 
@@ -19,12 +20,10 @@ export function openLocalEnd(
   credentials: TunnelCredentials | null,
   opened: (address: SocketAddress | null) => void,
 ): void {
-  connectEndpoint(
-    pod,
-    credentials,
-    (remote) => listenOnce(pod.host, remote, opened),
-    () => opened(null),
-  );
+  const connected = (remote: Socket): void => listenOnce(pod.host, remote, opened);
+  const failed = (): void => opened(null);
+  if (pod.via === undefined) connectSimulated(pod, connected, failed);
+  else connectEndpoint(pod, credentials, connected, failed);
 }
 
 function listenOnce(host: string, remote: Socket, opened: (address: SocketAddress | null) => void): void {

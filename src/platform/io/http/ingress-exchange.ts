@@ -5,16 +5,16 @@
  */
 import { type IncomingMessage, request as openRequest, type ServerResponse } from 'node:http';
 import type { Http2ServerRequest, Http2ServerResponse } from 'node:http2';
-import { connect, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { endToEndHeaders } from '../../../kubernetes/http/forwarding.ts';
 import { switchedProtocols } from '../../../kubernetes/http/switched-protocols.ts';
+import type { SocketAddress } from '../../../runtime/ports/routes.ts';
+import { connectEndpoint } from '../forwarding/endpoint-connection.ts';
 import { breakOff } from './break-off.ts';
 import { PassedUpgrade } from './passed-upgrade.ts';
 import { framingOf, keepUntilSent, sendBody } from './request-body.ts';
 
-/** How long a backend can take to accept a connection. */
-const connectTimeoutMs = 5_000;
 /** How long a backend can take until its response begins, as in nginx. */
 const responseTimeoutMs = 60_000;
 
@@ -22,29 +22,38 @@ export type IngressRequest = IncomingMessage | Http2ServerRequest;
 type IngressResponse = ServerResponse | Http2ServerResponse;
 
 export interface IngressExchange {
-  forward(host: string, port: number): void;
+  forward(endpoint: SocketAddress): void;
   answer(status: number, text: string): void;
   /** Called when the client has disconnected. */
   close(): void;
 }
 
-/** Connects to a backend. `failed` is called at most once, and never after `connected`. */
-function reach(
-  { host, port }: { readonly host: string; readonly port: number },
-  connected: (socket: Socket) => void,
-  failed: (message: string) => void,
-): Socket {
-  const socket = connect({ host, port, noDelay: true, allowHalfOpen: true });
-  const onError = (error: Error): void => failed(error.message);
-  socket.setTimeout(connectTimeoutMs, () => socket.destroy(new Error(`${host}:${port} does not answer`)));
-  socket.once('error', onError);
-  socket.once('connect', () => {
-    socket.off('error', onError);
-    socket.setTimeout(0);
-    socket.removeAllListeners('timeout');
-    connected(socket);
-  });
-  return socket;
+/** The connection of an exchange to its backend. */
+class Backend {
+  readonly #unreached: (message: string) => void;
+  #socket: Socket | null = null;
+  #isClosed = false;
+
+  constructor(unreached: (message: string) => void) {
+    this.#unreached = unreached;
+  }
+
+  /** Calls `connected` or reports that the endpoint was not reached, unless the exchange is closed by then. */
+  connect(endpoint: SocketAddress, connected: (socket: Socket) => void): void {
+    const take = (socket: Socket): void => {
+      this.#socket = socket;
+      if (this.#isClosed) socket.destroy();
+      else connected(socket);
+    };
+    connectEndpoint(endpoint, null, take, (reason) => {
+      if (!this.#isClosed) this.#unreached(reason);
+    });
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#socket?.destroy();
+  }
 }
 
 /** Returns the headers for the backend: those of the client, and the X-Forwarded headers. */
@@ -76,8 +85,7 @@ export class PlainExchange implements IngressExchange {
   readonly #request: IngressRequest;
   readonly #response: IngressResponse;
   readonly #isSecure: boolean;
-  readonly #unreached: (message: string) => void;
-  #socket: Socket | null = null;
+  readonly #backend: Backend;
   #isAnswered = false;
 
   constructor(
@@ -89,11 +97,11 @@ export class PlainExchange implements IngressExchange {
     this.#request = request;
     this.#response = response;
     this.#isSecure = isSecure;
-    this.#unreached = unreached;
+    this.#backend = new Backend(unreached);
   }
 
-  forward(host: string, port: number): void {
-    this.#socket = reach({ host, port }, (socket) => this.#send(socket), this.#unreached);
+  forward(endpoint: SocketAddress): void {
+    this.#backend.connect(endpoint, (socket) => this.#send(socket));
   }
 
   answer(status: number, text: string): void {
@@ -108,7 +116,7 @@ export class PlainExchange implements IngressExchange {
   }
 
   close(): void {
-    this.#socket?.destroy();
+    this.#backend.close();
   }
 
   #send(socket: Socket): void {
@@ -152,7 +160,7 @@ export class PlainExchange implements IngressExchange {
   }
 
   #broken(status: number, text: string): void {
-    this.#socket?.destroy();
+    this.#backend.close();
     if (this.#response.headersSent) breakOff(this.#request, this.#response);
     else this.answer(status, `${text}\n`);
   }
@@ -165,9 +173,8 @@ export class PlainExchange implements IngressExchange {
 export class UpgradeExchange implements IngressExchange {
   readonly #request: IncomingMessage;
   readonly #isSecure: boolean;
-  readonly #unreached: (message: string) => void;
+  readonly #backend: Backend;
   readonly #passed: PassedUpgrade;
-  #socket: Socket | null = null;
 
   constructor(
     request: IncomingMessage,
@@ -178,12 +185,12 @@ export class UpgradeExchange implements IngressExchange {
   ) {
     this.#request = request;
     this.#isSecure = isSecure;
-    this.#unreached = unreached;
+    this.#backend = new Backend(unreached);
     this.#passed = new PassedUpgrade(request, client as Socket, head, () => this.#broken());
   }
 
-  forward(host: string, port: number): void {
-    this.#socket = reach({ host, port }, (socket) => this.#send(socket), this.#unreached);
+  forward(endpoint: SocketAddress): void {
+    this.#backend.connect(endpoint, (socket) => this.#send(socket));
   }
 
   answer(status: number, text: string): void {
@@ -191,7 +198,7 @@ export class UpgradeExchange implements IngressExchange {
   }
 
   close(): void {
-    this.#socket?.destroy();
+    this.#backend.close();
   }
 
   #send(socket: Socket): void {
@@ -204,7 +211,7 @@ export class UpgradeExchange implements IngressExchange {
   }
 
   #broken(): void {
-    this.#socket?.destroy();
+    this.#backend.close();
     this.answer(502, 'the backend broke the connection off\n');
   }
 }

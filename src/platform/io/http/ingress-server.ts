@@ -67,7 +67,7 @@ class IngressServer {
       case 'certify':
         return this.#certify(command.certificates);
       case 'forward':
-        return this.#exchanges.get(command.exchange)?.forward(command.host, command.port);
+        return this.#exchanges.get(command.exchange)?.forward(command);
       case 'answer':
         return this.#exchanges.get(command.exchange)?.answer(command.status, command.text);
       default:

@@ -50,12 +50,15 @@ export class WorkerRoutes {
     return this.#table.choose(route, client, performance.now()) ?? [];
   }
 
-  /** Connects to a pod of another machine. Answers with an address for one connection; with none if that fails. */
+  /**
+   * Connects to a simulated pod, or to a pod of another machine. Answers with an address for one connection; with none
+   * if that fails.
+   */
   reach(pod: SocketAddress, reply: (endpoints: readonly SocketAddress[]) => void): void {
     const via = this.#tunnelTo(pod.host);
-    if (via === undefined) return reply([]);
+    const target = via === undefined ? pod : { ...pod, via };
     const { credentials } = this.#options;
-    return openLocalEnd({ ...pod, via }, credentials, (address) => reply(address === null ? [] : [address]));
+    return openLocalEnd(target, credentials, (address) => reply(address === null ? [] : [address]));
   }
 
   close(): void {

@@ -30,7 +30,8 @@ class ProxyStand {
       this.happen = emit;
       return { handle: (command: unknown) => void this.commands.push(command as ForwardCommand), close: () => {} };
     };
-    universe.startThread(thread, [defineRole({ name: 'proxy', actor: proxyActor, ports: { forward } })]);
+    const dialer = () => ({ handle: () => {}, close: () => {} });
+    universe.startThread(thread, [defineRole({ name: 'proxy', actor: proxyActor, ports: { forward, dialer } })]);
     for (const master of masters) universe.connect(`${master}/api`, [`${master}/apiserver`], thread, [this.path]);
     const apiServers = masters.map((master) => `${master}/apiserver`);
     const args = { apiServers, nodeName: '', zone: '', nodeAddress: '127.0.0.1', hasAddresses: true, ...place };
