@@ -10,6 +10,7 @@ import { type Condition, findCondition } from '../../kubernetes/kinds/condition.
 import { isTerminalPhase } from '../../kubernetes/kinds/pod/phase.ts';
 import type { PodSpec } from '../../kubernetes/kinds/pod/types.ts';
 import { exceptionReason } from '../../kubernetes/protocol/contained-exception.ts';
+import { raisedConditions, unmetCondition } from './conditions.ts';
 import { type Evidence, isSamePlace, type KnownObject, referenceOf } from './evidence.ts';
 import { depthMax } from './limits.ts';
 import { conditionsOf, join, podProblem, serviceProblem } from './pod-problem.ts';
@@ -27,20 +28,6 @@ interface Finding {
   readonly next: KnownObject | null;
 }
 
-/** Conditions that say something bad if they are True. For all others, False is bad. */
-const badIfTrue =
-  /(Pressure|Failure|Failed|Unavailable|Remaining|Degraded|Stalled|Dangling|Conflict|Exceeded|^FailureTarget|^DisruptionTarget|^NonStructuralSchema)$/;
-/** Conditions that are False or True in a healthy object. */
-const neutral: ReadonlySet<string> = new Set([
-  'AbleToScale',
-  'Complete',
-  'DisruptionAllowed',
-  'FileSystemResizePending',
-  'Resizing',
-  'ScalingLimited',
-  'SuccessCriteriaMet',
-  'Suspended',
-]);
 const noControllers = 'the controllers have no leader: no master runs them, so nothing reacts to its changes';
 /** The finalizers that controllers of the cluster remove. */
 const ofControllers = /^(foregroundDeletion|orphan|kubernetes|kubernetes\.io\/.*)$/;
@@ -125,7 +112,7 @@ function findingOf(evidence: Inquiry, known: KnownObject): Finding | null {
   const conditions = conditionsOf(known);
   const lost = missingVolume(evidence, known);
   if (lost !== null) return end(lost);
-  const bad = conditions.find(({ type, status }) => badIfTrue.test(type) && status === 'True');
+  const [bad] = raisedConditions(known.kind, conditions);
   const unfinished = isUnfinished(known);
   const child = unfinished ? childFinding(evidence, known) : null;
   if (bad !== undefined) return { text: textOf(bad), next: child?.next ?? null };
@@ -135,10 +122,7 @@ function findingOf(evidence: Inquiry, known: KnownObject): Finding | null {
   const last = evidence.eventsAbout(known).at(-1);
   const isNews = unfinished && !isWorkload(known);
   if (last !== undefined && (last.type === 'Warning' || isNews)) return end(join(last.reason, last.message));
-  const missing = conditions.find(
-    ({ type, status, message = '' }) =>
-      status !== 'True' && !badIfTrue.test(type) && !neutral.has(type) && message !== '',
-  );
+  const missing = unmetCondition(known.kind, conditions);
   return missing === undefined ? null : end(textOf(missing));
 }
 
@@ -222,7 +206,7 @@ function deletionFinding(evidence: Evidence, known: KnownObject): Finding {
     if (reported?.status === 'True') return end(textOf(reported));
     return end(`its deletion waits${since} until its containers have ended`);
   }
-  const remaining = conditionsOf(known).filter(({ type, status }) => badIfTrue.test(type) && status === 'True');
+  const remaining = raisedConditions(known.kind, conditionsOf(known));
   return end(remaining.map(({ message = '' }) => message).join('; ') || `its deletion is in progress${since}`);
 }
 

@@ -27,6 +27,19 @@ test.each<Situation>([...situations, ...otherSituations])('$name', async (situat
   expect(why.steps.length).toBeGreaterThan(0);
 });
 
+test('a condition that is False in a healthy node is no cause', async () => {
+  const started = await start(1);
+  const conditions = [{ type: 'GpuLost', status: 'False', reason: 'GpuFound', message: 'the GPU is fine' }];
+  const { status } = await started.api.get('node/node-0');
+  const own = (status as { readonly conditions: readonly object[] }).conditions;
+  await started.api.patch(
+    'node/node-0',
+    { status: { conditions: [...conditions, ...own] } },
+    { subresource: 'status' },
+  );
+  expect((await started.why('node/node-0')).cause).toBeNull();
+});
+
 const manifest = `
 apiVersion: apps/v1
 kind: Deployment
