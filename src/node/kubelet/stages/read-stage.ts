@@ -49,14 +49,17 @@ function stageOf(manifest: ManifestReader): Stage {
     manifest.fail('must be a Stage of kwok.x-k8s.io/v1alpha1');
   }
   const name = manifest.at('metadata').at('name').text();
-  const spec = manifest.at('spec');
-  spec.object(specFields);
-  const reference = spec.at('resourceRef');
+  const all = manifest.at('spec');
+  all.object(specFields);
+  const reference = all.at('resourceRef');
   reference.object(['apiGroup', 'kind']);
+  const target = reference.at('kind').text();
+  // Only stages for pods are played, so the others may use features that are not supported.
+  const spec = target === 'Pod' ? all : new ManifestReader(undefined, all.path);
   if (spec.at('next').isPresent && spec.at('steps').isPresent) spec.fail('has next and steps; one of them is enough');
   return Object.freeze({
     name,
-    kind: reference.at('kind').text(),
+    kind: target,
     selector: selectorOf(spec.at('selector')),
     weight: {
       fallback: spec.at('weight').isPresent ? spec.at('weight').whole() : 0,

@@ -11,7 +11,7 @@ import { uidOf } from '../../../kubernetes/api/object-meta.ts';
 import { treeOf } from '../../../kubernetes/api/object-tree.ts';
 import { writeYaml } from '../../../kubernetes/api/yaml/write-yaml.ts';
 import { readYaml } from '../../../kubernetes/api/yaml/yaml-text.ts';
-import { numberAt, type TemplateFunctions, taking } from '../../template/functions.ts';
+import { type Call, numberAt, type TemplateFunctions, taking } from '../../template/functions.ts';
 import type { Template } from '../../template/template.ts';
 import { isTrue, type Value } from '../../template/values.ts';
 import type { StagePatch, stageFunctionNames } from './stage.ts';
@@ -71,6 +71,7 @@ function belowRoot(operation: Json, root: string): Json {
 
 function functionsOf(data: TemplateData): TemplateFunctions & Record<(typeof stageFunctionNames)[number], unknown> {
   const { nodeName, nodeIp, podIp, startedMs, nowMs } = data;
+  const podIpWith = ({ args: [, isHostNetwork] }: Call): string => (isTrue(isHostNetwork) ? nodeIp : podIp());
   return {
     Quote: taking(1, 1, ({ args: [value] }) => quoted(value)),
     // Timestamps in a status have whole seconds.
@@ -88,7 +89,9 @@ function functionsOf(data: TemplateData): TemplateFunctions & Record<(typeof sta
     NodePort: taking(0, 0, () => 0),
     PodIP: taking(0, 0, podIp),
     NodeIPWith: taking(1, 1, () => nodeIp),
-    PodIPWith: taking(2, 5, ({ args: [, isHostNetwork] }) => (isTrue(isHostNetwork) ? nodeIp : podIp())),
+    NodeIPsWith: taking(1, 1, () => [nodeIp]),
+    PodIPWith: taking(2, 5, podIpWith),
+    PodIPsWith: taking(2, 5, (call) => [podIpWith(call)].filter((address) => address !== '')),
   };
 }
 

@@ -93,5 +93,7 @@ export const stageFunctionNames = [
   'NodePort',
   'PodIP',
   'NodeIPWith',
+  'NodeIPsWith',
   'PodIPWith',
+  'PodIPsWith',
 ] as const;

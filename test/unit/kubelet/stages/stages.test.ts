@@ -106,6 +106,12 @@ describe('reading', () => {
     expect(stageOf('a', { next: { delete: true, statusTemplate: 'x' } }).steps).toEqual([{ type: 'delete' }]);
   });
 
+  test('a stage of another kind may use CEL and apply, because it is not played', () => {
+    const selector = { matchExpressions: [{ cel: { expression: 'true' } }] };
+    const spec = { resourceRef: { kind: 'PersistentVolume' }, selector, steps: [{ apply: {} }] };
+    expect(readStages([manifest('bind', spec)])).toMatchObject({ warnings: [expect.stringContaining('bind')] });
+  });
+
   test('there are warnings about stages that have no effect', () => {
     const node = manifest('beat', { resourceRef: { kind: 'Node' } });
     expect(readStages([manifest('a', { next: { delete: true } }), node])).toMatchObject({
@@ -276,6 +282,11 @@ describe('rendering', () => {
       { status: { a: '10.1.0.2', b: '10.0.0.1', c: 'node-0' }, metadata },
     ],
     ['the host network', { template: 'a: {{ PodIPWith "n" true }}' }, { a: '10.0.0.1', metadata }],
+    [
+      'lists of addresses',
+      { template: 'a: {{ NodeIPsWith "n" }}\nb: {{ PodIPsWith "n" false }}\nc: {{ PodIPsWith "n" true }}' },
+      { a: ['10.0.0.1'], b: ['10.1.0.2'], c: ['10.0.0.1'], metadata },
+    ],
     [
       'times',
       { template: 'a: {{ Now | Quote }}\nb: {{ StartTime | Quote }}' },
