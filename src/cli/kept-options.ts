@@ -51,7 +51,9 @@ function inherited({ join, config }: StartRequest, earlier: KeptOptions | undefi
 
 /** Returns the options with which a machine joins: its earlier ones, without those that the cluster decides. */
 function ownOptions(earlier: KeptOptions | undefined): Values {
-  const own = Object.entries(earlier ?? {}).filter(([name]) => !clusterWideOptions.some((common) => common === name));
+  // The runtime of a cluster that this machine has started does not apply to one that it joins.
+  const decided: readonly string[] = [...clusterWideOptions, ...(earlier?.joined === undefined ? ['runtime'] : [])];
+  const own = Object.entries(earlier ?? {}).filter(([name]) => !decided.includes(name));
   return { masters: startOptions.masters.default, nodes: startOptions.nodes.default, ...Object.fromEntries(own) };
 }
 

@@ -28,7 +28,7 @@ const joinOptions = {
     ...dataDirectory,
     help: 'the folder for the certificate and persistent volumes of this machine',
   },
-  runtime,
+  runtime: { ...runtime, flag: { ...runtime.flag, default: 'the runtime of the cluster' } },
   kubeconfigFile,
   registryMirrors,
   cni,

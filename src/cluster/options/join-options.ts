@@ -23,4 +23,6 @@ export interface JoinOptions extends Omit<ClusterOptions, (typeof clusterWideOpt
   readonly token: string;
   /** Default: the address from which this machine reaches `server`. */
   readonly bind?: string;
+  /** Default: the runtime of the cluster. */
+  readonly runtime?: NonNullable<ClusterOptions['runtime']>;
 }

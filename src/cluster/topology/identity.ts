@@ -3,6 +3,7 @@
 import type { FrontProxy } from '../../control-plane/apiserver/objects/settings.ts';
 import type { TokenKey } from '../../runtime/ports/crypto-port.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
+import type { CheckedOptions } from '../options/options.ts';
 import type { ProfileName } from '../options/timing.ts';
 
 /** PEM strings of the certificate authority and the serving certificate. */
@@ -28,6 +29,8 @@ interface JoinedMachine {
   readonly name: string;
   readonly profile: ProfileName;
   readonly etcd: EtcdOptions;
+  /** The runtime of the cluster. Absent in files of earlier versions. */
+  readonly runtime?: CheckedOptions['runtime'] | undefined;
 }
 
 export interface ClusterIdentity {

@@ -5,14 +5,16 @@ import type { CheckedOptions } from '../../cluster/options/options.ts';
 import type { DataFolder } from '../../cluster/topology/data-folder.ts';
 import type { ClusterIdentity } from '../../cluster/topology/identity.ts';
 import { nameServerPlace } from '../../cluster/topology/machine.ts';
-import { balancerPath, nameServerPath, tunnelPath } from '../../cluster/topology/names.ts';
+import { balancerPath, gatewayPath, listenHost, nameServerPath, tunnelPath } from '../../cluster/topology/names.ts';
 import { networksOf } from '../../cluster/topology/networks.ts';
+import { memberOf } from '../../runtime/actor/address.ts';
 import { identityWithKept, loadIdentity, makeIdentity } from '../data-directory/identity.ts';
 import { reportLostIdentity } from '../data-directory/lost-identity.ts';
 import { freeNamesPort, freePortFrom } from '../io/names/free-port.ts';
 import { system } from '../system/system.ts';
 import { commonOptions } from './machines/invitation.ts';
 import type { AcceptedInvitation } from './machines/read-invitation.ts';
+import { nodeSystem } from './node-system.ts';
 
 /** The first ports to try for a cluster of several machines. */
 const apiPort = 6_443;
@@ -43,11 +45,21 @@ export async function openIdentity(
     : joinedIdentity(options, invitation, machine, address));
   const nameServer = nameServerPlace(networks, identity);
   const ports = {
-    ...identity.ports,
+    ...(await withoutTakenGatewayPorts(identity.ports)),
     ...(options.port === null ? {} : { [balancerPath]: options.port }),
     [nameServerPath]: await freeNamesPort(nameServer.address, nameServer.port),
   };
   return { ...identity, ports, adminToken: options.adminToken ?? identity.adminToken };
+}
+
+/** Only the balancer needs the port of a gateway, so a gateway whose saved port is taken can choose another one. */
+async function withoutTakenGatewayPorts(saved: ClusterIdentity['ports']): Promise<ClusterIdentity['ports']> {
+  const ports = { ...saved };
+  for (const [path, port] of Object.entries(saved)) {
+    if (path === gatewayPath(memberOf(path)))
+      ports[path] = await nodeSystem.listenablePort(listenHost, port).catch(() => 0);
+  }
+  return ports;
 }
 
 async function ownIdentity(
@@ -75,7 +87,7 @@ async function ownIdentity(
 /** Returns what all machines share, with a certificate for the addresses of this one. */
 async function joinedIdentity(
   options: CheckedOptions,
-  { identity, certify }: AcceptedInvitation,
+  { identity, certify, runtime }: AcceptedInvitation,
   number: number,
   serviceAddress: string,
 ): Promise<ClusterIdentity> {
@@ -83,7 +95,8 @@ async function joinedIdentity(
   const machine = await certify([ownAddress, serviceAddress]);
   const { authority } = identity.certificates;
   const certificates = { authority, authorityKey: '', server: machine.certificate, serverKey: machine.key };
-  return { ...identity, certificates, machine, joined: { ...commonOptions(options), machine: number, ownAddress } };
+  const joined = { ...commonOptions(options), runtime, machine: number, ownAddress };
+  return { ...identity, certificates, machine, joined };
 }
 
 /** Returns the ports that are the same on all machines of a cluster. */

@@ -28,7 +28,7 @@ describe.skipIf(!hasMachines)('machines that restart', () => {
 
   async function joinCommandOf(machine: CommandLine): Promise<string> {
     const { stdout } = await machine.run('token');
-    return `${stdout.trim().replace('threemaster ', '')} --runtime worker --detach`;
+    return `${stdout.trim().replace('threemaster ', '')} --detach`;
   }
 
   async function statusOf(machine: CommandLine): Promise<ClusterStatus> {

@@ -180,7 +180,7 @@ describe.skipIf(!hasMachines)('a cluster of several machines', () => {
     );
     firstProcess = pid;
     const { stdout } = await first.run('token');
-    await second.json(`${stdout.trim().replace('threemaster ', '')} --runtime worker --detach`);
+    await second.json(`${stdout.trim().replace('threemaster ', '')} --detach`);
     token = (parse(readFileSync(kubeconfig, 'utf8')) as Kubeconfig).users[0]?.user['token'] ?? '';
   });
 

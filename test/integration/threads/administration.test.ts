@@ -1,13 +1,17 @@
 /**
  * Things that administrators do to data directories: other quotas, upgrades, older copies, backups. None loses data.
  */
-import { cpSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { once } from 'node:events';
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { restoreSnapshot } from '../../../src/cluster/recovery/files/restore-snapshot.ts';
 import { Cluster, type ClusterOptions, recoverDataDirectory } from '../../../src/index.ts';
 import { CommandLine } from '../../command.ts';
 import { contentsOf, unpack } from '../../fixtures/data-directories/directories.ts';
+import { freePort } from '../../free-port.ts';
 
 const tree = { recursive: true, force: true };
 
@@ -223,4 +227,14 @@ test('a backup of a survivor keeps leases, and a later recovery keeps its addres
   expect(await run(dataDirectory, async ({ access }) => access.etcd.endpoints, { serveEtcd: true })).toEqual([
     endpoint,
   ]);
+});
+
+test('a cluster restarts although another program has taken the saved port of a gateway', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'threemaster-ports-'));
+  onTestFinished(() => rmSync(folder, tree));
+  const port = await run(folder, async ({ access }) => access.ports['master-0/gateway'], { port: await freePort() });
+  const other = createServer().listen(port, '127.0.0.1');
+  onTestFinished(() => void other.close());
+  await once(other, 'listening');
+  expect(await run(folder, async ({ access }) => access.ports['master-0/gateway'])).not.toBe(port);
 });

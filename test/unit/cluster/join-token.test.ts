@@ -41,6 +41,8 @@ test.each(['', 'abcdef.0123456789abcdef', 'abcdef.0123456789abcdef.short'])('%j 
 const token = 'abcdef.0123456789abcdef';
 const digits = 'a'.repeat(64);
 test.each([
+  [{ token }, 'copy --discovery-token-ca-cert-hash from the command'],
+  [{ token: 'abc', caCertHash: `sha256:${digits}`, certificateKey: digits }, 'the token must have the form'],
   [{ token, certificateKey: digits }, 'the CA certificate hash must be sha256: and 64 hexadecimal digits'],
   [{ token, caCertHash: digits, certificateKey: digits }, 'the CA certificate hash must be sha256:'],
   [{ token, caCertHash: `sha256:${digits}` }, 'the certificate key must be 64 hexadecimal digits'],

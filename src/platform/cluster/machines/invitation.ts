@@ -22,11 +22,13 @@ export interface Invitation {
   readonly name: string;
   readonly profile: ProfileName;
   readonly etcd: EtcdOptions;
+  /** The default runtime of machines that join. Absent in invitations of earlier versions. */
+  readonly runtime?: CheckedOptions['runtime'] | undefined;
   readonly identity: SharedIdentity;
 }
 
 /** Returns the options that the first machine decides for all. */
-export function commonOptions({ name, profile, etcd }: CheckedOptions): Omit<Invitation, 'identity'> {
+export function commonOptions({ name, profile, etcd }: CheckedOptions): Omit<Invitation, 'identity' | 'runtime'> {
   const { endpoints, credentials, prefix } = must(etcd, 'machines share an etcd');
   return { name, profile, etcd: { endpoints, ...credentials, prefix } };
 }

@@ -62,14 +62,24 @@ export function flagsOfToken(text: string): Required<JoinFlags> {
 
 /** Returns the whole token. Throws ClusterOptionsError if a flag is missing or has another form. */
 export function tokenOfFlags({ token, caCertHash, certificateKey }: JoinFlags): string {
-  if (caCertHash === undefined && certificateKey === undefined) return token;
+  const isBearer = /^[a-z0-9]{6}\.[a-z0-9]{16}$/.test(token);
+  if (caCertHash === undefined && certificateKey === undefined && !isBearer) return token;
+  if (!isBearer) throw malformed('--token', 'the token must have the form abcdef.0123456789abcdef');
   const { hash = '' } = /^sha256:(?<hash>[\da-f]{64})$/i.exec(caCertHash ?? '')?.groups ?? {};
-  if (hash === '') throw new ClusterOptionsError('the CA certificate hash must be sha256: and 64 hexadecimal digits');
+  if (hash === '')
+    throw malformed(
+      '--discovery-token-ca-cert-hash',
+      'the CA certificate hash must be sha256: and 64 hexadecimal digits',
+    );
   if (!/^[\da-f]{64}$/i.test(certificateKey ?? '')) {
-    throw new ClusterOptionsError('the certificate key must be 64 hexadecimal digits');
+    throw malformed('--certificate-key', 'the certificate key must be 64 hexadecimal digits');
   }
   const bytes = (digits = ''): Buffer => Buffer.from(digits, 'hex');
   return formatJoinToken({ bearer: token, authorityHash: bytes(hash), key: bytes(certificateKey) });
+}
+
+function malformed(flag: string, rule: string): ClusterOptionsError {
+  return new ClusterOptionsError(`${rule}; copy ${flag} from the command that \`threemaster token\` prints`);
 }
 
 function randomText(length: number): string {

@@ -58,8 +58,10 @@ export async function rejoiningStart(
 function invitedStart(options: ClusterOptions, invitation: AcceptedInvitation, identityFolder: string | null): Start {
   const { name, profile, etcd, ownAddress } = invitation;
   const own = Object.entries(options).filter(([option]) => !clusterWideOptions.some((common) => common === option));
+  const bind = options.bind ?? ownAddress;
+  const runtime = options.runtime ?? invitation.runtime;
   return {
-    options: { ...Object.fromEntries(own), name, profile, etcd, bind: options.bind ?? ownAddress },
+    options: { ...Object.fromEntries(own), name, profile, etcd, bind, ...(runtime && { runtime }) },
     variant: { openThreadBackend: (checked) => openThreadBackend(checked, { invitation, identityFolder }) },
   };
 }
@@ -75,7 +77,9 @@ export async function makeToken({ parts, api }: RunningCluster): Promise<string>
   }
   const { authority, authorityKey } = identity.certificates;
   const token = makeJoinToken(authority, certificateKeyOf(identity));
-  const invitation = { ...commonOptions(options), identity: sharedOf(identity) };
+  // A machine that has joined with a runtime of its own passes on that of the cluster.
+  const runtime = identity.joined?.runtime ?? options.runtime;
+  const invitation = { ...commonOptions(options), runtime, identity: sharedOf(identity) };
   const url = `https://${bind}:${identity.ports[balancerPath]}`;
   for (const object of invitingObjects(invitation, token, authorityKey, wallClockMs() + tokenMs, url)) {
     await api.apply(JSON.stringify(object));

@@ -30,6 +30,7 @@ interface DataObject {
 const authorityField = must(parseJsonPath('.clusters[0].cluster.certificate-authority-data'), 'a path');
 const authorityPath = '/api/v1/namespaces/kube-public/configmaps/cluster-info';
 const invitationPath = `/api/v1/namespaces/kube-system/secrets/${invitationName}`;
+const remedy = 'run `threemaster token` on a machine of the cluster, and use the command that it prints';
 
 /** Throws ClusterOptionsError if the server is not the one that has made the token, or refuses it. */
 export async function readInvitation(server: string, token: JoinToken): Promise<AcceptedInvitation> {
@@ -41,17 +42,26 @@ export async function readInvitation(server: string, token: JoinToken): Promise<
   const { status, object, ownAddress } = await ask<DataObject>(server, invitationPath, { ca, headers });
   if (status === 401) {
     throw new ClusterOptionsError(
-      `${server} no longer accepts this token; create a new one with \`threemaster token\``,
+      `${server} does not accept the token ${token.bearer.split('.')[0]}: it is wrong, or it has expired; ${remedy}`,
     );
   }
   const { invitation = '' } = object.data ?? {};
   if (status !== 200 || invitation === '') throw unexpected(server, { status, object });
-  const opened = JSON.parse(unseal(Buffer.from(invitation, 'base64').toString(), token.key)) as Invitation;
   return {
-    ...opened,
+    ...decrypt(server, invitation, token),
     ownAddress,
     certify: (addresses) => requestCertificate(server, { ca, headers }, addresses),
   };
+}
+
+function decrypt(server: string, sealed: string, { key }: JoinToken): Invitation {
+  try {
+    return JSON.parse(unseal(Buffer.from(sealed, 'base64').toString(), key)) as Invitation;
+  } catch {
+    throw new ClusterOptionsError(
+      `the certificate key is wrong: it does not decrypt the certificates of the cluster at ${server}; ${remedy}`,
+    );
+  }
 }
 
 async function readAuthority(server: string, { authorityHash }: JoinToken): Promise<string> {
@@ -59,8 +69,12 @@ async function readAuthority(server: string, { authorityHash }: JoinToken): Prom
   const text = object.data?.['kubeconfig'];
   if (status !== 200 || text === undefined) throw unexpected(server, { status, object });
   const authority = Buffer.from(String(findFirst(authorityField, readDocument(text).tree)), 'base64').toString();
-  if (hashOfAuthority(authority).equals(authorityHash)) return authority;
-  throw new ClusterOptionsError(`${server} did not issue this token: it has a different CA`);
+  const actual = hashOfAuthority(authority);
+  if (actual.equals(authorityHash)) return authority;
+  const hashes = `the CA certificate hash is sha256:${actual.toString('hex')}, not sha256:${authorityHash.toString('hex')}`;
+  throw new ClusterOptionsError(
+    `${server} did not issue this token: it has a different CA (${hashes}); check the server address, or ${remedy}`,
+  );
 }
 
 function unexpected(
