@@ -18,7 +18,7 @@ import { RecoveryError } from '../cluster/recovery/recovery-error.ts';
 import { listenHost } from '../cluster/topology/names.ts';
 import { isSameText } from '../platform/io/same-text.ts';
 import { actorsWithin } from './core/actors-report.ts';
-import { controlBodyMax, controlPath, type PlainCommand, parseControlCommand } from './core/control.ts';
+import { controlBodyMax, controlPath, type PlainCommand, type Pong, parseControlCommand } from './core/control.ts';
 import { holdLock } from './lock.ts';
 
 export interface ControlServer {
@@ -40,7 +40,8 @@ export interface ControlHooks {
 export async function serveControl(cluster: Cluster, hooks: ControlHooks): Promise<ControlServer> {
   const token = randomBytes(24).toString('base64url');
   const server = createServer((request, response) => {
-    void respond(cluster, token, request, response, hooks);
+    // A client can give up while this process is frozen, so that its request cannot be read.
+    respond(cluster, token, request, response, hooks).catch(() => response.destroy());
   });
   server.listen(0, listenHost);
   await once(server, 'listening');
@@ -72,6 +73,7 @@ async function respond(
   if (parsed.command.type === 'runFaults' || parsed.command.type === 'injectFault')
     return runFaults(cluster, parsed.command, response);
   if (parsed.command.type === 'holdLock') return holdLock(cluster, parsed.command, response);
+  if (parsed.command.type === 'ping') return end(response, 200, pong(cluster));
   try {
     const result = await carryOut(cluster, parsed.command);
     if (parsed.command.type === 'addNode' || parsed.command.type === 'removeNode') await onNodesChanged();
@@ -182,9 +184,20 @@ async function readStatus(cluster: Cluster, hasRollouts: boolean): Promise<objec
   if (hasRollouts) return { ...(await cluster.status()), rollouts: await rolloutsOf(cluster.inspection.observer.api) };
   // The time of a paused cluster stands still, so the response would come only after `resume`. A watch can wait.
   if (!cluster.inspection.faults.isClusterPaused) return cluster.status();
-  throw new ClusterOptionsError(
-    `the whole cluster is paused; resume it with: threemaster resume cluster --name ${cluster.name}`,
-  );
+  throw new ClusterOptionsError(pausedText(cluster));
+}
+
+function pong(cluster: Cluster): Pong {
+  const { faults, roster } = cluster.inspection;
+  if (faults.isClusterPaused) return { obstacle: pausedText(cluster) };
+  const stopped = roster.members().filter((master) => faults.partsOf(master).some((path) => faults.isStopped(path)));
+  if (2 * stopped.length < roster.members().length) return {};
+  const are = stopped.length === 1 ? 'is' : 'are';
+  return { obstacle: `${stopped.join(', ')} ${are} paused or down; see: threemaster status --name ${cluster.name}` };
+}
+
+function pausedText({ name }: Cluster): string {
+  return `the whole cluster is paused; resume it with: threemaster resume cluster --name ${name}`;
 }
 
 /** Returns null if the body is too long. */

@@ -1,28 +1,28 @@
 /** The commands for clusters in other processes, running or not. */
 
+import { existsSync } from 'node:fs';
+import { appendFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { entryNames } from '../cluster/access.ts';
 import { ClusterOptionsError } from '../cluster/options/options.ts';
 import type { ActorInfo } from '../cluster/reports/core/actor-tree.ts';
 import type { ClusterStatus } from '../cluster/reports/core/cluster-status.ts';
+import { logLine } from '../cluster/reports/log-lines.ts';
 import type { Why } from '../control-plane/why/why.ts';
 import { flagsOfToken } from '../platform/cluster/machines/join-token.ts';
 import { removeDataFolder } from '../platform/data-directory/data-folder.ts';
 import { removeFromFile } from '../platform/data-directory/kubeconfig-file.ts';
-import {
-  isProcessRunning,
-  type ProcessIdentity,
-  signalProcess,
-  waitForEnd,
-} from '../platform/data-directory/process-identity.ts';
-import { type JsonResponse, requestJson } from '../platform/system/json-request.ts';
+import { isProcessRunning, type ProcessIdentity } from '../platform/data-directory/process-identity.ts';
 import { typedWord } from '../platform/system/user-shell.ts';
 import { CommandError } from './command-error.ts';
+import { ControlClient, FrozenError } from './control-client.ts';
 import { actorsReport } from './core/actors-report.ts';
 import type { ControlCommand, PlainCommand } from './core/control.ts';
 import type { OutputFormat } from './core/invocation.ts';
 import { absenceReport, type ClusterSummary, isHealthy, listReport, statusReport } from './core/reports.ts';
+import { type ProcessEnd, ProcessEnder } from './end-process.ts';
 import type { ClusterRecord, Home } from './home.ts';
+import { entryAbout } from './lifecycle-log.ts';
 import { printResult, type Terminal } from './terminal.ts';
 import { asTyped } from './typed-command.ts';
 
@@ -33,14 +33,6 @@ export interface CommandContext {
   /** How people type this command here. */
   readonly command: string;
 }
-
-export type Running = NonNullable<ClusterRecord['running']>;
-
-/** The timeout for a response of the cluster. */
-const responseTimeoutMs = 30_000;
-/** The timeout for adding and removing masters. A join can take 30 s, and waits for earlier ones. */
-const changeTimeoutMs = 90_000;
-const stopTimeoutMs = 15_000;
 
 /** Lists all clusters of this user. Returns the exit code. */
 export async function listClusters({ home, terminal, command }: CommandContext, output: OutputFormat): Promise<number> {
@@ -70,7 +62,13 @@ export async function showStatus(
     printResult(terminal, output, absenceReport(summary, command), { ...summary, ready: false, leader: null });
     return 1;
   }
-  const status = (await send(name, record.running, { type: 'status' })) as ClusterStatus;
+  const asked = new ControlClient(name, record.running, terminal.warn).send({ type: 'status' });
+  const status = (await asked.catch((error: unknown) => {
+    if (error instanceof FrozenError && output === 'json') {
+      printResult(terminal, output, '', { ...summary, ready: false, missing: error.reason, leader: null });
+    }
+    throw error;
+  })) as ClusterStatus;
   printResult(terminal, output, asTyped(statusReport({ ...summary, status })), {
     ...summary,
     ...status,
@@ -113,15 +111,15 @@ type Order = Exclude<PlainCommand, { type: 'status' | 'actors' | 'why' | 'recove
  * refuses.
  */
 export async function ask(surroundings: CommandContext, name: string, command: ControlCommand): Promise<unknown> {
-  return send(name, await running(surroundings, name), command);
+  return (await connect(surroundings, name)).send(command);
 }
 
-/** Resolves with the addresses of a running cluster. Throws CommandError if it does not run. */
-export async function running({ home, command }: CommandContext, name: string): Promise<Running> {
+/** Resolves with a client for a running cluster. Throws CommandError if it does not run. */
+export async function connect({ home, terminal, command }: CommandContext, name: string): Promise<ControlClient> {
   const record = await mustRead(home, name);
   const summary = home.summaryOf(name, record);
   if (summary.state !== 'running' || record.running === null) throw new CommandError(absenceReport(summary, command));
-  return record.running;
+  return new ControlClient(name, record.running, terminal.warn);
 }
 
 /**
@@ -129,36 +127,44 @@ export async function running({ home, command }: CommandContext, name: string): 
  * not run or refuses.
  */
 export async function control(
-  { home, terminal, command: typed }: CommandContext,
+  surroundings: CommandContext,
   name: string,
   order: Order,
   output: OutputFormat,
 ): Promise<number> {
+  if (order.type === 'stop') return stopCluster(surroundings, name, output);
+  const { terminal } = surroundings;
   // The cluster can run in another folder.
   const command = order.type === 'saveSnapshot' ? { ...order, path: resolve(order.path) } : order;
-  const record = await mustRead(home, name);
-  const summary = home.summaryOf(name, record);
-  if (command.type === 'stop' && record.starting !== undefined && summary.state === 'starting') {
-    if (!(await endStart(name, record.starting, terminal))) return 1;
-    // A process that was ended at once could not update its record.
-    if ((await home.read(name))?.starting?.pid === record.starting.pid) {
-      await home.write(name, { options: record.options, running: null });
-    }
-    printResult(terminal, output, `the start of cluster ${name} was cancelled`, { name, ok: true, command });
-    return 0;
-  }
-  if (summary.state !== 'running' || record.running === null) throw new CommandError(absenceReport(summary, typed));
-  const reply = (await send(name, record.running, command)) as Reply;
-  if (command.type === 'stop') await awaitEnd(name, record.running.process);
-  const isLost =
-    summary.dataDirectory === null && record.options.etcd === undefined && record.options.joined === undefined;
+  const reply = (await ask(surroundings, name, command)) as Reply;
   if (command.type === 'saveSnapshot' && reply.survivor !== undefined) {
     terminal.warn(
       `no majority of the masters is responding, so the snapshot was taken from ${reply.survivor} and may lack the latest writes`,
     );
   }
-  printResult(terminal, output, doneText(name, command, reply), { name, ok: true, command, ...reply });
-  if (command.type === 'stop' && isLost) terminal.warn(lostNote);
+  printResult(terminal, output, doneText(command, reply), { name, ok: true, command, ...reply });
+  return 0;
+}
+
+/** Stops a cluster, or cancels its start. Returns the exit code. */
+async function stopCluster(
+  { home, terminal, command }: CommandContext,
+  name: string,
+  output: OutputFormat,
+): Promise<number> {
+  const record = await mustRead(home, name);
+  const { running, starting, options } = record;
+  const summary = home.summaryOf(name, record);
+  const owner = starting ?? running?.process;
+  if (owner === undefined || summary.state === 'crashed') throw new CommandError(absenceReport(summary, command));
+  const ender = new ProcessEnder(name, terminal.warn);
+  const end = await (running === null ? ender.cancel(owner) : ender.stop(running));
+  if (end === 'unproven') return 1;
+  await noteEnd(home, name, owner, end);
+  const text = running === null ? `the start of cluster ${name} was cancelled` : `cluster ${name} is stopped`;
+  printResult(terminal, output, text, { name, ok: true, command: { type: 'stop' } });
+  const isKept = options.dataDirectory !== null || options.etcd !== undefined || options.joined !== undefined;
+  if (running !== null && !isKept) terminal.warn(lostNote);
   return 0;
 }
 
@@ -170,8 +176,9 @@ export async function deleteCluster(
 ): Promise<number> {
   const record = await mustRead(home, name);
   const { running, starting, options } = record;
-  if (starting !== undefined && isProcessRunning(starting)) await endStart(name, starting, terminal);
-  if (running !== null && isProcessRunning(running.process)) await end(name, running, terminal);
+  const ender = new ProcessEnder(name, terminal.warn);
+  if (starting !== undefined && isProcessRunning(starting)) await ender.cancel(starting);
+  if (running !== null && isProcessRunning(running.process)) await ender.stop(running);
   await home.clearAfterCrash(record);
   if (options.kubeconfigFile !== null) await removeFromFile(options.kubeconfigFile, entryNames(name));
   if (options.dataDirectory !== null) await removeDataFolder(options.dataDirectory);
@@ -183,42 +190,16 @@ export async function deleteCluster(
 
 const lostNote = 'the cluster had no data directory, so its objects are lost; use --data-dir next time to keep them';
 
-/** Ends the process of a cluster that is still starting, by force if it does not react. Returns true if it ended. */
-async function endStart(name: string, starting: ProcessIdentity, terminal: Terminal): Promise<boolean> {
-  try {
-    if (!signalProcess(starting, 'SIGTERM')) return hasEnded(name, starting, terminal);
-    await awaitEnd(name, starting);
-    return true;
-  } catch (error) {
-    return await kill(name, starting, (error as Error).message, terminal);
+/** Updates the record and the log for a process that has ended without doing so itself. */
+async function noteEnd(home: Home, name: string, { pid }: ProcessIdentity, end: ProcessEnd): Promise<void> {
+  if (end === 'killed' && existsSync(home.logPath(name))) {
+    const entry = entryAbout('cluster', 'warn', 'killed by threemaster stop, because it did not respond', { pid });
+    await appendFile(home.logPath(name), `${logLine({ wallMs: Date.now(), ...entry })}\n`);
   }
-}
-
-/** Stops a cluster. Kills its process if it does not answer. */
-async function end(name: string, running: Running, terminal: Terminal): Promise<void> {
-  try {
-    await send(name, running, { type: 'stop' });
-    await awaitEnd(name, running.process);
-  } catch (error) {
-    await kill(name, running.process, (error as Error).message, terminal);
-  }
-}
-
-/** Returns whether the process has ended. */
-async function kill(name: string, identity: ProcessIdentity, reason: string, terminal: Terminal): Promise<boolean> {
-  if (!signalProcess(identity, 'SIGKILL')) return hasEnded(name, identity, terminal);
-  terminal.warn(`${reason}; killing process ${identity.pid}`);
-  await awaitEnd(name, identity);
-  return true;
-}
-
-/** For a process that got no signal. Warns if one with its id runs. */
-function hasEnded(name: string, identity: ProcessIdentity, terminal: Terminal): boolean {
-  if (!isProcessRunning(identity)) return true;
-  terminal.warn(
-    `process ${identity.pid} was not killed, because its PID may have been reused; if it is cluster ${name}, kill it yourself`,
-  );
-  return false;
+  const record = await home.read(name);
+  if (record === null || (record.starting ?? record.running?.process)?.pid !== pid) return;
+  await home.clearAfterCrash(record);
+  await home.write(name, { options: record.options, running: null });
 }
 
 export async function mustRead(home: Home, name: string): Promise<ClusterRecord> {
@@ -229,38 +210,6 @@ export async function mustRead(home: Home, name: string): Promise<ClusterRecord>
   const known =
     names.length === 0 ? 'start one with: threemaster start --detach' : `your clusters: ${names.join(', ')}`;
   throw new CommandError(`cluster ${name} not found; ${known}`);
-}
-
-/** Resolves with the cluster's response to a command. Rejects with CommandError. */
-export async function send(name: string, place: Running, command: ControlCommand): Promise<unknown> {
-  const signal = command.type === 'runFaults' ? null : AbortSignal.timeout(timeoutMsOf(command));
-  const response = await post(name, place, command, signal);
-  const body = (await response.json()) as { readonly error?: string };
-  if (response.status !== 200 || body.error !== undefined)
-    throw new CommandError(body.error ?? `cluster ${name} responded with HTTP ${response.status}`);
-  return body;
-}
-
-/** Sends a command and resolves when the response begins. */
-export async function post(
-  name: string,
-  { controlUrl, controlToken }: Running,
-  command: ControlCommand,
-  signal: AbortSignal | null,
-): Promise<JsonResponse> {
-  const headers = { authorization: `Bearer ${controlToken}` };
-  return requestJson(controlUrl, { headers, signal: signal ?? undefined }, command).catch((error: Error) => {
-    throw new CommandError(`cluster ${name} is not responding: ${error.message}`);
-  });
-}
-
-function timeoutMsOf({ type }: ControlCommand): number {
-  return type.endsWith('Master') || type === 'recover' ? changeTimeoutMs : responseTimeoutMs;
-}
-
-async function awaitEnd(name: string, identity: ProcessIdentity): Promise<void> {
-  if (await waitForEnd(identity, stopTimeoutMs)) return;
-  throw new CommandError(`cluster ${name} did not stop within ${stopTimeoutMs / 1000} s`);
 }
 
 interface Reply {
@@ -284,7 +233,10 @@ function joinCommand(url = '', token = ''): string {
   return `threemaster join --server ${url} --token ${bearer} ${trust}`;
 }
 
-function doneText(name: string, command: Order, { member: added = '', url, fingerprint, token, keys }: Reply): string {
+function doneText(
+  command: Exclude<Order, { type: 'stop' }>,
+  { member: added = '', url, fingerprint, token, keys }: Reply,
+): string {
   switch (command.type) {
     case 'kill':
       return `killed ${command.member}`;
@@ -316,8 +268,6 @@ function doneText(name: string, command: Order, { member: added = '', url, finge
       return joinCommand(url, token);
     case 'saveSnapshot':
       return `saved ${keys} keys to ${command.path}; restore them with: etcdctl snapshot restore ${typedWord(command.path)} --data-dir FOLDER`;
-    case 'stop':
-      return `cluster ${name} is stopped`;
   }
 }
 

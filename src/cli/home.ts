@@ -47,6 +47,8 @@ export interface ClusterRecord {
   } | null;
 }
 
+export type Running = NonNullable<ClusterRecord['running']>;
+
 export class Home {
   readonly path: string;
 

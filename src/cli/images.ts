@@ -7,10 +7,11 @@ import type { OwnRegistry } from '../platform/cluster/image-archives.ts';
 import { isProcessRunning } from '../platform/data-directory/process-identity.ts';
 import { CommandError } from './command-error.ts';
 import type { CommandContext } from './control.ts';
+import { ControlClient } from './control-client.ts';
 import type { ImageRequest } from './core/image-commands.ts';
 import type { OutputFormat } from './core/invocation.ts';
 import type { Home } from './home.ts';
-import { printResult } from './terminal.ts';
+import { printResult, type Terminal } from './terminal.ts';
 
 const bytesPerMegabyte = 1_000_000;
 
@@ -32,7 +33,7 @@ async function carryOut(
   request: ImageRequest,
   output: OutputFormat,
 ): Promise<number> {
-  const own = await ownRegistry(home, name);
+  const own = await ownRegistry(home, name, terminal);
   // Loaded only when needed, so that the other commands start faster.
   const archives = await import('../platform/cluster/image-archives.ts');
   if (request.type === 'save') {
@@ -83,11 +84,13 @@ async function build(
 }
 
 /** Returns the registry of a running cluster. Null if it does not run or has none. */
-async function ownRegistry(home: Home, name: string): Promise<OwnRegistry | null> {
+async function ownRegistry(home: Home, name: string, terminal: Terminal): Promise<OwnRegistry | null> {
   const running = (await home.read(name))?.running ?? null;
   if (running === null || !isProcessRunning(running.process)) return null;
   const { registry = null, token } = running;
-  return registry === null ? null : { registry, owner: token === undefined ? null : registryOwner({ token }) };
+  if (registry === null) return null;
+  await new ControlClient(name, running, terminal.warn).untilResponsive();
+  return { registry, owner: token === undefined ? null : registryOwner({ token }) };
 }
 
 function megabytes(bytes: number): string {

@@ -14,7 +14,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 import type { JsonResponse } from '../platform/system/json-request.ts';
 import { startProgram, stopProgram } from '../platform/system/processes.ts';
 import { CommandError } from './command-error.ts';
-import { type CommandContext, post, running } from './control.ts';
+import { type CommandContext, connect } from './control.ts';
 import type { ControlCommand, LockNews } from './core/control.ts';
 import type { LockRequest } from './core/lock-command.ts';
 
@@ -59,11 +59,11 @@ export async function runWithLock(
 ): Promise<number> {
   const { terminal } = surroundings;
   const leaving = new AbortController();
-  const place = await running(surroundings, name);
+  const client = await connect(surroundings, name);
   try {
-    const response = await post(name, place, { type: 'holdLock', renewals: true, ...request }, leaving.signal);
+    const response = await client.open({ type: 'holdLock', renewals: true, ...request }, leaving.signal);
     const news = newsOf(name, response);
-    const { value: first } = await news.next();
+    const { value: first } = await client.explain(news.next());
     if (first?.type === 'taken') {
       terminal.warn(`threemaster: the lock ${request.lock} is taken`);
       return 1;

@@ -6,23 +6,26 @@ import { plainLine, readLogLine } from '../cluster/reports/log-lines.ts';
 import { CommandError } from './command-error.ts';
 import { type CommandContext, mustRead } from './control.ts';
 import type { LogsRequest, OutputFormat } from './core/invocation.ts';
-import type { Home } from './home.ts';
+import { concerns, LogSources } from './core/log-sources.ts';
+import { absenceReport } from './core/reports.ts';
+import type { ClusterRecord, Home } from './home.ts';
 
 /** How often the file is checked for new lines. */
 const lookMs = 200;
 
 /** Returns the exit code. */
 export async function printLogs(
-  { home, terminal }: CommandContext,
+  { home, terminal, command }: CommandContext,
   name: string,
   { member, follow, tail }: LogsRequest,
   output: OutputFormat,
 ): Promise<number> {
-  await mustRead(home, name);
+  const record = await mustRead(home, name);
   const path = home.logPath(name);
   if ((await sizeOf(path)) === null) {
     throw new CommandError(`cluster ${name} has no log: only clusters that were started with --detach have one`);
   }
+  if (member !== null) await checkMember(path, member, record);
   const last: string[] = [];
   const read = (start: number, take: (text: string) => void): Promise<number> =>
     readLines(path, start, (line) => {
@@ -35,12 +38,30 @@ export async function printLogs(
     if (last.length > tail) last.shift();
   });
   for (const text of last) terminal.print(text);
-  if (!follow) return 0;
-  while (await isOn(home, name)) {
+  while (follow && (await isOn(home, name))) {
     await sleep(lookMs);
     at = await read(at, terminal.print);
   }
+  // A process that is killed cannot log that.
+  const latest = await home.read(name);
+  const summary = latest === null ? null : home.summaryOf(name, latest);
+  if (summary?.state === 'crashed') terminal.warn(absenceReport(summary, command));
   return 0;
+}
+
+/** Throws CommandError, with the valid names, if the cluster has never had this member or component. */
+async function checkMember(path: string, member: string, { options }: ClusterRecord): Promise<void> {
+  const sources = new LogSources();
+  await readLines(path, 0, (line) => {
+    const entry = readLogLine(line);
+    if (entry !== null) sources.take(entry);
+  });
+  if (!sources.hasStart) {
+    for (let index = 0; index < options.masters; index += 1) sources.add(`master-${index}`);
+    for (let index = 0; index < options.nodes; index += 1) sources.add(`node-${index}`);
+  }
+  const problem = sources.problemWith(member);
+  if (problem !== null) throw new CommandError(problem);
 }
 
 /** Returns whether the cluster can still report something. */
@@ -53,7 +74,7 @@ async function isOn(home: Home, name: string): Promise<boolean> {
 function shown(line: string, member: string | null, output: OutputFormat): string | null {
   const entry = readLogLine(line);
   if (entry === null) return member === null ? line : null;
-  if (member !== null && entry.actor !== member && !entry.actor.startsWith(`${member}/`)) return null;
+  if (member !== null && !concerns(entry.actor, member)) return null;
   return output === 'json' ? line : `${entry.time} ${plainLine(entry)}`;
 }
 

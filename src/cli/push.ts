@@ -5,6 +5,7 @@ import { registryOwner } from '../cluster/access.ts';
 import { isProcessRunning } from '../platform/data-directory/process-identity.ts';
 import { CommandError } from './command-error.ts';
 import type { CommandContext } from './control.ts';
+import { ControlClient } from './control-client.ts';
 import type { OutputFormat, PushRequest } from './core/invocation.ts';
 import { printResult } from './terminal.ts';
 
@@ -20,6 +21,7 @@ export async function pushFolder(
   if (found?.isDirectory() !== true) throw new CommandError(`${directory} is not a folder`);
   const running = (await home.read(name))?.running ?? null;
   const { registry = null, token } = running !== null && isProcessRunning(running.process) ? running : {};
+  if (running !== null && registry !== null) await new ControlClient(name, running, terminal.warn).untilResponsive();
   const owner = token === undefined ? null : registryOwner({ token });
   const { pushTo } = await import('../platform/cluster/push-image.ts');
   const { image, imageId } = await pushTo(registry, asked, { ...content, directory }, owner).catch((error: Error) => {

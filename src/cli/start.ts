@@ -21,6 +21,7 @@ import type { Home } from './home.ts';
 import { checkKeptDirectory } from './kept-directory.ts';
 import { type KeptOptions, keptOptions } from './kept-options.ts';
 import { libraryOptions } from './library-options.ts';
+import { logLifecycle } from './lifecycle-log.ts';
 import { asItIs, type Registration, register } from './registration.ts';
 import { beginRespawn, respawnWhenQuiet } from './standby/respawn.ts';
 import { startOrJoin } from './start-or-join.ts';
@@ -136,6 +137,7 @@ export async function serve(
       return exitCodeOf(await signals.asked);
     }
     const startMs = Math.round(performance.now() - beganMs);
+    logLifecycle(cluster.inspection, log);
     await runUntilStopped({ home, name, options, cluster, signals }, (pid) => {
       isRegistered = true;
       const { url, registry, etcd } = cluster.access;

@@ -4,7 +4,8 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterStatus } from '../cluster/reports/core/cluster-status.ts';
-import { type CommandContext, mustRead, send } from './control.ts';
+import { type CommandContext, mustRead } from './control.ts';
+import { ControlClient, FrozenError } from './control-client.ts';
 import type { OutputFormat } from './core/invocation.ts';
 import { absenceReport } from './core/reports.ts';
 import { visibleText } from './core/visible-text.ts';
@@ -45,13 +46,16 @@ export async function watchStatus(surroundings: CommandContext, name: string, ou
         return 1;
       }
       const askedMs = performance.now();
-      const status = (await send(name, record.running, { type: 'status', rollouts: true }).catch((error: unknown) => {
-        // The cluster may have ended since its record was read.
-        if (home.summaryOf(name, record).state === 'running') throw error;
+      const client = new ControlClient(name, record.running, terminal.warn);
+      const asked = client.send({ type: 'status', rollouts: true }, interrupt.signal);
+      const status = (await asked.catch((error: unknown) => {
+        // The cluster may have ended since its record was read, and a frozen one may resume.
+        const isOver = interrupt.signal.aborted || home.summaryOf(name, record).state !== 'running';
+        if (!isOver && !(error instanceof FrozenError)) throw error;
         return null;
       })) as ClusterStatus | null;
       if (status !== null) show({ ...summary, ...status }, name);
-      const pauseMs = Math.max(lookMs, restFactor * (performance.now() - askedMs));
+      const pauseMs = Math.max(lookMs, status === null ? 0 : restFactor * (performance.now() - askedMs));
       await sleep(pauseMs, null, { signal: interrupt.signal }).catch(() => {});
     }
     return 0;

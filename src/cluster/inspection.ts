@@ -34,6 +34,8 @@ export interface ClusterView {
   readonly observer: Pick<RunningCluster, 'store' | 'api'>;
   /** Returns whether the cluster has an actor at this path, running or not. */
   hasActor(path: string): boolean;
+  /** Returns the paths of the actors of the topology, running or not: those of one thread, or all. */
+  actorPaths(thread?: string): readonly string[];
   /** The threads, disks and messages of the simulation. Null on real threads. */
   readonly universe: Universe | null;
   /** Null for a simulated cluster. */
@@ -94,6 +96,10 @@ export function viewCluster(running: RunningCluster): ClusterView {
     actors: bridge,
     observer: running,
     hasActor: (path) => parts.launcher.holds(path),
+    actorPaths: (thread) =>
+      [...parts.launcher.topology.threads.values()]
+        .filter(({ name }) => name === (thread ?? name))
+        .flatMap(({ actors }) => actors.map(({ path }) => path)),
     universe: fabric instanceof SimulatedFabric ? fabric.universe : null,
     identity,
     roster,

@@ -76,10 +76,20 @@ export type ControlCommand =
   | { readonly type: 'joinToken' }
   /** `path` is absolute. The response has the number of keys and their revision. */
   | { readonly type: 'saveSnapshot'; readonly path: string }
+  /** The response is a `Pong`. It needs nothing but the main thread, so it comes at once. */
+  | { readonly type: 'ping' }
   | { readonly type: 'stop' };
 
+export interface Pong {
+  /** Why the cluster cannot serve other commands now, and what to do about it. */
+  readonly obstacle?: string;
+}
+
 /** The commands that correspond to a command of the command line. */
-export type PlainCommand = Exclude<ControlCommand, { readonly type: 'runFaults' | 'injectFault' | 'holdLock' }>;
+export type PlainCommand = Exclude<
+  ControlCommand,
+  { readonly type: 'runFaults' | 'injectFault' | 'holdLock' | 'ping' }
+>;
 
 /** News of a lock. `taken` is sent only if the client does not want to wait. After `held`, only `lost` can follow. */
 export type LockNews =
@@ -126,6 +136,7 @@ function parseFields(fields: Record<string, unknown>): ParsedControlCommand {
       return { type: 'command', command: learner === true ? { type, learner } : { type } };
     case 'heal':
     case 'joinToken':
+    case 'ping':
     case 'stop':
       return { type: 'command', command: { type } };
     case 'kill':

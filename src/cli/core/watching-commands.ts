@@ -26,7 +26,10 @@ export function addWatchingCommands(add: AddCommand, take: (invocation: Invocati
       const { name, output, namespace = null, since: sinceMs = null } = options;
       take({ type: 'control', name, output, command: { type: 'why', object, namespace, sinceMs } });
     });
-  add('logs', 'print the logs of a cluster that was started with --detach')
+  add(
+    'logs',
+    'print the logs of a cluster that was started with --detach, with the starts, crashes and kills of its members',
+  )
     .argument('[member]', 'a master, a node or one of their components, such as master-0/store')
     .option('-f, --follow', 'stream new lines until the cluster stops, or until Ctrl-C', false)
     .option(

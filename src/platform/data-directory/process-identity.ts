@@ -45,6 +45,11 @@ export function isProcessRunning(identity: ProcessIdentity): boolean {
   return isIdInUse(identity.pid) && proofOf(identity) !== 'ended';
 }
 
+/** Returns whether the process is stopped by a signal or a debugger. Windows does not tell. */
+export function isProcessSuspended({ pid }: ProcessIdentity): boolean {
+  return system.hasPosixShell && /^t/i.test(statusOf(pid)?.state ?? '');
+}
+
 /** Resolves with true when the process has ended, and with false after `timeoutMs`. */
 export async function waitForEnd(identity: ProcessIdentity, timeoutMs: number): Promise<boolean> {
   let polls = 0;
@@ -119,10 +124,21 @@ function lockedPrefix(pid: number): string {
  * system does not tell.
  */
 function startOf(pid: number): string | null {
-  return system.hasProc ? startInProc(pid) : startByPs(pid);
+  const status = statusOf(pid);
+  return status !== null && /^[ZX]/.test(status.state) ? 'ended' : (status?.started ?? null);
 }
 
-function startByPs(pid: number): string | null {
+interface ProcessStatus {
+  /** The letters that `ps` prints. */
+  readonly state: string;
+  readonly started: string | null;
+}
+
+function statusOf(pid: number): ProcessStatus | null {
+  return system.hasProc ? statusInProc(pid) : statusByPs(pid);
+}
+
+function statusByPs(pid: number): ProcessStatus | null {
   try {
     // The text must not depend on the language or the time zone of the command that asks.
     const line = execFileSync('ps', ['-o', 'stat=', '-o', 'lstart=', '-p', String(pid)], {
@@ -131,21 +147,20 @@ function startByPs(pid: number): string | null {
       stdio: ['ignore', 'pipe', 'ignore'],
     });
     const [state = '', ...time] = line.trim().split(/\s+/);
-    if (state.startsWith('Z')) return 'ended';
-    return time.length === 0 ? null : time.join(' ');
+    return { state, started: time.length === 0 ? null : time.join(' ') };
   } catch {
     return null;
   }
 }
 
-function startInProc(pid: number): string | null {
+function statusInProc(pid: number): ProcessStatus | null {
   try {
     const boot = readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
     // The name of the program is in parentheses and can contain any character. The state comes after it, and the start
     // time 19 fields later.
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-    return fields[0] === 'Z' || fields[0] === 'X' ? 'ended' : `${boot} ${fields[19] ?? ''}`;
+    return { state: fields[0] ?? '', started: `${boot} ${fields[19] ?? ''}` };
   } catch {
     return null;
   }
