@@ -7,7 +7,7 @@
  */
 
 import { join, parse, relative } from 'node:path';
-import { type RunnerTask, type TestAPI, test, vi } from 'vitest';
+import { beforeEach, type RunnerTask, type TestAPI, test, vi } from 'vitest';
 import { callback, either, exactFields, numberFrom, oneOf, text } from '../base/argument-checks.ts';
 import { timerDelayMs } from '../base/timer-limit.ts';
 import { checkStartOptions, type StartOptions } from '../cluster/options/options.ts';
@@ -27,15 +27,17 @@ export interface ClusterTestOptions {
   /** With `file`, all tests of a file share one cluster and its objects. Default: `test`. */
   readonly scope?: 'test' | 'file';
   /**
-   * The timeout of each test, including the start of its cluster. Default: 60 s, or the timeout that is configured in
-   * Vitest.
+   * The timeout of each test, without the start of its cluster, which has limits of its own. Default: 60 s, or the
+   * timeout that is configured in Vitest.
    */
   readonly timeoutMs?: number;
 }
 
-/** On a busy machine, Vitest's own default would end many tests before their cluster is ready. */
+/** On a busy machine, Vitest's own default would end many tests early. */
 const timeoutMsDefault = 60_000;
 const timeoutMsOfVitest = 5_000;
+/** A start that is stuck fails by itself, with its reason. This limit is for the other automatic fixtures of a test. */
+const setupTimeoutMs = 15 * 60_000;
 
 /**
  * Returns Vitest's `test` with a running cluster in its context. Throws ClusterOptionsError for invalid options.
@@ -50,6 +52,7 @@ export function clusterTest(
   const { scope = 'test', timeoutMs: wantedMs = configuredTimeoutMs() } = testOptions;
   const timeoutMs = timerDelayMs(wantedMs);
   vi.setConfig({ testTimeout: timeoutMs, hookTimeout: timeoutMs });
+  startClustersBeforeTests();
   return test.extend<ClusterFixtures>({
     cluster: [
       // Vitest reads from the parameters which fixtures this one needs: none.
@@ -75,6 +78,15 @@ export function clusterTest(
       { auto: true },
     ],
   });
+}
+
+/**
+ * Vitest sets up automatic fixtures within the timeout of the first hook, or else within that of the test. With this
+ * hook, a start on an overloaded machine does not use up the time of the test.
+ */
+function startClustersBeforeTests(): void {
+  // A hook that runs at the same time would not wait for the fixtures.
+  if (vitestConfig()?.sequence?.hooks !== 'parallel') beforeEach(() => {}, setupTimeoutMs);
 }
 
 export interface FuzzTestOptions {
@@ -122,9 +134,15 @@ function failureFolder(task: RunnerTask): string {
 }
 
 function configuredTimeoutMs(): number {
-  const { __vitest_worker__: worker } = globalThis as {
-    readonly __vitest_worker__?: { readonly config?: { readonly testTimeout?: number } };
-  };
-  const configured = worker?.config?.testTimeout ?? timeoutMsOfVitest;
+  const configured = vitestConfig()?.testTimeout ?? timeoutMsOfVitest;
   return configured === timeoutMsOfVitest ? timeoutMsDefault : configured;
+}
+
+interface VitestConfig {
+  readonly testTimeout?: number;
+  readonly sequence?: { readonly hooks?: string };
+}
+
+function vitestConfig(): VitestConfig | undefined {
+  return (globalThis as { readonly __vitest_worker__?: { readonly config?: VitestConfig } }).__vitest_worker__?.config;
 }

@@ -108,6 +108,8 @@ export interface Fabric {
   monotonicMs(): number;
   /** Returns the time for reports. It never stops. */
   trueMs(): number;
+  /** Returns how long the threads have waited for a CPU, since any fixed moment. Simulated threads never do. */
+  starvedMs(): number;
   /** Resolves after `durationMs` of the fabric's time. */
   sleep(durationMs: number): Promise<void>;
   /**

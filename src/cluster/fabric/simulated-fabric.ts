@@ -221,6 +221,10 @@ export class SimulatedFabric implements Fabric {
     return this.universe.wallMs;
   }
 
+  starvedMs(): number {
+    return 0;
+  }
+
   monotonicMs(): number {
     return this.universe.runningMs;
   }

@@ -1,5 +1,6 @@
 /** The steps of a start that differ between a simulated cluster and one on threads, in their order. */
 
+import type { StarvationClock } from '../../waiting/starvation-clock.ts';
 import type { Bridge } from '../fabric/bridge.ts';
 import type { Fabric, FabricEvents } from '../fabric/fabric.ts';
 import type { BlueprintOptions } from '../topology/blueprint.ts';
@@ -20,7 +21,7 @@ export interface Backend {
   /** Takes what these masters need on a real machine. */
   claim?(roster: MemberList): Promise<MachineParts>;
   /** Waits for the listeners, and writes the kubeconfig. */
-  serve?(cluster: RunningCluster): Promise<void>;
+  serve?(cluster: RunningCluster, clock: StarvationClock): Promise<void>;
   onReady?(): void;
   /** Is called when the start has failed. Returns the error for the user. */
   onFailure?(error: unknown): unknown;

@@ -5,6 +5,8 @@
 
 import type { GatewayProtocol } from '../../kubernetes/protocol/gateway.ts';
 import type { ActorPath } from '../../runtime/actor/protocol.ts';
+import { Deadline, realTime, type WaitClock } from '../../waiting/deadline.ts';
+import { waitUntil } from '../../waiting/wait-until.ts';
 import type { Bridge } from '../fabric/bridge.ts';
 import type { ClusterIdentity } from '../topology/identity.ts';
 import { balancerPath, gatewayPath } from '../topology/names.ts';
@@ -43,11 +45,16 @@ export class Listeners {
 
   /**
    * Waits for the listeners of these masters, for those at the paths in `others`, and for the balancer. Rejects if one
-   * cannot listen, or takes `maxWaitMs` longer than the normal time limit.
+   * cannot listen, or takes `maxWaitMs` longer than the normal time limit on `clock`.
    */
-  async openAll(masters: readonly string[], others: readonly ListenerRef[], maxWaitMs = 0): Promise<void> {
+  async openAll(
+    masters: readonly string[],
+    others: readonly ListenerRef[],
+    maxWaitMs = 0,
+    clock: WaitClock = realTime,
+  ): Promise<void> {
     const paths = [...masters.flatMap(this.#pathsOf), ...others, balancerPath];
-    for (const path of paths) await this.#learn(path, listenTimeoutMs + maxWaitMs);
+    for (const path of paths) await this.#learn(path, new Deadline(clock, listenTimeoutMs + maxWaitMs));
     await this.#keep();
     await this.#reconfigureAt(paths);
   }
@@ -55,7 +62,7 @@ export class Listeners {
   async open(master: string): Promise<void> {
     if (this.#identity === null) return;
     const paths = this.#pathsOf(master);
-    for (const path of paths) await this.#learn(path);
+    for (const path of paths) await this.#learn(path, new Deadline(realTime, listenTimeoutMs));
     await this.#keep();
     await this.#reconfigureAt(paths);
   }
@@ -67,9 +74,13 @@ export class Listeners {
     await this.#keep();
   }
 
-  async #learn(path: ListenerRef, timeoutMs = listenTimeoutMs): Promise<void> {
+  async #learn(path: ListenerRef, deadline: Deadline): Promise<void> {
     const body = { type: 'address', request: null } as const;
-    const outcome = await this.#bridge.ask(path, body, timeoutMs);
+    const outcome = await waitUntil(deadline, async (remainingMs) => {
+      const asked = await this.#bridge.ask(path, body, Math.ceil(remainingMs));
+      return asked.type === 'failed' && asked.failure.code === 'deadlineExceeded' ? null : asked;
+    });
+    if (outcome === null) throw new Error(`${path} does not listen: deadlineExceeded after ${deadline.timeoutMs} ms`);
     if (outcome.type === 'failed') throw new Error(`${path} does not listen: ${outcome.failure.code}`);
     if ('failure' in outcome.reply) throw new Error(`${path} cannot listen: ${outcome.reply.failure}`);
     if (this.#identity !== null) this.#identity.ports[path] = outcome.reply.port;

@@ -1,5 +1,6 @@
 /** Starts the nodes of a cluster whose store keeps a list of them. */
 import { Deadline } from '../../waiting/deadline.ts';
+import type { StarvationClock } from '../../waiting/starvation-clock.ts';
 import { waitUntil } from '../../waiting/wait-until.ts';
 import { ungroupedCount } from '../membership/core/node-list.ts';
 import { nodesMax } from '../options/core/table.ts';
@@ -28,17 +29,23 @@ export class OtherSize extends Error {
 const storeTimeoutMs = 30_000;
 
 /** Starts all nodes but the `laterNodes`. Rejects with OtherSize. */
-export async function restoreNodes(cluster: RunningCluster, folder: DataFolder, sizing: Sizing): Promise<void> {
+export async function restoreNodes(
+  cluster: RunningCluster,
+  folder: DataFolder,
+  sizing: Sizing,
+  clock: StarvationClock,
+): Promise<void> {
   const { count, sized } = sizing;
-  const { status, nodes } = cluster;
-  const { options, launcher, fabric, roster } = cluster.parts;
+  const { nodes } = cluster;
+  const status = cluster.status.forStart(clock);
+  const { options, launcher, roster } = cluster.parts;
   await status.untilLeader();
   const hasData = folder.isExisting || options.etcd !== null;
   const timeoutMs = storeTimeoutMs + (await status.maxWaitMs());
   const isServing = async (): Promise<boolean> =>
     (await Promise.all(roster.withPart('apiserver').map((master) => status.isServing(master)))).includes(true);
-  const untilServing = (): Promise<unknown> => waitUntil(new Deadline(fabric, timeoutMs), isServing);
-  const list = await nodes.restore({ count, hasData, timeoutMs, untilServing });
+  const untilServing = (): Promise<unknown> => waitUntil(new Deadline(clock, timeoutMs), isServing);
+  const list = await nodes.restore({ count, hasData, timeoutMs: Math.round(timeoutMs * clock.slowdown), untilServing });
   const size = Math.min(ungroupedCount(list), nodesMax);
   if (count === undefined && sized(size).timing.heartbeatFactor !== options.timing.heartbeatFactor) {
     throw new OtherSize(size);

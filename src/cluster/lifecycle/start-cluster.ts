@@ -4,6 +4,7 @@
  */
 
 import { Random } from '../../base/random.ts';
+import { StarvationClock } from '../../waiting/starvation-clock.ts';
 import { reloadingActorFile } from '../actor-api/definitions.ts';
 import { hasCondition } from '../api/waits.ts';
 import { Bridge } from '../fabric/bridge.ts';
@@ -122,13 +123,14 @@ async function openBackend(platform: Platform, options: CheckedOptions, variant:
 async function launch(cluster: RunningCluster, backend: Backend, sizing: Sizing): Promise<void> {
   const { options, fabric, launcher } = cluster.parts;
   const { folder } = backend;
+  const clock = new StarvationClock(fabric);
   await fabric.startActors(ownThread, [{ path: bridgePath, role: 'bridge', args: null, incarnation: 1 }]);
   await cluster.refusals.failIfUnstartable(async () => {
     await fabric.drive(launcher.start(laterNodes(cluster.nodes.names())));
-    if (areNodesSaved(options)) await restoreNodes(cluster, folder, sizing);
-    await backend.serve?.(cluster);
+    if (areNodesSaved(options)) await restoreNodes(cluster, folder, sizing, clock);
+    await backend.serve?.(cluster, clock);
     await startLaterNodes(cluster.nodes.names(), {
-      clock: fabric,
+      clock,
       isReady: (name) =>
         cluster.api.get(`node/${name}`).then(
           (node) => hasCondition(node, 'Ready'),
@@ -137,7 +139,7 @@ async function launch(cluster: RunningCluster, backend: Backend, sizing: Sizing)
       start: (wave) => fabric.drive(launcher.startMembers(wave)),
       progress: options.progress,
     });
-    await cluster.status.untilReady(options.progress);
+    await cluster.status.forStart(clock).untilReady(options.progress);
   });
   for (const text of cluster.refusals.advice()) options.progress(text);
   if (folder.isExisting) await cluster.masters.resume();

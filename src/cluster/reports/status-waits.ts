@@ -17,6 +17,7 @@ interface Reader {
 /** See StatusSources. */
 interface Sources {
   readonly fabric: WaitClock;
+  readonly startClock?: WaitClock;
   readonly bridge: { readonly isClosed: boolean };
   readonly takeoverMs: number;
   readonly nodes: () => readonly string[];
@@ -33,15 +34,15 @@ const readyTimeoutMsPerNode = 100;
 const pollMsPerNode = 0.5;
 
 export async function waitForLeader(reader: Reader, sources: Sources, former?: string): Promise<string> {
-  const { fabric, bridge, progressAtMs } = sources;
+  const { fabric, startClock = fabric, bridge, progressAtMs } = sources;
   const what = former === undefined ? 'the store to elect a leader' : `a store leader other than ${former}`;
   const beganMs = fabric.monotonicMs();
-  const deadline = new Deadline(fabric, leaderTimeoutMs);
+  const deadline = new Deadline(startClock, leaderTimeoutMs);
   let leader: string | null = null;
   const elected = await waitUntil(deadline, async () => {
     if (bridge.isClosed) throw serviceUnavailable(stoppedText(what));
     leader = await reader.leader();
-    if (progressAtMs() > beganMs) deadline.extendTo(progressAtMs() + recoveryTimeoutMs);
+    if (progressAtMs() > beganMs) deadline.extendTo(onStartClock(sources, progressAtMs()) + recoveryTimeoutMs);
     return leader === former ? null : leader;
   });
   if (elected !== null) return elected;
@@ -50,11 +51,12 @@ export async function waitForLeader(reader: Reader, sources: Sources, former?: s
 }
 
 export async function waitForReady(reader: Reader, sources: Sources, progress: (text: string) => void): Promise<void> {
-  const { fabric, bridge, nodes, progressAtMs, takeoverMs } = sources;
+  const { fabric, startClock = fabric, bridge, nodes, progressAtMs, takeoverMs } = sources;
   const what = 'the cluster to be ready';
   const beganMs = fabric.monotonicMs();
   let timeoutMs = readyTimeoutMs + takeoverMs + readyTimeoutMsPerNode * nodes().length;
-  const deadline = new Deadline(fabric, timeoutMs);
+  const deadline = new Deadline(startClock, timeoutMs);
+  const deadlineBeganMs = startClock.monotonicMs();
   let hasHadLeader = false;
   let shown = noLeader;
   const check = async (): Promise<boolean> => {
@@ -62,9 +64,11 @@ export async function waitForReady(reader: Reader, sources: Sources, progress: (
     if (!hasHadLeader && (await reader.leader()) !== null) {
       hasHadLeader = true;
       timeoutMs += await reader.maxWaitMs();
-      deadline.extendTo(beganMs + timeoutMs);
+      deadline.extendTo(deadlineBeganMs + timeoutMs);
     }
-    if (progressAtMs() > beganMs) deadline.extendTo(progressAtMs() + Math.max(timeoutMs, recoveryTimeoutMs));
+    if (progressAtMs() > beganMs) {
+      deadline.extendTo(onStartClock(sources, progressAtMs()) + Math.max(timeoutMs, recoveryTimeoutMs));
+    }
     const missing = hasHadLeader ? await reader.missing() : noLeader;
     if (missing === null) return true;
     if (missing !== shown) progress(`waiting: ${missing}`);
@@ -76,4 +80,9 @@ export async function waitForReady(reader: Reader, sources: Sources, progress: (
     Math.max(pollIntervalMs(elapsedMs), pollMsPerNode * nodes().length, checkMs);
   if (await waitUntil(deadline, check, interval)) return;
   throw new WaitTimeoutError(what, timeoutMs, undefined, shown === noLeader ? `${shown}. ${majorityAdvice}` : shown);
+}
+
+/** Converts a time of the fabric to the clock of the deadline. */
+function onStartClock({ fabric, startClock = fabric }: Sources, fabricMs: number): number {
+  return fabricMs + startClock.monotonicMs() - fabric.monotonicMs();
 }

@@ -13,6 +13,7 @@ import type { HostReport } from '../../runtime/host/host-report.ts';
 import { membershipOf } from '../../store/raft/membership.ts';
 import { areMajority, furthestAmong, hasCaughtUp, leaderAmong } from '../../store/replica/member-plan.ts';
 import type { StoreStatus } from '../../store/replica/store-request.ts';
+import type { StarvationClock } from '../../waiting/starvation-clock.ts';
 import { type StoreClient, textOf } from '../actor-api/store/store-client.ts';
 import type { ApiClient } from '../api/api-client.ts';
 import type { Bridge } from '../fabric/bridge.ts';
@@ -76,6 +77,8 @@ export interface StatusSources {
   readonly crashLoops: () => readonly CrashLoop[];
   /** The masters whose replicas refuse to start. */
   readonly refused: () => readonly string[];
+  /** Replaces the clock of the fabric for time limits. */
+  readonly startClock?: StarvationClock;
 }
 
 /**
@@ -102,11 +105,21 @@ const readyTimeoutMsPerMegabyte = 200;
 
 export class StatusReader {
   readonly #sources: StatusSources;
-  readonly #extraMs: number;
 
   constructor(sources: StatusSources) {
     this.#sources = sources;
-    this.#extraMs = replyTimeoutMsPerNode * sources.options.nodes;
+  }
+
+  /** The additional time for each reply. */
+  get #extraMs(): number {
+    const { options, startClock } = this.#sources;
+    const slowdown = startClock?.slowdown ?? 1;
+    return replyTimeoutMsPerNode * options.nodes + Math.round((slowdown - 1) * storeReplyTimeoutMs);
+  }
+
+  /** Returns a reader whose time limits allow for an overloaded machine. */
+  forStart(startClock: StarvationClock): StatusReader {
+    return new StatusReader({ ...this.#sources, startClock });
   }
 
   /** Returns a reader that looks only at masters, because thousands of nodes take long to read. */

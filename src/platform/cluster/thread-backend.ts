@@ -11,6 +11,7 @@ import type { DataFolder } from '../../cluster/topology/data-folder.ts';
 import type { ClusterIdentity } from '../../cluster/topology/identity.ts';
 import { MemberList } from '../../cluster/topology/member-list.ts';
 import { etcdPath, listenHost, machineOf, ownThread, registryPath } from '../../cluster/topology/names.ts';
+import type { StarvationClock } from '../../waiting/starvation-clock.ts';
 import { persistentFolder, temporaryFolder } from '../data-directory/data-folder.ts';
 import type { EtcdClaim } from '../data-directory/etcd-claim.ts';
 import { openEtcdAccess } from '../data-directory/etcd-files.ts';
@@ -55,13 +56,22 @@ export async function openThreadBackend(options: CheckedOptions, given: MachineO
     throw error;
   });
   const seed = seedOf(options, folder);
+  let fabric: WorkerFabric | undefined;
   return {
     folder,
     seed,
     machine,
     isInvited: invitation !== undefined,
-    openFabric: async (bridge, events) =>
-      new WorkerFabric({ clusterSeed: seed, bugs: options.bugs, ownThread, ownRoles: [bridge.role()], ...events }),
+    async openFabric(bridge, events) {
+      fabric = new WorkerFabric({
+        clusterSeed: seed,
+        bugs: options.bugs,
+        ownThread,
+        ownRoles: [bridge.role()],
+        ...events,
+      });
+      return fabric;
+    },
     async claim(roster) {
       hold = await openHold(options, roster);
       const owner = claim?.owner ?? null;
@@ -74,8 +84,11 @@ export async function openThreadBackend(options: CheckedOptions, given: MachineO
       claim?.close();
       return machineParts(options, folder, identity, keptIn);
     },
-    serve: (cluster) => serve(cluster, folder),
-    onReady: writeCodeCaches,
+    serve: (cluster, clock) => serve(cluster, folder, clock),
+    onReady() {
+      writeCodeCaches();
+      fabric?.watchForForgottenStop();
+    },
     onFailure(error) {
       claim?.close();
       return isNoSpace(error) ? new ClusterOptionsError(fullMessage(folder.path)) : error;
@@ -112,12 +125,13 @@ function machineParts(
   };
 }
 
-async function serve(cluster: RunningCluster, folder: DataFolder): Promise<void> {
+async function serve(cluster: RunningCluster, folder: DataFolder, clock: StarvationClock): Promise<void> {
   const { options, roster, listeners } = cluster.parts;
   const identity = must(cluster.parts.identity, 'a cluster on threads has an identity');
-  await cluster.status.untilLeader();
+  const status = cluster.status.forStart(clock);
+  await status.untilLeader();
   const others = options.registry === null ? [] : [registryPath];
-  await listeners.openAll(roster.members(), others, await cluster.status.maxWaitMs());
+  await listeners.openAll(roster.members(), others, await status.maxWaitMs(), clock);
   const endpoints = (): string[] =>
     roster.withPart('store').map((name) => `https://${listenHost}:${identity.ports[etcdPath(name)]}`);
   const etcd = options.serveEtcd ? await openEtcdAccess(folder.path, identity, endpoints) : null;

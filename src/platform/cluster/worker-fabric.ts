@@ -1,11 +1,11 @@
 /** The fabric of real threads. Each thread is a Worker, except for the main thread, which can run actors, too. */
 
-import type { Observable } from 'rxjs';
+import { defer, finalize, type Observable } from 'rxjs';
 import { must } from '../../base/assert.ts';
 import type { WallMs } from '../../base/brand.ts';
 import type { BugName } from '../../base/bugs.ts';
 import { withinTime } from '../../cluster/fabric/deadline.ts';
-import type { Fabric, FabricEvents, LinkEnd, ThreadPlan } from '../../cluster/fabric/fabric.ts';
+import type { Fabric, FabricEvents, LinkEnd, ScheduledTask, ThreadPlan } from '../../cluster/fabric/fabric.ts';
 import { spawnedEntry } from '../../cluster/topology/topology.ts';
 import type { Role } from '../../runtime/actor/role.ts';
 import type { ActorSpec } from '../../runtime/host/cell.ts';
@@ -19,8 +19,10 @@ import { linkThreads, OwnThread, type Thread, WorkerThread } from '../threads/th
 import { ThreadClocks } from '../threads/thread-clocks.ts';
 import type { ThreadControl } from '../threads/thread-control.ts';
 import { ThreadWorld } from '../threads/thread-world.ts';
+import { forgottenStop } from './forgotten-stop.ts';
 import { startLongTimer } from './long-timer.ts';
 import { nodeEnvironment } from './node-system.ts';
+import { StarvationMeter } from './starvation-meter.ts';
 
 export interface WorkerFabricOptions extends FabricEvents {
   readonly clusterSeed: number;
@@ -69,12 +71,18 @@ export class WorkerFabric implements Fabric {
   readonly #workers = new Map<string, WorkerThread>();
   readonly #clocks = new ThreadClocks();
   readonly #podPorts = new PortTable();
+  readonly #starvation = new StarvationMeter();
   /** Threads that were paused by name. They remain paused when the whole cluster resumes. */
   readonly #paused = new Set<string>();
   #isPausedWhole = false;
   #rules: readonly FaultRule[] = [];
   #hostFaults = noHostFaults;
   #isObserving = false;
+  /** The number of calls and subscriptions that are open. */
+  #uses = 0;
+  /** The timers of the cluster's own tasks, as opposed to those of the program's calls. */
+  readonly #taskTimers = new Set<() => void>();
+  #unwatch = (): void => {};
 
   constructor(options: WorkerFabricOptions) {
     this.#options = options;
@@ -88,6 +96,11 @@ export class WorkerFabric implements Fabric {
     });
     this.#own = new OwnThread(this.#world);
     this.#mesh = new Mesh(this.#world.directory);
+  }
+
+  /** From now until `close`, the program gets a hint if nothing but this fabric keeps it running. */
+  watchForForgottenStop(): void {
+    this.#unwatch = forgottenStop.watch({ isInUse: () => this.#uses > 0, resources: () => this.#ownResources() });
   }
 
   async startThread(plan: ThreadPlan): Promise<void> {
@@ -251,12 +264,25 @@ export class WorkerFabric implements Fabric {
     return performance.now();
   }
 
+  starvedMs(): number {
+    return this.#starvation.read();
+  }
+
   sleep(durationMs: number): Promise<void> {
     return new Promise((resolve) => void this.after(durationMs, resolve));
   }
 
-  after(delayMs: number, run: () => void): () => void {
-    return startLongTimer({ setTimeout, clearTimeout }, delayMs, run);
+  after(delayMs: number, run: () => void, task?: ScheduledTask): () => void {
+    const cancel = (): void => {
+      this.#taskTimers.delete(cancel);
+      clear();
+    };
+    const clear = startLongTimer({ setTimeout, clearTimeout }, delayMs, () => {
+      this.#taskTimers.delete(cancel);
+      run();
+    });
+    if (task !== undefined) this.#taskTimers.add(cancel);
+    return cancel;
   }
 
   inBackground(delayMs: number, run: () => void): () => void {
@@ -273,16 +299,34 @@ export class WorkerFabric implements Fabric {
   }
 
   drive<T>(promise: Promise<T>): Promise<T> {
-    return promise;
+    this.#uses += 1;
+    return promise.finally(this.#endUse);
   }
 
   observable<T>(source$: Observable<T>): Observable<T> {
-    return source$;
+    return defer(() => {
+      this.#uses += 1;
+      return source$.pipe(finalize(this.#endUse));
+    });
   }
 
   async close(): Promise<void> {
+    this.#unwatch();
     await Promise.all([...this.#workers.values()].map((worker) => worker.finish()));
     this.#world.close();
+  }
+
+  readonly #endUse = (): void => {
+    this.#uses -= 1;
+  };
+
+  /** Each worker has one port for calls and one for reports. */
+  #ownResources(): readonly string[] {
+    return [
+      ...this.threads().flatMap(() => ['MessagePort', 'MessagePort']),
+      ...Array.from(this.#taskTimers, () => 'Timeout'),
+      ...this.#world.activeResources(),
+    ];
   }
 
   #standsStill(name: string): boolean {

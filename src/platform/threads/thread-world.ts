@@ -186,6 +186,11 @@ export class ThreadWorld implements HostWorld {
     };
   }
 
+  /** Returns the types of the resources with which this host keeps its thread running. */
+  activeResources(): readonly string[] {
+    return [...Array.from(this.#ports, () => 'MessagePort'), ...(this.#timer === undefined ? [] : ['Timeout'])];
+  }
+
   /** Closes all links and stops the host. For hosts on a thread that continues. */
   close(): void {
     this.#isClosed = true;

@@ -63,6 +63,19 @@ test('coverage counts the handlers that have run, in simulation and on threads, 
   expect(ofStep).toContain('DA:2,4');
 });
 
+test('the start of a cluster does not count towards the timeout of its test', async () => {
+  const slowTest = `import { clusterTest } from 'threemaster/vitest';
+    let stallMs = 1_100;
+    function log() {
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, stallMs);
+      stallMs = 0;
+    }
+    const test = clusterTest({ nodes: 0, simulated: { seed: 1 }, log }, { timeoutMs: 1_000 });
+    test('runs', ({ expect }) => expect(stallMs).toBe(0));`;
+  const { output } = await runIn({ 'slow.test.ts': slowTest }, 'node_modules/vitest/vitest.mjs', 'run');
+  expect(output).toContain('1 passed');
+});
+
 test('a breakpoint that a debugger sets through the source map stops an actor, in simulation and on threads', async () => {
   const main = `import { Session } from 'node:inspector';
     import { SourceMap } from 'node:module';
