@@ -52,8 +52,8 @@ function inherited({ join, config }: StartRequest, earlier: KeptOptions | undefi
 /** Returns the options with which a machine joins: its earlier ones, without those that the cluster decides. */
 function ownOptions(earlier: KeptOptions | undefined): Values {
   // The runtime of a cluster that this machine has started does not apply to one that it joins.
-  const decided: readonly string[] = [...clusterWideOptions, ...(earlier?.joined === undefined ? ['runtime'] : [])];
-  const own = Object.entries(earlier ?? {}).filter(([name]) => !decided.includes(name));
+  const decided = new Set([...clusterWideOptions, ...(earlier?.joined === undefined ? ['runtime'] : [])]);
+  const own = Object.entries(earlier ?? {}).filter(([name]) => !decided.has(name));
   return { masters: startOptions.masters.default, nodes: startOptions.nodes.default, ...Object.fromEntries(own) };
 }
 

@@ -38,9 +38,11 @@ export async function printLogs(
     if (last.length > tail) last.shift();
   });
   for (const text of last) terminal.print(text);
-  while (follow && (await isOn(home, name))) {
-    await sleep(lookMs);
-    at = await read(at, terminal.print);
+  if (follow) {
+    while (await isOn(home, name)) {
+      await sleep(lookMs);
+      at = await read(at, terminal.print);
+    }
   }
   // A process that is killed cannot log that.
   const latest = await home.read(name);

@@ -5,6 +5,7 @@ import { joiningStart, rejoiningStart } from '../platform/cluster/machines/join.
 import { tokenOfFlags } from '../platform/cluster/machines/join-token.ts';
 import { Cluster, nodePlatform } from '../platform/cluster/node-platform.ts';
 import { openThreadBackend } from '../platform/cluster/thread-backend.ts';
+import { obstacleToContainers } from '../platform/io/linux/node-namespaces.ts';
 import { CommandError } from './command-error.ts';
 import type { StartRequest } from './core/invocation.ts';
 import type { Home } from './home.ts';
@@ -21,6 +22,8 @@ interface NamedStart {
 export async function startOrJoin(named: NamedStart, { nodes: _, ...others }: ClusterOptions): Promise<Cluster> {
   const { nodes } = named.request;
   const { options, variant } = await startOf(named, nodes === undefined ? others : { ...others, nodes });
+  const obstacle = options.runtime === 'containers' ? obstacleToContainers() : null;
+  if (obstacle !== null) options.progress?.(`warning: the pods will not start: ${obstacle}`);
   return Cluster.startOn(nodePlatform, options, { ...variant, defaultNodes: named.kept.nodes });
 }
 

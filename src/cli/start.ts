@@ -10,7 +10,6 @@ import { mastersIn } from '../platform/data-directory/data-folder.ts';
 import { checkFile } from '../platform/data-directory/kubeconfig-file.ts';
 import { ownProcess } from '../platform/data-directory/process-identity.ts';
 import { lockFolder } from '../platform/data-directory/process-lock.ts';
-import { obstacleToContainers } from '../platform/io/linux/node-namespaces.ts';
 import { userShell } from '../platform/system/user-shell.ts';
 import { CommandError } from './command-error.ts';
 import type { CommandContext } from './control.ts';
@@ -127,8 +126,6 @@ export async function serve(
     if (options.kubeconfigFile !== null) await checkFile(options.kubeconfigFile);
     const beganMs = performance.now();
     progress(`starting cluster ${name}: ${count(options.masters, 'master')}, ${count(options.nodes, 'node')}`);
-    const obstacle = options.runtime === 'containers' ? obstacleToContainers() : null;
-    if (obstacle !== null) progress(`warning: the pods will not start: ${obstacle}`);
     const all = { name, log, progress, ...(await libraryOptions(options, request)) };
     await home.writeIfSpace(name, { options, running: null, starting: ownProcess() });
     const cluster = await startUnlessEnded(() => startOrJoin({ home, name, request, kept: options }, all), signals);
