@@ -7,7 +7,7 @@ import { Socket } from 'node:net';
 import { isMainThread } from 'node:worker_threads';
 import { clearInterval, setInterval } from '../../waiting/real-timers.ts';
 
-export interface WatchedCluster {
+interface WatchedCluster {
   /** Returns whether the program has an open call or subscription. */
   isInUse(): boolean;
   /** Returns the resources of the cluster itself, as `process.getActiveResourcesInfo` names them. */
