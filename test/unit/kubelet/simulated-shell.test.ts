@@ -201,6 +201,11 @@ describe('a terminal', () => {
     expect(bench.type('exit 3\r').code).toBe(3);
   });
 
+  test('names one runtime for a program that it cannot run', () => {
+    expect(terminal(['python']).stdout.match(/--runtime \w+/g)).toEqual(['--runtime containers']);
+    expect(terminal(['wget', 'web']).stdout.match(/--runtime \w+/g)).toEqual(['--runtime worker']);
+  });
+
   test('an interrupt ends what runs, and the shell goes on', () => {
     const bench = terminal(['sh']).type('sleep 100 | cat\r').type('\x03');
     expect(bench.stdout).toBe('/ # sleep 100 | cat\r\n^C\r\n/ # ');

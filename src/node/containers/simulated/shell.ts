@@ -15,6 +15,7 @@ import { ShellState } from '../../../programs/shell/shell-state.ts';
 import { bytesOf, Source, type Writer } from '../../../programs/shell/streams.ts';
 import { type Job, type Task, Tasks } from '../../../programs/shell/tasks.ts';
 import { Interrupted, type Machine, type ShellUser } from '../../../programs/shell/tool.ts';
+import { findTool } from '../../../programs/shell/tools/index.ts';
 import type { ClockReading } from '../../../runtime/actor/input.ts';
 import { shellStepsPerTurn } from '../../kubelet/limits.ts';
 import { shellVariables } from './command.ts';
@@ -164,6 +165,7 @@ export class SimulatedShell implements Program {
 
 function* run(shell: Interpreter, command: readonly string[]): Task<number> {
   const exitCode = yield* shell.runAlone(command);
-  if (exitCode === notFoundExitCode && shell.machine.tty) yield* shell.streams.stderr.write(simulatedAdvice);
+  const isMissing = exitCode === notFoundExitCode && findTool(shell.machine, command[0] ?? '') === undefined;
+  if (isMissing && shell.machine.tty) yield* shell.streams.stderr.write(simulatedAdvice);
   return exitCode;
 }
