@@ -1,6 +1,6 @@
 /**
- * Linux containers of an ordinary user, in a user namespace with a network of its own. The whole test is a script there,
- * because nothing outside reaches this network.
+ * Linux containers of an ordinary user, in a user namespace with a network of its own. The whole test is a script
+ * there, because nothing outside reaches this network.
  */
 
 import { execFileSync, spawnSync } from 'node:child_process';
@@ -10,13 +10,12 @@ import { join, resolve } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { has } from '../../needs.ts';
 import { kubectlBinaries } from '../kubectl/binaries.ts';
+import { asUser } from '../kubectl/user-shell.ts';
 import { hasContainerPrograms } from './container-obstacle.ts';
 import { ImageRoot, missingPackages } from './debian-images.ts';
 
 const command = resolve('dist/command.js');
 const binary = kubectlBinaries().at(-1);
-/** Root becomes the user `nobody`. */
-const asUser = process.getuid?.() === 0 ? ['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups'] : [];
 const inside = [...asUser, 'unshare', '--user', '--map-root-user', '--net', '--mount'];
 
 /** Returns why the test cannot run here, or null. */
