@@ -19,7 +19,7 @@ export function isReadableByUser(): boolean {
 export class UserShell implements Disposable {
   readonly home = mkdtempSync(join(tmpdir(), 'threemaster-user-'));
   readonly terminal: Terminal;
-  readonly #env = { PATH: process.env['PATH'], HOME: this.home, TERM: 'dumb', SHELL: '/bin/sh' };
+  readonly #env = { PATH: process.env['PATH'], HOME: this.home, TERM: 'dumb', SHELL: '/bin/sh', HISTFILE: '/dev/null' };
 
   constructor() {
     chmodSync(this.home, 0o777);
