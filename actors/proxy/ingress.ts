@@ -197,7 +197,9 @@ function complaints$(events$: Observable<IngressEvent>): Observable<Effect> {
       switch (event.type) {
         case 'failed': {
           const { port, message: error } = event;
-          return [{ type: 'log', level: 'warn', message: 'the ingress cannot listen', fields: { port, error } }];
+          const other = usualPort(port)?.other;
+          const message = other === undefined ? 'the ingress cannot listen' : `the ingress falls back to port ${other}`;
+          return [{ type: 'log', level: 'warn', message, fields: { port, error } }];
         }
         case 'uncertified': {
           const { source: secret, message: error } = event;

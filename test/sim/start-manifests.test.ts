@@ -55,3 +55,10 @@ test.each([
     message: expect.stringMatching(message),
   });
 });
+
+test.each([
+  ['cluster.yaml', 'pass { config: "cluster.yaml" }'],
+  [{ configFile: 'cluster.yaml' }, 'Did you mean config?'],
+])('a start with %j names the option for a file', async (options, hint) => {
+  await expect(Cluster.start(options)).rejects.toThrow(hint);
+});

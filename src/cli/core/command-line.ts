@@ -187,7 +187,10 @@ function addStart(program: Command, take: Take): void {
       'start a cluster and run until Ctrl-C, or with --detach, return when it is ready. An existing cluster restarts with its previous options',
     )
     .option('--detach', 'return when the cluster is ready, and keep it running in the background', false)
+    .allowExcessArguments()
     .action(({ name, output, detach }: Common & { readonly detach: boolean }) => {
+      if (start.args.length > 0)
+        start.error("error: too many arguments for 'start'; use --config for a file, or --name for a name");
       const isUnnamed = request().config !== undefined && start.getOptionValueSource('name') === 'default';
       take({ type: 'start', name, output, isDetached: detach, request: request(), ...(isUnnamed && { isUnnamed }) });
     });

@@ -36,7 +36,8 @@ export class PublishedPorts {
     const { port: asked = 0, address: host = listenHost, servicePort = '', namespace = 'default' } = options;
     // The proxy itself listens only when the Service has an endpoint.
     const port = await os.listenablePort(host, asked).catch(({ message }: Error) => {
-      throw new ClusterOptionsError(`a Service cannot be published at ${host}:${asked}: ${message}`);
+      const remedy = message.includes('EACCES') ? 'choose a port from 1024 up' : 'choose another port or address';
+      throw new ClusterOptionsError(`a Service cannot be published at ${host}:${asked}: ${message}; ${remedy}`);
     });
     const published = { host, port, service: `${namespace}/${service}`, servicePort: String(servicePort) };
     this.#ports = [...this.#ports, published];

@@ -1,6 +1,6 @@
 /** The options of `Cluster.start`, and the checks of them. */
 
-import { exactFields, fields, object, optional, pathOrUrl, wholeNumber } from '../../base/argument-checks.ts';
+import { anything, exactFields, object, pathOrUrl, shown, wholeNumber } from '../../base/argument-checks.ts';
 import type { BugName } from '../../base/bugs.ts';
 import { chooseControllers, defaultControllers } from '../../control-plane/controllers/choose-controllers.ts';
 import type { NodeGroup } from '../../control-plane/controllers/nodeautoscaler/plan-nodes.ts';
@@ -354,10 +354,7 @@ function featureSettings({ emulatedVersion, featureGates, runtimeConfig }: Clust
 
 /** Checks each option alone, and those that exclude each other. Drops options that are undefined or null. */
 export function checkAgainstTable(options: ClusterOptions): ClusterOptions {
-  requireOption('', object(), options);
-  const given = Object.fromEntries(
-    Object.entries(options).filter(([, value]) => value !== undefined && value !== null),
-  );
+  const given = withValues(options);
   requireOption('', checkRows, given);
   const isUsed = (name: string): boolean =>
     Array.isArray(given[name]) ? given[name].length > 0 : Boolean(given[name]);
@@ -373,9 +370,17 @@ export function checkStartOptions(options: StartOptions): {
   readonly config: StartOptions['config'];
   readonly others: ClusterOptions;
 } {
-  requireOption('', fields({ config: optional(pathOrUrl) }), options);
+  if (typeof options === 'string')
+    refuse(`the options must be an object; to read them from a file, pass { config: ${shown(options)} }`);
+  requireOption('', exactFields({}, { config: pathOrUrl, ...collect(rows, () => anything) }), withValues(options));
   const { config, ...others } = options;
-  return { config, others: checkAgainstTable(others) };
+  return { config: config ?? undefined, others: checkAgainstTable(others) };
+}
+
+/** Returns the options that are neither undefined nor null. */
+function withValues(options: object): Readonly<Record<string, unknown>> {
+  requireOption('', object(), options);
+  return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined && value !== null));
 }
 
 /** Throws the result of a check if it is a message, and returns it otherwise. */

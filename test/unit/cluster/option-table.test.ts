@@ -99,3 +99,7 @@ test('a config file replaces the options of earlier starts, except for the place
     kubeconfigFile: null,
   });
 });
+
+test('a file without its flag is refused with the flag', () => {
+  expect(() => request('start cluster.yaml')).toThrow('use --config for a file');
+});

@@ -10,7 +10,6 @@ const names: ReadonlySet<string> = new Set([
   'netcat',
   'netstat',
   'nslookup',
-  'ping',
   'wget',
 ]);
 /** As for any other program that the image does not have. */
