@@ -21,7 +21,7 @@ import { withLock } from '../../../src/platform/data-directory/kubeconfig-lock.t
 import { has } from '../../needs.ts';
 
 const config = kubeconfig({ name: 'threemaster-a', server: 'https://one', userName: 'admin', token: 't' });
-const text = 'kind: Config\nclusters: []\ncontexts: []\ncurrent-context: "\u00e9"\nusers: []\n';
+const text = 'kind: Config\nclusters: []\ncontexts: []\ncurrent-context: \u00e9\nusers: []\n';
 let folder: string;
 let path: string;
 
@@ -39,7 +39,7 @@ test('the file keeps its mode, and nothing else is left in the folder', async ()
   expect(readFileSync(path, 'utf8')).toContain('https://one');
   if (has('fileModes')) expect(statSync(path).mode & 0o777).toBe(0o640);
   await removeFromFile(path, entryNames('a'));
-  expect(readFileSync(path, 'utf8')).toBe(text.replace('\u00e9', ''));
+  expect(readFileSync(path, 'utf8')).toBe(text);
   expect(readdirSync(folder)).toEqual(['config']);
 });
 
@@ -63,7 +63,7 @@ test.each<[string, BufferEncoding]>([
   await addToFile(path, config);
   expect(readFileSync(path, encoding)).toMatch(/^\ufeffkind: Config\n/);
   await removeFromFile(path, entryNames('a'));
-  expect(readFileSync(path, encoding)).toBe(`\ufeff${text.replace('\u00e9', '')}`);
+  expect(readFileSync(path, encoding)).toBe(`\ufeff${text}`);
 });
 
 test('changes at the same time all arrive, also through a link', async () => {
