@@ -2,7 +2,7 @@
 import { deepStrictEqual } from 'node:assert';
 import fc from 'fast-check';
 import { filter, firstValueFrom, lastValueFrom, take, toArray } from 'rxjs';
-import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { Cluster } from '../../../src/index.ts';
 import { cloneable, shapeOf } from '../../property/actor/cloneable.ts';
 import * as actors from './model-actors.ts';
@@ -204,6 +204,12 @@ describe.each([
   });
 
   describe.each([{}, { thread: 'two' }])('children with %o', (placement) => {
+    let journal;
+    // The stop hooks write to it, and would crash without it.
+    beforeEach(async () => {
+      journal = await spawn('journal', actors.journal);
+    });
+
     test('a child has its own state, and its reference can be sent', async () => {
       const [a, b] = [await spawn('a', actors.parent), await spawn('b', actors.parent, { thread: 'two' })];
       const child = await a.ask('spawn', ['x', placement]);
@@ -235,7 +241,7 @@ describe.each([
     });
 
     test('children stop before their parent, and a name can be used again', async () => {
-      const [journal, a] = [await spawn('journal', actors.journal), await spawn('a', actors.parent)];
+      const a = await spawn('a', actors.parent);
       await a.ask('cycle', placement, patient);
       for (let round = 0; round < 2; round += 1)
         await expect(a.ask('spawnFailing', placement)).rejects.toMatchObject({ cause: full });
