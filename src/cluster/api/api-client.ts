@@ -55,7 +55,7 @@ import { checkCalls } from '../actor-api/checked-calls.ts';
 import type { ActorCalls } from '../fabric/client-bridge.ts';
 import type { Fabric } from '../fabric/fabric.ts';
 import type { Manifest } from '../options/manifest.ts';
-import { readObjects } from '../options/manifest-folders.ts';
+import { objectsToApply } from '../options/manifest-folders.ts';
 import { apiCalls } from './api-calls.ts';
 import { type ApiGate, openGate } from './api-gate.ts';
 import {
@@ -311,7 +311,7 @@ export class ApiClient {
       send: (request: ApiRequest) => this.send(request, remainderOf(deadline)),
       newUid: () => newUid(this.#parts.random),
     };
-    for (const object of await readObjects(manifest, environment.os)) {
+    for (const object of await objectsToApply(manifest, environment.os)) {
       const info = await this.#kinds.find(findKindOf, object, deadline);
       applied.push(await applyObject(object, { info, ...client }, options));
     }

@@ -4,7 +4,7 @@ import { StatusError } from '../../kubernetes/api/status.ts';
 import type { ApiClient } from '../api/api-client.ts';
 import type { OperatingSystem } from '../options/environment.ts';
 import { isFile, type Manifest } from '../options/manifest.ts';
-import { readObjects } from '../options/manifest-folders.ts';
+import { objectsToApply } from '../options/manifest-folders.ts';
 import { ClusterOptionsError } from '../options/options-error.ts';
 
 export interface StartManifest {
@@ -20,7 +20,7 @@ export async function readStartManifests(
 ): Promise<readonly StartManifest[]> {
   const read: StartManifest[] = [];
   for (const [index, manifest] of manifests.entries()) {
-    const objects = await readObjects(manifest, os).catch((cause: Error) => {
+    const objects = await objectsToApply(manifest, os).catch((cause: Error) => {
       throw new ClusterOptionsError(`apply: ${cause.message}`, { cause });
     });
     read.push({ name: isFile(manifest) ? String(manifest) : `apply[${index}]`, objects });

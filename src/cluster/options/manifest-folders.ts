@@ -11,11 +11,16 @@ const kustomization = /^(kustomization\.ya?ml|Kustomization)$/;
 const firstKinds = ['Namespace', 'CustomResourceDefinition', 'PriorityClass', 'RuntimeClass', 'ServiceAccount'];
 
 /**
- * Resolves with the objects of a manifest or a folder. Rejects like `readManifest`, also if there are no objects, and
- * with ClusterOptionsError for a folder that cannot be used.
+ * Resolves with the objects of a manifest or a folder. Rejects like `readManifest`, and with ClusterOptionsError for a
+ * folder that cannot be used.
  */
-export async function readObjects(manifest: Manifest, os: OperatingSystem | null): Promise<readonly AnyObject[]> {
-  const objects = await (os !== null && isFile(manifest) ? objectsAt(manifest, os) : readManifest(manifest, os));
+export function readObjects(manifest: Manifest, os: OperatingSystem | null): Promise<readonly AnyObject[]> {
+  return os !== null && isFile(manifest) ? objectsAt(manifest, os) : readManifest(manifest, os);
+}
+
+/** Does the same as `readObjects`, but rejects an empty manifest, as kubectl does. */
+export async function objectsToApply(manifest: Manifest, os: OperatingSystem | null): Promise<readonly AnyObject[]> {
+  const objects = await readObjects(manifest, os);
   // A program that computes its objects can have none.
   if (objects.length > 0 || Array.isArray(manifest)) return objects;
   throw badRequest(`no objects passed to apply: ${isFile(manifest) ? manifest : 'the manifest'} is empty`);
