@@ -106,11 +106,14 @@ test('only the own entries of a kubeconfig change', () => {
     const merged = mergeKubeconfig(mergeKubeconfig(text, config('https://one')), config('https://two'));
     const after = readDocument(merged).tree as JsonObject;
     expect(after).toMatchObject({ 'current-context': 'own' });
+    const added = config('https://two');
+    const former = before['current-context'];
+    if (former !== undefined)
+      added.contexts[0].context.extensions = [{ name: 'threemaster.dev/former-context', extension: { name: former } }];
     for (const name of ['clusters', 'users', 'contexts'] as const) {
-      const expected = [...((before[name] ?? []) as []), ...config('https://two')[name]];
+      const expected = [...((before[name] ?? []) as []), ...added[name]];
       expect(after[name]).toHaveLength(expected.length);
-      const entries = JSON.stringify(after[name], (key, value) => (key === 'extensions' ? undefined : value));
-      expect(JSON.parse(entries)).toEqual(expect.arrayContaining(expected));
+      expect(after[name]).toEqual(expect.arrayContaining(expected));
     }
     const lines = merged.split(/\r?\n/);
     const isKept = (line: string): boolean => {
