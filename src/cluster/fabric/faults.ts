@@ -8,12 +8,13 @@ import type { ClusterEvent } from '../events.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import type { MemberList } from '../topology/member-list.ts';
 import { storePath } from '../topology/names.ts';
-import { findTarget, type MemberTarget } from '../topology/targets.ts';
-import { homesOf, membersOf, type ThreadDesign } from '../topology/topology.ts';
+import { findTarget, type MemberTarget, pathsOfTarget, pathsOn } from '../topology/targets.ts';
+import { homesOf, membersOf } from '../topology/topology.ts';
 import { ChildFaults } from './child-faults.ts';
 import type { ClientLinks } from './client-links.ts';
 import type { Fabric } from './fabric.ts';
 import type { Launcher } from './launcher.ts';
+import { resolveRule } from './link-ends.ts';
 import { checkGroups, partitionRules } from './partitions.ts';
 import { type Slowness, type SlownessOptions, slowdown } from './slowdown.ts';
 
@@ -52,6 +53,7 @@ interface FaultSources {
 export type FaultView = Pick<
   Faults,
   | 'rules'
+  | 'resolved'
   | 'target'
   | 'partsOf'
   | 'downParts'
@@ -259,7 +261,7 @@ export class Faults {
     } else {
       const running = target.threads.filter((thread) => this.#launcher.isUp(thread.name));
       await Promise.all(running.map((thread) => this.#launcher.kill(thread.name)));
-      this.#launcher.forgetDown(pathsOf(target.threads));
+      this.#launcher.forgetDown(pathsOn(target.threads));
       await Promise.all(target.threads.map((thread) => this.#launcher.startAgain(thread.name)));
     }
     for (const actor of this.residentsOf(name)) await this.restart(actor);
@@ -337,10 +339,7 @@ export class Faults {
     const homes = Object.fromEntries(homesOf(this.#launcher.topology));
     // Spawned actors rely on the order of their messages, unless a rule names them.
     const placed = (rule: FaultRule): PlacedRule => (rule.duplicate || rule.reorder ? rule : { homes, ...rule });
-    const rules = this.rules().map(
-      (rule): PlacedRule =>
-        this.children.isChild(rule.from) || this.children.isChild(rule.to) ? { namesChild: true, ...rule } : rule,
-    );
+    const rules = this.resolved();
     await this.#fabric.setFaults(Object.keys(homes).length === 0 ? rules : rules.map(placed));
   }
 
@@ -349,9 +348,15 @@ export class Faults {
     return [...this.#partition, ...this.#disturbances, ...[...this.#added].flat()];
   }
 
+  /** Returns rules with the ends that hosts understand, which `isCut` needs. */
+  resolved(rules: readonly FaultRule[] = this.rules()): readonly FaultRule[] {
+    const ends = { topology: this.#launcher.topology, isChild: (name: string) => this.children.isChild(name) };
+    return rules.flatMap((rule) => resolveRule(rule, ends));
+  }
+
   /** Returns the actors that can reach most of the others, or all actors if there is no majority side. */
   majorityOf<Path extends string>(paths: readonly Path[]): readonly Path[] {
-    const rules = this.rules();
+    const rules = this.resolved();
     if (rules.length === 0) return paths;
     const isLinked = (from: string, to: string): boolean => !isCut(rules, from, to) && !isCut(rules, to, from);
     const found = paths.filter((path) => paths.filter((other) => isLinked(path, other)).length > paths.length / 2);
@@ -365,14 +370,13 @@ export class Faults {
   downParts(name: string): readonly string[] {
     const target = this.target(name);
     const threads = target.type === 'actors' ? [target.thread] : target.threads;
-    const down = new Set(pathsOf(threads.filter((thread) => !this.#launcher.isUp(thread.name))));
+    const down = new Set(pathsOn(threads.filter((thread) => !this.#launcher.isUp(thread.name))));
     return this.partsOf(name).filter((path) => this.#launcher.isActorKilled(path) || down.has(path));
   }
 
   /** Returns the paths of the actors with a given name: of a member, a part or a thread. */
   partsOf(name: string): readonly string[] {
-    const target = this.target(name);
-    return target.type === 'actors' ? target.paths : pathsOf(target.threads);
+    return pathsOfTarget(this.target(name));
   }
 
   /** Returns whether all actors of a member or part are running. A very recent crash may not have been noticed yet. */
@@ -487,8 +491,4 @@ function replacedError(master: string): ClusterOptionsError {
   return new ClusterOptionsError(
     `${master} was replaced by a recovery. It cannot rejoin, because its log conflicts with that of the new cluster. Add a new master instead`,
   );
-}
-
-function pathsOf(threads: readonly ThreadDesign[]): readonly string[] {
-  return threads.flatMap(({ actors }) => actors.map(({ path }) => path));
 }

@@ -16,7 +16,7 @@ export function isOutageForced(
 ): boolean {
   const areStopped = masters.length > 0 && masters.every((master) => faults.isStopped(apiServerPath(master)));
   if (faults.stopsClients || areStopped) return true;
-  const rules = faults.rules();
+  const rules = faults.resolved();
   const isLinked = (one: string, other: string): boolean => !isCut(rules, one, other) && !isCut(rules, other, one);
   if (voters === null) return !masters.some((master) => isLinked(storePath(master), etcdMember));
   const working = voters.map(storePath).filter((store) => !faults.isStopped(store) && !faults.hasUselessDisk(store));

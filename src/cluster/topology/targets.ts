@@ -38,3 +38,12 @@ export function findTarget(table: ThreadTable, name: string): MemberTarget | und
     ? { type: 'threads', threads: [thread] }
     : { type: 'actors', thread, paths };
 }
+
+/** Returns the paths of the actors of a target. */
+export function pathsOfTarget(target: MemberTarget): readonly string[] {
+  return target.type === 'actors' ? target.paths : pathsOn(target.threads);
+}
+
+export function pathsOn(threads: readonly ThreadDesign[]): readonly string[] {
+  return threads.flatMap(({ actors }) => actors.map(({ path }) => path));
+}

@@ -331,7 +331,7 @@ function coreOf(cluster: Cluster): Core {
     // With an etcd, any master is enough.
     possibleVoters: options.etcd === null ? roster.replicas() : [],
     nodes,
-    rules: faults.rules(),
+    rules: faults.resolved(),
     isImpaired: (member) => faults.stopsClients || faults.refusesWrites || faults.isImpaired(member),
     isStopped: (path) => faults.isStopped(path),
     // A master that joins or leaves may have no actors.

@@ -5,6 +5,7 @@ import type { FaultRule } from './faults.ts';
 export interface DisturbedLinks {
   /** Names of members or parts. `*` stands for all others. A fault in one direction is enough. */
   readonly cutOffFrom: readonly string[];
+  /** Also has both ends of each cut or disturbed link between two parts of the member itself. */
   readonly disturbedWith: readonly string[];
 }
 
@@ -14,13 +15,21 @@ export function disturbedLinks(
   members: readonly string[],
 ): ReadonlyMap<string, DisturbedLinks> {
   const found = new Map<string, { readonly cutOffFrom: Set<string>; readonly disturbedWith: Set<string> }>();
-  const note = (member: string, rule: FaultRule, other: string): void => {
-    const links = found.get(member) ?? { cutOffFrom: new Set(), disturbedWith: new Set() };
+  const linksOf = (member: string) => {
+    const links = found.get(member) ?? { cutOffFrom: new Set<string>(), disturbedWith: new Set<string>() };
     found.set(member, links);
+    return links;
+  };
+  const note = (member: string, rule: FaultRule, other: string): void => {
+    const links = linksOf(member);
     const noted = rule.drop === 1 ? links.cutOffFrom : links.disturbedWith;
     for (const name of othersOf(rule, other, member, members)) noted.add(name);
   };
   for (const rule of rules) {
+    if (rule.from !== '*' && rule.from !== rule.to && memberOf(rule.from) === memberOf(rule.to)) {
+      for (const end of [rule.from, rule.to]) linksOf(memberOf(end)).disturbedWith.add(end);
+      continue;
+    }
     for (const member of membersOf(rule, rule.from, members)) note(member, rule, rule.to);
     for (const member of membersOf(rule, rule.to, members)) note(member, rule, rule.from);
   }

@@ -9,7 +9,7 @@ import type { Refusal } from './host-faults.ts';
 import { StreamLags } from './stream-lags.ts';
 
 export interface FaultRule {
-  /** A member or a path. `*` stands for every member. */
+  /** A member or a path. `*` stands for every other member. Both ends can be components of one member. */
   readonly from: string;
   readonly to: string;
   /** Members and paths that are excluded from `*`. */
@@ -28,8 +28,6 @@ export interface FaultRule {
 export interface PlacedRule extends FaultRule {
   /** The member of each spawned actor that lives on one. */
   readonly homes?: Readonly<Record<string, string>>;
-  /** True if an end is the child of another actor. Other rules do not apply within a member. */
-  readonly namesChild?: boolean;
 }
 
 export interface Disturbance {
@@ -123,9 +121,8 @@ function applies(rule: PlacedRule, from: string, to: string): boolean {
   return isMeant(rule, rule.from, sender) && isMeant(rule, rule.to, receiver);
 }
 
-/** Within a member, a rule applies only between a child that it names, with its descendants, and the others. */
-function separates({ from, to, namesChild }: PlacedRule, sender: string, receiver: string): boolean {
-  if (namesChild !== true) return false;
+/** Within a member, a rule applies only to messages that enter or leave one of its ends. */
+function separates({ from, to }: FaultRule, sender: string, receiver: string): boolean {
   return isWithin(sender, from) !== isWithin(receiver, from) || isWithin(sender, to) !== isWithin(receiver, to);
 }
 

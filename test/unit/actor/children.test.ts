@@ -164,7 +164,7 @@ describe.each([
     const { universe, act, spawn, told } = startFamily(thread);
     act(parent, spawn);
     for (const to of [child, 'a']) {
-      universe.setFaults([{ from: '*', to, drop: 1, namesChild: to === child }]);
+      universe.setFaults([{ from: '*', to, drop: 1 }]);
       act(parent, tell(child, 'note', to));
     }
     expect(told()).toEqual(['a']);

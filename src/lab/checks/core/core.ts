@@ -34,11 +34,13 @@ export function findCore(troubles: Troubles): Core {
   const { apiServers = masters, needed = [] } = troubles;
   // A link with any rule counts as cut.
   const strict = rules.map((rule) => ({ ...rule, drop: 1 }));
-  const isLinked = (one: string, other: string): boolean =>
+  const arePartsLinked = (one: string, other: string): boolean =>
     rules.length === 0 ||
     partsOf(one).every((from) => partsOf(other).every((to) => !isCut(strict, from, to) && !isCut(strict, to, from)));
+  const isLinked = (one: string, other: string): boolean => one === other || arePartsLinked(one, other);
+  const isSound = (member: string): boolean => !isImpaired(member) && arePartsLinked(member, member);
   const groups: (readonly string[])[] = [[]];
-  for (const master of masters.filter((each) => !isImpaired(each) && isLinked(each, 'main')))
+  for (const master of masters.filter((each) => isSound(each) && isLinked(each, 'main')))
     groups.push(
       ...groups.filter((group) => group.every((each) => isLinked(each, master))).map((group) => [...group, master]),
     );
@@ -57,7 +59,7 @@ export function findCore(troubles: Troubles): Core {
   const healthOf = (node: string): NodeHealth => {
     const kubelet = `${node}/kubelet`;
     if (isStopped(kubelet) || apiServers.every((master) => isCut(rules, kubelet, `${master}/apiserver`))) return 'dead';
-    return !isImpaired(node) && [...able, 'main'].every((other) => isLinked(node, other)) ? 'live' : 'unsure';
+    return isSound(node) && [...able, 'main'].every((other) => isLinked(node, other)) ? 'live' : 'unsure';
   };
   const healths = new Map(nodes.map((node) => [node, healthOf(node)]));
   const isWhole = core.length === masters.length && [...healths.values()].every((health) => health === 'live');

@@ -1,0 +1,55 @@
+/** Translates the names in fault rules into the paths of actors, by which hosts judge messages. */
+import { isWithin, memberOf } from '../../runtime/actor/address.ts';
+import type { FaultRule } from '../../runtime/host/faults.ts';
+import { apiServerPath, etcdPath, gatewayPath, storePath } from '../topology/names.ts';
+import { findTarget, pathsOfTarget } from '../topology/targets.ts';
+import type { ThreadTable } from '../topology/thread-table.ts';
+
+export interface LinkEnds {
+  readonly topology: ThreadTable;
+  readonly isChild: (name: string) => boolean;
+}
+
+/** Returns the actor that stands for a process: no link lies between a server and the actor that has its port. */
+export function processOf(path: string): string {
+  const member = memberOf(path);
+  if (path === gatewayPath(member)) return apiServerPath(member);
+  return path === etcdPath(member) ? storePath(member) : path;
+}
+
+/** Returns the rules that hosts need to carry out `rule`. */
+export function resolveRule(rule: FaultRule, ends: LinkEnds): readonly FaultRule[] {
+  const { topology, isChild } = ends;
+  const isInside = rule.from !== '*' && memberOf(rule.from) === memberOf(rule.to);
+  if (isInside) return rulesInside(rule, ends);
+  const except = (rule.except ?? []).flatMap((name) => scopesOf(topology, name));
+  return scopesOf(topology, rule.from).flatMap((from) =>
+    scopesOf(topology, rule.to).map((to): FaultRule => {
+      if (from !== '*' && to !== '*') return { ...rule, from, to };
+      // For a child, `*` means all other actors. For anything else, it means the other members.
+      const named = from === '*' ? to : from;
+      return { ...rule, from, to, except: named === '*' || isChild(named) ? except : [...except, memberOf(named)] };
+    }),
+  );
+}
+
+/** Returns a rule for each link between two processes of one member, unless both names cover both processes. */
+function rulesInside(rule: FaultRule, { topology, isChild }: LinkEnds): readonly FaultRule[] {
+  const processesOf = (name: string): readonly string[] => {
+    const target = isChild(name) ? undefined : findTarget(topology, name);
+    return target === undefined ? [name] : [...new Set(pathsOfTarget(target).map(processOf))];
+  };
+  const ofMember = (name: string) => processesOf(name).filter((path) => isWithin(path, memberOf(name)));
+  const senders = ofMember(rule.from);
+  const receivers = ofMember(rule.to);
+  return senders.flatMap((from) =>
+    receivers.filter((to) => !senders.includes(to) || !receivers.includes(from)).map((to) => ({ ...rule, from, to })),
+  );
+}
+
+/** The name of a thread, such as `master-0/api`, also stands for its actors, whose paths do not begin with it. */
+function scopesOf(topology: ThreadTable, name: string): readonly string[] {
+  if (topology.actorAt(name) !== undefined || topology.actorsOf(name).length > 0) return [name];
+  const target = findTarget(topology, name);
+  return [name, ...(target === undefined ? [] : pathsOfTarget(target).filter((path) => !isWithin(path, name)))];
+}
