@@ -59,6 +59,7 @@ export async function settingsOf(request: ServerRequest, isAlone: boolean): Prom
     ...(auditPolicyFile && auditLogFile ? { audit: await auditSettings(auditPolicyFile, auditLogFile) } : {}),
     warnings: ineffective.length === 0 ? [] : [warningText(ineffective)],
     ...request.features,
+    ...request.serving,
   };
 }
 

@@ -25,6 +25,7 @@ import type { TokenUser } from '../../control-plane/apiserver/objects/settings.t
 import { checkServiceRanges } from '../../control-plane/apiserver/objects/storage/service-ranges.ts';
 import { checkFeatureSettings } from '../../kubernetes/kinds/features/check-settings.ts';
 import { ineffectiveGates } from '../../kubernetes/kinds/features/effective-gates.ts';
+import { apiReadTimeoutMs } from '../../kubernetes/protocol/apiserver.ts';
 import type { AcceptedKey, TokenKey } from '../../runtime/ports/crypto-port.ts';
 import type { OperatingSystem, PemReader } from './environment.ts';
 import { needed } from './environment.ts';
@@ -96,6 +97,7 @@ const fields: Readonly<Record<keyof ApiServerOptions, Check>> = {
   unreachableTolerationSeconds: seconds,
   advertiseAddress: accepting('an IPv4 address', (value) => typeof value === 'string' && isAddressV4(value)),
   omitsEndpoints: trueOrFalse,
+  requestTimeoutMs: wholeNumber(1, apiReadTimeoutMs),
   audit: exactFields({ file: text('the path of a file'), policy: checkAuditPolicy }),
   warnings: listOf(text()),
 };

@@ -11,6 +11,7 @@ import type { AskOutcome } from '../../runtime/actor/flow.ts';
 import { StatusError } from '../api/status.ts';
 import { serviceUnavailable, timeout } from '../api/status-errors.ts';
 import type { ApiRequest, ApiResponse, ApiServerRef } from '../protocol/apiserver.ts';
+import { allottedTimeout, requestedTimeoutMs } from '../protocol/request-timeout.ts';
 import { attemptEnd, bodyOf, isRead, mayRetry } from './retry.ts';
 
 export const requestTimeoutMs = 30_000;
@@ -27,6 +28,8 @@ export class Attempts {
   readonly #servers: FailoverList<ApiServerRef>;
   readonly #timeoutMs: number;
   readonly #endMs: number;
+  /** The parameter `timeout` of the request ends the attempts. */
+  readonly #isAllotted: boolean;
   readonly #attemptTimeoutMs: number;
   /**
    * The response to the first attempt at a write that may have taken effect. Then a later refusal may be the result of
@@ -44,7 +47,9 @@ export class Attempts {
     this.#request = request;
     this.#servers = servers;
     this.#timeoutMs = timeoutMs;
-    this.#endMs = nowMs + timeoutMs;
+    const allottedMs = requestedTimeoutMs(request);
+    this.#isAllotted = allottedMs <= timeoutMs;
+    this.#endMs = nowMs + Math.min(timeoutMs, allottedMs);
     this.#attemptTimeoutMs = attemptTimeoutOf(request);
   }
 
@@ -81,6 +86,7 @@ export class Attempts {
   /** Returns the last response, with a message that says what was awaited. */
   #timedOut(response: ApiResponse): ApiResponse {
     if (response.contentType !== 'application/json' || response.status < 500) return response;
+    if (this.#isAllotted) return responseOf(allottedTimeout());
     const status = JSON.parse(utf8Text(response.bytes)) as { readonly message?: string };
     const message = timedOutText(this.#timeoutMs, awaitedBy(this.#request), `${status.message}. ${majorityAdvice}`);
     return { ...response, bytes: utf8(JSON.stringify({ ...status, message })) };

@@ -88,6 +88,7 @@ test('what envtest passes becomes the settings of an API server', () => {
     omitsEndpoints: false,
     ineffective: ['--disable-admission-plugins=CertificateApproval'],
     features: { featureGates: {}, runtimeConfig: {}, refusesPrivileged: true },
+    serving: {},
     etcd: { servers: ['http://127.0.0.1:2379'], prefix: '/registry' },
   });
   expect(requestOf().allowsAll).toBe(true);
@@ -99,12 +100,20 @@ test.each([
     ['--event-ttl', '--v'],
   ],
   [['--enable-admission-plugins=AlwaysPullImages,PodSecurity'], ['--enable-admission-plugins=AlwaysPullImages']],
+  [['--request-timeout=2m'], ['--request-timeout=2m']],
   [['--audit-log-path=a.log'], ['--audit-log-path=a.log']],
   [['--audit-log-path=-', '--audit-policy-file=p'], ['--audit-log-path=-']],
   [['--audit-log-path=a', '--audit-policy-file=p', '--audit-log-format=legacy'], ['--audit-log-format']],
   [['--audit-log-path=a', '--audit-policy-file=p', '--audit-log-format=json', '--allow-privileged', ''], []],
 ])('of %j, %j have no effect', (words, ineffective) => {
   expect(requestOf(...words).ineffective).toEqual(ineffective);
+});
+
+test('flags for requests and connections are read and refused as in kube-apiserver', () => {
+  expect(requestOf('--request-timeout=1.5s')).toMatchObject({ serving: { requestTimeoutMs: 1_500 }, ineffective: [] });
+  const refusalOf = (flag: string): string => JSON.stringify(readServerFlags([etcdServers, flag]));
+  expect(refusalOf('--request-timeout=-1s')).toContain('--request-timeout can not be negative value');
+  expect(refusalOf('--request-timeout=5')).toContain('time: missing unit in duration');
 });
 
 test('etcd knows the flags of 3.6, and names those without effect', () => {

@@ -2,6 +2,7 @@
 import { binaryVersionFlag } from './flag-tables.ts';
 import { missingPlugins, permanentPlugins } from './plugin-tables.ts';
 import { type FlagValues, lastOf, listOf, words } from './read-flags.ts';
+import { isIgnoredRequestTimeout } from './serving-flags.ts';
 
 /** Flags of kube-apiserver that change the settings. */
 export const effectiveFlags: ReadonlySet<string> = words(`
@@ -10,7 +11,7 @@ export const effectiveFlags: ReadonlySet<string> = words(`
   disable-admission-plugins emulated-version enable-admission-plugins endpoint-reconciler-type etcd-cafile
   etcd-certfile etcd-keyfile etcd-prefix etcd-servers feature-gates runtime-config secure-port service-account-issuer
   service-account-key-file service-account-signing-key-file service-cluster-ip-range service-node-port-range
-  tls-cert-file tls-private-key-file token-auth-file version
+  request-timeout tls-cert-file tls-private-key-file token-auth-file version
 `);
 
 /** Values of other flags that describe what happens anyway. */
@@ -44,6 +45,7 @@ export function ineffectiveServerFlags(values: FlagValues): readonly string[] {
     ...ofList('disable-admission-plugins', (plugin) => permanentPlugins.has(plugin)),
     ...ofList('authorization-mode', (mode) => /^(AlwaysDeny|ABAC|Webhook)$/.test(mode)),
     ...ofList('advertise-address', (address) => address.includes(':')),
+    ...ofList('request-timeout', isIgnoredRequestTimeout),
     // As in kube-apiserver, a log needs a policy, and a policy needs a log.
     ...ofList('audit-log-path', (path) => path === '-' || !hasPolicy),
     ...ofList('audit-policy-file', () => !lastOf(values, 'audit-log-path')),

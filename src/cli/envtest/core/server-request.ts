@@ -4,6 +4,7 @@ import { serverFlags } from './flag-tables.ts';
 import { ineffectiveServerFlags } from './ineffective-flags.ts';
 import { isPlugin, optionalPlugins, usualPlugins } from './plugin-tables.ts';
 import { type FlagValues, lastOf, listOf, type ReadFlags, readFlags, refusal } from './read-flags.ts';
+import { readServingFlags, type ServingFlags } from './serving-flags.ts';
 
 /** The settings for the API server of a cluster. Paths are as the user typed them. */
 export interface ServerRequest {
@@ -33,6 +34,7 @@ export interface ServerRequest {
   readonly auditPolicyFile?: string;
   readonly auditLogFile?: string;
   readonly features: FeatureFlags;
+  readonly serving: ServingFlags;
   /** The flags that have no effect. */
   readonly ineffective: readonly string[];
   readonly etcd: EtcdPlace;
@@ -65,7 +67,9 @@ export function readServerFlags(given: readonly string[]): ReadServerFlags {
   if (problem !== null) return refusal(serverFlags, problem);
   const features = readFeatureFlags(values);
   if (typeof features === 'string') return refusal(serverFlags, features);
-  return { type: 'serve', request: requestOf(values, features) };
+  const serving = readServingFlags(values);
+  if (typeof serving === 'string') return refusal(serverFlags, serving);
+  return { type: 'serve', request: requestOf(values, features, serving) };
 }
 
 function problemOf(values: FlagValues): string | null {
@@ -107,7 +111,7 @@ function portRange(text: string): readonly [number, number] | undefined {
   return min >= 1 && min <= max && max <= 65_535 ? [min, max] : undefined;
 }
 
-function requestOf(values: FlagValues, features: FeatureFlags): ServerRequest {
+function requestOf(values: FlagValues, features: FeatureFlags, serving: ServingFlags): ServerRequest {
   const text = (name: string): string | undefined => lastOf(values, name);
   const modes = listOf(values, 'authorization-mode');
   const nodePortRange = portRange(text('service-node-port-range') ?? '');
@@ -138,6 +142,7 @@ function requestOf(values: FlagValues, features: FeatureFlags): ServerRequest {
     omitsEndpoints: text('endpoint-reconciler-type') === 'none',
     ...(policyFile && logFile && logFile !== '-' ? { auditPolicyFile: policyFile, auditLogFile: logFile } : {}),
     features,
+    serving,
     ineffective: ineffectiveServerFlags(values),
     etcd: {
       servers: listOf(values, 'etcd-servers').map((url) => (url.includes('://') ? url : `http://${url}`)),

@@ -12,6 +12,12 @@ import type {
   ResourceRequest,
 } from '../../../kubernetes/protocol/apiserver.ts';
 import { requestForResource, requestProblem } from '../../../kubernetes/protocol/request-check.ts';
+import {
+  allottedTimeout,
+  isLongRunning,
+  requestedTimeoutMs,
+  timeoutProblem,
+} from '../../../kubernetes/protocol/request-timeout.ts';
 import type { Effect } from '../../../runtime/actor/effect.ts';
 import type { Flow } from '../../../runtime/actor/flow.ts';
 import type { FlowEnd, FlowRunner } from '../../../runtime/actor/flow-runner.ts';
@@ -78,19 +84,29 @@ export class Requests {
   }
 
   call(request: RequestId, api: ApiRequest, timeoutMs: number): readonly Effect[] {
-    const problem = requestProblem(api);
+    const problem = requestProblem(api) ?? timeoutProblem(api);
     if (problem !== null) return [reply(request, errorResponse(badRequest(problem)))];
     const flow =
       api.type === 'nonResource'
         ? handlePath(this.#environment, this.#paths, api)
         : handleResource(this.#environment, api);
-    const limitMs = Math.min(timeoutMs, Math.max(requestTimeoutMs, isRead(api) ? this.#readTimeoutMs : 0));
+    const allottedMs = this.#allottedMs(api);
+    const limitMs = Math.min(timeoutMs, allottedMs, Math.max(requestTimeoutMs, isRead(api) ? this.#readTimeoutMs : 0));
     const sinceMs = this.#environment.stamp.monotonicMs;
     this.#environment.requestMetrics.began(api);
     const admitted = this.#levels.admit(api, flow, sinceMs, limitMs);
-    const { id, effects } = this.#runner.start(admitted, limitMs, (end) => this.#answered(request, api, sinceMs, end));
+    const { id, effects } = this.#runner.start(admitted, limitMs, (end) => {
+      const isOverdue = end.type === 'cancelled' && end.reason === 'deadline' && limitMs === allottedMs;
+      return this.#answered(request, api, sinceMs, isOverdue ? { type: 'returned', result: overdue() } : end);
+    });
     if (id !== 0) this.#calls.set(request, { flow: id, sinceMs, isInternal: isInternal(api) });
     return effects;
+  }
+
+  /** Returns the time limit that the client or `--request-timeout` has set; Infinity if there is none. */
+  #allottedMs(api: ApiRequest): number {
+    const limitMs = this.#environment.settings.flags?.requestTimeoutMs;
+    return Math.min(requestedTimeoutMs(api), limitMs === undefined || isLongRunning(api) ? Infinity : limitMs);
   }
 
   /** True if every call has been answered. Streams do not count. */
@@ -257,6 +273,11 @@ function responseOf(
     ? 'Upgrade request required'
     : 'the response is a stream, so the request must open a stream';
   return statusResponse(badRequest(message).status);
+}
+
+/** The response has no `Retry-After` with any profile, because a client that retries would exceed its own limit. */
+function overdue(): HandlerResult {
+  return { type: 'complete', response: errorResponse(allottedTimeout()) };
 }
 
 /** Returns the timer that ends a watch, if the client has set a time limit. */

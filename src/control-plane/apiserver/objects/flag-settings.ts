@@ -52,6 +52,8 @@ export interface FlagSettings extends FeatureSettings {
   readonly advertiseAddress?: string;
   /** The Service `kubernetes` gets no endpoints. */
   readonly omitsEndpoints?: boolean;
+  /** Shortens the time limit of requests other than watches, logs and sessions, as `--request-timeout` does. */
+  readonly requestTimeoutMs?: number;
   /** The audit log and its policy. Absent: there is none. */
   readonly audit?: AuditSettings;
   /** Texts for `Warning` headers in the first answers to each client. */

@@ -8,10 +8,10 @@ import {
   expired,
   internalError,
   requestEntityTooLarge,
-  timeout,
   tooManyRequests,
 } from '../../../../kubernetes/api/status-errors.ts';
 import { storeFailure } from '../../../../kubernetes/api/store-failures.ts';
+import { allottedTimeout } from '../../../../kubernetes/protocol/request-timeout.ts';
 import type { SendFailure } from '../../../../runtime/actor/failure.ts';
 import type { StoreError, StoreErrorCode } from '../../../../store/replica/store-error.ts';
 
@@ -47,7 +47,7 @@ export function interpretStoreError(error: StoreError, isRead: boolean): StoreVe
     case 'outcomeUnknown':
     case 'futureRevision':
       if (error.definite || isRead) return { type: 'retry', isReplicaSuspect: elsewhere.has(error.code) };
-      return { type: 'refuse', error: timeout('request did not complete within the allotted timeout') };
+      return { type: 'refuse', error: allottedTimeout() };
     default:
       return { type: 'refuse', error: internalError(`store: ${error.code}: ${error.message}`) };
   }
@@ -56,7 +56,7 @@ export function interpretStoreError(error: StoreError, isRead: boolean): StoreVe
 /** Interprets a request without a response. */
 export function interpretSendFailure(failure: SendFailure, isRead: boolean): StoreVerdict {
   if (failure.definite || isRead) return { type: 'retry', isReplicaSuspect: true };
-  return { type: 'refuse', error: timeout('request did not complete within the allotted timeout') };
+  return { type: 'refuse', error: allottedTimeout() };
 }
 
 /**
