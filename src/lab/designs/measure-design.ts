@@ -1,9 +1,10 @@
 /** Measures one design with one seed: writes under load while faults happen, messages, and how many masters can die. */
 
-import { filter } from 'rxjs';
+import type { Subscription } from 'rxjs';
 import type { Cluster } from '../../cluster/cluster.ts';
+import { parseFaultPlan } from '../../cluster/faults/core/parse-plan.ts';
 import type { FaultPlan } from '../../cluster/faults/core/plan.ts';
-import type { FaultReport } from '../../cluster/faults/core/report.ts';
+import type { FaultProgress, FaultReport } from '../../cluster/faults/core/report.ts';
 import { storePath } from '../../cluster/topology/names.ts';
 import { pictureOnPage, RunRecorder } from '../../dashboard/run-recorder.ts';
 import { attempt, poll } from '../common/attempt.ts';
@@ -20,6 +21,8 @@ const countedWrites = 20;
 const idleMs = 1_000;
 /** How long writes are tried after a master was killed. Far masters need several seconds for an election. */
 const survivalMs = 15_000;
+/** With a long election timeout, writes are tried for this many timeouts, because votes can be split. */
+const survivalTimeouts = 10;
 
 export interface DesignTask extends Layout, Load, Pick<DesignRun, 'design'> {
   readonly faults: readonly FaultPlan[];
@@ -45,31 +48,75 @@ export async function measureDesign(cluster: Cluster, task: DesignTask): Promise
   const statuses = await cluster.storeStatuses();
   const voters = statuses.filter(({ id, membership }) => membership.voters.includes(id)).map(({ name }) => name);
   const sites = masterSites(task.regions, cluster.masters(), voters, roster.withPart('apiserver'));
-  const electedMs: number[] = [];
-  const elections = cluster.storeLeader$
-    .pipe(filter(({ term }) => statuses.every((status) => term > status.term)))
-    .subscribe(() => electedMs.push(cluster.nowMs() - startMs));
+  const deposedMs: number[] = [];
+  const leader = { master: first, term: Math.max(...statuses.map(({ term }) => term)) };
+  const elections = followElections(cluster, leader, (atMs) => deposedMs.push(atMs));
   await placeMembers(cluster, task);
   const recorder = task.isDrawn ? new RunRecorder(cluster.inspection) : null;
   const over = new AbortController();
   const startMs = cluster.nowMs();
-  const failing = task.faults.map((plan) => cluster.faults.run(plan, { signal: over.signal }));
+  const failing = runFaults(cluster, task, over.signal);
   // A wrong plan is refused at once, and its error must not wait for the end of the load.
   const refused = Promise.all(failing).then(() => new Promise<never>(() => {}));
   const { operations, failures } = await Promise.race([runLoad(cluster, task, over.signal), refused]);
   recorder?.close();
   over.abort();
   elections.unsubscribe();
-  const faults = (await Promise.all(failing)).flatMap((report) => faultsOf(report, startMs));
+  const reports = await Promise.all(failing);
+  const faults = reports.flatMap((report) => faultsOf(report, startMs));
+  const prevented = reports.flatMap((report, index) => preventedOf(report, task.faults[index]));
   // A design can be unable to keep a leader on its links. That is a result.
   const isUnusable = (await attempt(() => cluster.ready())).type !== 'done' && !(await canWrite(cluster));
   // The masters that die could also be those with the API servers.
-  const survives = isUnusable ? 0 : Math.min(await killOneByOne(cluster), roster.withPart('apiserver').length - 1);
+  const spareServers = (roster.withPart('apiserver').length || Infinity) - 1;
+  const survives = isUnusable ? 0 : Math.min(await killOneByOne(cluster), spareServers);
   const withoutServiceMs = gapsOf({ operations, lastedMs }).reduce((most, [from, to]) => Math.max(most, to - from), 0);
   const load = { lastedMs, operations, failed: failures.length, failures, withoutServiceMs };
-  const counts = { messagesPerWrite, survives, needlessElections: needlessElections(electedMs, faults) };
-  const run = { design, seed, profile: options.profile, ...load, ...counts, isUnusable, sites, faults };
+  const sinceStartMs = deposedMs.map((atMs) => atMs - startMs);
+  const counts = { messagesPerWrite, survives, needlessElections: needlessElections(sinceStartMs, faults) };
+  const run = { design, seed, profile: options.profile, ...load, ...counts, isUnusable, sites, faults, prevented };
   return { run, picture: recorder && pictureOnPage(recorder.recording()) };
+}
+
+/** Calls back after each election, with the time at which the former leader was first known to lead no more. */
+function followElections(
+  cluster: Cluster,
+  first: { readonly master: string; readonly term: number },
+  onElection: (deposedMs: number) => void,
+): Subscription {
+  let leader = first;
+  let deposedMs: number | null = null;
+  return cluster.inspection.replicaViews$.subscribe(({ master, role, term }) => {
+    if (role !== 'leader' && master === leader.master) deposedMs ??= cluster.nowMs();
+    if (role !== 'leader' || term <= leader.term) return;
+    onElection(deposedMs ?? cluster.nowMs());
+    leader = { master, term };
+    deposedMs = null;
+  });
+}
+
+/**
+ * Runs the plans until the signal is aborted. The wait for the last replies takes longer in some designs, which must
+ * not give them more faults. So a plan ends with the load, or else with the faults that are active then.
+ */
+function runFaults(cluster: Cluster, { faults, lastedMs }: DesignTask, signal: AbortSignal): Promise<FaultReport>[] {
+  return faults.map((plan) => {
+    const over = new AbortController();
+    const active = new Set<number>();
+    let isLate = false;
+    const endIfIdle = (): void => void (isLate && active.size === 0 && over.abort());
+    const onFault = ({ number, untilMs }: FaultProgress): void => {
+      if (untilMs === null) active.add(number);
+      else active.delete(number);
+      endIfIdle();
+    };
+    cluster.inspection.clock.after(lastedMs, () => {
+      isLate = true;
+      endIfIdle();
+    });
+    signal.addEventListener('abort', () => over.abort());
+    return cluster.faults.run(plan, { signal: over.signal, onFault });
+  });
 }
 
 /** Resolves with the number of messages between stores for each write, without those that are always sent. */
@@ -110,11 +157,20 @@ async function killOneByOne(cluster: Cluster): Promise<number> {
 function canWrite(cluster: Cluster): Promise<boolean> {
   const write = async (): Promise<boolean> =>
     (await attempt(() => cluster.store.put('lab/survives', 'x'))).type === 'done';
-  return poll(cluster, write, Boolean, survivalMs, retryMs);
+  const { tickMs, raft } = cluster.inspection.options.timing;
+  return poll(cluster, write, Boolean, Math.max(survivalMs, survivalTimeouts * tickMs * raft.electionTicks), retryMs);
 }
 
 function faultsOf({ faults }: FaultReport, startMs: number): readonly DesignFault[] {
   return faults.flatMap(({ fault, targets, fromMs, untilMs, prevented }) =>
     prevented === null ? [{ fault, targets, fromMs: fromMs - startMs, untilMs: untilMs - startMs }] : [],
   );
+}
+
+function preventedOf({ faults }: FaultReport, plan: FaultPlan | undefined): readonly string[] {
+  const unreached = parseFaultPlan(plan).steps.filter(({ index }) => !faults.some(({ step }) => step === index));
+  return [
+    ...faults.flatMap(({ fault, prevented }) => (prevented === null ? [] : [`${fault}: ${prevented}`])),
+    ...unreached.map(({ fault, index }) => `${fault}: the load ended before steps[${index}] was due`),
+  ];
 }

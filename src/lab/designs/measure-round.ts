@@ -16,7 +16,7 @@ import { manifest, replicatedSpec } from '../stress/core/manifests.ts';
 import { chooseVictim } from './choose-victim.ts';
 import { type FailoverFault, type FailoverRound, withPhases } from './core/failover-round.ts';
 import { createOnce } from './load.ts';
-import { sendTraffic } from './traffic.ts';
+import { sendTraffic, sendWrites } from './traffic.ts';
 
 /** The limit for a phase. A longer phase counts as not happened. */
 const limitMs = 60_000;
@@ -50,7 +50,9 @@ export async function measureRound(
   const survivors = (part: MasterPart) => roster.withPart(part).filter((name) => name !== victim || isOnly(part));
   const isLone = neededParts(options).some(isOnly);
   const isBereft = (view: ReplicaView): boolean =>
-    view.master !== victim && (view.role !== 'follower' || view.leader === 0 || view.term > term);
+    moved.includes('store') &&
+    view.master !== victim &&
+    (view.role !== 'follower' || view.leader === 0 || view.term > term);
   let noticed: number | null = null;
   const hasLeader = new ReplaySubject<void>(1);
   const watching = replicaViews$.subscribe((view) => {
@@ -62,6 +64,8 @@ export async function measureRound(
   const name = `failover-${fault}-${round}`;
   const faultAtMs = cluster.nowMs();
   const undo = await inject(cluster, fault, victim);
+  const api = options.loadBalancer === null ? cluster.apiOf(survivors('apiserver')[0] ?? victim) : cluster.api;
+  const writing = sendWrites(cluster, api, { prefix: name, timeoutMs: limitMs, signal: over.signal });
   // A supervisor restarts a dead process at once.
   const outage = isLone && (fault === 'kill' ? undo() : cluster.sleep(loneOutageMs).then(undo));
   const within = (phase: Promise<unknown>): Promise<number | null> => {
@@ -89,14 +93,18 @@ export async function measureRound(
   recorder?.close();
   if (!isLone) await undo();
   over.abort();
-  const requests = await traffic;
+  const [requests, { names, failed }] = await Promise.all([traffic, writing]);
   watching.unsubscribe();
   await cluster.ready();
-  for (const probe of [`replicaset/${name}-set`, `pod/${name}-pod`, `configmap/${name}`])
-    await attempt(() => cluster.api.delete(probe));
+  await deleteProbes(cluster, name, names);
   const phases = { noticed, elected, written, controlled, scheduled };
   const picture = recorder && pictureOnPage(withPhases(recorder.recording(), faultAtMs - recordedFromMs, phases));
-  return { fault, round, moved, phases, traffic: requests, picture };
+  return { fault, round, moved, phases, traffic: requests, writes: { sent: names.length, failed }, picture };
+}
+
+async function deleteProbes(cluster: Cluster, name: string, written: readonly string[]): Promise<void> {
+  const probes = [`replicaset/${name}-set`, `pod/${name}-pod`, ...[name, ...written].map((own) => `configmap/${own}`)];
+  await Promise.all(probes.map((probe) => attempt(() => cluster.api.delete(probe))));
 }
 
 /** Resolves with a function that ends the fault. */

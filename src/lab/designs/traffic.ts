@@ -1,14 +1,18 @@
-/** A Service with two pods, and a client on a node that sends it one request after another. */
+/** The clients during a failover: one on a node sends requests to a Service, and one writes through the API. */
 
+import type { ApiClient } from '../../cluster/api/api-client.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { poll } from '../common/attempt.ts';
+import { attempt, poll } from '../common/attempt.ts';
 import { ServiceClient } from '../common/service-client.ts';
 import { manifest, replicatedSpec, serviceSpec } from '../stress/core/manifests.ts';
 import type { FailoverRound } from './core/failover-round.ts';
+import { createOnce } from './load.ts';
 
 const name = 'failover-traffic';
 /** The pause between a reply and the next request. */
 const pauseMs = 20;
+/** As in the comparison with the real programs (docs/reference/profiles.md). */
+const writeEveryMs = 100;
 
 /** Resolves when the Service answers. */
 export async function openService(cluster: Cluster): Promise<void> {
@@ -24,12 +28,31 @@ export async function sendTraffic(cluster: Cluster, signal: AbortSignal): Promis
   const traffic = { sent: 0, failed: 0, longestGapMs: 0 };
   for (let answeredMs = cluster.nowMs(); !signal.aborted; await cluster.sleep(pauseMs)) {
     traffic.sent += 1;
-    if (await ask()) {
-      traffic.longestGapMs = Math.max(traffic.longestGapMs, cluster.nowMs() - answeredMs);
-      answeredMs = cluster.nowMs();
-    } else traffic.failed += 1;
+    const isAnswered = await ask();
+    traffic.longestGapMs = Math.max(traffic.longestGapMs, cluster.nowMs() - answeredMs);
+    if (isAnswered) answeredMs = cluster.nowMs();
+    else traffic.failed += 1;
   }
   return traffic;
+}
+
+/**
+ * Creates objects at a fixed rate, whether replies come or not, until the signal is aborted. Resolves when all have
+ * their replies, with the names of all objects and the number of failures.
+ */
+export async function sendWrites(
+  cluster: Cluster,
+  api: ApiClient,
+  { prefix, timeoutMs, signal }: { readonly prefix: string; readonly timeoutMs: number; readonly signal: AbortSignal },
+): Promise<{ readonly names: readonly string[]; readonly failed: number }> {
+  const names: string[] = [];
+  const writes: Promise<{ readonly type: string }>[] = [];
+  for (; !signal.aborted; await cluster.sleep(writeEveryMs)) {
+    const own = `${prefix}-${names.length}`;
+    names.push(own);
+    writes.push(attempt(() => createOnce(api, manifest('ConfigMap', { name: own }), timeoutMs)));
+  }
+  return { names, failed: (await Promise.all(writes)).filter(({ type }) => type !== 'done').length };
 }
 
 /** Returns a function that sends one request, and resolves with whether it was answered. */

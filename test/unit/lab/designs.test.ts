@@ -66,7 +66,7 @@ test('the page has a line for each seed and region with operations, and the tabl
   expect(page.match(/class="fault"/g)).toHaveLength(3);
   expect(page).toContain('<td>one &lt;b&gt;');
   expect(page).not.toContain('<b>');
-  expect(report.toCsv().split('\n')[1]).toBe('"one <b>",1,10,10,,,100,6,1,0,0,0,fast');
+  expect(report.toCsv().split('\n')[1]).toBe('"one <b>",1,10,10,,,100,6,1,0,0,0,fast,1,0');
 });
 
 test('an outage is a gap in the line with a bar below it, and failures have marks', () => {
@@ -93,6 +93,7 @@ test('a design has its own sites, of which those may fail that the majority does
 test('each fault explains one election', () => {
   const kill = { fault: 'kill', targets: [], fromMs: 1_000, untilMs: 2_000 };
   expect(needlessElections([500, 1_100, 1_400, 9_000], [kill])).toBe(3);
+  expect(needlessElections([1_100], [{ ...kill, targets: ['node-0', 'master-0/scheduler'] }])).toBe(1);
 });
 
 test('alternatives in a set-up give one for each combination', () => {

@@ -11,7 +11,8 @@ const setups = [
 
 function round(setup: string, index: number, elected: number | null): FailoverRound {
   const phases = { noticed: null, elected, written: 10 * index, controlled: 2_000, scheduled: 2_100 };
-  return { setup, fault: 'kill', round: index, phases, traffic: { sent: 10, failed: index - 1, longestGapMs: index } };
+  const traffic = { sent: 10, failed: index - 1, longestGapMs: index };
+  return { setup, fault: 'kill', round: index, phases, traffic, writes: { sent: 4, failed: index } };
 }
 
 const report = new FailoverReport(setups, [
@@ -40,7 +41,7 @@ test('rows have the distribution of each phase, and count rounds in which it did
 test('a CSV file has a line a round and quotes what needs it', () => {
   const lines = report.toCsv().split('\n');
   expect(lines).toHaveLength(6);
-  expect(lines[1]).toBe('"a, ""quoted"" <b>",kill,1,,1,10,2000,2100,10,0,1,,');
+  expect(lines[1]).toBe('"a, ""quoted"" <b>",kill,1,,1,10,2000,2100,10,0,1,,,4,1');
 });
 
 test('the page asks nobody for anything, and takes names as text', () => {
@@ -51,7 +52,7 @@ test('the page asks nobody for anything, and takes names as text', () => {
 });
 
 test('the deprecated toText returns the text, which is no part of the JSON', () => {
-  expect(report.text).toContain('REQUESTS LOST');
+  expect(report.text).toMatch(/API WRITES FAILED +SERVICE REQUESTS FAILED\n.* 2 \(2\), 1 never .* 6 of 12 +3 of 30\n/);
   expect(report.toText()).toBe(report.text);
   expect(Object.keys(JSON.parse(JSON.stringify(report)))).toEqual(['setups', 'rows', 'traffic', 'rounds']);
 });

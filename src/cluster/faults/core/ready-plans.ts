@@ -15,11 +15,9 @@ export const readyFaultPlans = {
     steps: [{ at: '1s', kill: 'majority of masters', for: '5s' }],
   },
   'leader-killed': {
-    description: 'kills the leader repeatedly, each time after a new one was elected',
-    steps: [
-      { at: '1s', kill: 'leader', for: '2s' },
-      { when: 'leaderElected', times: 3, at: '3s', kill: 'leader', for: '2s' },
-    ],
+    description: 'kills the current leader four times, three seconds apart',
+    // With fixed times, a design that elects slowly gets as many kills as a quick one.
+    steps: [{ at: '1s', every: '3s', times: 4, kill: 'leader', for: '2s' }],
   },
   'asymmetric-partition': {
     description: 'drops all messages from the leader, but not the messages to it',

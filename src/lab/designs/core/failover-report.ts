@@ -43,6 +43,9 @@ interface Series extends FailoverSetup, Pick<FailoverRound, 'fault'> {
   readonly rounds: readonly FailoverRound[];
 }
 
+const writesNote =
+  'ten a second without retries, to a surviving API server, or through the loadBalancer if there is one.';
+
 const faultTitles: Readonly<Record<FailoverFault, string>> = {
   kill: 'The leading master is killed',
   pause: 'The leading master is paused',
@@ -73,18 +76,22 @@ export class FailoverReport implements LabReport {
 
   /** A table of medians, with p99 in parentheses. */
   get text(): string {
-    const timesText = ({ times }: FailoverRow): string =>
-      times === null ? '-' : `${times.median.toFixed(0)} (${times.p99.toFixed(0)})`;
+    const timesText = ({ times, missing }: FailoverRow): string =>
+      times === null
+        ? '-'
+        : `${times.median.toFixed(0)} (${times.p99.toFixed(0)})${missing > 0 ? `, ${missing} never` : ''}`;
     const table = tableOf(this.#series(), [
       ['Fault', ({ fault }) => fault],
       ['Setup', ({ name }) => name],
       ...failoverPhaseNames.map((phase): Column<Series> => [phase, (series) => timesText(rowOf(series, phase))]),
       ['Moved', ({ rounds }) => failoverRoles.map((role) => roundsOf(role, rounds).length).join('/')],
-      ['Requests lost', (series) => `${trafficOf(series).failed} of ${trafficOf(series).sent}`],
+      ['API writes failed', (series) => failuresText(writesOf(series))],
+      ['Service requests failed', (series) => failuresText(trafficOf(series))],
     ]);
     const legend = [
       'Milliseconds from the fault to each phase: median (p99)',
-      'MOVED: rounds in which the leader of the store/controllers/scheduler changed. A phase counts only the rounds in which its leader changed.',
+      'MOVED: rounds in which the failed master led the store/controllers/scheduler. A phase counts only the rounds in which its leader failed.',
+      `API WRITES: ${writesNote}`,
       this.#profileNote(),
     ];
     return `${legend.join('\n')}\n\n${tableText(table)}`;
@@ -98,13 +105,22 @@ export class FailoverReport implements LabReport {
   /** Returns CSV with one line for each round. */
   toCsv(): string {
     const head = ['setup', 'fault', 'round', ...failoverPhaseNames.map((name) => `${name}_ms`)];
-    const lines = this.rounds.map(({ setup, fault, round, moved, phases, traffic: { sent, failed, longestGapMs } }) => {
+    const lines = this.rounds.map(({ setup, fault, round, moved, phases, traffic, writes }) => {
       const name = /[",\r\n]/.test(setup) ? csvQuoted(setup) : setup;
       const { profile } = this.setups.find((each) => each.name === setup) ?? {};
-      const rest = [sent, failed, longestGapMs, moved?.join(' '), profile];
+      const rest = [
+        traffic.sent,
+        traffic.failed,
+        traffic.longestGapMs,
+        moved?.join(' '),
+        profile,
+        writes?.sent,
+        writes?.failed,
+      ];
       return [name, fault, round, ...failoverPhaseNames.map((phase) => phases[phase]), ...rest];
     });
-    return csvText([[...head, 'requests', 'requests_failed', 'longest_gap_ms', 'moved', 'profile'], ...lines]);
+    const ofService = ['requests', 'requests_failed', 'longest_gap_ms'];
+    return csvText([[...head, ...ofService, 'moved', 'profile', 'api_writes', 'api_writes_failed'], ...lines]);
   }
 
   /** Returns a self-contained HTML page, with a timeline of the first round of each setup and fault. */
@@ -117,10 +133,18 @@ export class FailoverReport implements LabReport {
       ['Failed', ({ failed }) => String(failed)],
       ['Longest downtime', ({ longestGapMs }) => durationText(longestGapMs)],
     ]);
+    const writes = tableOf(this.#series(), [
+      ['Fault', ({ fault }) => faultTitles[fault]],
+      ['Setup', ({ name }) => name],
+      ['Failed', (series) => failuresText(writesOf(series))],
+    ]);
     return htmlPage(
       'Failovers of the leading master',
       `<p class="note">Time from the fault to the end of each phase. The expected times follow from the configured timings. A phase counts only the rounds in which the failed master was the leader for it: of the store, the controllers or the scheduler. ${this.#profileNote()}</p>
 ${Array.from(byFault, ([fault, all]) => faultSection(fault, all, this.#pictures)).join('\n')}
+<h2>API writes during the failovers</h2>
+<p class="note">The client sends ${writesNote}</p>
+${htmlTable(writes)}
 <h2>Requests to a Service during the failovers</h2>
 ${htmlTable(traffic)}`,
     );
@@ -147,6 +171,17 @@ function rowOf({ name: setup, fault, rounds: all }: Series, phase: FailoverPhase
   const rounds = roundsOf(roleOf(phase), all);
   const times = rounds.flatMap(({ phases }) => phases[phase] ?? []);
   return { setup, fault, phase, times: distributionOf(times), missing: rounds.length - times.length };
+}
+
+type Failures = NonNullable<FailoverRound['writes']>;
+
+function failuresText({ sent, failed }: Failures): string {
+  return `${failed} of ${sent}`;
+}
+
+function writesOf({ rounds }: Series): Failures {
+  const sumOf = (field: keyof Failures): number => rounds.reduce((sum, { writes }) => sum + (writes?.[field] ?? 0), 0);
+  return { sent: sumOf('sent'), failed: sumOf('failed') };
 }
 
 function trafficOf({ name: setup, fault, rounds }: Series): TrafficRow {

@@ -46,6 +46,8 @@ export interface FailoverRound {
    * only master has failed.
    */
   readonly phases: Readonly<Record<FailoverPhase, number | null>>;
+  /** Writes through the API during the round: ten a second, without retries. */
+  readonly writes?: { readonly sent: number; readonly failed: number };
   /** Requests to a Service during the round. */
   readonly traffic: {
     readonly sent: number;

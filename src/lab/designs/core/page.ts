@@ -11,7 +11,7 @@ import { quantile, rounded } from '../../reports/core/statistics.ts';
 import type { DesignRow } from './figures.ts';
 import { onlyRegion } from './regions.ts';
 import { type DesignRun, type FailedOperation, gapsOf, type Operation } from './run.ts';
-import { designsTable, tableLegend } from './table.ts';
+import { designsTable, faultNotes, tableLegend } from './table.ts';
 import { tradeOffPlot } from './trade-offs.ts';
 
 const width = 900;
@@ -51,7 +51,7 @@ ${picture === undefined ? '' : `<details><summary>The first run in detail</summa
     'Designs under the same load and the same faults',
     `<style>body { max-width: 86rem; } table { font-size: 14px; } th, td { padding: .2rem .5rem; } td { white-space: nowrap; } svg { max-width: 70rem; }</style>
 ${htmlTable(designsTable(rows))}
-<p class="note">${tableLegend(runs)}</p>
+<p class="note">${[tableLegend(runs), ...faultNotes(runs).map(escapeHtml)].join('<br>')}</p>
 ${tradeOffPlot(rows)}
 <p class="note">The plots show the latency of each operation at its completion time, by client region. Each thin line is one run. It has a gap, and a bar below, where no operation succeeded. Shaded areas are faults. × marks failed operations, and ? indeterminate ones. The scale is logarithmic.</p>
 <p class="key">${key.join('')}</p>

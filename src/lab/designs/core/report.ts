@@ -6,7 +6,7 @@ import type { LabReport } from '../../reports/core/report.ts';
 import { type DesignRow, rowOf } from './figures.ts';
 import { designsPage } from './page.ts';
 import { type DesignRun } from './run.ts';
-import { designsTable, tableLegend } from './table.ts';
+import { designsTable, faultNotes, tableLegend } from './table.ts';
 
 export class DesignReport implements LabReport {
   readonly designs: readonly string[];
@@ -31,7 +31,9 @@ export class DesignReport implements LabReport {
 
   /** A table with a row for each design. */
   get text(): string {
-    return `${tableLegend(this.runs)}\n\n${tableText(designsTable(this.rows()))}`;
+    const notes = faultNotes(this.runs);
+    const table = `${tableLegend(this.runs)}\n\n${tableText(designsTable(this.rows()))}`;
+    return notes.length === 0 ? table : `${table}\n\n${notes.join('\n')}`;
   }
 
   /** @deprecated Use {@link DesignReport.text}. */
@@ -44,13 +46,14 @@ export class DesignReport implements LabReport {
     const regions = Object.keys(this.rows()[0]?.latency ?? {});
     const columns = regions.flatMap((region) => [`${region}_p50_ms`, `${region}_p99_ms`]);
     const others = ['without_service_ms', 'messages_per_write', 'survives', 'failed', 'unclear', 'needless_elections'];
-    const head = ['design', 'seed', ...columns, ...others, 'profile'];
+    const head = ['design', 'seed', ...columns, ...others, 'profile', 'faults', 'faults_prevented'];
     const lines = this.runs.map((run) => {
       const { profile, latency, unclear, needlessElections } = rowOf(run.design, [run]);
       const times = regions.flatMap((region) => [latency[region]?.p50.median, latency[region]?.p99.median]);
       const { design, seed, withoutServiceMs, messagesPerWrite, survives, failed } = run;
       const counts = [messagesPerWrite, survives, failed, unclear.median, needlessElections.median];
-      return [csvQuoted(design), seed, ...times, withoutServiceMs, ...counts, profile];
+      const faults = [run.faults.length, run.prevented?.length ?? 0];
+      return [csvQuoted(design), seed, ...times, withoutServiceMs, ...counts, profile, ...faults];
     });
     return csvText([head, ...lines]);
   }

@@ -52,15 +52,26 @@ export interface DesignRun {
   /** The number of masters that could be killed, one after another, while writes still succeeded. */
   readonly survives: number;
   readonly faults: readonly DesignFault[];
+  /** The faults that were not injected or had no effect, each as its kind and the reason. */
+  readonly prevented?: readonly string[];
 }
 
-/** A fault explains the first election during it, or shortly after it. */
+/** A fault explains the first leadership that ends during it, or shortly after it. */
 const aftermathMs = 1_000;
+const harmlessFaults: readonly string[] = ['compact', 'deletePods', 'refuseWrites', 'delayWatches'];
+const withReplica = /^(cluster|etcd|masters-\d+|master-\d+(\/(store|server))?)$/;
 
-/** `electedMs` has the time of each election. */
-export function needlessElections(electedMs: readonly number[], faults: readonly DesignFault[]): number {
-  const left = electedMs.slice();
-  for (const { fromMs, untilMs } of faults) {
+function canDeposeLeader({ fault, targets }: DesignFault): boolean {
+  return !harmlessFaults.includes(fault) && (targets.length === 0 || targets.some((name) => withReplica.test(name)));
+}
+
+/**
+ * `deposedMs` has a time for each election: when the former leader was known to lead no more. The election itself can
+ * end any time later.
+ */
+export function needlessElections(deposedMs: readonly number[], faults: readonly DesignFault[]): number {
+  const left = deposedMs.slice();
+  for (const { fromMs, untilMs } of faults.filter(canDeposeLeader)) {
     const index = left.findIndex((atMs) => atMs >= fromMs && atMs <= untilMs + aftermathMs);
     if (index !== -1) left.splice(index, 1);
   }
@@ -76,16 +87,20 @@ export function masterSites(
 ): MasterSite[] {
   return Object.entries(regions.members).flatMap(([name, members]) => {
     const count = masters.filter((master) => members.includes(master)).length;
-    const left = voters.filter((voter) => !members.includes(voter)).length;
-    const mayFail = left > voters.length / 2 && apiServers.some((master) => !members.includes(master));
+    const isElsewhere = (master: string): boolean => !members.includes(master);
+    const left = voters.filter(isElsewhere).length;
+    const mayFail = left > voters.length / 2 && (apiServers.length === 0 || apiServers.some(isElsewhere));
     return count === 0 ? [] : [{ name, masters: count, mayFail }];
   });
 }
 
 /** Returns the times between the successes of all clients. */
 export function gapsOf({ operations, lastedMs }: Pick<DesignRun, 'operations' | 'lastedMs'>): [number, number][] {
-  const ends = Object.values(operations).flatMap((own) => own.map(({ atMs, ms }) => Math.min(atMs + ms, lastedMs)));
-  const moments = [0, ...ends.toSorted((one, other) => one - other), lastedMs];
+  const all = Object.values(operations).flat();
+  const ends = all.map(({ atMs, ms }) => Math.min(atMs + ms, lastedMs));
+  // No operation can succeed before the shortest latency has passed, so that time is no outage.
+  const firstMs = all.length === 0 ? 0 : all.reduce((least, { ms }) => Math.min(least, ms), lastedMs);
+  const moments = [firstMs, ...ends.toSorted((one, other) => one - other), lastedMs];
   return moments.slice(1).map((untilMs, index) => [moments[index] ?? 0, untilMs]);
 }
 

@@ -1,4 +1,5 @@
 /** The table of designs, for the text and the page. */
+import { groupBy } from '../../common/core/collections.ts';
 import { type Column, countText, profileNote, secondsText, type Table, tableOf } from '../../reports/core/format.ts';
 import type { DesignRow, Figure, LatencyFigures } from './figures.ts';
 import { inRegion } from './regions.ts';
@@ -41,6 +42,24 @@ export function tableLegend(runs: readonly DesignRun[]): string {
   if (seeds < 2) return `${figures}\nOne run does not show the variance. Use more seeds to compare designs.`;
   const doubt = seeds < certainSeeds ? ` With fewer than ${certainSeeds} runs, the margins may be too small.` : '';
   return `${figures}\n± is the margin of error across seeds. Designs whose ranges overlap may not differ.${doubt}`;
+}
+
+/** Returns warnings about runs that did not get the same faults, and about faults that were not injected. */
+export function faultNotes(runs: readonly DesignRun[]): readonly string[] {
+  const designs = [...groupBy(runs, ({ design }) => design)];
+  const kindsOf = ({ faults }: DesignRun): string => String(faults.map(({ fault }) => fault).toSorted());
+  const counts = designs.map(([design, own]) => {
+    const lengths = own.map(({ faults }) => faults.length);
+    return `${design} got ${[...new Set([Math.min(...lengths), Math.max(...lengths)])].join(' to ')}`;
+  });
+  const prevented = designs.flatMap(([design, own]) =>
+    [...new Set(own.flatMap((run) => run.prevented ?? []))].map((reason) => {
+      const count = own.filter((run) => run.prevented?.includes(reason)).length;
+      return `Not injected into ${design}, in ${count} of ${countText(own.length, 'run')}: ${reason}`;
+    }),
+  );
+  const areEqual = new Set(runs.map(kindsOf)).size <= 1;
+  return [...(areEqual ? [] : [`The runs did not get the same faults: ${counts.join(', ')}.`]), ...prevented];
 }
 
 function survivalText({ survives, unusableRuns }: DesignRow): string {
