@@ -4,11 +4,37 @@ import type { Tree } from '../request.ts';
 
 export type Role = 'store' | 'controllers' | 'scheduler';
 
+export type Part = Role | 'api';
+
 export interface Layout {
-  readonly masters: number;
+  /** The parts of `master-0`, `master-1` and so on. */
+  readonly masters: readonly (readonly Part[])[];
+  /** A load balancer has the address `balancer`. */
+  readonly hasBalancer?: boolean;
   readonly quotaBytes?: number;
   /** Each API server knows all replicas, as with an external etcd. Default: only its own, as with kubeadm. */
   readonly usesAllReplicas?: true;
+}
+
+export const allParts: readonly Part[] = ['store', 'api', 'controllers', 'scheduler'];
+
+/** Targets and peers are masters, such as `master-0`, or their parts, such as `master-0/store`. */
+export type Fault = { readonly target: string } & (
+  | { readonly type: 'kill' | 'pause' | 'restart' | 'slow' }
+  | { readonly type: 'slowDisk'; readonly byMs: number }
+  | { readonly type: 'cut'; readonly peers: readonly string[] }
+  | { readonly type: 'delay'; readonly peers: readonly string[]; readonly byMs: number }
+);
+
+/** The share of the time in which a slow part runs. */
+export const slowness = { runMs: 100, ofMs: 500 } as const;
+
+export function isWithin(part: string, target: string): boolean {
+  return part === target || part.startsWith(`${target}/`);
+}
+
+export function mastersWith({ masters }: Layout, part: Part): readonly string[] {
+  return masters.flatMap((parts, index) => (parts.includes(part) ? [`master-${index}`] : []));
 }
 
 export interface Call {
@@ -24,7 +50,7 @@ export interface Answer {
   readonly text: string;
 }
 
-/** A client that sends each request once, to the API server of one master. */
+/** A client that sends each request once, to the API server of one master or to the `balancer`. */
 export interface Client {
   /** Emits the response in pieces, the first one without text. Fails if the connection is refused or breaks. */
   open$(master: string, call: Call): Observable<Answer>;
@@ -32,16 +58,12 @@ export interface Client {
   sleep(durationMs: number): Promise<void>;
 }
 
-/** Parts have names such as `master-0/store`. The others of a master are `api`, `controllers` and `scheduler`. */
 export interface ControlPlane extends Client, AsyncDisposable {
-  readonly masters: readonly string[];
+  readonly layout: Layout;
   leaderOf(role: Role): Promise<string>;
-  kill(part: string): Promise<void>;
-  pause(part: string): Promise<void>;
-  restartGracefully(part: string): Promise<void>;
-  /** Separates the replica of a master from the other replicas. */
-  cutOff(master: string): Promise<void>;
-  slowDisk(master: string, byMs: number): Promise<void>;
+  moveStoreLeader(to: string): Promise<void>;
+  /** Resolves with a function that ends the fault. A `restart` is graceful, and is over when this resolves. */
+  inject(fault: Fault): Promise<() => Promise<void>>;
   /** Ends all faults. Resolves when all parts serve or stand by. */
   repair(): Promise<void>;
 }

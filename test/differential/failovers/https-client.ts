@@ -5,7 +5,9 @@ import { Observable } from 'rxjs';
 import type { Client } from './control-plane.ts';
 
 export function httpsClient(portOf: (master: string) => number, token: string): Client {
-  const agent = new Agent({ keepAlive: true, rejectUnauthorized: false });
+  const direct = new Agent({ keepAlive: true, rejectUnauthorized: false });
+  // A load balancer chooses a server for each connection.
+  const balanced = new Agent({ keepAlive: false, rejectUnauthorized: false });
   const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
   return {
     nowMs: () => performance.now(),
@@ -13,6 +15,7 @@ export function httpsClient(portOf: (master: string) => number, token: string): 
     open$: (master, { method, target: path, body }) =>
       new Observable((subscriber) => {
         const fail = (error: Error): void => subscriber.error(error);
+        const agent = master === 'balancer' ? balanced : direct;
         const sent = request({ host: '127.0.0.1', port: portOf(master), method, path, headers, agent }, (incoming) => {
           const code = incoming.statusCode ?? 0;
           subscriber.next({ code, text: '' });

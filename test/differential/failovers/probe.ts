@@ -1,5 +1,5 @@
 /** The measurements. They use only what a client without retries can see. */
-import { catchError, lastValueFrom, of, reduce } from 'rxjs';
+import { catchError, defaultIfEmpty, lastValueFrom, of, reduce, takeUntil } from 'rxjs';
 import { quantile } from '../../../src/lab/reports/core/statistics.ts';
 import { noAnswer, type Tree } from '../request.ts';
 import { type Answer, type Call, type Client, until } from './control-plane.ts';
@@ -14,13 +14,18 @@ export interface Timed extends Answer {
 
 export const configMaps = '/api/v1/namespaces/default/configmaps';
 export const write: Call = { method: 'POST', target: configMaps, body: { metadata: { generateName: 'probe-' } } };
-const podSpec = { containers: [{ name: 'web', image: 'web' }] };
+export const podSpec = { containers: [{ name: 'web', image: 'web' }] };
 
-export async function send(client: Client, master: string, call: Call): Promise<Timed> {
+/** The code of a request that the client has given up. */
+const silence = -1;
+
+export async function send(client: Client, master: string, call: Call, limitMs?: number): Promise<Timed> {
   const sentMs = client.nowMs();
   const whole$ = client.open$(master, call).pipe(
     reduce((before, { code, text }) => ({ code, text: before.text + text })),
     catchError(() => of({ code: noAnswer, text: '' })),
+    takeUntil(limitMs === undefined ? [] : client.sleep(limitMs)),
+    defaultIfEmpty({ code: silence, text: '' }),
   );
   return { ...(await lastValueFrom(whole$)), sentMs, tookMs: client.nowMs() - sentMs };
 }
@@ -35,6 +40,7 @@ export function isSuccess({ code }: Answer): boolean {
  */
 export function kindOf({ code, text }: Answer): string {
   if (code === noAnswer) return 'no connection';
+  if (code === silence) return 'no response';
   if (code < 400 || !text.startsWith('{')) return String(code);
   const { reason, message } = JSON.parse(text);
   return `${code} ${reason ?? message.replace(/^rpc error: .* desc = |, possibly .*/g, '')}`;

@@ -27,6 +27,32 @@ export function agree(real: Samples, ours: Samples): boolean {
   return found >= Math.min(expected * 0.75, ...figures) && found <= Math.max(expected * 1.25, ...figures);
 }
 
+/**
+ * The rule for a drawn scenario, whose one real round is a sample of a random process. It was fixed before any result
+ * of ours was known; do not adapt it to results.
+ *
+ * - A real figure is within the spread of our rounds, widened by 3 s or 15%, whichever is more. For the time of a
+ *   write, that is 100 ms or 25%.
+ * - Each real kind occurs in one of our rounds, and each kind of all our rounds occurs in the real one. A kind in
+ *   parentheses was brief: it counts as occurring, but the other side need not have it.
+ *
+ * More rounds of ours can only turn a difference into an agreement.
+ */
+export function fits(row: string, [real]: Samples, ours: Samples): boolean {
+  if (typeof real === 'number') {
+    const [leastMs, share] = row === 'time of a write, ms' ? [100, 0.25] : [3_000, 0.15];
+    const slack = (figure: number): number => Math.max(leastMs, figure * share);
+    const figures = figuresOf(ours);
+    return figures.some((each) => real >= each - slack(each)) && figures.some((each) => real <= each + slack(each));
+  }
+  if (real === undefined) return ours.includes(undefined);
+  const lasting = (sample: Samples[number]) => kindsOf([sample]).filter((kind) => !kind.startsWith('('));
+  const occurs = (kind: string, samples: Samples) =>
+    kindsOf(samples).some((each) => [kind, `(${kind})`].includes(each));
+  const constant = lasting(ours[0]).filter((kind) => ours.every((sample) => lasting(sample).includes(kind)));
+  return lasting(real).every((kind) => occurs(kind, ours)) && constant.every((kind) => occurs(kind, [real]));
+}
+
 /** Returns the median, with the spread if it is wanted and notable, or the usual kinds. */
 export function summaryOf(samples: Samples, withSpread = false): string {
   const figures = figuresOf(samples);

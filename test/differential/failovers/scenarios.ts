@@ -2,7 +2,7 @@
  * The faults, and what is measured for each. The same code runs with the real programs, on threads and in simulation.
  */
 import { must } from '../../../src/base/assert.ts';
-import { type Call, type ControlPlane, type Layout, until } from './control-plane.ts';
+import { allParts, type Call, type ControlPlane, type Layout, mastersWith, until } from './control-plane.ts';
 import {
   answerTo,
   configMaps,
@@ -22,31 +22,42 @@ import {
 
 export interface Scenario {
   readonly name: string;
+  /** Only a drawn scenario has one. */
+  readonly seed?: number;
   readonly layout: Layout;
   /** More for scenarios with random times. */
   readonly rounds: number;
   /** The fault cannot be repaired, so each round needs a control plane of its own. */
   readonly isFinal?: true;
+  readonly prepare?: (plane: ControlPlane) => Promise<void>;
   readonly run: (plane: ControlPlane) => Promise<Findings>;
 }
 
-const layout: Layout = { masters: 3 };
+const layout: Layout = { masters: [allParts, allParts, allParts] };
 
 export const scenarios: readonly Scenario[] = [
-  leaderFault('the leader of the store is killed', (plane, leader) => plane.kill(`${leader}/store`)),
-  leaderFault('the leader of the store is paused', (plane, leader) => plane.pause(`${leader}/store`)),
-  leaderFault('the leader of the store is cut off', (plane, leader) => plane.cutOff(leader)),
-  leaderFault('the leader of the store restarts gracefully', (plane, leader) =>
-    plane.restartGracefully(`${leader}/store`),
+  leaderFault('the leader of the store is killed', (plane, leader) =>
+    plane.inject({ type: 'kill', target: `${leader}/store` }),
   ),
-  leaderFault('the disk of the leader takes 3 s more', (plane, leader) => plane.slowDisk(leader, 3_000)),
+  leaderFault('the leader of the store is paused', (plane, leader) =>
+    plane.inject({ type: 'pause', target: `${leader}/store` }),
+  ),
+  leaderFault('the leader of the store is cut off', cutOff),
+  leaderFault('the leader of the store restarts gracefully', (plane, leader) =>
+    plane.inject({ type: 'restart', target: `${leader}/store` }),
+  ),
+  leaderFault('the disk of the leader takes 3 s more', (plane, leader) =>
+    plane.inject({ type: 'slowDisk', target: leader, byMs: 3_000 }),
+  ),
   { name: 'the disk of the leader takes 100 ms more', layout, rounds: 3, run: slowWrites },
   roleFault('the active controllers and scheduler are killed', 'kill'),
   roleFault('the active controllers and scheduler are paused', 'pause'),
-  roleFault('the active controllers and scheduler restart gracefully', 'restartGracefully'),
+  roleFault('the active controllers and scheduler restart gracefully', 'restart'),
   { name: 'the API server of the active controllers is killed', layout, rounds: 5, run: lostApiServer },
-  lostStore('a client at the leader, which is cut off', (plane, leader) => plane.cutOff(leader)),
-  lostStore('a client at the leader, whose replica is killed', (plane, leader) => plane.kill(`${leader}/store`)),
+  lostStore('a client at the leader, which is cut off', cutOff),
+  lostStore('a client at the leader, whose replica is killed', (plane, leader) =>
+    plane.inject({ type: 'kill', target: `${leader}/store` }),
+  ),
   { name: 'a write right after the majority is lost', layout, rounds: 3, run: writeAtOnce },
   lostStore('two of three replicas are killed', killOthers),
   {
@@ -57,20 +68,26 @@ export const scenarios: readonly Scenario[] = [
   },
   {
     name: 'a quota of 8 MB, and updates of 200 kB',
-    layout: { masters: 1, quotaBytes: 8e6 },
+    layout: { masters: [allParts], quotaBytes: 8e6 },
     isFinal: true,
     rounds: 3,
     run: fillStore,
   },
 ];
 
-/** Repairs the control plane and runs a scenario once. */
-export async function runRound(plane: ControlPlane, { run }: Scenario, round: number): Promise<Findings> {
+/** Ends all faults, and resolves when each API server serves writes and watches. */
+export async function recover(plane: ControlPlane): Promise<void> {
   await plane.repair();
-  for (const master of plane.masters) {
+  for (const master of mastersWith(plane.layout, 'api')) {
     await until(plane, `writes at ${master}`, async () => isSuccess(await send(plane, master, write)));
     await until(plane, `watches at ${master}`, async () => isSuccess(await send(plane, master, shortWatch)));
   }
+}
+
+/** Repairs the control plane and runs a scenario once. */
+export async function runRound(plane: ControlPlane, { prepare, run }: Scenario, round: number): Promise<Findings> {
+  await recover(plane);
+  await prepare?.(plane);
   // The faults of the rounds are spread over the period in which leases are renewed.
   await plane.sleep((round * 1_237) % 2_000);
   return run(plane);
@@ -81,7 +98,8 @@ const shortWatch = get(`${configMaps}?watch=true&resourceVersion=0&timeoutSecond
 
 type Fault = (plane: ControlPlane, leader: string) => Promise<unknown>;
 
-function besides({ masters }: ControlPlane, master: string): string {
+function besides(plane: ControlPlane, master: string): string {
+  const masters = mastersWith(plane.layout, 'api');
   return must(masters[(masters.indexOf(master) + 1) % masters.length], 'another master');
 }
 
@@ -104,7 +122,7 @@ function leaderFault(name: string, fault: Fault): Scenario {
 
 async function slowWrites(plane: ControlPlane): Promise<Findings> {
   const leader = await plane.leaderOf('store');
-  await plane.slowDisk(leader, 100);
+  await plane.inject({ type: 'slowDisk', target: leader, byMs: 100 });
   const responses = [];
   while (responses.length < 20) {
     responses.push(await send(plane, besides(plane, leader), write));
@@ -113,13 +131,13 @@ async function slowWrites(plane: ControlPlane): Promise<Findings> {
   return { 'time of a write, ms': medianMs(responses), errors: errorsOf(responses) };
 }
 
-function roleFault(name: string, fault: 'kill' | 'pause' | 'restartGracefully'): Scenario {
+function roleFault(name: string, type: 'kill' | 'pause' | 'restart'): Scenario {
   const run: Scenario['run'] = async (plane) => {
     const parts = [
       `${await plane.leaderOf('controllers')}/controllers`,
       `${await plane.leaderOf('scheduler')}/scheduler`,
     ];
-    await Promise.all(parts.map((part) => plane[fault](part)));
+    await Promise.all(parts.map((target) => plane.inject({ type, target })));
     return all(controllersAct(plane, 'master-0'), schedulerActs(plane, 'master-0'));
   };
   return { name, layout, rounds: 7, run };
@@ -128,13 +146,21 @@ function roleFault(name: string, fault: 'kill' | 'pause' | 'restartGracefully'):
 async function lostApiServer(plane: ControlPlane): Promise<Findings> {
   const master = await plane.leaderOf('controllers');
   const closeWatch = await openWatch(plane, master);
-  await plane.kill(`${master}/api`);
+  await plane.inject({ type: 'kill', target: `${master}/api` });
   const found = await all(answerTo(plane, master, 'a write', write), controllersAct(plane, besides(plane, master)));
   return { ...found, ...closeWatch() };
 }
 
+function otherReplicas(plane: ControlPlane, master: string): readonly string[] {
+  return mastersWith(plane.layout, 'store').flatMap((each) => (each === master ? [] : [`${each}/store`]));
+}
+
+function cutOff(plane: ControlPlane, leader: string): Promise<unknown> {
+  return plane.inject({ type: 'cut', target: `${leader}/store`, peers: otherReplicas(plane, leader) });
+}
+
 function killOthers(plane: ControlPlane, leader: string): Promise<unknown> {
-  return Promise.all(plane.masters.filter((each) => each !== leader).map((each) => plane.kill(`${each}/store`)));
+  return Promise.all(otherReplicas(plane, leader).map((target) => plane.inject({ type: 'kill', target })));
 }
 
 async function writeAtOnce(plane: ControlPlane): Promise<Findings> {
@@ -180,7 +206,7 @@ async function pausedFollower(plane: ControlPlane): Promise<Findings> {
   const leader = await plane.leaderOf('store');
   // The keepalive of a connection counts from its last use.
   await writes(plane, leader, 1_000);
-  await plane.pause(`${besides(plane, leader)}/store`);
+  await plane.inject({ type: 'pause', target: `${besides(plane, leader)}/store` });
   const early = writes(plane, leader, 3_000);
   await plane.sleep(45_000);
   return { ...outageOf(await early), 'errors after 45 s': errorsOf(await writes(plane, leader, 1_000)) };

@@ -1,18 +1,18 @@
 /** Holds the profile `kubernetes` against the recorded failovers of the real programs. */
 import { expect, test } from 'vitest';
 import { listedRows } from '../../../differential/failovers/listed.ts';
-import { differingRows, measure } from '../../../differential/failovers/measure.ts';
+import { Bench, differingRows } from '../../../differential/failovers/measure.ts';
 import { startOwnCluster } from '../../../differential/failovers/own-cluster.ts';
 import { recorded } from '../../../differential/failovers/records.ts';
 import { agree } from '../../../differential/failovers/rows.ts';
 import { scenarios } from '../../../differential/failovers/scenarios.ts';
 
 test.each(scenarios)('$name', async (scenario) => {
-  const unlisted = (rounds) =>
-    differingRows(scenario, rounds).filter((row) => !listedRows[scenario.name]?.includes(row));
+  const unlisted = (rounds) => differingRows(scenario, rounds).filter((row) => !listedRows(scenario).includes(row));
   expect(recorded('real', scenario.name)).toHaveLength(scenario.rounds);
   expect(unlisted(recorded('threads', scenario.name))).toEqual([]);
-  expect(unlisted(await measure(startOwnCluster, scenario))).toEqual([]);
+  await using bench = new Bench(startOwnCluster);
+  expect(unlisted(await bench.measure(scenario))).toEqual([]);
 });
 
 test.each([
