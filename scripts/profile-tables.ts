@@ -3,8 +3,11 @@
  */
 import { writeFileSync } from 'node:fs';
 import { shortcutTable } from '../src/base/shortcuts.ts';
+import { drawnScenario } from '../test/differential/failovers/drawn-scenario.ts';
+import { differences } from '../test/differential/failovers/listed.ts';
 import { differingRows } from '../test/differential/failovers/measure.ts';
-import { recorded, sides } from '../test/differential/failovers/records.ts';
+import type { Findings } from '../test/differential/failovers/probe.ts';
+import { recorded, recordedSeeds, recordedVersions, sides } from '../test/differential/failovers/records.ts';
 import { rowsOf, samplesOf, summaryOf } from '../test/differential/failovers/rows.ts';
 import { type Scenario, scenarios } from '../test/differential/failovers/scenarios.ts';
 import { withTable } from './markdown-table.ts';
@@ -37,10 +40,33 @@ function linesOf(scenario: Scenario): readonly (readonly string[])[] {
     ]);
 }
 
+/** The profile was corrected with the seeds up to this one. */
+const lastKnownSeed = 40;
+
+function drawnLines(): readonly (readonly string[])[] {
+  const drawn = recordedSeeds().map(drawnScenario);
+  const line = (title: string, set: readonly Scenario[], roundsOf: (name: string) => readonly Findings[]) => {
+    const compared = set.filter(({ name }) => roundsOf(name).length > 0);
+    const agreeing = compared.filter((each) => differingRows(each, roundsOf(each.name)).length === 0);
+    const versions = recordedVersions(compared.map(({ name }) => name)).join('; ');
+    return compared.length === 0 ? [] : [[title, `${agreeing.length} of ${compared.length}`, versions]];
+  };
+  const known = drawn.filter(({ seed = 0 }) => seed <= lastKnownSeed);
+  const simulated = (name: string) => recorded('simulation', name);
+  return [
+    ...line('simulation, scenarios that were used to correct the profile', known, simulated),
+    ...line('simulation, fresh scenarios', drawn.slice(known.length), simulated),
+    ...line('one more run of the real programs', drawn, (name) => recorded('real', name).slice(1)),
+  ];
+}
+
 /** Returns the path and the text of the page, with its tables up to date. */
 export function profilesPage(): [string, string] {
   const shortcuts = Object.values(shortcutTable).map(({ taken, real }) => [taken, real]);
-  const page = withTable(repositoryText(path), ['with `fast`', 'with `kubernetes`'], shortcuts);
+  const causes = differences.map(({ reason, rowsBySeed }) => [reason, Object.keys(rowsBySeed).join(', ')]);
+  let page = withTable(repositoryText(path), ['with `fast`', 'with `kubernetes`'], shortcuts);
+  page = withTable(page, ['compared with a real run', 'agree in every measurement', 'real programs'], drawnLines());
+  page = withTable(page, ['cause of a difference', 'seeds'], causes);
   return [path, withTable(page, ['fault', 'measured', ...sides], scenarios.flatMap(linesOf))];
 }
 

@@ -108,7 +108,7 @@ async function work(): Promise<void> {
       1,
     );
     if (scenario === undefined) return;
-    const rounds = await bench.measure(scenario, options.rounds);
+    const rounds = await bench.measure(scenario, { count: options.rounds });
     if (options.record) record(side, scenario.name, rounds, versions);
     results.push(report(scenario, rounds));
   }

@@ -8,6 +8,11 @@ import { runRound, type Scenario } from './scenarios.ts';
 
 export type Start = (layout: Layout, round: number) => Promise<ControlPlane>;
 
+interface Extent {
+  readonly count?: number | undefined;
+  readonly ignored?: readonly string[];
+}
+
 /** Runs scenarios one after the other. */
 export class Bench implements AsyncDisposable {
   readonly #start: Start;
@@ -24,8 +29,8 @@ export class Bench implements AsyncDisposable {
     return this.#isReal && isDeepStrictEqual(this.#plane?.layout, layout);
   }
 
-  /** Without a `count`, a drawn scenario has one real round, and ours end as soon as they agree with it. */
-  async measure(scenario: Scenario, count?: number): Promise<readonly Findings[]> {
+  /** Without a `count`, a drawn scenario has one real round, and ours end as soon as no row differs but `ignored`. */
+  async measure(scenario: Scenario, { count, ignored = [] }: Extent = {}): Promise<readonly Findings[]> {
     const isDrawn = scenario.seed !== undefined;
     const rounds: Findings[] = [];
     while (rounds.length < (count ?? scenario.rounds)) {
@@ -33,7 +38,8 @@ export class Bench implements AsyncDisposable {
       if (scenario.isFinal || !canStay) await this[Symbol.asyncDispose]();
       this.#plane ??= await this.#start(scenario.layout, rounds.length);
       rounds.push(await runRound(this.#plane, scenario, rounds.length));
-      if (isDrawn && count === undefined && (this.#isReal || differingRows(scenario, rounds).length === 0)) break;
+      if (!isDrawn || count !== undefined) continue;
+      if (this.#isReal || differingRows(scenario, rounds).every((row) => ignored.includes(row))) break;
     }
     return rounds;
   }
