@@ -2,7 +2,7 @@
 import { Random } from '../../../src/base/random.ts';
 import { allParts, type Fault, isWithin, type Part } from './control-plane.ts';
 
-export type Topology = 'stacked' | 'external' | 'arbiter';
+type Topology = 'stacked' | 'external' | 'arbiter';
 
 /** Masters are named for their role when the first fault begins. `leader` leads the store. */
 export interface Drawn {
