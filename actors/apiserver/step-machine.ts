@@ -7,14 +7,17 @@
  */
 
 import { untilBeat } from '../../src/base/beats.ts';
+import { hasShortcut } from '../../src/base/shortcuts.ts';
 import { Cacher, contactTimer } from '../../src/control-plane/apiserver/background/cacher.ts';
 import { definitionTimer } from '../../src/control-plane/apiserver/background/definitions/crd-controller.ts';
+import { Liveness } from '../../src/control-plane/apiserver/background/liveness.ts';
 import { makeEnvironment } from '../../src/control-plane/apiserver/background/make-environment.ts';
 import { Requests } from '../../src/control-plane/apiserver/background/request-loop.ts';
 import { isCacheAbandoned } from '../../src/control-plane/apiserver/objects/cache/abandoned-cache.ts';
 import { StoreFeed } from '../../src/control-plane/apiserver/objects/cache/store-feed.ts';
 import { bookmarkMs, storeProbeMs } from '../../src/control-plane/apiserver/objects/limits.ts';
 import type { ApiServerSettings } from '../../src/control-plane/apiserver/objects/settings.ts';
+import { ReconnectBackoff } from '../../src/control-plane/apiserver/objects/storage/reconnect-backoff.ts';
 import type { RequestEnvironment } from '../../src/control-plane/apiserver/requests/environment.ts';
 import { readinessOf } from '../../src/control-plane/apiserver/requests/handlers/health.ts';
 import { Relays } from '../../src/control-plane/apiserver/requests/sessions/relays.ts';
@@ -54,6 +57,8 @@ export interface ApiServerState {
   readonly upkeep: Cacher;
   readonly requests: Requests;
   readonly sessions: Sessions;
+  readonly backoff: ReconnectBackoff | null;
+  readonly liveness: Liveness | null;
   /** The actor ends when it has answered its calls. */
   isDraining: boolean;
 }
@@ -76,7 +81,9 @@ function init(settings: ApiServerSettings, context: ActorContext): ApiServerStat
   const upkeep = new Cacher(environment, runner, new StoreFeed(environment, exchanges), hub);
   const requests = new Requests(environment, runner, hub, new Relays(exchanges));
   const sessions = new Sessions(environment, runner, exchanges);
-  return { environment, exchanges, runner, hub, upkeep, requests, sessions, isDraining: false };
+  const backoff = hasShortcut(settings, 'instantReconnect') ? null : new ReconnectBackoff(environment.replicas, random);
+  const liveness = hasShortcut(settings, 'lastingServer') ? null : new Liveness(environment.contact);
+  return { environment, exchanges, runner, hub, upkeep, requests, sessions, backoff, liveness, isDraining: false };
 }
 
 function step(state: ApiServerState, input: ApiServerInput): readonly Effect[] {
@@ -105,6 +112,7 @@ function step(state: ApiServerState, input: ApiServerInput): readonly Effect[] {
       return exchanges.take(input);
     case 'watched':
       environment.replicas.observe(input.path, input.status);
+      state.backoff?.observe(input, input.monotonicMs);
       return upkeep.reconsider();
     case 'reconfigured':
       return reconfigured(state, input.args);
@@ -208,7 +216,12 @@ function timer(state: ApiServerState, input: ApiServerInput & { readonly type: '
   const { environment, runner, hub, upkeep, requests } = state;
   switch (input.key) {
     case 'probe':
-      return [...requests.checkContact(), ...(isCacheAbandoned(environment) ? hub.endAll() : []), ...upkeep.probe()];
+      return [
+        ...requests.checkContact(),
+        ...(isCacheAbandoned(environment) ? hub.endAll() : []),
+        ...upkeep.probe(),
+        ...(state.liveness?.check(input.monotonicMs) ?? []),
+      ];
     case 'drain':
       return [{ type: 'stop' }];
     case 'resync':

@@ -3,7 +3,7 @@
  * lost, all of them end at once, together with their caches.
  */
 
-import { concatMap, delay, from, map, merge, mergeMap, type Observable, of } from 'rxjs';
+import { combineLatest, concatMap, delay, from, map, merge, mergeMap, type Observable, of } from 'rxjs';
 import { whileLeading$ } from '../../src/kubernetes/election/while-leading.ts';
 import { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';
 import {
@@ -19,8 +19,10 @@ import { actorAt } from '../../src/runtime/actor/protocol.ts';
 
 export const controllersActor: Actor<ControllersArgs, ControllersProtocol> = (inputs$, context) => {
   const { args, args$, self, child$, scheduler } = context;
+  const { withoutShortcuts = [] } = args;
+  const servers$ = args$.pipe(map(({ servers }) => servers));
   const api = new ApiConnection(
-    { servers$: args$.pipe(map(({ servers }) => servers)), credentials: controllersCredentials, userAgent },
+    { servers$, credentials: controllersCredentials, userAgent, withoutShortcuts },
     context,
   );
   const refusals$ = tells(inputs$, 'fenceLost');
@@ -44,9 +46,9 @@ export const controllersActor: Actor<ControllersArgs, ControllersProtocol> = (in
     // One after the other, so that the first ones, which make pods, already work while the others start.
     const names$ = from(args.controllers).pipe(concatMap((name) => of(name).pipe(delay(0, scheduler))));
     const start$ = (controller: string): Observable<never> => {
-      const childArgs$ = args$.pipe(
-        map(({ servers, settings, authority }): ControllerArgs => {
-          return { controller, servers, settings, authority, fence, parent };
+      const childArgs$ = combineLatest([args$, api.pinned$]).pipe(
+        map(([{ servers, settings, authority }, pinned]): ControllerArgs => {
+          return { controller, servers: pinned === null ? servers : [pinned], settings, authority, fence, parent };
         }),
       );
       const path = `${parent}/${controller}`;

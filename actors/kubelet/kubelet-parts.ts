@@ -90,5 +90,7 @@ function connect(context: StreamContext<KubeletArgs>, { leaseRenewMs }: KubeletL
   const credentials = { type: 'component', user, groups: ['system:nodes', 'system:masters'] } as const;
   // A node needs no more bookmarks than it sends heartbeats.
   const bookmarkFactor = Math.ceil(leaseRenewMs / kubeletLimits.leaseRenewMs);
-  return new ApiConnection({ servers$, credentials, userAgent: 'kubelet/v1.36.0', bookmarkFactor }, context);
+  const { withoutShortcuts = [] } = args;
+  const userAgent = 'kubelet/v1.36.0';
+  return new ApiConnection({ servers$, credentials, userAgent, bookmarkFactor, withoutShortcuts }, context);
 }

@@ -2,8 +2,9 @@
  * Maintains the Node object and its Lease. The node registers itself and renews its Lease at short intervals. It writes
  * its status at long intervals, and also when the status has changed.
  */
-import { exhaustMap, filter, type Observable, tap, timer } from 'rxjs';
+import { exhaustMap, filter, type Observable, switchMap, tap, timer } from 'rxjs';
 import { untilBeat } from '../../src/base/beats.ts';
+import type { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';
 import { silently } from '../../src/kubernetes/informers/operators.ts';
 import { TaskGroup } from '../../src/kubernetes/informers/task-group.ts';
 import { type KubeletWork } from '../../src/node/kubelet/context/kubelet-work.ts';
@@ -22,6 +23,7 @@ import { type Flow, sleep } from '../../src/runtime/actor/flow.ts';
 import type { RuntimeConnection } from './runtime-connection.ts';
 
 export interface NodeRegistrationParts {
+  readonly api: ApiConnection;
   readonly node: NodeSituation;
   readonly kubelet: Kubelet;
   readonly runtime: RuntimeConnection;
@@ -41,7 +43,7 @@ export class NodeRegistration {
   }
 
   get kept$(): Observable<never> {
-    const { node, runtime } = this.#parts;
+    const { api, node, runtime } = this.#parts;
     const { run$, scheduler } = this.#context;
     const { apiRetryMs, nodeStatusMs } = node.limits;
     const reachability$ = runtime.reachabilityChanges$.pipe(
@@ -60,13 +62,9 @@ export class NodeRegistration {
     const refreshes$ = beats$(nodeStatusMs, scheduler, this.#firstPeriodMs(nodeStatusMs)).pipe(
       tap(() => this.reportStatus()),
     );
-    return silently(
-      this.#tasks.running$,
-      run$(() => this.#heartbeats()),
-      reachability$,
-      timeout$,
-      refreshes$,
-    );
+    // A renewal that is under way fails together with its connection.
+    const heartbeats$ = api.pinned$.pipe(switchMap(() => run$(() => this.#heartbeats())));
+    return silently(this.#tasks.running$, heartbeats$, reachability$, timeout$, refreshes$);
   }
 
   /** Must be called when the state of the kubelet may have changed. */

@@ -1,4 +1,5 @@
 import { map } from 'rxjs';
+import type { ShortcutSettings } from '../../src/base/shortcuts.ts';
 import { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';
 import type { ApiServerRef } from '../../src/kubernetes/protocol/apiserver.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
@@ -6,9 +7,10 @@ import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 /** Connects to the API servers as a network component. `component` is its name. */
 export function connectToApi(
   component: string,
-  context: StreamContext<{ readonly apiServers: readonly ApiServerRef[] }>,
+  context: StreamContext<ShortcutSettings & { readonly apiServers: readonly ApiServerRef[] }>,
 ): ApiConnection {
   const servers$ = context.args$.pipe(map(({ apiServers }) => apiServers));
   const credentials = { type: 'component', user: `system:${component}`, groups: ['system:masters'] } as const;
-  return new ApiConnection({ servers$, credentials, userAgent: `${component}/v1.36.0` }, context);
+  const { withoutShortcuts = [] } = context.args;
+  return new ApiConnection({ servers$, credentials, userAgent: `${component}/v1.36.0`, withoutShortcuts }, context);
 }

@@ -26,9 +26,12 @@ const credentials = { type: 'component', user: 'system:kube-scheduler', groups: 
 
 export const schedulerActor: Actor<SchedulerArgs, DeathWatchProtocol, SchedulerEvents> = (inputs$, context) => {
   const { args, args$ } = context;
-  const { configuration = {}, modules = [] } = args;
+  const { configuration = {}, modules = [], withoutShortcuts = [] } = args;
   const servers$ = args$.pipe(map(({ apiServers }) => apiServers));
-  const api = new ApiConnection({ servers$, credentials, userAgent: 'kube-scheduler/v1.36.0' }, context);
+  const api = new ApiConnection(
+    { servers$, credentials, userAgent: 'kube-scheduler/v1.36.0', withoutShortcuts },
+    context,
+  );
   const limits = { ...schedulerLimits, ...limitsOf(configuration), ...args.limits };
   const thrown$ = new Subject<Effect>();
   const refusals$ = new Subject<string>();

@@ -40,6 +40,14 @@ export const shortcutTable = {
     taken: 'An API server with several replicas uses one of them, and fails over after 2 s of silence.',
     real: 'It uses them round-robin, and drops one after 40 s of silence.',
   },
+  instantReconnect: {
+    taken: 'An API server uses a restarted replica at once.',
+    real: 'It reconnects with the backoff of gRPC, which starts at 1 s and grows by 60 % with each attempt.',
+  },
+  lastingServer: {
+    taken: 'An API server without the store keeps running.',
+    real: 'Its liveness probe restarts it after 75 s. If it finds no store at its start, it exits after 20 s.',
+  },
   lenientHealth: {
     taken: '`/livez` and `/healthz` pass without the store. `/readyz` fails after 3 s without it.',
     real: 'All three ask the store, and fail if it does not answer in 2 s.',
@@ -50,7 +58,11 @@ export const shortcutTable = {
   },
   earlyTakeover: {
     taken: 'Controllers and scheduler are elected in the store. The lease of a dead or stopping leader ends at once.',
-    real: 'They poll a Lease through the API, and wait until it expires. Only a stopping scheduler releases it.',
+    real: 'They poll a Lease through the API until it expires, and exit if they lose it. Only the scheduler releases it.',
+  },
+  nextServer: {
+    taken: 'Kubelets and proxies leave an API server after one failed request, or 3 s after it has lost the store.',
+    real: 'They keep their connection until the API server ends, or has been silent for 45 s.',
   },
   informedBalancer: {
     taken: 'The cluster endpoint routes to the store leader, and drops a dead master immediately.',

@@ -76,7 +76,10 @@ test('the controllers stop while another program holds their Lease', async () =>
   await cluster.sleep(4_000);
   expect(await leaderOf(cluster)).toBeNull();
   expect(await poll(cluster, () => leaderOf(cluster), Boolean, 5_000)).toBe('master-0');
-  expect((await cluster.api.get(...lease)).spec).toMatchObject({ holderIdentity: 'master-0', leaseTransitions: 1 });
+  expect((await cluster.api.get(...lease)).spec).toMatchObject({
+    holderIdentity: expect.stringMatching(/^master-0_/),
+    leaseTransitions: 1,
+  });
 });
 
 test.each([

@@ -97,6 +97,11 @@ export interface ClusterOptions {
   readonly profile?: ProfileName;
   /** Timeouts and intervals that determine how long a failover takes. They override those of the profile. */
   readonly timing?: TimingOptions;
+  /**
+   * The store rejects the writes of controllers and schedulers that have lost their leadership. Kubernetes has no such
+   * fence, so `false` shows what a former leader can do there. Default: true.
+   */
+  readonly fence?: boolean;
   /** Raft PreVote: a master checks that it could win before it starts an election. Default: true. */
   readonly preVote?: boolean;
   /**

@@ -44,6 +44,8 @@ export interface TimingOptions {
   readonly writeTimeoutMs?: number;
   /** A read through the API fails if no quorum has confirmed it in this time. */
   readonly readTimeoutMs?: number;
+  /** The start-up time of an API server that is restarted. Controllers and scheduler need a tenth of it. */
+  readonly startupMs?: number;
 }
 
 export interface TimingProfile extends Required<ShortcutSettings> {
@@ -51,6 +53,8 @@ export interface TimingProfile extends Required<ShortcutSettings> {
   readonly raft: RaftTiming;
   readonly writeTimeoutMs: number;
   readonly readTimeoutMs: number;
+  /** The start-up time of an API server that is restarted. Default: 0. */
+  readonly startupMs?: number;
   /** How long the leader of the controllers or of the scheduler keeps its lease without renewal. */
   readonly roleLeaseSeconds: number;
   /** A node without a heartbeat for this time counts as not ready. */
@@ -103,6 +107,7 @@ export const timingProfiles: Readonly<Record<ProfileName, TimingProfile>> = {
     raft: { heartbeatTicks: 1, electionTicks: 10 },
     writeTimeoutMs: 7_000,
     readTimeoutMs: apiReadTimeoutMs,
+    startupMs: 5_000,
     roleLeaseSeconds: 15,
     nodeGraceMs: 50_000,
     nodeStartupGraceMs: 60_000,
@@ -127,6 +132,7 @@ const tickMsMin = 10;
 const electionMsMax = 60_000;
 const secondsMax = 3_600;
 const timeoutMsMin = 100;
+const startupMsMax = 60_000;
 /** The minimum that etcd demands. With fewer heartbeats, one or two late ones would cause an election. */
 const heartbeatsPerElection = 5;
 export const timingFields: Readonly<Record<keyof TimingOptions, Check>> = {
@@ -137,11 +143,12 @@ export const timingFields: Readonly<Record<keyof TimingOptions, Check>> = {
   evictionSeconds: number,
   writeTimeoutMs: number,
   readTimeoutMs: number,
+  startupMs: number,
 };
 
-/** Returns the timings of a profile, some of them replaced, or the first error as one line. */
 export const timingShape: Check = exactFields({}, timingFields);
 
+/** Returns the timings of a profile, some of them replaced, or the first error as one line. */
 export function timingOf(name: ProfileName, options: TimingOptions): TimingProfile | string {
   const malformed = complaint('timing', timingShape, options);
   if (malformed !== null) return malformed;
@@ -154,7 +161,7 @@ export function timingOf(name: ProfileName, options: TimingOptions): TimingProfi
   const { evictionSeconds = profile.evictionSeconds } = options;
   const longerElectionsMs = name === 'fast' ? 0 : 2 * (electionTimeoutMs - raft.electionTicks * tickMs);
   const { writeTimeoutMs = Math.min(profile.writeTimeoutMs + longerElectionsMs, apiCallTimeoutMs) } = options;
-  const { readTimeoutMs = profile.readTimeoutMs } = options;
+  const { readTimeoutMs = profile.readTimeoutMs, startupMs = profile.startupMs ?? 0 } = options;
   const renewMs = (name === 'fast' ? fastKubeletLimits : kubeletLimits).leaseRenewMs;
   const problem =
     problemOf('heartbeatMs', heartbeatMs, tickMsMin, electionMsMax / heartbeatsPerElection, tickMsMin) ??
@@ -163,7 +170,8 @@ export function timingOf(name: ProfileName, options: TimingOptions): TimingProfi
     problemOf('nodeGraceMs', nodeGraceMs, 2 * renewMs, secondsMax * 1_000) ??
     problemOf('evictionSeconds', evictionSeconds, 0, secondsMax) ??
     problemOf('writeTimeoutMs', writeTimeoutMs, timeoutMsMin, apiCallTimeoutMs) ??
-    problemOf('readTimeoutMs', readTimeoutMs, timeoutMsMin, apiReadTimeoutMs);
+    problemOf('readTimeoutMs', readTimeoutMs, timeoutMsMin, apiReadTimeoutMs) ??
+    problemOf('startupMs', startupMs, 0, startupMsMax);
   if (problem !== null) return problem;
   const isUsual = options.heartbeatMs === undefined && options.electionTimeoutMs === undefined;
   const finestMs = [heartbeatMs, electionTimeoutMs].every((ms) => ms % tickMs === 0) ? tickMs : tickMsMin;
@@ -178,6 +186,7 @@ export function timingOf(name: ProfileName, options: TimingOptions): TimingProfi
     },
     writeTimeoutMs,
     readTimeoutMs,
+    ...((startupMs > 0 || profile.startupMs !== undefined) && { startupMs }),
     roleLeaseSeconds,
     nodeGraceMs,
     nodeStartupGraceMs: Math.max(nodeGraceMs, profile.nodeStartupGraceMs),

@@ -126,7 +126,7 @@ export function foundersOf(options: Pick<CheckedOptions, 'learners'>, roster: Me
 
 function apiThread(blueprint: BlueprintOptions, master: string): ThreadDesign {
   const { options, roster, identity } = blueprint;
-  const { evictionSeconds, withoutShortcuts, writeTimeoutMs, readTimeoutMs } = options.timing;
+  const { evictionSeconds, withoutShortcuts, writeTimeoutMs, readTimeoutMs, startupMs = 0 } = options.timing;
   const { tokenKey, acceptedKeys, tokens } = options.apiServer;
   const apiServerArgs = (): ApiServerSettings => ({
     replicas: (usesOwnReplica(blueprint, master) ? [master] : preferredBy(master, 'store', roster)).map(storePath),
@@ -164,6 +164,7 @@ function apiThread(blueprint: BlueprintOptions, master: string): ThreadDesign {
     role: 'apiserver',
     args: apiServerArgs,
     follows: 'masters',
+    startupMs,
   } as const;
   if (identity === null) return { name: `${master}/api`, entry: 'api', actors: [apiServer] };
   const { certificates, ports } = identity;
@@ -177,7 +178,7 @@ function apiThread(blueprint: BlueprintOptions, master: string): ThreadDesign {
     // If two authorities have the same name, the first one counts.
     authority: [clientAuthorities, certificates.authority].join('\n').trim(),
   });
-  const gateway = { path: gatewayPath(master), role: 'gateway', args: gatewayArgs };
+  const gateway = { path: gatewayPath(master), role: 'gateway', args: gatewayArgs, startupMs };
   return { name: `${master}/api`, entry: 'api', actors: [apiServer, gateway] };
 }
 
@@ -224,11 +225,12 @@ function controlThread(blueprint: BlueprintOptions, master: string): ThreadDesig
   const usesOwnServer = !hasShortcut(timing, 'otherMasters') && roster.has(master, 'apiserver');
   const apiServers = () => (usesOwnServer ? [master] : preferredBy(master, 'apiserver', roster)).map(apiServerPath);
   const replicas = () => preferredBy(master, 'store', roster).map(storePath);
+  const leading = { withoutShortcuts: timing.withoutShortcuts, ...(!options.fence && { isUnfenced: true }) };
   const controllersArgs = (): ControllersArgs => ({
     servers: apiServers(),
     replicas: replicas(),
     candidate: master,
-    withoutShortcuts: timing.withoutShortcuts,
+    ...leading,
     roleLeaseSeconds: timing.roleLeaseSeconds,
     controllers: options.controllers,
     ...(options.dedicatedThreads && { hasDedicatedThreads: true }),
@@ -262,7 +264,7 @@ function controlThread(blueprint: BlueprintOptions, master: string): ThreadDesig
     replicas: replicas(),
     electionKey: electionKeys.scheduler,
     candidate: master,
-    withoutShortcuts: timing.withoutShortcuts,
+    ...leading,
     leaseSeconds: timing.roleLeaseSeconds,
     ...(options.scheduler ?? { configuration: {}, modules: [] }),
   });
@@ -271,10 +273,11 @@ function controlThread(blueprint: BlueprintOptions, master: string): ThreadDesig
   const actors = (options.scheduler === null ? [controllers] : [controllers, scheduler]).filter(({ role }) =>
     roster.has(master, role),
   );
+  const startupMs = Math.round((timing.startupMs ?? 0) / 10);
   return {
     name: `${master}/control`,
     entry: 'control',
-    actors: isServerOnly(options) ? [] : actors.map((actor) => ({ ...actor, follows: 'masters' })),
+    actors: isServerOnly(options) ? [] : actors.map((actor) => ({ ...actor, follows: 'masters', startupMs })),
   };
 }
 

@@ -2,6 +2,7 @@
 
 import { nodesFolder, volumesFolder } from '../../base/data-layout.ts';
 import { nameServerAddress } from '../../base/service-network.ts';
+import { hasShortcut } from '../../base/shortcuts.ts';
 import { machineLabel } from '../../kubernetes/kinds/node/machine-label.ts';
 import type { KubeletArgs, NodeRuntimeArgs } from '../../kubernetes/protocol/args/kubelet.ts';
 import { kubeletOf } from '../../kubernetes/protocol/kubelet.ts';
@@ -63,7 +64,9 @@ export function designNode(blueprint: BlueprintOptions, index: number, group = '
   const networks = networksOfCluster(blueprint);
   const address = nodeAddress(networks, index);
   const zone = ('zone' in description ? description.zone : undefined) ?? description.labels?.[zoneLabel] ?? '';
+  const connection = hasShortcut(options.timing, 'nextServer') ? {} : ({ withoutShortcuts: ['nextServer'] } as const);
   const kubeletArgs = (): KubeletArgs => ({
+    ...connection,
     node: { ...description, ...machineLabels(options, description.labels), capacity, name, address },
     apiServers: roster.withPart('apiserver').map(apiServerPath),
     runtime: runtimeOf(name),
@@ -101,6 +104,7 @@ export function designNode(blueprint: BlueprintOptions, index: number, group = '
         role: 'proxy',
         args: () => ({
           ...proxyArgs(blueprint, { nodeName: name, nodeAddress: address, zone }),
+          ...connection,
           ...tunnelCredentials(blueprint),
         }),
         follows: 'masters',

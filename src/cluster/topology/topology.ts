@@ -22,6 +22,8 @@ export interface ActorPlan {
    */
   readonly follows?: MemberList;
   readonly supervision?: Supervision;
+  /** See ActorSpec. */
+  readonly startupMs?: number;
 }
 
 export interface ThreadDesign {

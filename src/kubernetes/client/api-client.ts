@@ -33,6 +33,8 @@ export interface ApiIdentity {
   readonly servers: readonly ApiServerRef[];
   readonly credentials: Credentials;
   readonly userAgent: string;
+  /** Is called for each response to `call`. */
+  readonly onHeard?: (() => void) | undefined;
 }
 
 /** The part of a request that differs from request to request. The client adds the credentials. */
@@ -130,6 +132,7 @@ export class ApiServerClient {
   }
 
   #read(server: ApiServerRef, subresource: string | undefined, outcome: AskOutcome<ApiResponse>): ApiOutcome {
+    if (outcome.type === 'reply') this.#identity.onHeard?.();
     const end = attemptEnd(subresource ?? '', outcome);
     if (end !== 'answered' || outcome.type === 'failed') {
       this.leave(server);

@@ -64,8 +64,11 @@ export interface Candidacy {
   readonly pathOf?: (name: string) => DeathWatchRef;
   /** With true, a leader steps down if its links to the other masters lose messages; see link-probe.ts. */
   readonly needsSoundLinks?: boolean;
-  /** With true, the candidate was chosen elsewhere, and ends the leadership of any other one. */
-  readonly preempts?: boolean;
+  /**
+   * For a candidate that was chosen elsewhere, and ends the leadership of any other one. Emits when that choice is
+   * confirmed. A deposed candidate waits for this, because it may have been replaced.
+   */
+  readonly confirmed$?: Observable<unknown>;
 }
 
 export type LeadershipEvent =
@@ -127,7 +130,7 @@ class Standing {
     if (campaign.type === 'won') return this.#lead$(campaign);
     this.#leave();
     if (campaign.type === 'failed') return this.#pause$();
-    if (this.#candidacy.preempts === true) return concat(this.#end$(campaign), this.#pause$());
+    if (this.#candidacy.confirmed$ !== undefined) return concat(this.#end$(campaign), this.#pause$());
     const { leader } = campaign;
     // The key of an earlier incarnation of this actor.
     if (this.#candidacy.pathOf !== undefined && leader === this.#candidacy.name) return this.#end$(campaign);
@@ -148,7 +151,8 @@ class Standing {
       tap(() => this.#leave()),
       map((reason): LeadershipEvent => ({ type: 'deposed', reason })),
     );
-    return concat(of(elected), deposed$, this.#pause$());
+    const pause$ = this.#candidacy.confirmed$?.pipe(take(1), ignoreElements()) ?? this.#pause$();
+    return concat(of(elected), deposed$, pause$);
   }
 
   /** Emits a reason to step down. `renewed$` emits the time that each renewal took. */

@@ -1,9 +1,10 @@
 /**
  * Lets a Lease decide who leads, as in Kubernetes. Its holder then takes the key in the store from whoever has it. So
- * writes have a fence and `status` finds the leader, however the leader was chosen.
+ * writes can have a fence and `status` finds the leader, however the leader was chosen.
+ *
+ * A candidate has one term at most. If it cannot renew the Lease, its process exits.
  */
 import {
-  BehaviorSubject,
   concat,
   defer,
   EMPTY,
@@ -14,6 +15,7 @@ import {
   type Observable,
   of,
   repeat,
+  Subject,
   switchMap,
   takeUntil,
   takeWhile,
@@ -23,36 +25,51 @@ import type { StreamContext } from '../../runtime/actor/actor.ts';
 import { type Candidacy, type LeadershipEvent, leadership$, resignedReason } from './leadership.ts';
 import type { LeaseLock } from './lease-lock.ts';
 
-const lost: LeadershipEvent = { type: 'deposed', reason: 'the Lease could not be renewed' };
+export type LeaseEvent = LeadershipEvent | { readonly type: 'lost' };
 
-/** Emits the same events as `leadership$`. Without `releases`, the Lease of a leader that resigns has to expire. */
+export interface LeaseRules {
+  /** If false, the Lease of a leader that resigns has to expire. */
+  readonly releases: boolean;
+  /** If false, a leader goes on after it has lost the key in the store, until it has lost the Lease, too. */
+  readonly isFenced: boolean;
+}
+
+const notRenewed: LeadershipEvent = { type: 'deposed', reason: 'the Lease could not be renewed' };
+
+/** Emits the same events as `leadership$`, and ends with `resigned` or `lost`. */
 export function leaseLeadership$(
   candidacy: Candidacy,
   lock: LeaseLock,
-  releases: boolean,
+  { releases, isFenced }: LeaseRules,
   context: StreamContext,
-): Observable<LeadershipEvent> {
+): Observable<LeaseEvent> {
   const { run$ } = context;
   return defer(() => {
-    const hasResigned$ = new BehaviorSubject(false);
-    const resigned$ = hasResigned$.pipe(filter(Boolean));
-    const lost$ = run$(() => lock.keep());
-    const term$ = leadership$({ ...candidacy, preempts: true, resign$: merge(resigned$, lost$) }, context).pipe(
-      takeWhile(({ type }) => type !== 'resigned'),
-      map((event) =>
-        event.type === 'deposed' && event.reason === resignedReason && !hasResigned$.value ? lost : event,
-      ),
+    const confirmed$ = new Subject<boolean>();
+    let isLost = false;
+    const lost$ = run$(() => lock.renew()).pipe(
+      repeat(),
+      tap((isRenewed) => (isRenewed ? confirmed$.next(true) : (isLost = true))),
+      filter(() => isLost),
     );
-    const terms$ = run$(() => lock.acquire()).pipe(
-      takeUntil(resigned$),
+    const term$ = leadership$({ ...candidacy, confirmed$, resign$: merge(candidacy.resign$, lost$) }, context).pipe(
+      takeWhile(({ type }) => type !== 'resigned'),
+      filter((event, index) => isFenced || index === 0 || isResignation(event)),
+      map((event) => (isLost && isResignation(event) ? notRenewed : event)),
+    );
+    const led$ = run$(() => lock.acquire()).pipe(
+      takeUntil(candidacy.resign$),
       switchMap(() => term$),
-      repeat({ delay: () => (hasResigned$.value ? EMPTY : of(null)) }),
     );
     const released$ = releases ? run$(() => lock.release()).pipe(ignoreElements()) : EMPTY;
-    const noted$ = candidacy.resign$.pipe(
-      tap(() => hasResigned$.next(true)),
-      ignoreElements(),
+    const resigned$ = concat(released$, of<LeaseEvent>({ type: 'resigned' }));
+    return concat(
+      led$,
+      defer(() => (isLost ? of<LeaseEvent>({ type: 'lost' }) : resigned$)),
     );
-    return merge(noted$, concat(terms$, released$, of<LeadershipEvent>({ type: 'resigned' })));
   });
+}
+
+function isResignation(event: LeadershipEvent): boolean {
+  return event.type === 'deposed' && event.reason === resignedReason;
 }

@@ -14,6 +14,7 @@ import type { Lease } from '../kinds/lease/strategy.ts';
 export interface LeaseLockOptions extends Pick<StreamContext, 'now' | 'random'> {
   /** The name of the Lease in kube-system. */
   readonly name: string;
+  /** Differs for each start of the candidate. */
   readonly holder: string;
   readonly leaseSeconds: number;
   readonly client: Pick<ApiServerClient, 'call'>;
@@ -32,8 +33,6 @@ export class LeaseLock {
   /** The last known version. Null if there is none. */
   #lease: Lease | null = null;
   #observedAtMs = 0;
-  /** Tells this leadership from an earlier one with the same name. */
-  #acquireTime = '';
 
   constructor(options: LeaseLockOptions) {
     this.#options = options;
@@ -43,20 +42,22 @@ export class LeaseLock {
 
   /** Returns when this candidate holds the Lease. */
   *acquire(): Flow<void> {
-    this.#acquireTime = '';
     while (!((yield* this.#read()) && (yield* this.#take())))
       yield* sleep(this.#retryPeriodMs * (1 + jitterFactor * this.#options.random.fraction()));
   }
 
-  /** Renews the Lease, and returns when it cannot be relied on any more. */
-  *keep(): Flow<void> {
-    for (;;) {
-      const endMs = this.#nowMs() + this.#retryPeriodMs + this.#renewDeadlineMs;
-      do {
-        yield* sleep(Math.min(this.#retryPeriodMs, Math.max(0, endMs - this.#nowMs())));
-        if (this.#nowMs() >= endMs || !this.#isAvailable()) return;
-      } while (!((yield* this.#take(endMs)) || ((yield* this.#read(endMs)) && (yield* this.#take(endMs)))));
+  /**
+   * Waits for one retry period and renews the Lease. Returns false if that fails for the whole renew deadline. As in
+   * client-go, a leader that was paused has that deadline still before it, even if it finds another holder.
+   */
+  *renew(): Flow<boolean> {
+    yield* sleep(this.#retryPeriodMs);
+    const endMs = this.#nowMs() + this.#renewDeadlineMs;
+    while (this.#nowMs() < endMs) {
+      if ((yield* this.#take(endMs)) || ((yield* this.#read(endMs)) && (yield* this.#take(endMs)))) return true;
+      yield* sleep(Math.min(this.#retryPeriodMs, Math.max(0, endMs - this.#nowMs())));
     }
+    return false;
   }
 
   /** Lets the next candidate take the Lease at its next attempt. */
@@ -71,15 +72,13 @@ export class LeaseLock {
     const { holder, leaseSeconds, now } = this.#options;
     const renewTime = timestampMicros(now().wallMs);
     if (this.#isOwn()) return yield* this.#write({ ...this.#lease?.spec, renewTime }, endMs);
-    this.#acquireTime = renewTime;
     const leaseTransitions = this.#lease === null ? 0 : (this.#lease.spec?.leaseTransitions ?? 0) + 1;
     const times = { leaseDurationSeconds: leaseSeconds, acquireTime: renewTime, renewTime };
     return yield* this.#write({ holderIdentity: holder, ...times, leaseTransitions }, endMs);
   }
 
   #isOwn(): boolean {
-    const spec = this.#lease?.spec;
-    return spec?.holderIdentity === this.#options.holder && spec.acquireTime === this.#acquireTime;
+    return this.#lease?.spec?.holderIdentity === this.#options.holder;
   }
 
   #isAvailable(): boolean {

@@ -2,18 +2,20 @@
 
 import { BehaviorSubject, EMPTY, ignoreElements, merge, type Observable, of, switchMap, tap } from 'rxjs';
 import { mark } from '../../base/marks.ts';
-import { hasShortcut, type ShortcutSettings } from '../../base/shortcuts.ts';
+import { hasShortcut } from '../../base/shortcuts.ts';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
 import { pathOnMember } from '../../runtime/actor/address.ts';
 import type { Effect } from '../../runtime/actor/effect.ts';
 import type { Input } from '../../runtime/actor/input.ts';
 import { actorAt } from '../../runtime/actor/protocol.ts';
+import { newUid } from '../api/uid.ts';
 import type { ApiServerClient } from '../client/api-client.ts';
 import type { Fence } from '../protocol/apiserver.ts';
+import type { LeaderSettings } from '../protocol/args/leader.ts';
 import { type DeathWatchProtocol, type DeathWatchRef, deathWatches$ } from './death-watch.ts';
 import { recordElection } from './election-event.ts';
 import { type Candidacy, leadership$, resignedReason } from './leadership.ts';
-import { leaseLeadership$ } from './lease-leadership.ts';
+import { type LeaseEvent, leaseLeadership$ } from './lease-leadership.ts';
 import { LeaseLock } from './lease-lock.ts';
 import { mirrorLeadership } from './lease-mirror.ts';
 
@@ -31,22 +33,26 @@ export interface LedTask {
 }
 
 /**
- * Runs the result of `lead` while this candidate leads. Stops the actor after the candidate has resigned. The
- * candidates are the actors at the same path of each master, and have the names of the masters.
+ * Runs the result of `lead` while this candidate leads. Stops the actor after the candidate has resigned, and lets it
+ * exit when it has lost a Lease. The candidates are the actors at the same path of each master, and have the names of
+ * the masters.
  */
 export function whileLeading$(
   candidacy: Candidacy,
   led: LedTask,
-  context: StreamContext<ShortcutSettings>,
-  lead: (fence: Fence) => Observable<Effects>,
+  context: StreamContext<LeaderSettings>,
+  lead: (fence: Fence | null) => Observable<Effects>,
 ): Observable<Effects> {
   const { task, inputs$ } = led;
   const fence$ = new BehaviorSubject<Fence | null>(null);
   const pathOf = (master: string): DeathWatchRef => actorAt(pathOnMember(context.self.path, master));
   const isInStore = hasShortcut(context.args, 'earlyTakeover');
-  const events$ = isInStore
+  const isFenced = context.args.isUnfenced !== true;
+  const identity = isInStore ? candidacy.name : `${candidacy.name}_${newUid(context.random)}`;
+  const rules = { releases: led.releasesLease, isFenced };
+  const events$: Observable<LeaseEvent> = isInStore
     ? leadership$({ ...candidacy, pathOf, needsSoundLinks: true }, context)
-    : leaseLeadership$(candidacy, lockOf(candidacy, led, context), led.releasesLease, context);
+    : leaseLeadership$(candidacy, lockOf(identity, candidacy, led, context), rules, context);
   const led$ = events$.pipe(
     tap((event) => fence$.next(event.type === 'elected' ? event.fence : null)),
     switchMap((event): Observable<Effects> => {
@@ -57,8 +63,8 @@ export function whileLeading$(
           const fields = { candidate: candidacy.name, createRevision: fence.createRevision };
           const elected: Effect = { type: 'log', level: 'info', message: `elected to run the ${task}`, fields };
           const mirrored$ = isInStore ? mirror$(candidacy, led, context, fence) : EMPTY;
-          const recorded$ = context.run$(() => recordElection(led.leaseName, candidacy.name, led.client, context));
-          return merge(of(elected), lead(fence), mirrored$, recorded$.pipe(ignoreElements()));
+          const recorded$ = context.run$(() => recordElection(led.leaseName, identity, led.client, context));
+          return merge(of(elected), lead(isFenced ? fence : null), mirrored$, recorded$.pipe(ignoreElements()));
         }
         case 'deposed': {
           if (event.reason !== resignedReason) mark('roleLost');
@@ -70,6 +76,11 @@ export function whileLeading$(
           const fields = { leader: event.leader };
           return of<Effect>({ type: 'log', level: 'debug', message: `another master runs the ${task}`, fields });
         }
+        case 'lost':
+          return of<Effects>([
+            { type: 'log', level: 'warn', message: 'leader election lost, exiting' },
+            { type: 'exit' },
+          ]);
         case 'resigned':
           return of<Effect>({ type: 'stop' });
       }
@@ -78,9 +89,14 @@ export function whileLeading$(
   return merge(deathWatches$(inputs$, fence$), led$);
 }
 
-function lockOf({ name, ttlSeconds }: Candidacy, { leaseName, client }: LedTask, context: StreamContext): LeaseLock {
+function lockOf(
+  holder: string,
+  { ttlSeconds }: Candidacy,
+  { leaseName, client }: LedTask,
+  context: StreamContext,
+): LeaseLock {
   const { now, random } = context;
-  return new LeaseLock({ name: leaseName, holder: name, leaseSeconds: ttlSeconds, client, now, random });
+  return new LeaseLock({ name: leaseName, holder, leaseSeconds: ttlSeconds, client, now, random });
 }
 
 function mirror$(

@@ -3,7 +3,8 @@
  * date. It knows all servers. The preferred one, on the same master, comes first.
  */
 
-import { defer, ignoreElements, merge, Observable, switchMap, tap } from 'rxjs';
+import { defer, filter, ignoreElements, merge, Observable, of, switchMap, tap } from 'rxjs';
+import { hasShortcut, type ShortcutSettings } from '../../base/shortcuts.ts';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
 import { type Watched } from '../../runtime/actor/interactions.ts';
 import type { KubeObject } from '../api/object-meta.ts';
@@ -11,10 +12,11 @@ import { type ApiIdentity, ApiServerClient } from '../client/api-client.ts';
 import type { ApiServerRef } from '../protocol/apiserver.ts';
 import { exposeInformer } from './exposed-informer.ts';
 import { type Change, Informer, type InformerOptions } from './informer.ts';
+import { LastingConnection } from './lasting-connection.ts';
 import { watchSilenceMs } from './limits.ts';
 import { Reflector, type ReflectorSources } from './reflector.ts';
 
-export interface ApiConnectionOptions extends Omit<ApiIdentity, 'servers'> {
+export interface ApiConnectionOptions extends Pick<ApiIdentity, 'credentials' | 'userAgent'>, ShortcutSettings {
   /** Emits the paths of the API servers immediately, and again when they change. The preferred server comes first. */
   readonly servers$: Observable<readonly ApiServerRef[]>;
   /** If a watch delivers nothing for this time, it counts as dead. */
@@ -30,6 +32,8 @@ export class ApiConnection {
    * it into its effects before everything that uses the connection, so that its errors are faults of the actor.
    */
   readonly upkeep$: Observable<never>;
+  /** Emits the only server that is in use, each time it changes. Emits null if any server can be used. */
+  readonly pinned$: Observable<ApiServerRef | null>;
   readonly #sources: ReflectorSources;
   readonly #reflectors = new Set<Pick<Reflector<KubeObject>, 'replaceServers' | 'checkServer'>>();
   readonly #unresponsive = new Set<string>();
@@ -44,7 +48,11 @@ export class ApiConnection {
       silenceMs = watchSilenceMs * bookmarkFactor,
     } = options;
     const random = context.random.fork('informers');
+    const lasting = hasShortcut(options, 'nextServer') ? null : new LastingConnection(context);
+    const onHeard = lasting === null ? undefined : () => lasting.noteHeard();
+    this.pinned$ = lasting?.server$ ?? of(null);
     this.#sources = {
+      onHeard,
       context,
       random,
       silenceMs,
@@ -53,13 +61,8 @@ export class ApiConnection {
       userAgent,
       unresponsive: this.#unresponsive,
     };
-    this.client = new ApiServerClient({ servers: [], credentials, userAgent });
-    this.upkeep$ = servers$.pipe(
-      tap((servers) => this.#replaceServers(servers)),
-      switchMap((servers) => merge(...servers.map((path) => context.watch$(path)))),
-      tap((watched) => this.#observe(watched)),
-      ignoreElements(),
-    );
+    this.client = new ApiServerClient({ servers: [], credentials, userAgent, onHeard });
+    this.upkeep$ = lasting === null ? this.#failOver$(servers$) : this.#stay$(lasting, servers$);
   }
 
   get hasServers(): boolean {
@@ -88,6 +91,24 @@ export class ApiConnection {
     });
     const { exposed } = this.#sources.context;
     return exposed === undefined ? changes$ : defer(() => changes$.pipe(exposeInformer(informer, exposed)));
+  }
+
+  #failOver$(servers$: ApiConnectionOptions['servers$']): Observable<never> {
+    return servers$.pipe(
+      tap((servers) => this.#replaceServers(servers)),
+      switchMap((servers) => merge(...servers.map((path) => this.#sources.context.watch$(path)))),
+      tap((watched) => this.#observe(watched)),
+      ignoreElements(),
+    );
+  }
+
+  #stay$(lasting: LastingConnection, servers$: ApiConnectionOptions['servers$']): Observable<never> {
+    const used$ = lasting.server$.pipe(
+      filter((server) => server !== null),
+      tap((server) => this.#replaceServers([server])),
+      ignoreElements(),
+    );
+    return merge(used$, lasting.keep$(servers$));
   }
 
   /** Replaces the list of servers. Requests and watches stay at their server if the new list contains it. */

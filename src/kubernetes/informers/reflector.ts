@@ -94,6 +94,8 @@ export class Reflector<T extends KubeObject> {
     this.#deadlineMs = this.#sources.context.scheduler.now() + this.#sources.silenceMs;
     try {
       const { changes, outcome } = reader.read(item);
+      // Bookmarks do not count, because kube-apiserver sends far fewer.
+      if (changes !== null && changes.length > 0) this.#sources.onHeard?.();
       if (changes !== null) this.#changes.next(changes);
       if (outcome !== 'reading') this.#end(outcome === 'relist');
     } catch (error: unknown) {

@@ -20,6 +20,8 @@ export interface ActorSpec {
   /** The first incarnation on this host. Restarts increase it. */
   readonly incarnation: number;
   readonly supervision?: Supervision;
+  /** Each incarnation but the first begins this much later, like a process that takes time to start. */
+  readonly startupMs?: number;
   /** The actor that has spawned this one. It can run on another thread. */
   readonly parent?: string;
   /** Default: the seed of the cluster. A child has its own, because its incarnations begin at 1 with each spawn. */

@@ -15,6 +15,7 @@ import type { WatchTable } from './watch-table.ts';
 interface EffectHost extends Kernel {
   readonly metrics: Map<string, number>;
   end(cell: Cell, reason: EndReason): void;
+  exit(cell: Cell): void;
   lateBy(dueMs: number): number;
   watchedLagMs(cell: Cell): number;
   logEntry(cell: Cell, level: LogEntry['level'], message: string, fields: LogEntry['fields']): void;
@@ -72,6 +73,8 @@ export function perform(tables: EffectTables, cell: Cell, effect: Effect): void 
       return hasChild(host, cell, effect.path) ? children.reconfigure(effect.path, effect.args) : undefined;
     case 'stop':
       return stopActor(tables, cell, effect.path);
+    case 'exit':
+      return host.exit(cell);
     case 'crash':
       throw effect.error;
     case 'deadLetter':

@@ -34,7 +34,7 @@ export function reportActors(
     const waiting = mailbox.length + (incarnation?.stash?.length ?? 0);
     return { path: self.path, incarnation: self.incarnation, status, waiting, inputs };
   });
-  const restarting = lifecycle.failed().map(({ self: { path, incarnation } }) => {
+  const restarting = lifecycle.restarting().map(({ self: { path, incarnation } }) => {
     return { path, incarnation, state: 'restarting', waiting: held.countOf(path) } as const;
   });
   const killed = Array.from(children.local.killed(), ({ path, incarnation }) => {

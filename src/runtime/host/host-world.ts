@@ -40,7 +40,7 @@ export type HostEvent =
   | ({ readonly type: 'mark' } & ReachedMark)
   | { readonly type: 'log'; readonly entry: LogEntry };
 
-export type EndReason = 'stopped' | 'killed' | 'failed' | 'parentEnded';
+export type EndReason = 'stopped' | 'exited' | 'killed' | 'failed' | 'parentEnded';
 
 export interface HostWorld {
   /** Whether all threads are in one heap, so that messages to them are copied instead of encoded. */

@@ -296,7 +296,7 @@ export class Host implements Kernel {
   }
 
   restartingAt(path: string): Cell | undefined {
-    const cell = this.#lifecycle.failedAt(path);
+    const cell = this.#lifecycle.restartingAt(path);
     return cell?.role.holdsMessages === true ? cell : undefined;
   }
 
@@ -368,6 +368,10 @@ export class Host implements Kernel {
 
   end(cell: Cell, reason: EndReason): void {
     this.#lifecycle.end(cell, reason);
+  }
+
+  exit(cell: Cell): void {
+    this.#lifecycle.exit(cell);
   }
 
   #handleWaiting(budget: number): number {

@@ -75,8 +75,8 @@ export class Lifecycle {
   readonly #options: LifecycleOptions;
   readonly #roles: ReadonlyMap<string, Role>;
   readonly #cells = new Map<string, Cell>();
-  /** Failed actors that wait for their restart, by path. */
-  readonly #failed = new Map<string, { readonly cell: Cell; readonly cancelRestart: CancelTimer }>();
+  /** Actors that wait for their restart, by path. */
+  readonly #restarting = new Map<string, { readonly cell: Cell; readonly cancelRestart: CancelTimer }>();
   /** See Kernel.crashOf. */
   readonly #crashes = new Map<string, ThrownError>();
   #clusterSeed: number;
@@ -91,14 +91,14 @@ export class Lifecycle {
     return this.#cells.get(path);
   }
 
-  /** Returns the failed actor at `path` if it waits for its restart. */
-  failedAt(path: string): Cell | undefined {
-    return this.#failed.get(path)?.cell;
+  /** Returns the ended actor at `path` if it waits for its restart. */
+  restartingAt(path: string): Cell | undefined {
+    return this.#restarting.get(path)?.cell;
   }
 
-  /** Returns the failed actors that wait for their restart. */
-  failed(): readonly Cell[] {
-    return Array.from(this.#failed.values(), ({ cell }) => cell);
+  /** Returns the ended actors that wait for their restart. */
+  restarting(): readonly Cell[] {
+    return Array.from(this.#restarting.values(), ({ cell }) => cell);
   }
 
   /** Returns whether an actor is paused by a fault of its own or with its parent. */
@@ -127,13 +127,16 @@ export class Lifecycle {
     assert(!this.#cells.has(spec.path), 'actor path is taken', { path: spec.path });
     this.#cancelRestart(spec.path);
     this.#crashes.delete(spec.path);
-    this.#launch({ ...spec, args: copyArgs(spec.args) }, new FaultRecord(spec.supervision ?? restartByDefault));
+    const own = { ...spec, args: copyArgs(spec.args) };
+    const faults = new FaultRecord(spec.supervision ?? restartByDefault);
+    if (spec.startupMs === undefined || spec.incarnation === 1) this.#launch(own, faults);
+    else this.#restartAfter(this.#makeCell({ ...own, incarnation: spec.incarnation - 1 }, faults), 0);
     if (spec.parent !== undefined) this.#cells.get(spec.parent)?.children.add(spec.path);
   }
 
   /** Replaces the arguments of an actor, for this incarnation and later ones. Ignores unknown paths. */
   reconfigure(path: string, args: unknown): void {
-    const cell = this.#cells.get(path) ?? this.failedAt(path);
+    const cell = this.#cells.get(path) ?? this.restartingAt(path);
     if (cell === undefined) return;
     assert(cell.spec.path === path, 'an actor is where its path says', { path });
     cell.spec = { ...cell.spec, args: copyArgs(args) };
@@ -164,6 +167,13 @@ export class Lifecycle {
     if (cell.status === 'ended') return;
     this.#close(cell, reason, { isKilled, status: 'terminated' });
     this.#leaveParent(cell);
+  }
+
+  /** Ends an actor that wants to start again. This is no crash, so its supervision does not count it. */
+  exit(cell: Cell): void {
+    if (cell.status === 'ended' || cell.isStopping) return this.end(cell, 'stopped');
+    this.#close(cell, 'exited', { isKilled: false, status: 'terminated' });
+    this.#restartAfter(cell, 0);
   }
 
   /** Ends an actor that threw an error. Its supervision decides what follows. */
@@ -211,8 +221,8 @@ export class Lifecycle {
     return port === callsPort ? withFaultyCalls(open, this.#options.calls) : open;
   }
 
-  #launch(spec: ActorSpec, faults: FaultRecord): void {
-    const { kernel, watches, report, wake } = this.#options;
+  #makeCell(spec: ActorSpec, faults: FaultRecord): Cell {
+    const { kernel, report, wake } = this.#options;
     const { path, incarnation } = spec;
     assert(Number.isSafeInteger(incarnation) && incarnation > 0, 'lives are counted from 1', { path, incarnation });
     const role = must(this.#roles.get(spec.role), `unknown role ${spec.role}`);
@@ -229,6 +239,14 @@ export class Lifecycle {
       exposed: kernel.transport.inspector !== null ? new Map() : undefined,
     };
     const cell = new Cell(spec, role, context, faults);
+    return cell;
+  }
+
+  #launch(spec: ActorSpec, faults: FaultRecord): void {
+    const { kernel, watches, report, wake } = this.#options;
+    const { path, incarnation } = spec;
+    const cell = this.#makeCell(spec, faults);
+    const { role, context } = cell;
     if (this.isPaused(spec)) cell.status = 'suspended';
     cell.incarnation = role.start(spec.args, context);
     this.#cells.set(path, cell);
@@ -256,7 +274,7 @@ export class Lifecycle {
   }
 
   #supervise(cell: Cell, decision: SupervisionDecision, { phase, inputType, error }: Failure): void {
-    const { kernel, held, report } = this.#options;
+    const { held, report } = this.#options;
     const { path } = cell.self;
     const fault: ActorFault = {
       ...cell.self,
@@ -268,7 +286,7 @@ export class Lifecycle {
     };
     report({ type: 'fault', fault });
     if (decision.type === 'restart') {
-      this.#failed.set(path, { cell, cancelRestart: kernel.after(decision.afterMs, () => this.#restart(cell)) });
+      this.#restartAfter(cell, decision.afterMs);
       if (cell.role.holdsMessages === true) held.hold(path);
       return;
     }
@@ -286,12 +304,17 @@ export class Lifecycle {
     if (this.#crashes.size > crashesKept) this.#crashes.delete(oldest);
   }
 
+  #restartAfter(cell: Cell, backoffMs: number): void {
+    const cancelRestart = this.#options.kernel.after(backoffMs + (cell.spec.startupMs ?? 0), () => this.#restart(cell));
+    this.#restarting.set(cell.spec.path, { cell, cancelRestart });
+  }
+
   #cancelRestart(path: string): void {
-    const failed = this.#failed.get(path);
-    if (failed === undefined) return;
-    const { cell, cancelRestart } = failed;
+    const waiting = this.#restarting.get(path);
+    if (waiting === undefined) return;
+    const { cell, cancelRestart } = waiting;
     cancelRestart();
-    this.#failed.delete(path);
+    this.#restarting.delete(path);
     if (cell.role.holdsMessages === true)
       this.#options.watches.watchers.statusChanged(path, cell.self.incarnation, 'terminated');
     this.#leaveParent(cell);
@@ -300,7 +323,7 @@ export class Lifecycle {
 
   #restart(cell: Cell): void {
     const { path } = cell.spec;
-    this.#failed.delete(path);
+    this.#restarting.delete(path);
     assert(!this.#cells.has(path), 'a start cancels the restart of an earlier actor', { path });
     const spec = { ...cell.spec, incarnation: cell.self.incarnation + 1 };
     try {
@@ -310,6 +333,6 @@ export class Lifecycle {
       const failed = new Cell(spec, cell.role, cell.context, cell.faults);
       this.#supervise(failed, this.#decide(failed), { phase: 'init', inputType: 'init', error });
     }
-    if (!this.#failed.has(path)) this.#options.releaseHeld(path);
+    if (!this.#restarting.has(path)) this.#options.releaseHeld(path);
   }
 }

@@ -81,7 +81,7 @@ export class LocalChildren {
   apply(all: readonly ActorHold[]): void {
     const { lifecycle, holds } = this.#options;
     for (const { type, path } of all) {
-      const cell = lifecycle.cellAt(path) ?? lifecycle.failedAt(path);
+      const cell = lifecycle.cellAt(path) ?? lifecycle.restartingAt(path);
       if (type !== 'kill' || cell?.spec.parent === undefined) continue;
       if (!cell.isStopping) this.#keep({ ...cell.spec, incarnation: cell.self.incarnation + 1 });
       lifecycle.kill(path);

@@ -201,6 +201,13 @@ export const clusterOptions = {
     help: 'overrides timings of the profile, such as `electionTimeoutMs` and `roleLeaseSeconds`',
     page: 'profiles.md#timing',
   },
+  fence: {
+    ...onOrOff,
+    default: true,
+    help: 'the store rejects late writes of former controller and scheduler leaders, which Kubernetes accepts',
+    page: 'profiles.md#the-fence',
+    flag: { usage: '--fence', negation: { value: false, help: 'accepts late writes of former leaders' } },
+  },
   preVote: {
     ...onOrOff,
     help: 'Raft PreVote: a master checks that it could win before it starts an election (default: true)',

@@ -120,7 +120,11 @@ export class Cacher {
 
   /** Watches the store if it has been read completely and there is no watch. */
   follow(): readonly Effect[] {
-    return this.#isRead && !this.#feed.isFollowing ? this.#feed.follow(this.#reader) : [];
+    if (!this.#isRead || this.#feed.isFollowing) return [];
+    const { replicas, stamp } = this.#environment;
+    if (replicas.isConnected(replicas.current(stamp.monotonicMs), stamp.monotonicMs))
+      return this.#feed.follow(this.#reader);
+    return [{ type: 'timer', key: 'follow', afterMs: followRetryMs }];
   }
 
   /** Moves the watch to another replica if that one is now preferred. */

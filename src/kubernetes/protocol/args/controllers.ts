@@ -1,14 +1,14 @@
 /** The arguments of a master's controllers. */
 
-import type { ShortcutSettings } from '../../../base/shortcuts.ts';
 import type { ControllerSettings } from '../../../control-plane/controllers/registry.ts';
 import type { ActorPath, Protocol } from '../../../runtime/actor/protocol.ts';
 import type { Authority, CertificateArgs } from '../../../runtime/ports/certificate-port.ts';
 import type { DeathWatchProtocol } from '../../election/death-watch.ts';
 import type { ApiServerRef, Credentials, Fence } from '../apiserver.ts';
 import type { StoreRef } from '../store.ts';
+import type { LeaderSettings } from './leader.ts';
 
-export interface ControllersArgs extends ShortcutSettings {
+export interface ControllersArgs extends LeaderSettings {
   /** Paths of API servers. The server of the same master comes first. */
   readonly servers: readonly ApiServerRef[];
   /** Paths of store replicas. The replica of the same master comes first. */
@@ -31,8 +31,8 @@ export interface ControllerArgs extends CertificateArgs {
   readonly controller: string;
   readonly servers: readonly ApiServerRef[];
   readonly settings: ControllerSettings;
-  /** Every write carries this fence. */
-  readonly fence: Fence;
+  /** Every write carries this fence, if there is one. */
+  readonly fence: Fence | null;
   /** The actor that is informed if a write shows that the leadership was lost. */
   readonly parent: ActorPath<ControllersProtocol>;
 }

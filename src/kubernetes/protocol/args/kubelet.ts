@@ -1,5 +1,6 @@
 /** The arguments of a kubelet. */
 
+import type { ShortcutSettings } from '../../../base/shortcuts.ts';
 import type { ImageProfiles } from '../../../node/containers/simulated/container-profile.ts';
 import type { NodeResolver } from '../../../node/kubelet/context/pod-resolver.ts';
 import type { KubeletLimits } from '../../../node/kubelet/limits.ts';
@@ -9,7 +10,7 @@ import type { ApiServerRef } from '../apiserver.ts';
 import type { RuntimeRef } from '../runtime.ts';
 import type { RuntimeHandler } from '../runtime-handlers.ts';
 
-export interface KubeletArgs {
+export interface KubeletArgs extends ShortcutSettings {
   readonly node: Partial<NodeDescription> & Pick<NodeDescription, 'name' | 'address'>;
   /** Paths of API servers. The kubelet starts with a random one, and uses the next one if it fails. */
   readonly apiServers: readonly ApiServerRef[];

@@ -1,3 +1,4 @@
+import type { ShortcutSettings } from '../../../base/shortcuts.ts';
 import type { MachinePlace } from '../../../node/network/distant-pods.ts';
 import type { ProxyPlace, PublishedPort, RouteOptions } from '../../../node/network/service-routes.ts';
 import type { Input } from '../../../runtime/actor/input.ts';
@@ -17,7 +18,7 @@ export interface ProxyEvents {
 export type ProxyInput = Input<ProxyProtocol, ProxyEvents>;
 
 /** `nodeName` is empty for the proxy of the machine's own programs. */
-export interface ProxyArgs extends ProxyPlace, RouteOptions {
+export interface ProxyArgs extends ShortcutSettings, ProxyPlace, RouteOptions {
   readonly apiServers: readonly ApiServerRef[];
   /**
    * The path of the balancer, for a proxy that starts its watches when an API server is available. Absent: the proxy

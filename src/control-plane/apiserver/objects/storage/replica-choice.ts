@@ -16,6 +16,8 @@ interface Candidate {
   readonly path: StoreRef;
   isGone: boolean;
   suspectUntilMs: number;
+  /** Before this time there is no connection, although the replica runs. */
+  connectsAtMs: number;
 }
 
 export class ReplicaChoice {
@@ -81,6 +83,16 @@ export class ReplicaChoice {
     if (candidate !== undefined) candidate.suspectUntilMs = nowMs + replicaSuspicionMs;
   }
 
+  /** Returns false while the next attempt to connect to a restarted replica is not due. */
+  isConnected(path: string, nowMs: MonotonicMs): boolean {
+    return nowMs >= (this.#find(path)?.connectsAtMs ?? 0);
+  }
+
+  connectAt(path: string, atMs: number): void {
+    const candidate = this.#find(path);
+    if (candidate !== undefined) candidate.connectsAtMs = atMs;
+  }
+
   /** Uses the preferred replica again, because it answers. */
   restore(): void {
     const { preferred } = this.#candidates;
@@ -101,10 +113,11 @@ export class ReplicaChoice {
 }
 
 function unsuspected(path: StoreRef): Candidate {
-  return { path, isGone: false, suspectUntilMs: 0 };
+  return { path, isGone: false, suspectUntilMs: 0, connectsAtMs: 0 };
 }
 
 function rank(candidate: Candidate, nowMs: MonotonicMs): number {
   if (candidate.isGone) return Number.POSITIVE_INFINITY;
-  return candidate.suspectUntilMs > nowMs ? candidate.suspectUntilMs : 0;
+  const untilMs = Math.max(candidate.suspectUntilMs, candidate.connectsAtMs);
+  return untilMs > nowMs ? untilMs : 0;
 }

@@ -27,7 +27,9 @@ export class ReplicaRoundRobin {
   }
 
   next(): StoreRef {
-    const connected = this.#replicas.paths.filter((replica) => this.#openForMs(replica) > 0);
+    const connected = this.#replicas.paths.filter(
+      (replica) => this.#openForMs(replica) > 0 && this.#replicas.isConnected(replica, this.#nowMs()),
+    );
     this.#turn += 1;
     return connected[this.#turn % connected.length] ?? this.#replicas.current(this.#nowMs());
   }

@@ -37,6 +37,10 @@ export function* askStore<Type extends StoreReply['type']>(
   const timeoutMs = isRead ? storeReadTimeoutMs : (settings.writeTimeoutMs ?? storeWriteTimeoutMs);
   for (;;) {
     const replica = roundRobin?.next() ?? replicas.current(environment.stamp.monotonicMs);
+    if (!replicas.isConnected(replica, environment.stamp.monotonicMs)) {
+      yield* sleep(storeRetryMs);
+      continue;
+    }
     const outcome = yield* roundRobin?.ask(replica, request, isRead) ?? ask(replica, 'request', request, timeoutMs);
     if (outcome.type === 'reply' && outcome.reply.type === expected) {
       contact.noteAnswer(environment.stamp.monotonicMs);
@@ -125,8 +129,10 @@ export function* isStoreHealthy(environment: ObjectEnvironment): Flow<boolean> {
   const endMs = environment.stamp.monotonicMs + healthTimeoutMs;
   for (let nowMs = environment.stamp.monotonicMs; nowMs < endMs; nowMs = environment.stamp.monotonicMs) {
     const replica = environment.roundRobin?.next() ?? environment.replicas.current(nowMs);
-    const outcome = yield* ask(replica, 'request', { type: 'readRevision' }, endMs - nowMs);
-    if (outcome.type === 'reply' && outcome.reply.type === 'revision') return true;
+    if (environment.replicas.isConnected(replica, nowMs)) {
+      const outcome = yield* ask(replica, 'request', { type: 'readRevision' }, endMs - nowMs);
+      if (outcome.type === 'reply' && outcome.reply.type === 'revision') return true;
+    }
     yield* sleep(storeRetryMs);
   }
   return false;

@@ -24,6 +24,11 @@ export class StoreContact {
     this.#answeredAtMs = nowMs;
   }
 
+  /** False until the first such response. */
+  get hasAnswered(): boolean {
+    return this.#answeredAtMs !== null;
+  }
+
   /** Records that the watch of the store has ended. Returns false if this was already known. */
   noteUnwatched(nowMs: MonotonicMs): boolean {
     const isNew = this.#unwatchedSinceMs === null;

@@ -1,0 +1,203 @@
+/** With the profile `kubernetes`, the parts of a master are processes, and their clients have connections to them. */
+import { expect, test } from 'vitest';
+import { Cluster } from '../../../../src/index.ts';
+import { attempt, poll } from '../../../../src/lab/common/attempt.ts';
+import { web } from '../lab/web.ts';
+
+const controllers = ['deployment', 'replicaset', 'serviceaccount', 'node', 'node-lifecycle'].map(
+  (name) => `${name}-controller`,
+);
+const start = (options = {}) =>
+  Cluster.start({ masters: 3, nodes: 0, profile: 'kubernetes', controllers, simulated: { seed: 1 }, ...options });
+const note = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { generateName: 'note-' } };
+const holderOf = async (cluster, name) =>
+  (await cluster.api.get(`lease/${name}`, { namespace: 'kube-system' })).spec.holderIdentity;
+
+/** Returns the starts and ends of the actors at `path`, with the seconds since this call. */
+function follow(cluster, path) {
+  const startMs = cluster.nowMs();
+  const seen = [];
+  cluster.inspection.events$.subscribe((event) => {
+    if (event.path === path) seen.push([event.reason ?? 'started', Math.round((cluster.nowMs() - startMs) / 1_000)]);
+  });
+  return seen;
+}
+
+/** Returns the nodes whose kubelets renew their Leases at each API server. */
+async function nodesByServer(cluster) {
+  const found = new Map();
+  const subscription = cluster.messages$.subscribe(({ from, to, body }) => {
+    if (from.endsWith('/kubelet') && to.endsWith('/apiserver') && body === 'call') found.set(from.split('/')[0], to);
+  });
+  await cluster.sleep(11_000);
+  subscription.unsubscribe();
+  return (master) => [...found].flatMap(([node, to]) => (to === `${master}/apiserver` ? [node] : [])).sort();
+}
+
+const notReady = async (api) =>
+  (await api.list('nodes'))
+    .filter(({ status }) => status.conditions.some(({ type, status }) => type === 'Ready' && status !== 'True'))
+    .map(({ metadata }) => metadata.name)
+    .sort();
+
+test.each([
+  ['controllers', 'kube-controller-manager'],
+  ['scheduler', 'kube-scheduler'],
+])('%s: a leader that cannot renew its Lease exits, and returns as a stranger', async (part, lease) => {
+  await using cluster = await start({ masters: 1 });
+  const before = await holderOf(cluster, lease);
+  const seen = follow(cluster, `master-0/${part}`);
+  await cluster.pause('master-0/store', { forMs: 20_000 });
+  await cluster.sleep(30_000);
+  const [[reason, exitedAt], started] = seen;
+  expect(reason).toBe('exited');
+  expect(exitedAt).toBeGreaterThanOrEqual(10);
+  expect(exitedAt).toBeLessThanOrEqual(13);
+  expect(started).toEqual(['started', expect.closeTo(exitedAt + 0.5, -0.1)]);
+  // The new process waits for the Lease of its predecessor to expire.
+  expect(await holderOf(cluster, lease)).toBe(before);
+  const after = await poll(
+    cluster,
+    () => holderOf(cluster, lease),
+    (holder) => holder !== before,
+    15_000,
+  );
+  expect([before, after]).toEqual(Array(2).fill(expect.stringMatching(/^master-0_[0-9a-f-]{36}$/)));
+  expect(after).not.toBe(before);
+  expect((await cluster.status()).problems).toEqual([]);
+});
+
+test('a leader survives an outage that is shorter than its renew deadline', async () => {
+  await using cluster = await start({ masters: 1 });
+  const seen = follow(cluster, 'master-0/controllers');
+  await cluster.pause('master-0/store', { forMs: 7_000 });
+  await cluster.sleep(30_000);
+  expect(seen).toEqual([]);
+});
+
+test.each([
+  ['kubernetes', {}, 5],
+  ['kubernetes', { startupMs: 9_000 }, 9],
+  ['kubernetes', { startupMs: 0 }, 0],
+  ['fast', {}, 0],
+  ['fast', { startupMs: 2_000 }, 2],
+])('%s with %o: a restarted API server starts after %i s', async (profile, timing, seconds) => {
+  await using cluster = await start({ masters: 1, profile, timing });
+  const seen = follow(cluster, 'master-0/apiserver');
+  await cluster.restart('master-0/apiserver');
+  await cluster.ready();
+  expect(seen.at(-1)).toEqual(['started', seconds]);
+});
+
+test('a process that is killed while it starts stays down', async () => {
+  await using cluster = await start({ masters: 1 });
+  await cluster.restart('master-0/apiserver');
+  const seen = follow(cluster, 'master-0/apiserver');
+  await cluster.kill('master-0/apiserver');
+  await cluster.sleep(10_000);
+  expect(seen).toEqual([]);
+});
+
+test('an API server without the store is restarted by its liveness probe, and exits until it finds the store', async () => {
+  await using cluster = await start({ masters: 1 });
+  const seen = follow(cluster, 'master-0/apiserver');
+  await cluster.pause('master-0/store', { forMs: 110_000 });
+  await cluster.sleep(140_000);
+  expect(seen.map(([what]) => what)).toEqual(['exited', 'started', 'exited', 'started']);
+  expect(seen[0][1]).toBeGreaterThanOrEqual(70);
+  expect(seen[0][1]).toBeLessThanOrEqual(80);
+  expect(seen[2][1] - seen[1][1]).toBeCloseTo(20, -0.5);
+  await cluster.ready();
+});
+
+// gRPC tries after about 1, 2.6, 5.2, 9.3, 15.8, 26.3 and 43.1 s.
+test.each([
+  ['fast', 18, 18, 19],
+  ['kubernetes', 0.1, 1, 3],
+  ['kubernetes', 19, 22, 31],
+])(
+  '%s: after %d s without its replica, an API server writes again after %d to %d s',
+  async (profile, down, min, max) => {
+    await using cluster = await start({ profile, controlPlane: [{ count: 3, replicas: 'own' }], masters: undefined });
+    const leader = await cluster.leader();
+    const master = cluster.masters().find((name) => name !== leader.name);
+    const startMs = cluster.nowMs();
+    await cluster.faults.run({ steps: [{ kill: `${master}/store`, for: `${down * 1_000}ms` }] });
+    expect(await attempt(() => cluster.apiOf(master).create(note))).toMatchObject({ type: 'done' });
+    expect(cluster.nowMs() - startMs).toBeGreaterThanOrEqual(min * 1_000);
+    expect(cluster.nowMs() - startMs).toBeLessThanOrEqual(max * 1_000);
+  },
+);
+
+/** Returns a cluster with a master that has kubelets and no leading controllers. */
+async function withKubelets() {
+  const cluster = await start({ nodes: 6 });
+  const nodesOf = await nodesByServer(cluster);
+  const { controllers: active } = (await cluster.status()).leaders;
+  const master = cluster.masters().find((name) => name !== active && nodesOf(name).length > 0);
+  return { cluster, master, nodes: nodesOf(master), api: cluster.apiOf(active) };
+}
+
+test('kubelets stay with a hung API server for 45 s, which is just within the grace period', async () => {
+  const { cluster, master, nodes, api } = await withKubelets();
+  await using _ = cluster;
+  const renewedMs = async () =>
+    Date.parse((await api.get(`lease/${nodes[0]}`, { namespace: 'kube-node-lease' })).spec.renewTime);
+  await cluster.pause(`${master}/api`);
+  const lastMs = await renewedMs();
+  // The last renewal was up to ten seconds before the pause.
+  await cluster.sleep(34_000);
+  expect(await renewedMs()).toBe(lastMs);
+  await cluster.sleep(12_000);
+  expect((await renewedMs()) - lastMs).toBeCloseTo(45_500, -3);
+  await cluster.sleep(15_000);
+  expect(await api.list('events', { fieldSelector: 'reason=NodeNotReady' })).toEqual([]);
+});
+
+test('kubelets leave a killed API server at once', async () => {
+  const { cluster, master } = await withKubelets();
+  await using _ = cluster;
+  await cluster.kill(`${master}/api`);
+  const nodesOf = await nodesByServer(cluster);
+  expect(
+    cluster
+      .masters()
+      .filter((name) => name !== master)
+      .flatMap(nodesOf),
+  ).toHaveLength(6);
+});
+
+test('kubelets stay with an API server that has lost the store, and are NotReady until it is restarted', async () => {
+  const { cluster, master, nodes, api } = await withKubelets();
+  await using _ = cluster;
+  await cluster.kill(`${master}/store`);
+  await cluster.sleep(65_000);
+  expect(await notReady(api)).toEqual(nodes);
+  await cluster.sleep(30_000);
+  expect(await notReady(api)).toEqual([]);
+});
+
+test.each([
+  [true, 1],
+  [false, 2],
+])('with fence: %s, the controllers of %i masters write after a pause', async (fence, writers) => {
+  await using cluster = await start({ fence, nodes: 1 });
+  await cluster.apply(web);
+  await cluster.settled();
+  const former = (await cluster.status()).leaders.controllers;
+  await cluster.pause(`${former}/controllers`);
+  const next = await poll(
+    cluster,
+    async () => (await cluster.status()).leaders.controllers,
+    (name) => name !== null && name !== former,
+    30_000,
+  );
+  await cluster.api.scale('deployment/web', 3);
+  await cluster.settled();
+  // Only the former leader can act now.
+  await cluster.pause(`${next}/controllers`);
+  await cluster.resume(`${former}/controllers`);
+  await cluster.api.scale('deployment/web', 4);
+  await cluster.sleep(5_000);
+  expect((await cluster.api.list('pods')).length > 3).toBe(writers === 2);
+});
