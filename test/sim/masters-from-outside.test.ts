@@ -37,7 +37,10 @@ test.each(['fast', 'kubernetes'] as const)('a new leader records an event about 
   }
   const events = await cluster.api.list('events', { namespace: 'kube-system' });
   expect(events.filter((event) => event['involvedObject'].name === 'kube-scheduler')).toMatchObject(
-    leaders.map((leader) => ({ reason: 'LeaderElection', message: `${leader} became leader` })),
+    leaders.map((leader) => ({
+      reason: 'LeaderElection',
+      message: expect.stringMatching(`^${leader}${profile === 'fast' ? '' : '_[0-9a-f-]{36}'} became leader$`),
+    })),
   );
 });
 

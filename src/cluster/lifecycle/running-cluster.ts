@@ -5,7 +5,6 @@
  */
 
 import type { Random } from '../../base/random.ts';
-import { hasShortcut } from '../../base/shortcuts.ts';
 import { EventRecorder } from '../../kubernetes/kinds/event/event-recorder.ts';
 import type { ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
 import type { StoreRef } from '../../kubernetes/protocol/store.ts';
@@ -36,6 +35,7 @@ import type { CheckedApiServer } from '../options/api-server-options.ts';
 import type { MasterOptions } from '../options/core/control-plane.ts';
 import { needed } from '../options/environment.ts';
 import { type CheckedOptions, ClusterOptionsError } from '../options/options.ts';
+import { takeoverMsOf } from '../options/timing.ts';
 import type { SavedSnapshot } from '../recovery/core/recovery-report.ts';
 import type { ClusterStatus } from '../reports/core/cluster-status.ts';
 import { CrashLoops } from '../reports/crash-loops.ts';
@@ -185,7 +185,7 @@ export class RunningCluster {
       store: this.store,
       api: this.api,
       faults: this.faults,
-      takeoverMs: hasShortcut(options.timing, 'earlyTakeover') ? 0 : options.timing.roleLeaseSeconds * 2_000,
+      takeoverMs: takeoverMsOf(options.timing),
       name: options.name,
       topology: () => launcher.topology,
       masters: () => roster.members(),

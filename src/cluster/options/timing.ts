@@ -4,7 +4,7 @@
  */
 
 import { type Check, complaint, exactFields, number } from '../../base/argument-checks.ts';
-import { allShortcuts, type ShortcutSettings } from '../../base/shortcuts.ts';
+import { allShortcuts, hasShortcut, type ShortcutSettings } from '../../base/shortcuts.ts';
 import { barrierTimeoutMs, storeWriteTimeoutMs } from '../../control-plane/apiserver/objects/limits.ts';
 import type { NodeGroupTiming } from '../../control-plane/controllers/nodeautoscaler/plan-nodes.ts';
 import type { AutoscalerTiming } from '../../control-plane/controllers/podautoscaler/reconcile.ts';
@@ -133,6 +133,8 @@ const electionMsMax = 60_000;
 const secondsMax = 3_600;
 const timeoutMsMin = 100;
 const startupMsMax = 60_000;
+/** The longest pause of the backoff of an API server, before its liveness probe ends it. */
+const reconnectMsMax = 35_000;
 /** The minimum that etcd demands. With fewer heartbeats, one or two late ones would cause an election. */
 const heartbeatsPerElection = 5;
 export const timingFields: Readonly<Record<keyof TimingOptions, Check>> = {
@@ -198,6 +200,13 @@ function problemOf(name: keyof TimingOptions, value: number, min: number, max: n
   if (Number.isSafeInteger(value) && value >= min && value <= max && value % unit === 0) return null;
   const numbers = unit === 1 ? 'an integer' : `a multiple of ${unit}`;
   return `timing.${name} must be ${numbers} from ${min} to ${max}, not ${String(value)}`;
+}
+
+/** Returns how much longer than a new cluster one that has had a fault may take until its controllers run. */
+export function takeoverMsOf(timing: TimingProfile): number {
+  const leaseMs = hasShortcut(timing, 'earlyTakeover') ? 0 : timing.roleLeaseSeconds * 2_000;
+  const reconnectMs = hasShortcut(timing, 'instantReconnect') ? 0 : reconnectMsMax;
+  return reconnectMs + (timing.startupMs ?? 0) + leaseMs;
 }
 
 /** Adds the given settings of Raft, or returns why they do not fit together. */

@@ -58,7 +58,7 @@ export interface StatusSources {
   readonly api: ApiClient;
   readonly faults: Faults;
   readonly topology: () => Topology;
-  /** How long it can take until the Lease of a former leader of the controllers has expired. */
+  /** How long it can take until API servers have reconnected, and the Lease of a former leader has expired. */
   readonly takeoverMs: number;
   /** The name of the cluster. */
   readonly name: string;

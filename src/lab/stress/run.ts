@@ -10,7 +10,7 @@ import type { FaultReport } from '../../cluster/faults/core/report.ts';
 import { isOutageForced } from '../../cluster/faults/forced-outage.ts';
 import { prepareOutputFile } from '../../platform/io/output-file.ts';
 import { ConvergenceCheck } from '../checks/convergence-check.ts';
-import { Excuses, recoveryMs } from '../checks/core/excuses.ts';
+import { Excuses, recoveryOf } from '../checks/core/excuses.ts';
 import { oneLeaderATerm } from '../checks/core/invariants/built-in.ts';
 import { each, type Invariant, never } from '../checks/core/invariants/operators.ts';
 import { schedulerOf } from '../checks/invariants/clock.ts';
@@ -159,7 +159,7 @@ export class StressRun {
     const report = await this.#finish(working, failing);
     progress.unsubscribe();
     const injected = typeof faults === 'function' ? null : ((report as FaultReport | undefined)?.faults ?? []);
-    const excuses = new Excuses(injected, recoveryMs(cluster.inspection.options.timing));
+    const excuses = new Excuses(injected, recoveryOf(cluster.inspection.options.timing));
     for (const workload of this.#workloads) {
       workload.excuses = excuses;
       if (!this.#hasEnded) this.#add(...(await workload.results()));

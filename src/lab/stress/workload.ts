@@ -62,7 +62,7 @@ export abstract class Workload {
   /** The downtime. Set when the clients start. */
   gap: LongestGap | null = null;
   /** What the faults of the run excuse. Set when they have ended. */
-  excuses = new Excuses(null, 0);
+  excuses = new Excuses(null, () => 0);
   readonly #context: WorkloadContext;
   readonly #invariants: WorkloadInvariant[] = [];
   readonly #random: readonly Random[];

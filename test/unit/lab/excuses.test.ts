@@ -13,7 +13,7 @@ function fault(name: string, target: string, fromMs = 1_000, more: object = {}) 
   return { step: 0, fault: name, targets: [target], fromMs, untilMs: fromMs + 1_000, prevented: null, ...more };
 }
 
-const excusesOf = (...faults: object[]) => new Excuses(faults, recoveryMs);
+const excusesOf = (...faults: object[]) => new Excuses(faults, () => recoveryMs);
 
 test.each([
   ['kill', 'node-0', 'endedContainers', true],

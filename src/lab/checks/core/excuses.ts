@@ -1,5 +1,6 @@
 /** Finds the fault that excuses an operation: a kind with that effect, on that member, overlapping the operation. */
 
+import { hasShortcut, type ShortcutSettings } from '../../../base/shortcuts.ts';
 import { type FaultEffect, faultEffects, nodeParts } from '../../../cluster/faults/core/effects.ts';
 import { faultKinds } from '../../../cluster/faults/core/kinds.ts';
 import type { InjectedFault } from '../../../cluster/faults/core/report.ts';
@@ -26,6 +27,12 @@ export interface Dependencies {
   readonly controller?: string;
 }
 
+interface RecoveryTiming extends ShortcutSettings {
+  readonly roleLeaseSeconds: number;
+  readonly writeTimeoutMs: number;
+  readonly startupMs?: number;
+}
+
 /** A cluster needs time to recover from these effects after the fault has ended. */
 const lingering: ReadonlySet<FaultEffect> = new Set([
   'nodeOutage',
@@ -42,10 +49,10 @@ export class Excuses {
   /** False if a function has injected the faults. Then a failure that a fault might explain is undecided. */
   readonly areKnown: boolean;
   readonly #faults: readonly InjectedFault[];
-  readonly #recoveryMs: number;
+  readonly #recoveryMs: (fault: Interval) => number;
 
-  /** `faults` are in the order in which they began. `recoveryMs` is the time that a cluster gets to recover. */
-  constructor(faults: readonly InjectedFault[] | null, recoveryMs: number) {
+  /** `faults` are in the order in which they began. `recoveryMs` returns the time that a cluster gets to recover. */
+  constructor(faults: readonly InjectedFault[] | null, recoveryMs: (fault: Interval) => number) {
     this.areKnown = faults !== null;
     this.#faults = faults ?? [];
     this.#recoveryMs = recoveryMs;
@@ -65,19 +72,27 @@ export class Excuses {
   #endOf(effect: FaultEffect, fault: InjectedFault): number {
     if (effect === 'otherVersion') return Infinity;
     if (!lingering.has(effect)) return healedMs(fault);
-    let endMs = healedMs(fault) + this.#recoveryMs;
+    let endMs = healedMs(fault) + this.#recoveryMs(fault);
     // Recovery waits for the control plane.
     for (const other of this.#faults) {
       if (other.fromMs <= endMs && targetWith('lag', other, {}) !== undefined)
-        endMs = Math.max(endMs, healedMs(other) + this.#recoveryMs);
+        endMs = Math.max(endMs, healedMs(other) + this.#recoveryMs(other));
     }
     return endMs;
   }
 }
 
-/** Returns the time in which roles fail over, requests time out, and a new pod passes its first probe. */
-export function recoveryMs(timing: { readonly roleLeaseSeconds: number; readonly writeTimeoutMs: number }): number {
-  return Math.max(timing.roleLeaseSeconds * 1_000, timing.writeTimeoutMs) + 1_000;
+/**
+ * Returns the time in which processes start, roles fail over, requests time out, and a new pod passes its first probe.
+ */
+function recoveryMs({ roleLeaseSeconds, writeTimeoutMs, startupMs = 0 }: RecoveryTiming): number {
+  return startupMs + Math.max(roleLeaseSeconds * 1_000, writeTimeoutMs) + 1_000;
+}
+
+/** Returns the time that a cluster gets to recover from a fault. A backoff can take about as long as the fault did. */
+export function recoveryOf(timing: RecoveryTiming): (fault: Interval) => number {
+  const hasBackoff = !hasShortcut(timing, 'instantReconnect');
+  return ({ fromMs, untilMs }) => recoveryMs(timing) + (hasBackoff ? untilMs - fromMs + 1_000 : 0);
 }
 
 export function overlapping({ fromMs, untilMs }: Interval): (other: Interval) => boolean {

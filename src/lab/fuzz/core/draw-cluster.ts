@@ -17,7 +17,14 @@ const chance = 0.15;
 /** With the times of Kubernetes, a run would be over before its first failover. */
 const withoutShortcuts = {
   profile: 'kubernetes',
-  timing: { heartbeatMs: 40, electionTimeoutMs: 200, roleLeaseSeconds: 2, nodeGraceMs: 20_000, evictionSeconds: 2 },
+  timing: {
+    heartbeatMs: 40,
+    electionTimeoutMs: 200,
+    roleLeaseSeconds: 2,
+    nodeGraceMs: 20_000,
+    evictionSeconds: 2,
+    startupMs: 300,
+  },
 };
 const controlPlanes: readonly (readonly MasterGroup[])[] = [
   [{ count: 3, replicas: 'own' }],

@@ -1,7 +1,7 @@
 /** With the profile `kubernetes`, the parts of a master are processes, and their clients have connections to them. */
 import { expect, test } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
-import { attempt, poll } from '../../../../src/lab/common/attempt.ts';
+import { poll } from '../../../../src/lab/common/attempt.ts';
 import { web } from '../lab/web.ts';
 
 const controllers = ['deployment', 'replicaset', 'serviceaccount', 'node', 'node-lifecycle'].map(
@@ -9,7 +9,7 @@ const controllers = ['deployment', 'replicaset', 'serviceaccount', 'node', 'node
 );
 const start = (options = {}) =>
   Cluster.start({ masters: 3, nodes: 0, profile: 'kubernetes', controllers, simulated: { seed: 1 }, ...options });
-const note = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { generateName: 'note-' } };
+const note = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'note' } };
 const holderOf = async (cluster, name) =>
   (await cluster.api.get(`lease/${name}`, { namespace: 'kube-system' })).spec.holderIdentity;
 
@@ -123,7 +123,7 @@ test.each([
     const master = cluster.masters().find((name) => name !== leader.name);
     const startMs = cluster.nowMs();
     await cluster.faults.run({ steps: [{ kill: `${master}/store`, for: `${down * 1_000}ms` }] });
-    expect(await attempt(() => cluster.apiOf(master).create(note))).toMatchObject({ type: 'done' });
+    await cluster.apiOf(master).create(note);
     expect(cluster.nowMs() - startMs).toBeGreaterThanOrEqual(min * 1_000);
     expect(cluster.nowMs() - startMs).toBeLessThanOrEqual(max * 1_000);
   },
@@ -151,7 +151,7 @@ test('kubelets stay with a hung API server for 45 s, which is just within the gr
   await cluster.sleep(12_000);
   expect((await renewedMs()) - lastMs).toBeCloseTo(45_500, -3);
   await cluster.sleep(15_000);
-  expect(await api.list('events', { fieldSelector: 'reason=NodeNotReady' })).toEqual([]);
+  expect((await api.list('events')).map(({ reason }) => reason)).not.toContain('NodeNotReady');
 });
 
 test('kubelets leave a killed API server at once', async () => {
@@ -173,6 +173,7 @@ test('kubelets stay with an API server that has lost the store, and are NotReady
   await cluster.kill(`${master}/store`);
   await cluster.sleep(65_000);
   expect(await notReady(api)).toEqual(nodes);
+  expect((await api.list('events')).map(({ reason }) => reason)).toContain('NodeNotReady');
   await cluster.sleep(30_000);
   expect(await notReady(api)).toEqual([]);
 });
