@@ -235,4 +235,4 @@ const hint = clientNodeHint(process.versions.node);
 if (hint !== null) process.stderr.write(`threemaster: ${hint}\n`);
 
 export { deleteKey, isAbsent, putKey, readKey, valueIs } from './cluster/api/transaction-parts.ts';
-export type { MemberRestartOptions } from './cluster/lifecycle/running-cluster.ts';
+export type { MemberRestartOptions } from './cluster/lifecycle/graceful-stop.ts';

@@ -138,6 +138,8 @@ function asked(state: ApiServerState, input: ApiServerInput & { readonly type: '
       return requests.call(request, body.request, timeoutMs);
     case 'readiness':
       return [{ type: 'reply', request, body: readinessOf(environment) }];
+    case 'shutDown':
+      return state.upkeep.beginShutdown((remainingMs) => ({ type: 'reply', request, body: { remainingMs } }));
     case 'recall':
       return [{ type: 'reply', request, body: environment.memory.recall(body.request) }];
   }

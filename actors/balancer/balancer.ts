@@ -30,6 +30,10 @@ export const balancerActor: Actor<BalancerArgs, BalancerProtocol, BalancerEvents
 
   const stop$ = inputs$.pipe(ofType('stop'));
   const chosen$ = args$.pipe(switchMap(({ masters }) => readyMasters.follow$(masters)));
+  const named$ = args$.pipe(
+    map(({ masters }) => masters.map(({ name, gateway, apiServer }) => [name, [gateway, apiServer]] as const)),
+    map((actors) => relay({ type: 'backends', actors: Object.fromEntries(actors) })),
+  );
   const joined$ = relayEvents$.pipe(
     mergeMap((event) => (event.type === 'accepted' ? readyMasters.join$(event.connection, stop$) : [])),
   );
@@ -48,7 +52,7 @@ export const balancerActor: Actor<BalancerArgs, BalancerProtocol, BalancerEvents
   );
   const { host, port, also } = args;
   const listen = relay({ type: 'listen', host, port, ...(also === undefined ? {} : { also }) });
-  return concat(of(listen), merge(complaints$, answered$, routed$, joined$, chosen$, draining$, drained$));
+  return concat(of(listen), merge(named$, complaints$, answered$, routed$, joined$, chosen$, draining$, drained$));
 };
 
 function listeningOf(event: RelayEvent): readonly (GatewayAddress | ListenFailure)[] {

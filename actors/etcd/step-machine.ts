@@ -158,7 +158,7 @@ function happened(state: EtcdState, event: GrpcEvent, atMs: WallMs): readonly Ef
       if (state.store.isLearner && event.method !== snapshotMethod) return [finish(event.call, failures.notForLearner)];
       return state.streams.opened(event, { ...event.credentials, atMs });
     case 'requested':
-      return servePage(state.store, event.request, readPage(event.method, event.target));
+      return servePage(state.store, event.request, readPage(event.method, event.target, state.store.isLearner));
     case 'received':
       return state.streams.get(event.call)?.received(event.bytes) ?? [];
     case 'written':

@@ -1,7 +1,9 @@
 /**
  * The gateway actor. It serves HTTPS for one master: it passes requests on to the API server and returns the responses.
+ * To clients, the two are one process, so the gateway refuses connections while its API server is down.
  */
 
+import type { Random } from '../../src/base/random.ts';
 import { errorResponse } from '../../src/control-plane/apiserver/objects/calls/handler-result.ts';
 import { bodyBytesMax } from '../../src/control-plane/apiserver/objects/limits.ts';
 import type { StatusError } from '../../src/kubernetes/api/status.ts';
@@ -19,7 +21,10 @@ import { Requests } from './requests.ts';
 
 interface GatewayState {
   readonly args: GatewayArgs;
+  readonly random: Random;
   address: GatewayAddress | ListenFailure | null;
+  listener: 'opening' | 'open' | 'closed' | 'draining';
+  isServerDown: boolean;
   /** Requests for the gateway's address that arrived before the address was known. */
   readonly waiting: number[];
   readonly exchanges: Exchanges;
@@ -36,11 +41,14 @@ type GatewayInput = Input<GatewayProtocol, GatewayEvents, GatewayArgs>;
 
 export const gatewayMachine: StepMachine<GatewayArgs, GatewayState, GatewayProtocol, GatewayEvents> = { init, step };
 
-function init(args: GatewayArgs, { self }: ActorContext): GatewayState {
+function init(args: GatewayArgs, { self, random }: ActorContext): GatewayState {
   const exchanges = new Exchanges();
   return {
     args,
+    random,
     address: null,
+    listener: 'opening',
+    isServerDown: false,
     waiting: [],
     exchanges,
     requests: new Requests(args.apiServer, exchanges),
@@ -50,10 +58,11 @@ function init(args: GatewayArgs, { self }: ActorContext): GatewayState {
 
 function step(state: GatewayState, input: GatewayInput): readonly Effect[] {
   switch (input.type) {
-    case 'started': {
-      const { host, port, certificate, key, authority } = state.args;
-      return [http({ type: 'listen', host, port, certificate, key, authority, bodyBytesMax })];
-    }
+    case 'started':
+      return [listen(state), { type: 'watch', path: state.args.apiServer }];
+    case 'watched':
+      if (input.status !== 'unresponsive') state.isServerDown = input.status === 'terminated';
+      return followServer(state);
     case 'io':
       return onListener(state, input.event);
     case 'ask':
@@ -66,6 +75,8 @@ function step(state: GatewayState, input: GatewayInput): readonly Effect[] {
     case 'ended':
       return state.exchanges.take(input);
     case 'stop':
+      if (state.listener === 'closed') return [{ type: 'stop' }];
+      state.listener = 'draining';
       // As in kube-apiserver, calls are still answered, and watches are ended. Their clients continue at another
       // master.
       return [...state.requests.endStreams(), ...state.connections.endStreams(), http({ type: 'drain' })];
@@ -74,18 +85,37 @@ function step(state: GatewayState, input: GatewayInput): readonly Effect[] {
   }
 }
 
+/** Keeps the port that the gateway had before. */
+function listen({ args, address }: GatewayState): Effect {
+  const { host, certificate, key, authority } = args;
+  const { port } = address === null || 'failure' in address ? args : address;
+  return http({ type: 'listen', host, port, certificate, key, authority, bodyBytesMax });
+}
+
+/** Closes the listener when the API server has ended, and opens it when the API server runs again. */
+function followServer(state: GatewayState): readonly Effect[] {
+  if (state.listener !== (state.isServerDown ? 'open' : 'closed')) return [];
+  state.listener = state.isServerDown ? 'closed' : 'opening';
+  return [state.isServerDown ? http({ type: 'unlisten' }) : listen(state)];
+}
+
+function mayGoAway({ args: { goawayChance = 0 }, random }: GatewayState, exchange: number): readonly Effect[] {
+  return goawayChance > 0 && random.chance(goawayChance) ? [http({ type: 'goaway', exchange })] : [];
+}
+
 function onListener(state: GatewayState, event: ListenerEvent): readonly Effect[] {
   const { requests, connections } = state;
   switch (event.type) {
     case 'listening':
-      return responseAddress(state, { host: event.host, port: event.port });
+      if (state.listener === 'opening') state.listener = 'open';
+      return [...responseAddress(state, { host: event.host, port: event.port }), ...followServer(state)];
     case 'failed':
       return [
         { type: 'log', level: 'error', message: 'the gateway cannot listen', fields: { error: event.message } },
         ...responseAddress(state, { failure: event.message }),
       ];
     case 'request':
-      return requests.open(event.exchange, event.request);
+      return [...mayGoAway(state, event.exchange), ...requests.open(event.exchange, event.request)];
     case 'upgrade':
       return connections.open(event.exchange, event.request);
     case 'forward':

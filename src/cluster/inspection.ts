@@ -79,6 +79,8 @@ export interface Inspection extends ClusterView {
   isClientPaused(): boolean;
   /** Forks a cluster whose messages an inspector has changed. `inspector` must change them in the same way. */
   fork(inspector: Inspector): Promise<Cluster>;
+  /** Lets the API servers fail `/readyz`, and resolves when their shutdown delay is over. */
+  announceShutdown(): Promise<void>;
   /** Closes the port of the API, until `restartApiServers` opens another one. The data stay. */
   stopServing(): Promise<void>;
   /** Resolves when clients can connect at the new port. Rejects with ClusterOptionsError for invalid settings. */
@@ -144,6 +146,7 @@ export function inspectCluster(
     whenRunning: () => client.whenRunning(),
     isClientPaused: () => client.isPaused,
     fork: async (inspector) => wrap(await forkCluster(running, {}, inspector)),
+    announceShutdown: () => running.graceful.announce([...launcher.topology.threads.values()]),
     stopServing: () => launcher.killActors(balancerPath, [balancerPath]),
     restartApiServers: (serving) => running.services('a port').restartApiServers(running, serving),
     abort: () => fabric.close(),

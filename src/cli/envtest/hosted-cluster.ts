@@ -35,6 +35,7 @@ export class HostedCluster {
   #server: ProgramChannel | undefined;
   #registered: Promise<Registered | null> = Promise.resolve(null);
   #hasServed = false;
+  #hasShutdownDelay = false;
   /** Exists while the successor waits for its launch. */
   #succession: AbortController | null = null;
 
@@ -89,6 +90,8 @@ export class HostedCluster {
           visitor.send({ type: 'failed', message: text });
         });
       case 'end':
+        if (this.#hasShutdownDelay && visitor === this.#server)
+          await (await this.#cluster).inspection.announceShutdown();
         await this.#withdraw();
         return visitor.send({ type: 'ended' });
     }
@@ -143,6 +146,7 @@ export class HostedCluster {
     }
     await cluster.inspection.restartApiServers({ port: request.port, apiServer });
     visitor.send({ type: 'serving' });
+    this.#hasShutdownDelay = request.serving.shutdownDelayMs !== undefined;
     this.#registered = this.#register(cluster);
     if (!this.#hasServed) {
       this.#succession = new AbortController();

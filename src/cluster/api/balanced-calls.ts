@@ -1,24 +1,49 @@
-/** Sends requests and watches to the API server that the load balancer chooses, as if each had a new connection. */
-import { defer, switchMap } from 'rxjs';
+/** Sends requests and watches to the API server that the load balancer has chosen for their connection. */
+import { defer, filter, switchMap, take, takeUntil } from 'rxjs';
 import { type ActorPath, actorAt, type Protocol } from '../../runtime/actor/protocol.ts';
 import { Deadline, type WaitClock } from '../../waiting/deadline.ts';
+import type { Bridge } from '../fabric/bridge.ts';
 import type { ActorCalls } from '../fabric/client-bridge.ts';
 import { apiServerPath, balancerPath } from '../topology/names.ts';
+import type { KeptConnection, KeptConnections } from './kept-connections.ts';
 
 /** The address of all API servers. No actor has it, so a request that the balancer does not pass on is refused. */
 export const balancedAddress = apiServerPath(balancerPath);
 
 const connectTimeoutMs = 5_000;
 
-export function balancedCalls(calls: ActorCalls, clock: WaitClock): ActorCalls {
-  const connect = async <P extends Protocol>(to: ActorPath<P>, timeoutMs = Infinity): Promise<ActorPath<P>> => {
-    const outcome = await calls.ask(
-      balancerPath,
-      { type: 'route', request: null },
-      Math.min(timeoutMs, connectTimeoutMs),
-    );
+/** `bridge` tells when an API server ends, which closes its connections. */
+export function balancedCalls(
+  calls: ActorCalls,
+  clock: WaitClock,
+  kept: KeptConnections,
+  bridge: Pick<Bridge, 'watch'>,
+): ActorCalls {
+  const watched = new Set<string>();
+  const watch = (server: string): void => {
+    if (kept.isEmpty || watched.has(server)) return;
+    watched.add(server);
+    const ended$ = bridge.watch(server).pipe(filter(({ status }) => status === 'terminated'));
+    ended$.pipe(take(1), takeUntil(calls.closed$)).subscribe(() => {
+      watched.delete(server);
+      kept.noteEnd(server);
+    });
+  };
+  const connect = async <P extends Protocol>(
+    to: ActorPath<P>,
+    connection: KeptConnection,
+    timeoutMs: number,
+  ): Promise<ActorPath<P>> => {
+    if (connection.server !== null) return actorAt(connection.server);
+    const limitMs = Math.min(timeoutMs, connectTimeoutMs);
+    const outcome = await calls.ask(balancerPath, { type: 'route', request: null }, limitMs);
     const master = outcome.type === 'reply' ? outcome.reply.master : null;
-    return master === null ? to : actorAt(apiServerPath(master));
+    if (master === null) return to;
+    const server = apiServerPath(master);
+    connection.server = server;
+    connection.heardAtMs = clock.monotonicMs();
+    watch(server);
+    return actorAt(server);
   };
   return {
     get isClosed() {
@@ -27,9 +52,21 @@ export function balancedCalls(calls: ActorCalls, clock: WaitClock): ActorCalls {
     closed$: calls.closed$,
     async ask(to, body, timeoutMs) {
       const deadline = new Deadline(clock, timeoutMs);
-      const server = await connect(to, timeoutMs);
-      return calls.ask(server, body, Math.max(1, Math.ceil(deadline.remainingMs)));
+      const connection = kept.next();
+      for (let wasOpen = connection.server !== null; ; wasOpen = false) {
+        const server = await connect(to, connection, Math.max(1, Math.ceil(deadline.remainingMs)));
+        const outcome = await calls.ask(server, body, Math.max(1, Math.ceil(deadline.remainingMs)));
+        if (outcome.type === 'reply') kept.noteReply(connection, clock.monotonicMs());
+        else if (!outcome.failure.definite) kept.noteSilence(connection, clock.monotonicMs());
+        else {
+          connection.server = null;
+          // HTTP/2 tells the client that the server has not taken the request, so it uses a new connection.
+          if (wasOpen) continue;
+        }
+        return outcome;
+      }
     },
-    stream: (to, body) => defer(() => connect(to)).pipe(switchMap((server) => calls.stream(server, body))),
+    stream: (to, body) =>
+      defer(() => connect(to, kept.next(), Infinity)).pipe(switchMap((server) => calls.stream(server, body))),
   };
 }

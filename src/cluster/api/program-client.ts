@@ -9,9 +9,11 @@ import type { ClientOptions } from '../fabric/client-bridge.ts';
 import { ClientBridge } from '../fabric/client-bridge.ts';
 import type { ClientLinks } from '../fabric/client-links.ts';
 import type { Fabric } from '../fabric/fabric.ts';
+import type { CheckedOptions } from '../options/options.ts';
 import { apiServerPath, storePath } from '../topology/names.ts';
 import { ApiClient, type ApiClientParts } from './api-client.ts';
 import { balancedAddress, balancedCalls } from './balanced-calls.ts';
+import { KeptConnections } from './kept-connections.ts';
 
 export interface ProgramClientParts {
   readonly bridge: Bridge;
@@ -20,8 +22,7 @@ export interface ProgramClientParts {
   /** Return the paths of the servers that accept connections, the preferred one first. */
   readonly replicas: () => readonly StoreRef[];
   readonly apiServers: () => readonly ApiServerRef[];
-  /** A load balancer chooses among the API servers. */
-  readonly isBalanced: boolean;
+  readonly settings: Pick<CheckedOptions, 'loadBalancer' | 'apiServer'>;
 }
 
 export class ProgramClient {
@@ -32,16 +33,18 @@ export class ProgramClient {
   readonly #bridge: ClientBridge;
   readonly #fabric: Fabric;
 
-  constructor(
-    { bridge, fabric, random, replicas, apiServers, isBalanced }: ProgramClientParts,
-    options: ClientOptions,
-  ) {
+  constructor({ bridge, fabric, random, replicas, apiServers, settings }: ProgramClientParts, options: ClientOptions) {
     this.#bridge = new ClientBridge(bridge, fabric, options);
     this.#fabric = fabric;
     this.parts = { bridge: this.#bridge, fabric, random };
     this.store = new StoreClient(this.#bridge, fabric, () => this.#bridge.usable(replicas()));
-    this.api = isBalanced
-      ? new ApiClient({ ...this.parts, bridge: balancedCalls(this.#bridge, fabric) }, () => [balancedAddress])
+    const { loadBalancer, apiServer } = settings;
+    const kept =
+      loadBalancer && new KeptConnections(loadBalancer.connections, apiServer.flags.goawayChance ?? 0, random);
+    this.api = kept
+      ? new ApiClient({ ...this.parts, bridge: balancedCalls(this.#bridge, fabric, kept, bridge) }, () => [
+          balancedAddress,
+        ])
       : new ApiClient(this.parts, () => this.#bridge.usable(apiServers()));
   }
 

@@ -8,7 +8,7 @@ import type { ClusterEvent } from '../events.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import type { MemberList } from '../topology/member-list.ts';
 import { storePath } from '../topology/names.ts';
-import { findTarget, type MemberTarget, pathsOfTarget, pathsOn } from '../topology/targets.ts';
+import { findTarget, frontsOf, type MemberTarget, pathsOfTarget, pathsOn } from '../topology/targets.ts';
 import { homesOf, membersOf } from '../topology/topology.ts';
 import { ChildFaults } from './child-faults.ts';
 import type { ClientLinks } from './client-links.ts';
@@ -16,6 +16,7 @@ import type { Fabric } from './fabric.ts';
 import type { Launcher } from './launcher.ts';
 import { resolveRule } from './link-ends.ts';
 import { checkGroups, partitionRules } from './partitions.ts';
+import { pauseTargets, resumeTargets } from './pauses.ts';
 import { type Slowness, type SlownessOptions, slowdown } from './slowdown.ts';
 
 /** The name for pausing all members together, as if their machine were suspended. */
@@ -118,6 +119,7 @@ export class Faults {
     this.#assertReplica(name);
     const target = this.target(name);
     this.#emit({ type: 'killed', wallMs: this.#fabric.wallMs(), name });
+    if (this.#paused.has(name)) await resumeTargets(this.#fabric, this.#launcher, this.#frontsOf(name));
     for (const actor of this.residentsOf(name)) await this.kill(actor);
     if (target.type === 'actors') {
       await this.#launcher.killActors(target.thread.name, target.paths);
@@ -138,12 +140,9 @@ export class Faults {
     this.#assertReplica(name);
     const target = this.target(name);
     for (const actor of this.residentsOf(name)) await this.pause(actor);
-    this.#paused.set(name, [...(this.#paused.get(name) ?? []), target]);
-    if (target.type === 'actors') {
-      await this.#launcher.suspendActors(target.thread.name, target.paths);
-    } else {
-      for (const thread of target.threads) this.#fabric.pauseThread(thread.name);
-    }
+    const targets = [...this.#frontsOf(name), target];
+    this.#paused.set(name, [...(this.#paused.get(name) ?? []), ...targets]);
+    await pauseTargets(this.#fabric, this.#launcher, targets);
     const remote = this.children.elsewhere(target).map((path) => ({ type: 'pause', path }) as const);
     if (remote.length > 0) await this.children.hold(name, remote);
     this.#emit({ type: 'paused', wallMs: this.#fabric.wallMs(), name });
@@ -174,11 +173,12 @@ export class Faults {
     this.#paused.delete(name);
     await this.children.resume(name);
     await this.#endSlowness(name);
-    for (const target of targets) {
-      if (target.type === 'actors') await this.#launcher.resumeActors(target.thread.name, target.paths);
-      else for (const thread of target.threads) this.#fabric.resumeThread(thread.name);
-    }
+    await resumeTargets(this.#fabric, this.#launcher, targets);
     this.#emit({ type: 'resumed', wallMs: this.#fabric.wallMs(), name });
+  }
+
+  #frontsOf(name: string): readonly MemberTarget[] {
+    return frontsOf(this.#launcher.topology, this.partsOf(name));
   }
 
   /** Makes a member slow until `resume`. Replaces an earlier slowness. */
@@ -253,6 +253,7 @@ export class Faults {
     if (this.children.isChild(name)) return this.children.restart(name, stop !== undefined);
     this.#assertReplica(name);
     const target = this.target(name);
+    if (this.#paused.has(name)) await resumeTargets(this.#fabric, this.#launcher, this.#frontsOf(name));
     if (stop !== undefined) await stop();
     await this.children.release([name, ...this.partsOf(name)]);
     if (target.type === 'actors') {

@@ -29,15 +29,17 @@ export class HeldMembers {
     for (const path of former.#doubted) this.#doubted.add(path);
   }
 
-  /** Kills a member or part until `endKill`. Throws if it is down already for another reason. */
-  async kill(name: string): Promise<void> {
+  /** Kills a member or part until `endKill`, after `stop`. Throws if it is down already for another reason. */
+  async kill(name: string, stop?: (name: string) => Promise<void>): Promise<void> {
     const isOurs = this.#killed.some((held) => this.#covers(held, name));
     const parts = this.#faults.partsOf(name).length;
     if (!isOurs && parts > 0 && this.#faults.downParts(name).length === parts) {
       throw new Error(`${name} is already down`);
     }
     this.#killed.push(name);
-    if (!isOurs) await this.#faults.kill(name);
+    if (isOurs) return;
+    if (stop !== undefined) await stop(name);
+    await this.#faults.kill(name);
   }
 
   /** Restarts a member or part, except for parts that another kill still holds. */

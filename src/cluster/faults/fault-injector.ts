@@ -46,6 +46,8 @@ export interface InjectorSources {
   readonly masters: Pick<Masters, 'add' | 'remove' | 'setVersion' | 'optionsOf'>;
   /** Resolves with the members. If leaders are needed, waits up to a time limit for an election. */
   readonly membership: (needs: Needs) => Promise<Membership>;
+  /** Ends the actors of a master as on SIGTERM. */
+  readonly stopGracefully: (name: string) => Promise<void>;
   /** Compacts the store up to its newest revision. */
   readonly compact: () => Promise<unknown>;
   /** Deletes some pods, and resolves with their names. */
@@ -162,7 +164,8 @@ export class FaultInjector {
       case 'upgrade': {
         const targets = await this.#choose(action.targets, random);
         for (const name of targets) await masters.setVersion(name, action.version);
-        return { targets, heal: await this.#all(targets.map((name) => () => this.#kill(name))) };
+        const stop = action.graceful && this.#sources.stopGracefully;
+        return { targets, heal: await this.#all(targets.map((name) => () => this.#kill(name, stop))) };
       }
       case 'addMasters': {
         const targets: string[] = [];
@@ -192,9 +195,9 @@ export class FaultInjector {
     return ({ faults }) => faults.children.end(holds);
   }
 
-  async #kill(name: string): Promise<Heal> {
+  async #kill(name: string, stop?: InjectorSources['stopGracefully']): Promise<Heal> {
     if (this.#world.faults.children.isChild(name)) return this.#holdChild('kill', name);
-    await this.#world.held.kill(name);
+    await this.#world.held.kill(name, stop);
     return ({ held }) => held.endKill(name);
   }
 

@@ -54,6 +54,7 @@ export interface FaultPlanSources {
   readonly sites: () => ReadonlyMap<string, readonly string[]>;
   readonly status: StatusReader;
   readonly masters: InjectorSources['masters'];
+  readonly stopGracefully: InjectorSources['stopGracefully'];
   readonly members: () => readonly string[];
   readonly nodes: () => readonly string[];
   readonly events$: Observable<ClusterEvent>;

@@ -32,7 +32,6 @@ import { NodeGroups } from '../membership/node-groups.ts';
 import { Nodes } from '../membership/nodes.ts';
 import { Refusals } from '../membership/refusals.ts';
 import type { CheckedApiServer } from '../options/api-server-options.ts';
-import type { MasterOptions } from '../options/core/control-plane.ts';
 import { needed } from '../options/environment.ts';
 import { type CheckedOptions, ClusterOptionsError } from '../options/options.ts';
 import { takeoverMsOf } from '../options/timing.ts';
@@ -49,6 +48,7 @@ import type { MasterDesign } from '../topology/masters.ts';
 import type { MemberList } from '../topology/member-list.ts';
 import { apiServerPath, storePath } from '../topology/names.ts';
 import { isSharedThread, type ThreadDesign, type Topology } from '../topology/topology.ts';
+import { GracefulStops, type MemberRestartOptions } from './graceful-stop.ts';
 import type { Listeners } from './listeners.ts';
 import type { MachineServices, Platform } from './platform.ts';
 import { ReplayProgress } from './replay-progress.ts';
@@ -85,19 +85,12 @@ export interface ClusterParts {
   readonly cleanUp: () => Promise<void>;
 }
 
-export interface MemberRestartOptions extends Pick<MasterOptions, 'emulatedVersion'> {
-  /**
-   * Shuts the components down gracefully, as on SIGTERM: they finish in-flight requests, and the store leader transfers
-   * leadership.
-   */
-  readonly graceful?: boolean;
-}
-
 export class RunningCluster {
   readonly parts: ClusterParts;
   readonly reports: Reports;
   readonly deadLetters: DeadLetterLog;
   readonly faults: Faults;
+  readonly graceful: GracefulStops;
   /** The clients with which the cluster looks after itself. They avoid the masters that have a fault. */
   readonly store: StoreClient;
   readonly api: ApiClient;
@@ -157,13 +150,19 @@ export class RunningCluster {
       events$: this.reports.events$,
       end: (threads) => this.#endThreads(threads),
     });
+    this.graceful = new GracefulStops({
+      ...parts,
+      faults: this.faults,
+      handOver: (master) => this.masters.handOver(master),
+      endThreads: (threads) => this.#endThreads(threads),
+    });
     this.masters = new Masters({
       ...parts,
       store: this.store,
       status: this.status,
       design: parts.designMaster,
       hasReplicas: options.etcd === null,
-      end: (threads) => this.#endThreads(threads),
+      end: (threads) => this.graceful.end(threads),
       emit: (event) => this.reports.emit(event),
       warn: (message, fields) => this.reports.log('masters', 'warn', message, fields),
     });
@@ -206,8 +205,7 @@ export class RunningCluster {
     const isListening = (path: string): boolean => launcher.isListening(path);
     const replicas = () => someOrAll(roster.withPart('store').map(storePath), isListening);
     const apiServers = () => roster.withPart('apiserver').map(apiServerPath).filter(isListening);
-    const isBalanced = this.parts.options.loadBalancer !== null;
-    return new ProgramClient({ bridge, fabric, random, replicas, apiServers, isBalanced }, options);
+    return new ProgramClient({ bridge, fabric, random, replicas, apiServers, settings: this.parts.options }, options);
   }
 
   /**
@@ -245,6 +243,7 @@ export class RunningCluster {
       faults: this.faults,
       status: this.status,
       masters: this.masters,
+      stopGracefully: (name) => this.graceful.stop(name),
       members: () => roster.members(),
       nodes: () => this.nodes.names(),
       events$: this.reports.events$,
@@ -354,16 +353,7 @@ export class RunningCluster {
   /** See Cluster.restart. */
   async restart(name: string, { emulatedVersion, graceful = false }: MemberRestartOptions): Promise<void> {
     if (emulatedVersion !== undefined) await this.masters.setVersion(name, emulatedVersion);
-    await this.faults.restart(name, graceful ? () => this.#stopGracefully(name) : undefined);
-  }
-
-  async #stopGracefully(name: string): Promise<void> {
-    const paths = new Set(this.faults.partsOf(name));
-    if (paths.has(storePath(memberOf(name)))) await this.masters.handOver(memberOf(name));
-    const threads = [...this.parts.launcher.topology.threads.values()];
-    await this.#endThreads(
-      threads.map((each) => ({ ...each, actors: each.actors.filter(({ path }) => paths.has(path)) })),
-    );
+    await (graceful ? this.graceful : this.faults).restart(name);
   }
 
   /** See Cluster.status. */

@@ -6,6 +6,7 @@ import {
   complaint,
   exactFields,
   listOf,
+  numberWithin,
   oneOf,
   recordOf,
   secret,
@@ -98,6 +99,8 @@ const fields: Readonly<Record<keyof ApiServerOptions, Check>> = {
   advertiseAddress: accepting('an IPv4 address', (value) => typeof value === 'string' && isAddressV4(value)),
   omitsEndpoints: trueOrFalse,
   requestTimeoutMs: wholeNumber(1, apiReadTimeoutMs),
+  shutdownDelayMs: wholeNumber(0, 86_400_000),
+  goawayChance: numberWithin('a probability from 0 to 0.02', { minimum: 0, maximum: 0.02 }),
   audit: exactFields({ file: text('the path of a file'), policy: checkAuditPolicy }),
   warnings: listOf(text()),
 };

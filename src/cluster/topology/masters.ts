@@ -168,11 +168,12 @@ function apiThread(blueprint: BlueprintOptions, master: string): ThreadDesign {
   } as const;
   if (identity === null) return { name: `${master}/api`, entry: 'api', actors: [apiServer] };
   const { certificates, ports } = identity;
-  const { serving, clientAuthorities } = options.apiServer;
+  const { serving, clientAuthorities, flags } = options.apiServer;
   const gatewayArgs = (): GatewayArgs => ({
     apiServer: apiServerPath(master),
     host: listenHost,
     port: ports[gatewayPath(master)] ?? 0,
+    goawayChance: flags.goawayChance ?? 0,
     certificate: serving?.certificate ?? certificates.server,
     key: serving?.key ?? certificates.serverKey,
     // If two authorities have the same name, the first one counts.

@@ -166,6 +166,7 @@ export class MemberList {
       phase: 'joining',
       ...(isLearner ? { isLearner } : {}),
       ...(peerUrls && { peerUrls }),
+      ...this.#inheritedVersion(),
       ...givenOptions(master),
     };
     await this.#change({ ...this.record, masters: [...masters, entry], next: next + 1 });
@@ -183,7 +184,11 @@ export class MemberList {
   async replaceAll(name: string): Promise<void> {
     const { masters, next, replaced = [] } = this.record;
     const former = masters.map((entry) => entry.name);
-    await this.#change({ masters: [{ name, phase: 'member' }], next, replaced: [...replaced, ...former] });
+    await this.#change({
+      masters: [{ name, phase: 'member', ...this.#inheritedVersion() }],
+      next,
+      replaced: [...replaced, ...former],
+    });
   }
 
   async set(name: string, phase: MasterPhase): Promise<void> {
@@ -192,6 +197,14 @@ export class MemberList {
 
   async remove(name: string): Promise<void> {
     await this.#change({ ...this.record, masters: this.record.masters.filter((entry) => entry.name !== name) });
+  }
+
+  /** A new master has the version of the cluster while an API server still has it, and otherwise the oldest one. */
+  #inheritedVersion(): MasterOptions {
+    const versions = this.withPart('apiserver').map((name) => this.optionsOf(name).emulatedVersion ?? '');
+    const minorOf = (version: string): number => Number(version.split('.')[1] ?? 0);
+    const [oldest = ''] = versions.sort((left, right) => minorOf(left) - minorOf(right));
+    return givenOptions({ emulatedVersion: oldest });
   }
 
   #update(name: string, fields: Partial<RosterEntry>): Promise<void> {

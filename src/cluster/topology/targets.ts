@@ -47,3 +47,15 @@ export function pathsOfTarget(target: MemberTarget): readonly string[] {
 export function pathsOn(threads: readonly ThreadDesign[]): readonly string[] {
   return threads.flatMap(({ actors }) => actors.map(({ path }) => path));
 }
+
+/** The actors that have the sockets of another actor of their master. To clients, the two are one process. */
+const fronts: Readonly<Record<string, string>> = { apiserver: 'gateway', store: 'etcd' };
+
+/** Returns the actors outside of `paths` that have the sockets of those actors. */
+export function frontsOf(table: ThreadTable, paths: readonly string[]): readonly MemberTarget[] {
+  return paths.flatMap((path) => {
+    const member = memberOf(path);
+    const front = `${member}/${fronts[path.slice(member.length + 1)]}`;
+    return (table.actorAt(front) !== undefined && !paths.includes(front) && findTarget(table, front)) || [];
+  });
+}

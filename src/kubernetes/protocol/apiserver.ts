@@ -231,6 +231,8 @@ export interface ApiServerProtocol extends Protocol {
     /** All requests except for watches and logs. */
     readonly call: { readonly request: ApiRequest; readonly reply: ApiResponse };
     readonly readiness: { readonly request: null; readonly reply: ApiServerReadiness };
+    /** Begins a graceful stop. The sender stops the actor after `remainingMs`, the rest of its shutdown delay. */
+    readonly shutDown: { readonly request: null; readonly reply: { readonly remainingMs: number } };
     /** From another API server: which of these writes do you remember? */
     readonly recall: { readonly request: RecallRequest; readonly reply: readonly RememberedWrite[] };
   };

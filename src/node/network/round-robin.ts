@@ -9,11 +9,16 @@ export interface LoadBalancerOptions {
   readonly failures?: number;
   /** It is up again after this number of passed checks in a row. HAProxy calls it `rise`. Default: 2. */
   readonly successes?: number;
+  /**
+   * The number of connections that `cluster.api`, and each client of an experiment, keeps open and uses in turn.
+   * Default: 0, so that each request has a new one.
+   */
+  readonly connections?: number;
 }
 
 export function withUsualChecks(options: LoadBalancerOptions): Required<LoadBalancerOptions> {
-  const { healthPath = '/readyz', intervalMs = 2_000, failures = 3, successes = 2 } = options;
-  return { healthPath, intervalMs, failures, successes };
+  const { healthPath = '/readyz', intervalMs = 2_000, failures = 3, successes = 2, connections = 0 } = options;
+  return { healthPath, intervalMs, failures, successes, connections };
 }
 
 interface Health {

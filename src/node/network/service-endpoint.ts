@@ -3,6 +3,7 @@
  * Models kubernetes pkg/proxy/endpointslicecache.go and topology.go CategorizeEndpoints.
  */
 
+import { hostBehind } from '../../kubernetes/kinds/endpoints/server-addresses.ts';
 import type { Endpoint, EndpointSlice } from '../../kubernetes/kinds/endpointslice/types.ts';
 import type { ServicePort } from '../../kubernetes/kinds/service/types.ts';
 import type { RouteProtocol, SocketAddress } from '../../runtime/ports/routes.ts';
@@ -45,14 +46,14 @@ export function endpointsOf(
   protocol: PortProtocol,
 ): readonly ServiceEndpoint[] {
   const found = new Map<string, ServiceEndpoint>();
-  for (const { addressType, endpoints, ports = [] } of slices) {
+  for (const { metadata, addressType, endpoints, ports = [] } of slices) {
     if (addressType === 'FQDN') continue;
     const port = ports.find(
       (each) => (each.name ?? '') === portName && (each.protocol ?? 'TCP').toLowerCase() === protocol,
     );
     if (port?.port === undefined) continue;
     for (const endpoint of endpoints ?? []) {
-      const host = endpoint.addresses[0] ?? '';
+      const host = hostBehind(metadata, endpoint.addresses[0] ?? '');
       const key = `${host}:${port.port}`;
       // While a pod moves from one slice to another, both can contain it. Then a ready endpoint takes precedence.
       if (found.get(key)?.isReady !== true) found.set(key, endpointAt(endpoint, host, port.port));

@@ -1,9 +1,9 @@
 /** The Relay port, with node:net. */
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { unreachable } from '../../base/assert.ts';
-import type { Port } from '../../runtime/actor/port.ts';
+import type { Port, PortFaults } from '../../runtime/actor/port.ts';
 import type { RelayCommand, RelayEvent } from '../../runtime/ports/relay-port.ts';
-import { joinSockets } from './forwarding/joined-sockets.ts';
+import { holdSockets, joinSockets } from './forwarding/joined-sockets.ts';
 import { closeAfterAccepting, type Listening, listenAt } from './listening.ts';
 import { reset } from './resets.ts';
 
@@ -11,13 +11,19 @@ type Emit = (event: RelayEvent) => void;
 
 export function openTcpRelay(emit: Emit): Port<RelayCommand> {
   const relay = new TcpRelay(emit);
-  return { handle: (command) => relay.handle(command), close: () => relay.close() };
+  return {
+    handle: (command) => relay.handle(command),
+    close: () => relay.close(),
+    noteFaults: (faults) => relay.noteFaults(faults),
+  };
 }
 
 interface Connection {
   readonly client: Socket;
   backend: string;
   server: Socket | null;
+  /** `connected`: the backend has accepted it, but was silent by then. */
+  phase: 'connecting' | 'connected' | 'joined' | 'held';
 }
 
 class TcpRelay {
@@ -26,6 +32,8 @@ class TcpRelay {
   readonly #servers: Server[] = [];
   #lastConnection = 0;
   #isDraining = false;
+  #actors: Readonly<Record<string, readonly string[]>> = {};
+  #faults: PortFaults | undefined;
 
   constructor(emit: Emit) {
     this.#emit = emit;
@@ -37,6 +45,9 @@ class TcpRelay {
         return this.#listen(command);
       case 'join':
         return this.#join(command);
+      case 'backends':
+        this.#actors = command.actors;
+        return;
       case 'refuse': {
         const client = this.#connections.get(command.connection)?.client;
         if (client !== undefined) reset(client);
@@ -54,9 +65,26 @@ class TcpRelay {
     }
   }
 
+  noteFaults(faults: PortFaults): void {
+    this.#faults = faults;
+    for (const connection of this.#connections.values()) this.#forwardOrHold(connection);
+  }
+
+  #forwardOrHold(connection: Connection): void {
+    const { client, server, backend, phase } = connection;
+    if (server === null || phase === 'connecting') return;
+    const faults = this.#faults;
+    const isSilent = faults !== undefined && (faults.isPaused || (this.#actors[backend] ?? []).some(faults.isCutFrom));
+    if (isSilent !== (phase === 'joined')) return;
+    connection.phase = isSilent ? 'held' : 'joined';
+    if (phase === 'connected') joinSockets(client, server);
+    else holdSockets([client, server], isSilent);
+  }
+
   #reset(backend: string): void {
     for (const connection of this.#connections.values())
-      if (connection.backend === backend && connection.server?.readableEnded !== true) resetBoth(connection);
+      if (connection.backend === backend && (connection.phase !== 'joined' || !connection.server?.readableEnded))
+        resetBoth(connection);
   }
 
   #tellIfDrained(): void {
@@ -87,6 +115,8 @@ class TcpRelay {
   }
 
   #drain(): void {
+    for (const connection of this.#connections.values())
+      if (connection.phase === 'connected' || connection.phase === 'held') resetBoth(connection);
     let open = this.#servers.length;
     for (const server of this.#servers) {
       closeAfterAccepting(server, () => {
@@ -100,14 +130,14 @@ class TcpRelay {
   #accept(client: Socket): void {
     this.#lastConnection += 1;
     const connection = this.#lastConnection;
-    const entry: Connection = { client, backend: '', server: null };
+    const entry: Connection = { client, backend: '', server: null, phase: 'connecting' };
     this.#connections.set(connection, entry);
     client.on('error', () => resetBoth(entry));
     client.on('close', () => {
       this.#connections.delete(connection);
       this.#tellIfDrained();
       // After the connections are joined, the data that the client has sent is still forwarded to the backend.
-      if (entry.server?.connecting === true) entry.server.destroy();
+      if (entry.phase === 'connecting' || entry.phase === 'connected') entry.server?.destroy();
     });
     this.#emit({ type: 'accepted', connection });
   }
@@ -119,7 +149,10 @@ class TcpRelay {
     entry.backend = backend;
     entry.server = server;
     server.on('error', () => resetBoth(entry));
-    server.on('connect', () => joinSockets(entry.client, server));
+    server.on('connect', () => {
+      entry.phase = 'connected';
+      this.#forwardOrHold(entry);
+    });
   }
 }
 

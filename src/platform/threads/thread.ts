@@ -129,9 +129,10 @@ export class WorkerThread implements Thread {
     return this.call((control) => control.connect(peer, paths, transfer(port, [port as never])));
   }
 
-  /** Pauses the thread from its next turn on. Messages wait until it resumes. */
+  /** Pauses the thread from its next turn on, which an idle thread takes at once. Messages wait until it resumes. */
   pause(): void {
     this.#setState('paused');
+    this.#employed.worker.postMessage(null);
   }
 
   resume(): void {

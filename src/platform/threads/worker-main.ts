@@ -36,7 +36,11 @@ export function runWorker(roles: readonly Role[]): void {
     get: (own, name) => Reflect.get(own, name) ?? Reflect.get(world?.control() ?? own, name),
   });
   const creator = must(parentPort, 'runWorker runs in a worker thread');
-  creator.on('message', () => world?.endIfKilled());
+  creator.on('message', (message) => {
+    world?.endIfKilled();
+    // Until its next turn, the sockets of a paused thread would still answer.
+    if (message === null) world?.wake();
+  });
   expose(control, nodeEndpoint(creator));
 }
 

@@ -13,6 +13,15 @@ export interface Port<Command = unknown> {
   handle(command: Command): void;
   /** The actor has ended. The port must release everything and emit no more events. */
   close(): void;
+  /** Is called when the port opens, and when the faults may have changed. For ports whose sockets act by themselves. */
+  noteFaults?(faults: PortFaults): void;
+}
+
+/** The injected faults of the actor that has a port. */
+export interface PortFaults {
+  readonly isPaused: boolean;
+  /** Returns whether all messages to an actor, or all from it, are lost. */
+  readonly isCutFrom: (path: string) => boolean;
 }
 
 /**

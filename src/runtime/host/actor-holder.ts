@@ -73,6 +73,7 @@ export class ActorHolder {
 
   #setStatus(cell: Cell): void {
     cell.status = this.#options.lifecycle.isPaused(cell.spec) ? 'suspended' : 'running';
+    this.#options.lifecycle.tellPorts(cell);
     this.#offer(cell);
   }
 

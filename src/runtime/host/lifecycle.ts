@@ -216,6 +216,13 @@ export class Lifecycle {
     if (spec.parent !== undefined) this.#options.children().ended(spec);
   }
 
+  /** Tells the ports of an actor its current faults. */
+  tellPorts({ ports, status, self }: Cell): void {
+    const { plane } = this.#options.calls;
+    const isCutFrom = (path: string): boolean => plane.isCut(self.path, path) || plane.isCut(path, self.path);
+    for (const port of ports.values()) port.noteFaults?.({ isPaused: status === 'suspended', isCutFrom });
+  }
+
   #withFaults(port: string, open: OpenPort): OpenPort {
     if (port === diskPort) return this.#options.disks.around(open);
     return port === callsPort ? withFaultyCalls(open, this.#options.calls) : open;
@@ -262,8 +269,10 @@ export class Lifecycle {
         isOpen = false;
         opened.close();
       };
-      cell.ports.set(port, { handle: (command) => opened.handle(command), close });
+      const noteFaults = opened.noteFaults?.bind(opened);
+      cell.ports.set(port, { handle: (command) => opened.handle(command), close, ...(noteFaults && { noteFaults }) });
     }
+    this.tellPorts(cell);
     kernel.deliver(cell, { type: 'started' });
     watches.watchers.statusChanged(path, incarnation, 'running');
     report({ type: 'started', path, incarnation, ...(spec.parent !== undefined && { isChild: true }) });

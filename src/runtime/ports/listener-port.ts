@@ -87,6 +87,10 @@ export type ListenerCommand =
   | { readonly type: 'write'; readonly exchange: number; readonly bytes: Uint8Array }
   /** With a `failure`, the connection is broken off, so that the client does not regard the reply as complete. */
   | { readonly type: 'end'; readonly exchange: number; readonly failure?: string }
+  /** Asks the client of an exchange to use a new connection for further requests. Has no effect with HTTP/1.1. */
+  | { readonly type: 'goaway'; readonly exchange: number }
+  /** Closes the server and all its connections at once. `listen` can follow. */
+  | { readonly type: 'unlisten' }
   /**
    * Stops accepting requests. `drained` follows when the current ones have ended. It does not wait for upgraded
    * connections.

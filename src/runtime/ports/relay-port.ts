@@ -11,6 +11,8 @@ export type RelayCommand =
       readonly host: string;
       readonly port: number;
     }
+  /** Names the actors of each backend. A backend is silent while a fault cuts the relay off from one of them. */
+  | { readonly type: 'backends'; readonly actors: Readonly<Record<string, readonly string[]>> }
   | { readonly type: 'refuse'; readonly connection: number }
   /** Resets all connections to a backend. */
   | { readonly type: 'reset'; readonly backend: string }

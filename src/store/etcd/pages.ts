@@ -15,54 +15,84 @@ export type PageStep =
   | Page
   | { readonly request: StoreRequest; readonly next: (reply: StoreReply | EtcdFailure) => PageStep };
 
+interface Check {
+  readonly name: string;
+  /** The request to the store whose failure fails the check. */
+  readonly request?: StoreRequest;
+  readonly needsVote?: true;
+}
+
+const serializableRead: Check = { name: 'serializable_read', request: { type: 'status' } };
+const checksByPath: Readonly<Record<string, readonly Check[]>> = {
+  '/livez': [serializableRead],
+  '/readyz': [
+    // It fails with the alarm CORRUPT, which this store never raises.
+    { name: 'data_corruption' },
+    serializableRead,
+    { name: 'linearizable_read', request: { type: 'readRevision' } },
+    { name: 'non_learner', needsVote: true },
+  ],
+};
+
 /** Begins to answer a request. `target` is its path and query. */
-export function readPage(method: string, target: string): PageStep {
-  const [path, ...parameters] = target.split(/[?&]/);
-  if (method !== 'GET') return plain(405, 'Method Not Allowed');
-  switch (path) {
-    case '/health':
-      return checkHealth(parameters);
-    case '/livez':
-      return probe('serializable_read', { type: 'status' });
-    case '/readyz':
-      return probe('linearizable_read', { type: 'readRevision' });
-    case '/version':
-      return json(200, { etcdserver: servedVersion, etcdcluster: servedVersion.replace(/\d+$/, '0') });
-    default:
-      return plain(404, '404 page not found');
+export function readPage(method: string, target: string, isLearner = false): PageStep {
+  const [path = '', ...query] = target.split('?');
+  const page = pageAt(path, new URLSearchParams(query.join('?')), isLearner);
+  if (page === null) return plain(404, '404 page not found');
+  return method === 'GET' ? page : plain(405, 'Method Not Allowed');
+}
+
+function pageAt(path: string, parameters: URLSearchParams, isLearner: boolean): PageStep | null {
+  if (path === '/health') return checkHealth(parameters);
+  if (path === '/version') {
+    const text = JSON.stringify({ etcdserver: servedVersion, etcdcluster: servedVersion.replace(/\d+$/, '0') });
+    return { status: 200, contentType: 'application/json', text };
   }
+  const run = (checks: readonly Check[]): PageStep => probe(checks, [], isLearner, parameters.has('verbose'));
+  for (const [root, checks] of Object.entries(checksByPath)) {
+    if (path === root) return run(checks.filter(({ name }) => !parameters.getAll('exclude').includes(name)));
+    const single = checks.find(({ name }) => path === `${root}/${name}`);
+    if (single !== undefined) return run([single]);
+  }
+  return null;
 }
 
 /** A member is healthy if it has no alarm, and a majority confirms a read. */
-function checkHealth(parameters: readonly string[]): PageStep {
+function checkHealth(parameters: URLSearchParams): PageStep {
   const afterRead = (reply: StoreReply | EtcdFailure): Page =>
     health(reply.type === 'failure' ? `RANGE ERROR:${reply.message}` : '');
   return {
     request: { type: 'status' },
     next(reply) {
       if (reply.type !== 'status') return afterRead(reply);
-      if (reply.status.isFull && !parameters.includes('exclude=NOSPACE')) return health('ALARM NOSPACE');
-      if (parameters.includes('serializable=true')) return health('');
+      if (reply.status.isFull && !parameters.getAll('exclude').includes('NOSPACE')) return health('ALARM NOSPACE');
+      if (parameters.get('serializable') === 'true') return health('');
       if (reply.status.leader === noReplica) return health('RAFT NO LEADER');
       return { request: { type: 'readRevision' }, next: afterRead };
     },
   };
 }
 
-function probe(name: string, request: StoreRequest): PageStep {
-  return {
-    request,
-    next: (reply) => (reply.type === 'failure' ? plain(503, `[-]${name} failed: ${reply.message}`) : plain(200, 'ok')),
+/** Runs the checks one after another. `lines` has the results of the earlier ones. */
+function probe(checks: readonly Check[], lines: readonly string[], isLearner: boolean, isVerbose: boolean): PageStep {
+  const [check, ...others] = checks;
+  if (check === undefined) {
+    if (lines.some((line) => line.startsWith('[-]'))) return plain(503, lines.join(''));
+    return plain(200, `${isVerbose ? lines.join('') : ''}ok`);
+  }
+  const { name, request, needsVote } = check;
+  const next = (problem: string | null): PageStep => {
+    const line = problem === null ? `[+]${name} ok\n` : `[-]${name} failed: ${problem}\n`;
+    return probe(others, [...lines, line], isLearner, isVerbose);
   };
+  if (request === undefined) return next(needsVote && isLearner ? 'not supported for learner' : null);
+  return { request, next: (reply) => next(reply.type === 'failure' ? reply.message : null) };
 }
 
 /** `reason` is empty for a healthy member. */
 function health(reason: string): Page {
-  return json(reason === '' ? 200 : 503, { health: String(reason === ''), reason });
-}
-
-function json(status: number, body: object): Page {
-  return { status, contentType: 'application/json', text: JSON.stringify(body) };
+  const text = JSON.stringify({ health: String(reason === ''), reason });
+  return reason === '' ? { ...plain(200, ''), text } : plain(503, text);
 }
 
 function plain(status: number, line: string): Page {

@@ -113,6 +113,11 @@ test('flags for requests and connections are read and refused as in kube-apiserv
   expect(requestOf('--request-timeout=1.5s')).toMatchObject({ serving: { requestTimeoutMs: 1_500 }, ineffective: [] });
   const refusalOf = (flag: string): string => JSON.stringify(readServerFlags([etcdServers, flag]));
   expect(refusalOf('--request-timeout=-1s')).toContain('--request-timeout can not be negative value');
+  const { serving, ineffective } = requestOf('--shutdown-delay-duration=1m10s', '--goaway-chance=.001');
+  expect([serving, ineffective]).toEqual([{ shutdownDelayMs: 70_000, goawayChance: 0.001 }, []]);
+  expect(refusalOf('--shutdown-delay-duration=-1s')).toContain('--shutdown-delay-duration can not be negative value');
+  expect(refusalOf('--goaway-chance=0.03')).toContain('--goaway-chance can not be less than 0 or greater than 0.02');
+  expect(refusalOf('--goaway-chance=x')).toContain('strconv.ParseFloat');
   expect(refusalOf('--request-timeout=5')).toContain('time: missing unit in duration');
 });
 

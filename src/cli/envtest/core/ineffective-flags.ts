@@ -11,7 +11,7 @@ export const effectiveFlags: ReadonlySet<string> = words(`
   disable-admission-plugins emulated-version enable-admission-plugins endpoint-reconciler-type etcd-cafile
   etcd-certfile etcd-keyfile etcd-prefix etcd-servers feature-gates runtime-config secure-port service-account-issuer
   service-account-key-file service-account-signing-key-file service-cluster-ip-range service-node-port-range
-  request-timeout tls-cert-file tls-private-key-file token-auth-file version
+  goaway-chance request-timeout shutdown-delay-duration tls-cert-file tls-private-key-file token-auth-file version
 `);
 
 /** Values of other flags that describe what happens anyway. */

@@ -4,6 +4,8 @@ import { type FlagValues, lastOf } from './read-flags.ts';
 
 export interface ServingFlags {
   readonly requestTimeoutMs?: number;
+  readonly shutdownDelayMs?: number;
+  readonly goawayChance?: number;
 }
 
 /** The default of `--request-timeout`. No request takes longer here, so a higher limit has no effect. */
@@ -13,7 +15,20 @@ const usualRequestTimeoutMs = 60_000;
 export function readServingFlags(values: FlagValues): ServingFlags | string {
   const requestTimeoutMs = durationOf(values, 'request-timeout');
   if (typeof requestTimeoutMs === 'string') return requestTimeoutMs;
-  return requestTimeoutMs > 0 && requestTimeoutMs <= usualRequestTimeoutMs ? { requestTimeoutMs } : {};
+  const shutdownDelayMs = durationOf(values, 'shutdown-delay-duration');
+  if (typeof shutdownDelayMs === 'string') return shutdownDelayMs;
+  const chance = lastOf(values, 'goaway-chance') ?? '0';
+  if (!/^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i.test(chance)) {
+    const text = JSON.stringify(chance);
+    return `invalid argument ${text} for "--goaway-chance" flag: strconv.ParseFloat: parsing ${text}: invalid syntax`;
+  }
+  const goawayChance = Number(chance);
+  if (goawayChance < 0 || goawayChance > 0.02) return '--goaway-chance can not be less than 0 or greater than 0.02';
+  return {
+    ...(requestTimeoutMs > 0 && requestTimeoutMs <= usualRequestTimeoutMs && { requestTimeoutMs }),
+    ...(shutdownDelayMs > 0 && { shutdownDelayMs }),
+    ...(goawayChance > 0 && { goawayChance }),
+  };
 }
 
 /** Returns whether a valid value of `--request-timeout` has no effect. */

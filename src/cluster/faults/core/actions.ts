@@ -39,7 +39,7 @@ export type PlannedAction =
   | { readonly type: 'clock'; readonly targets: Targets; readonly offsetMs: number; readonly rate: number }
   | { readonly type: 'refuseWrites'; readonly targets: Targets; readonly chance: number }
   | { readonly type: 'delayWatches'; readonly targets: Targets; readonly minMs: number; readonly maxMs: number }
-  | { readonly type: 'upgrade'; readonly targets: Targets; readonly version: string }
+  | { readonly type: 'upgrade'; readonly targets: Targets; readonly version: string; readonly graceful?: true }
   | { readonly type: 'compact' }
   | { readonly type: 'deletePods'; readonly pods: readonly PodChoice[] }
   | { readonly type: 'addMasters'; readonly count: number };

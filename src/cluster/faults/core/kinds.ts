@@ -270,7 +270,8 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     help: 'stops masters, and starts them with another emulated version at the end',
     subject: forms.target,
     needs: { ...lasts, version: forms.version },
-    action: (targets, { version }) => ({ type: 'upgrade', targets, version }),
+    may: { graceful: forms.flag },
+    action: (targets, { version, graceful }) => ({ type: 'upgrade', targets, version, ...(graceful && { graceful }) }),
     // A test relies on the APIs of its version. So a search upgrades only the clusters whose versions it has drawn.
     weights: {},
     draw: (upgrade, duration, random) => ({ upgrade, version: random.pick(emulatedVersions), for: duration }),

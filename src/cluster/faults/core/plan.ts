@@ -137,7 +137,7 @@ export type FaultAction =
   /** Deletes pods at once, like `kubectl delete --force`. Their controllers replace them. */
   | { readonly deletePods: FaultPods }
   /** Stops masters, and starts them with this emulated version, such as `1.35`, at the end. */
-  | ({ readonly upgrade: FaultTarget; readonly version: string } & Lasting)
+  | ({ readonly upgrade: FaultTarget; readonly version: string; readonly graceful?: boolean } & Lasting)
   /** Adds this number of masters. With `for`, they are removed at the end. */
   | ({ readonly addMasters: number } & Partial<Lasting>)
   /** Removes masters permanently. With `for`, the same number of new masters is added at the end. */

@@ -25,7 +25,7 @@ export interface MasterOptions {
   readonly parts?: readonly MasterPart[];
   /** The replicas of the store that its API server uses. Default: `all`, but `own` with the profile `kubernetes`. */
   readonly replicas?: 'own' | 'all';
-  /** The release of Kubernetes that this master emulates. Default: that of the cluster. */
+  /** The release of Kubernetes that this master emulates. Default: that of the cluster, which follows upgrades. */
   readonly emulatedVersion?: string;
 }
 

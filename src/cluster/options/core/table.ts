@@ -97,8 +97,9 @@ export const clusterOptions = {
       intervalMs: wholeNumber(10, 60_000),
       failures: wholeNumber(1, 100),
       successes: wholeNumber(1, 100),
+      connections: wholeNumber(0, 10_000),
     }),
-    help: 'a load balancer like HAProxy in front of the API servers: `healthPath`, `intervalMs`, `failures` and `successes`',
+    help: 'a load balancer like HAProxy in front of the API servers: `healthPath`, `intervalMs`, `failures`, `successes` and `connections`',
     page: 'control-planes.md#the-load-balancer',
   },
   nodes: {

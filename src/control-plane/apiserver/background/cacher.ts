@@ -19,13 +19,15 @@ import type { RequestEnvironment } from '../requests/environment.ts';
 import type { WatchHub } from '../requests/watches/watch-hub.ts';
 import { AvailabilityController } from './availability-controller.ts';
 import { bootstrap, bootstrapPermissions } from './bootstrap/bootstrap.ts';
-import { publishAddress } from './bootstrap/system-services.ts';
 import { CrdController } from './definitions/crd-controller.ts';
+import { EndpointReconciler } from './endpoint-reconciler.ts';
 import { IdentityLease } from './identity-lease.ts';
 
 /** The time for a complete read of the store, which may be large. After this time, the read starts again. */
 const synchronizeTimeoutMs = 60_000;
 const resyncMs = 10 * storeRetryMs;
+/** A shutdown waits this long for the write to the endpoints, which needs the store. */
+const leaveTimeoutMs = 1_000;
 export const contactTimer = 'contact';
 
 export class Cacher {
@@ -35,6 +37,7 @@ export class Cacher {
   readonly #hub: WatchHub;
   readonly #definitions: CrdController;
   readonly #extensions: AvailabilityController;
+  readonly #endpoints: EndpointReconciler;
   readonly #identity: IdentityLease | null;
   readonly #reader: StreamReader<WatchItem> = {
     item: (item) => this.#item(item),
@@ -56,9 +59,12 @@ export class Cacher {
     this.#hub = hub;
     this.#definitions = new CrdController(environment, runner, hub);
     this.#extensions = new AvailabilityController(environment, runner);
+    this.#endpoints = new EndpointReconciler(environment);
     const { hostname } = environment.settings;
     const hasIdentity = hostname !== undefined && environment.features.isEnabled('APIServerIdentity');
-    this.#identity = hasIdentity ? new IdentityLease(environment, runner, hostname) : null;
+    this.#identity = hasIdentity
+      ? new IdentityLease(environment, runner, hostname, () => this.#endpoints.renewed())
+      : null;
   }
 
   /** Reads the whole store again. Ends all watches, because the changes in between are unknown. */
@@ -87,6 +93,7 @@ export class Cacher {
     if (fed.type === 'lost') return this.synchronize();
     this.#hub.dispatch(fed.changes);
     const { changes } = fed;
+    this.#endpoints.observe(changes);
     return [...this.#definitions.observe(changes), ...this.#extensions.observe(changes), ...this.#announce()];
   }
 
@@ -191,8 +198,17 @@ export class Cacher {
     return effects;
   }
 
+  /** Fails `/readyz` from now on, and leaves the endpoints. `then` gets the rest of the shutdown delay. */
+  beginShutdown(then: (remainingMs: number) => Effect): readonly Effect[] {
+    const environment = this.#environment;
+    environment.isShuttingDown = true;
+    const endMs = environment.stamp.monotonicMs + (environment.settings.flags?.shutdownDelayMs ?? 0);
+    const ended = (): readonly Effect[] => [then(Math.max(0, endMs - environment.stamp.monotonicMs))];
+    return this.#runner.start(this.#endpoints.reconcile(), leaveTimeoutMs, ended).effects;
+  }
+
   #publishAddress(): readonly Effect[] {
-    return this.#runner.start(publishAddress(this.#environment), requestTimeoutMs, (end) =>
+    return this.#runner.start(this.#endpoints.start(), requestTimeoutMs, (end) =>
       end.type === 'returned' ? [] : this.#publishAddress(),
     ).effects;
   }

@@ -22,6 +22,7 @@ import { ensure, type Original } from '../objects/storage/ensure.ts';
 const namespace = 'kube-system';
 const component = 'kube-apiserver';
 const identityLabel = 'apiserver.kubernetes.io/identity';
+const hostnameLabel = 'kubernetes.io/hostname';
 const leaseDurationSeconds = 3_600;
 const renewMs = 10_000;
 const renewTimer = 'identity';
@@ -34,8 +35,11 @@ export class IdentityLease {
   readonly #name: string;
   /** Differs for each start of the API server. */
   readonly #holder: string;
+  readonly #renewed: () => Flow<void>;
 
-  constructor(environment: ObjectEnvironment, runner: FlowRunner, hostname: string) {
+  /** `renewed` runs after each renewal. */
+  constructor(environment: ObjectEnvironment, runner: FlowRunner, hostname: string, renewed: () => Flow<void>) {
+    this.#renewed = renewed;
     this.#environment = environment;
     this.#runner = runner;
     this.#hostname = hostname;
@@ -45,7 +49,7 @@ export class IdentityLease {
 
   /** Returns the Lease for the initial objects, so that a start needs no further write. */
   original(): Original {
-    const labels = { [identityLabel]: component, 'kubernetes.io/hostname': this.#hostname };
+    const labels = { [identityLabel]: component, [hostnameLabel]: this.#hostname };
     const metadata = { name: this.#name, namespace, labels };
     return { ...leases, object: { kind: 'Lease', apiVersion: 'coordination.k8s.io/v1', metadata, spec: this.#spec() } };
   }
@@ -75,6 +79,7 @@ export class IdentityLease {
     const spec = this.#spec();
     const { type } = yield* this.#change(this.#name, (lease) => ({ type: 'write', object: { ...lease, spec } }));
     if (type === 'absent') yield* ensure(this.#environment, [this.original()]);
+    yield* this.#renewed();
     for (const { metadata } of this.#all().filter((lease) => this.#hasExpired(lease)))
       yield* this.#change(metadata.name ?? '', (lease) => ({ type: this.#hasExpired(lease) ? 'remove' : 'keep' }));
   }
@@ -106,6 +111,12 @@ export class IdentityLease {
     cache.scan(catalog.mustServe(leases).stored, selection, null, ({ object }) => found.push(object as Lease) > 0);
     return found.filter(({ metadata }) => metadata.labels?.[identityLabel] === component);
   }
+}
+
+/** Returns the host of an API server if a Lease is its identity. */
+export function hostnameOf(lease: object): string | undefined {
+  const { labels } = (lease as Lease).metadata;
+  return labels?.[identityLabel] === component ? labels[hostnameLabel] : undefined;
 }
 
 /** Returns the name that kube-apiserver chooses on a host: 16 bytes of a hash, in base32. */

@@ -68,6 +68,7 @@ export function makeEnvironment(settings: ApiServerSettings, random: Random, sta
     defaultsSince: Number.POSITIVE_INFINITY,
     isBootstrapped: false,
     hasPermissions: false,
+    isShuttingDown: false,
     permissionsRevision: 0,
     eventLease: new EventLease(),
     writeTurns: new WriteQueue(),

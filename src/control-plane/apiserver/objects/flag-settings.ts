@@ -48,12 +48,18 @@ export interface FlagSettings extends FeatureSettings {
   /** The seconds for which new pods tolerate a node that is not ready, and one that is unreachable. */
   readonly notReadyTolerationSeconds?: number;
   readonly unreachableTolerationSeconds?: number;
-  /** The address in the endpoints of the Service `kubernetes`. Default: the address at which the cluster listens. */
+  /** The only address in the endpoints of the Service `kubernetes`. Default: one address for each API server. */
   readonly advertiseAddress?: string;
   /** The Service `kubernetes` gets no endpoints. */
   readonly omitsEndpoints?: boolean;
   /** Shortens the time limit of requests other than watches, logs and sessions, as `--request-timeout` does. */
   readonly requestTimeoutMs?: number;
+  /**
+   * In a graceful stop, `/readyz` fails for this time while requests are served, as with `--shutdown-delay-duration`.
+   */
+  readonly shutdownDelayMs?: number;
+  /** The probability from 0 to 0.02 that a request makes its HTTP/2 client reconnect, as with `--goaway-chance`. */
+  readonly goawayChance?: number;
   /** The audit log and its policy. Absent: there is none. */
   readonly audit?: AuditSettings;
   /** Texts for `Warning` headers in the first answers to each client. */

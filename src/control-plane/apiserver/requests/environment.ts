@@ -16,6 +16,8 @@ export interface RequestEnvironment extends AdmissionEnvironment {
   readonly usage: UsageRounds;
   /** The other API servers of the cluster. */
   peers: readonly ApiServerRef[];
+  /** A graceful stop has begun. Requests are still served. */
+  isShuttingDown: boolean;
   /** When this API server last began to handle a write of a CustomResourceDefinition. */
   definitionWriteAtMs: number;
   /** Descriptions of kinds and fields, loaded when a client asks for an OpenAPI document. */

@@ -12,10 +12,10 @@ export interface OwnEndpoints {
   readonly endpoints: Endpoints;
 }
 
-/** `service` must have no selector. `address` is an IPv4 address. */
+/** `service` must have no selector. The addresses are IPv4 addresses. */
 export function ownEndpoints(
   service: { readonly name: string; readonly namespace: string },
-  address: string,
+  addresses: readonly string[],
   ports: readonly EndpointPort[],
 ): OwnEndpoints {
   return {
@@ -24,14 +24,14 @@ export function ownEndpoints(
       kind: 'EndpointSlice',
       metadata: { ...service, labels: { [serviceNameLabel]: service.name } },
       addressType: 'IPv4',
-      endpoints: [{ addresses: [address], conditions: { ready: true } }],
+      endpoints: addresses.map((address) => ({ addresses: [address], conditions: { ready: true } })),
       ports,
     },
     endpoints: {
       apiVersion: 'v1',
       kind: 'Endpoints',
       metadata: { ...service, labels: { [skipMirrorLabel]: 'true' } },
-      subsets: [{ addresses: [{ ip: address }], ports }],
+      ...(addresses.length > 0 && { subsets: [{ addresses: addresses.map((ip) => ({ ip })), ports }] }),
     },
   };
 }

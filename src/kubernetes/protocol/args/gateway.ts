@@ -7,6 +7,8 @@ export interface GatewayArgs {
   readonly host: string;
   /** 0 selects a free port. */
   readonly port: number;
+  /** The probability that a request is the last one of its HTTP/2 connection. Default: 0. */
+  readonly goawayChance?: number;
   /** In PEM. */
   readonly certificate: string;
   readonly key: string;

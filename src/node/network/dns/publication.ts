@@ -12,10 +12,14 @@ const service = { name: 'kube-dns', namespace: 'kube-system' };
 
 /** Returns the objects to write when the name server listens at this address. */
 export function publicationOf(address: string, port: number): readonly Publication[] {
-  const { slice, endpoints } = ownEndpoints(service, address, [
-    { name: 'dns', port, protocol: 'UDP' },
-    { name: 'dns-tcp', port, protocol: 'TCP' },
-  ]);
+  const { slice, endpoints } = ownEndpoints(
+    service,
+    [address],
+    [
+      { name: 'dns', port, protocol: 'UDP' },
+      { name: 'dns-tcp', port, protocol: 'TCP' },
+    ],
+  );
   return [
     { resource: { group: 'discovery.k8s.io', version: 'v1', resource: 'endpointslices' }, object: slice },
     { resource: { group: '', version: 'v1', resource: 'endpoints' }, object: endpoints },

@@ -15,10 +15,21 @@ export function joinSockets(left: Socket, right: Socket): void {
   right.resume();
 }
 
+/** Stops or continues the forwarding between joined sockets. Their data waits, as behind a link that is cut. */
+export function holdSockets(sockets: readonly Socket[], isHeld: boolean): void {
+  for (const socket of sockets as readonly JoinedSocket[]) {
+    socket[held] = isHeld;
+    if (isHeld) socket.pause();
+    else socket.resume();
+  }
+}
+
 const other = Symbol('the other socket');
+const held = Symbol('the socket is held');
 
 interface JoinedSocket extends Socket {
   [other]: JoinedSocket;
+  [held]?: boolean;
 }
 
 function join(socket: JoinedSocket, to: JoinedSocket): void {
@@ -35,7 +46,7 @@ function passOn(this: JoinedSocket, bytes: Buffer): void {
 }
 
 function letOtherGoOn(this: JoinedSocket): void {
-  this[other].resume();
+  if (this[held] !== true) this[other].resume();
 }
 
 function passEndOn(this: JoinedSocket): void {

@@ -27,13 +27,18 @@ import { ForwardedExchange } from './forwarded-exchange.ts';
 import { ForwardedUpgrade } from './forwarded-upgrade.ts';
 import { readInPieces } from './http2-servers.ts';
 import { collectBody, headersOf } from './incoming-request.ts';
+import { SilentServer } from './silent-server.ts';
 import { UpgradedConnection } from './upgraded-connection.ts';
 
 type Emit = (event: ListenerEvent) => void;
 
 export function openHttpsListener(emit: Emit): Port<ListenerCommand> {
   const listener = new HttpsListener(emit);
-  return { handle: (command) => listener.handle(command), close: () => listener.close() };
+  return {
+    handle: (command) => listener.handle(command),
+    close: () => listener.close(),
+    noteFaults: ({ isPaused }) => listener.silence.set(isPaused),
+  };
 }
 
 /**
@@ -54,6 +59,7 @@ const lingerMs = 50;
 const pieceBytes = 1024 * 1024;
 
 class HttpsListener {
+  readonly silence = new SilentServer();
   readonly #emit: Emit;
   readonly #exchanges = new Map<number, Http2ServerResponse>();
   readonly #upgrades = new Map<number, UpgradedConnection>();
@@ -95,6 +101,10 @@ class HttpsListener {
         this.#upgrades.get(command.exchange)?.receive(command.messages);
         this.#forwards.get(command.exchange)?.port.allow(command.messages);
         return;
+      case 'goaway':
+        return this.#exchanges.get(command.exchange)?.stream?.session?.close();
+      case 'unlisten':
+        return this.close();
       case 'drain':
         // The balancer stops at the same time, and still sends connections that it has accepted.
         setTimeout(() => this.#drain(), lingerMs);
@@ -127,6 +137,7 @@ class HttpsListener {
     // Node.js has no options for these if the server also supports HTTP/2.
     Object.assign(server, { maxHeaderSize: headerBytesMax, keepAliveTimeout: idleMs });
     this.#server = server;
+    this.silence.attach(server);
     this.#sockets = new OpenSockets(server, () => this.#goOnDraining());
     server.on('sessionError', () => {});
     server.on('session', (session) => {

@@ -18,6 +18,8 @@ interface Check {
   readonly isPassed: (environment: RequestEnvironment) => boolean;
   /** In kube-apiserver, the check sends a request to the store. */
   readonly asksStore?: true;
+  /** The reason that the path of the check gives. Default: `not ready`. */
+  readonly reason?: string;
 }
 
 const ping: Check = { name: 'ping', isPassed: () => true };
@@ -29,11 +31,16 @@ const startChecks: readonly Check[] = [
   { name: 'poststarthook/bootstrap-objects', isPassed: ({ isBootstrapped }) => isBootstrapped },
   { name: 'poststarthook/rbac/bootstrap-roles', isPassed: ({ hasPermissions }) => hasPermissions },
 ];
+const shutdown: Check = {
+  name: 'shutdown',
+  isPassed: ({ isShuttingDown }) => !isShuttingDown,
+  reason: 'process is shutting down',
+};
 const roots = ['healthz', 'livez', 'readyz'];
 
 /** An API server is ready if its cache follows a store that has a majority. */
 function checksOf({ settings }: RequestEnvironment, root: string): readonly Check[] {
-  if (root === 'readyz') return [ping, etcd, { ...etcd, name: 'etcd-readiness' }, ...startChecks];
+  if (root === 'readyz') return [ping, etcd, { ...etcd, name: 'etcd-readiness' }, ...startChecks, shutdown];
   return hasShortcut(settings, 'lenientHealth') ? [ping] : [ping, etcd];
 }
 
@@ -42,7 +49,7 @@ export function isHealthPath(path: string): boolean {
 }
 
 export function readinessOf(environment: RequestEnvironment): ApiServerReadiness {
-  const isReady = startChecks.every(({ isPassed }) => isPassed(environment));
+  const isReady = !environment.isShuttingDown && startChecks.every(({ isPassed }) => isPassed(environment));
   const { contact, replicas, stamp } = environment;
   return { isReady, isAtLeader: replicas.isPreferredLeading, hasStore: !contact.isLost(stamp.monotonicMs) };
 }
@@ -56,7 +63,7 @@ export function* healthOf(environment: RequestEnvironment, path: string, query: 
     if (check === undefined) throw notServed();
     return (yield* passes(environment, root, check))
       ? plainText(200, 'ok')
-      : plainText(500, 'internal server error: not ready\n');
+      : plainText(500, `internal server error: ${check.reason ?? 'not ready'}\n`);
   }
   const excluded = new Set(valuesOf(query, 'exclude'));
   const lines: string[] = [];

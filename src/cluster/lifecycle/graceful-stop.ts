@@ -1,0 +1,77 @@
+/** Stops members or their components as on SIGTERM, while the cluster keeps running. */
+import type { ApiServerProtocol } from '../../kubernetes/protocol/apiserver.ts';
+import { memberOf } from '../../runtime/actor/address.ts';
+import { actorAt } from '../../runtime/actor/protocol.ts';
+import type { Bridge } from '../fabric/bridge.ts';
+import type { Fabric } from '../fabric/fabric.ts';
+import type { Faults } from '../fabric/faults.ts';
+import type { Launcher } from '../fabric/launcher.ts';
+import type { MasterOptions } from '../options/core/control-plane.ts';
+import { apiServerPath, gatewayPath, storePath } from '../topology/names.ts';
+import type { ThreadDesign } from '../topology/topology.ts';
+
+export interface MemberRestartOptions extends Pick<MasterOptions, 'emulatedVersion'> {
+  /**
+   * Shuts the components down gracefully, as on SIGTERM: the store leader transfers leadership, and an API server waits
+   * for its `apiServer.shutdownDelayMs` and finishes in-flight requests.
+   */
+  readonly graceful?: boolean;
+}
+
+interface GracefulSources {
+  readonly fabric: Fabric;
+  readonly bridge: Bridge;
+  readonly launcher: Launcher;
+  readonly faults: Faults;
+  /** Lets another replica lead in place of that of a master. */
+  readonly handOver: (master: string) => Promise<void>;
+  /** Stops the actors of some threads in the order of shutdown.ts. */
+  readonly endThreads: (threads: readonly ThreadDesign[]) => Promise<void>;
+}
+
+/** An API server answers when it has left the endpoints, for which it allows itself a second. */
+const replyTimeoutMs = 2_000;
+
+export class GracefulStops {
+  readonly #sources: GracefulSources;
+
+  constructor(sources: GracefulSources) {
+    this.#sources = sources;
+  }
+
+  /** An API server restarts together with its gateway, which has the connections that must be drained. */
+  restart(name: string): Promise<void> {
+    const { launcher, faults } = this.#sources;
+    const member = memberOf(name);
+    const hasGateway = name === apiServerPath(member) && launcher.topology.actorAt(gatewayPath(member)) !== undefined;
+    const part = hasGateway ? `${member}/api` : name;
+    return faults.restart(part, () => this.stop(part));
+  }
+
+  /** Ends the actors of a member or component. */
+  async stop(name: string): Promise<void> {
+    const { launcher, faults, handOver } = this.#sources;
+    const paths = new Set(faults.partsOf(name));
+    if (paths.has(storePath(memberOf(name)))) await handOver(memberOf(name));
+    const threads = [...launcher.topology.threads.values()];
+    await this.end(threads.map((each) => ({ ...each, actors: each.actors.filter(({ path }) => paths.has(path)) })));
+  }
+
+  async end(threads: readonly ThreadDesign[]): Promise<void> {
+    await this.announce(threads);
+    await this.#sources.endThreads(threads);
+  }
+
+  /** Lets the API servers of some threads fail `/readyz`. Resolves when their shutdown delays are over. */
+  async announce(threads: readonly ThreadDesign[]): Promise<void> {
+    const { fabric, bridge, faults } = this.#sources;
+    const all = threads.flatMap(({ actors }) => actors);
+    const servers = all.filter(({ path, role }) => role === 'apiserver' && faults.isRunning(path));
+    const announce = async ({ path }: { readonly path: string }): Promise<void> => {
+      const ask = { type: 'shutDown', request: null } as const;
+      const outcome = await bridge.ask(actorAt<ApiServerProtocol>(path), ask, replyTimeoutMs);
+      if (outcome.type === 'reply' && outcome.reply.remainingMs > 0) await fabric.sleep(outcome.reply.remainingMs);
+    };
+    if (servers.length > 0) await fabric.drive(Promise.all(servers.map(announce)));
+  }
+}

@@ -1,0 +1,147 @@
+/**
+ * Keeps the endpoints of the Service `kubernetes`. Each API server adds its own address, and removes those of the API
+ * servers whose lease has not been renewed for 15 s. Models kubernetes pkg/controlplane/reconcilers/lease.go. The
+ * identity Leases have the same period as the keys of that reconciler, so they serve as both, and an idle cluster
+ * writes nothing more.
+ */
+
+import { equalJson, type Json } from '../../../kubernetes/api/json/json.ts';
+import type { AnyObject } from '../../../kubernetes/api/object-meta.ts';
+import { leases } from '../../../kubernetes/client/lease-write.ts';
+import { ownEndpoints } from '../../../kubernetes/kinds/endpoints/own-endpoints.ts';
+import {
+  addressOfMaster,
+  apiServerService,
+  endpointHost,
+  isAddressOfMaster,
+} from '../../../kubernetes/kinds/endpoints/server-addresses.ts';
+import type { Endpoints } from '../../../kubernetes/kinds/endpoints/types.ts';
+import type { EndpointSlice } from '../../../kubernetes/kinds/endpointslice/types.ts';
+import { memberOf } from '../../../runtime/actor/address.ts';
+import { ask, type Flow, sleep } from '../../../runtime/actor/flow.ts';
+import type { CacheEvent } from '../objects/cache/watch-cache.ts';
+import { changeIfPresent } from '../objects/changes/change.ts';
+import { ensure } from '../objects/storage/ensure.ts';
+import type { StoredResource } from '../objects/storage/stored-resource.ts';
+import type { RequestEnvironment } from '../requests/environment.ts';
+import { hostnameOf } from './identity-lease.ts';
+
+const leaseMs = 15_000;
+const balancerTimeoutMs = 5_000;
+const balancerRetryMs = 500;
+
+const holders = [
+  {
+    group: '',
+    resource: 'endpoints',
+    form: 'endpoints',
+    fields: ['subsets'],
+    addressesOf: (object: object): readonly string[] =>
+      ((object as Endpoints).subsets ?? []).flatMap(({ addresses = [] }) => addresses.map(({ ip }) => ip)),
+  },
+  {
+    group: 'discovery.k8s.io',
+    resource: 'endpointslices',
+    form: 'slice',
+    fields: ['endpoints', 'ports'],
+    addressesOf: (object: object): readonly string[] =>
+      ((object as EndpointSlice).endpoints ?? []).flatMap(({ addresses }) => addresses),
+  },
+] as const;
+
+type Holder = (typeof holders)[number];
+
+export class EndpointReconciler {
+  readonly #environment: RequestEnvironment;
+  readonly #leases: StoredResource;
+  /** When each address last had its lease renewed. The time is our own, because clocks can differ. */
+  readonly #renewedAtMs = new Map<string, number>();
+  /** Since this time, this API server has renewed its own lease without a gap. Others may have had the same gap. */
+  #judgesSinceMs = Infinity;
+  #ownRenewalMs = -Infinity;
+  /** Null until it is known where the cluster listens. */
+  #endpoint: { readonly host: string; readonly port: number } | null = null;
+
+  constructor(environment: RequestEnvironment) {
+    this.#environment = environment;
+    this.#leases = environment.catalog.mustServe(leases).stored;
+  }
+
+  observe(changes: readonly CacheEvent[]): void {
+    for (const { entry } of changes) {
+      const hostname = entry?.stored === this.#leases && entry.namespace === 'kube-system' && hostnameOf(entry.object);
+      if (hostname) this.#renewedAtMs.set(addressOfMaster(hostname), this.#environment.stamp.monotonicMs);
+    }
+  }
+
+  /** Adds the own address when the balancer has reported its port, which may change when a cluster is restarted. */
+  *start(): Flow<void> {
+    const { address, balancer, flags } = this.#environment.settings;
+    if (flags?.omitsEndpoints === true) return;
+    const [host = '', port = ''] = address.split(':');
+    if (balancer === undefined) this.#endpoint = { host, port: Number(port) };
+    while (balancer !== undefined && this.#endpoint === null) {
+      const outcome = yield* ask(balancer, 'address', null, balancerTimeoutMs);
+      if (outcome.type === 'reply' && !('failure' in outcome.reply)) this.#endpoint = outcome.reply;
+      else yield* sleep(balancerRetryMs);
+    }
+    this.#ownRenewalMs = this.#environment.stamp.monotonicMs;
+    this.#judgesSinceMs = this.#ownRenewalMs;
+    yield* this.reconcile();
+  }
+
+  /** Must be called after each renewal of the own lease. */
+  *renewed(): Flow<void> {
+    const nowMs = this.#environment.stamp.monotonicMs;
+    if (nowMs - this.#ownRenewalMs > leaseMs) this.#judgesSinceMs = nowMs;
+    this.#ownRenewalMs = nowMs;
+    yield* this.reconcile();
+  }
+
+  /** Writes what has changed. An API server that is shutting down removes its own address. */
+  *reconcile(): Flow<void> {
+    if (this.#endpoint === null) return;
+    const environment = this.#environment;
+    const { host, port } = this.#endpoint;
+    const formOf = ({ form }: Holder, addresses: readonly string[]): object =>
+      ownEndpoints(apiServerService, this.#wanted(host, addresses), [{ name: 'https', port, protocol: 'TCP' }])[form];
+    // With the addresses of all masters in the first version, a new cluster needs one write.
+    const peers = environment.peers.map((path) => addressOfMaster(memberOf(path)));
+    const originals = holders.map((holder) => ({ ...holder, object: formOf(holder, peers) }));
+    yield* ensure(environment, originals);
+    for (const holder of holders) {
+      const served = environment.catalog.mustServe({ group: holder.group, version: 'v1', resource: holder.resource });
+      const updated = (object: object): AnyObject | null =>
+        withFields(object, formOf(holder, holder.addressesOf(object)), holder.fields);
+      const cached = environment.cache.get(served.stored, apiServerService.namespace, apiServerService.name);
+      if (cached === undefined || updated(cached.object) === null) continue;
+      yield* changeIfPresent(environment, { served, ...apiServerService, fence: null, isDryRun: false }, (current) => {
+        const object = updated(current.decode());
+        return object === null ? { type: 'keep' } : { type: 'write', object };
+      });
+    }
+  }
+
+  /** Returns the addresses that follow from those that are listed. */
+  #wanted(host: string, listed: readonly string[]): readonly string[] {
+    const { settings, isShuttingDown, stamp } = this.#environment;
+    const { flags, hostname } = settings;
+    // All API servers have this address.
+    if (flags?.advertiseAddress !== undefined || host !== endpointHost || hostname === undefined)
+      return [flags?.advertiseAddress ?? host];
+    const own = addressOfMaster(hostname);
+    const isAlive = (address: string): boolean =>
+      stamp.monotonicMs - Math.max(this.#renewedAtMs.get(address) ?? -Infinity, this.#judgesSinceMs) < leaseMs;
+    const others = listed.filter((address) => address !== own && isAddressOfMaster(address) && isAlive(address));
+    return (isShuttingDown ? others : [own, ...others]).sort();
+  }
+}
+
+/** Returns `object` with some fields of `wanted`, or null if it has them already. */
+function withFields(object: object, wanted: object, fields: readonly string[]): AnyObject | null {
+  const valueIn = (holder: object, field: string): Json => (holder as Record<string, Json>)[field] ?? null;
+  if (fields.every((field) => equalJson(valueIn(object, field), valueIn(wanted, field)))) return null;
+  const others = Object.entries(object).filter(([field]) => !fields.includes(field));
+  const changed = Object.entries(wanted).filter(([field]) => fields.includes(field));
+  return Object.fromEntries([...others, ...changed]) as AnyObject;
+}

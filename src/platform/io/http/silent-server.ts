@@ -1,0 +1,40 @@
+/**
+ * Makes a TLS server as silent as a paused process. The system still accepts connections, but their handshakes wait,
+ * and so does everything that Node.js would send by itself, such as the acknowledgement of an HTTP/2 ping.
+ */
+import type { Socket } from 'node:net';
+import type { Server, TLSSocket } from 'node:tls';
+import { must } from '../../../base/assert.ts';
+
+export class SilentServer {
+  readonly #sockets = new Set<TLSSocket>();
+  /** Begin the handshakes that wait. */
+  #waiting: (() => void)[] = [];
+  #isSilent = false;
+
+  /** Must be called before anything else listens for the connections of `server`. */
+  attach(server: Server): void {
+    const shakeHands = must(server.listeners('connection')[0], 'a TLS server takes connections') as (
+      socket: Socket,
+    ) => void;
+    server.removeListener('connection', shakeHands);
+    server.on('connection', (socket: Socket) => {
+      if (!this.#isSilent) shakeHands.call(server, socket);
+      else this.#waiting.push(() => socket.writable && shakeHands.call(server, socket));
+    });
+    server.prependListener('secureConnection', (socket) => {
+      this.#sockets.add(socket);
+      socket.on('close', () => this.#sockets.delete(socket));
+      if (this.#isSilent) socket.cork();
+    });
+  }
+
+  set(isSilent: boolean): void {
+    if (isSilent === this.#isSilent) return;
+    this.#isSilent = isSilent;
+    for (const socket of this.#sockets) socket[isSilent ? 'cork' : 'uncork']();
+    const waiting = this.#waiting;
+    this.#waiting = [];
+    for (const begin of waiting) begin();
+  }
+}
