@@ -17,7 +17,7 @@ type KeysOf<Union> = Union extends unknown ? keyof Union : never;
 /** The field that names the fault. */
 export type FaultName = Exclude<
   KeysOf<FaultAction>,
-  'for' | 'until' | 'by' | 'run' | 'of' | 'chance' | 'rate' | 'to' | 'oneWay' | 'version'
+  'for' | 'until' | 'by' | 'run' | 'of' | 'chance' | 'rate' | 'to' | 'oneWay' | 'version' | 'graceful'
 >;
 
 export type Fields = Readonly<Record<string, forms.Form<unknown>>>;
