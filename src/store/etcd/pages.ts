@@ -37,20 +37,30 @@ const checksByPath: Readonly<Record<string, readonly Check[]>> = {
 /** Begins to answer a request. `target` is its path and query. */
 export function readPage(method: string, target: string, isLearner = false): PageStep {
   const [path = '', ...query] = target.split('?');
-  const page = pageAt(path, new URLSearchParams(query.join('?')), isLearner);
+  const page = pageAt(path, parametersOf(query.join('?')), isLearner);
   if (page === null) return plain(404, '404 page not found');
   return method === 'GET' ? page : plain(405, 'Method Not Allowed');
 }
 
-function pageAt(path: string, parameters: URLSearchParams, isLearner: boolean): PageStep | null {
-  if (path === '/health') return checkHealth(parameters);
+/** Returns the values of a parameter. */
+type ValuesOf = (name: string) => readonly string[];
+
+function parametersOf(query: string): ValuesOf {
+  const decoded = (text: string): string =>
+    text.replaceAll(/%([\da-f]{2})/gi, (_, digits: string) => String.fromCodePoint(Number.parseInt(digits, 16)));
+  const pairs = query.split('&').map((pair) => pair.split('=').map(decoded));
+  return (wanted) => pairs.flatMap(([name, ...value]) => (name === wanted ? [value.join('=')] : []));
+}
+
+function pageAt(path: string, valuesOf: ValuesOf, isLearner: boolean): PageStep | null {
+  if (path === '/health') return checkHealth(valuesOf);
   if (path === '/version') {
     const text = JSON.stringify({ etcdserver: servedVersion, etcdcluster: servedVersion.replace(/\d+$/, '0') });
     return { status: 200, contentType: 'application/json', text };
   }
-  const run = (checks: readonly Check[]): PageStep => probe(checks, [], isLearner, parameters.has('verbose'));
+  const run = (checks: readonly Check[]): PageStep => probe(checks, [], isLearner, valuesOf('verbose').length > 0);
   for (const [root, checks] of Object.entries(checksByPath)) {
-    if (path === root) return run(checks.filter(({ name }) => !parameters.getAll('exclude').includes(name)));
+    if (path === root) return run(checks.filter(({ name }) => !valuesOf('exclude').includes(name)));
     const single = checks.find(({ name }) => path === `${root}/${name}`);
     if (single !== undefined) return run([single]);
   }
@@ -58,15 +68,15 @@ function pageAt(path: string, parameters: URLSearchParams, isLearner: boolean): 
 }
 
 /** A member is healthy if it has no alarm, and a majority confirms a read. */
-function checkHealth(parameters: URLSearchParams): PageStep {
+function checkHealth(valuesOf: ValuesOf): PageStep {
   const afterRead = (reply: StoreReply | EtcdFailure): Page =>
     health(reply.type === 'failure' ? `RANGE ERROR:${reply.message}` : '');
   return {
     request: { type: 'status' },
     next(reply) {
       if (reply.type !== 'status') return afterRead(reply);
-      if (reply.status.isFull && !parameters.getAll('exclude').includes('NOSPACE')) return health('ALARM NOSPACE');
-      if (parameters.get('serializable') === 'true') return health('');
+      if (reply.status.isFull && !valuesOf('exclude').includes('NOSPACE')) return health('ALARM NOSPACE');
+      if (valuesOf('serializable')[0] === 'true') return health('');
       if (reply.status.leader === noReplica) return health('RAFT NO LEADER');
       return { request: { type: 'readRevision' }, next: afterRead };
     },

@@ -117,6 +117,7 @@ test('health is told in a word, by its checks, or one check at a time', () => {
     '[+]informer-sync ok',
     '[+]poststarthook/bootstrap-objects ok',
     '[+]poststarthook/rbac/bootstrap-roles ok',
+    '[+]shutdown ok',
     'readyz check passed',
     '',
   ]);

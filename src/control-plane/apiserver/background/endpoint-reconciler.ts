@@ -17,6 +17,8 @@ import {
 } from '../../../kubernetes/kinds/endpoints/server-addresses.ts';
 import type { Endpoints } from '../../../kubernetes/kinds/endpoints/types.ts';
 import type { EndpointSlice } from '../../../kubernetes/kinds/endpointslice/types.ts';
+import type { BalancerRef } from '../../../kubernetes/protocol/balancer.ts';
+import type { GatewayAddress } from '../../../kubernetes/protocol/gateway.ts';
 import { memberOf } from '../../../runtime/actor/address.ts';
 import { ask, type Flow, sleep } from '../../../runtime/actor/flow.ts';
 import type { CacheEvent } from '../objects/cache/watch-cache.ts';
@@ -60,7 +62,7 @@ export class EndpointReconciler {
   #judgesSinceMs = Infinity;
   #ownRenewalMs = -Infinity;
   /** Null until it is known where the cluster listens. */
-  #endpoint: { readonly host: string; readonly port: number } | null = null;
+  #endpoint: GatewayAddress | null = null;
 
   constructor(environment: RequestEnvironment) {
     this.#environment = environment;
@@ -79,12 +81,7 @@ export class EndpointReconciler {
     const { address, balancer, flags } = this.#environment.settings;
     if (flags?.omitsEndpoints === true) return;
     const [host = '', port = ''] = address.split(':');
-    if (balancer === undefined) this.#endpoint = { host, port: Number(port) };
-    while (balancer !== undefined && this.#endpoint === null) {
-      const outcome = yield* ask(balancer, 'address', null, balancerTimeoutMs);
-      if (outcome.type === 'reply' && !('failure' in outcome.reply)) this.#endpoint = outcome.reply;
-      else yield* sleep(balancerRetryMs);
-    }
+    this.#endpoint = balancer === undefined ? { host, port: Number(port) } : yield* addressOf(balancer);
     this.#ownRenewalMs = this.#environment.stamp.monotonicMs;
     this.#judgesSinceMs = this.#ownRenewalMs;
     yield* this.reconcile();
@@ -134,6 +131,14 @@ export class EndpointReconciler {
       stamp.monotonicMs - Math.max(this.#renewedAtMs.get(address) ?? -Infinity, this.#judgesSinceMs) < leaseMs;
     const others = listed.filter((address) => address !== own && isAddressOfMaster(address) && isAlive(address));
     return (isShuttingDown ? others : [own, ...others]).sort();
+  }
+}
+
+function* addressOf(balancer: BalancerRef): Flow<GatewayAddress> {
+  for (;;) {
+    const outcome = yield* ask(balancer, 'address', null, balancerTimeoutMs);
+    if (outcome.type === 'reply' && !('failure' in outcome.reply)) return outcome.reply;
+    yield* sleep(balancerRetryMs);
   }
 }
 

@@ -5,7 +5,8 @@ import { Cluster, type EndpointSlice } from '../../../../src/index.ts';
 import type { Endpoints } from '../../../../src/kubernetes/kinds/endpoints/types.ts';
 import { compare } from '../../../../src/lab/index.ts';
 
-const bare = { masters: 3, nodes: 0, controllers: [], scheduler: false, simulated: { seed: 1 } } as const;
+const servers = { nodes: 0, controllers: [], scheduler: false, simulated: { seed: 1 } } as const;
+const bare = { masters: 3, ...servers } as const;
 const versions = [{ emulatedVersion: '1.34' }, { emulatedVersion: '1.35' }, { emulatedVersion: '1.36' }];
 
 /** Resolves with the numbers of the masters that the Endpoints and the EndpointSlice list. */
@@ -81,10 +82,9 @@ test.each([
   [0, ['34', '35']],
   [0.02, ['34', '35', '36']],
 ])('with the GOAWAY chance %d, kept connections use the versions %j after a restart', async (goawayChance, used) => {
-  const { masters: _, ...others } = bare;
   const loadBalancer = { connections: 6, intervalMs: 100 };
   const apiServer = { goawayChance, shutdownDelayMs: 1_000 };
-  await using cluster = await Cluster.start({ ...others, controlPlane: versions, loadBalancer, apiServer });
+  await using cluster = await Cluster.start({ ...servers, controlPlane: versions, loadBalancer, apiServer });
   const seen = async (requests: number): Promise<readonly string[]> => {
     const found = new Set<string>();
     for (let count = 0; count < requests; count += 1) found.add(await versionAt(cluster.api));
