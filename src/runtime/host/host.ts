@@ -248,9 +248,7 @@ export class Host implements Kernel {
     this.#refreshStamp();
     this.#faults.setRules(rules);
     for (const cell of this.#lifecycle.cells()) this.#lifecycle.tellPorts(cell);
-    for (const peer of this.#withheldDeaths) {
-      if (!this.#faults.isCut(peer, this.thread)) this.#peerLost(peer);
-    }
+    for (const peer of this.#withheldDeaths) if (!this.#faults.isCut(peer, this.thread)) this.#peerLost(peer);
     this.#world.wake();
   }
 
