@@ -169,3 +169,12 @@ test.runIf(!has('shell'))('without a shell, the command refuses and says what to
   await using command = new CommandLine();
   expect(await command.run('envtest')).toMatchObject({ code: 1, stdout: '', stderr: expect.stringContaining('WSL') });
 });
+
+test.runIf(has('shell'))('after SIGTERM, kube-apiserver serves but is not ready for its shutdown delay', async () => {
+  await using programs = new TestPrograms();
+  await using environment = await TestEnvironment.start(programs, { 'shutdown-delay-duration': '3s' });
+  const stopped = environment.stopServer();
+  await expect.poll(async () => (await environment.request('GET', '/readyz')).body).toContain('[-]shutdown failed');
+  expect((await environment.request('GET', '/livez')).status).toBe(200);
+  expect(await stopped).toBe(0);
+});

@@ -148,5 +148,7 @@ function withFields(object: object, wanted: object, fields: readonly string[]): 
   if (fields.every((field) => equalJson(valueIn(object, field), valueIn(wanted, field)))) return null;
   const others = Object.entries(object).filter(([field]) => !fields.includes(field));
   const changed = Object.entries(wanted).filter(([field]) => fields.includes(field));
-  return Object.fromEntries([...others, ...changed]) as AnyObject;
+  const { metadata } = object as AnyObject;
+  const generation = metadata.generation === undefined ? {} : { generation: metadata.generation + 1 };
+  return { ...Object.fromEntries([...others, ...changed]), metadata: { ...metadata, ...generation } } as AnyObject;
 }
