@@ -140,7 +140,7 @@ export class Lifecycle {
     if (cell === undefined) return;
     assert(cell.spec.path === path, 'an actor is where its path says', { path });
     cell.spec = { ...cell.spec, args: copyArgs(args) };
-    this.#options.kernel.deliver(cell, { type: 'reconfigured', args: copyArgs(args) });
+    if (this.#cells.has(path)) this.#options.kernel.deliver(cell, { type: 'reconfigured', args: copyArgs(args) });
   }
 
   /** Asks an actor to stop. Ends it by force after a grace period. Ignores unknown paths. */
