@@ -44,6 +44,9 @@ const joinTimeoutMs = 8_000;
 const idleMs = 10_000;
 const idleBeats = 4;
 
+/** A master that is shutting down gets new connections only if no other one can serve them. */
+const lastResort: BackendState = { isAtLeader: false, hasStore: false };
+
 export class ReadyMasters {
   readonly #backends = new Backends();
   /**
@@ -113,7 +116,7 @@ export class ReadyMasters {
       readiness$.pipe(
         tap((readiness) => {
           if (readiness?.isReady !== true) this.#setNotReady(name);
-          else this.#setReady({ name, ...address }, readiness);
+          else this.#setReady({ name, ...address }, readiness.isShuttingDown ? lastResort : readiness);
           if (readiness?.isReady === true && readiness.hasStore) this.#servedAtMs.set(name, this.#nowMs());
         }),
         switchMap(() => this.#rest$(name)),

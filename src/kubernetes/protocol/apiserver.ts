@@ -209,12 +209,14 @@ export type ApiSessionItem =
 
 /** The state of an API server that the balancer uses to choose a master. */
 export interface ApiServerReadiness {
-  /** The result of /readyz. */
+  /** The API server has started. */
   readonly isReady: boolean;
   /** The replica on the same master leads the store, so writes need the fewest messages here. */
   readonly isAtLeader: boolean;
   /** The store has answered recently. If false, this master is cut off from the others, or most masters are down. */
   readonly hasStore: boolean;
+  /** It is in its shutdown delay, in which it still serves. */
+  readonly isShuttingDown?: true;
 }
 
 export interface ApiServerProtocol extends Protocol {

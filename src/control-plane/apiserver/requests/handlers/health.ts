@@ -49,9 +49,15 @@ export function isHealthPath(path: string): boolean {
 }
 
 export function readinessOf(environment: RequestEnvironment): ApiServerReadiness {
-  const isReady = !environment.isShuttingDown && startChecks.every(({ isPassed }) => isPassed(environment));
-  const { contact, replicas, stamp } = environment;
-  return { isReady, isAtLeader: replicas.isPreferredLeading, hasStore: !contact.isLost(stamp.monotonicMs) };
+  const isReady = startChecks.every(({ isPassed }) => isPassed(environment));
+  const { contact, replicas, stamp, isShuttingDown } = environment;
+  const isInContact = !contact.isLost(stamp.monotonicMs);
+  return {
+    isReady,
+    isAtLeader: replicas.isPreferredLeading,
+    hasStore: isInContact,
+    ...(isShuttingDown && { isShuttingDown }),
+  };
 }
 
 /** Answers a path for which `isHealthPath` is true. Throws StatusError NotFound for an unknown check. */
