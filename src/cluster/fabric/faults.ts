@@ -9,12 +9,13 @@ import { ClusterOptionsError } from '../options/options.ts';
 import type { MemberList } from '../topology/member-list.ts';
 import { storePath } from '../topology/names.ts';
 import { findTarget, frontsOf, type MemberTarget, pathsOfTarget, pathsOn } from '../topology/targets.ts';
-import { homesOf, membersOf } from '../topology/topology.ts';
+import { membersOf } from '../topology/topology.ts';
 import { ChildFaults } from './child-faults.ts';
 import type { ClientLinks } from './client-links.ts';
 import type { Fabric } from './fabric.ts';
+import { FaultReach } from './fault-reach.ts';
 import type { Launcher } from './launcher.ts';
-import { resolveRule } from './link-ends.ts';
+import { resolveRule, withHomes } from './link-ends.ts';
 import { checkGroups, partitionRules } from './partitions.ts';
 import { pauseTargets, resumeTargets } from './pauses.ts';
 import { type Slowness, type SlownessOptions, slowdown } from './slowdown.ts';
@@ -68,6 +69,7 @@ export type FaultView = Pick<
 
 export class Faults {
   readonly children: ChildFaults;
+  readonly reach: FaultReach;
   readonly #fabric: Fabric;
   readonly #launcher: Launcher;
   readonly #emit: (event: ClusterEvent) => void;
@@ -94,6 +96,7 @@ export class Faults {
   constructor(sources: FaultSources) {
     const { fabric, launcher, emit, hasReplicas, clients, roster, assertNotStopped } = sources;
     this.children = new ChildFaults({ ...sources, hosts: this });
+    this.reach = new FaultReach(launcher, this);
     this.#clients = clients;
     this.#roster = roster;
     this.#assertNotStopped = assertNotStopped;
@@ -276,6 +279,7 @@ export class Faults {
     for (const name of members.flat()) this.assertEnd(name);
     for (const name of members.flat()) if (this.children.isChild(name)) await this.children.assertExists(name);
     checkGroups(members);
+    this.reach.assertLinks(partitionRules(members));
     this.#cutOff(clients);
     this.#partition = partitionRules(members);
     await this.refreshRules();
@@ -289,6 +293,7 @@ export class Faults {
   }
 
   async disturb(rules: readonly FaultRule[]): Promise<void> {
+    this.reach.assertLinks(rules);
     this.#disturbances = rules;
     await this.refreshRules();
   }
@@ -337,11 +342,12 @@ export class Faults {
 
   /** Gives the active rules to all threads. Must also be called when an actor begins to live on a member. */
   async refreshRules(): Promise<void> {
-    const homes = Object.fromEntries(homesOf(this.#launcher.topology));
-    // Spawned actors rely on the order of their messages, unless a rule names them.
-    const placed = (rule: FaultRule): PlacedRule => (rule.duplicate || rule.reorder ? rule : { homes, ...rule });
-    const rules = this.resolved();
-    await this.#fabric.setFaults(Object.keys(homes).length === 0 ? rules : rules.map(placed));
+    await this.#fabric.setFaults(this.placed(this.rules()));
+  }
+
+  /** Returns rules as hosts get them. */
+  placed(rules: readonly FaultRule[]): readonly PlacedRule[] {
+    return withHomes(this.resolved(rules), this.#launcher.topology);
   }
 
   /** Returns all active rules. */

@@ -1,9 +1,10 @@
 /** Translates the names in fault rules into the paths of actors, by which hosts judge messages. */
 import { isWithin, memberOf } from '../../runtime/actor/address.ts';
-import type { FaultRule } from '../../runtime/host/faults.ts';
+import type { FaultRule, PlacedRule } from '../../runtime/host/faults.ts';
 import { apiServerPath, etcdPath, gatewayPath, storePath } from '../topology/names.ts';
 import { findTarget, pathsOfTarget } from '../topology/targets.ts';
 import type { ThreadTable } from '../topology/thread-table.ts';
+import { homesOf } from '../topology/topology.ts';
 
 export interface LinkEnds {
   readonly topology: ThreadTable;
@@ -31,6 +32,14 @@ export function resolveRule(rule: FaultRule, ends: LinkEnds): readonly FaultRule
       return { ...rule, from, to, except: named === '*' || isChild(named) ? except : [...except, memberOf(named)] };
     }),
   );
+}
+
+/** Lets the rules of members apply to the spawned actors that live on them. */
+export function withHomes(rules: readonly FaultRule[], topology: ThreadTable): readonly PlacedRule[] {
+  const homes = Object.fromEntries(homesOf(topology));
+  if (Object.keys(homes).length === 0) return rules;
+  // Spawned actors rely on the order of their messages, unless a rule names them.
+  return rules.map((rule) => (rule.duplicate || rule.reorder ? rule : { homes, ...rule }));
 }
 
 /** Returns a rule for each link between two processes of one member, unless both names cover both processes. */

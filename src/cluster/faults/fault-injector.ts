@@ -11,6 +11,7 @@ import type { FaultRule } from '../../runtime/host/faults.ts';
 import type { DiskFault } from '../../runtime/host/faulty-disk.ts';
 import type { HostFaults } from '../../runtime/host/host-faults.ts';
 import type { ClientLinkFault } from '../fabric/client-links.ts';
+import type { FaultReach } from '../fabric/fault-reach.ts';
 import type { FaultyClients } from '../fabric/faults.ts';
 import { type Faults, wholeCluster } from '../fabric/faults.ts';
 import { HeldMembers } from '../fabric/held-members.ts';
@@ -38,6 +39,8 @@ type Heal = (world: World) => Promise<void>;
 export interface Injection {
   readonly targets: readonly string[];
   readonly heal: Heal;
+  /** Returns why the fault has no effect on the cluster as it is now, or null. */
+  readonly futility?: (reach: FaultReach) => string | null;
 }
 
 export interface InjectorSources {
@@ -56,6 +59,7 @@ export interface InjectorSources {
 
 type LinksAction = Extract<PlannedAction, { type: 'links' }>;
 
+const neutralReason = 'a shift by 0 or a rate of 1 leaves the clock as it is: choose another value';
 const writeVerbs = ['create', 'update', 'patch', 'delete', 'deletecollection'];
 
 /** The fault cannot be injected. The message says why. */
@@ -64,6 +68,11 @@ class NotInjectedError extends Error {}
 export class FaultInjector {
   readonly #sources: InjectorSources;
   readonly #world: World;
+  /**
+   * The active faults that have had no effect so far, with the reason. They are injected all the same, because their
+   * target can return, take over or get a peer while they last.
+   */
+  readonly #futile = new Map<Injection, string>();
 
   constructor(sources: InjectorSources) {
     this.#sources = sources;
@@ -74,59 +83,90 @@ export class FaultInjector {
   /** Takes over the state of `former`, when this cluster is a fork of its cluster. */
   inherit(former: FaultInjector): void {
     this.#world.held.inherit(former.#world.held);
+    for (const [injection, reason] of former.#futile) this.#futile.set(injection, reason);
   }
 
   /** Ends a fault that this injector, or that of the original of a fork, has injected. */
-  heal({ heal }: Injection): Promise<void> {
-    return heal(this.#world);
+  heal(injection: Injection): Promise<void> {
+    this.#futile.delete(injection);
+    return injection.heal(this.#world);
+  }
+
+  /** Returns why an active fault has had no effect so far, or null. */
+  futilityOf(injection: Injection): string | null {
+    this.#review();
+    return this.#futile.get(injection) ?? null;
+  }
+
+  /** Must be called before each change that can take the target of a fault away again. */
+  #review(): void {
+    for (const injection of this.#futile.keys())
+      if (injection.futility?.(this.#world.faults.reach) === null) this.#futile.delete(injection);
   }
 
   /**
    * Injects a fault into targets that `random` chooses. If that fails, rejects and undoes the parts that were injected.
    */
   async inject(action: PlannedAction, random: Random): Promise<Injection> {
+    this.#review();
+    const injected = await this.#inject(action, random);
+    const injection = isNeutral(action) ? { ...injected, futility: () => neutralReason } : injected;
+    const reason = injection.futility?.(this.#world.faults.reach) ?? null;
+    if (reason !== null) this.#futile.set(injection, reason);
+    return injection;
+  }
+
+  async #inject(action: PlannedAction, random: Random): Promise<Injection> {
     const { faults } = this.#sources;
+    const onActors = (targets: readonly string[], heal: Heal): Injection => {
+      return { targets, heal, futility: (reach) => reach.ofActors(targets) };
+    };
     switch (action.type) {
       case 'kill': {
         const targets = await this.#choose(action.targets, random);
-        return { targets, heal: await this.#all(targets.map((name) => () => this.#kill(name))) };
+        const heal = await this.#all(targets.map((name) => () => this.#kill(name)));
+        return { targets, heal, futility: (reach) => reach.ofKill(targets) };
       }
       case 'pause': {
         const isWhole = action.targets.some((choice) => choice.type === 'name' && choice.name === wholeCluster);
         const targets = isWhole ? [wholeCluster] : await this.#choose(action.targets, random, true);
-        return { targets, heal: await this.#all(targets.map((name) => () => this.#pause(name))) };
+        return onActors(targets, await this.#all(targets.map((name) => () => this.#pause(name))));
       }
       case 'slow': {
         const targets = await this.#choose(action.targets, random);
-        return { targets, heal: await this.#disturbHosts(faults.slowdownOf(targets, action)) };
+        return onActors(targets, await this.#disturbHosts(faults.slowdownOf(targets, action)));
       }
       case 'isolate': {
         const targets = await this.#choose(action.targets, random, true);
         const members = targets.filter((name) => !this.#world.clients.has(name));
         const clients = targets.filter((name) => this.#world.clients.has(name)).map((name) => () => this.#cutOff(name));
         const rules = members.length === 0 ? [] : partitionRules([members], action);
-        return { targets, heal: await this.#all([() => this.#disturbLinks(rules), ...clients]) };
+        const heal = await this.#all([() => this.#disturbLinks(rules), ...clients]);
+        return { targets, heal, futility: (reach) => (clients.length > 0 ? null : reach.ofLinks(rules, targets)) };
       }
       case 'partition': {
         const groups = await this.#chooseGroups(action.groups, random);
-        return { targets: groups.flat(), heal: await this.#disturbLinks(partitionRules(groups, action)) };
+        const targets = groups.flat();
+        const rules = partitionRules(groups, action);
+        return { targets, heal: await this.#disturbLinks(rules), futility: (reach) => reach.ofLinks(rules, targets) };
       }
       case 'links':
         return this.#injectOnLinks(action, random);
       case 'disk': {
         const targets = await this.#choose(action.targets, random);
-        return { targets, heal: await this.#disturbDisks(targets, action) };
+        return onActors(targets, await this.#disturbDisks(targets, action));
       }
       case 'clock': {
         const targets = await this.#choose(action.targets, random);
         const { offsetMs, rate } = action;
         const clocks = targets.flatMap((name) => this.#threadsOf(name)).map((thread) => ({ thread, offsetMs, rate }));
-        return { targets, heal: await this.#disturbHosts({ clocks }) };
+        return onActors(targets, await this.#disturbHosts({ clocks }));
       }
       case 'refuseWrites':
       case 'delayWatches': {
         const targets = await this.#choose(action.targets, random);
-        return { targets, heal: await this.#disturbHosts(apiServerFaults(action, targets)) };
+        const heal = await this.#disturbHosts(apiServerFaults(action, targets));
+        return { targets, heal, futility: (reach) => reach.ofApiServers(targets) };
       }
       default:
         return this.#change(action, random);
@@ -139,14 +179,17 @@ export class FaultInjector {
     const targets = await this.#choose(action.targets, random, (fault.drop ?? fault.delayMaxMs) !== undefined);
     const others = action.to === null ? null : await this.#choose(action.to, random);
     const members = targets.filter((name) => !clients.has(name));
-    const ofMembers = members.length === 0 ? null : await this.#disturbLinks(linkRules(members, others, fault, oneWay));
+    const rules = linkRules(members, others, fault, oneWay);
+    const ofMembers = members.length === 0 ? null : await this.#disturbLinks(rules);
     const ofClients = clientLinkFault(action, others, random);
     for (const name of targets) clients.get(name)?.links.begin(ofClients);
     const heal: Heal = async (world) => {
       for (const name of targets) world.clients.get(name)?.links.end(ofClients);
       await ofMembers?.(world);
     };
-    return { targets, heal };
+    const futility: Injection['futility'] = (reach) =>
+      members.length < targets.length ? reach.ofClients(others) : reach.ofLinks(rules, [...targets, ...(others ?? [])]);
+    return { targets, heal, futility };
   }
 
   /** Injects the faults that change the data or the members of the cluster. */
@@ -250,9 +293,10 @@ export class FaultInjector {
     const target = faults.target(name);
     if (target.type === 'threads') return [...target.threads.map((thread) => thread.name), ...faults.residentsOf(name)];
     const option = target.thread.entry === 'node' ? 'nodesPerThread' : 'mastersPerThread';
-    const remedy = isSharedThread(target.thread)
-      ? 'spawn it without the option thread'
+    const ofMember = name.includes('/')
+      ? `choose that thread or ${memberOf(name)}`
       : `start the cluster with ${option}: 1`;
+    const remedy = isSharedThread(target.thread) ? 'spawn it without the option thread' : ofMember;
     throw new NotInjectedError(`${name} shares the thread ${target.thread.name} with others: ${remedy}`);
   }
 
@@ -296,6 +340,10 @@ export class FaultInjector {
       return chosen.names;
     });
   }
+}
+
+function isNeutral(action: PlannedAction): boolean {
+  return action.type === 'clock' && action.offsetMs === 0 && action.rate === 1;
 }
 
 /** Makes one rule for each link, also for links between two of the targets. */

@@ -231,6 +231,7 @@ export class FaultRun {
       if (untilMs !== null) {
         if (!this.#isAborted) outcome = { prevented: await this.#waitForEnd(name, untilMs, end$) };
         if (this.#heals) {
+          outcome = { prevented: outcome.prevented ?? this.#sources.injector.futilityOf(injection) };
           await this.#change(() => this.#sources.injector.heal(injection));
           this.#tell('faultHealed', step, injection);
         }

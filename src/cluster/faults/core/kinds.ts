@@ -75,6 +75,22 @@ function links(
   return { type: 'links', targets, to: to ?? null, oneWay: isOneWay === true, fault };
 }
 
+/** For each part, the part of the same member with which it talks most. */
+const neighbours: Readonly<Record<string, string>> = {
+  store: 'apiserver',
+  apiserver: 'store',
+  controllers: 'apiserver',
+  scheduler: 'apiserver',
+  kubelet: 'runtime',
+};
+
+/** Draws the other end of a link inside a member. Returns nothing, and draws nothing, unless the target is a part. */
+function linkInside(target: string, random: Random): { readonly to?: string; readonly oneWay?: true } {
+  const [member = '', part = ''] = target.split('/');
+  if (member.startsWith('actor ') || !Object.hasOwn(neighbours, part)) return {};
+  return { to: `${member}/${neighbours[part]}`, ...(random.chance(0.3) && { oneWay: true }) };
+}
+
 function messageKind(
   name: 'drop' | 'duplicate' | 'reorder',
   row: Pick<FaultKind, 'help' | 'weights' | 'excuses'>,
@@ -86,7 +102,12 @@ function messageKind(
     may: onLinks,
     action: (targets, values) => links(targets, values, { [name]: values.chance }),
     draw: (target, duration, random) =>
-      ({ [name]: target, chance: random.pick([0.05, 0.2, 0.5]), for: duration }) as unknown as FaultAction,
+      ({
+        [name]: target,
+        ...linkInside(target, random),
+        chance: random.pick([0.05, 0.2, 0.5]),
+        for: duration,
+      }) as unknown as FaultAction,
   });
 }
 
@@ -134,17 +155,15 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     needs: lasts,
     may: oneWay,
     action: (groups, values) => ({ type: 'partition', groups, oneWay: values.oneWay === true }),
-    weights: { master: 4, actor: 4 },
-    // With one master on the other side, the rest still reaches both: a partial partition.
-    draw: (target, duration, random) => ({
-      partition: [
-        target,
-        random.pick(
-          target.startsWith('actor ') ? ['random actor', 'every master'] : ['random master', 'majority of masters'],
-        ),
-      ],
-      for: duration,
-    }),
+    weights: { master: 4, part: 5, node: 1, actor: 4 },
+    draw: (target, duration, random) => {
+      const { to, ...direction } = linkInside(target, random);
+      // With one master on the other side, the rest still reaches both: a partial partition.
+      const others = target.startsWith('actor ')
+        ? ['random actor', 'every master']
+        : ['random master', 'majority of masters'];
+      return { partition: [target, to ?? random.pick(others)], ...direction, for: duration };
+    },
     excuses: interruption,
   }),
   delay: kind({
@@ -153,13 +172,18 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     needs: { ...lasts, by: forms.durations },
     may: onLinks,
     action: (targets, values) => links(targets, values, { delayMinMs: values.by[0], delayMaxMs: values.by[1] }),
-    weights: { master: 5, node: 1, actor: 6 },
-    draw: (delay, duration, random) => ({ delay, by: random.pick(['20ms', '100ms', '400ms']), for: duration }),
+    weights: { master: 5, part: 2, node: 1, actor: 6 },
+    draw: (delay, duration, random) => ({
+      delay,
+      ...linkInside(delay, random),
+      by: random.pick(['20ms', '100ms', '400ms']),
+      for: duration,
+    }),
     excuses: interruption,
   }),
   drop: messageKind('drop', {
     help: 'drops messages',
-    weights: { master: 3, actor: 8 },
+    weights: { master: 3, part: 2, node: 1, actor: 8 },
     excuses: { ...interruption, lostHeartbeats: controlPlane },
   }),
   // Spawned actors are promised each message at most once and in order, so a search leaves theirs alone.

@@ -11,7 +11,7 @@ export interface InjectedFault {
   /** When the fault began and ended, on the cluster's clock (`cluster.nowMs()`). */
   readonly fromMs: number;
   readonly untilMs: number;
-  /** The reason why the fault was not injected, or why it was ended at once, or null. */
+  /** The reason why the fault was not injected, had no effect or was ended at once, or null. */
   readonly prevented: string | null;
   /** Present only if the fault was injected, but could not be healed: the reason. It may still be in effect. */
   readonly healError?: string;

@@ -60,6 +60,17 @@ const lastingFaults: ReadonlySet<FaultName> = new Set([
   'failingDisk',
 ]);
 
+/** On a part, these faults hit its link to another part of the same member. */
+const linkFaults: ReadonlySet<FaultName> = new Set(['partition', 'delay', 'drop']);
+/** What a fault hits on a node. A new kubelet must take over the containers that are still running. */
+const partsOfNodes: Readonly<Partial<Record<FaultName, readonly string[]>>> = {
+  kill: ['', '', '/kubelet', '/kubelet', '/runtime'],
+  pause: ['', '/kubelet', '/runtime'],
+  partition: ['/kubelet'],
+  delay: ['', '/kubelet'],
+  drop: ['/kubelet'],
+};
+
 /** Returns a name for reports, such as `pause of a client`. */
 export function faultLabel(fault: FaultName, target: TargetType): string {
   if (Object.keys(faultKinds[fault].weights).length <= 1) return fault;
@@ -69,7 +80,7 @@ export function faultLabel(fault: FaultName, target: TargetType): string {
 
 export function targetType(name: string): TargetType {
   const [, type = 'actor'] = /^(client|node|master)-\d+(\/|$)/.exec(name) ?? [];
-  if (!name.includes('/')) return type as TargetType;
+  if (!name.includes('/') || type === 'node') return type as TargetType;
   if (type === 'actor') return 'child';
   return name.includes('/controllers/') ? 'controller' : 'part';
 }
@@ -82,7 +93,10 @@ export function isOfActors(target: TargetType): boolean {
 /** Chooses by weight among the faults that have a target. */
 export function drawChoice(names: TargetNames, random: Random, among = faultChoices): FaultChoice | undefined {
   const possible = among.filter(
-    ({ fault, target }) => names[target].length > 0 && !(target === 'master' && names.without?.includes(fault)),
+    ({ fault, target }) =>
+      names[target].length > 0 &&
+      !(target === 'master' && names.without?.includes(fault)) &&
+      !(target === 'part' && linkFaults.has(fault) && !names.part.includes('apiserver')),
   );
   let rest = random.fraction() * possible.reduce((sum, { weight }) => sum + weight, 0);
   return possible.find(({ weight }) => {
@@ -154,7 +168,9 @@ function watchGap({ node }: TargetNames, seconds: number, random: Random): reado
 /** Returns a fault that stays until the rest of the cluster has converged, in a run with the option `liveness`. */
 export function drawLasting(target: string, seconds: number, random: Random): FaultStep {
   const type = target.startsWith('node-') ? 'node' : 'master';
-  const kinds = faultChoices.filter((choice) => choice.target === type && lastingFaults.has(choice.fault));
+  const kinds = faultChoices.filter(
+    ({ fault, target: of }) => of === type && lastingFaults.has(fault) && !(type === 'node' && linkFaults.has(fault)),
+  );
   const at = `${Math.round(random.fraction() * seconds * 1_000 * faultyPart)}ms`;
   return { at, ...faultKinds[random.pick(kinds).fault].draw(target, '1h', random) };
 }
@@ -175,8 +191,7 @@ function drawTarget({ fault, target }: FaultChoice, names: TargetNames, shareOfL
   if (target === 'actor') return `actor ${random.pick(names.actor)}`;
   if (target === 'child') return random.pick(names.child);
   if (target === 'controller') return `controllers leader/controllers/${random.pick(names.controller)}`;
-  // A new kubelet must take over the containers that are still running.
-  if (target === 'node') return random.pick(names.node) + (fault === 'kill' ? random.pick(['', '/kubelet']) : '');
+  if (target === 'node') return random.pick(names.node) + random.pick(partsOfNodes[fault] ?? ['']);
   const isLeader = names.master.length === 0 || random.chance(shareOfLeader);
   if (target === 'master') return isLeader ? 'leader' : random.pick(names.master);
   const part = random.pick(names.part);

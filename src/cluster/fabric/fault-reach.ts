@@ -1,0 +1,124 @@
+/** Finds the faults that can reach nothing in the current cluster, and says why. */
+import { isWithin, memberOf, parentOf } from '../../runtime/actor/address.ts';
+import { type FaultRule, isCut } from '../../runtime/host/faults.ts';
+import { ClusterOptionsError } from '../options/options.ts';
+import { type Conversation, conversationsOf } from '../topology/conversations.ts';
+import { apiServerPath, balancerPath, controllersPath, storePath } from '../topology/names.ts';
+import { findTarget, pathsOfTarget } from '../topology/targets.ts';
+import { spawnedEntry } from '../topology/topology.ts';
+import type { Faults } from './faults.ts';
+import type { Launcher } from './launcher.ts';
+import { processOf } from './link-ends.ts';
+
+/** Each method whose name begins with `of` returns why a fault has no effect now, or null if it can have one. */
+export class FaultReach {
+  readonly #launcher: Launcher;
+  readonly #faults: Pick<Faults, 'children' | 'downParts' | 'placed'>;
+
+  constructor(launcher: Launcher, faults: Pick<Faults, 'children' | 'downParts' | 'placed'>) {
+    this.#launcher = launcher;
+    this.#faults = faults;
+  }
+
+  /** For a fault of the actors themselves, or of their clocks or disks. */
+  ofActors(names: readonly string[]): string | null {
+    return firstIfAll(names.map((name) => this.#onStandby(name) ?? this.#down(name)));
+  }
+
+  /** For a kill, whose targets are down because of it. */
+  ofKill(names: readonly string[]): string | null {
+    return firstIfAll(names.map((name) => this.#onStandby(name) ?? this.#down(this.#ownerOf(name, ''))));
+  }
+
+  ofApiServers(names: readonly string[]): string | null {
+    const reasonOf = (server: string): string | null =>
+      this.#launcher.topology.actorAt(server) === undefined
+        ? `${memberOf(server)} has no API server: choose a master that has one, or every master/apiserver`
+        : this.#down(server);
+    return firstIfAll(names.map((name) => reasonOf(apiServerPath(memberOf(name)))));
+  }
+
+  /** For the links between a client and `peers`, which is null for all. */
+  ofClients(peers: readonly string[] | null): string | null {
+    const serves = (name: string): boolean => {
+      const spawned = this.#launcher.topology.actorAt(memberOf(name))?.thread.entry === spawnedEntry;
+      const servers = [storePath(memberOf(name)), apiServerPath(memberOf(name)), balancerPath];
+      return spawned || servers.some((path) => isWithin(path, name) && this.#launcher.holds(path));
+    };
+    if (peers === null || peers.some(serves)) return null;
+    return `clients send no requests to ${peers[0]}: choose a master, its store or apiserver, or one of your actors`;
+  }
+
+  /** For rules of links. `names` are the targets that they were made for. */
+  ofLinks(rules: readonly FaultRule[], names: readonly string[]): string | null {
+    const isOfTells = rules.every(({ duplicate, reorder }) => (duplicate ?? reorder) !== undefined);
+    const isUsed = ({ from, to, hasTells }: Conversation): boolean =>
+      (hasTells || !isOfTells) && this.#isReachable(from) && this.#isReachable(to);
+    if (this.#hits(rules, isUsed)) return null;
+    const [absent] = names.flatMap((name) => this.ofActors([name]) ?? []);
+    if (absent !== undefined) return absent;
+    if (!isOfTells || !this.#hits(rules, () => true)) return unusedLink(rules);
+    return `no tell crosses these links: choose links between store replicas or your own actors, or use drop or delay`;
+  }
+
+  /** Throws ClusterOptionsError if all rules are about links inside of members, and none of these links exists. */
+  assertLinks(rules: readonly FaultRule[]): void {
+    const isInside = ({ from, to }: FaultRule): boolean =>
+      from !== to && memberOf(from) === memberOf(to) && this.#launcher.topology.actorsOf(memberOf(from)).length > 0;
+    if (rules.length > 0 && rules.every(isInside) && !this.#hits(rules, () => true))
+      throw new ClusterOptionsError(unusedLink(rules));
+  }
+
+  #hits(rules: readonly FaultRule[], isUsed: (conversation: Conversation) => boolean): boolean {
+    const cuts = this.#faults.placed(rules).map((rule) => ({ ...rule, drop: 1 }));
+    const ends = [...new Set(rules.flatMap(({ from, to }) => [from, to]))];
+    const children = ends.filter((name) => this.#faults.children.isChild(name));
+    for (const each of conversationsOf(this.#launcher.topology, ends.map(memberOf), children))
+      if (isCut(cuts, each.from, each.to) && isUsed(each)) return true;
+    return false;
+  }
+
+  /** A thread replies for its killed actors, too. */
+  #isReachable(path: string): boolean {
+    const thread = this.#launcher.topology.actorAt(this.#ownerOf(path, path))?.thread.name;
+    return this.#onStandby(path) === null && (thread === undefined || this.#launcher.isUp(thread));
+  }
+
+  /** Returns the actor of the topology below which a child runs, or `otherwise` if the name is no child. */
+  #ownerOf(name: string, otherwise: string): string {
+    if (!this.#faults.children.isChild(name)) return otherwise;
+    return isController(name) ? controllersPath(memberOf(name)) : memberOf(name);
+  }
+
+  #down(name: string): string | null {
+    const owner = this.#ownerOf(name, name);
+    const target = findTarget(this.#launcher.topology, owner);
+    const parts = target === undefined ? 0 : pathsOfTarget(target).length;
+    if (parts === 0 || this.#faults.downParts(owner).length < parts) return null;
+    return `${owner} is down: restart it first, or choose another target`;
+  }
+
+  #onStandby(name: string): string | null {
+    if (!isController(name)) return null;
+    const running = this.#launcher.children.all().filter(({ path }) => isController(path));
+    if (running.length === 0 || running.some(({ path }) => isWithin(path, memberOf(name)))) return null;
+    const remedy = `controllers leader${name.slice(memberOf(name).length)}`;
+    return `${memberOf(name)} does not lead the controllers, so it runs none: choose ${remedy}`;
+  }
+}
+
+function isController(path: string): boolean {
+  return parentOf(path) === controllersPath(memberOf(path));
+}
+
+function firstIfAll(reasons: readonly (string | null)[]): string | null {
+  return reasons.includes(null) ? null : (reasons[0] ?? null);
+}
+
+function unusedLink([{ from, to } = { from: '*', to: '*' }]: readonly FaultRule[]): string {
+  if (from === '*' || to === '*')
+    return `${from === '*' ? to : from} talks to no other member: name both ends of a link inside it, or add members`;
+  if (from === to) return `both ends are ${from}: choose two different members or components`;
+  if (processOf(from) === processOf(to)) return `${from} and ${to} are one process: choose two processes`;
+  return `no message goes from ${from} to ${to}: choose components that talk, such as an API server and its store`;
+}

@@ -1,0 +1,76 @@
+/** Lists which actors can send messages to each other. The args of an actor have the addresses that it uses. */
+import { hasShortcut } from '../../base/shortcuts.ts';
+import { machineProxyPath } from '../../kubernetes/protocol/proxy.ts';
+import { memberOf, parentOf } from '../../runtime/actor/address.ts';
+import { etcdMember } from '../../runtime/host/faulty-calls.ts';
+import type { ThreadTable } from './thread-table.ts';
+import { type ActorPlan, spawnedEntry } from './topology.ts';
+
+/** One direction between two actors. */
+export interface Conversation {
+  readonly from: string;
+  readonly to: string;
+  readonly hasTells: boolean;
+}
+
+/**
+ * Yields the conversations of all actors, including those that only a failover would begin. Those of the members in
+ * `first` come first, because a cluster can have thousands. Of the children, only those in `children` are included.
+ */
+export function* conversationsOf(
+  table: ThreadTable,
+  first: readonly string[] = [],
+  children: readonly string[] = [],
+): Generator<Conversation> {
+  const threads = [...table.threads.values()];
+  const plans = threads.flatMap(({ actors }) => actors);
+  const spawned = threads.flatMap(({ entry, actors }) =>
+    entry === spawnedEntry ? actors.map(({ path }) => path) : [],
+  );
+  const isOfUser = (path: string): boolean => spawned.includes(memberOf(path));
+  const ofUser = [...spawned, ...children.filter(isOfUser)];
+  const servers = plans.filter(({ role }) => ['store', 'etcdStore', 'apiserver'].includes(role));
+  for (const child of children) {
+    const parent = isOfUser(child) ? undefined : table.actorAt(parentOf(child) ?? '')?.plan;
+    if (parent === undefined) continue;
+    for (const peer of peersOf(parent, table))
+      if (table.actorAt(peer)?.plan.role === 'apiserver') yield* between(child, peer, false);
+    yield* between(child, parent.path, false);
+  }
+  const early = new Set(first.flatMap((member) => table.actorsOf(member).map(({ plan }) => plan)));
+  for (const plan of [...early, ...plans.filter((each) => !early.has(each))]) {
+    if (isOfUser(plan.path)) continue;
+    for (const peer of peersOf(plan, table)) yield* between(plan.path, peer, tells(plan, table.actorAt(peer)?.plan));
+  }
+  for (const path of ofUser) {
+    for (const server of servers) yield* between(path, server.path, false);
+    for (const other of ofUser) if (other !== path) yield* between(path, other, true);
+  }
+}
+
+function between(one: string, other: string, hasTells: boolean): readonly Conversation[] {
+  return [
+    { from: one, to: other, hasTells },
+    { from: other, to: one, hasTells },
+  ];
+}
+
+function tells({ role }: ActorPlan, peer: ActorPlan | undefined): boolean {
+  return role === 'store' ? peer?.role === 'store' : peer?.role === 'proxy' && role !== 'balancer';
+}
+
+function peersOf({ path, role, args }: ActorPlan, table: ThreadTable): readonly string[] {
+  const given = args('again') as { readonly withoutShortcuts?: never };
+  const peers = stringsIn(given).filter((text) => text !== path && table.actorAt(text) !== undefined);
+  if (role === 'etcdStore') return [...peers, etcdMember];
+  // These two find each other through the Nodes.
+  if (role === 'proxy' && path !== machineProxyPath && table.actorAt(machineProxyPath))
+    return [...peers, machineProxyPath];
+  const electsInApi = (role === 'controllers' || role === 'scheduler') && !hasShortcut(given, 'earlyTakeover');
+  return electsInApi ? peers.filter((peer) => table.actorAt(peer)?.plan.role === 'apiserver') : peers;
+}
+
+function stringsIn(value: unknown): readonly string[] {
+  if (typeof value === 'string') return [value];
+  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(stringsIn) : [];
+}

@@ -1,0 +1,162 @@
+/**
+ * Every fault has an effect or is refused, on threads. The cells without an effect are those of the simulation. Runs
+ * on threads can't be compared with each other, so each kind of fault has a probe that sees what it does.
+ */
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { type FaultName, faultNames } from '../../../src/cluster/faults/core/kinds.ts';
+import { Cluster, type FaultStep } from '../../../src/index.ts';
+import { manifest, replicatedSpec } from '../../../src/lab/stress/core/manifests.ts';
+import { cellsOf, expectNoInjection, prepareTargets, profiles, type Targets, tableCluster } from '../../fault-table.ts';
+import sequence from './sequence-actor.ts';
+
+const note = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { generateName: 'note-' } };
+const lateMs = 1_500;
+
+describe.each(profiles)('with the profile %s', (profile) => {
+  describe('in a cluster with all kinds of members', () => {
+    test('a fault that can have no effect is refused or reported', async () => {
+      // Roles must stay where they are on a busy machine.
+      await using cluster = await Cluster.start({ ...tableCluster, profile, timing: { roleLeaseSeconds: 15 } });
+      const targets: Targets = {
+        ...(await prepareTargets(cluster)),
+        proxy: ['machine/proxy', 'master-1/store'],
+        dns: ['machine/dns', 'master-1/store'],
+        gateway: ['master-1/gateway', 'master-1/apiserver'],
+      };
+      const isOfLinks = (name: string): boolean => /^(partition|delay|drop|duplicate|reorder) /.test(name);
+      const cells = faultNames
+        .flatMap((fault) => cellsOf(fault, targets))
+        .filter(({ name, hasEffect }) => !hasEffect && (isOfLinks(name) || !/ (proxy|dns|gateway)$/.test(name)));
+      for (const cell of cells) await expectNoInjection(cluster, cell);
+    });
+  });
+
+  describe('on a single master, which nobody can stand in for', () => {
+    let cluster: Cluster;
+    let count = 0;
+    beforeAll(async () => {
+      const threadsPerMaster = profile === 'fast' ? 2 : 1;
+      const { controllers } = tableCluster;
+      const timing = { roleLeaseSeconds: 60 };
+      cluster = await Cluster.start({ profile, masters: 1, nodes: 1, threadsPerMaster, controllers, timing });
+      for (const name of ['one', 'other']) await cluster.spawn(name, sequence);
+    });
+    afterAll(() => cluster.stop());
+
+    const write = () => cluster.api.create(note, { timeoutMs: 60_000 });
+    const runPod = async (): Promise<void> => {
+      count += 1;
+      const name = `web-${count}`;
+      await cluster.api.create(manifest('ReplicaSet', { name }, { spec: replicatedSpec(name, 1) }));
+      const read = () => cluster.api.get<{ status?: { readyReplicas?: number } }>(`replicaset/${name}`);
+      while ((await read()).status?.readyReplicas !== 1) await cluster.sleep(50);
+    };
+    /** Returns a probe that is true if work fails or waits, and that resolves with the end of that work. */
+    const stalls = (work: () => Promise<unknown>) => async () => {
+      const done = work().then(
+        () => false,
+        () => true,
+      );
+      return Promise.race([done, cluster.sleep(lateMs).then(() => true)]);
+    };
+    const isAhead = async () => Date.parse((await write()).metadata.creationTimestamp ?? '') > Date.now() + 2_000;
+    const received = async (): Promise<number[]> => {
+      await cluster.actor('one').ask('send', 'other');
+      await cluster.sleep(100);
+      return cluster.actor<typeof sequence>('other').ask('take');
+    };
+    const hasChanged = (read: () => Promise<unknown>, former: unknown) => async () => (await read()) !== former;
+    const inside = { to: 'master-0/store' };
+
+    /** Runs a fault until its probe is true, and waits until the cluster works again. */
+    async function expectEffect(step: object, probe: () => Promise<boolean>): Promise<void> {
+      const over = new AbortController();
+      const begun = Promise.withResolvers<unknown>();
+      const plan = cluster.faults.run({ steps: [step as FaultStep] }, { signal: over.signal, onFault: begun.resolve });
+      await begun.promise;
+      await expect
+        .poll(probe)
+        .toBe(true)
+        .finally(() => over.abort());
+      expect((await plan).faults).toMatchObject([{ prevented: null }]);
+      await cluster.ready({ timeoutMs: 100_000 });
+    }
+
+    const lasting = (step: object, probe: () => Promise<boolean>) => () => expectEffect({ for: '1h', ...step }, probe);
+    const probes: Readonly<Record<FaultName, readonly (() => Promise<void>)[]>> = {
+      partition: [
+        lasting({ partition: ['master-0/api', 'master-0/store'] }, stalls(write)),
+        lasting({ partition: ['master-0/controllers', 'master-0/apiserver'] }, stalls(runPod)),
+        lasting({ partition: ['master-0/scheduler', 'master-0/gateway'], oneWay: true }, stalls(runPod)),
+        lasting({ partition: ['node-0/kubelet', 'node-0/runtime'] }, stalls(runPod)),
+      ],
+      pause: ['master-0/scheduler', 'master-0/controllers/replicaset-controller', 'node-0/runtime'].map((pause) =>
+        lasting({ pause }, stalls(runPod)),
+      ),
+      slow: [lasting({ slow: 'master-0/apiserver', run: '1ms', of: '1h' }, stalls(write))],
+      isolate: ['master-0/api', 'node-0'].map((isolate) => lasting({ isolate }, stalls(runPod))),
+      delay: [lasting({ delay: 'master-0/apiserver', ...inside, by: lateMs }, stalls(write))],
+      drop: [
+        lasting({ drop: 'master-0/apiserver', ...inside, chance: 1 }, stalls(write)),
+        lasting({ drop: 'program', chance: 1 }, stalls(write)),
+      ],
+      duplicate: [
+        lasting({ duplicate: 'actor one', chance: 1 }, async () => {
+          const numbers = await received();
+          return new Set(numbers).size < numbers.length;
+        }),
+      ],
+      reorder: [
+        lasting({ reorder: 'actor one', chance: 1 }, async () =>
+          (await received()).some((number, index, all) => number < (all[index - 1] ?? 0)),
+        ),
+      ],
+      slowDisk: [lasting({ slowDisk: 'master-0', by: 2 * lateMs }, stalls(write))],
+      fullDisk: [lasting({ fullDisk: 'master-0' }, stalls(write))],
+      failingDisk: [lasting({ failingDisk: 'master-0', chance: 1 }, stalls(write))],
+      refuseWrites: [lasting({ refuseWrites: 'master-0', chance: 1 }, stalls(write))],
+      delayWatches: [lasting({ delayWatches: 'master-0', by: lateMs }, stalls(runPod))],
+      compact: [
+        () =>
+          expectEffect({ compact: 'history' }, () =>
+            cluster.store.get('any', { revision: 1 as never }).then(
+              () => false,
+              () => true,
+            ),
+          ),
+      ],
+      deletePods: [
+        async () => {
+          await runPod();
+          const [pod] = await cluster.api.list('pods');
+          const exists = async () =>
+            (await cluster.api.list('pods')).some((each) => each.metadata.uid === pod?.metadata.uid);
+          await expectEffect({ deletePods: 'every pod' }, hasChanged(exists, true));
+        },
+      ],
+      kill: ['node-0/kubelet', 'master-0/controllers/replicaset-controller'].map((kill) =>
+        lasting({ kill }, stalls(runPod)),
+      ),
+      skewClock: [lasting({ skewClock: 'master-0', by: '10s' }, isAhead)],
+      driftClock: [lasting({ driftClock: 'master-0', rate: 3 }, isAhead)],
+      addMasters: [() => expectEffect({ addMasters: 1 }, async () => (await cluster.storeStatuses()).length === 2)],
+      removeMasters: [
+        () => expectEffect({ removeMasters: 'master-1' }, async () => (await cluster.storeStatuses()).length === 1),
+      ],
+      upgrade: [lasting({ upgrade: 'master-0', version: '1.33' }, stalls(write))],
+    };
+
+    test('each kind of fault has a probe', () => {
+      expect(Object.keys(probes).toSorted()).toEqual(faultNames.toSorted());
+    });
+
+    test('without a fault, the probes see nothing', async () => {
+      for (const work of [write, runPod]) await expect.poll(stalls(work)).toBe(false);
+      expect(await isAhead()).toBe(false);
+    });
+
+    test.each(Object.entries(probes))('%s has an effect', async (_fault, runs) => {
+      for (const run of runs) await run();
+    });
+  });
+});
