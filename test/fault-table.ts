@@ -3,7 +3,7 @@
  * others, it must be refused or reported as prevented.
  */
 import { expect } from 'vitest';
-import type { FaultName } from '../src/cluster/faults/core/kinds.ts';
+import { type FaultName, faultNames } from '../src/cluster/faults/core/kinds.ts';
 import { type Cluster, type ClusterOptions, FaultPlanError, type FaultStep } from '../src/index.ts';
 
 export const profiles = ['fast', 'kubernetes'] as const;
@@ -14,7 +14,7 @@ export const tableCluster = {
   threadsPerMaster: 3,
   nodes: 1,
   controllers: ['replicaset-controller', 'endpointslice-controller', 'serviceaccount-controller'],
-  loadBalancer: { intervalMs: 200 },
+  loadBalancer: { intervalMs: 200, failures: 1 },
 } as const satisfies ClusterOptions;
 
 /** Each target with the other end of its link. Without one, faults of links hit all links to other members. */
@@ -26,11 +26,11 @@ export async function prepareTargets(cluster: Cluster): Promise<Targets> {
   const isTaken = (name: string | null): boolean => name !== null && name !== 'master-4';
   await cluster.kill('master-4');
   while (!Object.values(await leaders()).every(isTaken)) await cluster.sleep(500);
-  const { controllers: leader, scheduler } = await leaders();
+  const { store, controllers: leader, scheduler } = await leaders();
   const standby = leader === 'master-0' ? 'master-1' : 'master-0';
   return {
     master: ['master-1'],
-    masters: ['master-1', 'master-2'],
+    masters: ['master-1', store === 'master-1' ? 'master-2' : `${store}`],
     store: ['master-1/store'],
     apiserver: ['master-1/apiserver', 'master-1/store'],
     controllers: [`${leader}/controllers`, `${leader}/apiserver`],
@@ -45,7 +45,7 @@ export async function prepareTargets(cluster: Cluster): Promise<Targets> {
     arbiter: ['master-3'],
     lacking: ['master-3/apiserver'],
     program: ['program'],
-    strangers: ['master-1/controllers', 'master-1/scheduler'],
+    strangers: [`${leader}/controllers`, `${leader}/scheduler`],
     same: ['master-1/store', 'master-1/store'],
     down: ['master-4'],
   };
@@ -66,7 +66,7 @@ const stoppable = [...actors, 'node', 'kubelet', 'runtime', 'balancer'];
 const links = [...stoppable.filter((name) => !['strangers', 'same', 'runtime'].includes(name)), 'program'];
 const servers = ['master', 'masters', 'store', 'same', 'apiserver', 'controllers', 'scheduler', 'thread'];
 const withServer = [...servers, 'controller', 'standby', 'strangers'];
-const withThread = [...withDisk, 'thread', 'node', 'balancer'];
+const withThread = [...withDisk, 'thread', 'apiserver', 'node', 'balancer'];
 
 export const faultTable: Readonly<Record<FaultName, Row>> = {
   kill: { hits: stoppable },
@@ -87,15 +87,24 @@ export const faultTable: Readonly<Record<FaultName, Row>> = {
   delayWatches: { fields: { by: '100ms' }, hits: withServer },
   compact: { subject: 'history', hits: ['master'] },
   deletePods: { subject: 'every pod', hits: ['master'] },
-  upgrade: { fields: { version: '1.33' }, hits: [...masters, 'down'] },
+  upgrade: { fields: { version: '1.33' }, hits: masters },
   addMasters: { subject: 1, hits: ['master'] },
   removeMasters: { hits: [...masters, 'down'] },
 };
 
 export interface Cell {
   readonly name: string;
+  readonly target: string;
   readonly hasEffect: boolean;
   readonly step: (duration: string) => FaultStep;
+}
+
+/** With the profile `kubernetes`, controllers and scheduler talk to no other member. */
+export function cellsIn(profile: (typeof profiles)[number], targets: Targets): readonly Cell[] {
+  const local = profile === 'kubernetes' ? ['controllers', 'scheduler', 'strangers'] : [];
+  const hitsOf = (fault: FaultName) =>
+    faultTable[fault].hits.filter((name) => fault !== 'isolate' || !local.includes(name));
+  return faultNames.flatMap((fault) => cellsOf(fault, targets, hitsOf(fault)));
 }
 
 export function cellsOf(fault: FaultName, targets: Targets, hits = faultTable[fault].hits): readonly Cell[] {
@@ -111,7 +120,7 @@ export function cellsOf(fault: FaultName, targets: Targets, hits = faultTable[fa
         ...(hasPeer && { to: peer }),
         ...(typeof subject !== 'string' && { for: duration }),
       }) as FaultStep;
-    return { name: `${fault} ${name}`, hasEffect: hits.includes(name), step };
+    return { name: `${fault} ${name}`, target, hasEffect: hits.includes(name), step };
   });
 }
 

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type FaultName, faultNames } from '../../../src/cluster/faults/core/kinds.ts';
 import { Cluster, type FaultStep } from '../../../src/index.ts';
 import { manifest, replicatedSpec } from '../../../src/lab/stress/core/manifests.ts';
-import { cellsOf, expectNoInjection, prepareTargets, profiles, type Targets, tableCluster } from '../../fault-table.ts';
+import { cellsIn, expectNoInjection, prepareTargets, profiles, type Targets, tableCluster } from '../../fault-table.ts';
 import sequence from './sequence-actor.ts';
 
 const note = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { generateName: 'note-' } };
@@ -24,10 +24,12 @@ describe.each(profiles)('with the profile %s', (profile) => {
         gateway: ['master-1/gateway', 'master-1/apiserver'],
       };
       const isOfLinks = (name: string): boolean => /^(partition|delay|drop|duplicate|reorder) /.test(name);
-      const cells = faultNames
-        .flatMap((fault) => cellsOf(fault, targets))
-        .filter(({ name, hasEffect }) => !hasEffect && (isOfLinks(name) || !/ (proxy|dns|gateway)$/.test(name)));
-      for (const cell of cells) await expectNoInjection(cluster, cell);
+      const cells = cellsIn(profile, targets).filter(
+        ({ name, hasEffect }) => !hasEffect && (isOfLinks(name) || !/ (proxy|dns|gateway)$/.test(name)),
+      );
+      // Only on threads is there a proxy of the machine, which exchanges tells with those of the nodes.
+      for (const cell of cells.filter(({ name }) => !/^(duplicate|reorder) node$/.test(name)))
+        await expectNoInjection(cluster, cell);
     });
   });
 

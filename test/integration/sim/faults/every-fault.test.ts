@@ -8,6 +8,7 @@ import { Cluster, type ClusterOptions, type FaultStep } from '../../../../src/in
 import { manifest, replicatedSpec, serviceSpec } from '../../../../src/lab/stress/core/manifests.ts';
 import {
   type Cell,
+  cellsIn,
   cellsOf,
   expectNoInjection,
   faultTable,
@@ -34,6 +35,7 @@ async function observe({ open, load }: Scene, step: FaultStep) {
   await cluster.sleep(5);
   const traffic: string[] = [];
   cluster.messages$.subscribe(({ from, to, bytes }) => traffic.push(`${cluster.nowMs()} ${from} ${to} ${bytes}`));
+  cluster.inspection.logs$.subscribe(({ wallMs }) => traffic.push(`log ${wallMs}`));
   const clock = cluster.inspection.clock;
   await clock.drive(clock.sleep(20));
   for (const call of load(cluster)) call.catch(ignore);
@@ -52,6 +54,16 @@ async function baselineOf(scene: Scene): Promise<string> {
   return ofLinks.seen;
 }
 
+/** Some links are used only in a failover, and some clocks only for the log entries of one. */
+async function differsInFailover({ open, load }: Scene, { target, step }: Cell): Promise<boolean> {
+  const master = /^master-\d/.exec(target)?.[0] ?? 'master-1';
+  const failover: Scene = {
+    open,
+    load: (cluster) => [...load(cluster), cluster.kill(`${master}/api`), cluster.restart(`${master}/store`)],
+  };
+  return (await observe(failover, step('1h'))).seen !== (await baselineOf(failover));
+}
+
 async function check(scene: Scene, cells: readonly Cell[]): Promise<void> {
   const baseline = await baselineOf(scene);
   await using spare = await scene.open();
@@ -59,7 +71,8 @@ async function check(scene: Scene, cells: readonly Cell[]): Promise<void> {
     if (!cell.hasEffect) await expectNoInjection(spare, cell);
     else {
       const { seen, prevented } = await observe(scene, cell.step('1h'));
-      expect.soft({ differs: seen !== baseline, prevented }, cell.name).toEqual({ differs: true, prevented: null });
+      const differs = seen !== baseline || (await differsInFailover(scene, cell));
+      expect.soft({ differs, prevented }, cell.name).toEqual({ differs: true, prevented: null });
     }
   }
 }
@@ -92,8 +105,7 @@ describe.each(profiles)('with the profile %s', (profile) => {
       cluster.apiOf('master-0').create(replicas('web')),
       cluster.apiOf('master-0').create(manifest('Service', { name: 'web' }, { spec: serviceSpec('web') })),
     ];
-    const cells = faultNames.flatMap((fault) => cellsOf(fault, targets));
-    await check({ open: () => original.fork(), load }, cells);
+    await check({ open: () => original.fork(), load }, cellsIn(profile, targets));
   });
 
   test('on a single master with one thread', async () => {
