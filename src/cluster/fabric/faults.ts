@@ -229,8 +229,7 @@ export class Faults {
     const faults = this.#slow.get(name);
     if (faults === undefined) return;
     this.#slow.delete(name);
-    this.#hostFaults.delete(faults);
-    await this.#applyToHosts();
+    await this.endOnHosts(faults);
   }
 
   #pauseClient(name: string, client: FaultyClient, forMs: number | undefined): void {

@@ -2,6 +2,7 @@
  * Every fault has an effect or is refused, on threads. The cells without an effect are those of the simulation. Runs
  * on threads can't be compared with each other, so each kind of fault has a probe that sees what it does.
  */
+import { concatMap, filter, firstValueFrom, skip } from 'rxjs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type FaultName, faultNames } from '../../../src/cluster/faults/core/kinds.ts';
 import { Cluster, type FaultStep } from '../../../src/index.ts';
@@ -36,30 +37,43 @@ describe.each(profiles)('with the profile %s', (profile) => {
   describe('on a single master, which nobody can stand in for', () => {
     let cluster: Cluster;
     let count = 0;
+    /** A pod is late after three times what the first one took. */
+    let podLateMs = lateMs;
     beforeAll(async () => {
       const threadsPerMaster = profile === 'fast' ? 2 : 1;
       const { controllers } = tableCluster;
       const timing = { roleLeaseSeconds: 60 };
       cluster = await Cluster.start({ profile, masters: 1, nodes: 1, threadsPerMaster, controllers, timing });
       for (const name of ['one', 'other']) await cluster.spawn(name, sequence);
+      const fromMs = cluster.nowMs();
+      await runPod();
+      podLateMs += 3 * (cluster.nowMs() - fromMs);
     });
     afterAll(() => cluster.stop());
 
     const write = () => cluster.api.create(note, { timeoutMs: 60_000 });
+    const watchWrite = async (): Promise<void> => {
+      await write();
+      const { length } = await cluster.api.list('configmaps');
+      // The existing objects can come from a list, so only a later one shows the delay of the watch.
+      const events$ = cluster.api.watch('configmaps').pipe(filter(({ type }) => type === 'ADDED'));
+      const writeMore = (_event: unknown, index: number) => (index === 0 ? write() : Promise.resolve());
+      await firstValueFrom(events$.pipe(concatMap(writeMore), skip(length)));
+    };
     const runPod = async (): Promise<void> => {
       count += 1;
       const name = `web-${count}`;
       await cluster.api.create(manifest('ReplicaSet', { name }, { spec: replicatedSpec(name, 1) }));
       const read = () => cluster.api.get<{ status?: { readyReplicas?: number } }>(`replicaset/${name}`);
-      while ((await read()).status?.readyReplicas !== 1) await cluster.sleep(50);
+      while ((await read()).status?.readyReplicas !== 1) await cluster.sleep(200);
     };
-    /** Returns a probe that is true if work fails or waits, and that resolves with the end of that work. */
+    /** Returns a probe that is true if work fails or waits. */
     const stalls = (work: () => Promise<unknown>) => async () => {
       const done = work().then(
         () => false,
         () => true,
       );
-      return Promise.race([done, cluster.sleep(lateMs).then(() => true)]);
+      return Promise.race([done, cluster.sleep(work === runPod ? podLateMs : lateMs).then(() => true)]);
     };
     const isAhead = async () => Date.parse((await write()).metadata.creationTimestamp ?? '') > Date.now() + 2_000;
     const received = async (): Promise<number[]> => {
@@ -77,11 +91,11 @@ describe.each(profiles)('with the profile %s', (profile) => {
       const plan = cluster.faults.run({ steps: [step as FaultStep] }, { signal: over.signal, onFault: begun.resolve });
       await begun.promise;
       await expect
-        .poll(probe)
+        .poll(probe, { timeout: 100_000 })
         .toBe(true)
         .finally(() => over.abort());
       expect((await plan).faults).toMatchObject([{ prevented: null }]);
-      await cluster.ready({ timeoutMs: 100_000 });
+      await cluster.ready();
     }
 
     const lasting = (step: object, probe: () => Promise<boolean>) => () => expectEffect({ for: '1h', ...step }, probe);
@@ -117,7 +131,7 @@ describe.each(profiles)('with the profile %s', (profile) => {
       fullDisk: [lasting({ fullDisk: 'master-0' }, stalls(write))],
       failingDisk: [lasting({ failingDisk: 'master-0', chance: 1 }, stalls(write))],
       refuseWrites: [lasting({ refuseWrites: 'master-0', chance: 1 }, stalls(write))],
-      delayWatches: [lasting({ delayWatches: 'master-0', by: lateMs }, stalls(runPod))],
+      delayWatches: [lasting({ delayWatches: 'master-0', by: 2 * lateMs }, stalls(watchWrite))],
       compact: [
         () =>
           expectEffect({ compact: 'history' }, () =>
@@ -153,7 +167,7 @@ describe.each(profiles)('with the profile %s', (profile) => {
     });
 
     test('without a fault, the probes see nothing', async () => {
-      for (const work of [write, runPod]) await expect.poll(stalls(work)).toBe(false);
+      for (const work of [write, watchWrite, runPod]) await expect.poll(stalls(work)).toBe(false);
       expect(await isAhead()).toBe(false);
     });
 

@@ -8,7 +8,7 @@ import type { Trial } from '../../engine/core/trial.ts';
 
 export interface DrawnCluster {
   readonly options: Trial['options'] & { readonly masters: number };
-  /** The steps of a rolling upgrade, or none. */
+  /** The steps of a rolling upgrade or restart, or none. */
   readonly steps: readonly FaultStep[];
 }
 
@@ -64,11 +64,14 @@ export function drawCluster(size: DrawnCluster['options'], seconds: number, rand
   };
   if (!random.chance(chance)) return { options, steps: [] };
   const [emulatedVersion = '', version = ''] = emulatedVersions.slice(random.integer(0, emulatedVersions.length - 2));
+  // Without a new version, it is a rolling restart.
+  const first = random.chance(0.3) ? version : emulatedVersion;
+  const manner = random.chance(0.6) && { graceful: true };
   const steps = Array.from({ length: options.masters }, (_, index) => {
     const at = `${Math.round(((index + random.fraction()) * seconds * 1_000) / options.masters)}ms`;
-    return { at, upgrade: `master-${index}`, version, for: '200ms' };
+    return { at, upgrade: `master-${index}`, version, ...manner, for: '200ms' };
   });
-  return { options: { ...options, emulatedVersion }, steps };
+  return { options: { ...options, emulatedVersion: first }, steps };
 }
 
 /**
