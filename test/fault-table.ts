@@ -81,7 +81,7 @@ export const faultTable: Readonly<Record<FaultName, Row>> = {
   slowDisk: { fields: { by: '100ms' }, hits: withDisk },
   fullDisk: { hits: withDisk },
   failingDisk: { fields: { chance: 1 }, hits: withDisk },
-  skewClock: { fields: { by: '1h' }, hits: withThread },
+  skewClock: { fields: { by: '1h' }, hits: withThread.filter((name) => !['store', 'same', 'arbiter'].includes(name)) },
   driftClock: { fields: { rate: 10 }, hits: withThread },
   refuseWrites: { fields: { chance: 1 }, hits: withServer },
   delayWatches: { fields: { by: '100ms' }, hits: withServer },

@@ -30,6 +30,13 @@ export class FaultReach {
     return firstIfAll(names.map((name) => this.#onStandby(name) ?? this.#down(this.#ownerOf(name, ''))));
   }
 
+  /** For a shift of the wall clocks of threads. */
+  ofWallClocks(threads: readonly string[]): string | null {
+    const actors = threads.flatMap((name) => this.#launcher.topology.threads.get(name)?.actors ?? []);
+    if (actors.length === 0 || actors.some(({ role }) => role !== 'store')) return null;
+    return 'a store replica does not read the wall clock: use driftClock, or choose a master with an API server';
+  }
+
   ofApiServers(names: readonly string[]): string | null {
     const reasonOf = (server: string): string | null =>
       this.#launcher.topology.actorAt(server) === undefined

@@ -160,7 +160,9 @@ export class FaultInjector {
         const targets = await this.#choose(action.targets, random);
         const { offsetMs, rate } = action;
         const clocks = targets.flatMap((name) => this.#threadsOf(name)).map((thread) => ({ thread, offsetMs, rate }));
-        return onActors(targets, await this.#disturbHosts({ clocks }));
+        const shifted = rate === 1 ? clocks.map(({ thread }) => thread) : [];
+        const heal = await this.#disturbHosts({ clocks });
+        return { targets, heal, futility: (reach) => reach.ofActors(targets) ?? reach.ofWallClocks(shifted) };
       }
       case 'refuseWrites':
       case 'delayWatches': {

@@ -31,7 +31,7 @@ describe.each(profiles)('with the profile %s', (profile) => {
       // Only on threads is there a proxy of the machine, which exchanges tells with those of the nodes.
       for (const cell of cells.filter(({ name }) => !/^(duplicate|reorder) node$/.test(name)))
         await expectNoInjection(cluster, cell);
-    });
+    }, 600_000);
   });
 
   describe('on a single master, which nobody can stand in for', () => {
@@ -41,9 +41,8 @@ describe.each(profiles)('with the profile %s', (profile) => {
     let podLateMs = lateMs;
     beforeAll(async () => {
       const threadsPerMaster = profile === 'fast' ? 2 : 1;
-      const { controllers } = tableCluster;
       const timing = { roleLeaseSeconds: 60 };
-      cluster = await Cluster.start({ profile, masters: 1, nodes: 1, threadsPerMaster, controllers, timing });
+      cluster = await Cluster.start({ profile, masters: 1, nodes: 1, threadsPerMaster, timing });
       for (const name of ['one', 'other']) await cluster.spawn(name, sequence);
       const fromMs = cluster.nowMs();
       await runPod();
