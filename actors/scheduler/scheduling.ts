@@ -51,7 +51,7 @@ import { InformerListers, SurroundingCaches } from './listers.ts';
 
 export interface SchedulingOptions {
   readonly api: ApiConnection;
-  readonly fence: Fence | null;
+  readonly fence: Fence;
   readonly limits: SchedulerLimits;
   readonly profiles: readonly Profile[];
   /** Receives a reason when the store refuses a write, because another scheduler has been elected. */

@@ -64,6 +64,14 @@ export const shortcutTable = {
     taken: 'Kubelets and proxies leave an API server after one failed request, or 3 s after it has lost the store.',
     real: 'They keep their connection until the API server ends, or has been silent for 45 s.',
   },
+  lostRequests: {
+    taken: 'A request between components is lost in a partition, and is retried elsewhere after a timeout.',
+    real: 'TCP delivers it, or its response, if the partition ends before the request times out.',
+  },
+  quickShutdown: {
+    taken: 'A replica that is stopped gracefully ends at once.',
+    real: 'It takes no more requests, but waits 7 s for the watches of API servers before it ends.',
+  },
   informedBalancer: {
     taken: 'The cluster endpoint routes to the store leader, and drops a dead master immediately.',
     real: 'It routes to the masters round-robin, until one has failed three health checks, as with HAProxy.',

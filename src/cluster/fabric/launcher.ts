@@ -442,13 +442,13 @@ export class Launcher {
   /** Leaves out the actors that are to stay down. */
   #specs({ actors }: Pick<ThreadDesign, 'actors'>, start: 'first' | 'again'): ActorSpec[] {
     const due = actors.filter(({ path }) => !this.#actorsDown.has(path));
-    return due.map(({ path, role, args, supervision, startupMs = 0 }) => ({
+    return due.map(({ path, role, args, supervision, process: traits }) => ({
       path,
       role,
       args: args(start),
       incarnation: this.incarnationAt(path) + 1,
       ...(supervision === undefined ? {} : { supervision }),
-      ...(startupMs === 0 ? {} : { startupMs }),
+      ...traits,
     }));
   }
 }

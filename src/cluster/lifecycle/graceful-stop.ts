@@ -1,4 +1,5 @@
 /** Stops members or their components as on SIGTERM, while the cluster keeps running. */
+import { hasShortcut } from '../../base/shortcuts.ts';
 import type { ApiServerProtocol } from '../../kubernetes/protocol/apiserver.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
 import { actorAt } from '../../runtime/actor/protocol.ts';
@@ -7,6 +8,8 @@ import type { Fabric } from '../fabric/fabric.ts';
 import type { Faults } from '../fabric/faults.ts';
 import type { Launcher } from '../fabric/launcher.ts';
 import type { MasterOptions } from '../options/core/control-plane.ts';
+import type { BlueprintOptions } from '../topology/blueprint.ts';
+import { usesOwnReplica } from '../topology/masters.ts';
 import { apiServerPath, gatewayPath, storePath } from '../topology/names.ts';
 import type { ThreadDesign } from '../topology/topology.ts';
 
@@ -18,7 +21,7 @@ export interface MemberRestartOptions extends Pick<MasterOptions, 'emulatedVersi
   readonly graceful?: boolean;
 }
 
-interface GracefulSources {
+interface GracefulSources extends Pick<BlueprintOptions, 'options' | 'roster'> {
   readonly fabric: Fabric;
   readonly bridge: Bridge;
   readonly launcher: Launcher;
@@ -55,6 +58,19 @@ export class GracefulStops {
     if (paths.has(storePath(memberOf(name)))) await handOver(memberOf(name));
     const threads = [...launcher.topology.threads.values()];
     await this.end(threads.map((each) => ({ ...each, actors: each.actors.filter(({ path }) => paths.has(path)) })));
+    const { options, fabric } = this.#sources;
+    if (!hasShortcut(options.timing, 'quickShutdown') && this.#leavesWatchers(memberOf(name), paths))
+      await fabric.drive(fabric.sleep(options.timing.writeTimeoutMs));
+  }
+
+  /** Returns whether the replica of a master is among `paths`, and an API server that uses it is not. */
+  #leavesWatchers(master: string, paths: ReadonlySet<string>): boolean {
+    const { roster, faults } = this.#sources;
+    const users = roster
+      .withPart('apiserver')
+      .filter((each) => each === master || !usesOwnReplica(this.#sources, each));
+    const isWatching = (server: string): boolean => !paths.has(server) && faults.isRunning(server);
+    return paths.has(storePath(master)) && users.map(apiServerPath).some(isWatching);
   }
 
   async end(threads: readonly ThreadDesign[]): Promise<void> {

@@ -107,7 +107,7 @@ export const timingProfiles: Readonly<Record<ProfileName, TimingProfile>> = {
     raft: { heartbeatTicks: 1, electionTicks: 10 },
     writeTimeoutMs: 7_000,
     readTimeoutMs: apiReadTimeoutMs,
-    startupMs: 5_000,
+    startupMs: 4_000,
     roleLeaseSeconds: 15,
     nodeGraceMs: 50_000,
     nodeStartupGraceMs: 60_000,

@@ -1,12 +1,15 @@
 /** The settings and state from which the topology of a cluster is made. */
 
+import { hasShortcut } from '../../base/shortcuts.ts';
 import type { ResolverSettings } from '../../node/names/resolver-file.ts';
 import type { PublishedPort } from '../../node/network/service-routes.ts';
 import type { OperatingSystem } from '../options/environment.ts';
 import type { CheckedOptions } from '../options/options.ts';
+import type { TimingProfile } from '../options/timing.ts';
 import type { ClusterIdentity } from './identity.ts';
 import type { MemberList } from './member-list.ts';
 import { type Networks, networksOf } from './networks.ts';
+import type { ActorPlan } from './topology.ts';
 
 export interface BlueprintOptions {
   readonly options: CheckedOptions;
@@ -41,4 +44,10 @@ export function networksOfCluster({ options, clusterId, os }: BlueprintOptions):
   const networks = networksOf(clusterId, options.simulatedSeed === null && os?.hasLoopbackNetwork === true);
   // The machine does not have the addresses of this network.
   return serviceNetwork === null ? networks : { ...networks, services: serviceNetwork, hasAddresses: false };
+}
+
+/** Returns how a component imitates a process. `share` is its start-up time, as a share of that of an API server. */
+export function processOf(timing: TimingProfile, share: number): NonNullable<ActorPlan['process']> {
+  const startupMs = Math.round((timing.startupMs ?? 0) * share);
+  return { ...(startupMs > 0 && { startupMs }), ...(!hasShortcut(timing, 'lostRequests') && { retransmits: true }) };
 }

@@ -16,7 +16,7 @@ import type { StartIntent } from '../../store/replica/replica-start.ts';
 import type { MasterPart } from '../options/core/control-plane.ts';
 import type { CheckedEtcd } from '../options/etcd-options.ts';
 import type { CheckedOptions } from '../options/options.ts';
-import { type BlueprintOptions, dataPath, networksOfCluster } from './blueprint.ts';
+import { type BlueprintOptions, dataPath, networksOfCluster, processOf } from './blueprint.ts';
 import type { MemberList } from './member-list.ts';
 import {
   apiServerPath,
@@ -126,7 +126,7 @@ export function foundersOf(options: Pick<CheckedOptions, 'learners'>, roster: Me
 
 function apiThread(blueprint: BlueprintOptions, master: string): ThreadDesign {
   const { options, roster, identity } = blueprint;
-  const { evictionSeconds, withoutShortcuts, writeTimeoutMs, readTimeoutMs, startupMs = 0 } = options.timing;
+  const { evictionSeconds, withoutShortcuts, writeTimeoutMs, readTimeoutMs } = options.timing;
   const { tokenKey, acceptedKeys, tokens } = options.apiServer;
   const apiServerArgs = (): ApiServerSettings => ({
     replicas: (usesOwnReplica(blueprint, master) ? [master] : preferredBy(master, 'store', roster)).map(storePath),
@@ -138,6 +138,7 @@ function apiThread(blueprint: BlueprintOptions, master: string): ThreadDesign {
     },
     controllers: options.controllers,
     ...(options.etcd === null ? {} : { usesEtcd: true }),
+    ...(!options.fence && { ignoresLeaderFences: true }),
     tokens: [
       ...(identity === null
         ? []
@@ -164,7 +165,7 @@ function apiThread(blueprint: BlueprintOptions, master: string): ThreadDesign {
     role: 'apiserver',
     args: apiServerArgs,
     follows: 'masters',
-    startupMs,
+    process: processOf(options.timing, 1),
   } as const;
   if (identity === null) return { name: `${master}/api`, entry: 'api', actors: [apiServer] };
   const { certificates, ports } = identity;
@@ -179,7 +180,7 @@ function apiThread(blueprint: BlueprintOptions, master: string): ThreadDesign {
     // If two authorities have the same name, the first one counts.
     authority: [clientAuthorities, certificates.authority].join('\n').trim(),
   });
-  const gateway = { path: gatewayPath(master), role: 'gateway', args: gatewayArgs, startupMs };
+  const gateway = { path: gatewayPath(master), role: 'gateway', args: gatewayArgs };
   return { name: `${master}/api`, entry: 'api', actors: [apiServer, gateway] };
 }
 
@@ -274,11 +275,12 @@ function controlThread(blueprint: BlueprintOptions, master: string): ThreadDesig
   const actors = (options.scheduler === null ? [controllers] : [controllers, scheduler]).filter(({ role }) =>
     roster.has(master, role),
   );
-  const startupMs = Math.round((timing.startupMs ?? 0) / 10);
   return {
     name: `${master}/control`,
     entry: 'control',
-    actors: isServerOnly(options) ? [] : actors.map((actor) => ({ ...actor, follows: 'masters', startupMs })),
+    actors: isServerOnly(options)
+      ? []
+      : actors.map((actor) => ({ ...actor, follows: 'masters', process: processOf(timing, 0.1) })),
   };
 }
 

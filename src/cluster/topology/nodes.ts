@@ -12,7 +12,7 @@ import { defaultNodeCapacity, type NodeDescription } from '../../node/kubelet/no
 import type { ResolverSettings } from '../../node/names/resolver-file.ts';
 import { kubeletLimitsOf } from '../options/large-clusters.ts';
 import type { CheckedOptions } from '../options/options.ts';
-import { type BlueprintOptions, dataPath, networksOfCluster } from './blueprint.ts';
+import { type BlueprintOptions, dataPath, networksOfCluster, processOf } from './blueprint.ts';
 import { nameServerPlace, proxyArgs, tunnelCredentials } from './machine.ts';
 import { apiServerPath, firstOfMachine, nodeName } from './names.ts';
 import { nodeAddress } from './networks.ts';
@@ -98,7 +98,13 @@ export function designNode(blueprint: BlueprintOptions, index: number, group = '
     // The runtime comes first, because the kubelet asks it for running containers as soon as it starts.
     actors: [
       { path: runtimeOf(name), role: 'runtime', args: runtimeArgs },
-      { path: kubeletOf(name), role: 'kubelet', args: kubeletArgs, follows: 'masters' },
+      {
+        path: kubeletOf(name),
+        role: 'kubelet',
+        args: kubeletArgs,
+        follows: 'masters',
+        process: processOf(options.timing, 0),
+      },
       {
         path: proxyOf(name),
         role: 'proxy',

@@ -5,6 +5,7 @@
 
 import { memberOf } from '../../runtime/actor/address.ts';
 import type { Supervision } from '../../runtime/actor/supervision.ts';
+import type { ActorSpec } from '../../runtime/host/cell.ts';
 
 /**
  * A list in the args of an actor that can change while the actor is running: the replicas of the store, or the masters
@@ -22,8 +23,8 @@ export interface ActorPlan {
    */
   readonly follows?: MemberList;
   readonly supervision?: Supervision;
-  /** See ActorSpec. */
-  readonly startupMs?: number;
+  /** How the actor imitates a process. */
+  readonly process?: Pick<ActorSpec, 'startupMs' | 'retransmits'>;
 }
 
 export interface ThreadDesign {

@@ -9,7 +9,7 @@ export interface Writer {
   /**
    * Each write contains the fence, so that the store refuses late writes of a scheduler that has lost its leadership.
    */
-  readonly fence: Fence | null;
+  readonly fence: Fence;
   readonly now: () => ClockReading;
   /** The changes that the writes react to. */
   readonly because?: WriteCause;

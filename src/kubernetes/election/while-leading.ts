@@ -41,15 +41,14 @@ export function whileLeading$(
   candidacy: Candidacy,
   led: LedTask,
   context: StreamContext<LeaderSettings>,
-  lead: (fence: Fence | null) => Observable<Effects>,
+  lead: (fence: Fence) => Observable<Effects>,
 ): Observable<Effects> {
   const { task, inputs$ } = led;
   const fence$ = new BehaviorSubject<Fence | null>(null);
   const pathOf = (master: string): DeathWatchRef => actorAt(pathOnMember(context.self.path, master));
   const isInStore = hasShortcut(context.args, 'earlyTakeover');
-  const isFenced = context.args.isUnfenced !== true;
   const identity = isInStore ? candidacy.name : `${candidacy.name}_${newUid(context.random)}`;
-  const rules = { releases: led.releasesLease, isFenced };
+  const rules = { releases: led.releasesLease, isFenced: context.args.isUnfenced !== true };
   const events$: Observable<LeaseEvent> = isInStore
     ? leadership$({ ...candidacy, pathOf, needsSoundLinks: true }, context)
     : leaseLeadership$(candidacy, lockOf(identity, candidacy, led, context), rules, context);
@@ -64,7 +63,7 @@ export function whileLeading$(
           const elected: Effect = { type: 'log', level: 'info', message: `elected to run the ${task}`, fields };
           const mirrored$ = isInStore ? mirror$(candidacy, led, context, fence) : EMPTY;
           const recorded$ = context.run$(() => recordElection(led.leaseName, identity, led.client, context));
-          return merge(of(elected), lead(isFenced ? fence : null), mirrored$, recorded$.pipe(ignoreElements()));
+          return merge(of(elected), lead(fence), mirrored$, recorded$.pipe(ignoreElements()));
         }
         case 'deposed': {
           if (event.reason !== resignedReason) mark('roleLost');

@@ -16,7 +16,7 @@ export interface ActorHolderOptions {
 
 export class ActorHolder {
   readonly #options: ActorHolderOptions;
-  /** The slowed actors that wait for their next share of time, with the function that cancels their wait. */
+  /** The starting and slowed actors that wait for their turn, with the function that cancels their wait. */
   readonly #resting = new Map<Cell, () => void>();
 
   constructor(options: ActorHolderOptions) {
@@ -46,10 +46,11 @@ export class ActorHolder {
     children.apply(all);
   }
 
-  /** Returns whether an actor is slowed, and has used up its share of time. It is then run again later. */
+  /** Returns whether an actor is starting, or is slowed and has used up its share of time. It is then run later. */
   mustRest(cell: Cell): boolean {
     const { kernel, holds } = this.#options;
-    const restMs = holds.restMs(cell.self.path, kernel.stamp.monotonicMs);
+    const nowMs = kernel.stamp.monotonicMs;
+    const restMs = nowMs < cell.readyAtMs ? cell.readyAtMs - nowMs : holds.restMs(cell.self.path, nowMs);
     if (restMs > 0 && !this.#resting.has(cell))
       this.#resting.set(
         cell,

@@ -10,9 +10,11 @@ import { type SendFailureCode, sendFailures } from '../actor/failure.ts';
 import type { AnyProtocol, Ask } from '../actor/protocol.ts';
 import type { ThrownError } from '../actor/thrown.ts';
 import type { Cell } from './cell.ts';
+import { throughCodec } from './codec.ts';
 import { type Envelope, operation } from './envelope.ts';
 import { FaultPlane } from './faults.ts';
 import type { Arrival, Kernel } from './kernel.ts';
+import { Retransmission } from './retransmission.ts';
 
 type AskEffect = Extract<Effect, { type: 'ask' }>;
 type AskEnvelope = Extract<Envelope, readonly [typeof operation.ask, ...unknown[]]>;
@@ -31,6 +33,8 @@ interface Request {
   readonly peer: string;
   readonly from: string;
   readonly askId: number;
+  /** Until when a reply is sent again if a partition drops it. */
+  readonly retransmitsUntilMs: number;
 }
 
 export class AskTable {
@@ -55,8 +59,12 @@ export class AskTable {
     this.#lastAsk += 1;
     const askId = this.#lastAsk;
     const { path, incarnation } = cell.self;
-    const envelope: Envelope = [operation.ask, effect.to, path, incarnation, askId, effect.timeoutMs, effect.body];
-    if (this.#kernel.send(peer, path, effect.to, envelope) === 'rejected')
+    const parts = [operation.ask, effect.to, path, incarnation, askId, effect.timeoutMs, effect.body] as const;
+    const { retransmits = false } = cell.spec;
+    const envelope: Envelope = retransmits ? [...parts, true] : parts;
+    if (retransmits && this.#faults.isCut(path, effect.to))
+      this.#retransmit(peer, path, effect.to, envelope, () => this.#outstanding.has(askId));
+    else if (this.#kernel.send(peer, path, effect.to, envelope) === 'rejected')
       return this.#refuse(cell, effect, 'mailboxFull');
     const cancelDeadline = this.#kernel.after(effect.timeoutMs, () => {
       this.#cancel(askId);
@@ -76,7 +84,7 @@ export class AskTable {
 
   /** Returns whether the ask was delivered. Otherwise it has its reply already. */
   receiveAsk(peer: string, envelope: AskEnvelope, arrival: Arrival): boolean {
-    const [, to, from, incarnation, askId, timeoutMs, body] = envelope;
+    const [, to, from, incarnation, askId, timeoutMs, body, retransmits = false] = envelope;
     const cell = this.#kernel.cellAt(to);
     if (cell === undefined) {
       this.#kernel.addDeadLetter('noSuchActor', to, from, body.type);
@@ -90,7 +98,8 @@ export class AskTable {
     }
     this.#lastRequest += 1;
     const request = this.#lastRequest;
-    this.#requests.set(request, { cell, peer, from, askId });
+    const retransmitsUntilMs = retransmits ? this.#kernel.stamp.monotonicMs + timeoutMs : 0;
+    this.#requests.set(request, { cell, peer, from, askId, retransmitsUntilMs });
     const known = this.#requestOf.get(peer) ?? new Map<number, number>();
     this.#requestOf.set(peer, known.set(askId, request));
     cell.requests.add(request);
@@ -110,14 +119,14 @@ export class AskTable {
       return;
     }
     assert(entry.cell === cell, 'an actor answers only what it was asked');
-    this.#kernel.send(entry.peer, cell.self.path, entry.from, [operation.reply, entry.askId, body]);
+    this.#respond(entry, [operation.reply, entry.askId, body]);
   }
 
   /** Gives the asking actor a failure instead of a reply, if it still waits. */
   failRequest(request: number, code: SendFailureCode, cause?: ThrownError): void {
     const entry = this.#takeRequest(request);
     if (entry === undefined) return;
-    this.#kernel.send(entry.peer, entry.cell.self.path, entry.from, [operation.askFailed, entry.askId, code, cause]);
+    this.#respond(entry, [operation.askFailed, entry.askId, code, cause]);
   }
 
   receiveReply(askId: number, body: unknown, arrival: Arrival): boolean {
@@ -153,6 +162,17 @@ export class AskTable {
     }
     for (const request of cell.requests) this.failRequest(request, 'peerFailed', cause);
     assert(cell.asks.size === 0 && cell.requests.size === 0, 'an actor that is gone neither asks nor answers');
+  }
+
+  #respond({ cell, peer, from, retransmitsUntilMs: untilMs }: Request, envelope: Envelope): void {
+    const { path } = cell.self;
+    if (untilMs === 0 || !this.#faults.isCut(path, from)) this.#kernel.send(peer, path, from, envelope);
+    else this.#retransmit(peer, path, from, envelope, () => this.#kernel.stamp.monotonicMs < untilMs);
+  }
+
+  /** Keeps a copy, because the sender may use its buffers again. */
+  #retransmit(peer: string, from: string, to: string, envelope: Envelope, isAwaited: () => boolean): void {
+    new Retransmission(this.#kernel, peer, from, to, isAwaited).send(throughCodec(envelope));
   }
 
   #refuse(cell: Cell, effect: AskEffect, code: SendFailureCode): void {

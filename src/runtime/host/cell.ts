@@ -20,8 +20,10 @@ export interface ActorSpec {
   /** The first incarnation on this host. Restarts increase it. */
   readonly incarnation: number;
   readonly supervision?: Supervision;
-  /** Each incarnation but the first begins this much later, like a process that takes time to start. */
+  /** Each incarnation but the first handles no input for this time, like a process that is starting. */
   readonly startupMs?: number;
+  /** Asks of this actor and its children, and their replies, outlast a partition, as on a TCP connection. */
+  readonly retransmits?: boolean;
   /** The actor that has spawned this one. It can run on another thread. */
   readonly parent?: string;
   /** Default: the seed of the cluster. A child has its own, because its incarnations begin at 1 with each spawn. */
@@ -59,6 +61,8 @@ export class Cell {
   /** The paths of the children that run or wait for their restart. */
   readonly children = new Set<string>();
   readonly log = new RingBuffer<LogEntry>(logEntriesKept);
+  /** The end of the start-up time, or 0. */
+  readonly readyAtMs: number;
   /** Null until the actor has started. */
   incarnation: ActorIncarnation | null = null;
   status: 'running' | 'suspended' | 'ended' = 'running';
@@ -74,5 +78,6 @@ export class Cell {
     this.context = context;
     this.self = context.self;
     this.faults = faults;
+    this.readyAtMs = spec.startupMs === undefined || spec.incarnation === 1 ? 0 : context.monotonicMs + spec.startupMs;
   }
 }

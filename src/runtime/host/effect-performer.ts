@@ -114,7 +114,9 @@ function setTimer(host: EffectHost, cell: Cell, { key, afterMs, tellsLag }: Extr
 
 function childSpec(parent: Cell, { path, role, args, supervision }: Extract<Effect, { type: 'spawn' }>): ActorSpec {
   const seed = parent.context.random.uint32();
-  return { path, role, args, incarnation: 1, parent: parent.self.path, seed, ...(supervision && { supervision }) };
+  const { retransmits } = parent.spec;
+  const optional = { ...(supervision && { supervision }), ...(retransmits && { retransmits }) };
+  return { path, role, args, incarnation: 1, parent: parent.self.path, seed, ...optional };
 }
 
 function stopActor({ host, children }: EffectTables, cell: Cell, path: string | undefined): void {

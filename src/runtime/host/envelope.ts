@@ -51,6 +51,7 @@ export type Envelope =
       id: number,
       timeoutMs: number,
       body: Body,
+      retransmits?: boolean,
     ]
   | readonly [op: Operation['cancel'], id: number]
   | readonly [op: Operation['reply'], id: number, body: unknown]

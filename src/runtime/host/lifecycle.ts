@@ -127,10 +127,7 @@ export class Lifecycle {
     assert(!this.#cells.has(spec.path), 'actor path is taken', { path: spec.path });
     this.#cancelRestart(spec.path);
     this.#crashes.delete(spec.path);
-    const own = { ...spec, args: copyArgs(spec.args) };
-    const faults = new FaultRecord(spec.supervision ?? restartByDefault);
-    if (spec.startupMs === undefined || spec.incarnation === 1) this.#launch(own, faults);
-    else this.#restartAfter(this.#makeCell({ ...own, incarnation: spec.incarnation - 1 }, faults), 0);
+    this.#launch({ ...spec, args: copyArgs(spec.args) }, new FaultRecord(spec.supervision ?? restartByDefault));
     if (spec.parent !== undefined) this.#cells.get(spec.parent)?.children.add(spec.path);
   }
 
@@ -228,8 +225,8 @@ export class Lifecycle {
     return port === callsPort ? withFaultyCalls(open, this.#options.calls) : open;
   }
 
-  #makeCell(spec: ActorSpec, faults: FaultRecord): Cell {
-    const { kernel, report, wake } = this.#options;
+  #launch(spec: ActorSpec, faults: FaultRecord): void {
+    const { kernel, watches, report, wake } = this.#options;
     const { path, incarnation } = spec;
     assert(Number.isSafeInteger(incarnation) && incarnation > 0, 'lives are counted from 1', { path, incarnation });
     const role = must(this.#roles.get(spec.role), `unknown role ${spec.role}`);
@@ -246,14 +243,6 @@ export class Lifecycle {
       exposed: kernel.transport.inspector !== null ? new Map() : undefined,
     };
     const cell = new Cell(spec, role, context, faults);
-    return cell;
-  }
-
-  #launch(spec: ActorSpec, faults: FaultRecord): void {
-    const { kernel, watches, report, wake } = this.#options;
-    const { path, incarnation } = spec;
-    const cell = this.#makeCell(spec, faults);
-    const { role, context } = cell;
     if (this.isPaused(spec)) cell.status = 'suspended';
     cell.incarnation = role.start(spec.args, context);
     this.#cells.set(path, cell);
@@ -313,8 +302,8 @@ export class Lifecycle {
     if (this.#crashes.size > crashesKept) this.#crashes.delete(oldest);
   }
 
-  #restartAfter(cell: Cell, backoffMs: number): void {
-    const cancelRestart = this.#options.kernel.after(backoffMs + (cell.spec.startupMs ?? 0), () => this.#restart(cell));
+  #restartAfter(cell: Cell, delayMs: number): void {
+    const cancelRestart = this.#options.kernel.after(delayMs, () => this.#restart(cell));
     this.#restarting.set(cell.spec.path, { cell, cancelRestart });
   }
 

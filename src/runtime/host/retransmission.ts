@@ -1,6 +1,6 @@
 /**
- * Sends the messages of one end of a stream as TCP would: if a fault drops one, it is sent again until it gets through,
- * and later ones wait behind it. Their number is bounded by the credit of the stream.
+ * Sends the messages of one end of a stream or an ask as TCP would: if a fault drops one, it is sent again until it
+ * gets through, and later ones wait behind it. Their number is bounded by the credit of the stream.
  */
 import { retransmissionMs } from '../actor/limits.ts';
 import type { Envelope } from './envelope.ts';
@@ -12,9 +12,11 @@ export class Retransmission {
   readonly #ends: readonly [peer: string, from: string, to: string];
   /** Identifies the link. The numbers in the messages mean other streams on the next one. */
   readonly #link: object | undefined;
+  readonly #isAwaited: () => boolean;
   #unsent: Envelope[] = [];
 
-  constructor(kernel: Kernel, peer: string, from: string, to: string) {
+  constructor(kernel: Kernel, peer: string, from: string, to: string, isAwaited = (): boolean => true) {
+    this.#isAwaited = isAwaited;
     this.#kernel = kernel;
     this.#ends = [peer, from, to];
     this.#link = kernel.transport.inbound(peer);
@@ -34,7 +36,7 @@ export class Retransmission {
   #sendAgain(): void {
     const unsent = this.#unsent;
     this.#unsent = [];
-    if (this.#kernel.transport.inbound(this.#ends[0]) !== this.#link) return;
+    if (this.#kernel.transport.inbound(this.#ends[0]) !== this.#link || !this.#isAwaited()) return;
     for (const envelope of unsent) this.send(envelope);
   }
 }

@@ -152,7 +152,8 @@ export class Cacher {
     this.#isProbing = true;
     const { effects } = this.#runner.start(probeReplicas(this.#environment), requestTimeoutMs, (end) => {
       this.#isProbing = false;
-      return end.type === 'returned' && this.#isRead && this.#feed.isUnconfirmed ? this.#feed.follow(this.#reader) : [];
+      const isStalled = end.type === 'returned' && this.#isRead && this.#feed.isStalled(end.result);
+      return isStalled ? this.#feed.follow(this.#reader) : [];
     });
     return [next, ...pings, ...effects, ...this.reconsider()];
   }

@@ -25,7 +25,7 @@ import type { RequestId, StreamId } from '../../../runtime/actor/input.ts';
 import type { ExtensionStreamEvent } from '../../../runtime/ports/extensions-port.ts';
 import { authorizePath, isOpenPath } from '../access/authorization.ts';
 import { identify } from '../access/impersonation.ts';
-import { isInternal } from '../access/internal.ts';
+import { isInternal, isSystemComponent } from '../access/internal.ts';
 import {
   errorResponse,
   failureOf,
@@ -89,7 +89,7 @@ export class Requests {
     const flow =
       api.type === 'nonResource'
         ? handlePath(this.#environment, this.#paths, api)
-        : handleResource(this.#environment, api);
+        : handleResource(this.#environment, withEffectiveFence(this.#environment, api));
     const allottedMs = this.#allottedMs(api);
     const limitMs = Math.min(timeoutMs, allottedMs, Math.max(requestTimeoutMs, isRead(api) ? this.#readTimeoutMs : 0));
     const sinceMs = this.#environment.stamp.monotonicMs;
@@ -238,6 +238,11 @@ export class Requests {
     requestMetrics.answered(api, sinceMs, response.status);
     return refuse(stream, audit?.answered(api, response) ?? response);
   }
+}
+
+/** The fences of users' own locks and elections always count. */
+function withEffectiveFence({ settings }: RequestEnvironment, api: ResourceRequest): ResourceRequest {
+  return settings.ignoresLeaderFences === true && isSystemComponent(api) ? { ...api, fence: null } : api;
 }
 
 function* handlePath(

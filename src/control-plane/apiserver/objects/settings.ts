@@ -24,6 +24,8 @@ export interface ApiServerSettings extends CryptoArgs, ShortcutSettings {
   readonly controllers?: readonly string[];
   /** An etcd has the data. Objects then have the keys of kube-apiserver, so that it can replace this API server. */
   readonly usesEtcd?: boolean;
+  /** Accepts the writes of controllers and schedulers that have lost their leadership. */
+  readonly ignoresLeaderFences?: boolean;
   /** Bearer tokens and their users. */
   readonly tokens: readonly TokenUser[];
   /** `host:port` of the API for clients, if it is known at the start. */

@@ -31,8 +31,8 @@ export interface ControllerArgs extends CertificateArgs {
   readonly controller: string;
   readonly servers: readonly ApiServerRef[];
   readonly settings: ControllerSettings;
-  /** Every write carries this fence, if there is one. */
-  readonly fence: Fence | null;
+  /** Every write carries this fence. */
+  readonly fence: Fence;
   /** The actor that is informed if a write shows that the leadership was lost. */
   readonly parent: ActorPath<ControllersProtocol>;
 }

@@ -3,6 +3,6 @@
 import type { ShortcutSettings } from '../../../base/shortcuts.ts';
 
 export interface LeaderSettings extends ShortcutSettings {
-  /** The writes of the leader carry no fence, as in Kubernetes. */
+  /** API servers ignore the fence of the leader, as Kubernetes has none. */
   readonly isUnfenced?: boolean;
 }

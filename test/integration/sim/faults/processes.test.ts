@@ -53,7 +53,7 @@ test.each([
   expect(reason).toBe('exited');
   expect(exitedAt).toBeGreaterThanOrEqual(10);
   expect(exitedAt).toBeLessThanOrEqual(13);
-  expect(started).toEqual(['started', expect.closeTo(exitedAt + 0.5, -0.1)]);
+  expect(started).toEqual(['started', exitedAt]);
   // The new process waits for the Lease of its predecessor to expire.
   expect(await holderOf(cluster, lease)).toBe(before);
   const after = await poll(
@@ -76,37 +76,65 @@ test('a leader survives an outage that is shorter than its renew deadline', asyn
 });
 
 test.each([
-  ['kubernetes', {}, 5],
+  ['kubernetes', {}, 4],
   ['kubernetes', { startupMs: 9_000 }, 9],
   ['kubernetes', { startupMs: 0 }, 0],
   ['fast', {}, 0],
   ['fast', { startupMs: 2_000 }, 2],
-])('%s with %o: a restarted API server starts after %i s', async (profile, timing, seconds) => {
+])('%s with %o: a request to a restarted API server hangs for %i s', async (profile, timing, seconds) => {
   await using cluster = await start({ masters: 1, profile, timing });
-  const seen = follow(cluster, 'master-0/apiserver');
   await cluster.restart('master-0/apiserver');
-  await cluster.ready();
-  expect(seen.at(-1)).toEqual(['started', seconds]);
+  const startMs = cluster.nowMs();
+  await cluster.api.create({ ...note, metadata: { generateName: 'note-' } });
+  expect(Math.floor((cluster.nowMs() - startMs) / 1_000)).toBe(seconds);
 });
 
-test('a process that is killed while it starts stays down', async () => {
-  await using cluster = await start({ masters: 1 });
-  await cluster.restart('master-0/apiserver');
-  const seen = follow(cluster, 'master-0/apiserver');
-  await cluster.kill('master-0/apiserver');
-  await cluster.sleep(10_000);
-  expect(seen).toEqual([]);
+test.each(['fast', 'kubernetes'])(
+  '%s: an API server serves reads again after its replica was cut off',
+  async (profile) => {
+    await using cluster = await start({ profile, controlPlane: [{ count: 3, replicas: 'own' }], masters: undefined });
+    const others = ['master-0/apiserver', 'master-1', 'master-2'];
+    // The replica ends the watch for lack of a leader, and the API server does not hear of it.
+    await cluster.faults.run({ steps: [{ partition: ['master-0/store', others], for: '10s' }] });
+    await cluster.apiOf('master-1').create(note);
+    expect(await cluster.apiOf('master-0').get('configmap/note', { timeoutMs: 8_000 })).toMatchObject(note);
+  },
+);
+
+test('controllers go on as soon as a short partition ends', async () => {
+  await using cluster = await start({ nodes: 1 });
+  const { controllers: active } = (await cluster.status()).leaders;
+  const api = cluster.apiOf(cluster.masters().find((name) => name !== active));
+  // The controllers hear of the Deployment, but their writes are held up.
+  const steps = [{ partition: [`${active}/controllers`, `${active}/apiserver`], oneWay: true, for: '3s' }];
+  const plan = cluster.faults.run({ steps });
+  await cluster.sleep(100);
+  await api.apply(web);
+  await plan;
+  expect(await api.list('pods')).toEqual([]);
+  await cluster.sleep(500);
+  expect(await api.list('pods')).toHaveLength(2);
+});
+
+test.each([
+  ['master-0/store', 7],
+  ['master-0', 0],
+])('a graceful restart of %s waits %i s for watches', async (name, seconds) => {
+  await using cluster = await start();
+  const startMs = cluster.nowMs();
+  await cluster.restart(name, { graceful: true });
+  expect(Math.floor((cluster.nowMs() - startMs) / 1_000)).toBe(seconds);
 });
 
 test('an API server without the store is restarted by its liveness probe, and exits until it finds the store', async () => {
   await using cluster = await start({ masters: 1 });
   const seen = follow(cluster, 'master-0/apiserver');
-  await cluster.pause('master-0/store', { forMs: 110_000 });
+  await cluster.pause('master-0/store', { forMs: 115_000 });
   await cluster.sleep(140_000);
   expect(seen.map(([what]) => what)).toEqual(['exited', 'started', 'exited', 'started']);
   expect(seen[0][1]).toBeGreaterThanOrEqual(70);
   expect(seen[0][1]).toBeLessThanOrEqual(80);
-  expect(seen[2][1] - seen[1][1]).toBeCloseTo(20, -0.5);
+  expect(seen[2][1] - seen[1][1]).toBeCloseTo(24, -0.5);
   await cluster.ready();
 });
 

@@ -52,8 +52,8 @@ export class StoreFeed {
   readonly #exchanges: Exchanges;
   /** The current watch; null if there is none. */
   #followed: { readonly replica: string; readonly subscription: number } | null = null;
-  /** When the current watch was requested; null since its first item. */
-  #requestedAtMs: number | null = null;
+  /** Since when an item of the watch is due; null if none is. */
+  #awaitedSinceMs: number | null = null;
   #consumed = 0;
   /** Events of a revision that has not arrived completely. A list must show all events of a revision or none. */
   #begun: readonly Event[] = [];
@@ -74,7 +74,7 @@ export class StoreFeed {
     const replica = replicas.current(stamp.monotonicMs);
     this.#consumed = 0;
     this.#begun = [];
-    this.#requestedAtMs = stamp.monotonicMs;
+    this.#awaitedSinceMs = stamp.monotonicMs;
     const startRevision = (cache.revision + 1) as Revision;
     // The watch covers all keys, because the cache follows the store's revision. It omits the values of keys that hold
     // no object.
@@ -92,16 +92,20 @@ export class StoreFeed {
     return this.#followed !== null && replicas.current(stamp.monotonicMs) !== this.#followed.replica;
   }
 
-  /** Returns whether the replica should long have confirmed the watch. A partition can have lost the request. */
-  get isUnconfirmed(): boolean {
-    const nowMs = this.#environment.stamp.monotonicMs;
-    return this.isFollowing && nowMs - (this.#requestedAtMs ?? nowMs) >= storeReadTimeoutMs;
+  /**
+   * Takes the current revision of the store, and returns whether the watch should long have delivered something. A
+   * partition can have lost its request, its last events or its end.
+   */
+  isStalled(revision: Revision): boolean {
+    const { cache, stamp } = this.#environment;
+    if (revision > cache.revision) this.#awaitedSinceMs ??= stamp.monotonicMs;
+    return this.isFollowing && stamp.monotonicMs - (this.#awaitedSinceMs ?? stamp.monotonicMs) >= storeReadTimeoutMs;
   }
 
   /** Handles an item of the watch. */
   take(item: WatchItem): FeedOutcome {
     const { cache, memory, stamp } = this.#environment;
-    this.#requestedAtMs = null;
+    this.#awaitedSinceMs = null;
     this.#consumed += 1;
     switch (item.type) {
       case 'watching':

@@ -18,7 +18,7 @@ export class ReplicaRoundRobin {
   readonly #closesAtMs = new Map<StoreRef, number>();
   /** Longer than a replica without a leader takes to refuse a read, which then goes to the next one. */
   readonly #resendMs: number;
-  #turn = 0;
+  readonly #turns = new Map<string, number>();
 
   constructor(replicas: ReplicaChoice, nowMs: () => MonotonicMs, writeTimeoutMs: number = storeWriteTimeoutMs) {
     this.#resendMs = writeTimeoutMs + storeProbeMs;
@@ -26,12 +26,14 @@ export class ReplicaRoundRobin {
     this.#nowMs = nowMs;
   }
 
-  next(): StoreRef {
+  /** kube-apiserver has a client for each resource and each health check, so each `client` has its own turn. */
+  next(client: string): StoreRef {
     const connected = this.#replicas.paths.filter(
       (replica) => this.#openForMs(replica) > 0 && this.#replicas.isConnected(replica, this.#nowMs()),
     );
-    this.#turn += 1;
-    return connected[this.#turn % connected.length] ?? this.#replicas.current(this.#nowMs());
+    const turn = (this.#turns.get(client) ?? 0) + 1;
+    this.#turns.set(client, turn);
+    return connected[turn % connected.length] ?? this.#replicas.current(this.#nowMs());
   }
 
   /** Waits as long as the connection lasts. A read is sent again meanwhile, because TCP would not lose it. */

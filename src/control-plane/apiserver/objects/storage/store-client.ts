@@ -36,7 +36,7 @@ export function* askStore<Type extends StoreReply['type']>(
   const isSingleWrite = !isRead && !hasShortcut(settings, 'repeatedWrites');
   const timeoutMs = isRead ? storeReadTimeoutMs : (settings.writeTimeoutMs ?? storeWriteTimeoutMs);
   for (;;) {
-    const replica = roundRobin?.next() ?? replicas.current(environment.stamp.monotonicMs);
+    const replica = roundRobin?.next(clientOf(request)) ?? replicas.current(environment.stamp.monotonicMs);
     if (!replicas.isConnected(replica, environment.stamp.monotonicMs)) {
       yield* sleep(storeRetryMs);
       continue;
@@ -111,24 +111,27 @@ export function* passBarrier(environment: ObjectEnvironment): Flow<void> {
 
 /**
  * Checks whether the replica in use still answers. If another replica than the preferred one is in use, checks whether
- * the preferred one answers again.
+ * the preferred one answers again. Returns the revision of the store.
  */
-export function* probeReplicas(environment: ObjectEnvironment): Flow<void> {
+export function* probeReplicas(environment: ObjectEnvironment): Flow<Revision> {
   const { replicas } = environment;
   const { preferred } = replicas;
   const request: StoreRequest = { type: 'readRevision' };
   if (replicas.current(environment.stamp.monotonicMs) !== preferred) {
     const outcome = yield* ask(preferred, 'request', request, storeReadTimeoutMs);
-    if (outcome.type === 'reply' && outcome.reply.type === 'revision') return replicas.restore();
+    if (outcome.type === 'reply' && outcome.reply.type === 'revision') {
+      replicas.restore();
+      return outcome.reply.revision;
+    }
   }
-  yield* askStore(environment, request, 'revision', null);
+  return (yield* askStore(environment, request, 'revision', null)).revision;
 }
 
 /** Returns whether a majority of the store confirms a read within the time of a health check. */
-export function* isStoreHealthy(environment: ObjectEnvironment): Flow<boolean> {
+export function* isStoreHealthy(environment: ObjectEnvironment, check: string): Flow<boolean> {
   const endMs = environment.stamp.monotonicMs + healthTimeoutMs;
   for (let nowMs = environment.stamp.monotonicMs; nowMs < endMs; nowMs = environment.stamp.monotonicMs) {
-    const replica = environment.roundRobin?.next() ?? environment.replicas.current(nowMs);
+    const replica = environment.roundRobin?.next(check) ?? environment.replicas.current(nowMs);
     if (environment.replicas.isConnected(replica, nowMs)) {
       const outcome = yield* ask(replica, 'request', { type: 'readRevision' }, endMs - nowMs);
       if (outcome.type === 'reply' && outcome.reply.type === 'revision') return true;
@@ -136,6 +139,11 @@ export function* isStoreHealthy(environment: ObjectEnvironment): Flow<boolean> {
     yield* sleep(storeRetryMs);
   }
   return false;
+}
+
+/** Returns the resource that a write is about, such as `leases`. All reads count as one resource. */
+function clientOf(request: StoreRequest): string {
+  return request.type === 'transaction' ? (request.transaction.compares[0]?.range.start.split('/')[2] ?? '') : '';
 }
 
 function changesNothing(request: StoreRequest): boolean {

@@ -99,7 +99,7 @@ export function* healthMetrics(environment: RequestEnvironment): Flow<ApiRespons
 
 function* passes(environment: RequestEnvironment, root: string, { name, isPassed, asksStore }: Check): Flow<boolean> {
   const mustAsk = asksStore === true && !hasShortcut(environment.settings, 'lenientHealth');
-  const result = mustAsk ? yield* isStoreHealthy(environment) : isPassed(environment);
+  const result = mustAsk ? yield* isStoreHealthy(environment, `${root} ${name}`) : isPassed(environment);
   environment.healthMetrics.note(root, name, result);
   return result;
 }
