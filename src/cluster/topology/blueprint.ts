@@ -49,5 +49,5 @@ export function networksOfCluster({ options, clusterId, os }: BlueprintOptions):
 /** Returns how a component imitates a process. `share` is its start-up time, as a share of that of an API server. */
 export function processOf(timing: TimingProfile, share: number): NonNullable<ActorPlan['process']> {
   const startupMs = Math.round((timing.startupMs ?? 0) * share);
-  return { ...(startupMs > 0 && { startupMs }), ...(!hasShortcut(timing, 'lostRequests') && { retransmits: true }) };
+  return { ...(startupMs > 0 && { startupMs }), ...(!hasShortcut(timing, 'lostRequests') && { usesTcp: true }) };
 }

@@ -24,7 +24,7 @@ export interface ActorPlan {
   readonly follows?: MemberList;
   readonly supervision?: Supervision;
   /** How the actor imitates a process. */
-  readonly process?: Pick<ActorSpec, 'startupMs' | 'retransmits'>;
+  readonly process?: Pick<ActorSpec, 'startupMs' | 'usesTcp'>;
 }
 
 export interface ThreadDesign {

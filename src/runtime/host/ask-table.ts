@@ -10,7 +10,6 @@ import { type SendFailureCode, sendFailures } from '../actor/failure.ts';
 import type { AnyProtocol, Ask } from '../actor/protocol.ts';
 import type { ThrownError } from '../actor/thrown.ts';
 import type { Cell } from './cell.ts';
-import { throughCodec } from './codec.ts';
 import { type Envelope, operation } from './envelope.ts';
 import { FaultPlane } from './faults.ts';
 import type { Arrival, Kernel } from './kernel.ts';
@@ -60,10 +59,10 @@ export class AskTable {
     const askId = this.#lastAsk;
     const { path, incarnation } = cell.self;
     const parts = [operation.ask, effect.to, path, incarnation, askId, effect.timeoutMs, effect.body] as const;
-    const { retransmits = false } = cell.spec;
+    const retransmits = cell.spec.usesTcp === true;
     const envelope: Envelope = retransmits ? [...parts, true] : parts;
     if (retransmits && this.#faults.isCut(path, effect.to))
-      this.#retransmit(peer, path, effect.to, envelope, () => this.#outstanding.has(askId));
+      new Retransmission(this.#kernel, peer, path, effect.to, () => this.#outstanding.has(askId)).send(envelope);
     else if (this.#kernel.send(peer, path, effect.to, envelope) === 'rejected')
       return this.#refuse(cell, effect, 'mailboxFull');
     const cancelDeadline = this.#kernel.after(effect.timeoutMs, () => {
@@ -167,12 +166,8 @@ export class AskTable {
   #respond({ cell, peer, from, retransmitsUntilMs: untilMs }: Request, envelope: Envelope): void {
     const { path } = cell.self;
     if (untilMs === 0 || !this.#faults.isCut(path, from)) this.#kernel.send(peer, path, from, envelope);
-    else this.#retransmit(peer, path, from, envelope, () => this.#kernel.stamp.monotonicMs < untilMs);
-  }
-
-  /** Keeps a copy, because the sender may use its buffers again. */
-  #retransmit(peer: string, from: string, to: string, envelope: Envelope, isAwaited: () => boolean): void {
-    new Retransmission(this.#kernel, peer, from, to, isAwaited).send(throughCodec(envelope));
+    else
+      new Retransmission(this.#kernel, peer, path, from, () => this.#kernel.stamp.monotonicMs < untilMs).send(envelope);
   }
 
   #refuse(cell: Cell, effect: AskEffect, code: SendFailureCode): void {

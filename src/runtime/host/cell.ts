@@ -22,8 +22,11 @@ export interface ActorSpec {
   readonly supervision?: Supervision;
   /** Each incarnation but the first handles no input for this time, like a process that is starting. */
   readonly startupMs?: number;
-  /** Asks of this actor and its children, and their replies, outlast a partition, as on a TCP connection. */
-  readonly retransmits?: boolean;
+  /**
+   * The actor and its children talk as over HTTP/2. Their asks and streams outlast a partition, and they skip an ask
+   * that was cancelled while it waited.
+   */
+  readonly usesTcp?: boolean;
   /** The actor that has spawned this one. It can run on another thread. */
   readonly parent?: string;
   /** Default: the seed of the cluster. A child has its own, because its incarnations begin at 1 with each spawn. */

@@ -114,8 +114,8 @@ function setTimer(host: EffectHost, cell: Cell, { key, afterMs, tellsLag }: Extr
 
 function childSpec(parent: Cell, { path, role, args, supervision }: Extract<Effect, { type: 'spawn' }>): ActorSpec {
   const seed = parent.context.random.uint32();
-  const { retransmits } = parent.spec;
-  const optional = { ...(supervision && { supervision }), ...(retransmits && { retransmits }) };
+  const { usesTcp } = parent.spec;
+  const optional = { ...(supervision && { supervision }), ...(usesTcp && { usesTcp }) };
   return { path, role, args, incarnation: 1, parent: parent.self.path, seed, ...optional };
 }
 

@@ -3,7 +3,8 @@
  * gets through, and later ones wait behind it. Their number is bounded by the credit of the stream.
  */
 import { retransmissionMs } from '../actor/limits.ts';
-import type { Envelope } from './envelope.ts';
+import { throughCodec } from './codec.ts';
+import { type Envelope, operation } from './envelope.ts';
 import type { Kernel } from './kernel.ts';
 import type { Offer } from './outbound-link.ts';
 
@@ -22,21 +23,29 @@ export class Retransmission {
     this.#link = kernel.transport.inbound(peer);
   }
 
-  /** The envelope must not change afterwards. */
   send(envelope: Envelope): Offer {
     if (this.#unsent.length === 0) {
       const offer = this.#kernel.send(...this.#ends, envelope, 'queue');
       if (offer !== 'lost') return offer;
-      this.#kernel.after(retransmissionMs, () => this.#sendAgain());
+      this.#sendLater();
     }
-    this.#unsent.push(envelope);
+    // The other end has never heard of the stream, so a long partition leaves nothing behind.
+    if (envelope[0] === operation.unsubscribe && this.#unsent[0]?.[0] === operation.subscribe) this.#unsent = [];
+    // A copy, because the sender may use its buffers again.
+    else this.#unsent.push(throughCodec(envelope));
     return 'taken';
   }
 
+  #sendLater(): void {
+    this.#kernel.after(retransmissionMs, () => this.#sendAgain());
+  }
+
   #sendAgain(): void {
-    const unsent = this.#unsent;
+    const [peer, from, to] = this.#ends;
+    const { transport } = this.#kernel;
+    const unsent = transport.inbound(peer) === this.#link && this.#isAwaited() ? this.#unsent : [];
+    if (unsent.length > 0 && transport.isCut(from, to)) return this.#sendLater();
     this.#unsent = [];
-    if (this.#kernel.transport.inbound(this.#ends[0]) !== this.#link || !this.#isAwaited()) return;
     for (const envelope of unsent) this.send(envelope);
   }
 }

@@ -53,10 +53,14 @@ export class RunQueue {
       if (queued === undefined) return handled;
       handled += 1;
       if (queued.link !== null) noteConsumed(queued.link, queued.bytes);
-      this.#step(cell, queued.input);
+      if (!isWithdrawn(cell, queued.input)) this.#step(cell, queued.input);
       if (cell.mailbox.length > 0 && this.#turnMs() >= endMs) break;
     }
     if (cell.status === 'running' && cell.mailbox.length > 0) this.add(cell);
     return handled;
   }
+}
+
+function isWithdrawn({ spec, requests }: Cell, input: InputBody): boolean {
+  return input.type === 'ask' && spec.usesTcp === true && !requests.has(input.request);
 }

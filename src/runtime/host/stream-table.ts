@@ -56,7 +56,7 @@ export class StreamTable {
     const { path, incarnation } = cell.self;
     this.#lastSubscription += 1;
     const subscription = this.#lastSubscription;
-    const { to, credit, body, isReliable = false } = effect;
+    const { to, credit, body, isReliable = cell.spec.usesTcp === true } = effect;
     const parts = [operation.subscribe, to, path, incarnation, subscription, credit, body] as const;
     const send = this.#sender(peer ?? '', path, to, isReliable);
     if (peer === undefined || send(isReliable ? [...parts, true] : parts) === 'rejected') {

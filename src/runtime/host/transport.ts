@@ -136,6 +136,11 @@ export class Transport {
     this.#hand(peer, packing.pack(envelope), isControl(envelope) ? 'control' : 'bounded');
   }
 
+  /** Returns whether a fault drops all messages from one end to the other. */
+  isCut(from: string, to: string): boolean {
+    return this.#faults.isCut(from, to);
+  }
+
   /** Returns whether a message to `peer` would leave at once. */
   hasRoom(peer: string): boolean {
     return this.#links.get(peer)?.outbound.mayGo() === true;

@@ -1,7 +1,8 @@
 /**
  * Waiting linearizable reads. Reads are collected during a turn, and form a round for which Raft confirms an index.
- * They are served when the state has applied that index. An unanswered round is repeated under a new number. This is
- * safe, because reads change nothing.
+ * They are served when the state has applied that index. An index is also good for all earlier rounds, because it was
+ * asked for after their reads had arrived. So if no answer comes, a new round begins and the old ones stay open: on a
+ * slow link, their answers are still under way.
  */
 import { assert } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
@@ -13,16 +14,14 @@ export interface PendingRead<Read> {
   readonly deadlineMs: MonotonicMs;
 }
 
-interface Round<Read> {
-  readonly reads: readonly PendingRead<Read>[];
-  readonly askedAtMs: MonotonicMs;
-}
-
 export class ReadQueue<Read> {
   #collected: PendingRead<Read>[] = [];
-  readonly #rounds = new Map<number, Round<Read>>();
+  /** The unanswered rounds by number, the oldest first. */
+  readonly #rounds = new Map<number, readonly PendingRead<Read>[]>();
   #confirmed: { readonly index: LogIndex; readonly reads: readonly PendingRead<Read>[] }[] = [];
   #nextRound: number;
+  #askedAtMs = Number.NEGATIVE_INFINITY;
+  #mustAskAgain = false;
   #count = 0;
 
   /** `session` is the session of this start. */
@@ -40,23 +39,27 @@ export class ReadQueue<Read> {
     this.#count += 1;
   }
 
-  /** Starts a round for all collected reads and returns its number, or null if there are none. */
+  /** Starts a round for all collected reads and returns its number, or null if there is nothing to ask for. */
   startRound(nowMs: MonotonicMs): number | null {
-    if (this.#collected.length === 0) return null;
+    if (this.#collected.length === 0 && !this.#mustAskAgain) return null;
     assert(this.#collected.length <= this.#count, 'collected reads are counted', { count: this.#count });
     const number = this.#nextRound;
     this.#nextRound += 1;
-    this.#rounds.set(number, { reads: this.#collected, askedAtMs: nowMs });
+    if (this.#collected.length > 0) this.#rounds.set(number, this.#collected);
     this.#collected = [];
+    this.#askedAtMs = nowMs;
+    this.#mustAskAgain = false;
     return number;
   }
 
-  /** Takes the index for a round. Ignores it if the round was repeated. */
+  /** Takes the index for a round and all earlier ones. Ignores the rounds of other starts. */
   confirm(round: number, index: LogIndex): void {
-    const found = this.#rounds.get(round);
-    if (found === undefined) return;
-    this.#rounds.delete(round);
-    this.#confirmed.push({ index, reads: found.reads });
+    if (round >= this.#nextRound) return;
+    for (const [number, reads] of this.#rounds) {
+      if (number > round) return;
+      this.#rounds.delete(number);
+      this.#confirmed.push({ index, reads });
+    }
   }
 
   /** Removes and returns the reads that can be served by a state that has applied `applied`. */
@@ -74,13 +77,9 @@ export class ReadQueue<Read> {
     return served;
   }
 
-  /** Repeats the rounds that were asked at or before `askedAtMs`. */
+  /** Makes another round due if some are unanswered, and the last one was asked at or before `askedAtMs`. */
   retry(askedAtMs: number): void {
-    for (const [number, round] of this.#rounds) {
-      if (round.askedAtMs > askedAtMs) continue;
-      this.#rounds.delete(number);
-      this.#collected.push(...round.reads);
-    }
+    if (this.#rounds.size > 0 && this.#askedAtMs <= askedAtMs) this.#mustAskAgain = true;
   }
 
   /** Removes and returns the reads whose deadline has passed. */
@@ -93,9 +92,9 @@ export class ReadQueue<Read> {
     };
     this.#collected = this.#collected.filter(keep);
     for (const [number, round] of this.#rounds) {
-      const reads = round.reads.filter(keep);
+      const reads = round.filter(keep);
       if (reads.length === 0) this.#rounds.delete(number);
-      else if (reads.length < round.reads.length) this.#rounds.set(number, { reads, askedAtMs: round.askedAtMs });
+      else if (reads.length < round.length) this.#rounds.set(number, reads);
     }
     this.#confirmed = this.#confirmed.map(({ index, reads }) => ({ index, reads: reads.filter(keep) }));
     this.#count -= expired.length;

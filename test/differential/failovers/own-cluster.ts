@@ -29,6 +29,8 @@ export async function startOwnCluster(
   const { masters, quotaBytes, usesAllReplicas, hasBalancer } = layout;
   const cluster = await Cluster.start({
     profile,
+    // The real API servers were recorded beside three other control planes, where they took this long to start.
+    ...(profile === 'kubernetes' && { timing: { startupMs: 7_000 } }),
     nodes: 0,
     controllers: ['deployment-controller', 'replicaset-controller', 'serviceaccount-controller'],
     controlPlane: masters.map((parts) => ({

@@ -101,6 +101,15 @@ test.each(['fast', 'kubernetes'])(
   },
 );
 
+test.each(['fast', 'kubernetes'])('%s: reads work while the round trip between replicas is 600 ms', async (profile) => {
+  await using cluster = await start({ profile, timing: { electionTimeoutMs: 2_000 } });
+  await cluster.disturb({ from: '*', to: '*', except: ['main'], delayMinMs: 300 });
+  for (const master of cluster.masters())
+    expect(await cluster.apiOf(master).get('namespace/default', { timeoutMs: 2_000 })).toMatchObject({
+      kind: 'Namespace',
+    });
+});
+
 test('controllers go on as soon as a short partition ends', async () => {
   await using cluster = await start({ nodes: 1 });
   const { controllers: active } = (await cluster.status()).leaders;

@@ -64,10 +64,11 @@ export function readinessOf(environment: RequestEnvironment): ApiServerReadiness
 export function* healthOf(environment: RequestEnvironment, path: string, query: Query): Flow<ApiResponse> {
   const [, root = '', ...rest] = path.split('/');
   const all = checksOf(environment, root);
+  const round = new Round(environment, root);
   if (rest.length > 0) {
     const check = all.find(({ name }) => name === rest.join('/'));
     if (check === undefined) throw notServed();
-    return (yield* passes(environment, root, check))
+    return (yield* round.passes(check))
       ? plainText(200, 'ok')
       : plainText(500, `internal server error: ${check.reason ?? 'not ready'}\n`);
   }
@@ -76,7 +77,7 @@ export function* healthOf(environment: RequestEnvironment, path: string, query: 
   let isPassed = true;
   for (const check of all) {
     if (excluded.delete(check.name)) lines.push(`[+]${check.name} excluded: ok`);
-    else if (yield* passes(environment, root, check)) lines.push(`[+]${check.name} ok`);
+    else if (yield* round.passes(check)) lines.push(`[+]${check.name} ok`);
     else {
       lines.push(`[-]${check.name} failed: reason withheld`);
       isPassed = false;
@@ -93,15 +94,32 @@ export function* healthOf(environment: RequestEnvironment, path: string, query: 
 
 /** Answers `/metrics/slis`. Runs all checks, because usually nobody else does so regularly. */
 export function* healthMetrics(environment: RequestEnvironment): Flow<ApiResponse> {
-  for (const root of roots) for (const check of checksOf(environment, root)) yield* passes(environment, root, check);
+  for (const root of roots) {
+    const round = new Round(environment, root);
+    for (const check of checksOf(environment, root)) yield* round.passes(check);
+  }
   return plainText(200, environment.healthMetrics.page());
 }
 
-function* passes(environment: RequestEnvironment, root: string, { name, isPassed, asksStore }: Check): Flow<boolean> {
-  const mustAsk = asksStore === true && !hasShortcut(environment.settings, 'lenientHealth');
-  const result = mustAsk ? yield* isStoreHealthy(environment, `${root} ${name}`) : isPassed(environment);
-  environment.healthMetrics.note(root, name, result);
-  return result;
+/** The checks of one request. They ask the store once at most. */
+class Round {
+  readonly #environment: RequestEnvironment;
+  readonly #root: string;
+  #isStoreHealthy: boolean | undefined;
+
+  constructor(environment: RequestEnvironment, root: string) {
+    this.#environment = environment;
+    this.#root = root;
+  }
+
+  *passes({ name, isPassed, asksStore }: Check): Flow<boolean> {
+    const environment = this.#environment;
+    const mustAsk = asksStore === true && !hasShortcut(environment.settings, 'lenientHealth');
+    if (mustAsk) this.#isStoreHealthy ??= yield* isStoreHealthy(environment, this.#root);
+    const result = mustAsk ? this.#isStoreHealthy === true : isPassed(environment);
+    environment.healthMetrics.note(this.#root, name, result);
+    return result;
+  }
 }
 
 export function plainText(status: number, text: string): ApiResponse {
