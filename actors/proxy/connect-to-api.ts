@@ -1,13 +1,12 @@
 import { map } from 'rxjs';
-import type { ShortcutSettings } from '../../src/base/shortcuts.ts';
 import { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';
-import type { ApiServerRef } from '../../src/kubernetes/protocol/apiserver.ts';
+import type { ProxyArgs } from '../../src/kubernetes/protocol/args/proxy.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 
 /** Connects to the API servers as a network component. `component` is its name. */
 export function connectToApi(
   component: string,
-  context: StreamContext<ShortcutSettings & { readonly apiServers: readonly ApiServerRef[] }>,
+  context: StreamContext<Pick<ProxyArgs, 'apiServers' | 'withoutShortcuts'>>,
 ): ApiConnection {
   const servers$ = context.args$.pipe(map(({ apiServers }) => apiServers));
   const credentials = { type: 'component', user: `system:${component}`, groups: ['system:masters'] } as const;

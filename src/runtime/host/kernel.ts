@@ -20,6 +20,7 @@ export interface Kernel {
     /** Only in simulation. */
     readonly inspector: object | null;
     inbound(peer: string): InboundLink | undefined;
+    isCut(from: string, to: string): boolean;
   };
   readonly thread: string;
   readonly stamp: ClockReading;
