@@ -58,11 +58,11 @@ export interface DesignRun {
 
 /** A fault explains the first leadership that ends during it, or shortly after it. */
 const aftermathMs = 1_000;
-const harmlessFaults: readonly string[] = ['compact', 'deletePods', 'refuseWrites', 'delayWatches'];
+const harmlessFaults: ReadonlySet<string> = new Set(['compact', 'deletePods', 'refuseWrites', 'delayWatches']);
 const withReplica = /^(cluster|etcd|masters-\d+|master-\d+(\/(store|server))?)$/;
 
 function canDeposeLeader({ fault, targets }: DesignFault): boolean {
-  return !harmlessFaults.includes(fault) && (targets.length === 0 || targets.some((name) => withReplica.test(name)));
+  return !harmlessFaults.has(fault) && (targets.length === 0 || targets.some((name) => withReplica.test(name)));
 }
 
 /**

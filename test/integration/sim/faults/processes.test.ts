@@ -166,18 +166,17 @@ test.each([
   },
 );
 
-/** Returns a cluster with a master that has kubelets and no leading controllers. */
-async function withKubelets() {
-  const cluster = await start({ nodes: 6 });
+/** Returns a master that has kubelets and no leading controllers. */
+async function chooseMaster(cluster) {
   const nodesOf = await nodesByServer(cluster);
   const { controllers: active } = (await cluster.status()).leaders;
   const master = cluster.masters().find((name) => name !== active && nodesOf(name).length > 0);
-  return { cluster, master, nodes: nodesOf(master), api: cluster.apiOf(active) };
+  return { master, nodes: nodesOf(master), api: cluster.apiOf(active) };
 }
 
 test('kubelets stay with a hung API server for 45 s, which is just within the grace period', async () => {
-  const { cluster, master, nodes, api } = await withKubelets();
-  await using _ = cluster;
+  await using cluster = await start({ nodes: 6 });
+  const { master, nodes, api } = await chooseMaster(cluster);
   const renewedMs = async () =>
     Date.parse((await api.get(`lease/${nodes[0]}`, { namespace: 'kube-node-lease' })).spec.renewTime);
   await cluster.pause(`${master}/api`);
@@ -192,8 +191,8 @@ test('kubelets stay with a hung API server for 45 s, which is just within the gr
 });
 
 test('kubelets leave a killed API server at once', async () => {
-  const { cluster, master } = await withKubelets();
-  await using _ = cluster;
+  await using cluster = await start({ nodes: 6 });
+  const { master } = await chooseMaster(cluster);
   await cluster.kill(`${master}/api`);
   const nodesOf = await nodesByServer(cluster);
   expect(
@@ -205,8 +204,8 @@ test('kubelets leave a killed API server at once', async () => {
 });
 
 test('kubelets stay with an API server that has lost the store, and are NotReady until it is restarted', async () => {
-  const { cluster, master, nodes, api } = await withKubelets();
-  await using _ = cluster;
+  await using cluster = await start({ nodes: 6 });
+  const { master, nodes, api } = await chooseMaster(cluster);
   await cluster.kill(`${master}/store`);
   await cluster.sleep(65_000);
   expect(await notReady(api)).toEqual(nodes);
