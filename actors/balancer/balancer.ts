@@ -13,6 +13,7 @@ import { eventsOf, ofType } from '../../src/runtime/actor/inputs.ts';
 import { replies } from '../../src/runtime/actor/serving.ts';
 import type { RelayEvent } from '../../src/runtime/ports/relay-port.ts';
 import { CheckedMasters } from './checked-masters.ts';
+import { MasterAddresses } from './master-addresses.ts';
 import { ReadyMasters } from './ready-masters.ts';
 import { relay } from './relay.ts';
 
@@ -27,6 +28,7 @@ export const balancerActor: Actor<BalancerArgs, BalancerProtocol, BalancerEvents
   const routed$ = checked?.answers$(inputs$) ?? EMPTY;
   const readyMasters = checked ?? new ReadyMasters(args.probeMs, context);
   const relayEvents$ = eventsOf(inputs$, 'tcp');
+  const addresses = new MasterAddresses(context);
 
   const stop$ = inputs$.pipe(ofType('stop'));
   const chosen$ = args$.pipe(switchMap(({ masters }) => readyMasters.follow$(masters)));
@@ -35,15 +37,21 @@ export const balancerActor: Actor<BalancerArgs, BalancerProtocol, BalancerEvents
     map((actors) => relay({ type: 'backends', actors: Object.fromEntries(actors) })),
   );
   const joined$ = relayEvents$.pipe(
-    mergeMap((event) => (event.type === 'accepted' ? readyMasters.join$(event.connection, stop$) : [])),
+    mergeMap((event) => {
+      if (event.type !== 'accepted') return [];
+      const { connection, host } = event;
+      return host === undefined ? readyMasters.join$(connection, stop$) : addresses.join$(connection, host, stop$);
+    }),
   );
   const listening$ = relayEvents$.pipe(mergeMap(listeningOf), shareReplay(1));
   const complaints$ = listening$.pipe(mergeMap((address) => ('failure' in address ? [complaint(address)] : [])));
+  const whenReady$ = (address: GatewayAddress) =>
+    combineLatest([readyMasters.names$, addresses.hosts$]).pipe(
+      filter(([ready]) => ready.length > 0),
+      map(([ready, hosts]) => ({ ...address, ready, hosts })),
+    );
   const answered$ = replies(inputs$, 'address', () =>
-    combineLatest([listening$, readyMasters.names$]).pipe(
-      filter(([address, ready]) => 'failure' in address || ready.length > 0),
-      map(([address, ready]) => ('failure' in address ? address : { ...address, ready })),
-    ),
+    listening$.pipe(switchMap((address) => ('failure' in address ? of(address) : whenReady$(address)))),
   );
   // Gateways still answer open requests before they end. These replies pass through the balancer, so it waits for them.
   const draining$ = stop$.pipe(map(() => relay({ type: 'drain' })));
@@ -52,7 +60,8 @@ export const balancerActor: Actor<BalancerArgs, BalancerProtocol, BalancerEvents
   );
   const { host, port, also } = args;
   const listen = relay({ type: 'listen', host, port, ...(also === undefined ? {} : { also }) });
-  return concat(of(listen), merge(named$, complaints$, answered$, routed$, joined$, chosen$, draining$, drained$));
+  const opened$ = merge(named$, complaints$, addresses.listen$(relayEvents$));
+  return concat(of(listen), merge(opened$, answered$, routed$, joined$, chosen$, draining$, drained$));
 };
 
 function listeningOf(event: RelayEvent): readonly (GatewayAddress | ListenFailure)[] {

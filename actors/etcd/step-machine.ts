@@ -1,6 +1,7 @@
 /**
  * The actor that serves etcd's v3 API for one master. It translates calls into requests to the replica of the store on
- * the same master, as in etcd, where each member answers for itself.
+ * the same master, as in etcd, where each member answers for itself. To clients, the two are one process, so the port
+ * refuses connections while the replica is down.
  */
 import type { WallMs } from '../../src/base/brand.ts';
 import { fnv1a } from '../../src/base/hash.ts';
@@ -39,6 +40,8 @@ interface EtcdState {
   address: GatewayAddress | ListenFailure | null;
   /** The port at which the server tries to listen; 0 selects a free one. */
   port: number;
+  listener: 'opening' | 'open' | 'closed' | 'draining';
+  isStoreDown: boolean;
   /** Requests for the address that arrived before it was known. */
   readonly waiting: number[];
   readonly streams: Streams;
@@ -74,6 +77,8 @@ function init(args: EtcdArgs): EtcdState {
   return {
     args,
     port: args.port,
+    listener: 'opening',
+    isStoreDown: false,
     store,
     address: null,
     waiting: [],
@@ -89,7 +94,10 @@ function init(args: EtcdArgs): EtcdState {
 function step(state: EtcdState, input: EtcdInput): readonly Effect[] {
   switch (input.type) {
     case 'started':
-      return [follow(state), state.access.book.follow(), listen(state)];
+      return [follow(state), state.access.book.follow(), listen(state), { type: 'watch', path: state.args.store }];
+    case 'watched':
+      if (input.status !== 'unresponsive') state.isStoreDown = input.status === 'terminated';
+      return followStore(state);
     case 'io':
       if (input.port === 'passwords') return state.access.passwordEvent(input.event);
       return happened(state, input.event, input.wallMs);
@@ -108,6 +116,8 @@ function step(state: EtcdState, input: EtcdInput): readonly Effect[] {
       state.store.membersChanged(input.args);
       return [];
     case 'stop':
+      if (state.listener === 'closed') return [{ type: 'stop' }];
+      state.listener = 'draining';
       // Clients that wait for something continue at another master.
       return [
         ...state.streams.endAll(failures.stopped),
@@ -131,6 +141,13 @@ function follow({ store, streams, moves }: EtcdState): Effect {
   return store.follow(() => [...streams.leaderChanged(), ...moves.leaderChanged()]);
 }
 
+/** Closes the port when the replica has ended, and opens it when the replica runs again. */
+function followStore(state: EtcdState): readonly Effect[] {
+  if (state.listener !== (state.isStoreDown ? 'open' : 'closed')) return [];
+  state.listener = state.isStoreDown ? 'closed' : 'opening';
+  return [state.isStoreDown ? grpc({ type: 'unlisten' }) : listen(state)];
+}
+
 function listen({ port, args: { host, certificate, key, authority } }: EtcdState): Effect {
   return grpc({
     type: 'listen',
@@ -149,7 +166,9 @@ function listen({ port, args: { host, certificate, key, authority } }: EtcdState
 function happened(state: EtcdState, event: GrpcEvent, atMs: WallMs): readonly Effect[] {
   switch (event.type) {
     case 'listening':
-      return settle(state, { host: event.host, port: event.port });
+      state.port = event.port;
+      if (state.listener === 'opening') state.listener = 'open';
+      return [...settle(state, { host: event.host, port: event.port }), ...followStore(state)];
     case 'failed':
       return listenElsewhere(state, event.message);
     case 'called':

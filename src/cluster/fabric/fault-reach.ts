@@ -68,12 +68,17 @@ export class FaultReach {
     return `no tell crosses these links: choose links between store replicas or your own actors, or use drop or delay`;
   }
 
+  /** For rules that cross no link, even if all members run. */
+  ofAbsentLinks(rules: readonly FaultRule[]): string | null {
+    return rules.length === 0 || this.#hits(rules, () => true) ? null : unusedLink(rules);
+  }
+
   /** Throws ClusterOptionsError if all rules are about links inside of members, and none of these links exists. */
   assertLinks(rules: readonly FaultRule[]): void {
     const isInside = ({ from, to }: FaultRule): boolean =>
       from !== to && memberOf(from) === memberOf(to) && this.#launcher.topology.actorsOf(memberOf(from)).length > 0;
-    if (rules.length > 0 && rules.every(isInside) && !this.#hits(rules, () => true))
-      throw new ClusterOptionsError(unusedLink(rules));
+    const reason = rules.every(isInside) ? this.ofAbsentLinks(rules) : null;
+    if (reason !== null) throw new ClusterOptionsError(reason);
   }
 
   #hits(rules: readonly FaultRule[], isUsed: (conversation: Conversation) => boolean): boolean {

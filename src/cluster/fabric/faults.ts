@@ -6,7 +6,7 @@ import { etcdMember } from '../../runtime/host/faulty-calls.ts';
 import type { HostFaults } from '../../runtime/host/host-faults.ts';
 import type { ClusterEvent } from '../events.ts';
 import { ClusterOptionsError } from '../options/options.ts';
-import type { MemberList } from '../topology/member-list.ts';
+import { type MemberList, replacedError } from '../topology/member-list.ts';
 import { storePath } from '../topology/names.ts';
 import { findTarget, frontsOf, type MemberTarget, pathsOfTarget, pathsOn } from '../topology/targets.ts';
 import { membersOf } from '../topology/topology.ts';
@@ -41,6 +41,7 @@ interface FaultSources {
   readonly fabric: Fabric;
   readonly launcher: Launcher;
   readonly emit: (event: ClusterEvent) => void;
+  readonly warn: (message: string) => void;
   /** True if the masters have a store of their own. */
   readonly hasReplicas: boolean;
   readonly clients: FaultyClients;
@@ -73,6 +74,7 @@ export class Faults {
   readonly #fabric: Fabric;
   readonly #launcher: Launcher;
   readonly #emit: (event: ClusterEvent) => void;
+  readonly #warn: FaultSources['warn'];
   readonly #hasReplicas: boolean;
   readonly #clients: FaultyClients;
   readonly #roster: FaultSources['roster'];
@@ -103,6 +105,7 @@ export class Faults {
     this.#fabric = fabric;
     this.#launcher = launcher;
     this.#emit = emit;
+    this.#warn = sources.warn;
     this.#hasReplicas = hasReplicas;
   }
 
@@ -281,6 +284,8 @@ export class Faults {
     this.reach.assertLinks(partitionRules(members));
     this.#cutOff(clients);
     this.#partition = partitionRules(members);
+    const futility = clients.length === 0 ? this.reach.ofAbsentLinks(this.#partition) : null;
+    if (futility !== null) this.#warn(`the partition has no effect, because ${futility}`);
     await this.refreshRules();
     this.#emit({ type: 'partitioned', wallMs: this.#fabric.wallMs(), groups });
   }
@@ -491,10 +496,4 @@ export class Faults {
   async #applyToHosts(): Promise<void> {
     await this.#fabric.setHostFaults(this.hostFaults());
   }
-}
-
-function replacedError(master: string): ClusterOptionsError {
-  return new ClusterOptionsError(
-    `${master} was replaced by a recovery. It cannot rejoin, because its log conflicts with that of the new cluster. Add a new master instead`,
-  );
 }

@@ -31,15 +31,23 @@ export class HeldMembers {
 
   /** Kills a member or part until `endKill`, after `stop`. Throws if it is down already for another reason. */
   async kill(name: string, stop?: (name: string) => Promise<void>): Promise<void> {
-    const isOurs = this.#killed.some((held) => this.#covers(held, name));
-    const parts = this.#faults.partsOf(name).length;
-    if (!isOurs && parts > 0 && this.#faults.downParts(name).length === parts) {
-      throw new Error(`${name} is already down`);
-    }
+    this.assertKillable(name);
+    const isOurs = this.#holdsDown(name);
     this.#killed.push(name);
     if (isOurs) return;
     if (stop !== undefined) await stop(name);
     await this.#faults.kill(name);
+  }
+
+  /** Throws if `kill` would. */
+  assertKillable(name: string): void {
+    const parts = this.#faults.partsOf(name).length;
+    if (!this.#holdsDown(name) && parts > 0 && this.#faults.downParts(name).length === parts)
+      throw new Error(`${name} is already down`);
+  }
+
+  #holdsDown(name: string): boolean {
+    return this.#killed.some((held) => this.#covers(held, name));
   }
 
   /** Restarts a member or part, except for parts that another kill still holds. */
@@ -80,7 +88,7 @@ export class HeldMembers {
   }
 
   async #startAgain(name: string): Promise<void> {
-    const isHeld = (path: string): boolean => this.#killed.some((held) => this.#covers(held, path));
+    const isHeld = (path: string): boolean => this.#holdsDown(path);
     const due = this.#faults.downParts(name).filter((path) => !isHeld(path));
     if (due.length === this.#faults.partsOf(name).length) return this.#faults.restart(name);
     const threads = isHeld(name) ? [] : this.#faults.residentsOf(name);

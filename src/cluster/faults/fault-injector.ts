@@ -208,7 +208,8 @@ export class FaultInjector {
       }
       case 'upgrade': {
         const targets = await this.#choose(action.targets, random);
-        for (const name of targets) await masters.setVersion(name, action.version);
+        for (const name of targets) this.#world.held.assertKillable(name);
+        await masters.setVersion(targets, action.version);
         const stop = action.graceful && this.#sources.stopGracefully;
         return { targets, heal: await this.#all(targets.map((name) => () => this.#kill(name, stop))) };
       }

@@ -131,6 +131,7 @@ export class RunningCluster {
       isSpawned,
       controllers: options.controllers,
       emit: (event) => this.reports.emit(event),
+      warn: (message) => this.reports.log('faults', 'warn', message, {}),
       assertNotStopped: (call) => this.assertNotStopped(call),
       hasReplicas: options.etcd === null,
       clients: this.#clients,
@@ -352,7 +353,7 @@ export class RunningCluster {
 
   /** See Cluster.restart. */
   async restart(name: string, { emulatedVersion, graceful = false }: MemberRestartOptions): Promise<void> {
-    if (emulatedVersion !== undefined) await this.masters.setVersion(name, emulatedVersion);
+    if (emulatedVersion !== undefined) await this.masters.setVersion([name], emulatedVersion);
     await (graceful ? this.graceful : this.faults).restart(name);
   }
 

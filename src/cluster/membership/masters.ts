@@ -142,12 +142,12 @@ export class Masters {
     });
   }
 
-  /** Chooses the version that a master emulates from its next start on. */
-  setVersion(name: string, emulatedVersion: string): Promise<void> {
+  /** Chooses the version that masters emulate from their next start on. If it throws, none has changed. */
+  setVersion(names: readonly string[], emulatedVersion: string): Promise<void> {
     return this.inTurn(async () => {
-      this.#assertMember(name);
+      for (const name of names) this.#assertMember(name);
       this.#assertValid({ emulatedVersion });
-      await this.#sources.roster.setVersion(name, emulatedVersion);
+      for (const name of names) await this.#sources.roster.setVersion(name, emulatedVersion);
     });
   }
 

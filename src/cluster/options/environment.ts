@@ -30,6 +30,8 @@ export interface Environment {
 export interface OperatingSystem {
   readonly hasNamespaces: boolean;
   readonly hasLoopbackNetwork: boolean;
+  /** Returns whether a certificate (PEM) is valid for all of these IP addresses. */
+  certifies(certificate: string, addresses: readonly string[]): boolean;
   readonly pem: PemReader;
   processors(): number;
   /** Returns the shell into which the user types commands. */

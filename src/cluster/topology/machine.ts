@@ -6,7 +6,8 @@
 import { registryFolder } from '../../base/data-layout.ts';
 import { ingressAddress, nameServerAddress } from '../../base/service-network.ts';
 import { hasShortcut } from '../../base/shortcuts.ts';
-import type { BalancerArgs, SimulatedBalancerArgs } from '../../kubernetes/protocol/args/balancer.ts';
+import { addressOfMaster } from '../../kubernetes/kinds/endpoints/server-addresses.ts';
+import type { BalancerArgs, Master, SimulatedBalancerArgs } from '../../kubernetes/protocol/args/balancer.ts';
 import type { DnsArgs } from '../../kubernetes/protocol/args/dns.ts';
 import type { IngressArgs, ProxyArgs, TunnelArgs } from '../../kubernetes/protocol/args/proxy.ts';
 import type { RegistryArgs } from '../../kubernetes/protocol/args/registry.ts';
@@ -74,9 +75,7 @@ export function balancerThread(blueprint: BlueprintOptions): ThreadDesign[] {
     host: options.apiServer.host ?? listenHost,
     port: identity.ports[balancerPath] ?? 0,
     ...(options.bind === null ? {} : { also: options.bind }),
-    masters: roster
-      .withPart('apiserver')
-      .map((name) => ({ name, gateway: gatewayPath(name), apiServer: apiServerPath(name) })),
+    masters: balancedMasters(blueprint, identity),
     probeMs: balancerProbeMs,
     ...(checks === null ? {} : { checks }),
   });
@@ -115,6 +114,29 @@ export function balancerThread(blueprint: BlueprintOptions): ThreadDesign[] {
       ],
     },
   ];
+}
+
+/**
+ * Gives each master its own address, if clients can use all of these. A cluster that has only ever had one master needs
+ * none. The endpoints are the same on all machines, so a cluster with `bind` cannot list loopback addresses of masters.
+ */
+function balancedMasters({ options, roster, os }: BlueprintOptions, identity: ClusterIdentity): readonly Master[] {
+  const { host, serving, flags } = options.apiServer;
+  const names = roster.withPart('apiserver');
+  const areListed =
+    (host ?? listenHost) === listenHost && flags.advertiseAddress === undefined && flags.omitsEndpoints !== true;
+  const hasAddresses =
+    areListed &&
+    roster.record.next > 1 &&
+    options.bind === null &&
+    os?.hasLoopbackNetwork === true &&
+    os.certifies(serving?.certificate ?? identity.certificates.server, names.map(addressOfMaster));
+  return names.map((name) => ({
+    name,
+    gateway: gatewayPath(name),
+    apiServer: apiServerPath(name),
+    ...(hasAddresses && { address: addressOfMaster(name) }),
+  }));
 }
 
 function simulatedBalancer({ options: { loadBalancer: checks }, roster }: BlueprintOptions): ThreadDesign[] {

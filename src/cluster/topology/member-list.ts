@@ -8,6 +8,7 @@
  */
 import { BehaviorSubject, type Observable } from 'rxjs';
 import { hasPart, type MasterOptions, type MasterPart, mastersOf } from '../options/core/control-plane.ts';
+import { ClusterOptionsError } from '../options/options.ts';
 
 /**
  * `joining`: the replica may be a learner, and has never had a vote. `promoting`: the replica may have a vote.
@@ -220,4 +221,10 @@ export class MemberList {
 
 function givenOptions({ parts, replicas, emulatedVersion }: MasterOptions): MasterOptions {
   return { ...(parts && { parts }), ...(replicas && { replicas }), ...(emulatedVersion && { emulatedVersion }) };
+}
+
+export function replacedError(master: string): ClusterOptionsError {
+  return new ClusterOptionsError(
+    `${master} was replaced by a recovery. It cannot rejoin, because its log conflicts with that of the new cluster. Add a new master instead`,
+  );
 }

@@ -2,11 +2,13 @@
 import type { ActorPath, Protocol } from '../../runtime/actor/protocol.ts';
 import type { ListenFailure } from './gateway.ts';
 
-interface BalancerAddress {
+export interface BalancerAddress {
   readonly host: string;
   readonly port: number;
   /** The masters that receive new connections now. */
   readonly ready: readonly string[];
+  /** The address of each master at this port. It is `host` for all, unless each one has its own. */
+  readonly hosts: Readonly<Record<string, string>>;
 }
 
 export interface BalancerProtocol extends Protocol {

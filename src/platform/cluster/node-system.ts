@@ -22,6 +22,10 @@ import { userShell } from '../system/user-shell.ts';
 export const nodeSystem: OperatingSystem = {
   hasNamespaces: system.hasNamespaces,
   hasLoopbackNetwork: system.hasLoopbackNetwork,
+  certifies: (certificate, addresses) => {
+    const parsed = new X509Certificate(certificate);
+    return addresses.every((address) => parsed.checkIP(address) !== undefined);
+  },
   pem: {
     checkCertificate: (certificate) => void new X509Certificate(certificate),
     isKeyOf: (certificate, key) => new X509Certificate(certificate).checkPrivateKey(createPrivateKey(key)),

@@ -26,6 +26,7 @@ import type { ClusterCertificates, KeyedCertificate } from '../../cluster/topolo
 import type { FrontProxy } from '../../control-plane/apiserver/objects/settings.ts';
 import { frontProxyName } from '../../control-plane/apiserver/requests/extensions/trust.ts';
 import { machinePrefix } from '../../control-plane/controllers/certificatesigning/signers.ts';
+import { certifiedAddresses } from '../../kubernetes/kinds/endpoints/server-addresses.ts';
 import { wallClockMs } from '../../waiting/real-timers.ts';
 import { keyIdentifiers } from '../io/key-identifiers.ts';
 
@@ -71,6 +72,7 @@ export async function makeCertificates(address = defaultApiServerAddress): Promi
       new KeyUsagesExtension(KeyUsageFlags.digitalSignature, true),
       new SubjectAlternativeNameExtension([
         ...serverNames,
+        ...certifiedAddresses.map((value) => ({ type: 'ip' as const, value })),
         ...(address === defaultApiServerAddress ? [] : [{ type: 'ip' as const, value: address }]),
       ]),
       ...(await keyIdentifiers(serverKeys.publicKey, authority)),

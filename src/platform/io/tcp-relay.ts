@@ -29,7 +29,11 @@ interface Connection {
 class TcpRelay {
   readonly #emit: Emit;
   readonly #connections = new Map<number, Connection>();
-  readonly #servers: Server[] = [];
+  readonly #servers = new Set<Server>();
+  /** The servers of `listenAt`, by their hosts. */
+  readonly #further = new Map<string, { readonly server: Server; readonly failure: Promise<string | null> }>();
+  #port = 0;
+  #isClosing = false;
   #lastConnection = 0;
   #isDraining = false;
   #actors: Readonly<Record<string, readonly string[]>> = {};
@@ -43,6 +47,8 @@ class TcpRelay {
     switch (command.type) {
       case 'listen':
         return this.#listen(command);
+      case 'listenAt':
+        return this.#listenAt(command.hosts);
       case 'join':
         return this.#join(command);
       case 'backends':
@@ -92,6 +98,7 @@ class TcpRelay {
   }
 
   close(): void {
+    this.#isClosing = true;
     for (const server of this.#servers) server.close();
     for (const connection of this.#connections.values()) resetBoth(connection);
   }
@@ -99,25 +106,52 @@ class TcpRelay {
   #listen({ host, port, also }: Extract<RelayCommand, { type: 'listen' }>): void {
     const failed = (message: string): void => this.#emit({ type: 'failed', message });
     const listening = (event: Listening): void => {
+      this.#port = event.port;
       if (also === undefined) return this.#emit(event);
       return listenAt(this.#serve(), { host: also, port: event.port }, () => this.#emit(event), failed);
     };
     listenAt(this.#serve(), { host, port }, listening, failed);
   }
 
-  #serve(): Server {
+  #listenAt(hosts: readonly string[]): void {
+    if (this.#isClosing) return;
+    for (const [host, { server }] of this.#further) {
+      if (hosts.includes(host)) continue;
+      this.#further.delete(host);
+      this.#servers.delete(server.close());
+    }
+    const failures = hosts.map((host) => this.#further.get(host)?.failure ?? this.#listenFurther(host));
+    void Promise.all(failures).then((all) => {
+      const isCurrent = hosts.length === this.#further.size && hosts.every((host) => this.#further.has(host));
+      const failure = all.find((each) => each !== null) ?? null;
+      if (isCurrent && !this.#isClosing) this.#emit({ type: 'listeningAt', hosts, failure });
+    });
+  }
+
+  /** Resolves with the reason if it fails. */
+  #listenFurther(host: string): Promise<string | null> {
+    const server = this.#serve(host);
+    const failure = new Promise<string | null>((resolve) =>
+      listenAt(server, { host, port: this.#port }, () => resolve(null), resolve),
+    );
+    this.#further.set(host, { server, failure });
+    return failure;
+  }
+
+  #serve(host?: string): Server {
     // Half-open connections are allowed, because a client can end its side and still wait for the response.
     const server = createServer({ noDelay: true, allowHalfOpen: true, pauseOnConnect: true }, (client) =>
-      this.#accept(client),
+      this.#accept(client, host),
     );
-    this.#servers.push(server);
+    this.#servers.add(server);
     return server;
   }
 
   #drain(): void {
+    this.#isClosing = true;
     for (const connection of this.#connections.values())
       if (connection.phase === 'connected' || connection.phase === 'held') resetBoth(connection);
-    let open = this.#servers.length;
+    let open = this.#servers.size;
     for (const server of this.#servers) {
       closeAfterAccepting(server, () => {
         open -= 1;
@@ -127,7 +161,7 @@ class TcpRelay {
     }
   }
 
-  #accept(client: Socket): void {
+  #accept(client: Socket, host: string | undefined): void {
     this.#lastConnection += 1;
     const connection = this.#lastConnection;
     const entry: Connection = { client, backend: '', server: null, phase: 'connecting' };
@@ -139,7 +173,7 @@ class TcpRelay {
       // After the connections are joined, the data that the client has sent is still forwarded to the backend.
       if (entry.phase === 'connecting' || entry.phase === 'connected') entry.server?.destroy();
     });
-    this.#emit({ type: 'accepted', connection });
+    this.#emit({ type: 'accepted', connection, ...(host !== undefined && { host }) });
   }
 
   #join({ connection, backend, host, port }: Extract<RelayCommand, { type: 'join' }>): void {

@@ -47,6 +47,8 @@ export type GrpcCommand =
       readonly contentType: string;
       readonly text: string;
     }
+  /** Closes the server and all its connections at once. `listen` can follow. */
+  | { readonly type: 'unlisten' }
   /** Accepts no more calls. `drained` follows when all calls have ended. */
   | { readonly type: 'drain' };
 

@@ -3,6 +3,8 @@
 export type RelayCommand =
   /** `also` is another address of this machine at which to listen, with the same port. */
   | { readonly type: 'listen'; readonly host: string; readonly port: number; readonly also?: string }
+  /** After `listening`: the further addresses at which to listen, with the same port. `listeningAt` follows. */
+  | { readonly type: 'listenAt'; readonly hosts: readonly string[] }
   /** Connects a client to a backend. `backend` is a name for `reset`. */
   | {
       readonly type: 'join';
@@ -22,6 +24,8 @@ export type RelayCommand =
 export type RelayEvent =
   | { readonly type: 'listening'; readonly host: string; readonly port: number }
   | { readonly type: 'failed'; readonly message: string }
-  /** A client has connected and waits for `join`. */
-  | { readonly type: 'accepted'; readonly connection: number }
+  /** `failure` says why one of the `hosts` of a `listenAt` cannot be used. */
+  | { readonly type: 'listeningAt'; readonly hosts: readonly string[]; readonly failure: string | null }
+  /** A client has connected and waits for `join`. `host` is present if it is one of `listenAt`. */
+  | { readonly type: 'accepted'; readonly connection: number; readonly host?: string }
   | { readonly type: 'drained' };

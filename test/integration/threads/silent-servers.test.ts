@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { type ClientHttp2Session, connect } from 'node:http2';
+import { get } from 'node:https';
 import { expect, onTestFinished, test } from 'vitest';
 import { Cluster } from '../../../src/index.ts';
 
@@ -87,6 +88,23 @@ test('a killed API server closes its connections and refuses new ones, also if i
   await expect(ping(open(url))).rejects.toThrow('ECONNREFUSED');
   await cluster.restart('master-0/apiserver');
   await expect.poll(() => ping(open(url)).then(() => 'answered')).toBe('answered');
+});
+
+test('the etcd port of a killed replica refuses connections, and serves again after a restart', async () => {
+  await using cluster = await Cluster.start({ ...bare, masters: 3, serveEtcd: true });
+  const { endpoints: [url = ''] = [], certFile = '', keyFile = '' } = cluster.access.etcd ?? {};
+  const identity = { cert: readFileSync(certFile), key: readFileSync(keyFile) };
+  const session = open(url, identity);
+  await ping(session);
+  const closed = new Promise((resolve) => session.on('close', resolve));
+  await cluster.kill('master-0/store');
+  await closed;
+  await expect(ping(open(url, identity))).rejects.toThrow('ECONNREFUSED');
+  await cluster.restart('master-0/store');
+  const options = { ...identity, rejectUnauthorized: false, agent: false };
+  const health = async (): Promise<number> => (await once(get(`${url}/health`, options), 'response'))[0].statusCode;
+  await expect.poll(health, { timeout: 20_000 }).toBe(200);
+  await ping(open(url, identity));
 });
 
 test('with a GOAWAY chance, a connection ends after some requests, all of which are answered', async () => {

@@ -17,7 +17,7 @@ import {
 } from '../../../kubernetes/kinds/endpoints/server-addresses.ts';
 import type { Endpoints } from '../../../kubernetes/kinds/endpoints/types.ts';
 import type { EndpointSlice } from '../../../kubernetes/kinds/endpointslice/types.ts';
-import type { BalancerRef } from '../../../kubernetes/protocol/balancer.ts';
+import type { BalancerAddress, BalancerRef } from '../../../kubernetes/protocol/balancer.ts';
 import type { GatewayAddress } from '../../../kubernetes/protocol/gateway.ts';
 import { memberOf } from '../../../runtime/actor/address.ts';
 import { ask, type Flow, sleep } from '../../../runtime/actor/flow.ts';
@@ -31,6 +31,7 @@ import { hostnameOf } from './identity-lease.ts';
 const leaseMs = 15_000;
 const balancerTimeoutMs = 5_000;
 const balancerRetryMs = 500;
+const refreshTimeoutMs = 1_000;
 
 const holders = [
   {
@@ -53,6 +54,9 @@ const holders = [
 
 type Holder = (typeof holders)[number];
 
+/** Without `hosts`, nothing listens, so several masters can always have their own addresses. */
+type Endpoint = GatewayAddress & Partial<Pick<BalancerAddress, 'hosts'>>;
+
 export class EndpointReconciler {
   readonly #environment: RequestEnvironment;
   readonly #leases: StoredResource;
@@ -62,7 +66,7 @@ export class EndpointReconciler {
   #judgesSinceMs = Infinity;
   #ownRenewalMs = -Infinity;
   /** Null until it is known where the cluster listens. */
-  #endpoint: GatewayAddress | null = null;
+  #endpoint: Endpoint | null = null;
 
   constructor(environment: RequestEnvironment) {
     this.#environment = environment;
@@ -81,7 +85,11 @@ export class EndpointReconciler {
     const { address, balancer, flags } = this.#environment.settings;
     if (flags?.omitsEndpoints === true) return;
     const [host = '', port = ''] = address.split(':');
-    this.#endpoint = balancer === undefined ? { host, port: Number(port) } : yield* addressOf(balancer);
+    if (balancer === undefined) this.#endpoint = { host, port: Number(port) };
+    while (balancer !== undefined && this.#endpoint === null) {
+      this.#endpoint = yield* this.#ask(balancer, balancerTimeoutMs);
+      if (this.#endpoint === null) yield* sleep(balancerRetryMs);
+    }
     this.#ownRenewalMs = this.#environment.stamp.monotonicMs;
     this.#judgesSinceMs = this.#ownRenewalMs;
     yield* this.reconcile();
@@ -92,6 +100,10 @@ export class EndpointReconciler {
     const nowMs = this.#environment.stamp.monotonicMs;
     if (nowMs - this.#ownRenewalMs > leaseMs) this.#judgesSinceMs = nowMs;
     this.#ownRenewalMs = nowMs;
+    const { balancer } = this.#environment.settings;
+    // A new master, or a restart of the balancer, can change whether masters have their own addresses.
+    if (balancer !== undefined && this.#endpoint !== null)
+      this.#endpoint = (yield* this.#ask(balancer, refreshTimeoutMs)) ?? this.#endpoint;
     yield* this.reconcile();
   }
 
@@ -99,12 +111,14 @@ export class EndpointReconciler {
   *reconcile(): Flow<void> {
     if (this.#endpoint === null) return;
     const environment = this.#environment;
-    const { host, port } = this.#endpoint;
+    const endpoint = this.#endpoint;
+    const { host, port } = endpoint;
     const formOf = ({ form }: Holder, addresses: readonly string[]): object =>
-      ownEndpoints(apiServerService, this.#wanted(host, addresses), [{ name: 'https', port, protocol: 'TCP' }])[form];
+      ownEndpoints(apiServerService, this.#wanted(endpoint, addresses), [{ name: 'https', port, protocol: 'TCP' }])[
+        form
+      ];
     // With the addresses of all masters in the first version, a new cluster needs one write.
-    const peers = environment.peers.map((path) => addressOfMaster(memberOf(path)));
-    const originals = holders.map((holder) => ({ ...holder, object: formOf(holder, peers) }));
+    const originals = holders.map((holder) => ({ ...holder, object: formOf(holder, [host]) }));
     yield* ensure(environment, originals);
     for (const holder of holders) {
       const served = environment.catalog.mustServe({ group: holder.group, version: 'v1', resource: holder.resource });
@@ -120,25 +134,29 @@ export class EndpointReconciler {
   }
 
   /** Returns the addresses that follow from those that are listed. */
-  #wanted(host: string, listed: readonly string[]): readonly string[] {
-    const { settings, isShuttingDown, stamp } = this.#environment;
-    const { flags, hostname } = settings;
+  #wanted(endpoint: Endpoint, listed: readonly string[]): readonly string[] {
+    const { settings, isShuttingDown, stamp, peers } = this.#environment;
+    const { flags, hostname = '' } = settings;
+    const { host, hosts } = endpoint;
+    const hostOf = (master: string): string | undefined =>
+      hosts === undefined && peers.length > 0 && host === endpointHost ? addressOfMaster(master) : hosts?.[master];
+    const own = hostOf(hostname) ?? host;
     // All API servers have this address.
-    if (flags?.advertiseAddress !== undefined || host !== endpointHost || hostname === undefined)
-      return [flags?.advertiseAddress ?? host];
-    const own = addressOfMaster(hostname);
+    if (flags?.advertiseAddress !== undefined || own === host) return [flags?.advertiseAddress ?? host];
     const isAlive = (address: string): boolean =>
       stamp.monotonicMs - Math.max(this.#renewedAtMs.get(address) ?? -Infinity, this.#judgesSinceMs) < leaseMs;
-    const others = listed.filter((address) => address !== own && isAddressOfMaster(address) && isAlive(address));
+    // The common address has stood for all masters.
+    const known = listed.includes(host) ? peers.flatMap((path) => hostOf(memberOf(path)) ?? []) : listed;
+    const others = known.filter((address) => address !== own && isAddressOfMaster(address) && isAlive(address));
     return (isShuttingDown ? others : [own, ...others]).sort();
   }
-}
 
-function* addressOf(balancer: BalancerRef): Flow<GatewayAddress> {
-  for (;;) {
-    const outcome = yield* ask(balancer, 'address', null, balancerTimeoutMs);
-    if (outcome.type === 'reply' && !('failure' in outcome.reply)) return outcome.reply;
-    yield* sleep(balancerRetryMs);
+  /** Returns null if the balancer does not reply, or does not know this master. */
+  *#ask(balancer: BalancerRef, timeoutMs: number): Flow<Endpoint | null> {
+    const { hostname } = this.#environment.settings;
+    const outcome = yield* ask(balancer, 'address', null, timeoutMs);
+    if (outcome.type !== 'reply' || 'failure' in outcome.reply) return null;
+    return hostname === undefined || hostname in outcome.reply.hosts ? outcome.reply : null;
   }
 }
 

@@ -9,6 +9,8 @@ export interface Master {
   readonly name: string;
   readonly gateway: ActorPath<GatewayProtocol>;
   readonly apiServer: ApiServerRef;
+  /** An address at which the balancer's port leads to this master alone. All masters have one, or none. */
+  readonly address?: string;
 }
 
 export interface BalancerArgs {

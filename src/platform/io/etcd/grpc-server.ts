@@ -67,6 +67,8 @@ class GrpcServer {
           ?.writeHead(command.status, { 'Content-Type': command.contentType, Connection: 'close' })
           .end(command.text);
         return undefined;
+      case 'unlisten':
+        return this.#unlisten();
       case 'drain':
         // Only the listener knows when the last reply has left its socket.
         this.#listener?.close(() => this.#tell({ type: 'drained' }));
@@ -78,9 +80,14 @@ class GrpcServer {
 
   close(): void {
     this.#isClosed = true;
+    this.#unlisten();
+  }
+
+  #unlisten(): void {
     this.#server?.forceShutdown();
     this.#listener?.close();
     this.#sockets?.destroy();
+    for (const call of this.#calls.keys()) this.#close(call);
   }
 
   #tell(event: GrpcEvent): void {

@@ -16,7 +16,7 @@ async function listed(cluster: Cluster): Promise<readonly number[]> {
   const { endpoints } = (await api.get('endpointslice/kubernetes')) as EndpointSlice;
   const all = subsets.flatMap(({ addresses = [] }) => addresses.map(({ ip }) => ip));
   expect(endpoints?.flatMap(({ addresses }) => addresses)).toEqual(all);
-  return all.map((address) => Number(address.split('.')[3]) - 1);
+  return all.map((address) => Number(address.split('.')[3]) - 2);
 }
 
 async function versionAt(api: Cluster['api']): Promise<string> {
@@ -113,4 +113,41 @@ test('a new master has the old version during an upgrade, and the new one after 
   for (const master of ['master-0', 'master-1']) await cluster.kill(master);
   await cluster.recover();
   expect(await versionAt(cluster.api)).toBe('35');
+});
+
+test('an addMasters step after a rolling upgrade adds a master with the new version', async () => {
+  await using cluster = await Cluster.start({ ...bare, emulatedVersion: '1.34' });
+  const upgrades = [0, 1, 2].map((n) => ({ at: `${5 * n}s`, upgrade: `master-${n}`, version: '1.35', for: '1s' }));
+  const { faults } = await cluster.faults.run({ steps: [...upgrades, { at: '15s', addMasters: 1 }] });
+  expect(faults.at(-1)).toMatchObject({ targets: ['master-3'], prevented: null });
+  expect(await versionAt(cluster.apiOf('master-3'))).toBe('35');
+});
+
+test.each([
+  ['master-2', 'master-2 is already down'],
+  [['master-1', 'master-2'], 'master-2 is already down'],
+  [['master-1', 'master-0/store'], expect.stringContaining('no master master-0/store')],
+])('a prevented upgrade of %j changes no version', async (upgrade, prevented) => {
+  await using cluster = await Cluster.start({ ...bare, emulatedVersion: '1.34' });
+  await cluster.kill('master-2');
+  const { faults } = await cluster.faults.run({ steps: [{ upgrade, version: '1.35', for: '1s' }] });
+  expect(faults).toMatchObject([{ prevented }]);
+  for (const master of ['master-2', 'master-1']) {
+    await cluster.restart(master);
+    await cluster.ready();
+    expect(await versionAt(cluster.apiOf(master))).toBe('34');
+  }
+});
+
+test.each([
+  [1, 'master-0', [expect.stringContaining('has no effect, because master-0 talks to no other member')]],
+  [1, 'program', []],
+  [3, 'master-0', []],
+])('with %i masters, isolating %s logs a warning only if it cuts no link', async (masters, name, expected) => {
+  await using cluster = await Cluster.start({ ...bare, masters });
+  const warnings: string[] = [];
+  cluster.logs$.subscribe(({ actor, message }) => actor.endsWith('/faults') && warnings.push(message));
+  await cluster.isolate(name);
+  await cluster.heal();
+  expect(warnings).toEqual(expected);
 });

@@ -1,0 +1,87 @@
+/**
+ * The addresses at which the balancer's port leads to one master, whether it is ready or not. API servers list them in
+ * the endpoints of the Service `kubernetes`, but only if the balancer listens at all of them.
+ */
+import {
+  BehaviorSubject,
+  combineLatest,
+  EMPTY,
+  map,
+  merge,
+  mergeMap,
+  type Observable,
+  of,
+  switchMap,
+  take,
+} from 'rxjs';
+import { ifUnanswered } from '../../src/kubernetes/informers/operators.ts';
+import type { BalancerArgs, Master } from '../../src/kubernetes/protocol/args/balancer.ts';
+import type { StreamContext } from '../../src/runtime/actor/actor.ts';
+import type { Effect } from '../../src/runtime/actor/effect.ts';
+import { askRequest } from '../../src/runtime/actor/messages.ts';
+import type { RelayEvent } from '../../src/runtime/ports/relay-port.ts';
+import { relay } from './relay.ts';
+
+/** A connection to a paused master stays silent for this time, which is longer than clients wait for a handshake. */
+const joinTimeoutMs = 60_000;
+
+type Listening = Omit<Extract<RelayEvent, { type: 'listeningAt' }>, 'type'>;
+
+export class MasterAddresses {
+  readonly #context: StreamContext<BalancerArgs>;
+  readonly #listening$ = new BehaviorSubject<Listening>({ hosts: [], failure: null });
+
+  constructor(context: StreamContext<BalancerArgs>) {
+    this.#context = context;
+  }
+
+  /** Emits the address of each master, once it is known whether the balancer can listen there. */
+  get hosts$(): Observable<Readonly<Record<string, string>>> {
+    return combineLatest([this.#context.args$, this.#listening$]).pipe(
+      mergeMap(([{ masters, host }, { hosts, failure }]) => {
+        if (!addressesOf(masters).every((address) => hosts.includes(address))) return [];
+        const hostOf = ({ address = host }: Master): string => (failure === null ? address : host);
+        return [Object.fromEntries(masters.map((master) => [master.name, hostOf(master)]))];
+      }),
+    );
+  }
+
+  /** Listens at the addresses of the current masters. */
+  listen$(events$: Observable<RelayEvent>): Observable<Effect> {
+    const commands$ = this.#context.args$.pipe(
+      map(({ masters }) => addressesOf(masters)),
+      mergeMap((hosts) => (hosts.length === 0 ? [] : [relay({ type: 'listenAt', hosts })])),
+    );
+    return merge(
+      events$.pipe(mergeMap((event) => (event.type === 'listeningAt' ? this.#note(event) : []))),
+      events$.pipe(mergeMap((event) => (event.type === 'listening' ? commands$ : EMPTY))),
+    );
+  }
+
+  /** Emits the command for a new connection to `host`. It is refused if `end$` emits first. */
+  join$(connection: number, host: string, end$: Observable<unknown>): Observable<Effect> {
+    const refusal = relay({ type: 'refuse', connection });
+    const join$ = ({ name: backend, gateway }: Master): Observable<Effect> =>
+      this.#context.ask$(askRequest(gateway, 'address', null, joinTimeoutMs)).pipe(
+        map((address) => ('failure' in address ? refusal : relay({ type: 'join', connection, backend, ...address }))),
+        ifUnanswered(() => of(refusal)),
+      );
+    const joined$ = this.#context.args$.pipe(
+      map(({ masters }) => masters.find(({ address }) => address === host)),
+      switchMap((master) => (master === undefined ? of(refusal) : join$(master))),
+    );
+    return merge(joined$, end$.pipe(map(() => refusal))).pipe(take(1));
+  }
+
+  #note(listening: Listening): readonly Effect[] {
+    const { failure: error } = listening;
+    const isNews = error !== null && error !== this.#listening$.value.failure;
+    this.#listening$.next(listening);
+    const message = "a master cannot have its own address, so the Endpoints kubernetes list only the cluster's";
+    return isNews ? [{ type: 'log', level: 'warn', message, fields: { error } }] : [];
+  }
+}
+
+function addressesOf(masters: readonly Master[]): readonly string[] {
+  return masters.flatMap(({ address }) => address ?? []);
+}
