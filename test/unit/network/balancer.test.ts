@@ -26,6 +26,8 @@ const probeMs = 100;
 class Balanced {
   readonly universe = new Universe({ seed: 1 });
   readonly commands: RelayCommand[] = [];
+  /** The commands that name the actors of the backends. They are not among `commands`. */
+  readonly namings: RelayCommand[] = [];
   readonly masters = new Map<string, Master>();
   /** The number of readiness checks. */
   checks = 0;
@@ -37,8 +39,8 @@ class Balanced {
       this.#emit = emit as (event: RelayEvent) => void;
       return {
         handle: (command) => {
-          this.commands.push(command as RelayCommand);
           const { type } = command as RelayCommand;
+          (type === 'backends' ? this.namings : this.commands).push(command as RelayCommand);
           if (type === 'listen') this.#emit({ type: 'listening', host: '127.0.0.1', port: 6443 });
         },
         close: () => {},
@@ -96,6 +98,7 @@ class Balanced {
 test('connections go round among the ready masters, and to the leader when it is known', () => {
   const balanced = new Balanced(['a', 'b']);
   expect(balanced.connect()).toBe('listen');
+  expect(balanced.namings).toMatchObject([{ actors: { a: ['a/gateway', 'a/apiserver'] } }]);
   balanced.universe.runFor(100);
   expect(balanced.commands.at(-1)).toMatchObject({ type: 'join', connection: 1 });
   expect(new Set([balanced.connect(), balanced.connect()])).toEqual(new Set(['a', 'b']));
