@@ -1,10 +1,19 @@
 /** The certificates, tokens and ports of a cluster that listens. */
 
 import type { FrontProxy } from '../../control-plane/apiserver/objects/settings.ts';
+import { addressOfMaster } from '../../kubernetes/kinds/endpoints/server-addresses.ts';
 import type { TokenKey } from '../../runtime/ports/crypto-port.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import type { CheckedOptions } from '../options/options.ts';
 import type { ProfileName } from '../options/timing.ts';
+
+/**
+ * The addresses of masters for which a new serving certificate is valid. Certificates have no ranges of addresses, and
+ * each address delays the start of a new cluster by about a millisecond.
+ */
+export const certifiedAddresses: readonly string[] = Array.from({ length: 16 }, (_, index) =>
+  addressOfMaster(`master-${index}`),
+);
 
 /** PEM strings of the certificate authority and the serving certificate. */
 export interface ClusterCertificates {

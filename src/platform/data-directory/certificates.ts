@@ -22,11 +22,14 @@ import {
   X509CertificateGenerator,
 } from '@peculiar/x509';
 import { apiServerAddress, defaultServiceNetwork } from '../../base/service-network.ts';
-import type { ClusterCertificates, KeyedCertificate } from '../../cluster/topology/identity.ts';
+import {
+  type ClusterCertificates,
+  certifiedAddresses,
+  type KeyedCertificate,
+} from '../../cluster/topology/identity.ts';
 import type { FrontProxy } from '../../control-plane/apiserver/objects/settings.ts';
 import { frontProxyName } from '../../control-plane/apiserver/requests/extensions/trust.ts';
 import { machinePrefix } from '../../control-plane/controllers/certificatesigning/signers.ts';
-import { certifiedAddresses } from '../../kubernetes/kinds/endpoints/server-addresses.ts';
 import { wallClockMs } from '../../waiting/real-timers.ts';
 import { keyIdentifiers } from '../io/key-identifiers.ts';
 

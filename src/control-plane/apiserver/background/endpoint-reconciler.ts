@@ -85,11 +85,7 @@ export class EndpointReconciler {
     const { address, balancer, flags } = this.#environment.settings;
     if (flags?.omitsEndpoints === true) return;
     const [host = '', port = ''] = address.split(':');
-    if (balancer === undefined) this.#endpoint = { host, port: Number(port) };
-    while (balancer !== undefined && this.#endpoint === null) {
-      this.#endpoint = yield* this.#ask(balancer, balancerTimeoutMs);
-      if (this.#endpoint === null) yield* sleep(balancerRetryMs);
-    }
+    this.#endpoint = balancer === undefined ? { host, port: Number(port) } : yield* this.#waitFor(balancer);
     this.#ownRenewalMs = this.#environment.stamp.monotonicMs;
     this.#judgesSinceMs = this.#ownRenewalMs;
     yield* this.reconcile();
@@ -149,6 +145,14 @@ export class EndpointReconciler {
     const known = listed.includes(host) ? peers.flatMap((path) => hostOf(memberOf(path)) ?? []) : listed;
     const others = known.filter((address) => address !== own && isAddressOfMaster(address) && isAlive(address));
     return (isShuttingDown ? others : [own, ...others]).sort();
+  }
+
+  *#waitFor(balancer: BalancerRef): Flow<Endpoint> {
+    for (;;) {
+      const endpoint = yield* this.#ask(balancer, balancerTimeoutMs);
+      if (endpoint !== null) return endpoint;
+      yield* sleep(balancerRetryMs);
+    }
   }
 
   /** Returns null if the balancer does not reply, or does not know this master. */

@@ -14,11 +14,6 @@ export function addressOfMaster(master: string): string {
   return `127.0.${(number >> 8) & 255}.${number & 255}`;
 }
 
-/** The addresses of masters for which a new serving certificate is valid. Certificates have no ranges of addresses. */
-export const certifiedAddresses: readonly string[] = Array.from({ length: 32 }, (_, index) =>
-  addressOfMaster(`master-${index}`),
-);
-
 export function isAddressOfMaster(address: string): boolean {
   return address.startsWith('127.0.');
 }
