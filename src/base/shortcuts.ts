@@ -70,7 +70,7 @@ export const shortcutTable = {
   },
   quickShutdown: {
     taken: 'A replica that is stopped gracefully ends at once.',
-    real: 'It takes no more requests, but waits 7 s for the watches of API servers before it ends.',
+    real: 'It takes no more requests, but needs 8 s to end while API servers watch it.',
   },
   informedBalancer: {
     taken: 'The cluster endpoint routes to the store leader, and drops a dead master immediately.',

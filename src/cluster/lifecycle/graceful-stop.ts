@@ -35,6 +35,9 @@ interface GracefulSources extends Pick<BlueprintOptions, 'options' | 'roster'> {
 /** An API server answers when it has left the endpoints, for which it allows itself a second. */
 const replyTimeoutMs = 2_000;
 
+/** etcd waits for open watches as long as for a write, and then this long for the connections of its peers. */
+const peerShutdownMs = 1_000;
+
 export class GracefulStops {
   readonly #sources: GracefulSources;
 
@@ -60,7 +63,7 @@ export class GracefulStops {
     await this.end(threads.map((each) => ({ ...each, actors: each.actors.filter(({ path }) => paths.has(path)) })));
     const { options, fabric } = this.#sources;
     if (!hasShortcut(options.timing, 'quickShutdown') && this.#leavesWatchers(memberOf(name), paths))
-      await fabric.drive(fabric.sleep(options.timing.writeTimeoutMs));
+      await fabric.drive(fabric.sleep(options.timing.writeTimeoutMs + peerShutdownMs));
   }
 
   /** Returns whether the replica of a master is among `paths`, and an API server that uses it is not. */

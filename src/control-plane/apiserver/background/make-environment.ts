@@ -53,7 +53,7 @@ export function makeEnvironment(settings: ApiServerSettings, random: Random, sta
     replicas,
     roundRobin: hasShortcut(settings, 'preferredReplica')
       ? null
-      : new ReplicaRoundRobin(replicas, () => environment.stamp.monotonicMs, settings.writeTimeoutMs),
+      : new ReplicaRoundRobin(replicas, () => environment.stamp.monotonicMs, random, settings.writeTimeoutMs),
     contact: new StoreContact(() => environment.peers.length > 0),
     permissions: new RbacAuthorizer(cache, catalog),
     policies: new Policies(cache, catalog),

@@ -126,7 +126,7 @@ test('controllers go on as soon as a short partition ends', async () => {
 });
 
 test.each([
-  ['master-0/store', 7],
+  ['master-0/store', 8],
   ['master-0', 0],
 ])('a graceful restart of %s waits %i s for watches', async (name, seconds) => {
   await using cluster = await start();

@@ -4,6 +4,7 @@
  */
 
 import type { MonotonicMs } from '../../../../base/brand.ts';
+import type { Random } from '../../../../base/random.ts';
 import type { StoreRef } from '../../../../kubernetes/protocol/store.ts';
 import { type AskOutcome, ask, askAll, type Flow } from '../../../../runtime/actor/flow.ts';
 import { askRequest } from '../../../../runtime/actor/messages.ts';
@@ -14,24 +15,31 @@ import type { ReplicaChoice } from './replica-choice.ts';
 export class ReplicaRoundRobin {
   readonly #replicas: ReplicaChoice;
   readonly #nowMs: () => MonotonicMs;
+  readonly #random: Random;
   /** When the connection ends, for each replica that owes a response. */
   readonly #closesAtMs = new Map<StoreRef, number>();
   /** Longer than a replica without a leader takes to refuse a read, which then goes to the next one. */
   readonly #resendMs: number;
   readonly #turns = new Map<string, number>();
 
-  constructor(replicas: ReplicaChoice, nowMs: () => MonotonicMs, writeTimeoutMs: number = storeWriteTimeoutMs) {
+  constructor(
+    replicas: ReplicaChoice,
+    nowMs: () => MonotonicMs,
+    random: Random,
+    writeTimeoutMs: number = storeWriteTimeoutMs,
+  ) {
+    this.#random = random;
     this.#resendMs = writeTimeoutMs + storeProbeMs;
     this.#replicas = replicas;
     this.#nowMs = nowMs;
   }
 
-  /** kube-apiserver has a client for each resource and each health check, so each `client` has its own turn. */
+  /** kube-apiserver has a client for each resource and each health check, and each begins at a random replica. */
   next(client: string): StoreRef {
     const connected = this.#replicas.paths.filter(
       (replica) => this.#openForMs(replica) > 0 && this.#replicas.isConnected(replica, this.#nowMs()),
     );
-    const turn = (this.#turns.get(client) ?? 0) + 1;
+    const turn = (this.#turns.get(client) ?? this.#random.integer(0, this.#replicas.paths.length - 1)) + 1;
     this.#turns.set(client, turn);
     return connected[turn % connected.length] ?? this.#replicas.current(this.#nowMs());
   }
