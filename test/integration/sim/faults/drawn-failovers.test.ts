@@ -1,0 +1,57 @@
+/** Holds the profile `kubernetes` against a few drawn failovers of the real programs, and tests the comparison. */
+import { expect, test } from 'vitest';
+import { drawnScenario } from '../../../differential/failovers/drawn-scenario.ts';
+import { listedRows } from '../../../differential/failovers/listed.ts';
+import { Bench, differingRows } from '../../../differential/failovers/measure.ts';
+import { startOwnCluster } from '../../../differential/failovers/own-cluster.ts';
+import { recorded, recordedSeeds } from '../../../differential/failovers/records.ts';
+import { agree, fits } from '../../../differential/failovers/rows.ts';
+import { quickSeeds, simulatedDifferences } from './failover-differences.ts';
+
+test.each(quickSeeds)('the scenario of seed %i', async (seed) => {
+  expect(await simulatedDifferences(drawnScenario(seed))).toEqual([]);
+});
+
+test('the profile `fast` does not agree', async () => {
+  const scenario = drawnScenario(4);
+  await using bench = new Bench((layout, round) => startOwnCluster(layout, round, 'fast'));
+  const rounds = await bench.measure(scenario, { count: 1 });
+  expect(differingRows(scenario, rounds)).toContain('longest pause of the scheduler, ms');
+});
+
+test('each recorded seed still draws its scenario, and exactly its recorded differences are listed', () => {
+  expect(recordedSeeds().length).toBeGreaterThanOrEqual(40);
+  for (const scenario of recordedSeeds().map(drawnScenario)) {
+    const { name } = scenario;
+    expect(recorded('real', name), name).not.toEqual([]);
+    expect(new Set(listedRows(scenario)), name).toEqual(new Set(differingRows(scenario, recorded('simulation', name))));
+  }
+});
+
+test.each([
+  ['a figure within 3 s of the spread', 4_000, [7_000, 9_000], true],
+  ['a figure below that', 3_900, [7_000, 9_000], false],
+  ['a long time within 15%', 46_000, [40_000], true],
+  ['a long time above that', 46_100, [40_000], false],
+  ['a figure that we lack', 7_000, [undefined], false],
+  ['a figure that only we have', undefined, [7_000], false],
+  ['an error that we hide', ['timeout'], [[], []], false],
+  ['an error that we have once, and briefly', ['timeout'], [[], ['(timeout)']], true],
+  ['an error that only we have, always', [], [['429'], ['429']], false],
+  ['an error that only we have, sometimes', [], [['429'], []], true],
+  ['a brief error', ['(429)'], [[]], true],
+])('the rule for drawn scenarios judges %s', (_, real, ours, expected) => {
+  expect(fits('a row', [real], ours)).toBe(expected);
+});
+
+test.each([
+  ['a median within a quarter', [100, 100, 100], [1, 124, 900], true],
+  ['a median within the spread', [50, 100, 100], [51], true],
+  ['a median outside of both', [90, 100, 110], [74], false],
+  ['a figure that one side lacks', [7_000], [undefined], false],
+  ['an error that we hide', [['500'], ['500'], []], [[], []], false],
+  ['an error that only we have', [[]], [['504']], false],
+  ['a rare error', [['500'], [], []], [[]], true],
+])('the rule for written scenarios judges %s', (_, real, ours, expected) => {
+  expect(agree(real, ours)).toBe(expected);
+});
