@@ -69,8 +69,8 @@ export const shortcutTable = {
     real: 'TCP delivers it, or its response, if the partition ends before the request times out.',
   },
   quickShutdown: {
-    taken: 'A replica that is stopped gracefully ends at once.',
-    real: 'It takes no more requests, but needs 8 s to end while API servers watch it.',
+    taken: 'A replica that is restarted gracefully returns at once.',
+    real: 'It is away for 8 s if API servers watch it, because etcd waits that long for their watches to end.',
   },
   informedBalancer: {
     taken: 'The cluster endpoint routes to the store leader, and drops a dead master immediately.',

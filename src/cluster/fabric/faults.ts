@@ -252,7 +252,7 @@ export class Faults {
   }
 
   /** `stop` can end the actors in a gentler way, before what is left of them is killed. */
-  async restart(name: string, stop?: () => Promise<void>): Promise<void> {
+  async restart(name: string, stop?: () => Promise<void>, reportedName = name): Promise<void> {
     this.#assertNotStopped('restart');
     if (this.#roster.isRetired(memberOf(name))) throw replacedError(memberOf(name));
     if (this.children.isChild(name)) return this.children.restart(name, stop !== undefined);
@@ -271,7 +271,7 @@ export class Faults {
       await Promise.all(target.threads.map((thread) => this.#launcher.startAgain(thread.name)));
     }
     for (const actor of this.residentsOf(name)) await this.restart(actor);
-    this.#emit({ type: 'restarted', wallMs: this.#fabric.wallMs(), name });
+    this.#emit({ type: 'restarted', wallMs: this.#fabric.wallMs(), name: reportedName });
   }
 
   async partition(groups: readonly (readonly string[])[]): Promise<void> {

@@ -34,7 +34,8 @@ export class HeldMembers {
     this.assertKillable(name);
     const isOurs = this.#holdsDown(name);
     this.#killed.push(name);
-    if (isOurs) return;
+    // A graceful stop takes time, and a kill cuts it short.
+    if (isOurs) return stop === undefined && this.#isPartlyUp(name) ? this.#faults.kill(name) : undefined;
     if (stop !== undefined) await stop(name);
     await this.#faults.kill(name);
   }
@@ -81,6 +82,11 @@ export class HeldMembers {
     if (this.#paused.some((held) => held === wholeCluster || isWithin(path, held))) return void this.#doubted.add(path);
     this.#doubted.delete(path);
     if (await this.#faults.hasEnded(path)) await this.#faults.restart(path);
+  }
+
+  #isPartlyUp(name: string): boolean {
+    const parts = this.#faults.partsOf(name).length;
+    return parts > 0 && this.#faults.downParts(name).length < parts;
   }
 
   #covers(whole: string, part: string): boolean {

@@ -51,7 +51,7 @@ export class GracefulStops {
     const member = memberOf(name);
     const hasGateway = name === apiServerPath(member) && launcher.topology.actorAt(gatewayPath(member)) !== undefined;
     const part = hasGateway ? `${member}/api` : name;
-    return faults.restart(part, () => this.stop(part));
+    return faults.restart(part, () => this.stop(part), name);
   }
 
   /** Ends the actors of a member or component. */

@@ -1,5 +1,4 @@
 /** Lists which actors can send messages to each other. The args of an actor have the addresses that it uses. */
-import { hasShortcut } from '../../base/shortcuts.ts';
 import { machineProxyPath } from '../../kubernetes/protocol/proxy.ts';
 import { memberOf, parentOf } from '../../runtime/actor/address.ts';
 import { etcdMember } from '../../runtime/host/faulty-calls.ts';
@@ -60,14 +59,12 @@ function tells({ role }: ActorPlan, peer: ActorPlan | undefined): boolean {
 }
 
 function peersOf({ path, role, args }: ActorPlan, table: ThreadTable): readonly string[] {
-  const given = args('again') as { readonly withoutShortcuts?: never };
-  const peers = stringsIn(given).filter((text) => text !== path && table.actorAt(text) !== undefined);
+  const peers = stringsIn(args('again')).filter((text) => text !== path && table.actorAt(text) !== undefined);
   if (role === 'etcdStore') return [...peers, etcdMember];
   // These two find each other through the Nodes.
   if (role === 'proxy' && path !== machineProxyPath && table.actorAt(machineProxyPath))
     return [...peers, machineProxyPath];
-  const electsInApi = (role === 'controllers' || role === 'scheduler') && !hasShortcut(given, 'earlyTakeover');
-  return electsInApi ? peers.filter((peer) => table.actorAt(peer)?.plan.role === 'apiserver') : peers;
+  return peers;
 }
 
 function stringsIn(value: unknown): readonly string[] {

@@ -65,10 +65,10 @@ export interface Candidacy {
   /** With true, a leader steps down if its links to the other masters lose messages; see link-probe.ts. */
   readonly needsSoundLinks?: boolean;
   /**
-   * For a candidate that was chosen elsewhere, and ends the leadership of any other one. Emits when that choice is
-   * confirmed. A deposed candidate waits for this, because it may have been replaced.
+   * For a candidate that was chosen elsewhere. Returns whether that choice still holds. While it does, the candidate
+   * ends the leadership of any other one.
    */
-  readonly confirmed$?: Observable<unknown>;
+  readonly isChosen?: () => boolean;
 }
 
 export type LeadershipEvent =
@@ -130,7 +130,8 @@ class Standing {
     if (campaign.type === 'won') return this.#lead$(campaign);
     this.#leave();
     if (campaign.type === 'failed') return this.#pause$();
-    if (this.#candidacy.confirmed$ !== undefined) return concat(this.#end$(campaign), this.#pause$());
+    const { isChosen } = this.#candidacy;
+    if (isChosen !== undefined) return concat(isChosen() ? this.#end$(campaign) : EMPTY, this.#pause$());
     const { leader } = campaign;
     // The key of an earlier incarnation of this actor.
     if (this.#candidacy.pathOf !== undefined && leader === this.#candidacy.name) return this.#end$(campaign);
@@ -151,8 +152,7 @@ class Standing {
       tap(() => this.#leave()),
       map((reason): LeadershipEvent => ({ type: 'deposed', reason })),
     );
-    const pause$ = this.#candidacy.confirmed$?.pipe(take(1), ignoreElements()) ?? this.#pause$();
-    return concat(of(elected), deposed$, pause$);
+    return concat(of(elected), deposed$, this.#pause$());
   }
 
   /** Emits a reason to step down. `renewed$` emits the time that each renewal took. */

@@ -15,7 +15,6 @@ import {
   type Observable,
   of,
   repeat,
-  Subject,
   switchMap,
   takeUntil,
   takeWhile,
@@ -45,14 +44,14 @@ export function leaseLeadership$(
 ): Observable<LeaseEvent> {
   const { run$ } = context;
   return defer(() => {
-    const confirmed$ = new Subject<boolean>();
     let isLost = false;
     const lost$ = run$(() => lock.renew()).pipe(
       repeat(),
-      tap((isRenewed) => (isRenewed ? confirmed$.next(true) : (isLost = true))),
-      filter(() => isLost),
+      filter((isRenewed) => !isRenewed),
+      tap(() => (isLost = true)),
     );
-    const term$ = leadership$({ ...candidacy, confirmed$, resign$: merge(candidacy.resign$, lost$) }, context).pipe(
+    const chosen = { ...candidacy, isChosen: () => lock.isHeld(), resign$: merge(candidacy.resign$, lost$) };
+    const term$ = leadership$(chosen, context).pipe(
       takeWhile(({ type }) => type !== 'resigned'),
       filter((event, index) => isFenced || index === 0 || isResignation(event)),
       map((event) => (isLost && isResignation(event) ? notRenewed : event)),

@@ -60,6 +60,11 @@ export class LeaseLock {
     return false;
   }
 
+  /** Returns whether no other candidate can have taken the Lease since this one last wrote it. */
+  isHeld(): boolean {
+    return this.#isOwn() && this.#nowMs() < this.#observedAtMs + this.#options.leaseSeconds * 1_000;
+  }
+
   /** Lets the next candidate take the Lease at its next attempt. */
   *release(): Flow<void> {
     if (this.#isOwn() && (yield* this.#read()) && this.#isOwn())

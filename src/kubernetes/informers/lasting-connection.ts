@@ -7,15 +7,13 @@ import { BehaviorSubject, defer, filter, ignoreElements, merge, type Observable,
 import { must } from '../../base/assert.ts';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
 import { ask, type Flow, sleep } from '../../runtime/actor/flow.ts';
-import type { ApiServerRef } from '../protocol/apiserver.ts';
+import type { ApiServerReadiness, ApiServerRef } from '../protocol/apiserver.ts';
 
 /** client-go sends a ping after this time without a frame, and closes the connection if no response follows. */
 const readIdleMs = 30_000;
 const pingTimeoutMs = 15_000;
 /** The time limit of client-go for a TLS handshake. */
 const handshakeMs = 10_000;
-/** A ping is sent again after this time, because TCP would not lose it. */
-const resendMs = 1_000;
 /** A load balancer knows already which servers are ready, so the question must not take long. */
 const readinessTimeoutMs = 250;
 
@@ -63,21 +61,24 @@ export class LastingConnection {
 
   *#untilSilent(server: ApiServerRef): Flow<void> {
     while (this.#nowMs() < this.#closesAtMs) {
-      const idleForMs = this.#closesAtMs - pingTimeoutMs - this.#nowMs();
-      if (idleForMs > 0) yield* sleep(idleForMs);
-      else if ((yield* ask(server, 'readiness', null, resendMs)).type === 'reply') this.noteHeard();
+      const leftMs = this.#closesAtMs - this.#nowMs();
+      // A ping is sent again after a while, because TCP would not lose it.
+      const pingAttemptMs = Math.min(leftMs, pingTimeoutMs / 3);
+      if (leftMs > pingTimeoutMs) yield* sleep(leftMs - pingTimeoutMs);
+      else if ((yield* ask(server, 'readiness', null, pingAttemptMs)).type === 'reply') this.noteHeard();
       else yield* sleep(Math.min(readinessTimeoutMs, Math.max(0, this.#closesAtMs - this.#nowMs())));
     }
   }
 
   *#findReady(servers: () => readonly ApiServerRef[]): Flow<ApiServerRef> {
     const { random } = this.#context;
-    for (;;) {
+    // The time limit grows, because the servers may be far away.
+    for (let timeoutMs = readinessTimeoutMs; ; timeoutMs = Math.min(handshakeMs, 2 * timeoutMs)) {
       const former = this.#server$.value;
       const others = random.shuffle(servers().filter((server) => server !== former));
       for (const server of [...others, ...servers().filter((each) => each === former)]) {
-        const outcome = yield* ask(server, 'readiness', null, readinessTimeoutMs);
-        if (outcome.type === 'reply' && outcome.reply.isReady && outcome.reply.hasStore) return server;
+        const outcome = yield* ask(server, 'readiness', null, timeoutMs);
+        if (outcome.type === 'reply' && passesChecks(outcome.reply)) return server;
       }
       yield* sleep(readinessTimeoutMs);
     }
@@ -86,4 +87,8 @@ export class LastingConnection {
   #nowMs(): number {
     return this.#context.now().monotonicMs;
   }
+}
+
+function passesChecks({ isReady, hasStore, isShuttingDown }: ApiServerReadiness): boolean {
+  return isReady && hasStore && isShuttingDown !== true;
 }

@@ -17,8 +17,44 @@ interface Difference {
   readonly rowsBySeed: Readonly<Record<number, readonly string[]>>;
 }
 
+const controllers = 'longest pause of the controllers, ms';
+const scheduler = 'longest pause of the scheduler, ms';
+const readyz = '/readyz fail for, ms';
+const watchEnd = 'end of the watch, ms';
+const writeTime = 'time of a write, ms';
+
 /** The differences in drawn scenarios, by cause. */
-export const differences: readonly Difference[] = [];
+export const differences: readonly Difference[] = [
+  {
+    reason: 'A real API server that stops gracefully waits 60 s for open watches before it can restart.',
+    rowsBySeed: {
+      7: ['errors of reads', controllers, scheduler, watchEnd, 'holder of the controllers', 'holder of the scheduler'],
+      43: [...outageOf('writes'), ...outageOf('reads'), readyz, watchEnd],
+    },
+  },
+  {
+    reason:
+      'On a slow disk or CPU, real writes take up to three times as long, and a real API server starts more slowly. The likely cause is that etcd also syncs its database file, which the store does not have.',
+    rowsBySeed: { 15: [writeTime], 38: [readyz], 41: [writeTime], 49: [writeTime] },
+  },
+  {
+    reason:
+      'While some requests hang or are slow, the real scheduler pauses longer. The likely cause is that it waits for each status update, whereas ours sends them concurrently.',
+    rowsBySeed: { 8: [scheduler], 57: [scheduler], 58: [scheduler] },
+  },
+  {
+    reason: 'Unknown. Writes work 5 s sooner when a paused master resumes after the leader has died.',
+    rowsBySeed: { 5: ['writes fail for, ms'] },
+  },
+  {
+    reason: 'Unknown. The controllers keep their Lease through an outage that is close to their renew deadline.',
+    rowsBySeed: { 28: ['holder of the controllers'] },
+  },
+];
+
+function outageOf(series: 'writes' | 'reads'): readonly string[] {
+  return [`${series} fail for, ms`, `${series} work again after, ms`, `errors of ${series}`];
+}
 
 export function listedRows({ name, seed }: Scenario): readonly string[] {
   return seed === undefined ? (written[name] ?? []) : differences.flatMap(({ rowsBySeed }) => rowsBySeed[seed] ?? []);

@@ -12,7 +12,7 @@ import type { RuntimeHandler } from '../runtime-handlers.ts';
 
 export interface KubeletArgs extends ShortcutSettings {
   readonly node: Partial<NodeDescription> & Pick<NodeDescription, 'name' | 'address'>;
-  /** Paths of API servers. The kubelet starts with a random one, and uses the next one if it fails. */
+  /** Paths of API servers. The kubelet starts with a random one, and moves on as its shortcuts allow. */
   readonly apiServers: readonly ApiServerRef[];
   /** The path of the node's container runtime. */
   readonly runtime: RuntimeRef;

@@ -55,7 +55,7 @@ export function faultNotes(runs: readonly DesignRun[]): readonly string[] {
   const prevented = designs.flatMap(([design, own]) =>
     [...new Set(own.flatMap((run) => run.prevented ?? []))].map((reason) => {
       const count = own.filter((run) => run.prevented?.includes(reason)).length;
-      return `Not injected into ${design}, in ${count} of ${countText(own.length, 'run')}: ${reason}`;
+      return `No effect on ${design}, in ${count} of ${countText(own.length, 'run')}: ${reason}`;
     }),
   );
   const areEqual = new Set(runs.map(kindsOf)).size <= 1;

@@ -203,6 +203,31 @@ test('kubelets leave a killed API server at once', async () => {
   ).toHaveLength(6);
 });
 
+test('a distant kubelet finds another API server', async () => {
+  await using cluster = await start({ nodes: 6 });
+  const { master, nodes, api } = await chooseMaster(cluster);
+  await cluster.disturb({ from: nodes[0], to: '*', delayMinMs: 400 }, { from: '*', to: nodes[0], delayMinMs: 400 });
+  await cluster.kill(`${master}/api`);
+  await cluster.sleep(65_000);
+  expect(await notReady(api)).toEqual([]);
+});
+
+test('a kill cuts a graceful stop short', async () => {
+  await using cluster = await start({ apiServer: { shutdownDelayMs: 10_000 } });
+  const steps = [
+    { upgrade: 'master-1', version: '1.36', graceful: true, for: '12s' },
+    { at: '1s', kill: 'master-1', for: '2s' },
+  ];
+  const plan = cluster.faults.run({ steps });
+  const read = () => cluster.apiOf('master-1').get('namespace/default', { timeoutMs: 200 });
+  await cluster.sleep(500);
+  await read();
+  await cluster.sleep(1_000);
+  await expect(read()).rejects.toThrow('no API server is running');
+  await plan;
+  await cluster.ready();
+});
+
 test('kubelets stay with an API server that has lost the store, and are NotReady until it is restarted', async () => {
   await using cluster = await start({ nodes: 6 });
   const { master, nodes, api } = await chooseMaster(cluster);

@@ -83,11 +83,11 @@ test('quick and slow designs get the same kills, and the report names those that
   const base = { ...bare, profile: 'kubernetes' } as const;
   const equal = await sweep(base, { electionTimeoutMs: [500, 1_000] }, options);
   expect(linesOf(equal)).toMatchObject([{ faults: 3 }, { faults: 3 }]);
-  expect(equal.text).not.toMatch(/same faults|Not injected/);
+  expect(equal.text).not.toMatch(/same faults|No effect on/);
   const unequal = await sweep(base, { electionTimeoutMs: [500, 10_000] }, options);
   expect(linesOf(unequal)[1]).toMatchObject({ faults: 1, faults_prevented: 2 });
   expect(unequal.text).toContain('same faults: electionTimeoutMs=500 got 3, electionTimeoutMs=10000 got 1.');
-  expect(unequal.text).toContain('Not injected into electionTimeoutMs=10000, in 1 of 1 run: kill: the store has no');
+  expect(unequal.text).toContain('No effect on electionTimeoutMs=10000, in 1 of 1 run: kill: the store has no');
 });
 
 test('a failover loses as many writes as a client of our own does', async () => {
