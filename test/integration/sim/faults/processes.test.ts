@@ -223,7 +223,7 @@ test('a kill cuts a graceful stop short', async () => {
   await cluster.sleep(500);
   await read();
   await cluster.sleep(1_000);
-  await expect(read()).rejects.toThrow('no API server is running');
+  await expect(read()).rejects.toThrow('no API server took the request');
   await plan;
   await cluster.ready();
 });

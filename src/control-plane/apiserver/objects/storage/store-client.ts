@@ -7,6 +7,7 @@ import { must } from '../../../../base/assert.ts';
 import { hasBug } from '../../../../base/bugs.ts';
 import { ownBytes } from '../../../../base/bytes.ts';
 import { hasShortcut } from '../../../../base/shortcuts.ts';
+import type { StoreRef } from '../../../../kubernetes/protocol/store.ts';
 import { ask, type Flow, sleep, waitFor } from '../../../../runtime/actor/flow.ts';
 import { singleKey } from '../../../../store/mvcc/key-range.ts';
 import type { KeyValue, Revision } from '../../../../store/mvcc/key-value.ts';
@@ -127,11 +128,13 @@ export function* probeReplicas(environment: ObjectEnvironment): Flow<Revision> {
   return (yield* askStore(environment, request, 'revision', null)).revision;
 }
 
-/** Returns whether a majority of the store confirms a read within the time of a health check. */
-export function* isStoreHealthy(environment: ObjectEnvironment, check: string): Flow<boolean> {
+/** Returns whether a majority of the store confirms a read within the time of a health check. Begins at `first`. */
+export function* isStoreHealthy(environment: ObjectEnvironment, first: StoreRef | undefined): Flow<boolean> {
   const endMs = environment.stamp.monotonicMs + healthTimeoutMs;
+  let chosen = first;
   for (let nowMs = environment.stamp.monotonicMs; nowMs < endMs; nowMs = environment.stamp.monotonicMs) {
-    const replica = environment.roundRobin?.next(check) ?? environment.replicas.current(nowMs);
+    const replica = chosen ?? environment.replicas.current(nowMs);
+    chosen = undefined;
     if (environment.replicas.isConnected(replica, nowMs)) {
       const outcome = yield* ask(replica, 'request', { type: 'readRevision' }, endMs - nowMs);
       if (outcome.type === 'reply' && outcome.reply.type === 'revision') return true;

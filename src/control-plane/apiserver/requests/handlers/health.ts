@@ -9,6 +9,7 @@ import type { Query } from '../../../../kubernetes/api/request.ts';
 import { notServed } from '../../../../kubernetes/api/status-errors.ts';
 import { hasParameter, valuesOf } from '../../../../kubernetes/http/query.ts';
 import type { ApiResponse, ApiServerReadiness } from '../../../../kubernetes/protocol/apiserver.ts';
+import type { StoreRef } from '../../../../kubernetes/protocol/store.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { isStoreHealthy } from '../../objects/storage/store-client.ts';
 import type { RequestEnvironment } from '../environment.ts';
@@ -101,11 +102,14 @@ export function* healthMetrics(environment: RequestEnvironment): Flow<ApiRespons
   return plainText(200, environment.healthMetrics.page());
 }
 
-/** The checks of one request. They ask the store once at most. */
+/**
+ * The checks of one request. In kube-apiserver, their clients of the store take turns in step, so they ask the same
+ * replica.
+ */
 class Round {
   readonly #environment: RequestEnvironment;
   readonly #root: string;
-  #isStoreHealthy: boolean | undefined;
+  #replica: StoreRef | undefined;
 
   constructor(environment: RequestEnvironment, root: string) {
     this.#environment = environment;
@@ -115,8 +119,8 @@ class Round {
   *passes({ name, isPassed, asksStore }: Check): Flow<boolean> {
     const environment = this.#environment;
     const mustAsk = asksStore === true && !hasShortcut(environment.settings, 'lenientHealth');
-    if (mustAsk) this.#isStoreHealthy ??= yield* isStoreHealthy(environment, this.#root);
-    const result = mustAsk ? this.#isStoreHealthy === true : isPassed(environment);
+    if (mustAsk) this.#replica ??= environment.roundRobin?.next(this.#root);
+    const result = mustAsk ? yield* isStoreHealthy(environment, this.#replica) : isPassed(environment);
     environment.healthMetrics.note(this.#root, name, result);
     return result;
   }
