@@ -39,6 +39,8 @@ interface GatewayEvents {
 
 type GatewayInput = Input<GatewayProtocol, GatewayEvents, GatewayArgs>;
 
+const listenRetryMs = 1_000;
+
 export const gatewayMachine: StepMachine<GatewayArgs, GatewayState, GatewayProtocol, GatewayEvents> = { init, step };
 
 function init(args: GatewayArgs, { self, random }: ActorContext): GatewayState {
@@ -62,6 +64,8 @@ function step(state: GatewayState, input: GatewayInput): readonly Effect[] {
       return [listen(state), { type: 'watch', path: state.args.apiServer }];
     case 'watched':
       if (input.status !== 'unresponsive') state.isServerDown = input.status === 'terminated';
+      return followServer(state);
+    case 'timer':
       return followServer(state);
     case 'io':
       return onListener(state, input.event);
@@ -99,6 +103,15 @@ function followServer(state: GatewayState): readonly Effect[] {
   return [state.isServerDown ? http({ type: 'unlisten' }) : listen(state)];
 }
 
+/**
+ * Another program may have taken the port while the API server was down. Clients know that port, so it is tried again.
+ */
+function failedToListen(state: GatewayState, failure: string): readonly Effect[] {
+  if (state.address === null || 'failure' in state.address) return responseAddress(state, { failure });
+  if (state.listener === 'opening') state.listener = 'closed';
+  return [{ type: 'timer', key: 'listen', afterMs: listenRetryMs }];
+}
+
 function mayGoAway({ args: { goawayChance = 0 }, random }: GatewayState, exchange: number): readonly Effect[] {
   return goawayChance > 0 && random.chance(goawayChance) ? [http({ type: 'goaway', exchange })] : [];
 }
@@ -112,7 +125,7 @@ function onListener(state: GatewayState, event: ListenerEvent): readonly Effect[
     case 'failed':
       return [
         { type: 'log', level: 'error', message: 'the gateway cannot listen', fields: { error: event.message } },
-        ...responseAddress(state, { failure: event.message }),
+        ...failedToListen(state, event.message),
       ];
     case 'request':
       return [...mayGoAway(state, event.exchange), ...requests.open(event.exchange, event.request)];
