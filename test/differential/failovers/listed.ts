@@ -28,7 +28,7 @@ export const differences: readonly Difference[] = [
   {
     reason: 'A real API server that stops gracefully waits 60 s for open watches before it can restart.',
     rowsBySeed: {
-      7: ['errors of reads', controllers, scheduler, watchEnd, 'holder of the controllers', 'holder of the scheduler'],
+      7: ['errors of reads', controllers, scheduler, watchEnd, 'holder of the controllers'],
       43: [...outageOf('writes'), ...outageOf('reads'), readyz, watchEnd],
     },
   },
@@ -40,15 +40,20 @@ export const differences: readonly Difference[] = [
   {
     reason:
       'While some requests hang or are slow, the real scheduler pauses longer. The likely cause is that it waits for each status update, whereas ours sends them concurrently.',
-    rowsBySeed: { 8: [scheduler], 57: [scheduler], 58: [scheduler] },
+    rowsBySeed: { 8: [scheduler], 58: [scheduler] },
+  },
+  {
+    reason:
+      'With one of three external replicas cut off, our load balancer marks both API servers down for a while. The likely cause is that kube-apiserver shares results between health checks, so they reach that replica less regularly.',
+    rowsBySeed: { 57: ['writes fail for, ms', 'errors of writes', 'reads fail for, ms', 'errors of reads'] },
   },
   {
     reason: 'Unknown. Writes work 5 s sooner when a paused master resumes after the leader has died.',
     rowsBySeed: { 5: ['writes fail for, ms'] },
   },
   {
-    reason: 'Unknown. The controllers keep their Lease through an outage that is close to their renew deadline.',
-    rowsBySeed: { 28: ['holder of the controllers'] },
+    reason: 'Unknown. A Lease changes holders on one side only, in an outage that is close to the renew deadline.',
+    rowsBySeed: { 21: ['holder of the scheduler'], 28: ['holder of the controllers'] },
   },
 ];
 

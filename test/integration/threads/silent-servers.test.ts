@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { type ClientHttp2Session, connect } from 'node:http2';
 import { get } from 'node:https';
+import { createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { Cluster } from '../../../src/index.ts';
 
@@ -88,6 +89,20 @@ test('a killed API server closes its connections and refuses new ones, also if i
   await expect(ping(open(url))).rejects.toThrow('ECONNREFUSED');
   await cluster.restart('master-0/apiserver');
   await expect.poll(() => ping(open(url)).then(() => 'answered')).toBe('answered');
+});
+
+test('a restarted API server gets its port back from another program', async () => {
+  const logged: string[] = [];
+  await using cluster = await Cluster.start({ ...bare, log: ({ message }) => logged.push(message) });
+  const url = gatewayOf(cluster, 'master-0');
+  await cluster.kill('master-0/apiserver');
+  await expect.poll(() => ping(open(url)).catch(String)).toContain('ECONNREFUSED');
+  const squatter = createServer().listen(Number(new URL(url).port), '127.0.0.1');
+  await once(squatter, 'listening');
+  await cluster.restart('master-0/apiserver');
+  await expect.poll(() => logged, { timeout: 20_000 }).toContain('the gateway cannot listen');
+  squatter.close();
+  await expect.poll(() => ping(open(url)).then(() => 'answered'), { timeout: 20_000 }).toBe('answered');
 });
 
 test('the etcd port of a killed replica refuses connections, and serves again after a restart', async () => {

@@ -134,7 +134,7 @@ export function* isStoreHealthy(environment: ObjectEnvironment, first: StoreRef 
   let chosen = first;
   for (let nowMs = environment.stamp.monotonicMs; nowMs < endMs; nowMs = environment.stamp.monotonicMs) {
     const replica = chosen ?? environment.replicas.current(nowMs);
-    chosen = undefined;
+    chosen = environment.roundRobin?.next('health');
     if (environment.replicas.isConnected(replica, nowMs)) {
       const outcome = yield* ask(replica, 'request', { type: 'readRevision' }, endMs - nowMs);
       if (outcome.type === 'reply' && outcome.reply.type === 'revision') return true;
