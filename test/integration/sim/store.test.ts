@@ -11,10 +11,10 @@ import { decodeSegmentLengths, segmentLengthsFile } from '../../../src/store/rep
 import { storeScenario } from '../../sim/scenarios/scenarios.ts';
 import { runSeeds, seedRange, spareSeedRange } from '../../sim/seeds.ts';
 
-test('the store keeps its promises under faults, for seeds 1 to 12', async () => {
+test('the store keeps its promises under faults, for seeds 1 to 16', async () => {
   const summary = await runSeeds(storeScenario, {
-    seeds: seedRange(1, 12),
-    spareSeeds: spareSeedRange(storeScenario, 13),
+    seeds: seedRange(1, 16),
+    spareSeeds: spareSeedRange(storeScenario, 17),
   });
   expect(summary.describeFailures()).toEqual([]);
   // Seeds in which nothing interesting happened would prove nothing.

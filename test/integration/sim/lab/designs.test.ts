@@ -139,13 +139,12 @@ test('the time without service follows the election timeout, and a design withou
   const links = [{ from: '*', to: '*', delayMinMs: 20, delayMaxMs: 120 }];
   const faults = { steps: [{ at: '1s', pause: 'leader', for: '4s' }] };
   const load = { faults, workload, seconds: 5, seeds: 1, clients: { here: 3 } };
-  const report = await sweep(
-    { ...bare, links, timing: { heartbeatMs: 10 } },
-    { electionTimeoutMs: [50, 500, 2_000] },
-    load,
-  );
-  const [hasty, quick, patient] = report.rows();
+  const design = { ...bare, timing: { heartbeatMs: 10 } };
+  // No vote comes back within the election timeout.
+  const far = [{ from: '*', to: '*', delayMinMs: 120 }];
+  const [hasty] = (await sweep({ ...design, links: far }, { electionTimeoutMs: [50] }, load)).rows();
   expect(hasty).toMatchObject({ design: 'electionTimeoutMs=50', unusableRuns: 1 });
+  const [quick, patient] = (await sweep({ ...design, links }, { electionTimeoutMs: [500, 2_000] }, load)).rows();
   // Over these links, seeds give 1.0 to 1.8 s. So the service is back before the patient design has noticed the fault.
   expect(quick?.withoutService.median).toBeLessThan(2_000);
   expect(patient?.withoutService.median).toBeGreaterThan(2_000);

@@ -35,7 +35,9 @@ test('a fork in the middle of a fault plan has the same future as the original',
     expect(other).toEqual(one);
     const [inFork, inOriginal] = [await ending, await running];
     expect(faultsOf(inFork)).toEqual([inOriginal.faults]);
-    expect(inOriginal.faults.every(({ prevented }) => prevented === null)).toBe(true);
+    // One of the drops hits the killed master.
+    const reasons = inOriginal.faults.flatMap(({ prevented }) => prevented ?? []);
+    expect(reasons).toEqual([expect.stringContaining('master-0 is down')]);
     await fork.ready();
     expect(await fork.storeStatuses()).toHaveLength(3);
   }

@@ -25,7 +25,7 @@ const plans: Readonly<Record<BugName, readonly [workload: WorkloadName, rate: nu
   'early-lease': ['leases', 10, 3, []],
   'no-fence': ['locks', 20, 1, []],
   'two-leaders': ['registers', 10, 4, elections],
-  'lost-event': ['watchers', 50, 1, []],
+  'lost-event': ['watchers', 400, 1, []],
   'unseen-deletion': ['watchers', 5, 0.5, []],
   'early-answer': ['registers', 50, 1.5, lonelyLeader],
   'lost-update': ['counters', 400, 0.5, []],
