@@ -1,7 +1,9 @@
 /** Lists which actors can send messages to each other. The args of an actor have the addresses that it uses. */
+import { hasShortcut, type ShortcutSettings } from '../../base/shortcuts.ts';
 import { machineProxyPath } from '../../kubernetes/protocol/proxy.ts';
 import { memberOf, parentOf } from '../../runtime/actor/address.ts';
 import { etcdMember } from '../../runtime/host/faulty-calls.ts';
+import { storePath } from './names.ts';
 import type { ThreadTable } from './thread-table.ts';
 import { type ActorPlan, spawnedEntry } from './topology.ts';
 
@@ -59,12 +61,20 @@ function tells({ role }: ActorPlan, peer: ActorPlan | undefined): boolean {
 }
 
 function peersOf({ path, role, args }: ActorPlan, table: ThreadTable): readonly string[] {
-  const peers = stringsIn(args('again')).filter((text) => text !== path && table.actorAt(text) !== undefined);
+  const given = args('again') as ShortcutSettings;
+  const peers = stringsIn(given).filter((text) => text !== path && table.actorAt(text) !== undefined);
   if (role === 'etcdStore') return [...peers, etcdMember];
   // These two find each other through the Nodes.
   if (role === 'proxy' && path !== machineProxyPath && table.actorAt(machineProxyPath))
     return [...peers, machineProxyPath];
-  return peers;
+  const isLocal = (role === 'controllers' || role === 'scheduler') && !hasShortcut(given, 'otherMasters');
+  const ownStore = storePath(memberOf(path));
+  // They renew their fence at the replica beside them, and need the others only if that one fails.
+  return isLocal && peers.includes(ownStore) ? peers.filter((peer) => peer === ownStore || !isStore(peer)) : peers;
+}
+
+function isStore(path: string): boolean {
+  return path === storePath(memberOf(path));
 }
 
 function stringsIn(value: unknown): readonly string[] {

@@ -114,6 +114,8 @@ describe.each(profiles)('with the profile %s', (profile) => {
     // Nobody else is there to lose a message, and the last master can't leave.
     const hitsOf = (fault: (typeof faultNames)[number]): readonly string[] => {
       if (['isolate', 'duplicate', 'reorder', 'removeMasters', 'deletePods'].includes(fault)) return [];
+      // A clock belongs to a whole thread.
+      if (fault === 'skewClock' || fault === 'driftClock') return ['master'];
       return fault === 'delay' || fault === 'drop' ? ['apiserver'] : faultTable[fault].hits;
     };
     const cells = faultNames.flatMap((fault) => cellsOf(fault, targets, hitsOf(fault)));
