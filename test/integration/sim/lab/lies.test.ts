@@ -379,7 +379,11 @@ const brokenPromises: readonly (readonly [string, WorkloadName, Lie, string])[] 
   ['a pod that stays on a dead node', 'evictions', patientPods, 'the pods of a dead node are evicted'],
 ];
 
-const denser = { apps: [{ run: 'apps', rate: 30 }], reads: [{ run: 'reads', rate: 30 }] };
+const denser = {
+  apps: [{ run: 'apps', rate: 30 }],
+  reads: [{ run: 'reads', rate: 30 }],
+  leases: [{ run: 'leases', rate: 5 }],
+};
 
 test.each(brokenPromises)('%s is found by %s', async (_lie, workload, lie, claim) => {
   await using cluster = await Cluster.start({ masters: 2, nodes: 1, simulated: { seed: 31 } });
