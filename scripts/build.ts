@@ -10,6 +10,7 @@ import { basename, join, resolve } from 'node:path';
 import { type BuildOptions, build } from 'esbuild';
 import { writeBundles } from './bundle-parts.ts';
 import { compressedDescriptions } from './descriptions.ts';
+import { writePages } from './page-bundles.ts';
 import { requiredBuiltins } from './required-builtins.ts';
 import { sharedRxjs } from './shared-rxjs.ts';
 import { writeTypes } from './types.ts';
@@ -166,6 +167,8 @@ await build({
   entryPoints: ['src/dashboard/page/run-player.ts'],
   outdir: 'dist/dashboard',
 });
+
+await writePages('dist/pages');
 
 await types;
 if (folders.length === 0) await writeFile(completeMark, '');

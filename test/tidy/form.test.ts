@@ -4,7 +4,7 @@ import { parseSync, Visitor } from 'oxc-parser';
 import { code, fileRule, matches, type TextFile } from './rule.ts';
 
 /** The tables of kinds are generated. */
-const written = /^(src|actors)\/(?!kubernetes\/kinds\/tables\/).*(?<!\.d)\.ts$/;
+const written = /^(src|actors)\/(?!kubernetes\/kinds\/tables\/).*(?<!\.d)\.tsx?$/;
 /** It lists and documents the calls of the library, and passes each one on. */
 const facade = 'src/cluster/cluster.ts';
 const example = 'src/base/new.ts';
@@ -108,7 +108,7 @@ function packedDeclarations({ path, text }: TextFile): string[] {
 }
 
 fileRule('each variable has a declaration of its own', {
-  files: /^(src|actors|scripts|benchmarks)\/.*\.ts$/,
+  files: /^(src|actors|scripts|benchmarks)\/.*\.tsx?$/,
   problems: packedDeclarations,
   bad: [example, 'const [a, b] = [1, 2];', 'let [a = 0, b] = [\n  go(),\n  [...all],\n] as const;'],
 });
@@ -133,13 +133,13 @@ const statement =
   /^ *(?:\/\/|\/\*(?!\*)) *((?:(?:const|let|return|throw|import|export|yield\*?|await)\b.*;|[\w.#?]+(?:\(.*\)| [-+]?= .*);|.*[)=>] \{|\}\)?;?))(?: \*\/)?$/gm;
 
 fileRule('no code is commented out', {
-  files: /^(src|actors|test|scripts|benchmarks)\/.*\.ts$/,
+  files: /^(src|actors|test|scripts|benchmarks)\/.*\.tsx?$/,
   problems: ({ text }) => matches(text, statement),
   bad: [example, '  // go(1);', '// const a = 1;', '// if (a) {', '// this.#count += 1;', '/* return a; */'],
 });
 
 fileRule('tests and benchmarks read nothing from outside of the repository', {
-  files: /^(test|benchmarks)\/.*\.ts$/,
+  files: /^(test|benchmarks)\/.*\.tsx?$/,
   problems: ({ text }) => matches(text, /\b(?:resolve|existsSync|readFileSync|readdirSync)\(['`]\.\.\/.*/g),
   bad: ['test/new.test.ts', `const folder = resolve(${"'../inputs'"});`],
 });

@@ -21,7 +21,7 @@ interface Room {
 }
 
 const rooms = JSON.parse(readFileSync('rooms.json', 'utf8')) as Record<string, Room>;
-const sources = /^(src|actors)\/.*(?<!\.d)\.ts$/;
+const sources = /^(src|actors)\/.*(?<!\.d)\.tsx?$/;
 
 /** A room is one folder or file, or all folders named `core` below a folder. */
 const allCores = '/**/core';

@@ -1,0 +1,2 @@
+/** A component imports its styles, and the build collects them. */
+declare module '*.css';

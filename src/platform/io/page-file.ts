@@ -1,0 +1,39 @@
+/** Makes a page of src/pages into one HTML file that loads nothing else. */
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+
+export type PageName = 'dashboard' | 'playground' | 'report' | 'trace';
+
+/** Returns the text of the file. The page receives `data` as JSON. */
+export function pageFile(name: PageName, title: string, data: unknown): string {
+  const script = built(`${name}.js`);
+  const policy = [
+    "default-src 'none'",
+    `script-src 'sha256-${createHash('sha256').update(script).digest('base64')}'`,
+    "style-src 'unsafe-inline'",
+    'img-src data:',
+    "base-uri 'none'",
+    "form-action 'none'",
+    ...(name === 'dashboard' ? ["connect-src 'self'"] : []),
+    ...(name === 'playground' ? ['worker-src blob:'] : []),
+  ];
+  return `<!doctype html>
+<html lang="en">
+<meta charset="utf-8">
+<meta http-equiv="content-security-policy" content="${policy.join('; ')}">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<title>${title.replaceAll('&', '&amp;').replaceAll('<', '&lt;')}</title>
+<link rel="icon" href="data:,">
+<style>${built(`${name}.css`)}</style>
+<body>
+<noscript>This page needs JavaScript.</noscript>
+<script id="data" type="application/json">${JSON.stringify(data).replaceAll('<', '\\u003c')}</script>
+<script>${script}</script>
+</html>
+`;
+}
+
+function built(file: string): string {
+  return readFileSync(createRequire(import.meta.url).resolve(`#pages/${file}`), 'utf8');
+}
