@@ -1,8 +1,6 @@
 /** Moves the picture of a run through time. It works on the elements of `playerHtml`. */
-import { lanesHeight, lanesMarks, lanesWidth, positionOf } from '../../lab/reports/core/picture/lanes.ts';
-import { pictureSvg } from '../../lab/reports/core/picture/picture.ts';
+import { drawingsHtml, pictureSvg } from '../../lab/reports/core/picture/picture.ts';
 import type { Recording } from '../../lab/reports/core/picture/recording.ts';
-import { ringMarks } from '../../lab/reports/core/picture/ring.ts';
 import { element } from './dom.ts';
 
 export class Player {
@@ -43,10 +41,6 @@ export class Player {
     this.#recording = recording;
     this.#slider.min = String(Math.floor(recording.fromMs ?? 0));
     this.#slider.max = String(Math.ceil(recording.lastedMs));
-    const lanes = this.#part('.lanes');
-    lanes.setAttribute('viewBox', `0 0 ${lanesWidth} ${lanesHeight(recording)}`);
-    // The marks have all strings escaped.
-    lanes.innerHTML = lanesMarks(recording, recording.lastedMs);
     this.#show(recording.lastedMs);
   }
 
@@ -60,8 +54,7 @@ export class Player {
     const recording = this.#recording;
     this.#atMs = Math.min(Math.max(recording.fromMs ?? 0, ms), recording.lastedMs);
     this.#slider.value = String(this.#atMs);
-    this.#part('.ring').innerHTML = ringMarks(recording, this.#atMs);
-    for (const end of ['x1', 'x2']) this.#part('.cursor').setAttribute(end, String(positionOf(recording, this.#atMs)));
+    this.#part('.picture').innerHTML = drawingsHtml(recording, this.#atMs);
   }
 
   #play(lastMs: number): void {

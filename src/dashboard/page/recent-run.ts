@@ -1,5 +1,5 @@
 /** The picture of the last minutes. It follows the cluster while its slider is at the end. */
-import { pictureStyle, playerHtml, playerStyle } from '../../lab/reports/core/picture/picture.ts';
+import { playerHtml, playerStyle } from '../../lab/reports/core/picture/picture.ts';
 import type { Recording } from '../../lab/reports/core/picture/recording.ts';
 import { byId } from './dom.ts';
 import { Player } from './player.ts';
@@ -10,7 +10,7 @@ const refreshMs = 500;
 export async function followRun(): Promise<void> {
   // The page's security policy allows no element `style`.
   const sheet = new CSSStyleSheet();
-  sheet.replaceSync(pictureStyle + playerStyle);
+  sheet.replaceSync(playerStyle);
   document.adoptedStyleSheets = [sheet];
   const first = await readJson<Recording>('/recording');
   // The marks have all strings escaped.

@@ -4,14 +4,15 @@ import { Subscription } from 'rxjs';
 import { type Check, numberFrom, options, trueOrFalse } from '../../base/argument-checks.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { eventFeed, type FeedEntry } from '../../cluster/reports/event-feed.ts';
-import { pictureOnPage, RunRecorder } from '../../dashboard/run-recorder.ts';
+import { RunRecorder } from '../../dashboard/run-recorder.ts';
 import { operation } from '../../runtime/host/envelope.ts';
 import { checkArguments, runningCluster } from '../common/argument-checks.ts';
-import { htmlPage } from './core/html.ts';
 import { pictureSvg } from './core/picture/picture.ts';
+import { runSection } from './core/report-page.ts';
 import { type TimelineEntry, timelineText } from './core/timeline/entry.ts';
 import { mermaidOf } from './core/timeline/mermaid.ts';
 import { perfettoOf } from './core/timeline/perfetto.ts';
+import { reportHtml } from './report-html.ts';
 
 export interface TimelineOptions {
   /**
@@ -65,7 +66,7 @@ export class Timeline implements Disposable {
 
   /** Returns a self-contained HTML page with an interactive timeline of the run. */
   toHtml(): string {
-    return htmlPage('The run of a cluster', pictureOnPage(this.#recorder.recording()));
+    return reportHtml({ title: 'The run of a cluster', sections: [runSection(this.#recorder.recording())] });
   }
 
   /**

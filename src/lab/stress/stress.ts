@@ -7,7 +7,7 @@
 import { writeFile } from 'node:fs/promises';
 import { Cluster } from '../../cluster/cluster.ts';
 import { type ClusterOptions, ClusterOptionsError, checkAgainstTable } from '../../cluster/options/options.ts';
-import { pictureOnPage, RunRecorder } from '../../dashboard/run-recorder.ts';
+import { RunRecorder } from '../../dashboard/run-recorder.ts';
 import { prepareOutputFile } from '../../platform/io/output-file.ts';
 import { checkArguments } from '../common/argument-checks.ts';
 import { replayAdvice } from '../engine/core/failure.ts';
@@ -16,8 +16,9 @@ import { violationsOf } from '../engine/core/violation.ts';
 import { checkSavable, testOf, writeFailure } from '../engine/failure-file.ts';
 import { runTrial } from '../engine/run-trial.ts';
 import type { SubjectResult } from '../engine/subject.ts';
-import { escapeHtml, htmlPage } from '../reports/core/html.ts';
 import { withoutChecks } from '../reports/core/picture/recording.ts';
+import { runSection } from '../reports/core/report-page.ts';
+import { reportHtml } from '../reports/report-html.ts';
 import { type TestModule } from '../user-code/test-module.ts';
 import { type StressVerdict, withAdvice } from './core/verdict.ts';
 import { type StressOptions, stressOptions, testOptions } from './options.ts';
@@ -84,8 +85,16 @@ async function withReport<Result extends SubjectResult>(
     recorders[0]?.close(),
   );
   const { outcome, text, seconds } = result.verdict;
-  const pictures = recorders.map((recorder) => pictureOnPage(withoutChecks(recorder.recording(), seconds)));
-  await writeFile(file, htmlPage(`Stress test: ${outcome}`, `${pictures.join('')}\n<pre>${escapeHtml(text)}</pre>`));
+  const pictures = recorders.map((recorder) => runSection(withoutChecks(recorder.recording(), seconds)));
+  const [head = '', ...details] = text.split('\n');
+  const verdict = {
+    title: 'Workloads, faults and checks',
+    blocks: [{ type: 'output', text: details.join('\n') }],
+  } as const;
+  await writeFile(
+    file,
+    reportHtml({ title: `Stress test: ${outcome}`, result: head, sections: [...pictures, verdict] }),
+  );
   return result;
 }
 

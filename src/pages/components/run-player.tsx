@@ -1,11 +1,14 @@
 /** The picture of a run, with controls to move through time. */
-import type { VNode } from 'preact';
+import './run-player.css';
+import { type ComponentChild, h, type VNode } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import { lanesHeight, lanesMarks, lanesWidth } from '../../lab/reports/core/picture/lanes.ts';
-import { pictureStyle, pictureSvg, playerStyle } from '../../lab/reports/core/picture/picture.ts';
+import { drawLanes } from '../../lab/reports/core/picture/lanes.ts';
+import { pictureSvg } from '../../lab/reports/core/picture/picture.ts';
 import type { Recording } from '../../lab/reports/core/picture/recording.ts';
-import { ringMarks, ringSize } from '../../lab/reports/core/picture/ring.ts';
+import { drawRing } from '../../lab/reports/core/picture/ring.ts';
+import { type Drawing, type Shape, textStyle } from '../../lab/reports/core/picture/shapes.ts';
 import { saveFile } from './save-file.ts';
+import { useWidth } from './use-width.ts';
 
 interface RunPlayerProps {
   readonly recording: Recording;
@@ -19,7 +22,40 @@ interface RunPlayerProps {
 
 const speeds = [0.02, 0.1, 1, 10];
 
-export function RunPlayer({ recording, atMs, onMove, canPlay = true }: RunPlayerProps): VNode {
+export function RunPlayer(props: RunPlayerProps): VNode {
+  const { recording, atMs } = props;
+  const [measured, width] = useWidth();
+  const ring = drawRing(recording, atMs);
+  return (
+    <div class="run-player">
+      <div ref={measured}>
+        {width > 0 && <Lanes recording={recording} atMs={atMs} width={width} />}
+        <Controls {...props} />
+      </div>
+      <svg role="img" aria-label="The cluster at the chosen moment" {...frameOf(ring)}>
+        {ring.shapes.map(elementOf)}
+      </svg>
+    </div>
+  );
+}
+
+/** The lanes can have thousands of marks, so only the cursor is drawn again when the moment changes. */
+function Lanes({
+  recording,
+  atMs,
+  width,
+}: Pick<RunPlayerProps, 'recording' | 'atMs'> & { readonly width: number }): VNode {
+  const lanes = useMemo(() => drawLanes(recording, width), [recording, width]);
+  const marks = useMemo(() => <g>{lanes.shapes.map(elementOf)}</g>, [lanes]);
+  return (
+    <svg role="img" aria-label="The roles of masters and the operations of clients over time" {...frameOf(lanes)}>
+      {marks}
+      {elementOf(lanes.cursorAt(atMs))}
+    </svg>
+  );
+}
+
+function Controls({ recording, atMs, onMove, canPlay = true }: RunPlayerProps): VNode {
   const { fromMs = 0, lastedMs } = recording;
   const [speed, setSpeed] = useState(0.1);
   const [isPlaying, setPlaying] = useState(false);
@@ -36,46 +72,42 @@ export function RunPlayer({ recording, atMs, onMove, canPlay = true }: RunPlayer
     });
     return () => cancelAnimationFrame(frame);
   }, [isPlaying, speed]);
-  // The marks have all strings escaped.
-  const lanes = useMemo(() => ({ __html: lanesMarks(recording, atMs) }), [recording, atMs]);
-  const ring = useMemo(() => ({ __html: ringMarks(recording, atMs) }), [recording, atMs]);
   return (
-    <div>
-      <style>{pictureStyle + playerStyle}</style>
-      <div class="picture">
-        <div class="plot">
-          <svg class="run" viewBox={`0 0 ${lanesWidth} ${lanesHeight(recording)}`} dangerouslySetInnerHTML={lanes} />
-        </div>
-        <svg class="run ring" viewBox={`0 0 ${ringSize} ${ringSize}`} dangerouslySetInnerHTML={ring} />
-      </div>
-      <div class="player">
-        {canPlay && (
-          <button type="button" onClick={() => setPlaying(!isPlaying)}>
-            {isPlaying ? 'Pause' : 'Play'}
-          </button>
-        )}
-        <input
-          type="range"
-          aria-label="The moment, in milliseconds"
-          min={Math.floor(fromMs)}
-          max={Math.ceil(lastedMs)}
-          value={atMs}
-          onInput={({ currentTarget }) => {
-            setPlaying(false);
-            onMove(Number(currentTarget.value));
-          }}
-        />
-        {canPlay && (
-          <select aria-label="Speed" value={speed} onChange={({ currentTarget }) => setSpeed(+currentTarget.value)}>
-            {speeds.map((each) => (
-              <option value={each}>{each} ×</option>
-            ))}
-          </select>
-        )}
-        <button type="button" onClick={() => saveFile('run.svg', 'image/svg+xml', pictureSvg(recording, atMs))}>
-          Save as SVG
+    <div class="row">
+      {canPlay && (
+        <button type="button" onClick={() => setPlaying(!isPlaying)}>
+          {isPlaying ? 'Pause' : 'Play'}
         </button>
-      </div>
+      )}
+      <input
+        type="range"
+        aria-label="The moment, in milliseconds"
+        min={Math.floor(fromMs)}
+        max={Math.ceil(lastedMs)}
+        value={atMs}
+        onInput={({ currentTarget }) => {
+          setPlaying(false);
+          onMove(Number(currentTarget.value));
+        }}
+      />
+      {canPlay && (
+        <select aria-label="Speed" value={speed} onChange={({ currentTarget }) => setSpeed(+currentTarget.value)}>
+          {speeds.map((each) => (
+            <option value={each}>{each} ×</option>
+          ))}
+        </select>
+      )}
+      <button type="button" onClick={() => saveFile('run.svg', 'image/svg+xml', pictureSvg(recording, atMs))}>
+        Save as SVG
+      </button>
     </div>
   );
+}
+
+function frameOf({ width, height }: Drawing): Shape['attributes'] {
+  return { width, height, viewBox: `0 0 ${width} ${height}`, ...textStyle };
+}
+
+function elementOf(part: Shape | string): ComponentChild {
+  return typeof part === 'string' ? part : h(part.tag, part.attributes, ...part.children.map(elementOf));
 }

@@ -46,11 +46,11 @@ test('a timeline draws a partition in each of its forms, and keys stay text', as
   using timeline = new Timeline(cluster);
   await splitBrain(cluster);
   expect(timeline.toMermaid()).toMatch(/Note over master_0,master_\d: partitioned[^]*: healed/);
-  expect(timeline.toSvg().match(/class="link cut"/g)).toHaveLength(2);
-  expect(timeline.toSvg(9_000)).not.toContain('class="link cut"');
-  const page = timeline.toHtml();
-  expect(page).toContain('put &lt;/script&gt;&lt;b&gt; at master-0');
-  expect(page).not.toMatch(/<b>|secret/);
+  expect(timeline.toSvg().match(/class="cut"/g)).toHaveLength(2);
+  expect(timeline.toSvg(9_000)).not.toContain('class="cut"');
+  expect(timeline.toSvg()).toContain('put &lt;/script&gt;&lt;b&gt; at master-0');
+  expect(timeline.toHtml()).toContain('put \\u003c/script>\\u003cb> at master-0');
+  expect(timeline.toSvg() + timeline.toHtml()).not.toMatch(/<b>|secret/);
 });
 
 test('lanes show who leads the roles and how many pods are ready, and a dead part is never alive', async () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { positionOf } from '../../../src/lab/reports/core/picture/lanes.ts';
+import { drawLanes } from '../../../src/lab/reports/core/picture/lanes.ts';
 import { RecordingBuilder } from '../../../src/lab/reports/core/picture/recording-builder.ts';
 
 test('a recording that forgets its beginning keeps the states and faults that still hold', () => {
@@ -14,8 +14,9 @@ test('a recording that forgets its beginning keeps the states and faults that st
   const recording = builder.recording(100);
   expect(recording.masters[0]?.states.map(({ role }) => role)).toEqual(['leader', 'down']);
   expect(recording.faults.map(({ text }) => text)).toEqual(['lasting']);
-  expect(positionOf(recording, 10)).toBe(positionOf(recording, 50));
-  expect(positionOf(recording, 75)).toBe(positionOf({ ...recording, fromMs: 0 }, 50));
+  const { cursorAt } = drawLanes(recording, 800);
+  expect(cursorAt(10)).toEqual(cursorAt(50));
+  expect(cursorAt(75)).toEqual(drawLanes({ ...recording, fromMs: 0 }, 800).cursorAt(50));
 });
 
 test('the ends of a log do not end a pause, and outlast a change of the role', () => {

@@ -54,3 +54,10 @@ export function profileNote(profiles: readonly (string | undefined)[]): string {
   if (!names.includes('fast')) return named;
   return `${named} Real clusters are slower and return more errors; use the profile "kubernetes" to model them.`;
 }
+
+const escapes: Readonly<Record<string, string>> = { '&': 'amp', '<': 'lt', '>': 'gt', '"': 'quot', "'": '#39' };
+
+/** Escapes the text of an element or attribute, and leaves out the control characters that XML forbids. */
+export function escapeXml(text: string): string {
+  return text.replace(/(?![\t\n])\p{Cc}/gu, '').replace(/[&<>"']/g, (character) => `&${escapes[character]};`);
+}

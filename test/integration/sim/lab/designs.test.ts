@@ -167,7 +167,8 @@ test('the page has a picture of the first run of each design, with the masters b
     { regions: { roundTripMs }, clients: { eu: 1 }, seeds: 2, seconds: 2, faults },
   );
   const pictures = report.toHtml().split('<details>').slice(1);
-  const mastersIn = (picture: string) => picture.match(/master-\d in \w+/g);
+  const mastersIn = (picture: string) =>
+    [...picture.matchAll(/<title>(master-\d), [^<]* (in \w+)/g)].map((match) => `${match[1]} ${match[2]}`);
   expect(pictures.map(mastersIn)).toEqual([
     ['master-0 in eu', 'master-2 in eu', 'master-1 in us'],
     ['master-0 in eu', 'master-1 in us', 'master-2 in asia'],

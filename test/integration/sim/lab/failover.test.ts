@@ -24,9 +24,11 @@ test('phases follow each other, no request to a Service is lost, and equal seeds
   }
   expect(again.toCsv()).toBe(report.toCsv());
   const pictures = report.toHtml().split('<h3>').slice(1);
-  expect(
-    pictures.map((picture) => /<rect class="(down|paused|area)" x="[\d.]+" y="\d+" width="\d{3}/.exec(picture)?.[1]),
-  ).toEqual(['down', 'paused', 'area']);
+  expect(pictures.map((picture) => /<rect class="(down|paused|fault)"[^>]* width="\d{3}/.exec(picture)?.[1])).toEqual([
+    'down',
+    'paused',
+    'fault',
+  ]);
   for (const picture of pictures)
     expect(picture).toMatch(/leader, term \d.*<title>the scheduler has bound a pod after /s);
 });

@@ -1,6 +1,6 @@
 /** The report about an operator as JUnit XML, which CI services show. Each fault is a test case. */
 
-import { escapeHtml } from '../../../reports/core/html.ts';
+import { escapeXml } from '../../../reports/core/format.ts';
 import { excuses } from './omissions.ts';
 import { isUndecided, isUnsteady, type OperatorResult } from './operator-report.ts';
 
@@ -49,16 +49,11 @@ function testCase(result: OperatorResult): TestCase {
 }
 
 function caseText({ name, durationMs, problem, lines, isResumed }: TestCase): string {
-  const head = `<testcase classname="operator" name="${xmlText(name)}" time="${(durationMs / 1_000).toFixed(1)}"`;
-  const message = xmlText(lines[0]?.split('\n')[0] ?? '');
+  const head = `<testcase classname="operator" name="${escapeXml(name)}" time="${(durationMs / 1_000).toFixed(1)}"`;
+  const message = escapeXml(lines[0]?.split('\n')[0] ?? '');
   const body = [
-    problem === null ? '' : `<${problem} message="${message}">${xmlText(lines.join('\n'))}</${problem}>`,
+    problem === null ? '' : `<${problem} message="${message}">${escapeXml(lines.join('\n'))}</${problem}>`,
     isResumed ? '<system-out>taken over from an earlier search, without a run</system-out>' : '',
   ].join('');
   return body === '' ? `${head}/>` : `${head}>${body}</testcase>`;
-}
-
-/** XML cannot contain control characters, not even as references. */
-function xmlText(text: string): string {
-  return escapeHtml(text.replace(/(?![\t\n])\p{Cc}/gu, ''));
 }

@@ -35,7 +35,7 @@ export class LaneBuilder {
   noteRole(role: string, atMs: number, holder: string | null, outage: Outage | null): void {
     if (holder === null || outage === 'absent') return this.#note('role', role, { atMs, look: 'down', text: 'nobody' });
     const text = outage === null ? holder : `${holder}, ${outage}`;
-    this.#note('role', role, { atMs, look: outage ?? 'leader', text, short: outage ?? holder.replace('master-', '') });
+    this.#note('role', role, { atMs, look: outage ?? 'leader', text, short: outage ?? holder.replace('master-', 'm') });
   }
 
   /** Takes a Deployment, a StatefulSet or a DaemonSet. The numbers are those that kubectl shows. */
@@ -47,7 +47,7 @@ export class LaneBuilder {
     this.#note(
       'workload',
       name,
-      { atMs, look, text: `${ready} of ${wanted} ready`, short: String(ready) },
+      { atMs, look, text: `${ready} of ${wanted} ready`, short: `${ready}/${wanted}` },
       `${kind} ${name}`,
     );
   }

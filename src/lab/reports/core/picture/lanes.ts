@@ -1,124 +1,171 @@
 /** Draws a run over time: lanes for the masters with their roles and terms, for what they run, and for the clients. */
 
-import { durationText, shortened } from '../format.ts';
-import { escapeHtml } from '../html.ts';
+import { durationText } from '../format.ts';
 import { rounded } from '../statistics.ts';
+import { attributesOf, faultLine, inkOn, legendOf, softText } from './looks.ts';
 import type { ClientOperation, FaultArea, LaneState, MasterState, Recording } from './recording.ts';
+import { type Drawing, moved, type Shape, shape, tooltip } from './shapes.ts';
+import { fitted, textWidth } from './text-width.ts';
 
-export const lanesWidth = 820;
-const labelWidth = 130;
-const labelLengthMax = 20;
-const laneHeight = 30;
-const top = 26;
-const axisHeight = 48;
-/** The width of a character of the labels. */
-const characterWidth = 6.8;
+/** In a narrower drawing, each name is above its lane. */
+const sideNamesMinWidth = 520;
+const barHeight = 20;
+const faultRowHeight = 20;
+const faultRowsMax = 3;
+const axisHeight = 28;
 
-const roles = ['leader', 'follower', 'candidate', 'paused', 'down'];
-const results = ['done', 'failed', 'unclear'];
-
-export function lanesHeight({ masters, lanes = [], clients }: Recording): number {
-  return top + (masters.length + lanes.length + clients.length) * laneHeight + axisHeight;
+export interface LanesDrawing extends Drawing {
+  /** Returns the line that marks a moment. */
+  readonly cursorAt: (atMs: number) => Shape;
 }
 
-/** Returns the horizontal position of a time. */
-export function positionOf({ fromMs = 0, lastedMs }: Recording, atMs: number): number {
-  const share = Math.min(Math.max(0, (atMs - fromMs) / (lastedMs - fromMs)), 1);
-  return rounded(labelWidth + (lanesWidth - labelWidth - 16) * share);
+/** Where the lanes are. */
+interface Frame {
+  readonly left: number;
+  readonly right: number;
+  readonly laneHeight: number;
+  readonly x: (atMs: number) => number;
 }
 
-/** Returns the elements of the lanes, with a line of the class `cursor` at a moment. */
-export function lanesMarks(recording: Recording, atMs: number): string {
-  const { masters, lanes = [], clients } = recording;
+export function drawLanes(recording: Recording, width: number): LanesDrawing {
+  const { masters, lanes = [], clients, faults, lastedMs } = recording;
   const names = [...masters, ...lanes, ...clients].map(({ name }) => name);
-  const x = (ms: number): number => positionOf(recording, ms);
+  const frame = frameOf(recording, names, width);
+  const { x, laneHeight } = frame;
+  const faultNames = faultLabels(faults, frame);
+  const top = faultNames.height;
+  const height = names.length * laneHeight;
   const stateLanes = [...masters.map(({ states }) => roleStates(states)), ...lanes.map(({ states }) => states)];
-  const bottom = top + names.length * laneHeight;
-  return [
-    ...recording.faults.map((fault, index) => faultMarks(fault, recording.faults[index + 1], names, x)),
-    ...names.map((name, lane) => `<text x="0" y="${middleOf(lane) + 4}">${labelOf(name)}</text>`),
-    ...stateLanes.map((states, lane) => stateMarks(states, recording.lastedMs, middleOf(lane), x)),
-    ...clients.map(({ operations }, lane) => operationMarks(operations, middleOf(stateLanes.length + lane), x)),
-    axisMarks(recording, bottom, x),
-    ...[...roles, ...(clients.length === 0 ? [] : results)].map((name, index) => {
-      const left = labelWidth + index * 84;
-      return `<rect class="${name}" x="${left}" y="${bottom + 30}" width="10" height="10"/><text class="soft" x="${left + 14}" y="${bottom + 39}">${name === 'unclear' ? 'indeterminate' : name}</text>`;
-    }),
-    `<line class="cursor" x1="${x(atMs)}" x2="${x(atMs)}" y1="${top - 4}" y2="${bottom}"/>`,
-  ].join('\n');
+  const bars = [
+    ...stateLanes.map((states) => stateBars(states, lastedMs, frame)),
+    ...clients.map(({ operations }) => operationBars(operations, frame)),
+  ];
+  const areas = faults.flatMap((fault) => faultAreas(fault, names, frame));
+  const legend = lanesLegend([...areas, ...bars.flat()], width - frame.left);
+  const rows = names.map((name, lane) =>
+    moved(0, (lane + 1) * laneHeight - barHeight - 4, [nameLabel(name, frame), ...(bars[lane] ?? [])]),
+  );
+  const ink = { class: 'cursor', stroke: 'currentColor', 'stroke-width': 1.5 };
+  return {
+    width,
+    height: top + height + axisHeight + legend.height,
+    shapes: [
+      ...faultNames.shapes,
+      moved(0, top, [...areas, ...rows]),
+      moved(0, top + height, axisLabels(recording, frame)),
+      moved(frame.left, top + height + axisHeight, legend.shapes),
+    ],
+    cursorAt: (atMs) => shape('line', { x1: x(atMs), x2: x(atMs), y1: top, y2: top + height + 4, ...ink }),
+  };
 }
 
-type Scale = (ms: number) => number;
-
-function middleOf(lane: number): number {
-  return top + (lane + 0.5) * laneHeight;
+function frameOf({ fromMs = 0, lastedMs }: Recording, names: readonly string[], width: number): Frame {
+  const hasSideNames = width >= sideNamesMinWidth;
+  const left = hasSideNames ? Math.ceil(Math.min(Math.max(0, ...names.map(textWidth)), width / 4)) + 12 : 1;
+  const right = width - 1;
+  const x = (atMs: number): number =>
+    rounded(left + (right - left) * Math.min(Math.max(0, (atMs - fromMs) / (lastedMs - fromMs)), 1));
+  return { left, right, laneHeight: barHeight + (hasSideNames ? 8 : 22), x };
 }
 
-/** A fault has its name above the lanes if the next one leaves room for it. */
-function faultMarks(fault: FaultArea, next: FaultArea | undefined, names: readonly string[], x: Scale): string {
+function nameLabel(name: string, { left, right }: Frame): Shape {
+  const isAbove = left === 1;
+  const text = fitted(name, isAbove ? right : left - 12);
+  return shape('text', { x: 0, y: isAbove ? -4 : 14 }, text, ...(text === name ? [] : [tooltip(name)]));
+}
+
+/** Names the faults above the lanes, each in the first row that has room. Without room, a fault has only its area. */
+function faultLabels(faults: readonly FaultArea[], { left, right, x }: Frame): Omit<Drawing, 'width'> {
+  const rowEnds = [-Infinity];
+  const shapes = faults.flatMap(({ atMs, untilMs, text }) => {
+    const label = fitted(text, right - left);
+    const start = rounded(Math.min(x(atMs), right - textWidth(label)));
+    const free = rowEnds.findIndex((end) => end <= start);
+    const row = free === -1 ? rowEnds.length : free;
+    if (row === faultRowsMax) return [];
+    rowEnds[row] = Math.max(start + textWidth(label) + 8, x(untilMs) + 2);
+    const span = shape('line', { x1: x(atMs), x2: Math.max(x(untilMs), x(atMs) + 2), y1: 18, y2: 18, ...faultLine });
+    return moved(0, row * faultRowHeight, [shape('text', { x: start, y: 13 }, label, tooltip(text)), span]);
+  });
+  return { height: rowEnds.length * faultRowHeight, shapes };
+}
+
+function faultAreas(fault: FaultArea, names: readonly string[], { x, laneHeight }: Frame): readonly Shape[] {
   const own = names.flatMap((name, lane) => (fault.members.includes(name) ? [lane] : []));
-  const left = x(fault.atMs);
-  const text = escapeHtml(fault.text);
-  const width = Math.max(1.5, x(fault.untilMs) - left).toFixed(1);
-  const area = (lane: number, lanes: number): string =>
-    `<rect class="area" x="${left}" y="${top + lane * laneHeight}" width="${width}" height="${lanes * laneHeight}"><title>${text}</title></rect>`;
-  const areas = own.length === 0 ? [area(0, names.length)] : own.map((lane) => area(lane, 1));
-  const room = Math.floor(((next === undefined ? lanesWidth : x(next.atMs)) - left) / characterWidth) - 1;
-  const label = fault.text.length <= room ? text : `${escapeHtml(fault.text.slice(0, room - 1))}…`;
-  return `${areas.join('')}${room < 5 ? '' : `<text class="soft" x="${left}" y="${top - 9}">${label}</text>`}`;
+  const across = { x: x(fault.atMs), width: rounded(Math.max(1.5, x(fault.untilMs) - x(fault.atMs))) };
+  const area = (lane: number, lanes: number): Shape => {
+    const down = { y: lane * laneHeight, height: lanes * laneHeight };
+    return shape('rect', { ...attributesOf('fault'), ...across, ...down }, tooltip(fault.text));
+  };
+  return own.length === 0 ? [area(0, names.length)] : own.map((lane) => area(lane, 1));
 }
 
-function labelOf(name: string): string {
-  if (name.length <= labelLengthMax) return escapeHtml(name);
-  return `${escapeHtml(shortened(name, labelLengthMax - 2))}<title>${escapeHtml(name)}</title>`;
-}
+/** A state with the labels of its bar, from the longest to the shortest. */
+type LabelledState = LaneState & { readonly medium?: string };
 
-function roleStates(states: readonly MasterState[]): readonly LaneState[] {
+function roleStates(states: readonly MasterState[]): readonly LabelledState[] {
   const changes = states.filter(
     ({ role, term }, index) => role !== states[index - 1]?.role || term !== states[index - 1]?.term,
   );
   return changes.map(({ atMs, role: look, term }) => {
     if (look === 'running') return { atMs, look, text: 'running, without a store', short: look };
     if (look === 'down' || term === 0) return { atMs, look, text: look };
-    return { atMs, look, text: `${look}, term ${term}`, short: String(term) };
+    return { atMs, look, text: `${look}, term ${term}`, medium: `term ${term}`, short: `t${term}` };
   });
 }
 
-function stateMarks(states: readonly LaneState[], lastedMs: number, y: number, x: Scale): string {
-  const bars = states.map(({ atMs, look, text, short = text }, index) => {
-    if (look === 'absent') return '';
-    const left = x(atMs);
-    const width = Math.max(1, x(states[index + 1]?.atMs ?? lastedMs) - left - 1);
-    const label = [text, short].find(({ length }) => length * characterWidth + 8 < width);
-    const bar = `<rect class="${look}" x="${left}" y="${y - 10}" width="${width.toFixed(1)}" height="20"><title>${escapeHtml(text)}</title></rect>`;
-    if (label === undefined) return bar;
-    return `${bar}<text class="on-${look}" x="${left + 5}" y="${y + 4}">${escapeHtml(label)}</text>`;
+function stateBars(states: readonly LabelledState[], lastedMs: number, { x, right }: Frame): readonly Shape[] {
+  return states.flatMap(({ atMs, look, text, medium = text, short = text }, index) => {
+    if (look === 'absent') return [];
+    const left = Math.min(x(atMs), right - 1);
+    const width = rounded(Math.max(1, x(states[index + 1]?.atMs ?? lastedMs) - left - 1));
+    const bar = shape('rect', { ...attributesOf(look), x: left, width, height: barHeight, rx: 2 }, tooltip(text));
+    const label = [text, medium, short].find((each) => textWidth(each) + 7 < width);
+    const place = { x: rounded(left + 4), y: 14, fill: inkOn(look), 'pointer-events': 'none' };
+    return label === undefined ? [bar] : [bar, shape('text', place, label)];
   });
-  return bars.join('');
 }
 
 /** Operations with the same result that begin at the same pixel get one mark. Failures are above the line. */
-function operationMarks(operations: readonly ClientOperation[], y: number, x: Scale): string {
+function operationBars(operations: readonly ClientOperation[], { x, left, right }: Frame): readonly Shape[] {
   const marks = new Map<string, ClientOperation>();
   for (const operation of operations) {
     const key = `${operation.result} ${Math.round(x(operation.atMs))}`;
     if (operation.untilMs > (marks.get(key)?.untilMs ?? -Infinity)) marks.set(key, operation);
   }
+  const height = barHeight / 2;
   const bars = [...marks.values()].map(({ atMs, untilMs, text, result }) => {
-    const width = Math.max(2, x(untilMs) - x(atMs) - 1).toFixed(1);
-    return `<rect class="${result}" x="${x(atMs)}" y="${result === 'done' ? y : y - 10}" width="${width}" height="10"><title>${escapeHtml(text)}</title></rect>`;
+    const across = { x: Math.min(x(atMs), right - 2), width: rounded(Math.max(2, x(untilMs) - x(atMs) - 1)) };
+    const down = { y: result === 'done' ? height : 0, height };
+    return shape('rect', { ...attributesOf(result), ...across, ...down }, tooltip(text));
   });
-  return `<line class="grid" x1="${x(0)}" x2="${x(Infinity)}" y1="${y}" y2="${y}"/>${bars.join('')}`;
+  const middle = { x1: left, x2: right, y1: height, y2: height, stroke: 'currentColor', 'stroke-opacity': 0.2 };
+  return [shape('line', middle), ...bars];
 }
 
-function axisMarks({ fromMs = 0, lastedMs }: Recording, y: number, x: Scale): string {
-  const decade = 10 ** Math.floor(Math.log10((lastedMs - fromMs) / 5));
-  const stepMs = ([1, 2, 5].find((factor) => (lastedMs - fromMs) / (factor * decade) <= 9) ?? 10) * decade;
+/** Explains the looks and the abbreviations that occur among the shapes. */
+function lanesLegend(shapes: readonly Shape[], width: number): Drawing {
+  const labels = shapes.flatMap(({ children }) => children.filter((child) => typeof child === 'string'));
+  const notes = Object.entries({ t: 'term ', m: 'master-' }).flatMap(([letter, meaning]) => {
+    const example = labels.find((label) => label.startsWith(letter) && /^.\d+$/.test(label));
+    return example === undefined ? [] : `${example} = ${meaning}${example.slice(1)}`;
+  });
+  return legendOf(new Set(shapes.map(({ attributes }) => String(attributes['class']))), notes, width);
+}
+
+function axisLabels({ fromMs = 0, lastedMs }: Recording, { x, left, right }: Frame): readonly Shape[] {
+  const leastStepMs = (lastedMs - fromMs) / Math.max(2, (right - left) / 80);
+  const decade = 10 ** Math.floor(Math.log10(leastStepMs));
+  const stepMs = ([1, 2, 5].find((factor) => factor * decade >= leastStepMs) ?? 10) * decade;
   const first = Math.ceil(fromMs / stepMs);
-  const last = Math.floor(lastedMs / stepMs);
-  const ticks = Array.from({ length: last - first + 1 }, (_, index) => (first + index) * stepMs);
-  const label = (ms: number): string => (ms === 0 ? '0' : durationText(ms));
-  return ticks
-    .map((ms) => `<text class="soft" x="${x(ms)}" y="${y + 16}" text-anchor="middle">${label(ms)}</text>`)
-    .join('');
+  const ticks = Array.from({ length: Math.floor(lastedMs / stepMs) - first + 1 }, (_, at) => (first + at) * stepMs);
+  return ticks.flatMap((ms) => {
+    const label = lastedMs < 1_000 ? durationText(ms) : `${Number((ms / 1_000).toFixed(3))} s`;
+    const half = textWidth(label) / 2;
+    const middle = rounded(Math.min(Math.max(x(ms), half), right - half));
+    return [
+      shape('line', { x1: x(ms), x2: x(ms), y1: 0, y2: 4, stroke: 'currentColor', 'stroke-opacity': 0.5 }),
+      shape('text', { x: middle, y: 17, 'text-anchor': 'middle', ...softText }, label),
+    ];
+  });
 }
