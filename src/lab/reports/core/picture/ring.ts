@@ -11,7 +11,7 @@ import { type Drawing, moved, type Shape, shape, tooltip } from './shapes.ts';
 import { fitted } from './text-width.ts';
 
 /** The width for up to seven masters. More of them need a wider drawing. */
-export const ringWidth = 350;
+const ringWidth = 350;
 const boxWidth = 78;
 const lineHeight = 14;
 const siteMargin = 6;
