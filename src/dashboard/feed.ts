@@ -6,6 +6,7 @@
 import {
   audit,
   defer,
+  filter,
   finalize,
   ignoreElements,
   map,
@@ -24,11 +25,14 @@ import { viewCluster } from '../cluster/inspection.ts';
 import type { RunningCluster } from '../cluster/lifecycle/running-cluster.ts';
 import { eventFeed } from '../cluster/reports/event-feed.ts';
 import { leadershipOf } from '../cluster/reports/leadership.ts';
+import { kubeletPath } from '../cluster/topology/names.ts';
 import { builtInRegistry } from '../kubernetes/kinds/registry.ts';
 import type { Recording } from '../lab/reports/core/picture/recording.ts';
-import { Board, type BoardTexts } from './core/board.ts';
-import { happeningsKept, ratePairsMax, recordingKeptMs } from './core/limits.ts';
-import type { MessageRate, TimelineRow } from './core/messages.ts';
+import { Board } from './core/board.ts';
+import { type BoardTexts, boardEncoder } from './core/board-texts.ts';
+import { Happenings } from './core/happenings.ts';
+import { ratePairsMax, recordingKeptMs } from './core/limits.ts';
+import type { MessageRate, NodeOutage, TimelineRow } from './core/messages.ts';
 import { MessageRates } from './core/rates.ts';
 import { RunRecorder } from './run-recorder.ts';
 
@@ -45,8 +49,7 @@ export class DashboardFeed {
   readonly #subscription: Subscription;
   readonly #happened$ = new Subject<void>();
   readonly #recorder: RunRecorder;
-  #timeline: TimelineRow[] = [];
-  #lastId = 0;
+  readonly #happenings = new Happenings();
   /** All subscribers share one source. Nothing is read while no page is open. */
   readonly board$: Observable<BoardTexts>;
   /** Only for pages that show rates, because observing messages is expensive. */
@@ -58,12 +61,9 @@ export class DashboardFeed {
     this.#recorder = new RunRecorder(viewCluster(cluster), { clients: false });
     const { events$, logs$ } = cluster.reports;
     const happenings$ = eventFeed({ events$, logs$, leadership$: leadershipOf(cluster.parts) });
-    this.#subscription = happenings$.subscribe(({ type, about, text }) => {
-      if (type === 'message') return;
-      this.#lastId += 1;
+    this.#subscription = happenings$.subscribe((entry) => {
       this.#recorder.keepLast(recordingKeptMs);
-      this.#timeline.push({ id: this.#lastId, wallMs: cluster.parts.fabric.wallMs(), type, about, text });
-      if (this.#timeline.length > 2 * happeningsKept) this.#timeline = this.#timeline.slice(-happeningsKept);
+      this.#happenings.add(entry, cluster.parts.fabric.wallMs());
       this.#happened$.next();
     });
     const latest = { connector: () => new ReplaySubject<BoardTexts>(1) };
@@ -78,7 +78,7 @@ export class DashboardFeed {
 
   /** Returns the entries after the one with this `id`, as far as they are kept. */
   happeningsAfter(id: number): readonly TimelineRow[] {
-    return this.#timeline.slice(-happeningsKept).filter((row) => row.id > id);
+    return this.#happenings.after(id);
   }
 
   /** Returns the roles, logs and faults of the last minutes. Logs are only known for the time that a page was open. */
@@ -98,12 +98,23 @@ export class DashboardFeed {
       const board = new Board(this.#cluster.parts.options.name);
       const nodes$ = this.#objects('nodes').pipe(tap((event) => board.takeNode(event)));
       const pods$ = this.#objects('pods').pipe(tap((event) => board.takePod(event)));
-      const masters$ = this.#statuses().pipe(tap((status) => board.takeStatus(status)));
+      const masters$ = this.#statuses().pipe(
+        tap((status) => board.takeStatus(status, this.#cluster.parts.fabric.wallMs(), this.#nodeOutages())),
+      );
       return merge(nodes$, pods$, masters$).pipe(
         audit(() => this.#after(changeMs)),
-        map(() => board.texts()),
+        map(() => board.view()),
+        filter((view) => view !== null),
+        map(boardEncoder()),
       );
     });
+  }
+
+  /** Sends no message, so it is fast for thousands of nodes. */
+  #nodeOutages(): ReadonlyMap<string, NodeOutage> {
+    const { nodes, faults, parts } = this.#cluster;
+    const stopped = nodes.names().filter((name) => parts.launcher.holds(kubeletPath(name)) && !faults.isRunning(name));
+    return new Map(stopped.map((name) => [name, faults.downParts(name).length > 0 ? 'down' : 'paused']));
   }
 
   /** Emits the status of the masters, with the rollouts. */
@@ -140,6 +151,7 @@ export class DashboardFeed {
       first: () => this.#cluster.apiServers()[0],
       info,
       selection: {},
+      recheck$: this.#after(lookMs).pipe(repeat()),
     });
   }
 

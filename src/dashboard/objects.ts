@@ -6,12 +6,7 @@ import { buildRequest } from '../cluster/api/build-request.ts';
 import { KnownKinds } from '../cluster/api/known-kinds.ts';
 import { explain } from '../cluster/api/why.ts';
 import type { RunningCluster } from '../cluster/lifecycle/running-cluster.ts';
-import { spentText } from '../control-plane/why/spent-time.ts';
-import { textOfProgram } from '../kubernetes/api/json/json-for-programs.ts';
-import { readJson } from '../kubernetes/api/json/json-text.ts';
-import type { KubernetesObject, ObjectMetadata } from '../kubernetes/api/kubernetes-object.ts';
-import { redactSecret } from '../kubernetes/api/redaction.ts';
-import { writeYaml } from '../kubernetes/api/yaml/write-yaml.ts';
+import type { Table } from '../kubernetes/api/table.ts';
 import { type DiscoveryDocument, discoveredKinds, discoveryRequest } from '../kubernetes/client/discovered-kinds.ts';
 import { mustFindResource } from '../kubernetes/client/find-kind.ts';
 import type { CustomResourceDefinition } from '../kubernetes/kinds/customresourcedefinition/types.ts';
@@ -20,15 +15,7 @@ import type { ApiServerProtocol } from '../kubernetes/protocol/apiserver.ts';
 import { actorAt } from '../runtime/actor/protocol.ts';
 import { logBytesMax, logLinesMax, tableRowsMax } from './core/limits.ts';
 import type { KindView, LogView, TableView, WhyView } from './core/messages.ts';
-
-interface Table extends KubernetesObject {
-  readonly columnDefinitions: readonly { readonly name: string; readonly priority: number }[];
-  readonly rows: readonly {
-    readonly cells: readonly unknown[];
-    readonly object: { readonly metadata: { readonly name: string; readonly namespace?: string } };
-  }[];
-  readonly metadata: ObjectMetadata & { readonly continue?: string };
-}
+import { kindViews, tableView, whyView, yamlView } from './core/object-views.ts';
 
 export class DashboardObjects {
   readonly #cluster: RunningCluster;
@@ -45,12 +32,7 @@ export class DashboardObjects {
 
   /** Resolves with the kinds that can be listed, each in its preferred version. */
   async kinds(): Promise<readonly KindView[]> {
-    const registry = discoveredKinds(await this.#discover());
-    return registry.resources
-      .filter((info) => info.verbs.includes('list') && registry.preferredResource(info) === info)
-      .map(({ resource, version, group, kind, isNamespaced }) => {
-        return { resource: `${resource}.${version}.${group}`, kind, group, isNamespaced };
-      });
+    return kindViews(discoveredKinds(await this.#discover()));
   }
 
   /**
@@ -70,46 +52,17 @@ export class DashboardObjects {
     const info = await this.#kinds.find(mustFindResource, asked.get('resource') ?? '');
     const namespace = asked.get('namespace') ?? '';
     const request = buildRequest('list', info, { namespace }, { parameters, output: 'table' });
-    const { columnDefinitions, rows, metadata } = (await this.#cluster.api.request(request)) as Table;
-    const shown = columnDefinitions.flatMap(({ priority }, index) => (priority === 0 ? [index] : []));
-    return {
-      columns: shown.map((index) => columnDefinitions[index]?.name ?? ''),
-      rows: rows.map(({ cells, object }) => ({
-        name: object.metadata.name,
-        namespace: object.metadata.namespace ?? '',
-        cells: shown.map((index) => String(cells[index] ?? '')),
-      })),
-      isCut: (metadata.continue ?? '') !== '',
-    };
+    return tableView((await this.#cluster.api.request(request)) as unknown as Table);
   }
 
-  /** Resolves with an object as YAML, without `managedFields`, and without the values of a Secret. */
   async yaml(asked: URLSearchParams): Promise<string> {
-    const reference = `${asked.get('resource') ?? ''}/${asked.get('name') ?? ''}`;
-    const object = await this.#cluster.api.get(reference, { namespace: asked.get('namespace') ?? 'default' });
-    const metadata = Object.entries(object.metadata).filter(([field]) => field !== 'managedFields');
-    return writeYaml(readJson(textOfProgram(redactSecret({ ...object, metadata: Object.fromEntries(metadata) }))));
+    return yamlView(await this.#cluster.api.get(referenceOf(asked), namespaceOf(asked)));
   }
 
   /** Resolves with the chain of causes of an object. */
   async why(asked: URLSearchParams): Promise<WhyView> {
-    const reference = `${asked.get('resource') ?? ''}/${asked.get('name') ?? ''}`;
-    const namespace = asked.get('namespace') ?? 'default';
-    const { text, steps, spent } = await explain(this.#cluster.api, this.#cluster.parts.fabric, reference, {
-      namespace,
-    });
-    const lines = text.trimEnd().split('\n');
-    return {
-      headline: lines[0] ?? '',
-      steps: steps.map(({ afterMs, who, what, revision, because }) => ({
-        after: `${(afterMs / 1_000).toFixed(3)} s`,
-        who: who ?? 'unknown',
-        what,
-        revision: String(revision ?? ''),
-        because: because.join(', '),
-      })),
-      spent: spent === null ? '' : spentText(spent),
-    };
+    const { api, parts } = this.#cluster;
+    return whyView(await explain(api, parts.fabric, referenceOf(asked), namespaceOf(asked)));
   }
 
   /**
@@ -135,4 +88,12 @@ export class DashboardObjects {
   async #discover(): Promise<DiscoveryDocument> {
     return (await this.#cluster.api.request(discoveryRequest)) as DiscoveryDocument;
   }
+}
+
+function referenceOf(asked: URLSearchParams): string {
+  return `${asked.get('resource') ?? ''}/${asked.get('name') ?? ''}`;
+}
+
+function namespaceOf(asked: URLSearchParams): { readonly namespace: string } {
+  return { namespace: asked.get('namespace') || 'default' };
 }

@@ -12,6 +12,8 @@ import { describeKinds } from '../cluster/faults/core/typed-fault.ts';
 import type { RunningCluster } from '../cluster/lifecycle/running-cluster.ts';
 import { MembershipError } from '../cluster/membership/membership-error.ts';
 import { ClusterOptionsError } from '../cluster/options/options.ts';
+import { readActors } from '../cluster/reports/actors.ts';
+import type { ActorInfo } from '../cluster/reports/core/actor-tree.ts';
 import type { ClusterCertificates } from '../cluster/topology/identity.ts';
 import { listenHost } from '../cluster/topology/names.ts';
 import { StatusError } from '../kubernetes/api/status.ts';
@@ -19,7 +21,8 @@ import { collectBody, headersOf } from '../platform/io/http/incoming-request.ts'
 import { listenAt, OpenSockets } from '../platform/io/listening.ts';
 import { isSameText } from '../platform/io/same-text.ts';
 import { carryOut } from './actions.ts';
-import { type BoardTexts, changeBetween } from './core/board.ts';
+import { actorsView } from './core/actors-view.ts';
+import { type BoardTexts, changeBetween } from './core/board-texts.ts';
 import { type Guard, judge, pageHeaders } from './core/guard.ts';
 import { pageStreamsMax } from './core/limits.ts';
 import { type EventSource, streamEvents } from './event-stream.ts';
@@ -119,6 +122,8 @@ class Pages {
         return end(response, 200, json, JSON.stringify(this.#feed.recording()));
       case '/fault-kinds':
         return end(response, 200, json, JSON.stringify(describeKinds()));
+      case '/actors':
+        return end(response, 200, json, JSON.stringify(actorsView(await this.#actors(), asked.get('find') ?? '')));
       case '/kinds':
         return end(response, 200, json, JSON.stringify(await this.#objects.kinds()));
       case '/table':
@@ -136,6 +141,11 @@ class Pages {
         return end(response, 200, { 'content-type': type }, await readFile(file));
       }
     }
+  }
+
+  #actors(): Promise<readonly ActorInfo[]> {
+    const { parts, faults, deadLetters } = this.#cluster;
+    return readActors({ ...parts, faults, deadLetters });
   }
 
   #control(request: Http2ServerRequest, response: Http2ServerResponse): Promise<void> {

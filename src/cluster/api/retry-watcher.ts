@@ -52,6 +52,8 @@ export interface RetryWatcher {
   readonly first: () => ApiServerRef | undefined;
   readonly info: ResourceInfo;
   readonly selection: Omit<WatchSelection, 'resource'>;
+  /** At each item, the watch leaves a server that no longer runs. Otherwise it waits long for one that is paused. */
+  readonly recheck$?: Observable<unknown>;
 }
 
 const reopenDelayMs = 20;
@@ -143,7 +145,7 @@ class Watching {
   }
 
   #open(): void {
-    const { bridge, running } = this.#watch;
+    const { bridge, running, recheck$ } = this.#watch;
     // The cluster has stopped. A timer would keep the program running.
     if (bridge.isClosed) return;
     const server = this.#servers.among(running());
@@ -167,6 +169,7 @@ class Watching {
       error: () => this.#openSoon(),
       complete: () => this.#openSoon(),
     });
+    this.#stream.add(recheck$?.subscribe(() => running().includes(server) || this.#openSoon()));
   }
 
   #take(reader: WatchReader, item: ApiStreamItem): void {

@@ -1,24 +1,29 @@
 /**
- * The state of a cluster for the pages of a dashboard, as strings by key; see BoardChange. Each page gets the
- * difference between its texts and the current ones. So nothing waits for a slow page, which skips intermediate states.
- * Pods are only counted for each node.
+ * Keeps the masters, nodes and pods that a dashboard shows, from the status of a cluster and the changes of its objects.
+ * All pods are counted, but only the first pods of the first nodes are named.
  */
 
-import { troubleOf } from '../../cli/core/reports.ts';
-import type { ClusterStatus, MemberStatus } from '../../cluster/reports/core/cluster-status.ts';
+import type { ClusterStatus } from '../../cluster/reports/core/cluster-status.ts';
 import type { KubeObject } from '../../kubernetes/api/object-meta.ts';
-import type { ClusterView, MasterView, NodeView, Tally } from './messages.ts';
-
-export type BoardTexts = ReadonlyMap<string, string>;
+import { nodesShownMax, podMarksMax } from './limits.ts';
+import { isImpaired, masterView, staleness, whyObjectsAreStale } from './master-views.ts';
+import { byName, orderNodes } from './member-order.ts';
+import type {
+  BoardView,
+  ClusterView,
+  MasterView,
+  NodeOutage,
+  NodeView,
+  PodMark,
+  PodsView,
+  Staleness,
+  Tally,
+} from './messages.ts';
 
 export interface ObjectEvent {
+  /** `ADDED`, `MODIFIED`, `DELETED`, or `BOOKMARK` when all present objects have been reported. */
   readonly type: string;
   readonly object: KubeObject;
-}
-
-interface PodPlace {
-  readonly node: string;
-  readonly isReady: boolean;
 }
 
 interface Condition {
@@ -28,20 +33,26 @@ interface Condition {
 }
 
 interface WithStatus {
+  readonly metadata: { readonly deletionTimestamp?: unknown };
   readonly spec?: { readonly nodeName?: string };
   readonly status?: { readonly phase?: string; readonly conditions?: readonly Condition[] };
 }
 
-const noPods: Tally = { count: 0, ready: 0 };
+/** The place of the pods that have no node. */
+const nowhere = '';
 
 export class Board {
   readonly #name: string;
-  readonly #texts = new Map<string, string>();
   /** The reason why each node is not Ready. Empty if the node is Ready. */
   readonly #nodes = new Map<string, string>();
-  readonly #pods = new Map<string, PodPlace>();
-  readonly #podsByNode = new Map<string, Tally>();
-  #status: ClusterStatus | null = null;
+  readonly #nodeOfPod = new Map<string, string>();
+  readonly #podsByNode = new Map<string, Map<string, PodMark>>();
+  /** The views of the nodes that have not changed since, with whether they name their pods. */
+  readonly #views = new Map<string, { readonly view: NodeView; readonly hasMarks: boolean }>();
+  #outages: ReadonlyMap<string, { readonly outage: NodeOutage; readonly stale: Staleness | null }> = new Map();
+  #masters: readonly MasterView[] = [];
+  #latest: { readonly status: ClusterStatus; readonly nowMs: number } | null = null;
+  #stale: Staleness | null = null;
   /** Whether the watch has reported something since it began. If there are no objects, this is a bookmark. */
   #knowsNodes = false;
   #knowsPods = false;
@@ -51,27 +62,30 @@ export class Board {
     this.#name = name;
   }
 
-  /** Takes a status, which may contain only masters. */
-  takeStatus(status: ClusterStatus): void {
-    this.#status = status;
-    const names = new Set(status.masters.map(({ name }) => `master/${name}`));
-    for (const key of this.#texts.keys()) if (key.startsWith('master/') && !names.has(key)) this.#texts.delete(key);
-    for (const master of status.masters) {
-      this.#texts.set(`master/${master.name}`, JSON.stringify(masterView(master, status.leaders)));
-    }
+  /** Takes a status, of which only the masters are used, and the nodes that do not run at that time. */
+  takeStatus(status: ClusterStatus, nowMs: number, outages: ReadonlyMap<string, NodeOutage>): void {
+    const formerMs = this.#latest?.nowMs ?? null;
+    const formers = new Map(this.#masters.map((master) => [master.name, master]));
+    this.#latest = { status, nowMs };
+    this.#masters = status.masters.map((each) => masterView(each, status, formers.get(each.name), formerMs));
+    this.#stale = staleness(whyObjectsAreStale(status), this.#stale, formerMs);
+    const before = this.#outages;
+    for (const name of [...before.keys(), ...outages.keys()])
+      if (before.get(name)?.outage !== outages.get(name)) this.#views.delete(name);
+    this.#outages = new Map(
+      Array.from(outages, ([name, outage]) => {
+        return [name, { outage, stale: staleness(`it is ${outage}`, before.get(name)?.stale ?? null, formerMs) }];
+      }),
+    );
   }
 
   takeNode({ type, object }: ObjectEvent): void {
     const { name = '' } = object.metadata;
     this.#knowsNodes = true;
     if (type === 'BOOKMARK') return;
-    if (type === 'DELETED') {
-      this.#nodes.delete(name);
-      this.#texts.delete(`node/${name}`);
-      return;
-    }
-    this.#nodes.set(name, troubleOfNode(object as WithStatus));
-    this.#writeNode(name);
+    this.#views.delete(name);
+    if (type === 'DELETED') this.#nodes.delete(name);
+    else this.#nodes.set(name, troubleOfNode(object as WithStatus));
   }
 
   takePod({ type, object }: ObjectEvent): void {
@@ -79,41 +93,57 @@ export class Board {
     this.#knowsPods = true;
     if (type === 'BOOKMARK') return;
     const key = `${namespace}/${name}`;
-    const { spec, status } = object as WithStatus;
-    const hasEnded = status?.phase === 'Succeeded' || status?.phase === 'Failed';
-    const before = this.#pods.get(key);
-    if (type === 'DELETED' || hasEnded) this.#pods.delete(key);
-    else this.#pods.set(key, { node: spec?.nodeName ?? '', isReady: isReady(status?.conditions) });
-    const after = this.#pods.get(key);
-    if (before?.node === after?.node && before?.isReady === after?.isReady) return;
-    if (before !== undefined) this.#count(before, -1);
-    if (after !== undefined) this.#count(after, 1);
+    const pod = object as WithStatus;
+    this.#removePod(key);
+    if (type === 'DELETED' || pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed') return;
+    const node = pod.spec?.nodeName ?? nowhere;
+    const pods = this.#podsByNode.get(node) ?? new Map<string, PodMark>();
+    this.#podsByNode.set(node, pods.set(key, { namespace, name, state: stateOfPod(pod) }));
+    this.#nodeOfPod.set(key, node);
+    this.#views.delete(node);
   }
 
-  /** Returns a copy of the current texts. */
-  texts(): BoardTexts {
-    const texts = new Map(this.#texts);
-    if (this.#status !== null) texts.set('cluster', JSON.stringify(this.#clusterView(this.#status)));
-    return texts;
+  /** Returns null before the first status. The view of a node is the same object until the node changes. */
+  view(): BoardView | null {
+    if (this.#latest === null) return null;
+    const { status, nowMs } = this.#latest;
+    const states = Array.from(this.#nodes, ([name, trouble]) => {
+      return { name, trouble, ready: trouble === '', outage: this.#outages.get(name)?.outage ?? null };
+    });
+    const nodes = orderNodes(states).map((state, index) => this.#nodeView(state, index < nodesShownMax));
+    return { nowMs, cluster: this.#clusterView(status, nodes), masters: this.#masters.toSorted(byName), nodes };
   }
 
-  #count({ node, isReady }: PodPlace, by: 1 | -1): void {
-    const { count, ready } = this.#podsByNode.get(node) ?? noPods;
-    this.#podsByNode.set(node, { count: count + by, ready: ready + (isReady ? by : 0) });
-    if (this.#nodes.has(node)) this.#writeNode(node);
+  #removePod(key: string): void {
+    const node = this.#nodeOfPod.get(key);
+    if (node === undefined) return;
+    this.#nodeOfPod.delete(key);
+    this.#views.delete(node);
+    const pods = this.#podsByNode.get(node);
+    pods?.delete(key);
+    if (pods?.size === 0) this.#podsByNode.delete(node);
   }
 
-  #writeNode(name: string): void {
-    const trouble = this.#nodes.get(name) ?? '';
-    const view: NodeView = { ready: trouble === '', trouble, pods: this.#podsByNode.get(name) ?? noPods };
-    this.#texts.set(`node/${name}`, JSON.stringify(view));
+  #nodeView(state: Omit<NodeView, 'pods' | 'stale'>, hasMarks: boolean): NodeView {
+    const { name } = state;
+    const known = this.#views.get(name);
+    if (known?.hasMarks === hasMarks) return known.view;
+    const view = { ...state, stale: this.#outages.get(name)?.stale ?? null, pods: this.#podsOf(name, hasMarks) };
+    this.#views.set(name, { view, hasMarks });
+    return view;
   }
 
-  #clusterView(status: ClusterStatus): ClusterView {
-    const readyNodes = [...this.#nodes.values()].filter((trouble) => trouble === '').length;
-    const pods = [...this.#podsByNode.values()];
-    const sum = (field: keyof Tally): number => pods.reduce((total, tally) => total + tally[field], 0);
+  #podsOf(node: string, hasMarks: boolean): PodsView {
+    const pods = [...(this.#podsByNode.get(node)?.values() ?? [])];
+    const marks = hasMarks ? pods.toSorted(byName).slice(0, podMarksMax) : [];
+    return { count: pods.length, ready: pods.filter(({ state }) => state === 'ready').length, marks };
+  }
+
+  #clusterView(status: ClusterStatus, nodes: readonly NodeView[]): ClusterView {
     const { ready, missing, leader, term, notes = [], rollouts = [] } = status;
+    const withoutNode = [...this.#podsByNode.keys()].filter((node) => !this.#nodes.has(node));
+    const tallies: Tally[] = [...nodes.map(({ pods }) => pods), ...withoutNode.map((node) => this.#podsOf(node, false))];
+    const readyPods = tallies.reduce((total, tally) => total + tally.ready, 0);
     return {
       name: this.#name,
       ready,
@@ -121,45 +151,24 @@ export class Board {
       impaired: status.masters.filter((master) => isImpaired(master, status)).map(({ name }) => name),
       leader,
       term,
-      nodes: this.#knowsNodes ? { count: this.#nodes.size, ready: readyNodes } : null,
-      pods: this.#knowsPods ? { count: sum('count'), ready: sum('ready') } : null,
+      nodes: this.#knowsNodes ? { count: nodes.length, ready: nodes.filter((node) => node.ready).length } : null,
+      pods: this.#knowsPods ? { count: this.#nodeOfPod.size, ready: readyPods } : null,
+      unscheduled: this.#podsOf(nowhere, true),
+      stale: this.#stale,
       notes,
       rollouts,
     };
   }
 }
 
-/** Returns the BoardChange from `before` to `after` as JSON, or null if they are equal. */
-export function changeBetween(before: BoardTexts, after: BoardTexts): string | null {
-  const set = [...after].filter(([key, text]) => before.get(key) !== text);
-  const gone = [...before.keys()].filter((key) => !after.has(key));
-  if (set.length + gone.length === 0) return null;
-  return `{"set":{${set.map(([key, text]) => `${JSON.stringify(key)}:${text}`).join(',')}},"gone":${JSON.stringify(gone)}}`;
-}
-
-/** A link between two followers can be cut while both are ready. */
-function isImpaired({ ready, cutOffFrom = [] }: MemberStatus, { masters }: ClusterStatus): boolean {
-  const isReadyMaster = (other: string): boolean =>
-    masters.some((each) => each.ready && each.name === other.split('/')[0]);
-  return !ready || cutOffFrom.some((other) => other === '*' || isReadyMaster(other));
-}
-
-function masterView(master: MemberStatus, leaders: ClusterStatus['leaders']): MasterView {
-  const trouble = troubleOf(master);
-  const all = (state: string): boolean => master.parts.length > 0 && master.parts.every((part) => part.state === state);
-  return {
-    name: master.name,
-    ready: master.ready,
-    leads: Object.entries(leaders).flatMap(([role, holder]) => (holder === master.name ? [role] : [])),
-    trouble: trouble === '-' ? '' : trouble,
-    isPaused: master.parts.some(({ state }) => state === 'paused'),
-    isDown: all('down'),
-    log: master.log ?? null,
-  };
-}
-
 function isReady(conditions: readonly Condition[] = []): boolean {
   return conditions.some(({ type, status }) => type === 'Ready' && status === 'True');
+}
+
+function stateOfPod({ metadata, status }: WithStatus): PodMark['state'] {
+  if (metadata.deletionTimestamp !== undefined) return 'terminating';
+  if (isReady(status?.conditions)) return 'ready';
+  return (status?.phase ?? 'Pending') === 'Pending' ? 'pending' : 'not ready';
 }
 
 function troubleOfNode({ status }: WithStatus): string {

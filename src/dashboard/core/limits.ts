@@ -11,3 +11,9 @@ export const logLinesMax = 1_000;
 export const logBytesMax = 500_000;
 /** The time that the picture of a dashboard shows. */
 export const recordingKeptMs = 120_000;
+/** Nodes that a page draws at once, and whose pods it receives by name. */
+export const nodesShownMax = 60;
+/** Pods of one node that a page receives by name. */
+export const podMarksMax = 24;
+/** Actors in the tree of a dashboard. */
+export const actorRowsMax = 1_000;

@@ -1,5 +1,24 @@
-/** The messages between the server of a dashboard and its page: plain data, sent as JSON. */
-import type { LogPositions } from '../../cluster/reports/core/cluster-status.ts';
+/** The views that a dashboard draws: plain data, sent as JSON. */
+import type { ActorInfo } from '../../cluster/reports/core/actor-tree.ts';
+import type { LifeState, LogPositions } from '../../cluster/reports/core/cluster-status.ts';
+
+/** The masters, nodes and pods at one moment. */
+export interface BoardView {
+  /** The time of the cluster, from which ages are counted. */
+  readonly nowMs: number;
+  readonly cluster: ClusterView;
+  /** In the order of their names. */
+  readonly masters: readonly MasterView[];
+  /** In the order of their names. If there are more than can be shown, those with problems come first. */
+  readonly nodes: readonly NodeView[];
+}
+
+/** Why data may no longer be true. */
+export interface Staleness {
+  readonly reason: string;
+  /** When the data was last current. Null if that was before the board began. */
+  readonly sinceMs: number | null;
+}
 
 /** The state of the whole cluster. */
 export interface ClusterView {
@@ -14,6 +33,10 @@ export interface ClusterView {
   /** Null until the first nodes are known, and likewise for pods. */
   readonly nodes: Tally | null;
   readonly pods: Tally | null;
+  /** The pods that have no node yet. */
+  readonly unscheduled: PodsView;
+  /** Applies to all nodes and pods. */
+  readonly stale: Staleness | null;
   readonly notes: readonly string[];
   readonly rollouts: readonly string[];
 }
@@ -32,19 +55,51 @@ export interface MasterView {
   readonly trouble: string;
   readonly isPaused: boolean;
   readonly isDown: boolean;
+  readonly parts: readonly PartView[];
+  /** The last positions that its replica has reported. */
   readonly log: LogPositions | null;
+  /** Applies to the log. */
+  readonly stale: Staleness | null;
 }
 
+export interface PartView {
+  readonly path: string;
+  /** Such as `API server`. */
+  readonly title: string;
+  readonly state: LifeState;
+  /** Whether it leads the store, or holds the lease of its role. Null for a part that has no election. */
+  readonly leads: boolean | null;
+}
+
+/** What keeps the actors of a node from running. */
+export type NodeOutage = 'down' | 'paused';
+
 export interface NodeView {
+  readonly name: string;
+  /** The condition of the Node object, which changes some time after an outage has begun. */
   readonly ready: boolean;
+  readonly outage: NodeOutage | null;
+  /** Applies to its pods, whose status nobody reports during an outage. */
+  readonly stale: Staleness | null;
   /** The reason why the node is not ready, or an empty string. */
   readonly trouble: string;
-  readonly pods: Tally;
+  readonly pods: PodsView;
+}
+
+export interface PodsView extends Tally {
+  /** The first few pods. Empty for nodes beyond `nodesShownMax`. */
+  readonly marks: readonly PodMark[];
+}
+
+export interface PodMark {
+  readonly namespace: string;
+  readonly name: string;
+  readonly state: 'ready' | 'pending' | 'not ready' | 'terminating';
 }
 
 /**
- * The entries that have changed since the last message: `cluster` (a ClusterView), `master/NAME` (MasterView) and
- * `node/NAME` (NodeView). The first message has all entries.
+ * The entries that have changed since the last message: `now` (a number), `cluster` (a ClusterView), `master/NAME`
+ * (MasterView) and `node/NAME` (NodeView). The first message has all entries.
  */
 export interface BoardChange {
   readonly set: Readonly<Record<string, unknown>>;
@@ -110,4 +165,11 @@ export interface TableView {
   readonly columns: readonly string[];
   readonly rows: readonly { readonly namespace: string; readonly name: string; readonly cells: readonly string[] }[];
   readonly isCut: boolean;
+}
+
+/** The tree of actors, below the member to which each belongs. */
+export interface ActorsView {
+  readonly members: readonly { readonly name: string; readonly actors: readonly ActorInfo[] }[];
+  /** The number of actors that were left out, because there are too many. */
+  readonly omitted: number;
 }
