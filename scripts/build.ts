@@ -147,18 +147,6 @@ await build({
   external: [...(common.external ?? []), 'rxjs/*', 'vitest'],
 });
 
-// The files of the dashboard for browsers.
-await build({
-  bundle: true,
-  minify: true,
-  platform: 'browser',
-  format: 'esm',
-  target: 'es2022',
-  loader: { '.html': 'copy' },
-  entryPoints: ['page.ts', 'page.css', 'page.html'].map((name) => join('src/dashboard/page', name)),
-  outdir: 'dist/dashboard',
-});
-
 // The script that reports of runs contain.
 await build({
   bundle: true,

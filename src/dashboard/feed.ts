@@ -25,7 +25,6 @@ import { viewCluster } from '../cluster/inspection.ts';
 import type { RunningCluster } from '../cluster/lifecycle/running-cluster.ts';
 import { eventFeed } from '../cluster/reports/event-feed.ts';
 import { leadershipOf } from '../cluster/reports/leadership.ts';
-import { kubeletPath } from '../cluster/topology/names.ts';
 import { builtInRegistry } from '../kubernetes/kinds/registry.ts';
 import type { Recording } from '../lab/reports/core/picture/recording.ts';
 import { Board } from './core/board.ts';
@@ -113,7 +112,7 @@ export class DashboardFeed {
   /** Sends no message, so it is fast for thousands of nodes. */
   #nodeOutages(): ReadonlyMap<string, NodeOutage> {
     const { nodes, faults, parts } = this.#cluster;
-    const stopped = nodes.names().filter((name) => parts.launcher.holds(kubeletPath(name)) && !faults.isRunning(name));
+    const stopped = nodes.names().filter((name) => parts.launcher.holds(`${name}/kubelet`) && !faults.isRunning(name));
     return new Map(stopped.map((name) => [name, faults.downParts(name).length > 0 ? 'down' : 'paused']));
   }
 

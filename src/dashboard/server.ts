@@ -1,9 +1,7 @@
 /** The HTTPS server of a dashboard. src/dashboard/core/guard.ts decides which requests are allowed. */
 
 import { randomBytes } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
 import { createSecureServer, type Http2ServerRequest, type Http2ServerResponse } from 'node:http2';
-import { createRequire } from 'node:module';
 import { tap } from 'rxjs';
 import { utf8Text } from '../base/bytes.ts';
 import { controlBodyMax, parseControlCommand } from '../cli/core/control.ts';
@@ -19,6 +17,7 @@ import { listenHost } from '../cluster/topology/names.ts';
 import { StatusError } from '../kubernetes/api/status.ts';
 import { collectBody, headersOf } from '../platform/io/http/incoming-request.ts';
 import { listenAt, OpenSockets } from '../platform/io/listening.ts';
+import { pageFile, pagePolicy } from '../platform/io/page-file.ts';
 import { isSameText } from '../platform/io/same-text.ts';
 import { carryOut } from './actions.ts';
 import { actorsView } from './core/actors-view.ts';
@@ -35,11 +34,6 @@ export interface DashboardServer {
   close(): void;
 }
 
-const files: Readonly<Record<string, readonly [name: string, type: string]>> = {
-  '/': ['page.html', 'text/html; charset=utf-8'],
-  '/page.css': ['page.css', 'text/css; charset=utf-8'],
-  '/page.js': ['page.js', 'text/javascript; charset=utf-8'],
-};
 const text = { 'content-type': 'text/plain; charset=utf-8' } as const;
 const json = { 'content-type': 'application/json' } as const;
 
@@ -114,6 +108,8 @@ class Pages {
 
   async #show(response: Http2ServerResponse, path: string, asked: URLSearchParams): Promise<void> {
     switch (path) {
+      case '/':
+        return end(response, 200, htmlHeaders(), pageFile('dashboard', 'threemaster', null));
       case '/events':
         return this.#stream(response, { board: this.#board(), happenings: this.#happenings() });
       case '/rates':
@@ -134,12 +130,8 @@ class Pages {
         return end(response, 200, json, JSON.stringify(await this.#objects.why(asked)));
       case '/log':
         return end(response, 200, json, JSON.stringify(await this.#objects.log(asked)));
-      default: {
-        const [name, type] = files[path] ?? [];
-        if (name === undefined || type === undefined) return end(response, 404, text, 'there is no such page\n');
-        const file = createRequire(import.meta.url).resolve(`#dashboard/${name}`);
-        return end(response, 200, { 'content-type': type }, await readFile(file));
-      }
+      default:
+        return end(response, 404, text, 'there is no such page\n');
     }
   }
 
@@ -212,7 +204,12 @@ class Pages {
   }
 }
 
-function end(response: Http2ServerResponse, status: number, headers: object, body: string | Uint8Array): void {
+function htmlHeaders(): object {
+  const policy = `${pagePolicy('dashboard')}; frame-ancestors 'none'`;
+  return { 'content-type': 'text/html; charset=utf-8', 'content-security-policy': policy };
+}
+
+function end(response: Http2ServerResponse, status: number, headers: object, body: string): void {
   response.writeHead(status, headers as never);
   response.end(body);
 }

@@ -72,10 +72,9 @@ function refused(status: 401 | 403 | 421, message: string): Judgement {
   return { type: 'refused', status, message };
 }
 
-/** Headers that allow the page to load only its own files, and forbid other pages to embed it. */
+/** Headers that forbid a response to load anything, and other pages to embed it. The page has a policy of its own. */
 export const pageHeaders: Readonly<Record<string, string>> = {
-  'content-security-policy':
-    "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
+  'content-security-policy': "default-src 'none'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
   'cross-origin-opener-policy': 'same-origin',
   'cross-origin-resource-policy': 'same-origin',
   'referrer-policy': 'no-referrer',

@@ -6,12 +6,12 @@ import { readJson } from '../../kubernetes/api/json/json-text.ts';
 import { redactSecret } from '../../kubernetes/api/redaction.ts';
 import type { Table } from '../../kubernetes/api/table.ts';
 import { writeYaml } from '../../kubernetes/api/yaml/write-yaml.ts';
-import type { Registry } from '../../kubernetes/kinds/registry.ts';
+import type { KindRegistry } from '../../kubernetes/kinds/registry.ts';
 import { tableRowsMax } from './limits.ts';
 import type { KindView, TableView, WhyView } from './messages.ts';
 
 /** Returns the kinds that can be listed, each in its preferred version. */
-export function kindViews(registry: Registry): readonly KindView[] {
+export function kindViews(registry: KindRegistry): readonly KindView[] {
   return registry.resources
     .filter((info) => info.verbs.includes('list') && registry.preferredResource(info) === info)
     .map(({ resource, version, group, kind, isNamespaced }) => {

@@ -7,6 +7,24 @@ export type PageName = 'dashboard' | 'playground' | 'report' | 'trace';
 
 /** Returns the text of the file. The page receives `data` as JSON. */
 export function pageFile(name: PageName, title: string, data: unknown): string {
+  return `<!doctype html>
+<html lang="en">
+<meta charset="utf-8">
+<meta http-equiv="content-security-policy" content="${pagePolicy(name)}">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<title>${title.replaceAll('&', '&amp;').replaceAll('<', '&lt;')}</title>
+<link rel="icon" href="data:,">
+<style>${built(`${name}.css`)}</style>
+<body>
+<noscript>This page needs JavaScript.</noscript>
+<script id="data" type="application/json">${JSON.stringify(data).replaceAll('<', '\\u003c')}</script>
+<script>${built(`${name}.js`)}</script>
+</html>
+`;
+}
+
+/** Returns the content security policy of a page. */
+export function pagePolicy(name: PageName): string {
   const script = built(`${name}.js`);
   const policy = [
     "default-src 'none'",
@@ -18,20 +36,7 @@ export function pageFile(name: PageName, title: string, data: unknown): string {
     ...(name === 'dashboard' ? ["connect-src 'self'"] : []),
     ...(name === 'playground' ? ['worker-src blob:'] : []),
   ];
-  return `<!doctype html>
-<html lang="en">
-<meta charset="utf-8">
-<meta http-equiv="content-security-policy" content="${policy.join('; ')}">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<title>${title.replaceAll('&', '&amp;').replaceAll('<', '&lt;')}</title>
-<link rel="icon" href="data:,">
-<style>${built(`${name}.css`)}</style>
-<body>
-<noscript>This page needs JavaScript.</noscript>
-<script id="data" type="application/json">${JSON.stringify(data).replaceAll('<', '\\u003c')}</script>
-<script>${script}</script>
-</html>
-`;
+  return policy.join('; ');
 }
 
 function built(file: string): string {

@@ -1,8 +1,10 @@
 /** The dashboard of a cluster on threads, with a correct client and with faulty ones. */
+import { createHash } from 'node:crypto';
 import { request } from 'node:https';
 import { expect, test } from 'vitest';
 import type { BoardChange, MasterView, TimelineRow, WhyView } from '../../../src/dashboard/core/messages.ts';
 import { Cluster } from '../../../src/index.ts';
+import type { Recording } from '../../../src/lab/reports/core/picture/recording.ts';
 
 interface Answer {
   readonly status: number;
@@ -65,7 +67,11 @@ test('a page with the cookie follows the death of a leader; nobody else is told 
   expect((await ask(`${page}/events`, authority, { headers: { cookie, host: 'evil.example' } })).status).toBe(421);
   const html = await ask(page, authority, { headers: { cookie } });
   expect(html.headers['content-security-policy']).toContain("default-src 'none'");
-  expect(html.text).toContain('<script type="module" src="/page.js">');
+  const [, script = ''] = /<script>(.*)<\/script>/s.exec(html.text) ?? [];
+  const hash = createHash('sha256').update(script).digest('base64');
+  expect(html.headers['content-security-policy']).toContain(`script-src 'sha256-${hash}';`);
+  expect(html.headers['content-security-policy']).toContain("frame-ancestors 'none'");
+  expect((await ask(`${page}/actors`, authority)).status).toBe(401);
 
   const node = `${page}/why?resource=nodes.v1.&name=node-0`;
   const why = JSON.parse((await ask(node, authority, { headers: { cookie } })).text) as WhyView;

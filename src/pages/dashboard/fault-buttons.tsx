@@ -1,0 +1,42 @@
+/** The buttons that kill, restart, pause and resume a master, a node or one actor. */
+import type { VNode } from 'preact';
+import { useControls } from './context.ts';
+
+const actions = {
+  kill: { label: 'Kill', doing: 'Killing', done: 'was killed' },
+  restart: { label: 'Restart', doing: 'Restarting', done: 'was restarted' },
+  pause: { label: 'Pause', doing: 'Pausing', done: 'is paused' },
+  resume: { label: 'Resume', doing: 'Resuming', done: 'was resumed' },
+} as const;
+
+interface FaultButtonsProps {
+  readonly member: string;
+  readonly isDown: boolean;
+  readonly isPaused: boolean;
+}
+
+export function FaultButtons({ member, isDown, isPaused }: FaultButtonsProps): VNode {
+  const { act } = useControls();
+  const button = (type: keyof typeof actions, isDisabled: boolean): VNode => {
+    const { label, doing, done } = actions[type];
+    const command = type === 'pause' ? { type, member, forMs: null } : { type, member };
+    return (
+      <button
+        type="button"
+        class={type === 'kill' ? 'harm' : undefined}
+        aria-label={`${label} ${member}`}
+        disabled={isDisabled}
+        onClick={() => act(command, `${doing} ${member}`, `${member} ${done}`)}
+      >
+        {label}
+      </button>
+    );
+  };
+  return (
+    <>
+      {button('kill', isDown)}
+      {button('restart', false)}
+      {button(isPaused ? 'resume' : 'pause', isDown)}
+    </>
+  );
+}

@@ -1,0 +1,115 @@
+/** A card for each master, with its parts, its log, and buttons for faults and repairs. */
+import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
+import type { BoardView, MasterView, PartView } from '../../dashboard/core/messages.ts';
+import { Section } from '../components/layout.tsx';
+import { useControls } from './context.ts';
+import { FaultButtons } from './fault-buttons.tsx';
+import { aged, Stale } from './stale.tsx';
+
+const partLooks = { running: 'good', paused: 'poor', silent: 'poor', down: 'bad' } as const;
+
+export function Masters({ board: { cluster, masters, nowMs } }: { readonly board: BoardView }): VNode {
+  const { act } = useControls();
+  const { leader, term } = cluster;
+  const killLeader = (member: string): void =>
+    act({ type: 'kill', member }, `Killing ${member}`, `${member} was killed`);
+  const beside = (
+    <>
+      <p class="soft">{leader === null ? 'no leader' : `${leader} leads in term ${term}`}</p>
+      <div class="buttons end">
+        <button type="button" class="harm" disabled={leader === null} onClick={() => killLeader(leader ?? '')}>
+          Kill the leader
+        </button>
+        <button type="button" onClick={() => act({ type: 'heal' }, 'Healing', 'All partitions have ended')}>
+          Heal partitions
+        </button>
+        <button type="button" onClick={() => act({ type: 'addMaster' }, 'Adding a master', 'The new master is ready')}>
+          Add a master
+        </button>
+      </div>
+    </>
+  );
+  return (
+    <Section title="Masters" beside={beside}>
+      <ul class="masters">
+        {masters.map((master) => (
+          <Master key={master.name} master={master} nowMs={nowMs} />
+        ))}
+      </ul>
+    </Section>
+  );
+}
+
+function Master({ master, nowMs }: { readonly master: MasterView; readonly nowMs: number }): VNode {
+  const { name, ready, leads, trouble, isDown, isPaused, parts, log, stale } = master;
+  const [chosen, choose] = useState<string | null>(null);
+  const part = parts.find(({ path }) => path === chosen);
+  const state = isDown ? 'down' : trouble === 'paused' ? 'paused' : ready ? 'ready' : 'not ready';
+  return (
+    <li class={`card master${leads.includes('store') ? ' leads' : ''}`} aria-label={name}>
+      <div class="title">
+        <h3>{name}</h3>
+        <span class={`state ${ready ? 'good' : state === 'paused' ? 'poor' : 'bad'}`}>{state}</span>
+        {log !== null && (
+          <span class={`log end${stale === null ? '' : ' stale'}`} title="Positions in the log of its store">
+            committed {log.committed.toLocaleString('en')} · applied {log.applied.toLocaleString('en')} · last{' '}
+            {log.last.toLocaleString('en')}
+          </span>
+        )}
+      </div>
+      <div class="parts" role="group" aria-label={`Parts of ${name}`}>
+        {parts.map((each) => (
+          <Part part={each} isChosen={each === part} onClick={() => choose(each === part ? null : each.path)} />
+        ))}
+      </div>
+      {part !== undefined && (
+        <div class="buttons chosen">
+          <code>{part.path}</code>
+          <FaultButtons member={part.path} isDown={part.state === 'down'} isPaused={part.state === 'paused'} />
+        </div>
+      )}
+      {trouble !== '' && trouble !== state && <p class="trouble">{trouble}</p>}
+      <Stale because={aged(stale, nowMs)} />
+      <div class="buttons">
+        <FaultButtons member={name} isDown={isDown} isPaused={isPaused} />
+        <MembershipButtons name={name} />
+      </div>
+    </li>
+  );
+}
+
+interface PartProps {
+  readonly part: PartView;
+  readonly isChosen: boolean;
+  readonly onClick: () => void;
+}
+
+function Part({ part: { title, state, leads }, isChosen, onClick }: PartProps): VNode {
+  const role = leads === null ? 'running' : leads ? 'leads' : title === 'store' ? 'follows' : 'standby';
+  return (
+    <button type="button" class={`part${leads ? ' leads' : ''}`} aria-expanded={isChosen} onClick={onClick}>
+      {title} <small class={`state ${partLooks[state]}`}>{state === 'running' ? role : state}</small>
+    </button>
+  );
+}
+
+function MembershipButtons({ name }: { readonly name: string }): VNode {
+  const { act } = useControls();
+  const isolate = (): void =>
+    act({ type: 'partition', groups: [[name]] }, `Isolating ${name}`, `${name} is cut off from all others`);
+  const remove = (): void => {
+    if (confirm(`Remove ${name} permanently?`))
+      act({ type: 'removeMaster', member: name }, `Removing ${name}`, `${name} was removed`);
+  };
+  return (
+    <>
+      <button type="button" aria-label={`Isolate ${name}`} onClick={isolate}>
+        Isolate
+      </button>
+      <button type="button" aria-label={`Remove ${name}`} onClick={remove}>
+        Remove
+      </button>
+    </>
+  );
+}
