@@ -1,6 +1,6 @@
 /**
- * Keeps the masters, nodes and pods that a dashboard shows, from the status of a cluster and the changes of its objects.
- * All pods are counted, but only the first pods of the first nodes are named.
+ * Keeps the masters, nodes and pods that a dashboard shows, from the status of a cluster and the changes of its
+ * objects. All pods are counted, but only the first pods of the first nodes are named.
  */
 
 import type { ClusterStatus } from '../../cluster/reports/core/cluster-status.ts';
@@ -142,7 +142,10 @@ export class Board {
   #clusterView(status: ClusterStatus, nodes: readonly NodeView[]): ClusterView {
     const { ready, missing, leader, term, notes = [], rollouts = [] } = status;
     const withoutNode = [...this.#podsByNode.keys()].filter((node) => !this.#nodes.has(node));
-    const tallies: Tally[] = [...nodes.map(({ pods }) => pods), ...withoutNode.map((node) => this.#podsOf(node, false))];
+    const tallies: Tally[] = [
+      ...nodes.map(({ pods }) => pods),
+      ...withoutNode.map((node) => this.#podsOf(node, false)),
+    ];
     const readyPods = tallies.reduce((total, tally) => total + tally.ready, 0);
     return {
       name: this.#name,

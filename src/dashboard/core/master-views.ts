@@ -36,7 +36,12 @@ export function masterView(
     parts: parts.map((part): PartView => {
       const name = nameOf(part);
       const { path, state } = part;
-      return { path, title: titles.get(name) ?? name, state, leads: name in status.leaders ? leads.includes(name) : null };
+      return {
+        path,
+        title: titles.get(name) ?? name,
+        state,
+        leads: name in status.leaders ? leads.includes(name) : null,
+      };
     }),
     log: master.log ?? former?.log ?? null,
     stale,
