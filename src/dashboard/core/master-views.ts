@@ -25,14 +25,15 @@ export function masterView(
   const leads = Object.entries(status.leaders).flatMap(([role, holder]) => (holder === master.name ? [role] : []));
   const names = [...titles.keys()];
   const parts = master.parts.toSorted((one, other) => names.indexOf(nameOf(one)) - names.indexOf(nameOf(other)));
+  const states = new Set(parts.map(({ state }) => state));
   const stale = staleness(whyMasterIsStale(master, status), former?.stale ?? null, formerMs);
   return {
     name: master.name,
     ready: master.ready,
     leads,
     trouble: trouble === '-' ? '' : trouble,
-    isPaused: parts.some(({ state }) => state === 'paused'),
-    isDown: parts.length > 0 && parts.every(({ state }) => state === 'down'),
+    isPaused: states.has('paused') && !states.has('running'),
+    isDown: states.has('down') && states.size === 1,
     parts: parts.map((part): PartView => {
       const name = nameOf(part);
       const { path, state } = part;

@@ -53,6 +53,7 @@ export interface MasterView {
   readonly leads: readonly string[];
   /** The parts that are down, paused or disconnected, in words, or an empty string. */
   readonly trouble: string;
+  /** False if only some parts are paused, because each of those is resumed by its own path. */
   readonly isPaused: boolean;
   readonly isDown: boolean;
   readonly parts: readonly PartView[];

@@ -45,7 +45,7 @@ function Master({ master, nowMs }: { readonly master: MasterView; readonly nowMs
   const { name, ready, leads, trouble, isDown, isPaused, parts, log, stale } = master;
   const [chosen, choose] = useState<string | null>(null);
   const part = parts.find(({ path }) => path === chosen);
-  const state = isDown ? 'down' : trouble === 'paused' ? 'paused' : ready ? 'ready' : 'not ready';
+  const state = isDown ? 'down' : isPaused ? 'paused' : ready ? 'ready' : 'not ready';
   return (
     <li class={`card master${leads.includes('store') ? ' leads' : ''}`} aria-label={name}>
       <div class="title">

@@ -10,7 +10,9 @@ import { aged, Stale } from './stale.tsx';
 
 const podLooks = { ready: 'good', pending: 'poor', 'not ready': 'bad', terminating: '' } as const;
 /** The end of a name, which tells the pods of one workload apart, is never cut off. */
-const tailLength = 6;
+const tailLength = 5;
+/** The hash of the template in the name of a pod of a Deployment. */
+const templateHash = /-[b-df-hj-np-tv-xz24-9]{6,10}(?=-\w{5}$)/;
 
 export function Nodes({ board: { cluster, nodes, nowMs } }: { readonly board: BoardView }): VNode {
   const [wanted, want] = useState('');
@@ -102,6 +104,7 @@ function Pods({ pods: { count, ready, marks } }: { readonly pods: PodsView }): V
 /** Is no tab stop, because there can be hundreds. The name of the node leads to the same pods. */
 function Pod({ mark: { namespace, name, state } }: { readonly mark: PodMark }): VNode {
   const { open } = useControls();
+  const short = name.replace(templateHash, '');
   const label = `${namespace}/${name}: ${state}`;
   return (
     <button
@@ -112,8 +115,8 @@ function Pod({ mark: { namespace, name, state } }: { readonly mark: PodMark }): 
       aria-label={label}
       onClick={() => open({ type: 'object', kind: 'Pod', resource: podResource, namespace, name })}
     >
-      <span>{name.slice(0, -tailLength)}</span>
-      {name.slice(-tailLength)}
+      <span>{short.slice(0, -tailLength)}</span>
+      {short.slice(-tailLength)}
     </button>
   );
 }

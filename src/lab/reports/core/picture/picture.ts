@@ -38,7 +38,7 @@ export function drawingsHtml(recording: Recording, atMs: number): string {
 }
 
 /** Returns the HTML of the picture with its controls. It needs `playerStyle`. */
-export function playerHtml(recording: Recording, atMs: number): string {
+function playerHtml(recording: Recording, atMs: number): string {
   const speeds = [0.02, 0.1, 1, 10].map(
     (speed) => `<option${speed === 0.1 ? ' selected' : ''} value="${speed}">${speed} ×</option>`,
   );

@@ -1,0 +1,135 @@
+/** Clicks through the dashboard of a cluster on threads. */
+import type { Locator, Page } from 'playwright-core';
+import { expect, onTestFinished } from 'vitest';
+import { Cluster, type ClusterOptions } from '../../../src/index.ts';
+import { browserTest, look, openUrl } from './browser.ts';
+
+const hostile = '</script><img src=x onerror="throw 1">';
+const longName = `a-${'very-'.repeat(9)}long-name`;
+
+function deployment(name: string, replicas: number) {
+  const tolerations = [
+    { key: 'node.kubernetes.io/unreachable', operator: 'Exists', effect: 'NoExecute', tolerationSeconds: 0 },
+  ];
+  const spec = { containers: [{ name: 'main', image: 'nginx' }], tolerations };
+  const template = { metadata: { labels: { app: name } }, spec };
+  const metadata = { name, annotations: { note: hostile } };
+  return {
+    apiVersion: 'apps/v1',
+    kind: 'Deployment',
+    metadata,
+    spec: { replicas, selector: { matchLabels: { app: name } }, template },
+  };
+}
+
+/** The cluster stops after the page has closed. */
+async function start(options: ClusterOptions, expected?: RegExp): Promise<{ cluster: Cluster; page: Page }> {
+  const cluster = await Cluster.start(options);
+  onTestFinished(() => cluster.stop());
+  return { cluster, page: await openUrl((await cluster.dashboard()).url, expected && { expected }) };
+}
+
+const card = (page: Page, name: string): Locator => page.getByRole('listitem', { name, exact: true });
+const section = (page: Page, name: string): Locator => page.getByRole('region', { name, exact: true });
+const click = (within: Page | Locator, name: string) => within.getByRole('button', { name, exact: true }).click();
+const textOf = (place: Locator) => expect.poll(async () => (await place.allTextContents()).join('\n'));
+
+browserTest('masters and their parts are killed, paused and cut off, and what is stale says so', async () => {
+  // Requests for objects fail while no API server answers, and all requests after the dashboard has closed.
+  const { cluster, page } = await start({ masters: 3, nodes: 1 }, /status of 5\d\d|net::ERR_/);
+  const { name: leader } = await cluster.leader();
+  await textOf(card(page, leader)).toMatch(/store leadsAPI server runningcontrollers \w+scheduler \w+gateway running/);
+  await click(page, 'Kill the leader');
+  await textOf(card(page, leader)).toMatch(/committed \d+.*store down.*stale for \d+ s: its store is down/);
+  await textOf(section(page, 'What happens')).toContain(`${leader} killed`);
+  await click(page, `Restart ${leader}`);
+  await textOf(card(page, leader)).toMatch(/^master-\dready(?!.*stale)/);
+
+  const master = card(page, 'master-0');
+  await master.getByRole('button', { name: /^scheduler/ }).press('Enter');
+  await click(master, 'Pause master-0/scheduler');
+  await textOf(master).toMatch(/API server running.*scheduler paused/);
+  await click(master, 'Resume master-0/scheduler');
+  await textOf(master).toMatch(/scheduler (standby|leads)/);
+  await click(master, 'Kill master-0/scheduler');
+  await textOf(master).toMatch(/API server running.*scheduler down/);
+  await page.getByRole('heading', { name: 'Actors', exact: true }).click();
+  await page.getByLabel('Find an actor').fill('0/sched');
+  await textOf(card(page, 'master-0/scheduler')).toContain('killed');
+  await click(card(page, 'master-0/scheduler'), 'Restart master-0/scheduler');
+  await textOf(card(page, 'master-0/scheduler')).toMatch(/running restarts: \d/);
+  await page.getByLabel('Find an actor').fill('');
+
+  await page.getByRole('checkbox', { name: 'master-1' }).check();
+  await click(page, 'Cut these off from the other masters');
+  await textOf(card(page, 'master-1')).toContain('it is cut off');
+  await page.getByRole('heading', { name: 'Messages between actors' }).click();
+  await textOf(section(page, 'Message rates')).toContain('/store → master-');
+  await look(page, 'dashboard-partition');
+  await click(page, 'Heal partitions');
+  await textOf(section(page, 'Masters')).not.toContain('stale');
+
+  await page.getByLabel('target').fill(hostile);
+  await click(page, 'Inject');
+  await textOf(page.getByRole('status')).toContain('</script><img');
+  await page.getByLabel('target').fill('[master-0/apiserver, master-1/apiserver, master-2/apiserver]');
+  await page.getByLabel('for', { exact: true }).fill('10m');
+  await click(page, 'Inject');
+  await textOf(section(page, 'Nodes')).toMatch(/stale for .*: no API server answers.*node-0/);
+  await textOf(section(page, 'Objects')).toContain('no API server answers');
+  await (await cluster.dashboard()).close();
+  await textOf(page.getByRole('alert')).toMatch(/stale for \d+ s: no connection/);
+  await look(page, 'dashboard-stale');
+});
+
+browserTest('with seven masters, pods move between nodes, and tables follow objects with hostile text', async () => {
+  const { cluster, page } = await start({ masters: 7, nodes: 3 });
+  await cluster.apply([deployment('web', 6), deployment(longName, 2)]);
+  const podsOn = (node: string) => card(page, node).getByRole('button', { name: /^default\/.*: ready$/ });
+  await textOf(section(page, 'Nodes')).toContain('8 of 8 pods ready');
+  await textOf(section(page, 'Pod objects')).toContain(longName);
+  await look(page, 'dashboard-seven');
+
+  // The dashboard watches at the first API server, and must leave it.
+  await click(page, 'Pause master-0');
+  await textOf(card(page, 'master-0')).toContain('its store is paused');
+  await click(page, 'Kill node-0');
+  await textOf(card(page, 'node-0')).toMatch(/^node-0down.*stale for .*: it is down/);
+  await expect
+    .poll(async () => (await podsOn('node-1').count()) + (await podsOn('node-2').count()), { timeout: 60_000 })
+    .toBe(8);
+  await click(page, 'Resume master-0');
+  await click(page, 'Restart node-0');
+  await textOf(card(page, 'node-0')).toMatch(/^node-0ready.*no pods$/);
+
+  const dialog = page.getByRole('dialog');
+  await click(page, 'node-1');
+  await dialog
+    .getByRole('button', { name: /^Log of/ })
+    .first()
+    .click();
+  await dialog.getByRole('log').waitFor();
+  await page.keyboard.press('Escape');
+  await podsOn('node-1').first().click();
+  await textOf(dialog).toMatch(/Why.*Scheduled.*nodeName: node-1/s);
+  await click(dialog, 'Close');
+
+  const objects = section(page, 'Objects');
+  await objects.getByLabel('Kind').selectOption('Deployment (apps)');
+  await click(objects, longName);
+  await textOf(dialog).toContain(hostile);
+  await look(page, 'dashboard-object');
+  await click(dialog, 'Close');
+  await objects.getByLabel('Kind').selectOption('Secret');
+  await cluster.apply({
+    apiVersion: 'v1',
+    kind: 'Secret',
+    metadata: { name: 'key' },
+    type: hostile,
+    data: { pin: 'MTIzNA==' },
+  });
+  await textOf(section(page, 'Secret objects')).toContain(hostile);
+  await click(objects, 'key');
+  await textOf(dialog).toContain('pin: <redacted>');
+  expect(await page.locator('img').count()).toBe(0);
+});
