@@ -1,13 +1,13 @@
 /**
- * The entry `threemaster/vitest`: a cluster for each test or for a file. If a test fails, the events of its cluster are
- * printed. `fuzzTest` runs a fuzz search as a test.
+ * The entry `threemaster/vitest`: a cluster for each test or for a file. If a test fails, the events of its cluster and
+ * the path of its trace are printed. `fuzzTest` runs a fuzz search as a test.
  *
  *   const test = clusterTest({ masters: 3, simulated: { seed: 1 } });
  *   test('another master takes over', async ({ cluster }) => { ... });
  */
 
 import { join, parse, relative } from 'node:path';
-import { beforeEach, type RunnerTask, type TestAPI, test, vi } from 'vitest';
+import { beforeEach, type RunnerTask, type TestAPI, type TestError, test, vi } from 'vitest';
 import { callback, either, exactFields, numberFrom, oneOf, text } from '../base/argument-checks.ts';
 import { timerDelayMs } from '../base/timer-limit.ts';
 import { checkStartOptions, type StartOptions } from '../cluster/options/options.ts';
@@ -15,6 +15,7 @@ import { requireOption } from '../cluster/options/options-error.ts';
 import { Cluster } from '../platform/cluster/node-platform.ts';
 import { checkArguments } from './common/argument-checks.ts';
 import type { LabTest } from './fuzz/setups.ts';
+import { errorText } from './reports/core/format.ts';
 import { Timeline } from './reports/timeline.ts';
 
 export interface ClusterFixtures {
@@ -64,20 +65,36 @@ export function clusterTest(
       { scope },
     ],
     timeline: [
-      async ({ cluster, onTestFailed }, use) => {
+      async ({ cluster, task, onTestFailed }, use) => {
         using timeline = new Timeline(cluster);
-        onTestFailed(({ task }) => {
-          console.error(`Cluster timeline of "${task.name}":\n${timeline.toText()}`);
+        const page: string[] = [];
+        onTestFailed(() => {
+          console.error([`Cluster timeline of "${task.name}":`, timeline.toText(), ...page].join('\n'));
         });
+        // Vitest keeps the errors of earlier attempts.
+        const errorCount = task.result?.errors?.length ?? 0;
         const crashes = cluster.inspection.events$.subscribe((event) => {
           if (event.type === 'actorFailed') console.error(`${event.fault.path} crashed: ${event.fault.error.stack}`);
         });
         await use(timeline);
         crashes.unsubscribe();
+        // `onTestFailed` is called after the cluster has stopped, which is too late for this.
+        const error = task.fails ? undefined : task.result?.errors?.[errorCount];
+        if (error !== undefined) page.push(await savePage(task, error, cluster, timeline));
       },
       { auto: true },
     ],
   });
+}
+
+/** Resolves with a line for the report. Never rejects, because that would add an error to those of the test. */
+async function savePage(task: RunnerTask, error: TestError, cluster: Cluster, timeline: Timeline): Promise<string> {
+  try {
+    const { saveFailedTest } = await import('./replay/failed-test.ts');
+    return await saveFailedTest(pageOf(task), { name: task.name, error, cluster, timeline });
+  } catch (problem) {
+    return `The trace could not be saved: ${errorText(problem)}`;
+  }
 }
 
 /**
@@ -117,20 +134,38 @@ export function fuzzTest(
   test(name, { timeout: 0 }, async ({ task, signal }) => {
     const { runs = 100, seed = 1, folder = failureFolder(task) } = options;
     const { searchInline } = await import('./fuzz/inline-search.ts');
-    const report = await searchInline({ name, makeTest, runs, seed, folder, signal, onNote: console.info });
+    const report = await searchInline({
+      name,
+      makeTest,
+      runs,
+      seed,
+      folder,
+      page: pageOf(task),
+      signal,
+      onNote: console.info,
+    });
     // The report has the line of the user. A stack would only lead here.
     if (report !== null) throw Object.assign(new Error(report), { name: 'FuzzFailure', stack: '' });
   });
 }
 
 function failureFolder(task: RunnerTask): string {
-  const titlesOf = ({ suite, name }: RunnerTask): string[] => [...(suite ? titlesOf(suite) : []), name];
   const { dir, base } = parse(task.file.filepath);
+  return relative('', join(dir, '__failures__', base, fileNameOf(task)));
+}
+
+/** Returns the path of a test's page, without the extension. Unlike failure files, pages are not for committing. */
+function pageOf(task: RunnerTask): string {
+  return join('test-results', task.file.name.replace(/[\\/:]+/g, '-'), fileNameOf(task) || task.id);
+}
+
+function fileNameOf(task: RunnerTask): string {
+  const titlesOf = ({ suite, name }: RunnerTask): string[] => [...(suite ? titlesOf(suite) : []), name];
   const words =
     titlesOf(task)
       .join(' ')
       .match(/[\p{L}\d]+/gu) ?? [];
-  return relative('', join(dir, '__failures__', base, words.join('-').slice(-120)));
+  return words.join('-').slice(-120);
 }
 
 function configuredTimeoutMs(): number {

@@ -53,7 +53,7 @@ export function addReplayCommand(lab: Command, take: (request: ReplayRequest) =>
     .option('--kill <member:number>', 'kill a member when this message has been sent', each(killedMember))
     .option('--about <name>', 'list all messages about a key or an object')
     .option('--until <moment>', "show the trace up to a moment: '3.040 s', 'message 4711' or 'pod/web-1 deleted'")
-    .option('--report, --html <file>', 'write an HTML report with a sequence diagram')
+    .option('--report, --html <file>', 'write the trace viewer for this run, as one HTML file')
     .option('--runs <count>', 'if the saved run now passes, try this many variations (default: 200)', number)
     .option('--no-tries', 'skip the search for message changes that prevent the violation')
     .allowExcessArguments(false)

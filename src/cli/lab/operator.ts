@@ -109,13 +109,15 @@ function showingProgress(terminal: Terminal): (progress: CrashProgress) => void 
 /** Runs `threemaster lab replay` for the failure of a program. Returns 0 only if no run fails. */
 export async function replayOperator(failure: Failure, request: ReplayRequest, terminal: Terminal): Promise<number> {
   const { file, changes, about, until, html } = request;
-  if (changes.length > 0 || (about ?? until ?? html) !== null)
+  if (changes.length > 0 || (about ?? until) !== null)
     throw new CommandError(
-      `${file} is from an operator test, which records no messages to change or show: pass only the file`,
+      `${file} is from an operator test, whose messages cannot be changed or listed: pass only the file, and --html for its trace`,
     );
   terminal.warn(`running ${(failure.options['program'] as readonly string[]).map(typedWord).join(' ')}`);
   const report = await replayProgram(failure, replayCommand(file), interruption());
-  await printReport(report, terminal);
+  const hasPage = report.toHtml !== undefined;
+  await printReport(report, terminal, html !== null && hasPage ? [html] : []);
+  if (html !== null && !hasPage) terminal.warn(`${html} was not written, because no run has failed`);
   return report.ok ? 0 : 1;
 }
 

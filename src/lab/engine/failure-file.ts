@@ -1,12 +1,12 @@
 /** Writes and reads the files of failed runs. */
 
-import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { basename, dirname, join, relative, resolve, sep } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { dirname, join, relative, resolve, sep } from 'node:path';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import { prepareOutputFile } from '../../platform/io/output-file.ts';
 import { readTextFile, type TextFileError } from '../../platform/io/text-file.ts';
 import { packageFolder } from '../../platform/io/user-modules/library-files.ts';
+import { writeOrKeep } from '../common/write-or-keep.ts';
 import { pathOfModule, type TestModule } from '../user-code/test-module.ts';
 import { type Failure, FailureFileError, failureText, parseFailure } from './core/failure.ts';
 import type { Trial } from './core/trial.ts';
@@ -45,19 +45,11 @@ export function testOf(given: Partial<TestModule>): Pick<Trial, 'module' | 'opti
  */
 export function writeFailure(file: string, { trial, trace, violation }: FailedTrial): string {
   const failure = { version: packageVersion(), violated: [violation.claim], ...trial, trace: trace ?? '' };
-  try {
-    return writeAt(file, failure);
-  } catch {
-    return writeAt(join(mkdtempSync(join(tmpdir(), 'failure-')), basename(file)), failure);
-  }
-}
-
-/** The path of the module is written relative to the file, so that both can be moved together. */
-function writeAt(file: string, failure: Failure): string {
-  const module = failure.module === null ? null : relative(dirname(resolve(file)), failure.module).replaceAll(sep, '/');
-  prepareOutputFile(file);
-  writeFileSync(file, failureText({ ...failure, module }));
-  return file;
+  return writeOrKeep(file, (path) => {
+    // The path of the module is relative to the file, so that both can be moved together.
+    const module = trial.module === null ? null : relative(dirname(resolve(path)), trial.module).replaceAll(sep, '/');
+    return failureText({ ...failure, module });
+  });
 }
 
 /** Throws FailureFileError if the file cannot be used. */

@@ -99,7 +99,16 @@ async function runRecorded({ trial, record, delays }: TrialTask): Promise<Record
     verdict: JSON.parse(JSON.stringify(result.verdict)) as StressVerdict,
     ...(log === null || drawn === null
       ? {}
-      : { log: { messages: log.messages, events: log.events, delays: log.delays, plan, ...drawn } }),
+      : {
+          log: {
+            messages: log.messages,
+            events: log.events,
+            histories: log.histories,
+            delays: log.delays,
+            plan,
+            ...drawn,
+          },
+        }),
     ...(coverage === null ? {} : { coverage: coverage.coverage([...actors]) }),
   };
 }

@@ -5,8 +5,10 @@ import { Random } from '../../base/random.ts';
 import { layersOf } from '../engine/core/trial.ts';
 import { violationsOf } from '../engine/core/violation.ts';
 import { readFailure } from '../engine/failure-file.ts';
-import { recordTrial, type TrialRunner } from '../engine/recorded-trial.ts';
+import { type RecordedTrial, recordTrial, type TrialRunner } from '../engine/recorded-trial.ts';
 import { traceOf } from '../replay/core/trace.ts';
+import { recordedView } from '../replay/recorded-view.ts';
+import { saveTracePage } from '../replay/trace-page.ts';
 import { clusterNote, layersNote } from './core/report.ts';
 import { fuzzWith } from './fuzz.ts';
 import { searchAgain } from './search-again.ts';
@@ -20,6 +22,8 @@ export interface InlineSearch {
   readonly seed: number;
   /** The folder with the saved failures of this test. */
   readonly folder: string;
+  /** Where the page of a failure is written, without the extension. */
+  readonly page: string;
   readonly signal: AbortSignal;
   /** Is called with what a search that has passed must still say. */
   readonly onNote?: (note: string) => void;
@@ -32,6 +36,7 @@ export async function searchInline({
   runs,
   seed,
   folder,
+  page,
   signal,
   onNote,
 }: InlineSearch): Promise<string | null> {
@@ -46,28 +51,39 @@ export async function searchInline({
     /(?<!undecided-\d+)\.json$/.test(file),
   );
   for (const file of saved.toSorted()) {
-    const report = await trySaved(join(folder, file), await makeTest(), runner);
+    const report = await trySaved(join(folder, file), await makeTest(), runner, page);
     if (report !== null) return report;
   }
   const generator = generatorOf(await makeTest(), { module: null, options: {} }, new Random(seed, 'hunt'));
   const number = 1 + Math.max(0, ...saved.map((file) => Number.parseInt(file, 10) || 0));
   const place = { files: join(folder, String(number)), inline: name };
   const report = await fuzzWith(generator, runner, place, { runs, failuresMax: 1 });
+  const [failure] = [...report.failures, ...report.undecided];
+  if (failure !== undefined) {
+    const recorded = await runner.run({ trial: await readFailure(failure.file), record: 'messages' });
+    return [report.text, ...pageLines(page, recorded)].join('\n');
+  }
   if (!report.ok) return report.text;
   for (const note of clusterNote(report)) onNote?.(note);
   return null;
 }
 
 /** Searches as `replay` does. That does not depend on `runs`, so that a short search keeps its old bugs. */
-async function trySaved(file: string, test: LabTest, runner: TrialRunner): Promise<string | null> {
+async function trySaved(file: string, test: LabTest, runner: TrialRunner, page: string): Promise<string | null> {
   const failure = await readFailure(file);
   const isViolated = (await runner.run({ trial: failure })).verdict.outcome === 'violated';
   const again = isViolated ? null : await searchAgain(failure, test, runner, {});
   if (again?.failing === null) return again.result.outcome === 'ok' ? null : `${file}: ${again.result.text}`;
   const trial = again?.failing ?? failure;
-  const { verdict, log, needsAllLayers } = await runner.run({ trial, record: 'messages' });
+  const recorded = await runner.run({ trial, record: 'messages' });
+  const { verdict, log, needsAllLayers } = recorded;
   const [violation] = violationsOf(verdict);
   const trace = violation && log ? traceOf(log, violation).text : 'A run failed, but passed when it was replayed.';
   const layers = needsAllLayers === false ? layersNote(layersOf(trial)) : [];
-  return [trace, ...layers, `The saved failure ${file} still fails.`].join('\n');
+  return [trace, ...layers, `The saved failure ${file} still fails.`, ...pageLines(page, recorded)].join('\n');
+}
+
+/** A run that did not end has no page. */
+function pageLines(page: string, { log, verdict }: RecordedTrial): readonly string[] {
+  return log === undefined ? [] : [saveTracePage(page, recordedView(log, verdict))];
 }

@@ -13,7 +13,6 @@ import {
 } from '../../base/argument-checks.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
-import { pictureOnPage } from '../../dashboard/run-recorder.ts';
 import { checkArguments, positive } from '../common/argument-checks.ts';
 import { FailureFileError } from '../engine/core/failure.ts';
 import { withNeededLayers } from '../engine/core/trial.ts';
@@ -24,19 +23,18 @@ import { runEach } from '../engine/search.ts';
 import { TrialPool } from '../engine/trial-pool.ts';
 import { type ReplayOptions, type ReplaySearch, searchAgain } from '../fuzz/search-again.ts';
 import { importTest } from '../fuzz/setups.ts';
-import { htmlPage } from '../reports/core/html.ts';
-import { withoutChecks } from '../reports/core/picture/recording.ts';
 import type { LabReport } from '../reports/core/report.ts';
 import type { StressVerdict } from '../stress/core/verdict.ts';
 import { clusterAt } from './cluster-at.ts';
 import { changedTrial, placeOfChange, type RunChange } from './core/changed-trial.ts';
 import { type Comparison, comparisonOf } from './core/comparison.ts';
 import { type FoundMoment, findMoment } from './core/moment.ts';
-import { traceHtml } from './core/page.ts';
 import { changesToTry, type Preventing, type Prevention, preventionOf } from './core/preventions.ts';
 import type { RunMessage } from './core/run-message.ts';
 import { Subject } from './core/subject.ts';
 import { namesOf, type Trace, traceAbout, traceOf, traceUntil } from './core/trace.ts';
+import { recordedView } from './recorded-view.ts';
+import { tracePage } from './trace-page.ts';
 
 export interface PreventionOptions {
   /** The maximum number of runs. Default: 40. */
@@ -180,15 +178,9 @@ export class Run implements LabReport, Disposable {
     return clusterAt(this.#task.trial, this.#task.delays ?? null, this.#find(moment).atMs);
   }
 
-  /** Returns an HTML page with a timeline of the run and the trace of the violation. */
+  /** Returns the trace viewer for this run, as one HTML file. It opens on the first violation. */
   toHtml(): string {
-    const title = this.violation === null ? `Outcome: ${this.outcome}` : `Violated: "${this.violation.claim}"`;
-    const { recordedFromMs } = this.#log;
-    const recording = withoutChecks(this.#log.recording, this.verdict.seconds);
-    const story = this.before(this.violation);
-    const endMs = story.messages.at(-1)?.atMs;
-    const picture = pictureOnPage(recording, endMs === undefined ? undefined : Math.max(0, endMs - recordedFromMs));
-    return htmlPage(title, `${picture}\n${traceHtml(this.#log, story)}`);
+    return tracePage(recordedView(this.#log, this.verdict, this.outcome));
   }
 
   /**

@@ -9,6 +9,7 @@ import { operation } from '../../runtime/host/envelope.ts';
 import { checkArguments, runningCluster } from '../common/argument-checks.ts';
 import { pictureSvg } from './core/picture/picture.ts';
 import { runSection } from './core/report-page.ts';
+import type { Recording } from './core/picture/recording.ts';
 import { type TimelineEntry, timelineText } from './core/timeline/entry.ts';
 import { mermaidOf } from './core/timeline/mermaid.ts';
 import { perfettoOf } from './core/timeline/perfetto.ts';
@@ -34,6 +35,7 @@ export class Timeline implements Disposable {
   readonly #subscription = new Subscription();
   readonly #recorder: RunRecorder;
   readonly #entriesMax: number;
+  readonly #fromMs: number;
   #entries: TimelineEntry[] = [];
 
   constructor(cluster: Cluster, options: TimelineOptions = {}) {
@@ -41,6 +43,7 @@ export class Timeline implements Disposable {
     const { messages = false, entriesMax = 100_000 } = options;
     this.#cluster = cluster;
     this.#entriesMax = entriesMax;
+    this.#fromMs = cluster.nowMs();
     this.#subscription.add(eventFeed(cluster).subscribe((happening) => this.#add(happening)));
     this.#recorder = new RunRecorder(cluster.inspection);
     this.#subscription.add(() => this.#recorder.close());
@@ -57,6 +60,11 @@ export class Timeline implements Disposable {
 
   get entries(): readonly TimelineEntry[] {
     return this.#entries;
+  }
+
+  /** The recording for the picture of the run, and the cluster time at which it begins. @internal */
+  get picture(): { readonly recording: Recording; readonly fromMs: number } {
+    return { recording: this.#recorder.recording(), fromMs: this.#fromMs };
   }
 
   /** Returns one line for each entry. */

@@ -14,6 +14,7 @@ import { openProxy } from '../../../src/lab/operators/process/proxy.ts';
 import { Workspace } from '../../../src/lab/operators/process/workspace.ts';
 import { makeCertificates } from '../../../src/platform/data-directory/certificates.ts';
 import { CommandLine } from '../../command.ts';
+import { tracePageIn } from '../../trace-page.ts';
 
 // Each test starts several clusters and programs.
 vi.setConfig({ testTimeout: 400_000 });
@@ -52,6 +53,12 @@ test('the command tells how an old API server makes an operator delete the wrong
     /happened in 2 of 2 runs\. Run it again: .*lab operator --scenario .* --only 'old cache.* -- node/,
   );
   expect(stdout).toMatch(/lab (again|replay) .*volume\.json/);
+  const [, page = ''] = /^Open the trace in a browser: (.*)/m.exec(stdout) ?? [];
+  const { problem, rows, histories } = tracePageIn(readFileSync(page, 'utf8'));
+  expect(problem).toContain('secret/shop-volume was deleted in step 3');
+  const creation = rows.find(({ text }) => text === 'create secrets default/shop-volume');
+  expect(creation).toMatchObject({ isCause: true, objects: [{ type: 'change', name: 'secrets/default/shop-volume' }] });
+  expect(new Map(histories).get('secrets/default/shop-volume')?.map(({ value }) => value)).toContain(null);
   expect(code).toBe(1);
 });
 
@@ -151,7 +158,9 @@ test('a fault after a requeue is found, the exit that it causes is reported, and
   expect(report).toMatchObject({ outcome: 'violated', exits: [expect.stringMatching(/^lost answer .*with code 3/)] });
   await expect(replay(failureFile)).rejects.toThrow('is from an operator test');
   await using command = new CommandLine();
-  const { code, stdout } = await command.type(`${process.execPath} dist/command.js lab replay ${failureFile}`);
+  const page = join(folder, 'again.html');
+  const { code, stdout } = await command.run(`lab replay ${failureFile} --html ${page}`);
+  expect(tracePageIn(readFileSync(page, 'utf8')).problem).toContain('secret/certificate is missing');
   expect(stdout).toMatch(/the connection broke.*secret\/certificate is missing.*It failed again in 2 of 2 runs/s);
   expect(code).toBe(1);
 });

@@ -243,7 +243,10 @@ export class OperatorGate {
     const respond = await exchange.sendForJson();
     const body = await buffer(respond);
     const { statusCode = 0, statusMessage = '' } = respond;
-    const hasEffect = statusCode < 400 && hasChanged(request, documentOf(utf8Text(body)), revision);
+    const reply = documentOf(utf8Text(body));
+    const hasEffect = statusCode < 400 && hasChanged(request, reply, revision);
+    const written = Number(reply.metadata?.resourceVersion);
+    if (hasEffect && written > revision) outcome.target = { ...targetOf(asked, reply), revision: written };
     if (statusCode >= 400) outcome.annotation = `${statusCode} ${statusMessage}`.trim();
     else if (hasEffect) this.#noteWrite(asked, point);
     else outcome.isIdle = outcome === entry && fault === undefined && election.deadlineMs(replica.number) === null;
@@ -331,12 +334,19 @@ export class OperatorGate {
     return stale !== null && (stale.resource ?? resource) === resource ? stale.revision : null;
   }
 
-  #trace({ replica, request }: Call, suffix = ''): TraceEntry {
+  #trace({ replica, request, asked }: Call, suffix = ''): TraceEntry {
     const { setup, trace } = this.#context;
-    return trace.request(
-      `${setup.replicas === 1 ? '' : `replica ${replica.number}: `}${requestText(request)}${suffix}`,
-    );
+    const sender = setup.replicas === 1 ? '' : `replica ${replica.number}`;
+    return trace.request(`${requestText(request)}${suffix}`, sender, targetOf(asked, sentObject(asked)));
   }
+}
+
+/** `object` has the name if the request does not. */
+function targetOf(
+  { resource, namespace, name }: ResourceRequest,
+  object: Pick<Document, 'metadata'>,
+): { name: string } {
+  return { name: [resource, namespace, name || object.metadata?.name].filter(Boolean).join('/') };
 }
 
 /**

@@ -10,6 +10,8 @@ import { Deadline } from '../../../waiting/deadline.ts';
 import { waitUntil } from '../../../waiting/wait-until.ts';
 import { feedsCaughtUp, type KeyChange, keys$ } from '../../checks/invariants/feed.ts';
 import { errorText, secondsText } from '../../reports/core/format.ts';
+import { placeOfLine } from '../../stress/core/source-line.ts';
+import { sourceOf } from '../../user-code/user-lines.ts';
 import { Activity } from '../core/process/activity.ts';
 import { subjectOf } from '../core/process/difference.ts';
 import { Election, type FailoverTimes } from '../core/process/election.ts';
@@ -17,6 +19,7 @@ import { type Changes, ObjectHistory, type ObjectState, type StepRecord } from '
 import { counted, type Excuse } from '../core/process/omissions.ts';
 import { type FailoverFault, faultNote, type OperatorFault, operatorGrammar } from '../core/process/operator-fault.ts';
 import type { OperatorResult } from '../core/process/operator-report.ts';
+import { operatorTrace } from '../core/process/operator-view.ts';
 import { Trace } from '../core/process/trace.ts';
 import { waitForBackends } from './companions.ts';
 import { beginFailover, type FinishFailover } from './failover.ts';
@@ -70,10 +73,12 @@ export class OperatorRun {
   readonly #excuses = new Set<Excuse>();
   readonly #times: FailoverTimes[] = [];
   #failover: Promise<FinishFailover> | null = null;
+  /** The line of the user's check or scenario that has thrown. */
+  #failedLine: string | undefined;
 
   constructor(setup: OperatorSetup, cluster: Cluster, faults: readonly OperatorFault[]) {
     const records = {
-      trace: new Trace(),
+      trace: new Trace(() => cluster.nowMs()),
       history: new ObjectHistory(),
       election: new Election(),
       activity: new Activity(),
@@ -116,6 +121,7 @@ export class OperatorRun {
     try {
       const problems = await this.#play(await install(this.#context), started).catch((error: unknown): Problem[] => {
         if (error instanceof ClusterOptionsError) throw error;
+        this.#failedLine = placeOfLine(sourceOf(error));
         return [['the scenario', errorText(error)]];
       });
       const { pausesMs } = this.#pace;
@@ -166,6 +172,7 @@ export class OperatorRun {
       runs: 1,
       durationMs: clock.nowMs,
       steps: trace.lines,
+      ...(problems.length > 0 && { trace: { ...operatorTrace(trace), line: this.#failedLine } }),
       output: [
         ...this.#replicas.flatMap(({ output }) => output),
         ...this.#companions.flatMap(({ output, member }) =>
@@ -448,11 +455,12 @@ export class OperatorRun {
   }
 
   #note({ key, value, previous, revision }: KeyChange): void {
-    const { clock, activity, history } = this.#context;
+    const { clock, activity, history, trace } = this.#context;
     const read = (text: string | null) => (text === null ? null : (readJson(text) as unknown as AnyObject));
     const change = history.take(key, revision, read(previous), read(value));
     if (change === null) return;
     activity.changed(change, clock.nowMs);
+    trace.changed(change);
     const { resource, former, object } = change;
     if (resource === 'secrets' || resource === 'configmaps') for (const { pod } of this.#members) pod.updateVolumes();
     if (resource === 'services' && object.apiVersion === 'v1' && former === null)

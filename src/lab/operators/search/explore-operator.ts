@@ -10,7 +10,9 @@ import { clearTimeout, setTimeout } from '../../../waiting/real-timers.ts';
 import { type Failure, replayAdvice } from '../../engine/core/failure.ts';
 import { requestFaults, type Trial } from '../../engine/core/trial.ts';
 import { checkSavable, testOf, writeFailure } from '../../engine/failure-file.ts';
+import { saveTracePage, tracePage } from '../../replay/trace-page.ts';
 import { countText, errorText } from '../../reports/core/format.ts';
+import type { LabReport } from '../../reports/core/report.ts';
 import { callWith } from '../core/crash-report.ts';
 import { junitText } from '../core/process/junit.ts';
 import {
@@ -19,6 +21,7 @@ import {
   type ProgramReport,
   type Searched,
 } from '../core/process/operator-report.ts';
+import { operatorView } from '../core/process/operator-view.ts';
 import { completeOptions, type ProgramCrashOptions, type ProgramModuleOptions } from '../options.ts';
 import type { OperatorSetup } from '../process/run-context.ts';
 import { scenarioItems } from '../process/scenario.ts';
@@ -68,7 +71,9 @@ export async function exploreOperator(
     const file =
       failureFile === undefined || first === undefined ? null : saveFailure(failureFile, first, given, setup);
     const plain = operatorReport(searched, presenter.repeat);
-    const report = file === null ? plain : { ...plain, text: `${plain.text}\n${presenter.replay(file)}` };
+    const view = first === undefined ? null : operatorView(first);
+    const advice = file === null ? [] : [...(view === null ? [] : [saveTracePage(file, view)]), presenter.replay(file)];
+    const report = { ...plain, text: [plain.text, ...advice].join('\n') };
     writeJunit(report.doubts, results, searched.untried);
     isReported = true;
     presenter.show?.(report);
@@ -83,15 +88,23 @@ export async function exploreOperator(
   }
 }
 
-/** Runs the operator of a failure file again, until it has failed twice or has run three times. */
-export async function replayProgram(failure: Failure, again: string, signal: AbortSignal): Promise<ProgramReport> {
+/**
+ * Runs the operator of a failure file again, until it has failed twice or has run three times. The report has a page if
+ * a run has failed.
+ */
+export async function replayProgram(
+  failure: Failure,
+  again: string,
+  signal: AbortSignal,
+): Promise<ProgramReport & LabReport> {
   const kept = Object.entries(failure.options).filter(([name]) => !(name in ofSearch));
   const given = { ...Object.fromEntries(kept), only: requestFaults(failure).join(', then '), signal };
   const options = await completeOptions<ProgramCrashOptions>('program', failure.module, given);
   return searchWith(options, failure.module, true, (searched) => {
     const report = operatorReport(searched, () => again);
     const counts = searched.explored.results.map(({ failed, runs }) => `It failed again in ${failed} of ${runs} runs.`);
-    return { ...report, text: [report.text, ...counts].join('\n') };
+    const [view] = searched.explored.results.map(operatorView);
+    return { ...report, text: [report.text, ...counts].join('\n'), ...(view && { toHtml: () => tracePage(view) }) };
   });
 }
 

@@ -20,7 +20,8 @@ import { Lateness } from './lateness.ts';
 import { apiRequestIn, describe } from './messages/describe.ts';
 import { clientPath, isStore, pathOfTarget } from './places.ts';
 import { withMasterNames } from './replica-names.ts';
-import type { RunEvent, RunMessage } from './run-message.ts';
+import type { KeyHistories, RunEvent, RunMessage } from './run-message.ts';
+import { KeyVersions } from './versions.ts';
 
 /** The port by which the program acts on the cluster. */
 const programPort = 'code';
@@ -38,6 +39,7 @@ export class MessageLog extends Recorder {
   readonly delays = new Map<string, (readonly [atMs: number, delayMs: number])[]>();
   readonly #events: RunEvent[] = [];
   readonly #lateness = new Lateness();
+  readonly #versions = new KeyVersions();
   /** The attempts at each write that may have taken effect. A client library sends the same object each time. */
   readonly #attempts = new WeakMap<ApiRequest, readonly number[]>();
   /** The numbers of messages that have not arrived, by their identity; see contentsOf. */
@@ -66,6 +68,10 @@ export class MessageLog extends Recorder {
   /** The faults, elections and expiries, in order. */
   get events(): readonly RunEvent[] {
     return [...this.#events, ...expiries(this.messages)].toSorted((one, other) => one.after - other.after);
+  }
+
+  get histories(): KeyHistories {
+    return this.#versions.histories;
   }
 
   /** Adds an event of the cluster. */
@@ -97,6 +103,7 @@ export class MessageLog extends Recorder {
     const query = this.#requestOf(message);
     const { type, parts, reason, leadsTerm } = describe(message, query?.body ?? null);
     if (query !== null && hadNoEffect(envelope)) this.#forgetAttempt(query);
+    if (query !== null && isStore(message.from)) this.#versions.takeResponse(number, envelope, query.body);
     const repeats = parts[0]?.type === 'write' ? this.#addAttempt(message) : undefined;
     const client = this.clientOf(message);
     const from = client === undefined ? message.from : clientPath(client);

@@ -129,11 +129,23 @@ export interface RunEvent {
   readonly handling?: number;
 }
 
+export interface KeyVersion {
+  readonly revision: number;
+  /** Null after a deletion. */
+  readonly value: string | null;
+  /** The number of the first message that shows it. */
+  readonly seenIn: number;
+}
+
+/** The versions of each key or object, in the order of their revisions. */
+export type KeyHistories = readonly (readonly [name: string, versions: readonly KeyVersion[]])[];
+
 export interface RunRecord {
   readonly messages: readonly RunMessage[];
   readonly events: readonly RunEvent[];
   /** The faults that a search has chosen, in words. Absent if there are none. */
   readonly plan?: string | undefined;
+  readonly histories?: KeyHistories;
 }
 
 /** Puts events between the messages. */

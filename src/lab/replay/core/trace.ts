@@ -37,9 +37,7 @@ const leading = /^leads the store/;
 export function traceOf(record: RunRecord, violation: RunViolation): Trace {
   const { claim, text, atMs, names, stuck } = violation;
   const time = atMs === null ? 'found at the end' : `at ${seconds(atMs)}`;
-  // The messages show the content of a record better.
-  const detail =
-    text.includes('{"') && names.length > 0 ? names.join(', ') : shortened(text, stuck ? Infinity : detailMax);
+  const detail = detailOf(violation, stuck ? Infinity : detailMax);
   const faults = record.plan === undefined ? [] : [`Faults: ${record.plan}`];
   const head = [`VIOLATED  ${claim}, ${time}: ${detail}`, ...excerptOf(violation.source), ...faults, legend];
   const later = atMs === null ? -1 : record.messages.findIndex((message) => message.atMs >= atMs);
@@ -68,6 +66,11 @@ export function traceOf(record: RunRecord, violation: RunViolation): Trace {
   );
 }
 
+/** Returns what is wrong. Of a record it returns only the names, because the messages show its content better. */
+export function detailOf({ text, names }: RunViolation, lengthMax: number): string {
+  return text.includes('{"') && names.length > 0 ? names.join(', ') : shortened(text, lengthMax);
+}
+
 /** The history that a workload of the user records has no line that could fail. */
 function isOfUser({ claim, source, message, stuck }: RunViolation, { messages }: RunRecord): boolean {
   if (source !== undefined) return true;
@@ -82,7 +85,7 @@ export function namesOf(violation: RunViolation | null, { messages }: RunRecord)
   return [...new Set([...violation.names, ...termsOf(violation, isKnown).filter((term) => vaguenessOf(term) === 0)])];
 }
 
-function conclusionOf({ debtor, notes }: Stuck): readonly string[] {
+export function conclusionOf({ debtor, notes }: Stuck): readonly string[] {
   const owed =
     debtor === undefined
       ? 'The checks cannot tell which component should act next.'
@@ -158,7 +161,11 @@ function eventsOf({ events, messages: all }: RunRecord, selection: Selection): r
 }
 
 /** Adds the requests that a member or an actor had not answered when it was killed. */
-function withUnanswered(event: RunEvent, shown: readonly RunMessage[], { messages, events }: RunRecord): RunEvent {
+export function withUnanswered(
+  event: RunEvent,
+  shown: readonly RunMessage[],
+  { messages, events }: RunRecord,
+): RunEvent {
   const { after, about, text } = event;
   if (text !== 'killed') return event;
   const answered = new Set(messages.slice(0, after).map(({ answers }) => answers));

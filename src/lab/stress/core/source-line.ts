@@ -11,7 +11,12 @@ export interface SourceLine {
 
 const codeMax = 160;
 
+/** Returns a place such as `seats.mjs:17`. */
+export function placeOfLine(source: SourceLine | undefined): string | undefined {
+  return source && `${source.file}:${source.line}`;
+}
+
 /** Returns the lines that follow an error in a report. */
 export function excerptOf(source: SourceLine | undefined): readonly string[] {
-  return source === undefined ? [] : [`  at ${source.file}:${source.line}`, `  > ${shortened(source.code, codeMax)}`];
+  return source === undefined ? [] : [`  at ${placeOfLine(source)}`, `  > ${shortened(source.code, codeMax)}`];
 }

@@ -11,6 +11,7 @@ import type { Cluster } from '../../../../src/index.ts';
 import { recordTrial } from '../../../../src/lab/engine/recorded-trial.ts';
 import { again, exploreCrashes, type Run, type StressVerdict, stress } from '../../../../src/lab/index.ts';
 import { traceUntil } from '../../../../src/lab/replay/core/trace.ts';
+import { tracePageIn } from '../../../trace-page.ts';
 
 const module = new URL('seats.mjs', import.meta.url);
 const folder = mkdtempSync(join(tmpdir(), 'again-'));
@@ -51,7 +52,10 @@ test('the story of a violation has the write without an answer, the kill, and th
   expect(text).toMatch(new RegExp(`killed.*; client-\\d gets no reply to ${one?.number}\\b[^]* ${other?.number} `));
   const append = messages.find(({ type, names }) => type === 'append' && names.includes(customer));
   expect(append?.cause).toBe(one?.number);
-  expect(run.toHtml()).toContain(`put ${one?.names.join(' = ')}`);
+  const { rows } = tracePageIn(run.toHtml());
+  const causes = rows.filter(({ isCause, type }) => isCause && type === 'message');
+  expect(causes.map(({ number }) => number)).toEqual(messages.map(({ number }) => number));
+  expect(causes.map((row) => row.text)).toContainEqual(expect.stringContaining(`put ${one?.names.join(' = ')}`));
 });
 
 test('a run without a change is equal, and with the first write in time the customer has one seat', async () => {

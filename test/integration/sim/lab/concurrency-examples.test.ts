@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { again, fuzz, hunt, replay } from '../../../../src/lab/index.ts';
+import { tracePageIn } from '../../../trace-page.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'concurrency-'));
 
@@ -23,7 +24,9 @@ test.for([
   using run = await replay(failures[0]?.file ?? '');
   expect(run.isSame).toBe(true);
   expect(run.before(run.violation).text).toMatch(cause);
-  expect(run.toHtml()).toMatch(/<h1>Violated: [^]*>client-0<[^]*>client-1</);
+  const { title, rows } = tracePageIn(run.toHtml());
+  expect(title).toMatch(/^Violated: /);
+  expect(rows.map(({ from }) => from)).toEqual(expect.arrayContaining(['client-0', 'client-1']));
 });
 
 test('a search that is aborted reports what it has found', async () => {

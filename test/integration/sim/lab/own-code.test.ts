@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { searchInline } from '../../../../src/lab/fuzz/inline-search.ts';
 import { exploreCrashes, fuzz, type LabTest, replay, stress } from '../../../../src/lab/index.ts';
+import { tracePageIn } from '../../../trace-page.ts';
 
 const bare = { nodes: 0, controllers: [], scheduler: false, seconds: 1 } as const;
 /** The runs with each corrected example. */
@@ -114,7 +115,21 @@ test('an inline search saves its failure, and tries it first', async () => {
     };
     return { ...bare, setup: (cluster) => cluster.spawn('numbers', module), workloads: [{ run, rate: 20 }] };
   };
-  const search = { name: 'numbers', makeTest, seed: 1, folder: newFolder(), signal: new AbortController().signal };
+  const page = join(newFolder(), 'numbers');
+  const search = {
+    name: 'numbers',
+    makeTest,
+    seed: 1,
+    folder: newFolder(),
+    page,
+    signal: new AbortController().signal,
+  };
   expect(await searchInline({ ...search, runs: 1_000 })).toMatch(/> expect\(next\)[^]*kill actor numbers[^]*Saved as/);
-  expect(await searchInline({ ...search, runs: 1 })).toMatch(/> expect\(next\)[^]*still fails/);
+  const first = tracePageIn(readFileSync(`${page}.html`, 'utf8'));
+  expect(first.excerpts.find(({ place }) => place === first.line)?.lines).toContainEqual(
+    expect.stringContaining('last = next'),
+  );
+  expect(await searchInline({ ...search, runs: 1 })).toMatch(
+    /> expect\(next\)[^]*still fails.\nOpen the trace in a browser: .*numbers.html$/,
+  );
 });

@@ -1,5 +1,6 @@
 /** What the report about an operator has in addition to that about a controller: repetitions, failovers and exits. */
 
+import type { TraceView } from '../../../replay/core/view/trace-view.ts';
 import { countText, profileNote, secondsText, shortened } from '../../../reports/core/format.ts';
 import { atMost, type CrashReport, type Explored, section, summaryOf, type Tested } from '../crash-report.ts';
 import type { OperatorRecord } from './choose-faults.ts';
@@ -53,6 +54,8 @@ export interface OperatorResult extends Omit<ProgramFailure, 'wrong'>, ProgramFa
   readonly durationMs: number;
   /** Why the run was judged less strictly than others. */
   readonly excuses?: readonly Excuse[];
+  /** For the page of a run that failed. Absent for others. */
+  readonly trace?: Pick<TraceView, 'rows' | 'histories' | 'line'>;
   /** True if it comes from a search file. */
   readonly isResumed?: boolean;
 }

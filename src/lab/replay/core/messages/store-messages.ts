@@ -237,7 +237,7 @@ function leasesOf({ lease }: Pick<KeyValue, 'lease'>): readonly string[] {
   return lease === 0 ? [] : [leaseName(lease)];
 }
 
-function nameOfKey(key: string): string {
+export function nameOfKey(key: string): string {
   return key.startsWith(objectsPrefix) ? key.slice(objectsPrefix.length) : key;
 }
 

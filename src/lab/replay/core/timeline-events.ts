@@ -1,0 +1,18 @@
+/** Places the entries of a timeline between the messages of the same run. */
+
+import { countUpTo } from '../../common/core/collections.ts';
+import type { TimelineEntry } from '../../reports/core/timeline/entry.ts';
+import { pathOfTarget } from './places.ts';
+import type { RunEvent, RunRecord } from './run-message.ts';
+
+/** Leaves out elections if the messages show them. */
+export function timelineEvents(entries: readonly TimelineEntry[], { messages }: RunRecord): readonly RunEvent[] {
+  return entries
+    .filter(({ type }) => type !== 'leader' || messages.length === 0)
+    .map(({ atMs, about, text }) => ({
+      after: countUpTo(messages, atMs, (message) => message.atMs),
+      atMs,
+      about: about.split(', ').map(pathOfTarget).join(', '),
+      text,
+    }));
+}
