@@ -29,7 +29,9 @@ export interface FailedTest {
 export async function saveFailedTest(file: string, { name, error, cluster, timeline }: FailedTest): Promise<string> {
   const text = `${error.name ?? 'Error'}: ${error.message}`;
   const atMs = cluster.nowMs();
-  const violation: RunViolation = { claim: name, text, atMs, names: namesInText(text), source: sourceOf(error) };
+  // Vitest's copy of an error has no prototype.
+  const source = sourceOf({ ...error });
+  const violation: RunViolation = { claim: name, text, atMs, names: namesInText(text), source };
   const { picture, entries } = timeline;
   const recorded = await recordAgain(cluster).catch(errorText);
   const record = typeof recorded === 'string' ? { messages: [], events: [] } : recorded;

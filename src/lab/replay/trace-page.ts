@@ -9,7 +9,7 @@ import { shortened } from '../reports/core/format.ts';
 import type { SourceExcerpt, TracePage, TraceView } from './core/view/trace-view.ts';
 
 const linesAround = 4;
-const columnsMax = 400;
+const columnsMax = 200;
 
 /** Returns the text of the file. Its data are compressed, because messages repeat each other. */
 export function tracePage(view: TraceView): string {
