@@ -50,7 +50,9 @@ export function matchingRows(
   const passes = (row: TraceRow): boolean =>
     (actor === '' || isActor(row.from) || isActor(row.to ?? '')) && (wanted === '' || isAbout(row));
   const matching: number[] = [];
-  for (const [index, row] of rows.entries()) if (row.type === 'violation' || passes(row)) matching.push(index);
+  rows.forEach((row, index) => {
+    if (row.type === 'violation' || passes(row)) matching.push(index);
+  });
   return matching;
 }
 

@@ -19,14 +19,15 @@ export function indexesOf(rows: readonly TraceRow[]): readonly number[] {
 
 /** Leaves out empty relations. */
 export function relationsOf(rows: readonly TraceRow[], indexes: readonly number[], index: number): readonly Relation[] {
-  const { number, request = 0 } = rows[index] ?? {};
+  // No row refers to -1, which stands for the number of an event.
+  const { number = -1, request = 0 } = rows[index] ?? {};
   const causes: number[] = [];
   const causeOf = (each: number): number | undefined => indexes[rows[each]?.cause ?? 0];
   for (let each = causeOf(index); each !== undefined && causes.length < relatedMax; each = causeOf(each))
     causes.push(each);
   const responses: number[] = [];
   const effects: number[] = [];
-  for (let later = index + 1; number !== undefined && later < rows.length; later += 1) {
+  for (let later = index + 1; later < rows.length; later += 1) {
     const row = rows[later];
     if (row?.request === number) responses.push(later);
     else if (row?.cause === number) effects.push(later);
