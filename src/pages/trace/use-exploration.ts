@@ -67,9 +67,10 @@ export function useExploration(rows: readonly TraceRow[]): Exploration {
     filterBy(change) {
       const next = { ...filter, ...change };
       const passing = matchingRows(rows, next, names);
-      const nearest = passing.includes(selected) ? selected : rowAt(rows, passing, atMs);
-      choose({ filter: next, matching: passing, expanded: everything });
-      select(nearest);
+      // The moment stays, so that a mistyped filter does not lose the reader's place.
+      const isKept = rows[selected]?.atMs === atMs && passing.includes(selected);
+      const nearest = isKept ? selected : rowAt(rows, passing, atMs);
+      choose({ filter: next, matching: passing, expanded: everything, selected: nearest });
     },
     expand(range) {
       choose({ expanded: [...expanded, range] });

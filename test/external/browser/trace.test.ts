@@ -79,7 +79,7 @@ browserTest('the page of a failure opens on its causes, and leads to each messag
   expect(Number(await time.inputValue())).toBeLessThan(1_000);
 });
 
-browserTest('of 100,000 messages only those in view are drawn, and scrolling, the slider and filters reach all', async () => {
+browserTest('100,000 messages are drawn as needed, and all can be reached', async () => {
   const messages = Array.from({ length: 100_000 }, (_, index): TraceRow => {
     const name = `seat/${index % 1_000}`;
     const route = { from: `master-${index % 7}/store`, to: 'client-0' };
@@ -116,6 +116,7 @@ browserTest('of 100,000 messages only those in view are drawn, and scrolling, th
   await query.fill('no such key');
   await eventually(status).toBe('0 of 100,000 messages');
   await query.fill('');
+  await eventually(heading).toBe('Message 1');
   await page.getByLabel('Actor').selectOption('master-6');
   await eventually(status).toBe('14,285 of 100,000 messages');
   await look(page, 'trace-large');
