@@ -1,11 +1,12 @@
 /** A card for each master, with its parts, its log, and buttons for faults and repairs. */
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
+import type { LogPositions } from '../../cluster/reports/core/cluster-status.ts';
 import type { BoardView, MasterView, PartView } from '../../dashboard/core/messages.ts';
 import { Section } from '../components/layout.tsx';
 import { useControls } from './context.ts';
 import { FaultButtons } from './fault-buttons.tsx';
-import { aged, Stale } from './stale.tsx';
+import { aged, Troubles } from './stale.tsx';
 
 const partLooks = { running: 'good', paused: 'poor', silent: 'poor', down: 'bad' } as const;
 
@@ -34,14 +35,20 @@ export function Masters({ board: { cluster, masters, nowMs } }: { readonly board
     <Section title="Masters" beside={beside}>
       <ul class="masters">
         {masters.map((master) => (
-          <Master key={master.name} master={master} nowMs={nowMs} />
+          <Master key={master.name} master={master} hasLeader={leader !== null} nowMs={nowMs} />
         ))}
       </ul>
     </Section>
   );
 }
 
-function Master({ master, nowMs }: { readonly master: MasterView; readonly nowMs: number }): VNode {
+interface MasterProps {
+  readonly master: MasterView;
+  readonly hasLeader: boolean;
+  readonly nowMs: number;
+}
+
+function Master({ master, hasLeader, nowMs }: MasterProps): VNode {
   const { name, ready, leads, trouble, isDown, isPaused, parts, log, stale } = master;
   const [chosen, choose] = useState<string | null>(null);
   const part = parts.find(({ path }) => path === chosen);
@@ -51,42 +58,55 @@ function Master({ master, nowMs }: { readonly master: MasterView; readonly nowMs
       <div class="title">
         <h3>{name}</h3>
         <span class={`state ${ready ? 'good' : state === 'paused' ? 'poor' : 'bad'}`}>{state}</span>
-        {log !== null && (
-          <span class={`log end${stale === null ? '' : ' stale'}`} title="Positions in the log of its store">
-            committed {log.committed.toLocaleString('en')} · applied {log.applied.toLocaleString('en')} · last{' '}
-            {log.last.toLocaleString('en')}
-          </span>
-        )}
       </div>
       <div class="parts" role="group" aria-label={`Parts of ${name}`}>
         {parts.map((each) => (
-          <Part part={each} isChosen={each === part} onClick={() => choose(each === part ? null : each.path)} />
+          <Part
+            part={each}
+            follows={hasLeader && stale === null}
+            isChosen={each === part}
+            onClick={() => choose(each === part ? null : each.path)}
+          />
         ))}
       </div>
       {part !== undefined && (
         <div class="buttons chosen">
           <code>{part.path}</code>
-          <FaultButtons member={part.path} isDown={part.state === 'down'} isPaused={part.state === 'paused'} />
+          {isPaused ? (
+            <small class="soft">Resume {name} first</small>
+          ) : (
+            <FaultButtons member={part.path} isDown={part.state === 'down'} isPaused={part.state === 'paused'} />
+          )}
         </div>
       )}
-      {trouble !== '' && trouble !== state && <p class="trouble">{trouble}</p>}
-      <Stale because={aged(stale, nowMs)} />
       <div class="buttons">
         <FaultButtons member={name} isDown={isDown} isPaused={isPaused} />
         <MembershipButtons name={name} />
       </div>
+      <Troubles trouble={trouble === state ? '' : trouble} stale={aged(stale, nowMs)}>
+        {log !== null && <span class={stale === null ? 'soft' : 'soft stale'}>{logText(log)}</span>}
+      </Troubles>
     </li>
   );
 }
 
+function logText({ committed, applied, last }: LogPositions): string {
+  return Object.entries({ committed, applied, last })
+    .map(([name, index]) => `${name} ${index.toLocaleString('en')}`)
+    .join(' · ');
+}
+
 interface PartProps {
   readonly part: PartView;
+  /** Whether the store of its master is in contact with a leader. */
+  readonly follows: boolean;
   readonly isChosen: boolean;
   readonly onClick: () => void;
 }
 
-function Part({ part: { title, state, leads }, isChosen, onClick }: PartProps): VNode {
-  const role = leads === null ? 'running' : leads ? 'leads' : title === 'store' ? 'follows' : 'standby';
+function Part({ part: { title, state, leads }, follows, isChosen, onClick }: PartProps): VNode {
+  const notLeading = title !== 'store' ? 'standby' : follows ? 'follows' : 'no leader';
+  const role = leads === null ? 'running' : leads ? 'leads' : notLeading;
   return (
     <button type="button" class={`part${leads ? ' leads' : ''}`} aria-expanded={isChosen} onClick={onClick}>
       {title} <small class={`state ${partLooks[state]}`}>{state === 'running' ? role : state}</small>

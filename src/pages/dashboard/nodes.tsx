@@ -6,9 +6,9 @@ import type { BoardView, NodeView, PodMark, PodsView, Tally } from '../../dashbo
 import { Section } from '../components/layout.tsx';
 import { podResource, useControls } from './context.ts';
 import { FaultButtons } from './fault-buttons.tsx';
-import { aged, Stale } from './stale.tsx';
+import { aged, Stale, Troubles } from './stale.tsx';
 
-const podLooks = { ready: 'good', pending: 'poor', 'not ready': 'bad', terminating: '' } as const;
+const podLooks = { ready: 'good', pending: 'poor', 'not ready': 'bad', terminating: 'ending' } as const;
 /** The end of a name, which tells the pods of one workload apart, is never cut off. */
 const tailLength = 5;
 /** The hash of the template in the name of a pod of a Deployment. */
@@ -39,22 +39,23 @@ export function Nodes({ board: { cluster, nodes, nowMs } }: { readonly board: Bo
         {found.slice(0, nodesShownMax).map((node) => (
           <NodeCard key={node.name} node={node} nowMs={nowMs} />
         ))}
-        {unscheduled.count > 0 && (
-          <li class="card unscheduled" aria-label="Pods without a node">
-            <p class="soft">Waiting for a node</p>
-            <Pods pods={unscheduled} />
-          </li>
-        )}
       </ul>
       {found.length > nodesShownMax && (
         <p class="soft">and {found.length - nodesShownMax} more; type a name to find one</p>
       )}
       {found.length === 0 && cluster.nodes !== null && <p class="soft">No nodes found.</p>}
-      <ul class="rollouts soft" aria-label="Rollouts in progress">
-        {rollouts.map((text) => (
-          <li>{text}</li>
-        ))}
-      </ul>
+      <div class="row progress soft">
+        {unscheduled.count > 0 && (
+          <div class="row" role="group" aria-label="Pods without a node">
+            Waiting for a node: <Pods pods={unscheduled} />
+          </div>
+        )}
+        <ul class="row" aria-label="Rollouts in progress">
+          {rollouts.map((text) => (
+            <li>{text}</li>
+          ))}
+        </ul>
+      </div>
     </Section>
   );
 }
@@ -83,8 +84,7 @@ function NodeCard({ node, nowMs }: { readonly node: NodeView; readonly nowMs: nu
       <div class={stale === null ? undefined : 'stale'}>
         <Pods pods={pods} />
       </div>
-      {trouble !== '' && <p class="trouble">{trouble}</p>}
-      <Stale because={aged(stale, nowMs)} />
+      <Troubles trouble={trouble} stale={aged(stale, nowMs)} />
     </li>
   );
 }

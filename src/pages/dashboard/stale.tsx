@@ -1,5 +1,5 @@
 /** Marks data that may no longer be true. */
-import type { VNode } from 'preact';
+import type { ComponentChildren, VNode } from 'preact';
 import type { Staleness } from '../../dashboard/core/messages.ts';
 import type { Failure, Watched } from './context.ts';
 
@@ -14,8 +14,25 @@ export function Stale({ because }: { readonly because: Failure | null }): VNode 
   const { message, ageMs } = because;
   return (
     <span class="stale-mark">
-      stale{ageMs === undefined ? '' : ` for ${ageText(ageMs)}`}: {message}
+      stale{ageMs !== undefined && <span aria-live="off"> for {ageText(ageMs)}</span>}: {message}
     </span>
+  );
+}
+
+interface TroublesProps {
+  readonly trouble: string;
+  readonly stale: Failure | null;
+  readonly children?: ComponentChildren;
+}
+
+/** The last row of a card. It comes after the buttons, so that they do not move when it grows. */
+export function Troubles({ trouble, stale, children }: TroublesProps): VNode {
+  return (
+    <p class="troubles">
+      {children}
+      <Stale because={stale} />
+      {trouble !== '' && <span class="trouble">{trouble}</span>}
+    </p>
   );
 }
 

@@ -35,12 +35,12 @@ const click = (within: Page | Locator, name: string) => within.getByRole('button
 const textOf = (place: Locator) => expect.poll(async () => (await place.allTextContents()).join('\n'));
 
 browserTest('masters and their parts are killed, paused and cut off, and what is stale says so', async () => {
-  // Requests for objects fail while no API server answers, and all requests after the dashboard has closed.
-  const { cluster, page } = await start({ masters: 3, nodes: 1 }, /status of 5\d\d|net::ERR_/);
+  // A fault with a wrong target is refused, objects cannot be read without an API server, and nothing after the end.
+  const { cluster, page } = await start({ masters: 3, nodes: 1 }, /status of (400|5\d\d)|net::ERR_/);
   const { name: leader } = await cluster.leader();
   await textOf(card(page, leader)).toMatch(/store leadsAPI server runningcontrollers \w+scheduler \w+gateway running/);
   await click(page, 'Kill the leader');
-  await textOf(card(page, leader)).toMatch(/committed \d+.*store down.*stale for \d+ s: its store is down/);
+  await textOf(card(page, leader)).toMatch(/store down.*committed \d+.*stale for \d+ s: its store is down/);
   await textOf(section(page, 'What happens')).toContain(`${leader} killed`);
   await click(page, `Restart ${leader}`);
   await textOf(card(page, leader)).toMatch(/^master-\dready(?!.*stale)/);
@@ -69,6 +69,14 @@ browserTest('masters and their parts are killed, paused and cut off, and what is
   await click(page, 'Heal partitions');
   await textOf(section(page, 'Masters')).not.toContain('stale');
 
+  await page.getByRole('slider').press('Home');
+  await click(page, 'Back to now');
+  await click(page, 'Add a master');
+  await textOf(card(page, 'master-3')).toMatch(/^master-3ready/);
+  page.once('dialog', (question) => void question.accept());
+  await click(page, 'Remove master-3');
+  await card(page, 'master-3').waitFor({ state: 'detached' });
+
   await page.getByLabel('target').fill(hostile);
   await click(page, 'Inject');
   await textOf(page.getByRole('status')).toContain('</script><img');
@@ -90,7 +98,6 @@ browserTest('with seven masters, pods move between nodes, and tables follow obje
   await textOf(section(page, 'Pod objects')).toContain(longName);
   await look(page, 'dashboard-seven');
 
-  // The dashboard watches at the first API server, and must leave it.
   await click(page, 'Pause master-0');
   await textOf(card(page, 'master-0')).toContain('its store is paused');
   await click(page, 'Kill node-0');
