@@ -61,18 +61,22 @@ function ObjectDetails(props: ObjectName & Pick<ViewerProps, 'onEdit'> & { reado
       <Absence of={why} />
       {headline !== '' && <p>{headline}</p>}
       {steps.length > 0 && (
-        <DataTable
-          label="Causes"
-          columns={['After', 'Who', 'Revision', 'Because of', 'What']}
-          rows={steps.map(({ after, who, revision, because, what }) => [after, who, revision, because, what])}
-        />
+        <div class="sentences causes">
+          <DataTable
+            label="Causes"
+            columns={['After', 'Who', 'Revision', 'Because of', 'What']}
+            rows={steps.map(({ after, who, revision, because, what }) => [after, who, revision, because, what])}
+          />
+        </div>
       )}
       {spent !== '' && <p class="soft">{spent}</p>}
       <h3>Events</h3>
       <Absence of={events} />
       {events.view?.rows.length === 0 && <p class="soft">No events found.</p>}
       {rows.length > 0 && (
-        <DataTable label="Events" columns={others(columns)} rows={rows.map(({ cells }) => others(cells))} />
+        <div class="sentences">
+          <DataTable label="Events" columns={others(columns)} rows={rows.map(({ cells }) => others(cells))} />
+        </div>
       )}
       <div class="row">
         <h3>YAML</h3>
