@@ -12,7 +12,7 @@ test('a watch leaves a silent server as soon as a check finds that it does not r
   const timers = new Map<() => void, number>();
   const check = (): void => {
     recheck$.next();
-    for (const [run, delayMs] of [...timers]) if (delayMs < 1_000 && timers.delete(run)) run();
+    for (const [run, delayMs] of timers) if (delayMs < 1_000 && timers.delete(run)) run();
   };
   const watching = watchOver({
     bridge: { stream: (server: string) => opened.push(server) && NEVER },
