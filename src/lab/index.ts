@@ -23,7 +23,6 @@ export { type KeyChange, keys$ } from './checks/invariants/feed.ts';
 export { leaderClaims$, leaders$, type ObjectsSeen, objects$ } from './checks/invariants/streams.ts';
 export { type InvariantWatch, type Violation, watchInvariants } from './checks/invariants/watch-invariants.ts';
 export { compare } from './designs/compare.ts';
-export { FailoverReport, type FailoverRow, type TrafficRow } from './designs/core/failover-report.ts';
 export type {
   FailoverFault,
   FailoverPhase,
@@ -31,9 +30,9 @@ export type {
   FailoverRound,
   FailoverSetup,
 } from './designs/core/failover-round.ts';
+export type { FailoverRow, TrafficRow } from './designs/core/failover-rows.ts';
 export type { DesignRow, Figure, LatencyFigures } from './designs/core/figures.ts';
 export type { DesignRegions, Regions } from './designs/core/regions.ts';
-export { DesignReport } from './designs/core/report.ts';
 export type {
   DesignFault,
   DesignRun,
@@ -41,6 +40,8 @@ export type {
   MasterSite,
   Operation,
 } from './designs/core/run.ts';
+export { DesignReport } from './designs/design-report.ts';
+export { FailoverReport } from './designs/failover-report.ts';
 export { measureFailover } from './designs/measure-failover.ts';
 export type {
   ComparisonOptions,

@@ -12,9 +12,11 @@ import { functionIn } from '../engine/failure-file.ts';
 import { runWork } from '../engine/run-trial.ts';
 import { runEach } from '../engine/search.ts';
 import { rethrowTyped } from '../engine/trial-pool.ts';
+import type { Recording } from '../reports/core/picture/recording.ts';
+import { loadTexts, planTexts, setupText } from './core/experiment.ts';
 import { onlyRegion, placeDesign, regionNames } from './core/regions.ts';
-import { DesignReport } from './core/report.ts';
 import type { DesignRun } from './core/run.ts';
+import { DesignReport } from './design-report.ts';
 import { memberNames } from './layout.ts';
 import { type DesignTask, type Measurement, measureDesign } from './measure-design.ts';
 import { type Design, type DesignOptions, designOptions, validDesigns } from './options.ts';
@@ -30,7 +32,8 @@ export async function compareDesigns(
   checkArguments({ designs: [designs, validDesigns], options: [options, designOptions] });
   const { seeds = 10, firstSeed = 1, onProgress, signal } = options;
   const plans = Object.entries(designs).map(([name, design]) => planOf(name, design, options));
-  if (plans.length === 0)
+  const [first] = plans;
+  if (first === undefined)
     throw new ClusterOptionsError("there must be at least one design, such as { '3 masters': { masters: 3 } }");
   const tasks = Array.from({ length: seeds }, (_, index) =>
     plans.map((plan, place) => ({ ...plan, seed: firstSeed + index, isDrawn: index === 0 && place < picturesMax })),
@@ -38,13 +41,13 @@ export async function compareDesigns(
   // Functions cannot go to another thread.
   const threads = functionIn(plans, '') === null ? availableParallelism() : 1;
   const pool = new WorkerPool('#workers/lab', threads);
-  const pictures = new Map<string, string>();
+  const recordings = new Map<string, Recording>();
   let done = 0;
   const measure = async (task: DesignTask): Promise<DesignRun> => {
-    const { run, picture } = await (threads === 1
+    const { run, recording } = await (threads === 1
       ? runDesign(task)
       : pool.run<DesignTask, Measurement>('runDesign', task).catch(rethrowTyped));
-    if (picture !== null) pictures.set(task.design, picture);
+    if (recording !== null) recordings.set(task.design, recording);
     done += 1;
     onProgress?.({ done, runs: tasks.length, last: run });
     return run;
@@ -52,7 +55,13 @@ export async function compareDesigns(
   // The runs that have begun are finished, so that the report has them.
   const isOver = (): boolean => signal?.aborted === true;
   const runs = await runEach(tasks, measure, { threads, isOver }).finally(() => pool.close());
-  return new DesignReport(Object.keys(designs), runs, pictures);
+  const ownFaults = Object.entries(designs).flatMap(([name, { faults }]) => planTexts(faults, name));
+  return new DesignReport(Object.keys(designs), runs, {
+    setups: new Map(plans.map((plan) => [plan.design, setupText(plan)])),
+    faults: [...planTexts(options.faults), ...ownFaults],
+    load: loadTexts(first),
+    recordings,
+  });
 }
 
 /** Measures one design with one seed, on any thread. */

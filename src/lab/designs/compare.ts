@@ -3,8 +3,8 @@
 import { ClusterOptionsError } from '../../cluster/options/options-error.ts';
 import { checkArguments } from '../common/argument-checks.ts';
 import { compareDesigns } from './compare-designs.ts';
-import type { FailoverReport } from './core/failover-report.ts';
-import type { DesignReport } from './core/report.ts';
+import type { DesignReport } from './design-report.ts';
+import type { FailoverReport } from './failover-report.ts';
 import { measureSetups } from './measure-failover.ts';
 import type { ComparisonOptions, Design, DesignOptions, Setup } from './options.ts';
 import { comparisonOptions, validSetup } from './options.ts';

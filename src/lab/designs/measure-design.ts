@@ -6,10 +6,11 @@ import { parseFaultPlan } from '../../cluster/faults/core/parse-plan.ts';
 import type { FaultPlan } from '../../cluster/faults/core/plan.ts';
 import type { FaultProgress, FaultReport } from '../../cluster/faults/core/report.ts';
 import { storePath } from '../../cluster/topology/names.ts';
-import { pictureOnPage, RunRecorder } from '../../dashboard/run-recorder.ts';
+import { RunRecorder } from '../../dashboard/run-recorder.ts';
 import { attempt, poll } from '../common/attempt.ts';
 import { handOver } from '../common/hand-over.ts';
 import { isStore } from '../replay/core/places.ts';
+import type { Recording } from '../reports/core/picture/recording.ts';
 import { type DesignFault, type DesignRun, gapsOf, masterSites, needlessElections } from './core/run.ts';
 import { type Layout, placeMembers } from './layout.ts';
 import { type Load, runLoad } from './load.ts';
@@ -31,8 +32,8 @@ export interface DesignTask extends Layout, Load, Pick<DesignRun, 'design'> {
 
 export interface Measurement {
   readonly run: DesignRun;
-  /** The HTML of the time of the load, if it was to be drawn. */
-  readonly picture: string | null;
+  /** The time of the load, if it was to be drawn. */
+  readonly recording: Recording | null;
 }
 
 /** The cluster must have just started. Its masters are killed at the end. */
@@ -75,7 +76,7 @@ export async function measureDesign(cluster: Cluster, task: DesignTask): Promise
   const sinceStartMs = deposedMs.map((atMs) => atMs - startMs);
   const counts = { messagesPerWrite, survives, needlessElections: needlessElections(sinceStartMs, faults) };
   const run = { design, seed, profile: options.profile, ...load, ...counts, isUnusable, sites, faults, prevented };
-  return { run, picture: recorder && pictureOnPage(recorder.recording()) };
+  return { run, recording: recorder?.recording() ?? null };
 }
 
 /** Calls back after each election, with the time at which the former leader was first known to lead no more. */

@@ -6,9 +6,11 @@ import { timingOf } from '../../cluster/options/timing.ts';
 import { checkArguments } from '../common/argument-checks.ts';
 import { runWork } from '../engine/run-trial.ts';
 import { countText } from '../reports/core/format.ts';
-import { FailoverReport } from './core/failover-report.ts';
+import type { Recording } from '../reports/core/picture/recording.ts';
+import { setupText } from './core/experiment.ts';
 import type { FailoverRound, FailoverSetup } from './core/failover-round.ts';
 import { noRegions, regionsProblem } from './core/regions.ts';
+import { FailoverReport } from './failover-report.ts';
 import { type Layout, memberNames, placeMembers } from './layout.ts';
 import { measureRound } from './measure-round.ts';
 import { type ComparisonOptions, type FailoverOptions, failoverOptions, type Setup } from './options.ts';
@@ -36,7 +38,7 @@ export async function measureSetups(setups: readonly Setup[], options: Compariso
   // Checks all setups before the first one is measured.
   const layouts = setups.map((setup) => [setup.name, layoutOf(setup)] as const);
   const measured = [] as FailoverRound[];
-  const pictures = new Map<string, string>();
+  const recordings = new Map<string, Recording>();
   for (const [name, layout] of layouts) {
     await runWork(layout.cluster, async (cluster) => {
       await placeMembers(cluster, layout);
@@ -45,8 +47,8 @@ export async function measureSetups(setups: readonly Setup[], options: Compariso
         for (let round = 1; round <= rounds; round += 1) {
           if (signal?.aborted === true) return;
           const earlier = measured.slice(measured.length - round + 1);
-          const { picture, ...times } = await measureRound(cluster, fault, earlier);
-          if (picture !== null) pictures.set(`${fault} ${name}`, picture);
+          const { recording, ...times } = await measureRound(cluster, fault, earlier);
+          if (recording !== null) recordings.set(`${fault} ${name}`, recording);
           const last = { setup: name, ...times };
           measured.push(last);
           onProgress?.({ done: measured.length, rounds: setups.length * faults.length * rounds, last });
@@ -54,7 +56,8 @@ export async function measureSetups(setups: readonly Setup[], options: Compariso
       }
     });
   }
-  return new FailoverReport(setups.map(describe), measured, pictures);
+  const texts = new Map(layouts.map(([name, layout]) => [name, setupText(layout)]));
+  return new FailoverReport(setups.map(describe), measured, { setups: texts, faults: [], load: [], recordings });
 }
 
 function layoutOf({ cluster: given, links = [], regions = noRegions }: Setup): Layout {

@@ -9,19 +9,22 @@ import { neededParts } from '../../cluster/options/master-options.ts';
 import type { ReplicaView } from '../../cluster/reports/leadership.ts';
 import { storePath } from '../../cluster/topology/names.ts';
 import { registryPrefix } from '../../control-plane/apiserver/objects/storage/storage-prefix.ts';
-import { pictureOnPage, RunRecorder } from '../../dashboard/run-recorder.ts';
+import { RunRecorder } from '../../dashboard/run-recorder.ts';
 import type { NewObject } from '../../kubernetes/api/kubernetes-object.ts';
 import { attempt } from '../common/attempt.ts';
+import type { Recording } from '../reports/core/picture/recording.ts';
 import { manifest, replicatedSpec } from '../stress/core/manifests.ts';
 import { chooseVictim } from './choose-victim.ts';
-import { type FailoverFault, type FailoverRound, withPhases } from './core/failover-round.ts';
+import {
+  type FailoverFault,
+  type FailoverRound,
+  loneOutageMs,
+  phaseLimitMs,
+  withPhases,
+} from './core/failover-round.ts';
 import { createOnce } from './load.ts';
 import { sendTraffic, sendWrites } from './traffic.ts';
 
-/** The limit for a phase. A longer phase counts as not happened. */
-const limitMs = 60_000;
-/** How long the only master with some part is down. No other master can take over. */
-const loneOutageMs = 1_000;
 const retryMs = 1;
 /** A write that a failed leader has taken can wait for seconds. So the next one begins this often in an election. */
 const attemptsPerElection = 10;
@@ -37,7 +40,7 @@ export async function measureRound(
   cluster: Cluster,
   fault: FailoverFault,
   earlier: readonly FailoverRound[],
-): Promise<Omit<FailoverRound, 'setup'> & { readonly picture: string | null }> {
+): Promise<Omit<FailoverRound, 'setup'> & { readonly recording: Recording | null }> {
   const round = earlier.length + 1;
   const { victim, moved } = await chooseVictim(cluster, earlier);
   const { roster, options, clock, replicaViews$ } = cluster.inspection;
@@ -65,12 +68,12 @@ export async function measureRound(
   const faultAtMs = cluster.nowMs();
   const undo = await inject(cluster, fault, victim);
   const api = options.loadBalancer === null ? cluster.apiOf(survivors('apiserver')[0] ?? victim) : cluster.api;
-  const writing = sendWrites(cluster, api, { prefix: name, timeoutMs: limitMs, signal: over.signal });
+  const writing = sendWrites(cluster, api, { prefix: name, timeoutMs: phaseLimitMs, signal: over.signal });
   // A supervisor restarts a dead process at once.
   const outage = isLone && (fault === 'kill' ? undo() : cluster.sleep(loneOutageMs).then(undo));
   const within = (phase: Promise<unknown>): Promise<number | null> => {
     const ended = phase.then(() => cluster.nowMs() - faultAtMs);
-    return withinTime<number | null>(clock, ended, limitMs, null);
+    return withinTime<number | null>(clock, ended, phaseLimitMs, null);
   };
   const create = (object: NewObject) => createWithRetries(cluster, survivors('apiserver'), over.signal, object);
   const untilPod = (object: NewObject, needsNode: boolean): Promise<unknown> => {
@@ -98,8 +101,8 @@ export async function measureRound(
   await cluster.ready();
   await deleteProbes(cluster, name, names);
   const phases = { noticed, elected, written, controlled, scheduled };
-  const picture = recorder && pictureOnPage(withPhases(recorder.recording(), faultAtMs - recordedFromMs, phases));
-  return { fault, round, moved, phases, traffic: requests, writes: { sent: names.length, failed }, picture };
+  const recording = recorder && withPhases(recorder.recording(), faultAtMs - recordedFromMs, phases);
+  return { fault, round, moved, phases, traffic: requests, writes: { sent: names.length, failed }, recording };
 }
 
 async function deleteProbes(cluster: Cluster, name: string, written: readonly string[]): Promise<void> {
@@ -126,7 +129,7 @@ async function createWithRetries(
   const maxWaitMs = (options.timing.tickMs * options.timing.raft.electionTicks) / attemptsPerElection;
   const created$ = new ReplaySubject<true>();
   const tryAt = async (master: string): Promise<false> => {
-    const { type } = await attempt(() => createOnce(cluster.apiOf(master), object, limitMs));
+    const { type } = await attempt(() => createOnce(cluster.apiOf(master), object, phaseLimitMs));
     // An earlier attempt without a reply may have created the object.
     if (type === 'done' || type === 'conflict') created$.next(true);
     await cluster.sleep(retryMs);

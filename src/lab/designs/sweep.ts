@@ -5,7 +5,7 @@ import { ClusterOptionsError } from '../../cluster/options/options-error.ts';
 import { type TimingOptions, timingFields } from '../../cluster/options/timing.ts';
 import { checkArguments } from '../common/argument-checks.ts';
 import { compareDesigns } from './compare-designs.ts';
-import type { DesignReport } from './core/report.ts';
+import type { DesignReport } from './design-report.ts';
 import type { Design, DesignOptions } from './options.ts';
 
 /** The values of each setting: an option of the design, or a field of its `timing`. */

@@ -4,6 +4,8 @@ import type { Block, Condition, ReportPage } from '../../lab/reports/core/report
 import { DataTable } from '../components/data-table.tsx';
 import { Page, Section } from '../components/layout.tsx';
 import { mount } from '../components/mount.tsx';
+import { Intervals } from './intervals.tsx';
+import { Latencies } from './latencies.tsx';
 import { Runs } from './runs.tsx';
 import './report.css';
 
@@ -45,6 +47,11 @@ function conditionView({ title, items }: Condition): VNode {
   );
 }
 
+/** Figures stay on one line, and long names wrap. */
+function cellView(text: string): VNode {
+  return <div class={text.length > 24 && /[a-z]/i.test(text) ? 'long' : undefined}>{text}</div>;
+}
+
 function blockView(block: Block): VNode {
   switch (block.type) {
     case 'sentence':
@@ -54,7 +61,18 @@ function blockView(block: Block): VNode {
     case 'output':
       return <pre class="card">{block.text}</pre>;
     case 'table':
-      return <DataTable label={block.label} columns={block.table[0] ?? []} rows={block.table.slice(1)} hasNumbers />;
+      return (
+        <DataTable
+          label={block.label}
+          columns={block.table[0] ?? []}
+          rows={block.table.slice(1).map((row) => row.map(cellView))}
+          hasNumbers
+        />
+      );
+    case 'intervals':
+      return <Intervals charts={block.charts} />;
+    case 'latencies':
+      return <Latencies charts={block.charts} />;
     case 'runs':
       return <Runs runs={block.runs} />;
   }

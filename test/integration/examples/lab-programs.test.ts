@@ -120,7 +120,7 @@ test('each known bug has an effect that its witness shows', async () => {
 
 test('the example of failovers prints a table and draws a page', async () => {
   expect(await run('examples/failover.ts')).toMatch(/\nFAULT +SETUP +NOTICED[^]*\nkill +3 masters +\d+ \(\d+\)/);
-  expect(readFileSync(join(folder, 'failover.html'), 'utf8')).toContain('</svg>');
+  expect(readFileSync(join(folder, 'failover.html'), 'utf8')).toContain('<title>How soon do writes succeed again');
 });
 
 test.for([
@@ -130,10 +130,13 @@ test.for([
   ['partial-partition', /true: 0 elections\n.*false: ([5-9]|\d\d) elections/],
   ['lease-reads', /readIndex: no old answer\nlease: .* was committed before/],
   ['sites', /\none site .* none\ntwo sites .* us\nthree sites .* eu or us or asia/],
-  ['external-etcd', /\nstacked .* 1 master down.*\narbiter .*\nexternal .* 0\.\d\d ±\S+ s/],
+  ['external-etcd', /\nstacked .* 1 master down.*\narbiter .*\nexternal .* 0\.\d\d (\[\S+\] )?s/],
   ['rolling-upgrade', /master-0:(?=.*200).*404.*404.*\n.*\nafter master-2: 200 200 200/],
   ['load-balancer', /\nonly a ping .* [345]\d \(.*\nreadyz, 3.* [12]\d \(.*\nreadyz, 2.* 1?\d \(/],
-  ['election-timeout', /=50 .* [3-6]\.\d\d ±\S+ s.*\n.*=300 .* 0\.\d\d ±\S+ s.*\n.*=2000 .* [23]\.\d\d ±\S+ s/],
+  [
+    'election-timeout',
+    /=50 .* [3-6]\.\d\d (\[\S+\] )?s.*\n.*=300 .* 0\.\d\d (\[\S+\] )?s.*\n.*=2000 .* [23]\.\d\d (\[\S+\] )?s/,
+  ],
 ] as const)('the example masters/%s shows its effect', async ([name, effect]) => {
   expect(await run(`examples/masters/${name}.mjs`)).toMatch(effect);
 });

@@ -1,10 +1,12 @@
 /** Places and reports of designs, with measurements whose results are obvious. */
 import { expect, test } from 'vitest';
 import { labSetups } from '../../../src/cli/core/lab-setup.ts';
+import { planTexts, setupText } from '../../../src/lab/designs/core/experiment.ts';
 import { figureOf } from '../../../src/lab/designs/core/figures.ts';
 import { delayBetween, placeDesign, type Regions, regionLinks } from '../../../src/lab/designs/core/regions.ts';
-import { DesignReport } from '../../../src/lab/designs/core/report.ts';
 import { type DesignRun, masterSites, needlessElections } from '../../../src/lab/designs/core/run.ts';
+import { DesignReport } from '../../../src/lab/designs/design-report.ts';
+import { blocksOf, pageOf } from '../../report-pages.ts';
 
 const roundTripMs = { eu: { us: 80, asia: 200 }, us: { asia: 150 } };
 
@@ -37,35 +39,42 @@ const report = new DesignReport(
   [run('one <b>', 1, 10), run('one <b>', 2, 12), run('one <b>', 3, 11)],
 );
 
-test('a row has the median of all seeds, a margin, the worst outage and what every seed survived', () => {
+test('a row has the median of all seeds, an interval, the worst outage and what every seed survived', () => {
   expect(report.rows()).toEqual([
     {
       design: 'one <b>',
       profile: 'fast',
-      latency: { eu: { p50: { median: 11, margin: 3 }, p99: { median: 11, margin: 3 } }, 'a & b': null },
-      withoutService: { median: 200, margin: 300, worst: 300 },
-      messagesPerWrite: { median: 6, margin: 0 },
+      latency: {
+        eu: {
+          p50: { median: 11, interval: { low: 10, high: 12 }, margin: 3 },
+          p99: { median: 11, interval: { low: 10, high: 12 }, margin: 3 },
+        },
+        'a & b': null,
+      },
+      withoutService: { median: 200, interval: { low: 100, high: 300 }, margin: 300, worst: 300 },
+      messagesPerWrite: { median: 6, interval: { low: 6, high: 6 }, margin: 0 },
       survives: 1,
-      failed: { median: 0, margin: 0 },
-      unclear: { median: 0, margin: 0 },
-      needlessElections: { median: 0, margin: 0 },
+      failed: { median: 0, interval: { low: 0, high: 0 }, margin: 0 },
+      unclear: { median: 0, interval: { low: 0, high: 0 }, margin: 0 },
+      needlessElections: { median: 0, interval: { low: 0, high: 0 }, margin: 0 },
       unusableRuns: 0,
       sites: [],
     },
   ]);
   expect(report.text).toMatch(
-    /one <b> +11\.0 ±3\.0 \/ 11\.0 ±3\.0 +- +0\.20 ±0\.30 s +0\.30 s +6\.0 ±0\.0 +1 master down/,
+    /one <b> +11\.0 \[10\.0–12\.0\] \/ 11\.0 \[10\.0–12\.0\] +- +0\.20 \[0\.10–0\.30\] s +0\.30 s +6\.0 +1 master down/,
   );
-  expect(figureOf([5])).toEqual({ median: 5, margin: null });
+  expect(report.text).toContain('In brackets: the range of the runs.');
+  expect(figureOf([5])).toEqual({ median: 5, interval: null, margin: null });
   expect(new DesignReport(['one'], [run('one', 1, 10)]).text).toContain('Use more seeds');
 });
 
 test('the page has a line for each seed and region with operations, and the table has a line for each run', () => {
-  const page = report.toHtml();
-  expect(page.match(/<polyline/g)).toHaveLength(3);
-  expect(page.match(/class="fault"/g)).toHaveLength(3);
-  expect(page).toContain('<td>one &lt;b&gt;');
-  expect(page).not.toContain('<b>');
+  const page = pageOf(report);
+  const [design] = blocksOf(page, 'latencies')[0]?.charts.designs ?? [];
+  expect([design?.lines.length, design?.faults.length]).toEqual([3, 3]);
+  expect(page.title).toBe('How does “one <b>” cope with “kill”?');
+  expect(report.toHtml()).not.toContain('one <b>');
   expect(report.toCsv().split('\n')[1]).toBe('"one <b>",1,10,10,,,100,6,1,0,0,0,fast,1,0');
 });
 
@@ -75,8 +84,33 @@ test('an outage is a gap in the line with a bar below it, and failures have mark
     ({ atMs }) => atMs < 300 || atMs > 700,
   );
   const failures = [{ atMs: 300, ms: 200, isUnclear: true }];
-  const page = new DesignReport(['one'], [{ ...plain, operations: { eu }, failed: 1, failures }]).toHtml();
-  expect([/<polyline/g, /class="outage"/g, />\?</g].map((mark) => page.match(mark)?.length)).toEqual([2, 1, 1]);
+  const page = pageOf(new DesignReport(['one'], [{ ...plain, operations: { eu }, failed: 1, failures }]));
+  expect(blocksOf(page, 'latencies')[0]?.charts.designs).toMatchObject([
+    { lines: { length: 2 }, outages: [{ from: 0.295, until: 0.715 }], failures: [{ isIndeterminate: true, count: 1 }] },
+  ]);
+});
+
+test('the question of a sweep names the settings that vary', () => {
+  const names = ['masters=3,election=50', 'masters=3,election=300'];
+  const runs = names.map((name) => ({ ...run(name, 1, 10), faults: [] }));
+  const page = pageOf(new DesignReport(names, runs));
+  expect(page.title).toBe('Which setting of election performs best without faults?');
+  expect(page.result).toBe('There is no difference in median latency in eu (10 ms).');
+});
+
+test('a comparison that was interrupted before its first run has a page', () => {
+  expect(pageOf(new DesignReport(['one'], []))).toMatchObject({ result: 'There is no run to compare.', sections: [] });
+});
+
+test('the conditions name options, links and faults, but no secret', () => {
+  const cluster = { masters: 4, learners: 1, adminToken: 'secret', preVote: false, timing: { heartbeatMs: 10 } };
+  const links = [{ from: '*', to: '*', delayMinMs: 20, delayMaxMs: 70 }];
+  expect(setupText({ cluster, links, regions: { members: { eu: ['master-0'], us: [] }, roundTripMs } })).toBe(
+    '4 masters (1 non-voting) in eu, custom adminToken, no preVote, heartbeatMs 10, 20–70 ms delay from all to all',
+  );
+  expect(planTexts({ steps: [{ at: '1s', every: '3s', times: 4, kill: 'leader', for: 500 }] })).toEqual([
+    { name: 'kill leader', details: 'at 1s, every 3s, 4 times, for 500ms' },
+  ]);
 });
 
 test('a design has its own sites, of which those may fail that the majority does not need', () => {

@@ -1,7 +1,8 @@
 /** The report about failovers, with rounds whose results are obvious. */
 import { expect, test } from 'vitest';
-import { FailoverReport } from '../../../src/lab/designs/core/failover-report.ts';
 import { type FailoverRound, windowOf } from '../../../src/lab/designs/core/failover-round.ts';
+import { FailoverReport } from '../../../src/lab/designs/failover-report.ts';
+import { blocksOf, pageOf } from '../../report-pages.ts';
 
 const timings = { electionTimeoutMs: 300, roleLeaseMs: 2_000 };
 const setups = [
@@ -44,11 +45,24 @@ test('a CSV file has a line a round and quotes what needs it', () => {
   expect(lines[1]).toBe('"a, ""quoted"" <b>",kill,1,,1,10,2000,2100,10,0,1,,,4,1');
 });
 
-test('the page asks nobody for anything, and takes names as text', () => {
-  const page = report.toHtml();
-  expect(page).toContain('a, &quot;quoted&quot; &lt;b&gt;');
-  expect(page).toContain('<td>2 s</td><td>at once</td>');
-  expect(page).not.toMatch(/<b>|<script|https?:|src=|@import|NaN|undefined/);
+test('the page has the expected times, does not rank a lone master, and takes names as text', () => {
+  const page = pageOf(report);
+  expect(page.title).toBe('How soon do writes succeed again when the leading master is killed?');
+  expect(page.result).toBe('With “a, "quoted" <b>”, the write downtime after a kill is 20 ms.');
+  expect(page.warnings).toEqual([expect.stringContaining('“other” cannot fail over')]);
+  expect(blocksOf(page, 'table')[0]?.table.join('\n')).toContain('2 s,at once');
+  expect(JSON.stringify(page)).not.toMatch(/null|NaN|undefined/);
+  expect(report.toHtml()).not.toContain('" <b>');
+});
+
+test('a setup whose writes mostly never succeed does not win with its one quick round', () => {
+  const roundsOf = (setup: string, times: readonly (number | null)[]) =>
+    times.map((written) => ({ ...round(setup, 1, 1), phases: { ...round(setup, 1, 1).phases, written } }));
+  const both = ['flaky', 'steady'].map((name) => ({ name, timings, isLone: false }));
+  const rounds = [...roundsOf('flaky', [1, ...Array(9).fill(null)]), ...roundsOf('steady', Array(10).fill(300))];
+  expect(pageOf(new FailoverReport(both, rounds)).result).toBe(
+    '“steady” has the lowest write downtime after a kill (300 ms, against 60 s).',
+  );
 });
 
 test('the deprecated toText returns the text, which is no part of the JSON', () => {

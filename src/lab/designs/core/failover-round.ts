@@ -17,6 +17,11 @@ export const failoverPhases = {
   scheduled: 'the scheduler has bound a pod',
 } as const;
 
+/** The limit for a phase. A longer phase counts as not happened. */
+export const phaseLimitMs = 60_000;
+/** How long the only master with some part is paused or disconnected. No other master can take over. */
+export const loneOutageMs = 1_000;
+
 export type FailoverPhase = keyof typeof failoverPhases;
 export const failoverPhaseNames = Object.keys(failoverPhases) as readonly FailoverPhase[];
 

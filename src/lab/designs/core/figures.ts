@@ -1,15 +1,23 @@
 /**
- * The figures of a design. Each one is the median over all seeds, with a margin for other seeds. Two designs whose
- * ranges overlap may be equal.
+ * The figures of a design. Each one is the median over all seeds, with a confidence interval. Two designs whose
+ * intervals overlap may be equal.
  */
 
-import { quantile } from '../../reports/core/statistics.ts';
+import { medianInterval, quantile } from '../../reports/core/statistics.ts';
 import { type DesignRun, type MasterSite } from './run.ts';
 
 export interface Figure {
   /** The median over all seeds. */
   readonly median: number;
-  /** The margin of error of the median across seeds. Null if there was only one seed. */
+  /**
+   * The 95% confidence interval of the median. Both ends are measured values. With fewer than six seeds, it is the
+   * range of all seeds, and its confidence is lower. Null if there was only one seed.
+   */
+  readonly interval: { readonly low: number; readonly high: number } | null;
+  /**
+   * A wide, symmetric margin around the median, which can exceed the median. Null if there was only one seed.
+   * @deprecated Use {@link Figure.interval}.
+   */
   readonly margin: number | null;
 }
 
@@ -46,9 +54,9 @@ export interface DesignRow {
 /** Returns the figure for the values of all seeds. */
 export function figureOf(values: readonly number[]): Figure {
   const median = quantile(values, 0.5);
-  if (values.length < 2) return { median, margin: null };
+  if (values.length < 2) return { median, interval: null, margin: null };
   const largest = Math.max(...values.map((value) => Math.abs(value - median)));
-  return { median, margin: largest * (1 + unseenSeeds / values.length) };
+  return { median, interval: medianInterval(values), margin: largest * (1 + unseenSeeds / values.length) };
 }
 
 /** Returns the row of one design. There must be at least one run. */

@@ -1,47 +1,66 @@
 /** The table of designs, for the text and the page. */
 import { groupBy } from '../../common/core/collections.ts';
-import { type Column, countText, profileNote, secondsText, type Table, tableOf } from '../../reports/core/format.ts';
+import { type Column, countText, secondsText, type Table, tableOf } from '../../reports/core/format.ts';
+import { confidentSamples } from '../../reports/core/statistics.ts';
 import type { DesignRow, Figure, LatencyFigures } from './figures.ts';
 import { inRegion } from './regions.ts';
 import { type DesignRun } from './run.ts';
 
-/** With fewer runs, all of them can have had the same luck, such as the same leader after a fault. */
-const certainSeeds = 10;
+type Columns = readonly Column<DesignRow>[];
+
+const name: Column<DesignRow> = ['Design', (row) => row.design];
+const downtime: Columns = [
+  ['Downtime', ({ withoutService }) => `${figureText(withoutService, 2, 1_000)} s`],
+  ['Max downtime', ({ withoutService }) => secondsText(withoutService.worst, 2)],
+];
+const messages: Column<DesignRow> = ['Messages/write', ({ messagesPerWrite }) => figureText(messagesPerWrite)];
+const failures: Columns = [
+  ['Tolerates', survivalText],
+  ['Failed (indeterminate)', ({ failed, unclear }) => `${failed.median.toFixed(0)} (${unclear.median.toFixed(0)})`],
+  ['Spurious elections', ({ needlessElections }) => figureText(needlessElections, 0)],
+];
 
 export function designsTable(rows: readonly DesignRow[]): Table {
-  const latencies = Object.keys(rows[0]?.latency ?? {}).map((region): Column<DesignRow> => {
-    return [`Latency${inRegion(region)}`, ({ latency }) => latencyText(latency[region] ?? null)];
-  });
-  const ofProfile: Column<DesignRow> = ['Profile', ({ profile = '' }) => profile];
-  const ofSites: readonly Column<DesignRow>[] = [
-    ['Masters in', ({ sites }) => sites.map(({ name, masters }) => `${name} ${masters}`).join(', ')],
+  const profile: Column<DesignRow> = ['Profile', (row) => row.profile ?? ''];
+  const profiles = new Set(rows.map((row) => row.profile)).size > 1 ? [profile] : [];
+  const latencies = latencyColumns(rows, '');
+  return tableOf(rows, [name, ...profiles, ...latencies, ...downtime, messages, ...failures, ...siteColumns(rows)]);
+}
+
+/** Returns the figures in two tables, because one is too wide for a page. */
+export function pageTables(rows: readonly DesignRow[]): Readonly<Record<'Availability' | 'Performance', Table>> {
+  return {
+    Availability: tableOf(rows, [name, ...downtime, ...failures, ...siteColumns(rows)]),
+    Performance: tableOf(rows, [name, ...latencyColumns(rows, ', p50 / p99 (ms)'), messages]),
+  };
+}
+
+function latencyColumns(rows: readonly DesignRow[], unit: string): Columns {
+  return Object.keys(rows[0]?.latency ?? {}).map((region) => [
+    `Latency${inRegion(region)}${unit}`,
+    ({ latency }) => latencyText(latency[region] ?? null),
+  ]);
+}
+
+function siteColumns(rows: readonly DesignRow[]): Columns {
+  if (rows.every(({ sites }) => sites.length === 0)) return [];
+  return [
+    ['Masters in', ({ sites }) => sites.map((site) => `${site.name} ${site.masters}`).join(', ')],
     [
       'Sites that may fail',
       ({ sites }) => sites.flatMap((site) => (site.mayFail ? site.name : [])).join(' or ') || 'none',
     ],
   ];
-  return tableOf(rows, [
-    ['Design', ({ design }) => design],
-    ...(new Set(rows.map(({ profile }) => profile)).size > 1 ? [ofProfile] : []),
-    ...latencies,
-    ['Downtime', ({ withoutService }) => `${figureText(withoutService, 2, 1_000)} s`],
-    ['Max downtime', ({ withoutService }) => secondsText(withoutService.worst, 2)],
-    ['Messages/write', ({ messagesPerWrite }) => figureText(messagesPerWrite)],
-    ['Tolerates', survivalText],
-    ['Failed (indeterminate)', ({ failed, unclear }) => `${failed.median.toFixed(0)} (${unclear.median.toFixed(0)})`],
-    ['Spurious elections', ({ needlessElections }) => figureText(needlessElections, 0)],
-    ...(rows.some(({ sites }) => sites.length > 0) ? ofSites : []),
-  ]);
 }
 
-/** Explains the figures and their margins. */
+/** Explains the figures and their intervals. */
 export function tableLegend(runs: readonly DesignRun[]): string {
   const seeds = new Set(runs.map(({ seed }) => seed)).size;
-  const profiles = profileNote(runs.map(({ profile }) => profile));
-  const figures = `${profiles}\nLatency: p50 / p99 in milliseconds. Downtime: the longest gap between successful operations. Medians of ${countText(seeds, 'run')}.`;
+  const figures = `Latency: p50 / p99 in milliseconds. Downtime: the longest gap between successful operations. Medians of ${countText(seeds, 'run')}.`;
   if (seeds < 2) return `${figures}\nOne run does not show the variance. Use more seeds to compare designs.`;
-  const doubt = seeds < certainSeeds ? ` With fewer than ${certainSeeds} runs, the margins may be too small.` : '';
-  return `${figures}\n± is the margin of error across seeds. Designs whose ranges overlap may not differ.${doubt}`;
+  if (seeds < confidentSamples)
+    return `${figures}\nIn brackets: the range of the runs. A 95% confidence interval needs at least ${confidentSamples} seeds.`;
+  return `${figures}\nIn brackets: the 95% confidence interval of the median. Designs whose intervals overlap may not differ.`;
 }
 
 /** Returns warnings about runs that did not get the same faults, and about faults that were not injected. */
@@ -71,9 +90,9 @@ function latencyText(figures: LatencyFigures | null): string {
   return figures === null ? '-' : `${figureText(figures.p50)} / ${figureText(figures.p99)}`;
 }
 
-/** The margin is rounded up, because a smaller one would promise too much. */
-function figureText({ median, margin }: Figure, digits = median < 20 ? 1 : 0, unit = 1): string {
-  const text = (median / unit).toFixed(digits);
-  const step = 10 ** digits;
-  return margin === null ? text : `${text} ±${(Math.ceil((margin / unit) * step) / step).toFixed(digits)}`;
+/** Leaves out an interval whose ends look the same. */
+function figureText({ median, interval }: Figure, digits = median < 20 ? 1 : 0, unit = 1): string {
+  const textOf = (value: number): string => (value / unit).toFixed(digits);
+  if (interval === null || textOf(interval.low) === textOf(interval.high)) return textOf(median);
+  return `${textOf(median)} [${textOf(interval.low)}–${textOf(interval.high)}]`;
 }

@@ -61,3 +61,8 @@ const escapes: Readonly<Record<string, string>> = { '&': 'amp', '<': 'lt', '>': 
 export function escapeXml(text: string): string {
   return text.replace(/(?![\t\n])\p{Cc}/gu, '').replace(/[&<>"']/g, (character) => `&${escapes[character]};`);
 }
+
+/** Returns `a`, `a and b` or `a, b and c`. */
+export function listText(items: readonly string[], word = 'and'): string {
+  return items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} ${word} ${items.at(-1)}`;
+}

@@ -27,7 +27,56 @@ export interface ReportSection {
 export type Block =
   | { readonly type: 'sentence' | 'note' | 'output'; readonly text: string }
   | { readonly type: 'table'; readonly label: string; readonly table: Table }
+  | { readonly type: 'intervals'; readonly charts: readonly IntervalChart[] }
+  | { readonly type: 'latencies'; readonly charts: LatencyCharts }
   | { readonly type: 'runs'; readonly runs: readonly NamedRecording[] };
+
+/** One figure for each setup. */
+export interface IntervalChart {
+  readonly title: string;
+  /** The label of the axis, such as `milliseconds`. */
+  readonly unit: string;
+  readonly rows: readonly {
+    readonly name: string;
+    readonly median: number;
+    /** The median with its unit. */
+    readonly text: string;
+    /** The ends of the interval of the median. */
+    readonly low: number;
+    readonly high: number;
+    /** The distinct values of single runs. */
+    readonly samples: readonly number[];
+  }[];
+}
+
+/** The latency over time for each design, on the same axes. Times are seconds since the load began. */
+export interface LatencyCharts {
+  readonly seconds: number;
+  readonly latencyRangeMs: readonly [low: number, high: number];
+  /** The names of the groups of clients. */
+  readonly clients: readonly string[];
+  readonly designs: readonly LatencyChart[];
+}
+
+export interface LatencyChart {
+  readonly name: string;
+  readonly runs: number;
+  /** Each line is a part of a run without an outage, for one group of clients. */
+  readonly lines: readonly {
+    readonly clients: number;
+    readonly points: readonly (readonly [at: number, ms: number])[];
+  }[];
+  readonly faults: readonly Period[];
+  readonly outages: readonly Period[];
+  /** The failed operations of all runs, counted for short periods. */
+  readonly failures: readonly { readonly at: number; readonly isIndeterminate: boolean; readonly count: number }[];
+}
+
+export interface Period {
+  readonly from: number;
+  readonly until: number;
+  readonly text: string;
+}
 
 export interface NamedRecording {
   readonly name: string;

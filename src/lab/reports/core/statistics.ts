@@ -26,3 +26,26 @@ export function distributionOf(samples: readonly number[]): Distribution | null 
 export function rounded(value: number): number {
   return Math.round(value * 10) / 10;
 }
+
+/** The number of samples from which the interval of a median has a confidence of at least 95 %. */
+export const confidentSamples = 6;
+
+/**
+ * Returns the confidence interval of the median, from order statistics. Each sample is below the true median with a
+ * chance of one half, whatever the distribution, so the binomial distribution says how many samples can be left out at
+ * each end. Both ends are measured values. With too few samples for 95 %, they are the smallest and the largest one.
+ */
+export function medianInterval(samples: readonly number[]): { readonly low: number; readonly high: number } {
+  const sorted = samples.toSorted((left, right) => left - right);
+  const count = sorted.length;
+  // A logarithm, because the chance itself is too small for a number if there are over 1,000 samples.
+  let logChance = -count * Math.LN2;
+  let tail = Math.exp(logChance);
+  let leftOut = 0;
+  for (; leftOut < count; leftOut += 1) {
+    logChance += Math.log((count - leftOut) / (leftOut + 1));
+    tail += Math.exp(logChance);
+    if (tail > 0.025) break;
+  }
+  return { low: sorted[leftOut] ?? Number.NaN, high: sorted[count - 1 - leftOut] ?? Number.NaN };
+}

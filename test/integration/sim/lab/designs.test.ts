@@ -6,12 +6,14 @@ import { expect, test } from 'vitest';
 import {
   compare,
   type DesignOptions,
-  type DesignReport,
+  DesignReport,
   type DesignRow,
   type Figure,
   type OwnWorkload,
   sweep,
 } from '../../../../src/lab/index.ts';
+import { pictureSvg } from '../../../../src/lab/reports/core/picture/picture.ts';
+import { blocksOf, pageOf } from '../../../report-pages.ts';
 
 const roundTripMs = { eu: { us: 80, asia: 200 }, us: { asia: 150 } };
 /** With a function, the runs stay on this thread, which compiles the code only once. */
@@ -40,7 +42,12 @@ function columnsOf({ latency, withoutService, messagesPerWrite, survives }: Desi
   const times = Object.entries(latency).flatMap(([region, figures]) =>
     figures === null ? [] : [[region, figures.p50] as const, [`${region} p99`, figures.p99] as const],
   );
-  return { ...Object.fromEntries(times), withoutService, messagesPerWrite, survives: { median: survives, margin: 0 } };
+  return {
+    ...Object.fromEntries(times),
+    withoutService,
+    messagesPerWrite,
+    survives: { median: survives, interval: null, margin: 0 },
+  };
 }
 
 /** Returns the names of the columns in which two designs differ by more than the report allows for equal ones. */
@@ -111,6 +118,11 @@ test('equal designs differ by no more than the report says', async () => {
       expect(different).toEqual([]);
     }
   }
+  const asOne = new DesignReport(
+    ['0', '1', '2'],
+    reports.flatMap(({ runs }, index) => runs.map((run) => ({ ...run, design: String(index) }))),
+  );
+  expect(pageOf(asOne).result).toMatch(/^The differences in downtime .* are within the noise/);
   // The margins are not so large that they hide everything.
   expect(rows.every(({ eu }) => (eu?.margin ?? Number.NaN) < 10)).toBe(true);
 });
@@ -166,7 +178,9 @@ test('the page has a picture of the first run of each design, with the masters b
     { two: { ...bare, sites: ['eu', 'us'] }, three: bare },
     { regions: { roundTripMs }, clients: { eu: 1 }, seeds: 2, seconds: 2, faults },
   );
-  const pictures = report.toHtml().split('<details>').slice(1);
+  const pictures = blocksOf(pageOf(report), 'runs').flatMap(({ runs }) =>
+    runs.map(({ recording }) => pictureSvg(recording)),
+  );
   const mastersIn = (picture: string) =>
     [...picture.matchAll(/<title>(master-\d), [^<]* (in \w+)/g)].map((match) => `${match[1]} ${match[2]}`);
   expect(pictures.map(mastersIn)).toEqual([

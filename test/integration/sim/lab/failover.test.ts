@@ -6,6 +6,8 @@ import { expect, test } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
 import { failoverPhaseNames } from '../../../../src/lab/designs/core/failover-round.ts';
 import { compare, measureFailover } from '../../../../src/lab/index.ts';
+import { pictureSvg } from '../../../../src/lab/reports/core/picture/picture.ts';
+import { blocksOf, pageOf } from '../../../report-pages.ts';
 
 const cluster = { simulated: { seed: 5 } };
 
@@ -23,7 +25,9 @@ test('phases follow each other, no request to a Service is lost, and equal seeds
     expect(phases.elected).toBeLessThan(fault === 'kill' ? 100 : 1_000);
   }
   expect(again.toCsv()).toBe(report.toCsv());
-  const pictures = report.toHtml().split('<h3>').slice(1);
+  const pictures = blocksOf(pageOf(report), 'runs').flatMap(({ runs }) =>
+    runs.map(({ recording }) => pictureSvg(recording)),
+  );
   expect(pictures.map((picture) => /<rect class="(down|paused|fault)"[^>]* width="\d{3}/.exec(picture)?.[1])).toEqual([
     'down',
     'paused',

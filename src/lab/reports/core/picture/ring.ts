@@ -97,7 +97,11 @@ function siteArea(site: string, members: readonly PlacedMember[], [left, top]: P
   const areas = members.map(({ place: [x, y] }) =>
     shape('rect', { x: x - left, y: y - top, width: 2 * left, height: 2 * top, rx: 12, stroke: 'none' }),
   );
-  const band = shape('polyline', { points: members.map(({ place }) => place).join(' '), 'stroke-width': 1.5 * top });
+  const band = shape('polyline', {
+    fill: 'none',
+    points: members.map(({ place }) => place).join(' '),
+    'stroke-width': 1.5 * top,
+  });
   return shape('g', attributesOf('site'), tooltip(site), band, ...areas);
 }
 

@@ -16,6 +16,15 @@ export function fitted(text: string, width: number): string {
   return `${start.join('')}…${end.join('')}`;
 }
 
+/** Breaks a text into lines, after a space or a comma if there is one. The last line takes the rest. */
+export function wrapped(text: string, width: number, linesMax: number): readonly string[] {
+  if (linesMax === 1 || textWidth(text) <= width) return [fitted(text, width)];
+  const characters = [...text];
+  const most = characters.slice(0, Math.max(1, countWithin(characters, width))).join('');
+  const line = /^.+[ ,]/s.exec(most)?.[0] ?? most;
+  return [line, ...wrapped(text.slice(line.length), width, linesMax - 1)];
+}
+
 function countWithin(characters: readonly string[], width: number): number {
   let left = width;
   return characters.findIndex((character) => {

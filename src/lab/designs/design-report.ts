@@ -1,22 +1,23 @@
 /** The report of a comparison of designs: a row for each of them, as values, text, CSV, JSON, or an HTML page. */
 
-import { csvQuoted, csvText, tableText } from '../../reports/core/format.ts';
-import type { Pictures } from '../../reports/core/html.ts';
-import type { LabReport } from '../../reports/core/report.ts';
-import { type DesignRow, rowOf } from './figures.ts';
-import { designsPage } from './page.ts';
-import { type DesignRun } from './run.ts';
-import { designsTable, faultNotes, tableLegend } from './table.ts';
+import { csvQuoted, csvText, profileNote, tableText } from '../reports/core/format.ts';
+import type { LabReport } from '../reports/core/report.ts';
+import { reportHtml } from '../reports/report-html.ts';
+import { designsPage } from './core/designs-page.ts';
+import { type Experiment, unknownExperiment } from './core/experiment.ts';
+import { type DesignRow, rowOf } from './core/figures.ts';
+import { type DesignRun } from './core/run.ts';
+import { designsTable, faultNotes, tableLegend } from './core/table.ts';
 
 export class DesignReport implements LabReport {
   readonly designs: readonly string[];
   /** One run for each design and seed. */
   readonly runs: readonly DesignRun[];
 
-  readonly #pictures: Pictures;
+  readonly #experiment: Experiment;
 
-  constructor(designs: readonly string[], runs: readonly DesignRun[], pictures: Pictures = new Map()) {
-    this.#pictures = pictures;
+  constructor(designs: readonly string[], runs: readonly DesignRun[], experiment: Experiment = unknownExperiment) {
+    this.#experiment = experiment;
     this.designs = designs;
     this.runs = runs;
   }
@@ -32,7 +33,8 @@ export class DesignReport implements LabReport {
   /** A table with a row for each design. */
   get text(): string {
     const notes = faultNotes(this.runs);
-    const table = `${tableLegend(this.runs)}\n\n${tableText(designsTable(this.rows()))}`;
+    const profiles = profileNote(this.runs.map(({ profile }) => profile));
+    const table = `${profiles}\n${tableLegend(this.runs)}\n\n${tableText(designsTable(this.rows()))}`;
     return notes.length === 0 ? table : `${table}\n\n${notes.join('\n')}`;
   }
 
@@ -58,9 +60,9 @@ export class DesignReport implements LabReport {
     return csvText([head, ...lines]);
   }
 
-  /** Returns a self-contained HTML page with plots. */
+  /** Returns a self-contained HTML page with the question, the conditions, the result and charts. */
   toHtml(): string {
-    return designsPage(this.rows(), this.runs, this.#pictures);
+    return reportHtml(designsPage(this.rows(), this.runs, this.#experiment));
   }
 
   toJSON(): object {

@@ -1,0 +1,132 @@
+/** The page of a comparison of designs: the question and its answer, and then the evidence. */
+
+import { groupBy } from '../../common/core/collections.ts';
+import { countText, listText, profileNote } from '../../reports/core/format.ts';
+import type { Condition, ReportPage, ReportSection } from '../../reports/core/report-page.ts';
+import type { Experiment } from './experiment.ts';
+import { type DesignRow, rowOf } from './figures.ts';
+import { drawnRunsMax, latencyCharts } from './latency-charts.ts';
+import { intervalCharts, type Measure, quoted, resultSentence } from './measures.ts';
+import { inRegion } from './regions.ts';
+import type { DesignRun } from './run.ts';
+import { faultNotes, pageTables, tableLegend } from './table.ts';
+
+const namesMax = 3;
+
+export function designsPage(
+  rows: readonly DesignRow[],
+  runs: readonly DesignRun[],
+  experiment: Experiment,
+): ReportPage {
+  const designs = rows.map(({ design }) => design);
+  const { outages, latencies, elections } = measuresOf(rows, runs);
+  // Without trouble, the downtime is only the pause between two operations.
+  const hasTrouble = runs.some(({ faults, failed }) => faults.length > 0 || failed > 0);
+  const leaderless = rows.flatMap(({ design, unusableRuns }) =>
+    unusableRuns === 0 ? [] : `${quoted(design)} had no leader at the end of ${countText(unusableRuns, 'run')}.`,
+  );
+  const tables = Object.entries(pageTables(rows)).map(([label, table]) => ({ type: 'table', label, table }) as const);
+  const figures: ReportSection = {
+    title: 'Figures',
+    blocks: [
+      intervalCharts([...outages, ...latencies, elections]),
+      ...tables,
+      { type: 'note', text: tableLegend(runs) },
+    ],
+  };
+  const course: ReportSection = {
+    title: 'Latency over time',
+    blocks: [
+      { type: 'latencies', charts: latencyCharts(designs, runs) },
+      { type: 'note', text: courseNote },
+    ],
+  };
+  return {
+    title: questionOf(designs, faultNamesOf(experiment, runs)),
+    result: resultSentence([...(hasTrouble ? outages : []), ...latencies], 'run'),
+    warnings: [...leaderless, ...faultNotes(runs)],
+    conditions: conditionsOf(designs, runs, experiment),
+    sections: rows.length === 0 ? [] : [figures, course, ...firstRuns(designs, experiment)],
+  };
+}
+
+const courseNote = `Each line is one run, up to the first ${drawnRunsMax}. An operation counts at the time when it ended. An indeterminate operation failed, but may have taken effect.`;
+
+function measuresOf(
+  rows: readonly DesignRow[],
+  runs: readonly DesignRun[],
+): { readonly outages: readonly Measure[]; readonly latencies: readonly Measure[]; readonly elections: Measure } {
+  const singles = groupBy(
+    runs.map((run) => rowOf(run.design, [run])),
+    ({ design }) => design,
+  );
+  // A design has no latency unless each of its runs has one, as in the table.
+  const measure = (name: string, unit: string, valueOf: (row: DesignRow) => number | undefined): Measure => {
+    const samplesOf = (row: DesignRow): readonly number[] =>
+      valueOf(row) === undefined ? [] : (singles.get(row.design) ?? []).flatMap((single) => valueOf(single) ?? []);
+    return { name, unit, setups: rows.map((row) => ({ name: row.design, samples: samplesOf(row) })) };
+  };
+  return {
+    outages: [
+      measure('downtime', 'ms', ({ withoutService }) => withoutService.median),
+      measure('failure count', 'failed operations per run', ({ failed }) => failed.median),
+    ],
+    latencies: Object.keys(rows[0]?.latency ?? {}).map((region) =>
+      measure(`median latency${inRegion(region)}`, 'ms', ({ latency }) => latency[region]?.p50.median),
+    ),
+    elections: measure('spurious elections', 'elections per run', (row) => row.needlessElections.median),
+  };
+}
+
+function faultNamesOf({ faults }: Experiment, runs: readonly DesignRun[]): readonly string[] {
+  const injected = runs.flatMap((run) => run.faults.map(({ fault }) => fault));
+  return [...new Set(faults.length > 0 ? faults.map(({ name }) => name) : injected)];
+}
+
+function questionOf(designs: readonly string[], faults: readonly string[]): string {
+  const named = faults.length > namesMax ? countText(faults.length, 'fault') : listText(faults.map(quoted));
+  const [only = ''] = designs;
+  if (designs.length === 1)
+    return `How does ${quoted(only)} ${named ? `cope with ${named}` : 'perform without faults'}?`;
+  const varied = variedSettings(designs);
+  const subject = varied.length === 0 || varied.length > namesMax ? 'design' : `setting of ${listText(varied)}`;
+  return `Which ${subject} ${named ? `copes best with ${named}` : 'performs best without faults'}?`;
+}
+
+/** Returns the settings that differ among names such as `masters=3,election=50`, which sweeps and the CLI make. */
+function variedSettings(designs: readonly string[]): readonly string[] {
+  if (!designs.every((design) => /^\w+=/.test(design))) return [];
+  const settings = designs.map((design) => design.split(/,(?=\w+=)/));
+  const varied = settings.flat().filter((setting) => !settings.every((own) => own.includes(setting)));
+  return [...new Set(varied.map((setting) => setting.slice(0, setting.indexOf('='))))];
+}
+
+function conditionsOf(
+  designs: readonly string[],
+  runs: readonly DesignRun[],
+  experiment: Experiment,
+): readonly Condition[] {
+  const { setups, faults, load } = experiment;
+  const planned = faults.map(({ name, details, design }) => ({
+    name,
+    text: [details || 'at the start', ...(design === undefined ? [] : [`only for ${quoted(design)}`])].join(', '),
+  }));
+  const seeds = countText(new Set(runs.map(({ seed }) => seed)).size, 'seed');
+  const method = `Each design is simulated with ${seeds}. ${profileNote(runs.map(({ profile }) => profile))}`;
+  return [
+    { title: 'Designs', items: designs.map((name) => ({ name, text: setups.get(name) ?? '' })) },
+    {
+      title: 'Faults',
+      items: planned.length > 0 ? planned : [{ text: listText(faultNamesOf(experiment, runs)) || 'None.' }],
+    },
+    { title: 'Load', items: [...load, method].map((text) => ({ text })) },
+  ];
+}
+
+function firstRuns(designs: readonly string[], { recordings }: Experiment): readonly ReportSection[] {
+  const runs = designs.flatMap((name) => {
+    const recording = recordings.get(name);
+    return recording === undefined ? [] : { name, recording };
+  });
+  return runs.length === 0 ? [] : [{ title: 'The first run in detail', blocks: [{ type: 'runs', runs }] }];
+}

@@ -1,0 +1,137 @@
+/** Describes the conditions of an experiment, for readers who have not seen its code. */
+
+import { faultNames } from '../../../cluster/faults/core/kinds.ts';
+import type { FaultPlan, FaultStep } from '../../../cluster/faults/core/plan.ts';
+import { mastersOf } from '../../../cluster/options/core/control-plane.ts';
+import type { FaultRule } from '../../../runtime/host/faults.ts';
+import { groupBy } from '../../common/core/collections.ts';
+import { countText, durationText, listText } from '../../reports/core/format.ts';
+import type { Recording } from '../../reports/core/picture/recording.ts';
+import { inRegion, type Regions } from './regions.ts';
+
+/** What the page of a report needs besides the measurements. */
+export interface Experiment {
+  /** The description of each setup, by name. */
+  readonly setups: ReadonlyMap<string, string>;
+  readonly faults: readonly PlannedFault[];
+  readonly load: readonly string[];
+  /** The first runs, by design, or by fault and setup, such as `kill 3 masters`. */
+  readonly recordings: ReadonlyMap<string, Recording>;
+}
+
+export interface PlannedFault {
+  /** Such as `kill leader`. */
+  readonly name: string;
+  readonly details: string;
+  /** Present if only this design gets the fault. */
+  readonly design?: string | undefined;
+}
+
+export const unknownExperiment: Experiment = { setups: new Map(), faults: [], load: [], recordings: new Map() };
+
+/** Pages get passed around, and the values of other options can be secrets or paths. */
+const shownOptions: ReadonlySet<string> = new Set([
+  ...['controlPlane', 'loadBalancer', 'profile', 'readMode', 'controllers', 'scheduler'],
+  ...['emulatedVersion', 'featureGates', 'bugs', 'simulated'],
+]);
+
+interface Layout {
+  readonly cluster: Parameters<typeof mastersOf>[0] & {
+    readonly learners?: number | undefined;
+    readonly nodes?: number | undefined;
+    readonly timing?: object | undefined;
+  };
+  readonly regions: Regions;
+  readonly links: readonly FaultRule[];
+}
+
+/** Returns the size of a cluster, the options that were given, its sites and its links. */
+export function setupText({ cluster, regions, links }: Layout): string {
+  const { masters: _masters, learners = 0, nodes = 0, timing, ...others } = cluster;
+  const options = Object.entries<unknown>({ ...others, ...timing }).flatMap(([option, value]) => {
+    if (value === undefined) return [];
+    if (value === false || valueText(value) === '[]') return `no ${option}`;
+    const isShown = shownOptions.has(option) || typeof value === 'number' || typeof value === 'boolean';
+    return isShown ? `${option} ${valueText(value)}` : `custom ${option}`;
+  });
+  const sites = Object.entries(regions.members).flatMap(([site, members]) => (members.length === 0 ? [] : site));
+  const masters = countText(mastersOf(cluster).length, 'master');
+  return [
+    `${masters}${learners > 0 ? ` (${learners} non-voting)` : ''}${sites.length > 0 ? ` in ${listText(sites)}` : ''}`,
+    ...(nodes > 0 ? [countText(nodes, 'node')] : []),
+    ...options,
+    ...linkTexts(links),
+  ].join(', ');
+}
+
+/** Rules with the same effect share a text. */
+function linkTexts(links: readonly FaultRule[]): readonly string[] {
+  const effectOf = ({ from: _from, to: _to, delayMinMs = 0, delayMaxMs = delayMinMs, ...rest }: FaultRule): string => {
+    const delay = delayMaxMs > 0 ? [`${[...new Set([delayMinMs, delayMaxMs])].join('–')} ms delay`] : [];
+    return listText([...delay, ...fieldTexts(rest)]);
+  };
+  return Array.from(groupBy(links, effectOf), ([effect, rules]) => {
+    const ends = (end: 'from' | 'to'): string =>
+      [...new Set(rules.map((rule) => (rule[end] === '*' ? 'all' : rule[end])))].join('/');
+    const members = new Set(rules.flatMap(({ from, to }) => [from, to]));
+    return `${effect} ${rules.length === 1 ? `from ${ends('from')} to ${ends('to')}` : `among ${members.size} members`}`;
+  });
+}
+
+/** Describes each step of a valid plan in the words of the plan. */
+export function planTexts(plan: FaultPlan | undefined, design?: string): readonly PlannedFault[] {
+  return (plan?.steps ?? []).map((step: FaultStep) => {
+    const fields = Object.entries(step).filter(([, value]) => value !== undefined);
+    const isFault = ([field]: readonly [string, unknown]): boolean => faultNames.some((name) => name === field);
+    const details = fields.filter((field) => !isFault(field)).map(([field, value]) => stepFieldText(field, value));
+    return {
+      name: fieldTexts(Object.fromEntries(fields.filter(isFault))).join(''),
+      details: details.join(', '),
+      design,
+    };
+  });
+}
+
+function stepFieldText(field: string, value: unknown): string {
+  if (field === 'times') return countText(Number(value), 'time');
+  const isMs = typeof value === 'number' && /^(at|for|every|within|by|run|of)$/.test(field);
+  return `${field} ${valueText(value)}${isMs ? 'ms' : ''}`;
+}
+
+interface Load {
+  /** The region of each client. */
+  readonly clients: readonly string[];
+  readonly workload?: unknown;
+  readonly rate: number;
+  readonly timeoutMs: number;
+  readonly lastedMs: number;
+  readonly regions: Regions;
+}
+
+export function loadTexts({ clients, workload, rate, timeoutMs, lastedMs, regions }: Load): readonly string[] {
+  const groups = Array.from(
+    groupBy(clients, (region) => region),
+    ([region, { length }]) => `${countText(length, 'client')}${inRegion(region)}`,
+  );
+  const work = workload === undefined ? 'creates ConfigMaps' : 'runs a custom workload';
+  const pace = rate === Infinity ? 'without pauses' : `at ${rate} per second`;
+  const trips = Object.entries(regions.roundTripMs).flatMap(([from, row]) =>
+    Object.entries(row).map(([to, ms]) => `${from}–${to} ${ms} ms`),
+  );
+  return [
+    `${listText(groups)}, for ${durationText(lastedMs)}. Each ${work} ${pace}, with a timeout of ${durationText(timeoutMs)}.`,
+    ...(trips.length === 0 ? [] : [`Round trips: ${trips.join(', ')}.`]),
+  ];
+}
+
+function fieldTexts(fields: object): readonly string[] {
+  return Object.entries(fields).map(([field, value]) => `${field} ${valueText(value)}`);
+}
+
+function valueText(value: unknown, depth = 0): string {
+  if (typeof value !== 'object' || value === null) return typeof value === 'function' ? 'a function' : String(value);
+  if (depth === 3) return '…';
+  if (Array.isArray(value)) return `[${value.map((item) => valueText(item, depth + 1)).join(', ')}]`;
+  const fields = Object.entries(value).map(([field, item]) => `${field}: ${valueText(item, depth + 1)}`);
+  return `{${fields.join(', ')}}`;
+}
