@@ -13,7 +13,7 @@ import { runWork } from '../engine/run-trial.ts';
 import { runEach } from '../engine/search.ts';
 import { rethrowTyped } from '../engine/trial-pool.ts';
 import type { Recording } from '../reports/core/picture/recording.ts';
-import { loadTexts, planTexts, setupText } from './core/experiment.ts';
+import { loadTexts, planTexts, traitsOf } from './core/experiment.ts';
 import { onlyRegion, placeDesign, regionNames } from './core/regions.ts';
 import type { DesignRun } from './core/run.ts';
 import { DesignReport } from './design-report.ts';
@@ -57,7 +57,7 @@ export async function compareDesigns(
   const runs = await runEach(tasks, measure, { threads, isOver }).finally(() => pool.close());
   const ownFaults = Object.entries(designs).flatMap(([name, { faults }]) => planTexts(faults, name));
   return new DesignReport(Object.keys(designs), runs, {
-    setups: new Map(plans.map((plan) => [plan.design, setupText(plan)])),
+    setups: new Map(plans.map((plan) => [plan.design, traitsOf(plan)])),
     faults: [...planTexts(options.faults), ...ownFaults],
     load: loadTexts(first),
     recordings,

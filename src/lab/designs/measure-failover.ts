@@ -7,7 +7,7 @@ import { checkArguments } from '../common/argument-checks.ts';
 import { runWork } from '../engine/run-trial.ts';
 import { countText } from '../reports/core/format.ts';
 import type { Recording } from '../reports/core/picture/recording.ts';
-import { setupText } from './core/experiment.ts';
+import { traitsOf } from './core/experiment.ts';
 import type { FailoverRound, FailoverSetup } from './core/failover-round.ts';
 import { noRegions, regionsProblem } from './core/regions.ts';
 import { FailoverReport } from './failover-report.ts';
@@ -56,8 +56,8 @@ export async function measureSetups(setups: readonly Setup[], options: Compariso
       }
     });
   }
-  const texts = new Map(layouts.map(([name, layout]) => [name, setupText(layout)]));
-  return new FailoverReport(setups.map(describe), measured, { setups: texts, faults: [], load: [], recordings });
+  const traits = new Map(layouts.map(([name, layout]) => [name, traitsOf(layout)]));
+  return new FailoverReport(setups.map(describe), measured, { setups: traits, faults: [], load: [], recordings });
 }
 
 function layoutOf({ cluster: given, links = [], regions = noRegions }: Setup): Layout {

@@ -49,7 +49,7 @@ function intervalPlot({ unit, rows }: IntervalChart, width: number): PlotOptions
   let bottom = 0;
   const placed = rows.map((row) => {
     const lines = wrapped(row.name, room, nameLinesMax);
-    bottom += lines.length * lineHeight + 24;
+    bottom += lines.length * lineHeight + 26;
     return { ...row, label: lines.join('\n'), y: bottom - 10 };
   });
   const samples = placed.flatMap((row) => row.samples.map((x) => ({ x, y: row.y })));

@@ -1,5 +1,6 @@
 /** The page of an experiment, a stress test or a timeline. */
 import type { VNode } from 'preact';
+import type { Table } from '../../lab/reports/core/format.ts';
 import type { Block, Condition, ReportPage } from '../../lab/reports/core/report-page.ts';
 import { DataTable } from '../components/data-table.tsx';
 import { Page, Section } from '../components/layout.tsx';
@@ -38,7 +39,7 @@ function conditionView({ title, items }: Condition): VNode {
       <ul>
         {items.map(({ name, text }) => (
           <li>
-            {name !== undefined && <b>{name}: </b>}
+            {name !== undefined && <b>{text === '' ? name : `${name}: `}</b>}
             {text}
           </li>
         ))}
@@ -47,9 +48,15 @@ function conditionView({ title, items }: Condition): VNode {
   );
 }
 
-/** Figures stay on one line, and long names wrap. */
-function cellView(text: string): VNode {
-  return <div class={text.length > 24 && /[a-z]/i.test(text) ? 'long' : undefined}>{text}</div>;
+/** Figures stay on one line, and long names wrap. On a phone, each cell has the title of its column above it. */
+function tableView(label: string, [columns = [], ...rows]: Table): VNode {
+  const cellView = (text: string, column: number): VNode | null =>
+    text === '' ? null : (
+      <div data-column={columns[column]} class={text.length > 24 && /[a-z]/i.test(text) ? 'long' : undefined}>
+        {text}
+      </div>
+    );
+  return <DataTable label={label} columns={columns} rows={rows.map((row) => row.map(cellView))} hasNumbers />;
 }
 
 function blockView(block: Block): VNode {
@@ -61,14 +68,7 @@ function blockView(block: Block): VNode {
     case 'output':
       return <pre class="card">{block.text}</pre>;
     case 'table':
-      return (
-        <DataTable
-          label={block.label}
-          columns={block.table[0] ?? []}
-          rows={block.table.slice(1).map((row) => row.map(cellView))}
-          hasNumbers
-        />
-      );
+      return tableView(block.label, block.table);
     case 'intervals':
       return <Intervals charts={block.charts} />;
     case 'latencies':

@@ -18,11 +18,18 @@ const misplacedLabels = `[...document.querySelectorAll('svg')].flatMap((svg) => 
 
 const widestDrawing = "Math.max(...[...document.querySelectorAll('svg')].map((svg) => svg.viewBox.baseVal.width))";
 
-/** Checks that all drawings are made for the width of a phone, and that their labels are legible at both widths. */
+const scrollingTables =
+  "[...document.querySelectorAll('.scroll')].filter((each) => each.scrollWidth > each.clientWidth).length";
+
+/**
+ * Checks that all drawings and tables are made for the width of a phone, and that their labels are legible at both
+ * widths.
+ */
 export async function lookAtDrawings(page: Page, name: string): Promise<void> {
   expect(await page.evaluate(misplacedLabels)).toEqual([]);
   await page.setViewportSize({ width: 390, height: 844 });
   await expect.poll(() => page.evaluate(widestDrawing), { timeout: 10_000 }).toBeLessThan(390);
   expect(await page.evaluate(misplacedLabels)).toEqual([]);
+  expect(await page.evaluate(scrollingTables)).toBe(0);
   await look(page, name);
 }

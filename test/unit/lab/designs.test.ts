@@ -1,7 +1,7 @@
 /** Places and reports of designs, with measurements whose results are obvious. */
 import { expect, test } from 'vitest';
 import { labSetups } from '../../../src/cli/core/lab-setup.ts';
-import { planTexts, setupText } from '../../../src/lab/designs/core/experiment.ts';
+import { planTexts, traitsOf } from '../../../src/lab/designs/core/experiment.ts';
 import { figureOf } from '../../../src/lab/designs/core/figures.ts';
 import { delayBetween, placeDesign, type Regions, regionLinks } from '../../../src/lab/designs/core/regions.ts';
 import { type DesignRun, masterSites, needlessElections } from '../../../src/lab/designs/core/run.ts';
@@ -90,6 +90,11 @@ test('an outage is a gap in the line with a bar below it, and failures have mark
   ]);
 });
 
+test('a run without any success is one long outage', () => {
+  const page = pageOf(new DesignReport(['one'], [{ ...run('one', 1, 10), operations: { eu: [] } }]));
+  expect(blocksOf(page, 'latencies')[0]?.charts.designs).toMatchObject([{ outages: [{ from: 0, until: 1 }] }]);
+});
+
 test('the question of a sweep names the settings that vary', () => {
   const names = ['masters=3,election=50', 'masters=3,election=300'];
   const runs = names.map((name) => ({ ...run(name, 1, 10), faults: [] }));
@@ -105,8 +110,8 @@ test('a comparison that was interrupted before its first run has a page', () => 
 test('the conditions name options, links and faults, but no secret', () => {
   const cluster = { masters: 4, learners: 1, adminToken: 'secret', preVote: false, timing: { heartbeatMs: 10 } };
   const links = [{ from: '*', to: '*', delayMinMs: 20, delayMaxMs: 70 }];
-  expect(setupText({ cluster, links, regions: { members: { eu: ['master-0'], us: [] }, roundTripMs } })).toBe(
-    '4 masters (1 non-voting) in eu, custom adminToken, no preVote, heartbeatMs 10, 20–70 ms delay from all to all',
+  expect(traitsOf({ cluster, links, regions: { members: { eu: ['master-0'], us: [] }, roundTripMs } }).join(', ')).toBe(
+    '4 masters (1 non-voting) in eu, custom adminToken, no preVote, heartbeatMs 10, 20–70 ms delay on all links',
   );
   expect(planTexts({ steps: [{ at: '1s', every: '3s', times: 4, kill: 'leader', for: 500 }] })).toEqual([
     { name: 'kill leader', details: 'at 1s, every 3s, 4 times, for 500ms' },

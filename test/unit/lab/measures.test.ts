@@ -37,7 +37,7 @@ function sentence(samples: Record<string, number[]>): string {
 
 test.each([
   [{ a: upTo(6, 20), b: upTo(6, 10) }, '“b” has the lowest downtime (13 ms, against 23 ms).'],
-  [{ a: upTo(6, 15), b: upTo(6, 10) }, 'The differences in downtime (13 ms to 18 ms) are within the noise.'],
+  [{ a: upTo(6, 15), b: upTo(6, 10) }, 'The downtime is 13 ms to 18 ms, with differences that are within the noise.'],
   [
     { a: upTo(6, 11), b: upTo(6, 10), c: upTo(6, 90) },
     '“a” and “b” have the lowest downtime (13 ms to 14 ms, against 93 ms).',
@@ -47,7 +47,7 @@ test.each([
     { a: upTo(5, 10), b: upTo(5, 90) },
     '“a” has the lowest downtime (12 ms, against 92 ms); however, 5 runs are too few to rule out noise.',
   ],
-  [{ a: [100.1], b: [100.2] }, 'The differences in downtime (100 ms) are within the noise.'],
+  [{ a: [100.1], b: [100.2] }, 'The downtime is 100 ms, with differences that are within the noise.'],
   [{ a: [0, 0], b: [0, 0] }, 'There is no difference in downtime (0 ms).'],
   [{ a: [7], b: [] }, 'With “a”, the downtime is 7 ms.'],
 ])('the result for %j is: %s', (samples, expected) => {

@@ -3,7 +3,7 @@
 import { groupBy } from '../../common/core/collections.ts';
 import { countText, listText, profileNote } from '../../reports/core/format.ts';
 import type { Condition, ReportPage, ReportSection } from '../../reports/core/report-page.ts';
-import type { Experiment } from './experiment.ts';
+import { type Experiment, setupItems } from './experiment.ts';
 import { type DesignRow, rowOf } from './figures.ts';
 import { drawnRunsMax, latencyCharts } from './latency-charts.ts';
 import { intervalCharts, type Measure, quoted, resultSentence } from './measures.ts';
@@ -106,7 +106,7 @@ function conditionsOf(
   runs: readonly DesignRun[],
   experiment: Experiment,
 ): readonly Condition[] {
-  const { setups, faults, load } = experiment;
+  const { faults, load } = experiment;
   const planned = faults.map(({ name, details, design }) => ({
     name,
     text: [details || 'at the start', ...(design === undefined ? [] : [`only for ${quoted(design)}`])].join(', '),
@@ -114,13 +114,19 @@ function conditionsOf(
   const seeds = countText(new Set(runs.map(({ seed }) => seed)).size, 'seed');
   const method = `Each design is simulated with ${seeds}. ${profileNote(runs.map(({ profile }) => profile))}`;
   return [
-    { title: 'Designs', items: designs.map((name) => ({ name, text: setups.get(name) ?? '' })) },
-    {
-      title: 'Faults',
-      items: planned.length > 0 ? planned : [{ text: listText(faultNamesOf(experiment, runs)) || 'None.' }],
-    },
+    { title: 'Designs', items: setupItems(designs, experiment) },
+    { title: 'Faults', items: [...planned, { text: injectedText(runs) }] },
     { title: 'Load', items: [...load, method].map((text) => ({ text })) },
   ];
+}
+
+/** A plan can have more faults than fit into the time of the load. */
+function injectedText(runs: readonly DesignRun[]): string {
+  const counts = runs.map(({ faults }) => faults.length).toSorted((one, other) => one - other);
+  const [fewest = 0] = counts;
+  const most = counts.at(-1) ?? 0;
+  if (most === 0) return 'No fault was injected.';
+  return `Each run got ${fewest < most ? `${fewest} to ` : ''}${countText(most, 'fault')}.`;
 }
 
 function firstRuns(designs: readonly string[], { recordings }: Experiment): readonly ReportSection[] {

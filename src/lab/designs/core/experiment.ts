@@ -7,12 +7,13 @@ import type { FaultRule } from '../../../runtime/host/faults.ts';
 import { groupBy } from '../../common/core/collections.ts';
 import { countText, durationText, listText } from '../../reports/core/format.ts';
 import type { Recording } from '../../reports/core/picture/recording.ts';
+import type { Condition } from '../../reports/core/report-page.ts';
 import { inRegion, type Regions } from './regions.ts';
 
 /** What the page of a report needs besides the measurements. */
 export interface Experiment {
-  /** The description of each setup, by name. */
-  readonly setups: ReadonlyMap<string, string>;
+  /** The traits of each setup, by name. */
+  readonly setups: ReadonlyMap<string, readonly string[]>;
   readonly faults: readonly PlannedFault[];
   readonly load: readonly string[];
   /** The first runs, by design, or by fault and setup, such as `kill 3 masters`. */
@@ -46,7 +47,7 @@ interface Layout {
 }
 
 /** Returns the size of a cluster, the options that were given, its sites and its links. */
-export function setupText({ cluster, regions, links }: Layout): string {
+export function traitsOf({ cluster, regions, links }: Layout): readonly string[] {
   const { masters: _masters, learners = 0, nodes = 0, timing, ...others } = cluster;
   const options = Object.entries<unknown>({ ...others, ...timing }).flatMap(([option, value]) => {
     if (value === undefined) return [];
@@ -61,7 +62,17 @@ export function setupText({ cluster, regions, links }: Layout): string {
     ...(nodes > 0 ? [countText(nodes, 'node')] : []),
     ...options,
     ...linkTexts(links),
-  ].join(', ');
+  ];
+}
+
+/** Lists the setups with their own traits, and then the traits that all of them have. */
+export function setupItems(names: readonly string[], { setups }: Experiment): Condition['items'] {
+  const all = names.map((name) => setups.get(name) ?? []);
+  const shared = all.length < 2 ? [] : (all[0] ?? []).filter((trait) => all.every((own) => own.includes(trait)));
+  const items = names.map((name, index) => {
+    return { name, text: (all[index] ?? []).filter((trait) => !shared.includes(trait)).join(', ') };
+  });
+  return shared.length === 0 ? items : [...items, { text: `Each with ${listText(shared)}.` }];
 }
 
 /** Rules with the same effect share a text. */
@@ -71,10 +82,9 @@ function linkTexts(links: readonly FaultRule[]): readonly string[] {
     return listText([...delay, ...fieldTexts(rest)]);
   };
   return Array.from(groupBy(links, effectOf), ([effect, rules]) => {
-    const ends = (end: 'from' | 'to'): string =>
-      [...new Set(rules.map((rule) => (rule[end] === '*' ? 'all' : rule[end])))].join('/');
-    const members = new Set(rules.flatMap(({ from, to }) => [from, to]));
-    return `${effect} ${rules.length === 1 ? `from ${ends('from')} to ${ends('to')}` : `among ${members.size} members`}`;
+    if (rules.some(({ from, to }) => from === '*' && to === '*')) return `${effect} on all links`;
+    const pairs = rules.flatMap(({ from, to }) => (from === to ? [] : `from ${from} to ${to}`));
+    return `${effect} ${pairs.length === 1 ? pairs[0] : `on ${countText(pairs.length, 'link')}`}`;
   });
 }
 

@@ -3,7 +3,7 @@
 import { groupBy } from '../../common/core/collections.ts';
 import { countText, durationText, listText, profileNote, type Table, tableOf } from '../../reports/core/format.ts';
 import type { Condition, ReportPage, ReportSection } from '../../reports/core/report-page.ts';
-import type { Experiment } from './experiment.ts';
+import { type Experiment, setupItems } from './experiment.ts';
 import {
   type FailoverFault,
   type FailoverPhase,
@@ -36,7 +36,7 @@ export function failoverPage(all: readonly Series[], experiment: Experiment): Re
   const loneNote = `${listText(lone)} cannot fail over, and is never ranked against setups that can: the experiment restarts the only master at once after a kill, and ends other faults after ${durationText(loneOutageMs)}.`;
   return {
     title: `How soon do writes succeed again when the leading master is ${listText(happenings, 'or') || 'lost'}?`,
-    result: resultSentence(outages, 'round'),
+    result: resultSentence(outages, 'round', scopeOf(all)),
     warnings: lone.length === 0 ? [] : [loneNote],
     conditions: conditionsOf(all, experiment),
     sections: byFault.map(([fault, own]) => faultSection(fault, own, experiment)),
@@ -46,6 +46,11 @@ export function failoverPage(all: readonly Series[], experiment: Experiment): Re
 /** The experiment itself decides how long a lone master is away. */
 function ranked(all: readonly Series[]): readonly Series[] {
   return all.every(({ isLone }) => isLone) ? all : all.filter(({ isLone }) => !isLone);
+}
+
+function scopeOf(all: readonly Series[]): string {
+  const names = new Set(ranked(all).map(({ name }) => name));
+  return names.size > 1 && ranked(all).length < all.length ? 'among the setups that can fail over, ' : '';
 }
 
 function phaseMeasure(name: string, phase: FailoverPhase, all: readonly Series[]): Measure {
@@ -62,7 +67,7 @@ function downtimes(all: readonly Series[]): readonly Measure[] {
   ];
 }
 
-function conditionsOf(all: readonly Series[], { setups }: Experiment): readonly Condition[] {
+function conditionsOf(all: readonly Series[], experiment: Experiment): readonly Condition[] {
   const faults = Array.from(
     groupBy(all, ({ fault }) => fault),
     ([name, own]) => {
@@ -73,7 +78,7 @@ function conditionsOf(all: readonly Series[], { setups }: Experiment): readonly 
   const load = [`API writes: ${writesNote}`, 'A node sends requests to a Service.'];
   const names = [...new Set(all.map(({ name }) => name))];
   return [
-    { title: 'Setups', items: names.map((name) => ({ name, text: setups.get(name) ?? '' })) },
+    { title: 'Setups', items: setupItems(names, experiment) },
     { title: 'Faults', items: faults },
     { title: 'Load', items: [...load, profileNote(all.map(({ profile }) => profile))].map((text) => ({ text })) },
   ];
@@ -91,14 +96,15 @@ function faultSection(fault: FailoverFault, all: readonly Series[], { recordings
     ['Service requests failed', (series) => failuresText(trafficOf(series))],
     ['Longest Service downtime', (series) => durationText(trafficOf(series).longestGapMs)],
   ]);
-  const runs = all.flatMap(({ name }) => {
+  const loneLast = all.toSorted((one, other) => Number(one.isLone) - Number(other.isLone));
+  const runs = loneLast.flatMap(({ name }) => {
     const recording = recordings.get(`${fault} ${name}`);
     return recording === undefined ? [] : { name: `First round of ${name}`, recording };
   });
   return {
     title: `The leading master is ${faultTexts[fault].done}`,
     blocks: [
-      { type: 'sentence', text: resultSentence(downtimes(ranked(all)), 'round') },
+      { type: 'sentence', text: resultSentence(downtimes(ranked(all)), 'round', scopeOf(all)) },
       intervalCharts([...downtimes(all), failedWrites]),
       { type: 'table', label: `Phases after a ${fault}`, table: phasesTable(all) },
       { type: 'note', text: phasesNote },

@@ -63,7 +63,8 @@ type Outages = readonly (readonly [fromMs: number, untilMs: number])[];
 
 function outagesOf(run: DesignRun): Outages {
   const gaps = gapsOf(run);
-  const shortestMs = Math.max(outageMinMs, (4 * run.lastedMs) / Math.max(4, gaps.length - 1));
+  // A run with hardly any successes has no usual interval.
+  const shortestMs = Math.max(outageMinMs, (4 * run.lastedMs) / Math.max(16, gaps.length - 1));
   return gaps.filter(([fromMs, untilMs]) => untilMs - fromMs > shortestMs);
 }
 

@@ -37,14 +37,14 @@ const clauses = {
   best: (subject: string, figures: string) => `${subject} the lowest ${figures}`,
   alone: (subject: string, figures: string) => `with ${subject}, ${figures}`,
   open: (_: string, figures: string) => `none is clearly best in ${figures}`,
-  noise: (_: string, figures: string) => `the differences in ${figures} are within the noise`,
+  noise: (_: string, figures: string) => `${figures}, with differences that are within the noise`,
   same: (_: string, figures: string) => `there is no difference in ${figures}`,
 } as const;
 
 const namesMax = 3;
 
-/** `run` is the word for one sample. */
-export function resultSentence(measures: readonly Measure[], run: string): string {
+/** `run` is the word for one sample. The sentence begins with `scope`. */
+export function resultSentence(measures: readonly Measure[], run: string, scope = ''): string {
   const findings = measures.flatMap((measure) => findingOf(measure) ?? []);
   const parts = Object.entries(clauses).flatMap(([type, clause]) => {
     const own = findings.filter((finding) => finding.type === type);
@@ -57,7 +57,7 @@ export function resultSentence(measures: readonly Measure[], run: string): strin
     const doubt = `; however, ${countText(runs, run)} ${runs === 1 ? 'is' : 'are'} too few to rule out noise`;
     return `${texts.join('; ')}${type === 'best' && runs < confidentSamples ? doubt : ''}`;
   });
-  const sentence = parts.join('; ') || `there is no ${run} to compare`;
+  const sentence = parts.length === 0 ? `there is no ${run} to compare` : `${scope}${parts.join('; ')}`;
   return `${sentence.charAt(0).toUpperCase()}${sentence.slice(1)}.`;
 }
 
@@ -70,8 +70,8 @@ function findingOf(measure: Measure): Finding | null {
   const range = (some: readonly Estimate[]): string =>
     [...new Set([some[0], some.at(-1)].map((each) => text(each?.median ?? 0)))].join(' to ');
   const runs = Math.min(...all.map(({ samples }) => samples.length));
-  if (all.length === 1)
-    return { type: 'alone', subject: quoted(first.name), text: `the ${measure.name} is ${range(all)}`, runs };
+  const statement = `the ${measure.name} is ${range(all)}`;
+  if (all.length === 1) return { type: 'alone', subject: quoted(first.name), text: statement, runs };
   // A gap that vanishes in rounding is none.
   const isBelow = ({ high }: Estimate, { low }: Estimate): boolean => high < low && text(high) !== text(low);
   const count = all.findIndex(
@@ -86,12 +86,8 @@ function findingOf(measure: Measure): Finding | null {
   }
   const isSame = all.every(({ samples }) => samples.every((value) => value === first.median));
   const hasGap = all.some((one) => all.some((other) => isBelow(one, other)));
-  return {
-    type: isSame ? 'same' : hasGap ? 'open' : 'noise',
-    subject: '',
-    text: `${measure.name} (${range(all)})`,
-    runs,
-  };
+  if (!isSame && !hasGap) return { type: 'noise', subject: '', text: statement, runs };
+  return { type: isSame ? 'same' : 'open', subject: '', text: `${measure.name} (${range(all)})`, runs };
 }
 
 /** Leaves out the charts that would show nothing but zeros. */

@@ -122,7 +122,7 @@ test('equal designs differ by no more than the report says', async () => {
     ['0', '1', '2'],
     reports.flatMap(({ runs }, index) => runs.map((run) => ({ ...run, design: String(index) }))),
   );
-  expect(pageOf(asOne).result).toMatch(/^The differences in downtime .* are within the noise/);
+  expect(pageOf(asOne).result).toMatch(/^The downtime is .*, with differences that are within the noise/);
   // The margins are not so large that they hide everything.
   expect(rows.every(({ eu }) => (eu?.margin ?? Number.NaN) < 10)).toBe(true);
 });

@@ -17,7 +17,7 @@ const lineHeight = 14;
 const siteMargin = 6;
 const headHeight = 22;
 const logRowHeight = 18;
-const entriesShown = 8;
+const entriesShown = 12;
 /** A real message is on its way for about a millisecond, which nobody could see. */
 const flightMs = 20;
 const messagesMax = 200;
@@ -156,10 +156,10 @@ function logRows(members: readonly Member[]): readonly Shape[] {
   const rows = withLogs.map(({ name, state: { lastIndex = 0, commit = 0 } }, row) => {
     const entries = Array.from({ length: entriesShown }, (_, place) => {
       const look = oldest + place > lastIndex ? 'missing' : oldest + place <= commit ? 'committed' : 'uncommitted';
-      return shape('rect', { ...attributesOf(look), x: 72 + place * 12, y: 4, width: 10, height: 10, rx: 2 });
+      return shape('rect', { ...attributesOf(look), x: 72 + place * 9, y: 4, width: 7, height: 10, rx: 2 });
     });
     const ends = lastIndex > commit ? `${commit} + ${lastIndex - commit} uncommitted` : `${commit} committed`;
-    const counts = shape('text', { x: 78 + entriesShown * 12, y: 13, ...softText }, ends);
+    const counts = shape('text', { x: 78 + entriesShown * 9, y: 13, ...softText }, ends);
     return moved(0, (row + 1) * logRowHeight, [shape('text', { x: 0, y: 13 }, name), ...entries, counts]);
   });
   return [shape('text', { x: 0, y: 13, ...softText }, `Raft logs, entries ${oldest} to ${newest}`), ...rows];
