@@ -147,15 +147,6 @@ await build({
   external: [...(common.external ?? []), 'rxjs/*', 'vitest'],
 });
 
-// The script that reports of runs contain.
-await build({
-  bundle: true,
-  minify: true,
-  target: 'es2022',
-  entryPoints: ['src/dashboard/page/run-player.ts'],
-  outdir: 'dist/dashboard',
-});
-
 await writePages('dist/pages');
 
 await types;

@@ -3,8 +3,6 @@
  * On real threads it asks the replicas for their roles, and knows their logs only from `noteLog`.
  */
 
-import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { Subscription } from 'rxjs';
 import type { ClusterEvent, LogEntry } from '../cluster/events.ts';
 import type { AskListener } from '../cluster/fabric/bridge.ts';
@@ -17,7 +15,6 @@ import type { StoreLeadership } from '../kubernetes/protocol/store.ts';
 import { raftMessageOf } from '../lab/engine/core/flood.ts';
 import { isStore, memberOf } from '../lab/replay/core/places.ts';
 import { operationOf } from '../lab/reports/core/picture/operations.ts';
-import { pictureHtml } from '../lab/reports/core/picture/picture.ts';
 import type { MasterState, Recording, StoreMessage } from '../lab/reports/core/picture/recording.ts';
 import { RecordingBuilder } from '../lab/reports/core/picture/recording-builder.ts';
 import type { SentMessage } from '../runtime/host/inspector.ts';
@@ -206,10 +203,4 @@ export class RunRecorder {
     } else return;
     builder.noteRules(atMs, this.#cluster.faults.rules());
   }
-}
-
-/** Returns the picture as a part of a page that needs no other file. */
-export function pictureOnPage(recording: Recording, atMs?: number): string {
-  const player = readFileSync(createRequire(import.meta.url).resolve('#dashboard/run-player.js'), 'utf8');
-  return pictureHtml(recording, player, atMs);
 }
