@@ -32,8 +32,16 @@ export const unknownExperiment: Experiment = { setups: new Map(), faults: [], lo
 
 /** Pages get passed around, and the values of other options can be secrets or paths. */
 const shownOptions: ReadonlySet<string> = new Set([
-  ...['controlPlane', 'loadBalancer', 'profile', 'readMode', 'controllers', 'scheduler'],
-  ...['emulatedVersion', 'featureGates', 'bugs', 'simulated'],
+  'controlPlane',
+  'loadBalancer',
+  'profile',
+  'readMode',
+  'controllers',
+  'scheduler',
+  'emulatedVersion',
+  'featureGates',
+  'bugs',
+  'simulated',
 ]);
 
 interface Layout {
@@ -48,9 +56,9 @@ interface Layout {
 
 /** Returns the size of a cluster, the options that were given, its sites and its links. */
 export function traitsOf({ cluster, regions, links }: Layout): readonly string[] {
-  const { masters: _masters, learners = 0, nodes = 0, timing, ...others } = cluster;
+  const { learners = 0, nodes = 0, timing, ...others } = cluster;
   const options = Object.entries<unknown>({ ...others, ...timing }).flatMap(([option, value]) => {
-    if (value === undefined) return [];
+    if (value === undefined || option === 'masters') return [];
     if (value === false || valueText(value) === '[]') return `no ${option}`;
     const isShown = shownOptions.has(option) || typeof value === 'number' || typeof value === 'boolean';
     return isShown ? `${option} ${valueText(value)}` : `custom ${option}`;
