@@ -96,7 +96,7 @@ function Row({ row, place, isSelected, ...handlers }: RowProps): VNode | null {
     >
       <span class="number">{number}</span>
       <span class="time">{seconds(atMs)}</span>
-      <span class="route">{to === undefined ? from : `${from} → ${to}`}</span>
+      <span class="route">{routeText(from, to)}</span>
       <span class="text">
         {text} {isCause && line !== undefined && <span class="soft">{line}</span>}
       </span>
@@ -105,6 +105,13 @@ function Row({ row, place, isSelected, ...handlers }: RowProps): VNode | null {
       ))}
     </button>
   );
+}
+
+/** The member is named once if both actors belong to it. */
+function routeText(from: string, to: string | undefined): string {
+  if (to === undefined) return from;
+  const member = from.slice(0, from.indexOf('/') + 1);
+  return `${from} → ${to.startsWith(member) ? to.slice(member.length) : to}`;
 }
 
 type GapProps = EntryProps & { readonly gap: Gap; readonly isLast: boolean };

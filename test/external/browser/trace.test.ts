@@ -1,4 +1,6 @@
-/** The trace viewer. Method: clicks through the page of a real failure, and through that of 100,000 made-up messages. */
+/**
+ * The trace viewer. Method: clicks through the page of a real failure, and through that of 100,000 made-up messages.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -53,6 +55,7 @@ browserTest('the page of a failure opens on its causes, and leads to each messag
   await details.getByRole('navigation', { name: 'In response to' }).getByRole('button').click();
   await eventually(() => selected.innerText()).toContain('update configmaps/default/stock-of');
   expect(await details.locator('.source-line[aria-current]').innerText()).toContain('cluster.api.update');
+  expect(await details.getByRole('navigation', { name: 'Caused by' }).count()).toBe(0);
   await page.locator('.entries .gap').nth(1).press('Enter');
   await eventually(() => page.locator('.entry:not(.cause):focus').count()).toBe(1);
   const expanded = Number((await heading()).split(' ')[1]);

@@ -16,7 +16,7 @@ export function seconds(ms: number): string {
 }
 
 /** Returns the type of a message as a trace prints it. `RunMessage.type` is public, so it keeps the value `answer`. */
-export function typeText({ type }: RunMessage): string {
+function typeText({ type }: RunMessage): string {
   return type.replace(/^answer\b/, 'reply');
 }
 

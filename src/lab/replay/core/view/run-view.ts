@@ -4,7 +4,7 @@ import { groupBy } from '../../../common/core/collections.ts';
 import type { RunViolation } from '../../../engine/core/violation.ts';
 import { placeOfLine } from '../../../stress/core/source-line.ts';
 import { messageText } from '../lines.ts';
-import { placeOf } from '../places.ts';
+import { controllerPath, isProgram, placeOf } from '../places.ts';
 import { inOrder, type Part, type RunEvent, type RunMessage, type RunRecord } from '../run-message.ts';
 import { conclusionOf, detailOf, type Trace, traceOf, withUnanswered } from '../trace.ts';
 import { type ObjectReference, type TraceRow, type TraceView, withViolation } from './trace-view.ts';
@@ -64,7 +64,8 @@ function messageRow(message: RunMessage, reply: RunMessage | undefined, text: st
     text,
     names: unlessEmpty(names),
     fault,
-    cause: cause || undefined,
+    // All clients share one actor, so the message that it handled last can be that of another client.
+    cause: cause === 0 || (isProgram(from) && from !== controllerPath) ? undefined : cause,
     request: answers ?? watch,
     line,
     content: unlessEmpty(contentOf(message, text)),
