@@ -77,8 +77,9 @@ export class OperatorRun {
   #failedLine: string | undefined;
 
   constructor(setup: OperatorSetup, cluster: Cluster, faults: readonly OperatorFault[]) {
+    const beganMs = cluster.nowMs();
     const records = {
-      trace: new Trace(() => cluster.nowMs()),
+      trace: new Trace(() => cluster.nowMs() - beganMs),
       history: new ObjectHistory(),
       election: new Election(),
       activity: new Activity(),
