@@ -74,6 +74,7 @@ test('the page has a line for each seed and region with operations, and the tabl
   const [design] = blocksOf(page, 'latencies')[0]?.charts.designs ?? [];
   expect([design?.lines.length, design?.faults.length]).toEqual([3, 3]);
   expect(page.title).toBe('How does “one <b>” cope with “kill”?');
+  expect(page.warnings).toEqual([expect.stringContaining('“one <b>” is not ranked by latency in a & b')]);
   expect(report.toHtml()).not.toContain('one <b>');
   expect(report.toCsv().split('\n')[1]).toBe('"one <b>",1,10,10,,,100,6,1,0,0,0,fast,1,0');
 });

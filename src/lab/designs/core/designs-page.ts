@@ -22,9 +22,6 @@ export function designsPage(
   const { outages, latencies, elections } = measuresOf(rows, runs);
   // Without trouble, the downtime is only the pause between two operations.
   const hasTrouble = runs.some(({ faults, failed }) => faults.length > 0 || failed > 0);
-  const leaderless = rows.flatMap(({ design, unusableRuns }) =>
-    unusableRuns === 0 ? [] : `${quoted(design)} had no leader at the end of ${countText(unusableRuns, 'run')}.`,
-  );
   const tables = Object.entries(pageTables(rows)).map(([label, table]) => ({ type: 'table', label, table }) as const);
   const figures: ReportSection = {
     title: 'Figures',
@@ -44,13 +41,24 @@ export function designsPage(
   return {
     title: questionOf(designs, faultNamesOf(experiment, runs)),
     result: resultSentence([...(hasTrouble ? outages : []), ...latencies], 'run'),
-    warnings: [...leaderless, ...faultNotes(runs)],
+    warnings: [...rows.flatMap(warningsOf), ...faultNotes(runs)],
     conditions: conditionsOf(designs, runs, experiment),
     sections: rows.length === 0 ? [] : [figures, course, ...firstRuns(designs, experiment)],
   };
 }
 
 const courseNote = `Each line is one run, up to the first ${drawnRunsMax}. An operation counts at the time when it ended. An indeterminate operation failed, but may have taken effect.`;
+
+function warningsOf({ design, unusableRuns, latency }: DesignRow): readonly string[] {
+  const unserved = Object.keys(latency).filter((region) => latency[region] === null);
+  return [
+    ...(unusableRuns === 0 ? [] : [`${quoted(design)} had no leader at the end of ${countText(unusableRuns, 'run')}.`]),
+    ...unserved.map(
+      (region) =>
+        `${quoted(design)} is not ranked by latency${inRegion(region)}, because it had a run without a success.`,
+    ),
+  ];
+}
 
 function measuresOf(
   rows: readonly DesignRow[],
