@@ -1,4 +1,4 @@
-/** Builds only the pages, for work on them. */
-import { writePages } from './page-bundles.ts';
+/** Builds only the code for browsers, for work on the pages. */
+import { writeBrowserBundles } from './page-bundles.ts';
 
-await writePages('dist/pages');
+await writeBrowserBundles();

@@ -10,7 +10,7 @@ import { basename, join, resolve } from 'node:path';
 import { type BuildOptions, build } from 'esbuild';
 import { writeBundles } from './bundle-parts.ts';
 import { compressedDescriptions } from './descriptions.ts';
-import { writePages } from './page-bundles.ts';
+import { writeBrowserBundles } from './page-bundles.ts';
 import { requiredBuiltins } from './required-builtins.ts';
 import { sharedRxjs } from './shared-rxjs.ts';
 import { writeTypes } from './types.ts';
@@ -82,7 +82,7 @@ await rm('dist', { recursive: true, force: true });
 await mkdir('dist');
 // A build with additional threads is for local use and needs no type declarations.
 const types = folders.length > 0 ? Promise.resolve() : writeTypes('dist/types');
-const workers = ['actors/entries', ...folders].flatMap(filesIn);
+const workers = ['actors/entries', ...folders].flatMap(filesIn).filter((file) => file.endsWith('.ts'));
 const isModule = (file: string): boolean => moduleWorkers.has(basename(file, '.ts'));
 // A thread compiles its bundle when it starts, and this takes a third less time without white space. Names are kept for
 // stack traces.
@@ -147,7 +147,7 @@ await build({
   external: [...(common.external ?? []), 'rxjs/*', 'vitest'],
 });
 
-await writePages('dist/pages');
+await writeBrowserBundles();
 
 await types;
 if (folders.length === 0) await writeFile(completeMark, '');

@@ -1,6 +1,7 @@
 /** The entry points of the package and their source files. `exports` in package.json lists the same ones. */
 export const entryPoints = {
   threemaster: 'src/index.ts',
+  'threemaster/browser': 'src/browser.ts',
   'threemaster/lab': 'src/lab/index.ts',
   'threemaster/scheduler': 'src/scheduler.ts',
   'threemaster/vitest': 'src/lab/vitest.ts',

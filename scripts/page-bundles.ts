@@ -1,17 +1,27 @@
-/** Bundles each page of src/pages into a script and a style sheet. */
+/** Bundles the code for browsers. */
 import { existsSync, readdirSync } from 'node:fs';
-import { build } from 'esbuild';
+import { type BuildOptions, build } from 'esbuild';
 
-export async function writePages(outdir: string): Promise<void> {
+const common: BuildOptions = { bundle: true, minify: true, platform: 'browser', target: 'es2022', logLevel: 'warning' };
+
+/** Writes a script and a style sheet for each page of src/pages, the worker of the playground, and the library. */
+export async function writeBrowserBundles(): Promise<void> {
   const mainOf = (name: string): string => `src/pages/${name}/main.tsx`;
   const names = readdirSync('src/pages').filter((name) => existsSync(mainOf(name)));
-  await build({
-    bundle: true,
-    minify: true,
-    platform: 'browser',
-    target: 'es2022',
-    logLevel: 'warning',
-    entryPoints: names.map((name) => ({ in: mainOf(name), out: name })),
-    outdir,
-  });
+  const pages = names.map((name) => ({ in: mainOf(name), out: name }));
+  const worker = { in: 'actors/entries/browser/playground.ts', out: 'playground-worker' };
+  const library = { browser: 'actors/entries/browser/library.ts' };
+  await Promise.all([
+    build({ ...common, entryPoints: [...pages, worker], outdir: 'dist/pages' }),
+    // Names are kept for stack traces.
+    build({
+      ...common,
+      minify: false,
+      minifyWhitespace: true,
+      minifySyntax: true,
+      format: 'esm',
+      entryPoints: library,
+      outdir: 'dist',
+    }),
+  ]);
 }

@@ -75,6 +75,7 @@ export const apiServerMachine: StepMachine<ApiServerSettings, ApiServerState, Ap
 function init(settings: ApiServerSettings, context: ActorContext): ApiServerState {
   const { monotonicMs, wallMs, random } = context;
   const environment = makeEnvironment(settings, random, { monotonicMs, wallMs });
+  context.exposed?.set(environment, 'apiserver');
   const exchanges = new Exchanges();
   const runner = new FlowRunner(exchanges);
   const hub = new WatchHub(environment, runner);

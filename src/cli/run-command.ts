@@ -62,6 +62,8 @@ async function carryOut(invocation: Invocation, detach: Start): Promise<number> 
       return invocation.exitCode;
     case 'demo':
       return showDemo(surroundings, invocation, manifest);
+    case 'playground':
+      return (await import('./playground.ts')).writePlayground(terminal, invocation.file);
     case 'start': {
       process.title = titleOf(invocation.name);
       const start = invocation.isDetached ? detach : startHere;

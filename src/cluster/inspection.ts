@@ -45,7 +45,7 @@ export interface ClusterView {
     'members' | 'present' | 'replicas' | 'withPart' | 'voters' | 'has' | 'optionsOf' | 'beganAsLearner'
   >;
   readonly faults: FaultView;
-  readonly status: Pick<StatusReader, 'leader' | 'holders' | 'slowMasters'>;
+  readonly status: Pick<StatusReader, 'leader' | 'holders' | 'slowMasters' | 'status'>;
   readonly events$: Observable<ClusterEvent>;
   readonly logs$: Observable<LogEntry>;
   readonly marks$: Observable<ReachedMark>;

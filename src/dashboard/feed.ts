@@ -31,8 +31,9 @@ import { Board } from './core/board.ts';
 import { type BoardTexts, boardEncoder } from './core/board-texts.ts';
 import { Happenings } from './core/happenings.ts';
 import { ratePairsMax, recordingKeptMs } from './core/limits.ts';
-import type { MessageRate, NodeOutage, TimelineRow } from './core/messages.ts';
+import type { MessageRate, TimelineRow } from './core/messages.ts';
 import { MessageRates } from './core/rates.ts';
+import { nodeOutages } from './node-outages.ts';
 import { RunRecorder } from './run-recorder.ts';
 
 /** The minimum time between two updates of a page. */
@@ -98,7 +99,13 @@ export class DashboardFeed {
       const nodes$ = this.#objects('nodes').pipe(tap((event) => board.takeNode(event)));
       const pods$ = this.#objects('pods').pipe(tap((event) => board.takePod(event)));
       const masters$ = this.#statuses().pipe(
-        tap((status) => board.takeStatus(status, this.#cluster.parts.fabric.wallMs(), this.#nodeOutages())),
+        tap((status) =>
+          board.takeStatus(
+            status,
+            this.#cluster.parts.fabric.wallMs(),
+            nodeOutages(this.#cluster.nodes.names(), viewCluster(this.#cluster)),
+          ),
+        ),
       );
       return merge(nodes$, pods$, masters$).pipe(
         audit(() => this.#after(changeMs)),
@@ -107,13 +114,6 @@ export class DashboardFeed {
         map(boardEncoder()),
       );
     });
-  }
-
-  /** Sends no message, so it is fast for thousands of nodes. */
-  #nodeOutages(): ReadonlyMap<string, NodeOutage> {
-    const { nodes, faults, parts } = this.#cluster;
-    const stopped = nodes.names().filter((name) => parts.launcher.holds(`${name}/kubelet`) && !faults.isRunning(name));
-    return new Map(stopped.map((name) => [name, faults.downParts(name).length > 0 ? 'down' : 'paused']));
   }
 
   /** Emits the status of the masters, with the rollouts. */

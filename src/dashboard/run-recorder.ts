@@ -29,6 +29,13 @@ interface Holder {
   hasDied: boolean;
 }
 
+interface RecorderOptions {
+  /** False leaves out the requests of the program. */
+  readonly clients?: boolean;
+  /** The time of the cluster that is 0 in the picture. Default: now. */
+  readonly startMs?: number;
+}
+
 export class RunRecorder {
   readonly #builder = new RecordingBuilder();
   readonly #subscription = new Subscription();
@@ -43,11 +50,10 @@ export class RunRecorder {
   readonly #unhealthy = new Set<string>();
   #endMs: number | null = null;
 
-  /** With `clients: false`, the requests of the program are left out. */
-  constructor(cluster: ClusterView, { clients = true }: { readonly clients?: boolean } = {}) {
-    const { clock, faults, universe, replicaViews$, events$, logs$ } = cluster;
+  constructor(cluster: ClusterView, { clients = true, startMs = cluster.clock.trueMs() }: RecorderOptions = {}) {
+    const { faults, universe, replicaViews$, events$, logs$ } = cluster;
     this.#cluster = cluster;
-    this.#startMs = clock.trueMs();
+    this.#startMs = startMs;
     this.#sites = cluster.sites();
     this.#outages = new MasterOutages(cluster);
     this.#noteMasters(0);

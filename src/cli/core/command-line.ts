@@ -62,6 +62,12 @@ type Take = (invocation: Invocation) => void;
 export function addCommands(program: Command, version: string, take: Take): void {
   addDemo(program, (request) => take({ type: 'demo', ...request }));
   addStart(program, take);
+  program
+    .command('playground')
+    .description('write one HTML file that runs a simulated cluster in a browser, and print its path')
+    .argument('[file]', 'the path of the file', 'threemaster-playground.html')
+    .allowExcessArguments(false)
+    .action((file: string) => take({ type: 'playground', file }));
   addJoin(common(program.command('join')), ({ name, output }, isDetached, request) =>
     take({ type: 'start', name, output, isDetached, request }),
   );

@@ -8,7 +8,7 @@ export const commandGroups: Groups = {
   'Start and use a cluster:': 'demo start status actors why logs list stop delete envtest',
   'Stress concurrency and failover:': 'lab kill restart pause slow resume partition disturb heal faults lock',
   'Experiment with several masters:':
-    'dashboard add-master promote-master remove-master add-node remove-node recover snapshot',
+    'playground dashboard add-master promote-master remove-master add-node remove-node recover snapshot',
   'Images and multi-machine clusters:': 'image push token join',
   'Other commands:': 'standby completion version help',
 };

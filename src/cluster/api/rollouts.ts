@@ -9,11 +9,11 @@ const countMax = 5;
 
 /** Resolves with a short description of each rollout in progress. The list is empty if no API server answers. */
 export async function rolloutsOf(api: ApiClient): Promise<readonly string[]> {
-  const found = await Promise.all(
-    workloads.map(async (resource) => {
-      const objects = await api.list(resource, { namespace: '' }).catch(() => []);
-      return allUnsettled(resource, objects as readonly KubeObject[], countMax);
-    }),
-  );
-  return found.flat();
+  const lists = await Promise.all(workloads.map((resource) => api.list(resource, { namespace: '' }).catch(() => [])));
+  return rolloutsIn((resource) => lists[workloads.indexOf(resource)] as readonly KubeObject[]);
+}
+
+/** Does the same for objects that are at hand. */
+export function rolloutsIn(listed: (resource: (typeof workloads)[number]) => readonly KubeObject[]): readonly string[] {
+  return workloads.flatMap((resource) => allUnsettled(resource, listed(resource), countMax));
 }

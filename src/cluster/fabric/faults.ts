@@ -60,6 +60,7 @@ export type FaultView = Pick<
   | 'target'
   | 'partsOf'
   | 'downParts'
+  | 'isRunning'
   | 'isStopped'
   | 'isImpaired'
   | 'hasUselessDisk'

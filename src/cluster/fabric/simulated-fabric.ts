@@ -357,6 +357,8 @@ export class SimulatedFabric implements Fabric {
 
   #tell(thread: string, event: ThreadEvent): void {
     this.#outside.called();
+    // A shutdown awaits this event. It must continue now, and not when some other call happens to let it.
+    if (event.type === 'ended') this.#mustDrain = true;
     if (!this.#isFollowing) this.#options.onEvent(thread, event);
   }
 

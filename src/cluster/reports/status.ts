@@ -85,12 +85,14 @@ export interface StatusSources {
  * Replies of the cluster's parts. Each part is asked once, on first use, so that `missing` asks only the parts that it
  * needs.
  */
-interface Observation {
+export interface Observation {
   readonly stores: () => Promise<readonly StoreMemberStatus[]>;
   /** Paths of API servers that are ready. */
   readonly servers: () => Promise<ReadonlySet<string>>;
   readonly holders: () => Promise<Readonly<Record<keyof typeof electionKeys, string | null>>>;
   readonly nodes: () => Promise<NodeTroubles>;
+  /** Resolves with a master whose API server is ready, but gets no connections from the load balancer. */
+  readonly unused?: (servers: ReadonlySet<string>) => Promise<string | undefined>;
 }
 
 /** The members that serve the programs of this machine. */
@@ -238,13 +240,12 @@ export class StatusReader {
     );
   }
 
-  async status(): Promise<ClusterStatus> {
+  async status(look: Observation = this.#look()): Promise<ClusterStatus> {
     const { topology, masters, nodes, faults, etcd, options, fabric } = this.#sources;
     const shown = new Set([...masters(), ...nodes(), ...machineMembers]);
     const designs = [...topology().threads.values()].filter(({ actors }) =>
       actors.some(({ path }) => shown.has(memberOf(path))),
     );
-    const look = this.#look();
     const [stores, servers, holders, nodeTroubles, reports, allNodes, controllers] = await Promise.all([
       look.stores(),
       look.servers(),
@@ -309,6 +310,7 @@ export class StatusReader {
     };
     return {
       stores: once(() => this.storeStatuses()),
+      unused: (servers) => unusedByBalancer(this.#sources, servers),
       servers: once(async () => {
         const running = this.runningServers();
         const ready = await Promise.all(
@@ -345,7 +347,7 @@ export class StatusReader {
       const trouble = this.#masterTrouble(master, stores, servers);
       if (trouble !== null) return trouble;
     }
-    const unused = await unusedByBalancer(this.#sources, servers);
+    const unused = await look.unused?.(servers);
     if (unused !== undefined) return `the load balancer does not use ${unused} yet`;
     const roles = new Set([...topology().threads.values()].flatMap(({ actors }) => actors.map(({ role }) => role)));
     for (const [role, holder] of Object.entries(await look.holders()))

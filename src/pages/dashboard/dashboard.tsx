@@ -19,6 +19,8 @@ import { Viewer } from './viewer.tsx';
 interface DashboardProps {
   /** Another source is another cluster. */
   readonly source: DashboardSource;
+  /** Default: `threemaster` and the name of the cluster. */
+  readonly title?: string;
   /** Stands between the title and the sections. */
   readonly children?: ComponentChildren;
   /** Adds the button Edit to the YAML of an object. The button closes the dialog, and passes the YAML. */
@@ -29,7 +31,8 @@ interface DashboardProps {
   readonly canPlay?: boolean;
 }
 
-export function Dashboard({ source, children, onEdit, timeText = timeOfDay, canPlay = true }: DashboardProps): VNode {
+export function Dashboard(props: DashboardProps): VNode {
+  const { source, title, children, onEdit, timeText = timeOfDay, canPlay = true } = props;
   const watched = useView(source, { type: 'board' });
   const { view: board, failure } = watched;
   const [said, setSaid] = useState({ id: 0, text: '' });
@@ -42,9 +45,10 @@ export function Dashboard({ source, children, onEdit, timeText = timeOfDay, canP
     };
     return { source, act, say, open };
   }, [source]);
-  const title = `threemaster ${board?.cluster.name ?? ''}`.trim();
+  const heading = title ?? `threemaster ${board?.cluster.name ?? ''}`.trim();
   useEffect(() => {
-    if (board !== null) document.title = `${board.cluster.name}: ${board.cluster.leader ?? 'no leader'}`;
+    if (board !== null && title === undefined)
+      document.title = `${board.cluster.name}: ${board.cluster.leader ?? 'no leader'}`;
   }, [board?.cluster.name, board?.cluster.leader]);
   const sections = useMemo(() => board && sectionsOf(board, canPlay, timeText), [board, canPlay]);
   const edit = (yaml: string): void => {
@@ -63,7 +67,7 @@ export function Dashboard({ source, children, onEdit, timeText = timeOfDay, canP
   );
   return (
     <ControlsContext.Provider value={controls}>
-      <Page title={title} beside={<Health {...watched} />}>
+      <Page title={heading} beside={<Health {...watched} />}>
         {children}
         <div class={`dashboard${failure === null ? '' : ' disconnected'}`}>{sections}</div>
       </Page>

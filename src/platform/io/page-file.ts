@@ -14,18 +14,18 @@ export function pageFile(name: PageName, title: string, data: unknown): string {
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <title>${title.replaceAll('&', '&amp;').replaceAll('<', '&lt;')}</title>
 <link rel="icon" href="data:,">
-<style>${built(`${name}.css`)}</style>
+<style>${builtForPages(`${name}.css`)}</style>
 <body>
 <noscript>This page needs JavaScript.</noscript>
 <script id="data" type="application/json">${JSON.stringify(data).replaceAll('<', '\\u003c')}</script>
-<script>${built(`${name}.js`)}</script>
+<script>${builtForPages(`${name}.js`)}</script>
 </html>
 `;
 }
 
 /** Returns the content security policy of a page. */
 export function pagePolicy(name: PageName): string {
-  const script = built(`${name}.js`);
+  const script = builtForPages(`${name}.js`);
   const policy = [
     "default-src 'none'",
     `script-src 'sha256-${createHash('sha256').update(script).digest('base64')}'`,
@@ -39,6 +39,7 @@ export function pagePolicy(name: PageName): string {
   return policy.join('; ');
 }
 
-function built(file: string): string {
+/** Returns a file of dist/pages. */
+export function builtForPages(file: string): string {
   return readFileSync(createRequire(import.meta.url).resolve(`#pages/${file}`), 'utf8');
 }

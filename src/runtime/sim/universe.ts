@@ -110,6 +110,11 @@ export class Universe implements ThreadEnvironment {
     return this.#steps;
   }
 
+  /** The time of the next event, if there is one. */
+  get nextAtMs(): MonotonicMs | undefined {
+    return this.#events.nextAtMs();
+  }
+
   threads(): readonly SimulatedThread[] {
     return [...this.#threads.values()];
   }

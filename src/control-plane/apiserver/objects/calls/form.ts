@@ -164,7 +164,7 @@ export function bookmarkFrame(
   return watchFrame('BOOKMARK', utf8(jsonText(table)));
 }
 
-function decodeServed(served: ServedResource, bytes: Uint8Array): AnyObject {
+export function decodeServed(served: ServedResource, bytes: Uint8Array): AnyObject {
   if (served.custom !== null) return readObject(served.custom.shown(bytes));
   return toServed(served, readObject(bytes));
 }
@@ -185,7 +185,7 @@ function listHead(kind: GroupVersionKind, metadata: ListMeta): Uint8Array {
   return utf8(`${head.slice(0, -1)},"items":[`);
 }
 
-function tableOf(
+export function tableOf(
   environment: ObjectEnvironment,
   { served, includeObject, hasColumns }: Form,
   objects: readonly AnyObject[],

@@ -9,7 +9,7 @@ import { integerOf, valueOf } from '../../../../kubernetes/http/query.ts';
 import type { ResourceRequest } from '../../../../kubernetes/protocol/apiserver.ts';
 import { type Flow, waitUntil } from '../../../../runtime/actor/flow.ts';
 import { type Evidence, isSamePlace, type KnownObject, type ObjectPlace } from '../../../why/evidence.ts';
-import { explain, subjectsOf } from '../../../why/why.ts';
+import { explain, subjectsOf, type Why } from '../../../why/why.ts';
 import { authorizeRequest } from '../../access/authorization.ts';
 import { completeJson, type HandlerResult } from '../../objects/calls/handler-result.ts';
 import type { User } from '../../objects/calls/user.ts';
@@ -47,15 +47,24 @@ export function* handleWhy(
   { stored }: ServedResource,
 ): Flow<HandlerResult> {
   const { output, sinceMs } = optionsOf(request);
-  const { group, resource, isNamespaced } = stored.info;
-  const place = { group, resource, namespace: isNamespaced ? request.namespace : '', name: request.name };
-  const evidence = yield* collect(environment, yield* gather(environment, user), place, stored);
-  const target = knownAt(environment, place, stored);
-  if (target === null && !evidence.writes.some((write) => isSamePlace(write, place))) {
-    throw notFound(stored.info, request.name);
-  }
-  const why = explain(evidence, place, target, sinceMs);
+  const { namespace, name } = request;
+  const why = yield* explainCached(environment, yield* gather(environment, user), stored, { namespace, name, sinceMs });
   return output === 'json' ? completeJson(200, why) : plainText(why.text);
+}
+
+/** Explains an object from the cache, and from the memories of all API servers. Throws StatusError NotFound. */
+export function* explainCached(
+  environment: RequestEnvironment,
+  gathered: Gathered,
+  stored: StoredResource,
+  { namespace, name, sinceMs }: Pick<ObjectPlace, 'namespace' | 'name'> & Pick<WhyOptions, 'sinceMs'>,
+): Flow<Why> {
+  const { group, resource, isNamespaced } = stored.info;
+  const place = { group, resource, namespace: isNamespaced ? namespace : '', name };
+  const evidence = yield* collect(environment, gathered, place, stored);
+  const target = knownAt(environment, place, stored);
+  if (target === null && !evidence.writes.some((write) => isSamePlace(write, place))) throw notFound(stored.info, name);
+  return explain(evidence, place, target, sinceMs);
 }
 
 /**

@@ -1,0 +1,8 @@
+/** The bundle of `threemaster/browser`. */
+import { Cluster } from '../../../src/browser.ts';
+import { webPlatform } from '../../../src/platform/web/web-platform.ts';
+import { simulatedRoles } from '../simulation.ts';
+
+Cluster.setDefaultPlatform(webPlatform(simulatedRoles));
+
+export * from '../../../src/browser.ts';

@@ -1,0 +1,11 @@
+/** The Web Worker of the playground. */
+import { expose, proxy } from 'comlink';
+import type { PlaygroundWorker } from '../../../src/playground/core/remote.ts';
+import { Playground } from '../../../src/playground/playground.ts';
+import { realTime } from '../../../src/waiting/deadline.ts';
+import { Cluster } from './library.ts';
+
+const open: PlaygroundWorker<Promise<unknown>> = async (run, onState, onFailure) =>
+  proxy(await Playground.open(run, { start: Cluster.start, clock: realTime, onState, onFailure }));
+
+expose(open);

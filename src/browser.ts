@@ -1,0 +1,11 @@
+/** The entry point `threemaster/browser`: simulated clusters in a page or a Web Worker. */
+export { StoreRequestError } from './cluster/actor-api/store/store-request-error.ts';
+export { textOf } from './cluster/actor-api/store/store-client.ts';
+export { StatusError } from './cluster/api/api-client.ts';
+export { WaitTimeoutError } from './cluster/api/wait-timeout-error.ts';
+export { Cluster } from './cluster/cluster.ts';
+export { FaultPlanError } from './cluster/faults/core/plan-error.ts';
+export { readyFaultPlans } from './cluster/faults/core/ready-plans.ts';
+export { ForkError } from './cluster/lifecycle/fork-error.ts';
+export { MembershipError } from './cluster/membership/membership-error.ts';
+export { ClusterOptionsError } from './cluster/options/options.ts';

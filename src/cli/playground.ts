@@ -1,0 +1,14 @@
+/** `threemaster playground`. */
+import { writeFile } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import { prepareOutputFile } from '../platform/io/output-file.ts';
+import { builtForPages, pageFile } from '../platform/io/page-file.ts';
+import type { Terminal } from './terminal.ts';
+
+export async function writePlayground(terminal: Terminal, file: string): Promise<number> {
+  prepareOutputFile(file);
+  const worker = builtForPages('playground-worker.js');
+  await writeFile(file, pageFile('playground', 'threemaster playground', { worker }));
+  terminal.print(resolve(file));
+  return 0;
+}

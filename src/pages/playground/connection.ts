@@ -1,0 +1,43 @@
+/** Starts a run in a Web Worker. */
+import { proxy, type Remote, wrap } from 'comlink';
+import type { DashboardSource, Update } from '../../dashboard/core/source.ts';
+import type { Run } from '../../playground/core/address.ts';
+import type { PlaygroundControls, PlaygroundState, PlaygroundWorker } from '../../playground/core/remote.ts';
+
+export interface Connection {
+  /** Calls that are made during the start wait for its end. Callbacks must be wrapped by `proxy`. */
+  readonly use: (action: (controls: Remote<PlaygroundControls>) => unknown) => void;
+  readonly source: DashboardSource;
+  readonly close: () => void;
+}
+
+export function connect(
+  script: string,
+  run: Run,
+  onState: (state: PlaygroundState) => void,
+  onFailure: (message: string) => void,
+): Connection {
+  const worker = new Worker(script);
+  const fail = (error: unknown): void => onFailure((error as Error).message);
+  worker.addEventListener('error', fail);
+  const open = wrap<PlaygroundWorker<unknown>>(worker);
+  const opened = open(run, proxy(onState), proxy(fail)) as Promise<Remote<PlaygroundControls>>;
+  const use: Connection['use'] = (action) => void opened.then(action).catch(fail);
+  use(() => {});
+  let lastId = 0;
+  const source: DashboardSource = {
+    watch(query, listener) {
+      lastId += 1;
+      const id = lastId;
+      let isOpen = true;
+      const take = (update: Update<unknown>): void => void (isOpen && listener(update as Update<never>));
+      use((controls) => controls.watch(id, query, proxy(take)));
+      return () => {
+        isOpen = false;
+        use((controls) => controls.unwatch(id));
+      };
+    },
+    send: (command, done) => use((controls) => controls.send(command, proxy(done))),
+  };
+  return { use, source, close: () => worker.terminate() };
+}

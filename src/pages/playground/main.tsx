@@ -1,0 +1,35 @@
+/** The playground: a simulated cluster in a Web Worker, behind the dashboard. The address holds the run. */
+import type { VNode } from 'preact';
+import { useEffect, useMemo, useState } from 'preact/hooks';
+import { addressOf, parseAddress, type Run, runOfScenario } from '../../playground/core/address.ts';
+import { Page } from '../components/layout.tsx';
+import { mount } from '../components/mount.tsx';
+import { RunView } from './run-view.tsx';
+// These rules come last, because they refine the design.
+import './playground.css';
+
+function Playground({ worker }: { readonly worker: string }): VNode {
+  const script = useMemo(() => URL.createObjectURL(new Blob([worker], { type: 'text/javascript' })), []);
+  const [opened, setOpened] = useState(() => ({ count: 0, parsed: parseAddress(location.hash.slice(1)) }));
+  const openAddress = (): void =>
+    setOpened(({ count }) => ({ count: count + 1, parsed: parseAddress(location.hash.slice(1)) }));
+  const open = (run: Run): void => {
+    history.pushState(null, '', `#${addressOf(run)}`);
+    openAddress();
+  };
+  useEffect(() => addEventListener('popstate', openAddress), []);
+  const { count, parsed } = opened;
+  if (parsed.type === 'run') return <RunView key={count} script={script} run={parsed.run} open={open} />;
+  return (
+    <Page title="threemaster playground">
+      <p class="card notice" role="alert">
+        {parsed.message}
+      </p>
+      <button type="button" class="primary" onClick={() => open(runOfScenario('failover'))}>
+        Open the first scenario
+      </button>
+    </Page>
+  );
+}
+
+mount((data: { readonly worker: string }) => <Playground worker={data.worker} />);

@@ -1,0 +1,54 @@
+/** Edits a manifest, and applies it. */
+import { proxy } from 'comlink';
+import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
+import { Dialog } from '../components/layout.tsx';
+import type { Connection } from './connection.ts';
+
+interface ManifestDialogProps {
+  readonly manifest: string;
+  readonly use: Connection['use'];
+  readonly onClose: () => void;
+}
+
+export function ManifestDialog({ manifest, use, onClose }: ManifestDialogProps): VNode {
+  const [text, setText] = useState(manifest);
+  const [problem, setProblem] = useState<string | null>(null);
+  const [isApplying, setApplying] = useState(false);
+  const done = (failure: string | null): void => {
+    setApplying(false);
+    setProblem(failure);
+    if (failure === null) onClose();
+  };
+  const apply = (event: Event): void => {
+    event.preventDefault();
+    if (isApplying) return;
+    setApplying(true);
+    setProblem(null);
+    use((controls) => controls.call({ type: 'apply', manifest: text.replace(/\n?$/, '\n') }, proxy(done)));
+    // The request takes simulated time.
+    use((controls) => controls.play(true));
+  };
+  return (
+    <Dialog title="Apply a manifest" onClose={onClose}>
+      <form class="stack" onSubmit={apply}>
+        <textarea
+          aria-label="YAML"
+          rows={18}
+          spellcheck={false}
+          autofocus
+          value={text}
+          onInput={({ currentTarget }) => setText(currentTarget.value)}
+        />
+        <div class="row">
+          <button type="submit" class="primary" aria-disabled={isApplying}>
+            {isApplying ? 'Applying …' : 'Apply'}
+          </button>
+          <p role="alert" class={problem === null ? undefined : 'state bad'}>
+            {problem}
+          </p>
+        </div>
+      </form>
+    </Dialog>
+  );
+}

@@ -1,0 +1,96 @@
+/** One run of the playground: the dashboard, with the scenarios, the time and the guide above it. */
+import { proxy } from 'comlink';
+import type { VNode } from 'preact';
+import { useEffect, useMemo, useState } from 'preact/hooks';
+import { addressOf, type Run, runOfScenario } from '../../playground/core/address.ts';
+import type { PlaygroundState } from '../../playground/core/remote.ts';
+import { type ScenarioName, scenarios, webDeployment } from '../../playground/core/scenarios.ts';
+import { Dashboard } from '../dashboard/dashboard.tsx';
+import { connect } from './connection.ts';
+import { Actions, Guide } from './guide.tsx';
+import { ManifestDialog } from './manifest-dialog.tsx';
+import { SetupDialog } from './setup-dialog.tsx';
+import { type Shared, ShareDialog } from './share-dialog.tsx';
+import { secondsText, TimeBar } from './time-bar.tsx';
+
+interface RunViewProps {
+  /** The URL of the script of the worker. */
+  readonly script: string;
+  readonly run: Run;
+  /** Replaces the run. */
+  readonly open: (run: Run) => void;
+}
+
+type Opened =
+  | { readonly type: 'setup' }
+  | { readonly type: 'manifest'; readonly manifest: string }
+  | { readonly type: 'share'; readonly shared: Shared };
+
+export function RunView({ script, run, open }: RunViewProps): VNode {
+  const [state, setState] = useState<PlaygroundState | null>(null);
+  const [failure, setFailure] = useState<string | null>(null);
+  const [dialog, show] = useState<Opened | null>(null);
+  const { use, source, close } = useMemo(() => connect(script, run, setState, setFailure), []);
+  useEffect(() => close, []);
+  // A link stays in the address until its run has changed.
+  const changes = state === null ? null : `${state.run.actions.length} ${state.run.guide?.step}`;
+  useEffect(() => {
+    if (state === null || (run.end !== undefined && state.run.actions.length === run.actions.length)) return;
+    history.replaceState(null, '', `#${addressOf(state.run)}`);
+  }, [changes]);
+  const edit = (manifest: string): void => show({ type: 'manifest', manifest });
+  const share = (shared: Shared): void => show({ type: 'share', shared });
+  const hide = (): void => show(null);
+  const startWallMs = Math.round(state?.startWallMs ?? 0);
+  const timeText = useMemo(() => (wallMs: number) => secondsText(wallMs - startWallMs), [startWallMs]);
+  return (
+    <Dashboard
+      source={source}
+      title="threemaster playground"
+      canPlay={false}
+      timeText={timeText}
+      onEdit={(yaml) => use((controls) => controls.editable(yaml, proxy(edit)))}
+    >
+      <Scenarios chosen={run.guide?.scenario} open={open} onSetup={() => show({ type: 'setup' })} />
+      <TimeBar state={state} use={use}>
+        <button type="button" disabled={state === null} onClick={() => edit(webDeployment(6))}>
+          Apply a manifest
+        </button>
+        <button type="button" disabled={state === null} onClick={() => use((controls) => controls.share(proxy(share)))}>
+          Share
+        </button>
+      </TimeBar>
+      {failure !== null && (
+        <p class="card notice" role="alert">
+          The cluster cannot run: {failure}
+        </p>
+      )}
+      {failure === null && <Guide state={state} onNext={(step) => use((controls) => controls.followGuide(step))} />}
+      {state !== null && <Actions performed={state.performed} />}
+      {dialog?.type === 'setup' && <SetupDialog setup={run.setup} open={open} onClose={hide} />}
+      {dialog?.type === 'manifest' && <ManifestDialog manifest={dialog.manifest} use={use} onClose={hide} />}
+      {dialog?.type === 'share' && <ShareDialog shared={dialog.shared} open={open} onClose={hide} />}
+    </Dashboard>
+  );
+}
+
+interface ScenariosProps {
+  readonly chosen: ScenarioName | undefined;
+  readonly open: (run: Run) => void;
+  readonly onSetup: () => void;
+}
+
+function Scenarios({ chosen, open, onSetup }: ScenariosProps): VNode {
+  return (
+    <nav class="row scenarios" aria-label="Scenarios">
+      {(Object.keys(scenarios) as ScenarioName[]).map((name) => (
+        <button type="button" aria-pressed={name === chosen} onClick={() => open(runOfScenario(name))}>
+          {scenarios[name].title}
+        </button>
+      ))}
+      <button type="button" aria-pressed={chosen === undefined} onClick={onSetup}>
+        Your own cluster
+      </button>
+    </nav>
+  );
+}

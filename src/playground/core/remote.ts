@@ -1,0 +1,51 @@
+/** What the page of the playground and its worker tell each other. */
+import type { DashboardCommand, Query, Update } from '../../dashboard/core/source.ts';
+import type { Run } from './address.ts';
+import type { Call, Performed } from './calls.ts';
+import type { GuideView } from './scenarios.ts';
+
+export interface PlaygroundState {
+  readonly nowMs: number;
+  /** The wall clock of the cluster at the time 0. */
+  readonly startWallMs: number;
+  readonly isPlaying: boolean;
+  readonly speed: number;
+  /** The speed that was reached lately, if the computer cannot keep up with the chosen one. */
+  readonly reachedSpeed: number | null;
+  /** While a link is replayed, the time at which it ends. */
+  readonly replaysUntilMs: number | null;
+  /** Whether the run had the trace hash of its link. Null without a link, and before its end. */
+  readonly matchesLink: boolean | null;
+  /** The messages of the last step, while time stands still after it. */
+  readonly stepped: readonly string[];
+  readonly run: Run;
+  readonly performed: readonly Performed[];
+  readonly guide: GuideView | null;
+}
+
+export interface PlaygroundControls {
+  play(isPlaying: boolean): void;
+  /** Simulated milliseconds for each real one. */
+  setSpeed(speed: number): void;
+  /** Pauses, and runs until the next message is sent. */
+  step(): void;
+  /** Calls `done` when the call has ended, with the reason why it failed, or with null. */
+  call(call: Call, done: (problem: string | null) => void): void;
+  send(command: DashboardCommand, done: (problem: string | null) => void): void;
+  /** Makes the calls that the guide offers in this step. */
+  followGuide(step: number): void;
+  /** Pauses, and reports the run up to now, as a link and as a test. */
+  share(done: (shared: { readonly address: string; readonly test: string }) => void): void;
+  /** Reports the YAML of an object without the fields that only the cluster sets. */
+  editable(yaml: string, done: (manifest: string) => void): void;
+  /** The page chooses `id`. */
+  watch(id: number, query: Query, listener: (update: Update<unknown>) => void): void;
+  unwatch(id: number): void;
+}
+
+/** Starts the run. The result gives the `PlaygroundControls`. After `onFailure`, the run cannot continue. */
+export type PlaygroundWorker<Result> = (
+  run: Run,
+  onState: (state: PlaygroundState) => void,
+  onFailure: (error: unknown) => void,
+) => Result;

@@ -1,0 +1,230 @@
+/** The part of the playground that runs in a worker: it lets simulated time follow the clock, and serves the page. */
+import type { Cluster } from '../cluster/cluster.ts';
+import type { ClusterOptions } from '../cluster/options/options.ts';
+import type { DashboardCommand, Query, Update } from '../dashboard/core/source.ts';
+import { bodyTypeOf } from '../runtime/host/envelope.ts';
+import type { WaitClock } from '../waiting/deadline.ts';
+import { addressOf, type Run } from './core/address.ts';
+import { type Call, callOf } from './core/calls.ts';
+import { editableManifest } from './core/editable.ts';
+import { exportedTest } from './core/exported-test.ts';
+import type { PlaygroundControls, PlaygroundState } from './core/remote.ts';
+import { type GuideView, guideView, scenarios } from './core/scenarios.ts';
+import { optionsOf } from './core/setup.ts';
+import { Session } from './session.ts';
+import { SimulationViews } from './views.ts';
+import { Watches } from './watches.ts';
+
+export interface PlaygroundPorts {
+  readonly start: (options: ClusterOptions) => Promise<Cluster>;
+  readonly clock: Pick<WaitClock, 'monotonicMs' | 'sleep'>;
+  readonly onState: (state: PlaygroundState) => void;
+  /** The playground cannot continue. */
+  readonly onFailure: (error: unknown) => void;
+}
+
+/** The real time between two pictures. */
+const frameMs = 100;
+/** Every so many frames, tables and the other slow views are read, too. */
+const slowFrames = 5;
+/** The simulated time after which a frame checks whether its real time is over. */
+const sliceMs = 100;
+/** How long a step waits for a message. */
+const stepLimitMs = 60_000;
+
+export class Playground implements PlaygroundControls {
+  readonly #cluster: Cluster;
+  readonly #ports: PlaygroundPorts;
+  readonly #session: Session;
+  readonly #views: SimulationViews;
+  readonly #watches: Watches;
+  /** Its actions are those at the beginning. */
+  #run: Run;
+  #guide: GuideView | null = null;
+  #matchesLink: boolean | null = null;
+  #stepped: readonly string[] = [];
+  #isPlaying = true;
+  #hasFrames = false;
+  #speed = 1;
+  #reachedSpeed: number | null = null;
+  /** Settles when the last job has ended. The session allows one at a time. */
+  #jobs: Promise<void> = Promise.resolve();
+
+  /** Resolves when the cluster is ready, and its time has begun to pass. Rejects with ClusterOptionsError. */
+  static async open(run: Run, ports: PlaygroundPorts): Promise<Playground> {
+    const playground = new Playground(await ports.start(optionsOf(run.setup)), run, ports);
+    const isNew = run.actions.length === 0 && run.end === undefined;
+    const opening = isNew && run.guide ? scenarios[run.guide.scenario].opening : [];
+    for (const call of opening) await playground.#session.perform(call);
+    playground.play(true);
+    return playground;
+  }
+
+  private constructor(cluster: Cluster, run: Run, ports: PlaygroundPorts) {
+    this.#cluster = cluster;
+    this.#ports = ports;
+    this.#run = run;
+    this.#session = new Session(cluster, run.actions);
+    this.#views = new SimulationViews(cluster);
+    this.#watches = new Watches(this.#views);
+  }
+
+  play(isPlaying: boolean): void {
+    this.#isPlaying = isPlaying;
+    if (isPlaying) this.#stepped = [];
+    this.#enqueue(async () => {});
+    if (isPlaying && !this.#hasFrames) this.#runFrames().catch(this.#ports.onFailure);
+  }
+
+  setSpeed(speed: number): void {
+    this.#speed = speed;
+    this.#enqueue(async () => {});
+  }
+
+  step(): void {
+    this.#isPlaying = false;
+    this.#enqueue(async () => {
+      const sent = await this.#session.step(Math.min(stepLimitMs, this.#replayedMs() ?? Infinity));
+      this.#stepped = sent.map(({ from, to, envelope }) => `${from} → ${to} ${bodyTypeOf(envelope)}`.trim());
+    });
+  }
+
+  call(call: Call, done: (problem: string | null) => void): void {
+    this.#enqueue(() => this.#perform(() => call, done));
+  }
+
+  send(command: DashboardCommand, done: (problem: string | null) => void): void {
+    this.#enqueue(() => this.#perform(() => callOf(command), done));
+  }
+
+  followGuide(step: number): void {
+    this.#enqueue(async () => {
+      const { guide } = this.#run;
+      // A second click finds the next step.
+      if (guide === undefined || this.#guide?.step !== step || this.#guide.next === null) return;
+      for (const call of this.#guide.next.calls) await this.#perform(() => call);
+      this.#run = { ...this.#run, guide: { ...guide, step } };
+    });
+    this.play(true);
+  }
+
+  share(done: Parameters<PlaygroundControls['share']>[0]): void {
+    this.#isPlaying = false;
+    this.#enqueue(async () => {
+      const end = { atMs: await this.#session.reachFreeMoment(), hash: this.#hash() };
+      const { performed } = this.#session;
+      const address = addressOf({ ...this.#run, actions: performed.map(({ action }) => action), end });
+      done({ address, test: exportedTest(this.#run.setup, performed, end) });
+    });
+  }
+
+  editable(yaml: string, done: (manifest: string) => void): void {
+    done(editableManifest(yaml));
+  }
+
+  watch(id: number, query: Query, listener: (update: Update<unknown>) => void): void {
+    this.#watches.add(id, query, listener);
+    this.#enqueue(async () => {});
+  }
+
+  unwatch(id: number): void {
+    this.#watches.remove(id);
+  }
+
+  async #perform(callToMake: () => Call, done: (problem: string | null) => void = () => {}): Promise<void> {
+    try {
+      await this.#session.perform(callToMake(), done);
+      this.#forgetEnd();
+      this.#stepped = [];
+    } catch (error: unknown) {
+      done((error as Error).message);
+    }
+  }
+
+  /** Runs a job after the others, and then tells the page what has changed. */
+  #enqueue(job: () => Promise<void>, views: 'all' | 'moving' = 'all'): void {
+    this.#jobs = this.#jobs
+      .then(job)
+      .then(() => this.#publish(views))
+      .catch(this.#ports.onFailure);
+  }
+
+  async #runFrames(): Promise<void> {
+    const { clock } = this.#ports;
+    this.#hasFrames = true;
+    let formerMs = clock.monotonicMs();
+    for (let frame = 1; this.#isPlaying; frame += 1) {
+      const beganMs = clock.monotonicMs();
+      // After a stall, time continues instead of catching up.
+      const passedMs = Math.min(beganMs - formerMs, 3 * frameMs);
+      formerMs = beganMs;
+      this.#enqueue(() => this.#advance(passedMs, beganMs + frameMs), frame % slowFrames === 0 ? 'all' : 'moving');
+      await this.#jobs;
+      await clock.sleep(this.#run.end === undefined ? Math.max(0, beganMs + frameMs - clock.monotonicMs()) : 0);
+    }
+    this.#hasFrames = false;
+  }
+
+  /**
+   * Simulates what is due after `passedMs` of real time, until the real time `deadlineMs`. A link runs at full speed.
+   */
+  async #advance(passedMs: number, deadlineMs: number): Promise<void> {
+    const fromMs = this.#cluster.nowMs();
+    const toMs = this.#run.end?.atMs ?? fromMs + passedMs * this.#speed;
+    const isDue = (): boolean => this.#isPlaying && this.#cluster.nowMs() < toMs;
+    while (isDue()) {
+      await this.#session.advanceTo(Math.min(toMs, this.#cluster.nowMs() + sliceMs));
+      if (this.#ports.clock.monotonicMs() >= deadlineMs) break;
+    }
+    const lags = isDue() && this.#run.end === undefined;
+    this.#reachedSpeed = lags ? (this.#cluster.nowMs() - fromMs) / passedMs : null;
+  }
+
+  /** Returns the time that is left of the link, or null if none is replayed. */
+  #replayedMs(): number | null {
+    return this.#run.end === undefined ? null : this.#run.end.atMs - this.#cluster.nowMs();
+  }
+
+  #forgetEnd(): void {
+    const { end: _, ...run } = this.#run;
+    this.#run = run;
+  }
+
+  #hash(): string {
+    return this.#cluster.traceHash() ?? '';
+  }
+
+  async #publish(views: 'all' | 'moving'): Promise<void> {
+    const hasEnded = (this.#replayedMs() ?? 1) <= 0;
+    if (hasEnded) {
+      this.#matchesLink = this.#hash() === this.#run.end?.hash;
+      this.#isPlaying = false;
+      this.#forgetEnd();
+    }
+    await this.#updateGuide();
+    await this.#watches.refresh(hasEnded ? 'all' : views);
+    const nowMs = this.#cluster.nowMs();
+    this.#ports.onState({
+      nowMs,
+      startWallMs: this.#cluster.inspection.clock.wallMs() - nowMs,
+      isPlaying: this.#isPlaying,
+      speed: this.#speed,
+      reachedSpeed: this.#isPlaying ? this.#reachedSpeed : null,
+      replaysUntilMs: this.#run.end?.atMs ?? null,
+      matchesLink: this.#matchesLink,
+      stepped: this.#stepped,
+      run: { ...this.#run, actions: this.#session.actions },
+      performed: this.#session.performed,
+      guide: this.#guide,
+    });
+  }
+
+  /** The conclusion of a guide stays, whatever happens later. It says nothing while earlier actions are replayed. */
+  async #updateGuide(): Promise<void> {
+    const { guide, end } = this.#run;
+    const { performed, actions } = this.#session;
+    const isConcluded = this.#guide?.isWaiting === false && this.#guide.next === null;
+    if (guide === undefined || isConcluded || end !== undefined || actions.length > performed.length) return;
+    this.#guide = guideView(scenarios[guide.scenario], guide.step, await this.#views.facts(performed));
+  }
+}

@@ -1,0 +1,143 @@
+/** Clicks through the file that `threemaster playground` writes. */
+import { execFile } from 'node:child_process';
+import { mkdtemp, readFile, rm, stat } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { promisify } from 'node:util';
+import type { Locator, Page } from 'playwright-core';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { runExported } from '../../integration/sim/playground/run-exported.ts';
+import { browserTest, look, openUrl } from './browser.ts';
+
+let folder: string;
+let file: string;
+
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'threemaster-playground-'));
+  const { stdout } = await promisify(execFile)(process.execPath, [resolve('dist/command.js'), 'playground'], {
+    cwd: folder,
+  });
+  file = stdout.trim();
+});
+
+afterAll(() => rm(folder, { recursive: true, force: true }));
+
+const open = (address = '') => openUrl(`${pathToFileURL(file).href}${address}`);
+const click = (within: Page | Locator, name: string) => within.getByRole('button', { name, exact: true }).click();
+const textOf = (place: Locator) =>
+  expect.poll(async () => (await place.allTextContents()).join('\n'), { timeout: 60_000 });
+const guideOf = (page: Page) => page.getByRole('region', { name: 'Guide' });
+const card = (page: Page, name: string): Locator => page.getByRole('listitem', { name, exact: true });
+
+/** Checks that the link and the exported test of the run have its trace hash. Resolves with the page of the link. */
+async function repeat(page: Page, name: string): Promise<Page> {
+  await click(page, 'Share');
+  const link = await page.getByLabel('Link').inputValue();
+  const hash = await page.getByRole('dialog').locator('code').textContent();
+  await look(page, `${name}-share`);
+  const [download] = await Promise.all([page.waitForEvent('download'), click(page, 'Export as a Vitest test')]);
+  const exported = await readFile(await download.path(), 'utf8');
+  expect([link, exported]).toEqual([expect.stringContaining(hash), expect.stringContaining(`toBe('${hash}')`)]);
+  const other = await openUrl(link);
+  await runExported(exported);
+  await textOf(guideOf(other)).toContain('it has reached the same trace hash');
+  return other;
+}
+
+test('the file has at most 4 MB', async () => {
+  expect(file).toMatch(/threemaster-playground\.html$/);
+  expect((await stat(file)).size).toBeLessThanOrEqual(4_000_000);
+});
+
+for (const [title, steps, conclusion] of [
+  ['Leader failover', 4, 'has fetched the missing entries'],
+  ['Split brain', 4, 'The stored color is blue'],
+  ['A lost majority', 5, 'Nine pods are ready'],
+  ['A lock without a fence', 6, `Ann's fenced write failed, and the store says "Bob"`],
+  ['A rolling upgrade', 4, 'Requests that failed: 0'],
+] as const) {
+  browserTest(`the scenario "${title}" is followed by keyboard, and can be repeated`, async () => {
+    const page = await open();
+    await click(page, title);
+    await page.getByLabel('Speed').selectOption('10');
+    await guideOf(page).getByRole('button').focus();
+    for (let step = 1; step < steps; step += 1) {
+      await textOf(guideOf(page)).toMatch(new RegExp(`^${title} ${step} of ${steps}(?!Waiting)`));
+      await page.keyboard.press('Enter');
+    }
+    await textOf(guideOf(page)).toContain(conclusion);
+    await click(page, 'Pause time');
+    await look(page, title.replaceAll(' ', '-'));
+    await textOf(guideOf(await repeat(page, 'scenario'))).toContain(conclusion);
+  });
+}
+
+const hostile = '</script><img src=x onerror="throw 1">';
+const longName = `a-${'very-'.repeat(9)}long-name`;
+const deployment = `apiVersion: apps/v1
+kind: Deployment
+metadata: { name: ${longName}, annotations: { note: '${hostile}' } }
+spec:
+  replicas: 4
+  selector: { matchLabels: { app: web } }
+  template:
+    metadata: { labels: { app: web } }
+    spec: { containers: [{ name: web, image: nginx }] }
+`;
+
+browserTest('a cluster of seven masters is chosen, edited, broken and stepped through', async () => {
+  const page = await open('#masters=9');
+  await textOf(page.getByRole('alert')).toContain('masters must be an integer from 1 to 7, not 9');
+  await click(page, 'Open the first scenario');
+  await click(page, 'Your own cluster');
+  await page.getByLabel('Masters', { exact: true }).and(page.getByRole('spinbutton')).fill('7');
+  await page.getByLabel('Election timeout').fill('1');
+  await look(page, 'playground-setup');
+  await click(page, 'Start');
+  await textOf(page.getByRole('alert')).toContain('timing.electionTimeoutMs');
+  await click(page, 'Your own cluster');
+  await page.getByLabel('Election timeout').fill('400');
+  await page.getByLabel('PreVote').uncheck();
+  await click(page, 'Start');
+  await textOf(card(page, 'master-6')).toContain('ready');
+
+  await click(page, 'Apply a manifest');
+  await page.getByLabel('YAML').fill(deployment.replace('replicas', 'replicsa'));
+  await click(page, 'Apply');
+  await textOf(page.getByRole('alert')).toContain('unknown field "spec.replicsa"');
+  await look(page, 'playground-manifest');
+  await page.getByLabel('YAML').fill(deployment);
+  await click(page, 'Apply');
+  await textOf(card(page, 'node-0')).toMatch(/a-very|…/);
+  await page.getByRole('region', { name: 'Objects' }).getByLabel('Kind').selectOption('deployments.v1.apps');
+  await click(page, longName);
+  await textOf(page.getByRole('dialog')).toContain(hostile);
+  await click(page, 'Edit');
+  await page
+    .getByLabel('YAML')
+    .fill((await page.getByLabel('YAML').inputValue()).replace('replicas: 4', 'replicas: 6'));
+  await click(page, 'Apply');
+  const objects = page.getByRole('region', { name: 'Objects' }).first();
+  await textOf(objects).toContain('6/6');
+
+  await click(page, 'Pause time');
+  await click(page, 'Kill the leader');
+  await click(page, 'Next message');
+  await textOf(page.getByLabel('Messages of the last step')).toContain(' → ');
+  await click(page, 'Kill node-0');
+  await page.getByLabel('Speed').selectOption('10');
+  await click(page, 'Play');
+  await textOf(card(page, 'node-0')).toContain('down');
+  await textOf(page.getByRole('region', { name: 'What happens' }).first()).toMatch(
+    /killed[^]*leads the store|leads the store[^]*killed/,
+  );
+  await click(page, 'Pause time');
+  await page.getByText('Actions: 5').click();
+  await look(page, 'playground-seven');
+  expect(decodeURIComponent(page.url())).toMatch(/#seed=1&masters=7&.*"type":"kill","member":"node-0"/);
+  const other = await repeat(page, 'playground-seven');
+
+  await other.evaluate("location.hash = location.hash.replace(/hash=\\w+/, 'hash=0')");
+  await textOf(guideOf(other)).toContain('This run differs from that of the link');
+});

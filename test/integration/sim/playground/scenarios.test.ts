@@ -1,0 +1,45 @@
+/** Follows each guide to its end, and checks that what it says has happened. */
+import { expect, onTestFinished, test } from 'vitest';
+import { Cluster } from '../../../../src/index.ts';
+import { type Run, runOfScenario } from '../../../../src/playground/core/address.ts';
+import type { PlaygroundState } from '../../../../src/playground/core/remote.ts';
+import { Playground } from '../../../../src/playground/playground.ts';
+
+/** Resolves with the texts of all steps. The clock jumps instead of sleeping. */
+function follow(run: Run): Promise<string[]> {
+  let nowMs = 0;
+  const clock = { monotonicMs: () => nowMs, sleep: async (durationMs) => void (nowMs += durationMs) };
+  const texts = [];
+  return new Promise((resolve, onFailure) => {
+    const onState = async ({ guide, nowMs, isPlaying }: PlaygroundState) => {
+      if (!isPlaying) return resolve(texts);
+      if (nowMs > 60_000) return (await opened).play(false);
+      if (guide.isWaiting || texts.length >= guide.step) return;
+      texts.push(guide.text);
+      if (guide.next === null) (await opened).play(false);
+      else (await opened).followGuide(guide.step);
+    };
+    const start = async (options) => {
+      const cluster = await Cluster.start(options);
+      onTestFinished(() => cluster.inspection.abort());
+      return cluster;
+    };
+    const opened = Playground.open(run, { start, clock, onState, onFailure });
+  });
+}
+
+const expected = {
+  failover: [/Six pods/, /leads in term [2-9]/, /Nine pods/, /master-\d has fetched .* from master-\d/],
+  'split-brain': [/leads/, /two masters believe/, /blue succeeded, and writing red failed/, /color is blue/],
+  'lost-majority': [/lose two/, /stepped down/, /request failed/, /majority again/, /Nine pods/],
+  'unfenced-lock': [/Ann holds/, /expired/, /Bob holds/, /says "Bob"/, /says "Ann"/, /write failed, .* says "Bob"/],
+  'rolling-upgrade': [/All masters/, /seventh/, /hands over/, /Requests that failed: 0/],
+};
+
+const cases = Object.entries(expected).flatMap(([name, texts]) => [1, 2].map((seed) => ({ name, seed, texts })));
+
+test.each(cases)('$name with seed $seed', async ({ name, seed, texts }) => {
+  const run = runOfScenario(name);
+  const said = await follow({ ...run, setup: { ...run.setup, seed } });
+  expect(said).toEqual(texts.map((text) => expect.stringMatching(text)));
+});
