@@ -388,7 +388,8 @@ export class Cluster implements AsyncDisposable {
 
   /**
    * Restarts a member or any actor. Running components are killed first, or shut down cleanly with
-   * `graceful`. With `emulatedVersion`, a master comes back emulating that Kubernetes version.
+   * `graceful`. With `emulatedVersion`, a master comes back emulating that Kubernetes version. Resolves when the
+   * components have started, which is before they accept connections.
    * @example await cluster.restart('master-1', { emulatedVersion: '1.35' });
    */
   restart(name: string, options: MemberRestartOptions = {}): Promise<void> {

@@ -199,6 +199,8 @@ describe.skipIf(!hasEtcdctl)('etcdctl', () => {
       .toMatch(/w\/0 0 PUT w\/1 1 PUT w\/2 2 PUT w\/3 3$/);
     watch.stop();
     await leader.restart();
+    // A member opens its ports after it has started.
+    await expect.poll(() => etcdctl('endpoint', 'health').then(() => true), { timeout: 30_000 }).toBe(true);
   });
 });
 
