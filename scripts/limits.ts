@@ -14,6 +14,7 @@ import * as images from '../src/node/images/limits.ts';
 import { podsPerNodeMax } from '../src/node/kubelet/limits.ts';
 import * as forwarding from '../src/platform/io/forwarding/limits.ts';
 import * as programs from '../src/platform/io/programs/limits.ts';
+import * as playground from '../src/playground/core/limits.ts';
 import * as shell from '../src/programs/shell/limits.ts';
 import { journalActsMax } from '../src/runtime/sim/limits.ts';
 import { quotaBytesDefault } from '../src/store/mvcc/limits.ts';
@@ -58,6 +59,11 @@ const limits = [
   ['faults per fault plan', count(faults.planFaultsMax), 'rejected'],
   ['repetitions of a fault plan step', count(faults.stepTimesMax), 'rejected'],
   ['calls to a simulated cluster', count(journalActsMax), 'the cluster can no longer be forked'],
+  ['nodes in the playground', count(playground.playgroundNodesMax), 'rejected'],
+  ['actions per run of the playground', count(playground.playgroundActionsMax), 'rejected'],
+  ['simulated time per run of the playground', seconds(playground.playgroundRunMsMax), 'time stops'],
+  ['characters of a manifest in the playground', count(playground.playgroundManifestMax), 'rejected'],
+  ['characters of a link to the playground', count(playground.playgroundAddressMax), 'only the test can be exported'],
 ];
 
 /** Returns the text of the schema for fault plans in the package. */

@@ -38,8 +38,9 @@ export class Playground implements PlaygroundControls {
   readonly #session: Session;
   readonly #views: SimulationViews;
   readonly #watches: Watches;
-  /** Its actions are those at the beginning. */
-  #run: Run;
+  #run: Pick<Run, 'setup' | 'guide'>;
+  /** The end of the link, until it is reached or the reader acts. */
+  #end: Run['end'];
   #guide: GuideView | null = null;
   #matchesLink: boolean | null = null;
   #stepped: readonly string[] = [];
@@ -63,7 +64,8 @@ export class Playground implements PlaygroundControls {
   private constructor(cluster: Cluster, run: Run, ports: PlaygroundPorts) {
     this.#cluster = cluster;
     this.#ports = ports;
-    this.#run = run;
+    this.#run = { setup: run.setup, ...(run.guide && { guide: run.guide }) };
+    this.#end = run.end;
     this.#session = new Session(cluster, run.actions);
     this.#views = new SimulationViews(cluster);
     this.#watches = new Watches(this.#views);
@@ -72,13 +74,13 @@ export class Playground implements PlaygroundControls {
   play(isPlaying: boolean): void {
     this.#isPlaying = isPlaying;
     if (isPlaying) this.#stepped = [];
-    this.#enqueue(async () => {});
+    this.#enqueue();
     if (isPlaying && !this.#hasFrames) this.#runFrames().catch(this.#ports.onFailure);
   }
 
   setSpeed(speed: number): void {
     this.#speed = speed;
-    this.#enqueue(async () => {});
+    this.#enqueue();
   }
 
   step(): void {
@@ -124,7 +126,7 @@ export class Playground implements PlaygroundControls {
 
   watch(id: number, query: Query, listener: (update: Update<unknown>) => void): void {
     this.#watches.add(id, query, listener);
-    this.#enqueue(async () => {});
+    this.#enqueue();
   }
 
   unwatch(id: number): void {
@@ -134,7 +136,7 @@ export class Playground implements PlaygroundControls {
   async #perform(callToMake: () => Call, done: (problem: string | null) => void = () => {}): Promise<void> {
     try {
       await this.#session.perform(callToMake(), done);
-      this.#forgetEnd();
+      this.#end = undefined;
       this.#stepped = [];
     } catch (error: unknown) {
       done((error as Error).message);
@@ -142,7 +144,7 @@ export class Playground implements PlaygroundControls {
   }
 
   /** Runs a job after the others, and then tells the page what has changed. */
-  #enqueue(job: () => Promise<void>, views: 'all' | 'moving' = 'all'): void {
+  #enqueue(job?: () => Promise<void>, views: 'all' | 'moving' = 'all'): void {
     this.#jobs = this.#jobs
       .then(job)
       .then(() => this.#publish(views))
@@ -160,7 +162,7 @@ export class Playground implements PlaygroundControls {
       formerMs = beganMs;
       this.#enqueue(() => this.#advance(passedMs, beganMs + frameMs), frame % slowFrames === 0 ? 'all' : 'moving');
       await this.#jobs;
-      await clock.sleep(this.#run.end === undefined ? Math.max(0, beganMs + frameMs - clock.monotonicMs()) : 0);
+      await clock.sleep(this.#end === undefined ? Math.max(0, beganMs + frameMs - clock.monotonicMs()) : 0);
     }
     this.#hasFrames = false;
   }
@@ -170,24 +172,19 @@ export class Playground implements PlaygroundControls {
    */
   async #advance(passedMs: number, deadlineMs: number): Promise<void> {
     const fromMs = this.#cluster.nowMs();
-    const toMs = this.#run.end?.atMs ?? fromMs + passedMs * this.#speed;
+    const toMs = this.#end?.atMs ?? fromMs + passedMs * this.#speed;
     const isDue = (): boolean => this.#isPlaying && this.#cluster.nowMs() < toMs;
     while (isDue()) {
       await this.#session.advanceTo(Math.min(toMs, this.#cluster.nowMs() + sliceMs));
       if (this.#ports.clock.monotonicMs() >= deadlineMs) break;
     }
-    const lags = isDue() && this.#run.end === undefined;
+    const lags = isDue() && this.#end === undefined;
     this.#reachedSpeed = lags ? (this.#cluster.nowMs() - fromMs) / passedMs : null;
   }
 
   /** Returns the time that is left of the link, or null if none is replayed. */
   #replayedMs(): number | null {
-    return this.#run.end === undefined ? null : this.#run.end.atMs - this.#cluster.nowMs();
-  }
-
-  #forgetEnd(): void {
-    const { end: _, ...run } = this.#run;
-    this.#run = run;
+    return this.#end === undefined ? null : this.#end.atMs - this.#cluster.nowMs();
   }
 
   #hash(): string {
@@ -197,9 +194,9 @@ export class Playground implements PlaygroundControls {
   async #publish(views: 'all' | 'moving'): Promise<void> {
     const hasEnded = (this.#replayedMs() ?? 1) <= 0;
     if (hasEnded) {
-      this.#matchesLink = this.#hash() === this.#run.end?.hash;
+      this.#matchesLink = this.#hash() === this.#end?.hash;
       this.#isPlaying = false;
-      this.#forgetEnd();
+      this.#end = undefined;
     }
     await this.#updateGuide();
     await this.#watches.refresh(hasEnded ? 'all' : views);
@@ -210,7 +207,7 @@ export class Playground implements PlaygroundControls {
       isPlaying: this.#isPlaying,
       speed: this.#speed,
       reachedSpeed: this.#isPlaying ? this.#reachedSpeed : null,
-      replaysUntilMs: this.#run.end?.atMs ?? null,
+      replaysUntilMs: this.#end?.atMs ?? null,
       matchesLink: this.#matchesLink,
       stepped: this.#stepped,
       run: { ...this.#run, actions: this.#session.actions },
@@ -221,10 +218,10 @@ export class Playground implements PlaygroundControls {
 
   /** The conclusion of a guide stays, whatever happens later. It says nothing while earlier actions are replayed. */
   async #updateGuide(): Promise<void> {
-    const { guide, end } = this.#run;
+    const { guide } = this.#run;
     const { performed, actions } = this.#session;
     const isConcluded = this.#guide?.isWaiting === false && this.#guide.next === null;
-    if (guide === undefined || isConcluded || end !== undefined || actions.length > performed.length) return;
+    if (guide === undefined || isConcluded || this.#end !== undefined || actions.length > performed.length) return;
     this.#guide = guideView(scenarios[guide.scenario], guide.step, await this.#views.facts(performed));
   }
 }

@@ -4,13 +4,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Browser, chromium, type Page } from 'playwright-core';
-import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { findPackaged } from '../../installed.ts';
 
 const program = findPackaged('chromium');
 const screens = { laptop: { width: 1366, height: 768 }, phone: { width: 390, height: 844 } };
 let launched: Promise<Browser> | undefined;
 
+// A browser and a cluster can share two busy CPUs.
+vi.setConfig({ testTimeout: 300_000 });
 afterAll(async () => (await launched)?.close());
 
 export const browserTest = test.skipIf(program === null);
@@ -45,8 +47,8 @@ export async function openHtml(html: string): Promise<Page> {
 }
 
 /**
- * Checks that the page fits the width of a phone and of a laptop. With `SCREENSHOTS=FOLDER`, it saves a picture of each,
- * in light and dark.
+ * Checks that the page fits the width of a phone and of a laptop. With `SCREENSHOTS=FOLDER`, it saves a picture of
+ * each, in light and dark.
  */
 export async function look(page: Page, name: string): Promise<void> {
   const folder = process.env['SCREENSHOTS'];

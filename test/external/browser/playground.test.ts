@@ -50,16 +50,15 @@ test('the file has at most 4 MB', async () => {
   expect((await stat(file)).size).toBeLessThanOrEqual(4_000_000);
 });
 
-for (const [title, steps, conclusion] of [
-  ['Leader failover', 4, 'has fetched the missing entries'],
-  ['Split brain', 4, 'The stored color is blue'],
-  ['A lost majority', 5, 'Nine pods are ready'],
-  ['A lock without a fence', 6, `Ann's fenced write failed, and the store says "Bob"`],
-  ['A rolling upgrade', 4, 'Requests that failed: 0'],
+for (const [name, title, steps, conclusion] of [
+  ['failover', 'Leader failover', 4, 'has fetched the missing entries'],
+  ['split-brain', 'Split brain', 4, 'The stored color is blue'],
+  ['lost-majority', 'A lost majority', 5, 'Nine pods are ready'],
+  ['unfenced-lock', 'A lock without a fence', 6, `Ann's fenced write failed, and the store says "Bob"`],
+  ['rolling-upgrade', 'A rolling upgrade', 4, 'Requests that failed: 0'],
 ] as const) {
   browserTest(`the scenario "${title}" is followed by keyboard, and can be repeated`, async () => {
-    const page = await open();
-    await click(page, title);
+    const page = await open(name === 'failover' ? '' : `#scenario=${name}`);
     await page.getByLabel('Speed').selectOption('10');
     await guideOf(page).getByRole('button').focus();
     for (let step = 1; step < steps; step += 1) {
@@ -68,7 +67,7 @@ for (const [title, steps, conclusion] of [
     }
     await textOf(guideOf(page)).toContain(conclusion);
     await click(page, 'Pause time');
-    await look(page, title.replaceAll(' ', '-'));
+    await look(page, name);
     await textOf(guideOf(await repeat(page, 'scenario'))).toContain(conclusion);
   });
 }
@@ -90,6 +89,8 @@ browserTest('a cluster of seven masters is chosen, edited, broken and stepped th
   const page = await open('#masters=9');
   await textOf(page.getByRole('alert')).toContain('masters must be an integer from 1 to 7, not 9');
   await click(page, 'Open the first scenario');
+  await click(page, 'Split brain');
+  await textOf(guideOf(page)).toMatch(/^Split brain 1 of 4/);
   await click(page, 'Your own cluster');
   await page.getByLabel('Masters', { exact: true }).and(page.getByRole('spinbutton')).fill('7');
   await page.getByLabel('Election timeout').fill('1');
@@ -98,7 +99,7 @@ browserTest('a cluster of seven masters is chosen, edited, broken and stepped th
   await textOf(page.getByRole('alert')).toContain('timing.electionTimeoutMs');
   await click(page, 'Your own cluster');
   await page.getByLabel('Election timeout').fill('400');
-  await page.getByLabel('PreVote').uncheck();
+  await page.getByLabel('CheckQuorum').check();
   await click(page, 'Start');
   await textOf(card(page, 'master-6')).toContain('ready');
 
