@@ -1,6 +1,7 @@
 /** The entry point `threemaster/browser`: simulated clusters in a page or a Web Worker. */
-export { StoreRequestError } from './cluster/actor-api/store/store-request-error.ts';
+
 export { textOf } from './cluster/actor-api/store/store-client.ts';
+export { StoreRequestError } from './cluster/actor-api/store/store-request-error.ts';
 export { StatusError } from './cluster/api/api-client.ts';
 export { WaitTimeoutError } from './cluster/api/wait-timeout-error.ts';
 export { Cluster } from './cluster/cluster.ts';

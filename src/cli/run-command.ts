@@ -78,11 +78,9 @@ async function carryOut(invocation: Invocation, detach: Start): Promise<number> 
       return pushFolder(surroundings, invocation.name, invocation.request, invocation.output);
     case 'image':
       return manageImages(surroundings, invocation.name, invocation.request, invocation.output);
-    case 'lab': {
+    case 'lab':
       // Loaded only when needed, so that the other commands start faster.
-      const { runLab } = await import('./lab/lab.ts');
-      return runLab(invocation.request, terminal);
-    }
+      return (await import('./lab/lab.ts')).runLab(invocation.request, terminal);
     case 'runFaults':
       return runFaultPlan(surroundings, invocation.name, invocation.request, invocation.output);
     case 'lock':

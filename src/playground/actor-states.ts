@@ -74,7 +74,8 @@ export class ActorStates {
         controllers: this.stored(electionKeys.controllers),
         scheduler: this.stored(electionKeys.scheduler),
       }),
-      nodes: async () => nodes && new Map(nodes.map(({ name, object }) => [name, troubleOf(object as KubernetesObject)])),
+      nodes: async () =>
+        nodes && new Map(nodes.map(({ name, object }) => [name, troubleOf(object as KubernetesObject)])),
     };
   }
 

@@ -94,7 +94,8 @@ export class Session {
       return `a run has at most ${playgroundActionsMax} actions and lasts at most a day; start a new one`;
     if (call.type === 'pause' && call.member === 'program' && call.forMs === undefined)
       return 'a pause of the program needs forMs, because the program cannot resume itself';
-    if (call.type === 'acquireLock' && this.#locks.has(call.holder)) return `${call.holder} has asked for a lock before`;
+    if (call.type === 'acquireLock' && this.#locks.has(call.holder))
+      return `${call.holder} has asked for a lock before`;
     if (call.type === 'put' && call.fence && !this.#locks.get(call.fence)) return `${call.fence} has never held a lock`;
     return null;
   }

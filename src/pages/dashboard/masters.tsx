@@ -105,7 +105,7 @@ interface PartProps {
 }
 
 function Part({ part: { title, state, leads }, follows, isChosen, onClick }: PartProps): VNode {
-  const notLeading = title !== 'store' ? 'standby' : follows ? 'follows' : 'no leader';
+  const notLeading = title !== 'store' ? 'standby' : follows ? 'follows' : 'running';
   const role = leads === null ? 'running' : leads ? 'leads' : notLeading;
   return (
     <button type="button" class={`part${leads ? ' leads' : ''}`} aria-expanded={isChosen} onClick={onClick}>

@@ -45,7 +45,8 @@ export function Guide({ state, onNext }: GuideProps): VNode {
 
 function progressOf(state: PlaygroundState | null): string {
   if (state === null) return 'Starting the cluster …';
-  if (state.replaysUntilMs !== null) return `Repeating the run of the link up to ${secondsText(state.replaysUntilMs)} …`;
+  if (state.replaysUntilMs !== null)
+    return `Repeating the run of the link up to ${secondsText(state.replaysUntilMs)} …`;
   const planned = state.run.actions[state.performed.length];
   if (planned !== undefined) return `Next, at ${secondsText(planned.atMs)}: ${describeCall(planned)}.`;
   return 'Apply a manifest, then kill, pause or cut off masters and nodes. The address of this page repeats what you do.';

@@ -10,7 +10,7 @@ import { connect } from './connection.ts';
 import { Actions, Guide } from './guide.tsx';
 import { ManifestDialog } from './manifest-dialog.tsx';
 import { SetupDialog } from './setup-dialog.tsx';
-import { type Shared, ShareDialog } from './share-dialog.tsx';
+import { ShareDialog, type Shared } from './share-dialog.tsx';
 import { secondsText, TimeBar } from './time-bar.tsx';
 
 interface RunViewProps {

@@ -21,7 +21,14 @@ export type ParsedAddress =
   | { readonly type: 'malformed'; readonly message: string };
 
 /** The other fields are JSON. */
-const textFields: ReadonlySet<string> = new Set(['layout', 'profile', 'readMode', 'emulatedVersion', 'scenario', 'hash']);
+const textFields: ReadonlySet<string> = new Set([
+  'layout',
+  'profile',
+  'readMode',
+  'emulatedVersion',
+  'scenario',
+  'hash',
+]);
 const moment = wholeNumber(1, playgroundRunMsMax);
 
 export function runOfScenario(scenario: ScenarioName): Run {
@@ -33,7 +40,9 @@ export function addressOf({ setup, actions, guide, end }: Run): string {
   const chosen = Object.entries(setup).filter(([name, value]) => value !== usualSetup[name as keyof Setup]);
   const all = { seed: setup.seed, ...Object.fromEntries(chosen), ...guide, ...end };
   return Object.entries(actions.length === 0 ? all : { ...all, actions })
-    .map(([name, value]) => `${name}=${encodeURIComponent(textFields.has(name) ? String(value) : JSON.stringify(value))}`)
+    .map(
+      ([name, value]) => `${name}=${encodeURIComponent(textFields.has(name) ? String(value) : JSON.stringify(value))}`,
+    )
     .join('&');
 }
 

@@ -111,7 +111,9 @@ export function describeCall(call: Call): string {
     case 'heal':
       return 'heal';
     case 'faults':
-      return `inject ${JSON.stringify(call.plan).replace(/^{"steps":|["[\]{}]/g, '').replace(/[:,]/g, '$& ')}`;
+      return `inject ${JSON.stringify(call.plan)
+        .replace(/^{"steps":|["[\]{}]/g, '')
+        .replace(/[:,]/g, '$& ')}`;
     case 'apply':
       return `apply a manifest${call.master === undefined ? '' : ` at ${call.master}`}`;
     case 'acquireLock':

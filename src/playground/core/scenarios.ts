@@ -252,7 +252,8 @@ const unfencedLock: Scenario = {
   ],
 };
 
-const [oldVersion, newVersion] = ['1.34', '1.35'] as const;
+const oldVersion = '1.34';
+const newVersion = '1.35';
 
 function upgradeStep(index: number, text: string): Step {
   const master = `master-${index}`;
@@ -311,5 +312,12 @@ export function guideView({ title, steps }: Scenario, done: number, facts: Facts
   const step = steps[index] as Step;
   const isWaiting = facts.performed.some(({ end }) => end === null) || !step.isReached(facts);
   const text = isWaiting ? `Waiting for ${step.awaits} …` : step.text(facts);
-  return { title, step: index + 1, steps: steps.length, text, isWaiting, next: (!isWaiting && step.next?.(facts)) || null };
+  return {
+    title,
+    step: index + 1,
+    steps: steps.length,
+    text,
+    isWaiting,
+    next: (!isWaiting && step.next?.(facts)) || null,
+  };
 }

@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { addressOf, parseAddress, runOfScenario } from '../../../src/playground/core/address.ts';
 import { editableManifest } from '../../../src/playground/core/editable.ts';
-import { exportedTest } from '../../../src/playground/core/exported-test.ts';
 import { scenarios } from '../../../src/playground/core/scenarios.ts';
 import { usualSetup } from '../../../src/playground/core/setup.ts';
+import { exportedTest } from '../../../src/playground/exported-test.ts';
 
 const withActions = (...actions: object[]): string => `seed=1&actions=${encodeURIComponent(JSON.stringify(actions))}`;
 

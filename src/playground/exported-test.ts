@@ -1,6 +1,8 @@
 /** Writes a run of the playground as a Vitest test that uses only the public library. */
-import { applyOptions, type Call, type Holder, lockOptions, type Performed } from './calls.ts';
-import { optionsOf, type Setup } from './setup.ts';
+import { applyOptions, type Call, type Holder, lockOptions, type Performed } from './core/calls.ts';
+import { optionsOf, type Setup } from './core/setup.ts';
+
+const imports = ["import { Cluster } from 'threemaster';", "import { expect, onTestFinished, test } from 'vitest';"];
 
 /** `end` is the last moment of the run, which must be later than all actions. */
 export function exportedTest(
@@ -24,8 +26,7 @@ export function exportedTest(
   const meanwhile = `  // A call that is still open at the next step. It may fail.
   const meanwhile = (call: Promise<unknown>) => void call.catch(() => {});
 `;
-  return `import { Cluster } from 'threemaster';
-import { expect, onTestFinished, test } from 'vitest';
+  return `${imports.join('\n')}
 
 test('a run from the playground', { timeout: ${60_000 * Math.ceil(1 + end.atMs / 600_000)} }, async () => {
   const cluster = await Cluster.start(${literal(optionsOf(setup))});
