@@ -17,7 +17,7 @@ export interface Facts {
   stored(key: string): string;
 }
 
-export interface Step {
+interface Step {
   /** What the step waits for, as in "Waiting for …". It also waits until all calls have ended. */
   readonly awaits: string;
   isReached(facts: Facts): boolean;
