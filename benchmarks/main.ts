@@ -22,6 +22,7 @@ import { benchLongTurns } from './long-turns.ts';
 import { benchDemoMemory, benchMemory } from './memory.ts';
 import { benchMessages } from './messages.ts';
 import { benchNames } from './names.ts';
+import { benchPlayground } from './playground.ts';
 import { benchPods, benchPodsAgain } from './pods.ts';
 import { benchPrograms } from './programs.ts';
 import { benchScale } from './scale.ts';
@@ -79,6 +80,7 @@ const benchmarks: Readonly<Record<string, () => Promise<Figure[]>>> = {
 const onRequest: typeof benchmarks = {
   scale: benchScale,
   churn: benchChurn,
+  playground: benchPlayground,
   'hunt-cost': benchHuntCost,
   'user-bugs': () => benchUserBugs(names),
 };

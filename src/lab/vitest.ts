@@ -156,7 +156,9 @@ function failureFolder(task: RunnerTask): string {
 
 /** Returns the path of a test's page, without the extension. Unlike failure files, pages are not for committing. */
 function pageOf(task: RunnerTask): string {
-  return join('test-results', task.file.name.replace(/[\\/:]+/g, '-'), fileNameOf(task) || task.id);
+  // Titles can differ only in signs, and a name can have 255 bytes.
+  const name = `${[...fileNameOf(task)].slice(-50).join('')}-${task.id}`;
+  return join('test-results', task.file.name.replace(/[\\/:]+/g, '-'), name);
 }
 
 function fileNameOf(task: RunnerTask): string {

@@ -7,6 +7,7 @@ import type { WaitClock } from '../waiting/deadline.ts';
 import { addressOf, type Run } from './core/address.ts';
 import { type Call, callOf } from './core/calls.ts';
 import { editableManifest } from './core/editable.ts';
+import { playgroundRunMsMax } from './core/limits.ts';
 import type { PlaygroundControls, PlaygroundState } from './core/remote.ts';
 import { type GuideView, guideView, scenarios } from './core/scenarios.ts';
 import { optionsOf } from './core/setup.ts';
@@ -115,8 +116,11 @@ export class Playground implements PlaygroundControls {
     this.#enqueue(async () => {
       const end = { atMs: await this.#session.reachFreeMoment(), hash: this.#hash() };
       const { performed } = this.#session;
-      const address = addressOf({ ...this.#run, actions: performed.map(({ action }) => action), end });
-      done({ address, test: exportedTest(this.#run.setup, performed, end) });
+      const { setup } = this.#run;
+      // The step of a guide needs all actions before it.
+      const run = this.#session.hasPlannedActions ? { setup } : this.#run;
+      const address = addressOf({ ...run, actions: performed.map(({ action }) => action), end });
+      done({ address, test: exportedTest(setup, performed, end) });
     });
   }
 
@@ -134,9 +138,12 @@ export class Playground implements PlaygroundControls {
   }
 
   async #perform(callToMake: () => Call, done: (problem: string | null) => void = () => {}): Promise<void> {
+    const leavesLink = this.#session.hasPlannedActions;
     try {
       await this.#session.perform(callToMake(), done);
+      if (leavesLink) this.#run = { setup: this.#run.setup };
       this.#end = undefined;
+      this.#matchesLink = null;
       this.#stepped = [];
     } catch (error: unknown) {
       done((error as Error).message);
@@ -172,12 +179,13 @@ export class Playground implements PlaygroundControls {
    */
   async #advance(passedMs: number, deadlineMs: number): Promise<void> {
     const fromMs = this.#cluster.nowMs();
-    const toMs = this.#end?.atMs ?? fromMs + passedMs * this.#speed;
+    const toMs = this.#end?.atMs ?? Math.min(fromMs + passedMs * this.#speed, playgroundRunMsMax);
     const isDue = (): boolean => this.#isPlaying && this.#cluster.nowMs() < toMs;
     while (isDue()) {
       await this.#session.advanceTo(Math.min(toMs, this.#cluster.nowMs() + sliceMs));
       if (this.#ports.clock.monotonicMs() >= deadlineMs) break;
     }
+    if (this.#end === undefined && this.#cluster.nowMs() >= playgroundRunMsMax) this.#isPlaying = false;
     const lags = isDue() && this.#end === undefined;
     this.#reachedSpeed = lags ? (this.#cluster.nowMs() - fromMs) / passedMs : null;
   }
@@ -206,6 +214,7 @@ export class Playground implements PlaygroundControls {
       startWallMs: this.#cluster.inspection.clock.wallMs() - nowMs,
       isPlaying: this.#isPlaying,
       speed: this.#speed,
+      isProgramPaused: this.#cluster.inspection.isClientPaused(),
       reachedSpeed: this.#isPlaying ? this.#reachedSpeed : null,
       replaysUntilMs: this.#end?.atMs ?? null,
       matchesLink: this.#matchesLink,
@@ -219,9 +228,9 @@ export class Playground implements PlaygroundControls {
   /** The conclusion of a guide stays, whatever happens later. It says nothing while earlier actions are replayed. */
   async #updateGuide(): Promise<void> {
     const { guide } = this.#run;
-    const { performed, actions } = this.#session;
+    const { performed, hasPlannedActions } = this.#session;
     const isConcluded = this.#guide?.isWaiting === false && this.#guide.next === null;
-    if (guide === undefined || isConcluded || this.#end !== undefined || actions.length > performed.length) return;
+    if (guide === undefined || isConcluded || this.#end !== undefined || hasPlannedActions) return;
     this.#guide = guideView(scenarios[guide.scenario], guide.step, await this.#views.facts(performed));
   }
 }

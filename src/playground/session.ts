@@ -45,13 +45,17 @@ export class Session {
     return this.#performed;
   }
 
+  get hasPlannedActions(): boolean {
+    return this.#planned.length > 0;
+  }
+
   /** The actions so far, and those that are still planned. */
   get actions(): readonly Action[] {
     return [...this.#performed.map(({ action }) => action), ...this.#planned];
   }
 
   async advanceTo(atMs: number): Promise<void> {
-    while (this.#cluster.nowMs() < Math.min(atMs, playgroundRunMsMax)) await this.#runUntil(atMs);
+    while (this.#cluster.nowMs() < atMs) await this.#runUntil(atMs);
   }
 
   /** Runs until an event sends a message, at most for `limitMs`. Resolves with the messages of that event. */
@@ -92,6 +96,7 @@ export class Session {
   #obstacleTo(call: Call): string | null {
     if (this.#performed.length >= playgroundActionsMax || this.#cluster.nowMs() >= playgroundRunMsMax)
       return `a run has at most ${playgroundActionsMax} actions and lasts at most a day; start a new one`;
+    if (this.#cluster.inspection.isClientPaused()) return 'the program is paused, and can act again after its pause';
     if (call.type === 'pause' && call.member === 'program' && call.forMs === undefined)
       return 'a pause of the program needs forMs, because the program cannot resume itself';
     if (call.type === 'acquireLock' && this.#locks.has(call.holder))

@@ -86,6 +86,7 @@ export class SimulationViews {
       masters: this.#cluster.masters(),
       isReady: cluster.ready,
       readyPods: cluster.pods?.ready ?? 0,
+      isProgramPaused: this.#cluster.inspection.isClientPaused(),
       performed,
       stored: (key) => this.#states.stored(key) ?? '',
     };

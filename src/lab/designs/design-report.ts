@@ -4,7 +4,7 @@ import { csvQuoted, csvText, profileNote, tableText } from '../reports/core/form
 import type { LabReport } from '../reports/core/report.ts';
 import { reportHtml } from '../reports/report-html.ts';
 import { designsPage } from './core/designs-page.ts';
-import { type Experiment, unknownExperiment } from './core/experiment.ts';
+import { type Experiment, experimentOf, type GivenExperiment } from './core/experiment.ts';
 import { type DesignRow, rowOf } from './core/figures.ts';
 import { type DesignRun } from './core/run.ts';
 import { designsTable, faultNotes, tableLegend } from './core/table.ts';
@@ -16,8 +16,8 @@ export class DesignReport implements LabReport {
 
   readonly #experiment: Experiment;
 
-  constructor(designs: readonly string[], runs: readonly DesignRun[], experiment: Experiment = unknownExperiment) {
-    this.#experiment = experiment;
+  constructor(designs: readonly string[], runs: readonly DesignRun[], experiment?: GivenExperiment) {
+    this.#experiment = experimentOf(experiment);
     this.designs = designs;
     this.runs = runs;
   }

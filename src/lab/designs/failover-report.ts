@@ -3,7 +3,7 @@
 import { type Column, csvQuoted, csvText, profileNote, tableOf, tableText } from '../reports/core/format.ts';
 import type { LabReport } from '../reports/core/report.ts';
 import { reportHtml } from '../reports/report-html.ts';
-import { type Experiment, unknownExperiment } from './core/experiment.ts';
+import { type Experiment, experimentOf, type GivenExperiment } from './core/experiment.ts';
 import { failoverPage } from './core/failover-page.ts';
 import {
   type FailoverRound,
@@ -29,14 +29,10 @@ export class FailoverReport implements LabReport {
   readonly rounds: readonly FailoverRound[];
   readonly #experiment: Experiment;
 
-  constructor(
-    setups: readonly FailoverSetup[],
-    rounds: readonly FailoverRound[],
-    experiment: Experiment = unknownExperiment,
-  ) {
+  constructor(setups: readonly FailoverSetup[], rounds: readonly FailoverRound[], experiment?: GivenExperiment) {
     this.setups = setups;
     this.rounds = rounds;
-    this.#experiment = experiment;
+    this.#experiment = experimentOf(experiment);
   }
 
   /** Returns the rows by fault, then setup, then phase, in the order of measurement. */

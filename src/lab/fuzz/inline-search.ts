@@ -85,5 +85,5 @@ async function trySaved(file: string, test: LabTest, runner: TrialRunner, page: 
 
 /** A run that did not end has no page. */
 function pageLines(page: string, { log, verdict }: RecordedTrial): readonly string[] {
-  return log === undefined ? [] : [saveTracePage(page, recordedView(log, verdict))];
+  return log === undefined ? [] : [saveTracePage(page, () => recordedView(log, verdict))];
 }

@@ -38,7 +38,7 @@ export async function saveFailedTest(file: string, { name, error, cluster, timel
   const events = [...record.events, ...timelineEvents(entries, record)].toSorted((a, b) => a.atMs - b.atMs);
   const view = runView({ ...record, events }, violation, `Failed: ${name}`);
   const notes = typeof recorded === 'string' ? [`This trace has events but no messages: ${recorded}.`] : [];
-  return saveTracePage(file, { ...view, notes, recording: inClusterTime(picture.recording, picture.fromMs) });
+  return saveTracePage(file, () => ({ ...view, notes, recording: inClusterTime(picture.recording, picture.fromMs) }));
 }
 
 /** A fork repeats the simulation from its start, so a test that passes pays nothing for the recording. */

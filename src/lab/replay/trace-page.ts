@@ -5,7 +5,7 @@ import { join, parse } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { pageFile } from '../../platform/io/page-file.ts';
 import { writeOrKeep } from '../common/write-or-keep.ts';
-import { shortened } from '../reports/core/format.ts';
+import { errorText, shortened } from '../reports/core/format.ts';
 import type { SourceExcerpt, TracePage, TraceView } from './core/view/trace-view.ts';
 
 const linesAround = 4;
@@ -18,11 +18,18 @@ export function tracePage(view: TraceView): string {
   return pageFile('trace', view.title, gzipSync(JSON.stringify(page)).toString('base64'));
 }
 
-/** Writes the page with the name of `file` and the extension `.html`. Returns the line of a report with its path. */
-export function saveTracePage(file: string, view: TraceView): string {
+/**
+ * Writes the page with the name of `file` and the extension `.html`. Returns the line of a report with its path, or
+ * with the reason why there is no page: that must not hide the failure which is being reported.
+ */
+export function saveTracePage(file: string, view: () => TraceView): string {
   const { dir, name, base, ext } = parse(file);
   const wanted = join(dir, `${ext === '.json' ? name : base}.html`);
-  return `Open the trace in a browser: ${writeOrKeep(wanted, () => tracePage(view))}`;
+  try {
+    return `Open the trace in a browser: ${writeOrKeep(wanted, () => tracePage(view()))}`;
+  } catch (problem) {
+    return `The trace could not be saved: ${errorText(problem)}`;
+  }
 }
 
 /** Returns nothing for a file that can no longer be read. */

@@ -33,11 +33,12 @@ export function RunView({ script, run, open }: RunViewProps): VNode {
   const { use, source, close } = useMemo(() => connect(script, run, setState, setFailure), []);
   useEffect(() => close, []);
   // A link stays in the address until its run has changed.
-  const changes = state === null ? null : `${state.run.actions.length} ${state.run.guide?.step}`;
+  const address = useMemo(() => state && addressOf(state.run), [state?.performed.length, state?.run.guide?.step]);
   useEffect(() => {
-    if (state === null || (run.end !== undefined && state.run.actions.length === run.actions.length)) return;
-    history.replaceState(null, '', `#${addressOf(state.run)}`);
-  }, [changes]);
+    const { setup, actions, guide } = run;
+    if (address === null || address === addressOf({ setup, actions, ...(guide && { guide }) })) return;
+    history.replaceState(null, '', `#${address}`);
+  }, [address]);
   const edit = (manifest: string): void => show({ type: 'manifest', manifest });
   const share = (shared: Shared): void => show({ type: 'share', shared });
   const hide = (): void => show(null);
@@ -51,12 +52,16 @@ export function RunView({ script, run, open }: RunViewProps): VNode {
       timeText={timeText}
       onEdit={(yaml) => use((controls) => controls.editable(yaml, proxy(edit)))}
     >
-      <Scenarios chosen={run.guide?.scenario} open={open} onSetup={() => show({ type: 'setup' })} />
+      <Scenarios chosen={(state?.run ?? run).guide?.scenario} open={open} onSetup={() => show({ type: 'setup' })} />
       <TimeBar state={state} use={use}>
         <button type="button" disabled={state === null} onClick={() => edit(webDeployment(6))}>
           Apply a manifest
         </button>
-        <button type="button" disabled={state === null} onClick={() => use((controls) => controls.share(proxy(share)))}>
+        <button
+          type="button"
+          disabled={state?.isProgramPaused ?? true}
+          onClick={() => use((controls) => controls.share(proxy(share)))}
+        >
           Share
         </button>
       </TimeBar>

@@ -1,5 +1,6 @@
 /** Chooses the cluster of a new run. */
 import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
 import { mastersMax } from '../../cluster/options/core/control-plane.ts';
 import type { Run } from '../../playground/core/address.ts';
 import { playgroundNodesMax } from '../../playground/core/limits.ts';
@@ -84,9 +85,14 @@ function inputOf(field: Field, value: Setup[keyof Setup]): VNode {
     const shown = { defaultValue: String(value ?? ''), placeholder: isOptional ? 'as in the profile' : '' };
     return <input type="number" name={name} min={min} max={max} required={!isOptional} {...shown} />;
   }
+  return <Choice name={name} choices={field.choices} first={String(value)} />;
+}
+
+function Choice(props: { name: string; choices: Readonly<Record<string, string>>; first: string }): VNode {
+  const [chosen, choose] = useState(props.first);
   return (
-    <select name={name} defaultValue={String(value)}>
-      {Object.entries(field.choices).map(([choice, text]) => (
+    <select name={props.name} value={chosen} onChange={({ currentTarget }) => choose(currentTarget.value)}>
+      {Object.entries(props.choices).map(([choice, text]) => (
         <option value={choice}>{text}</option>
       ))}
     </select>

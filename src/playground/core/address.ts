@@ -29,7 +29,8 @@ const textFields: ReadonlySet<string> = new Set([
   'scenario',
   'hash',
 ]);
-const moment = wholeNumber(1, playgroundRunMsMax);
+/** A link is made at a free moment, which can be a little after time has stopped. */
+const moment = wholeNumber(1, 2 * playgroundRunMsMax);
 
 export function runOfScenario(scenario: ScenarioName): Run {
   return { setup: { ...usualSetup, ...scenarios[scenario].setup }, actions: [], guide: { scenario, step: 0 } };
@@ -37,7 +38,8 @@ export function runOfScenario(scenario: ScenarioName): Run {
 
 /** Returns a text such as `seed=1&masters=5&actions=…`. Besides the seed, it leaves out what is usual. */
 export function addressOf({ setup, actions, guide, end }: Run): string {
-  const chosen = Object.entries(setup).filter(([name, value]) => value !== usualSetup[name as keyof Setup]);
+  const usual = guide === undefined ? usualSetup : runOfScenario(guide.scenario).setup;
+  const chosen = Object.entries(setup).filter(([name, value]) => value !== usual[name as keyof Setup]);
   const all = { seed: setup.seed, ...Object.fromEntries(chosen), ...guide, ...end };
   return Object.entries(actions.length === 0 ? all : { ...all, actions })
     .map(
@@ -69,9 +71,7 @@ function runOf({ scenario, step, atMs, hash, actions = [], ...chosen }: Record<s
   const guideCheck = exactFields({ scenario: oneOf(...Object.keys(scenarios)), step: wholeNumber(0, 100) });
   const guideProblem = guide && complaint('', guideCheck, guide);
   if (guideProblem) return malformed(guideProblem);
-  // A link has its seed. An address without one is typed, and gets the set-up of its scenario.
-  const base = guide && !('seed' in chosen) ? runOfScenario(scenario as ScenarioName).setup : usualSetup;
-  const setup = { ...base, ...chosen };
+  const setup = { ...(guide ? runOfScenario(scenario as ScenarioName).setup : usualSetup), ...chosen };
   const problem =
     complaint('', setupCheck, setup) ??
     (end && complaint('', exactFields({ atMs: moment, hash: text() }), end)) ??

@@ -10,6 +10,8 @@ export interface PlaygroundState {
   readonly startWallMs: number;
   readonly isPlaying: boolean;
   readonly speed: number;
+  /** A fault has paused the program that makes the calls. Until it resumes, nothing can be done or shared. */
+  readonly isProgramPaused: boolean;
   /** The speed that was reached lately, if the computer cannot keep up with the chosen one. */
   readonly reachedSpeed: number | null;
   /** While a link is replayed, the time at which it ends. */

@@ -12,13 +12,14 @@ export interface Facts {
   readonly masters: readonly string[];
   readonly isReady: boolean;
   readonly readyPods: number;
+  readonly isProgramPaused: boolean;
   readonly performed: readonly Performed[];
   /** Returns a value of the replica that is furthest, or an empty string. */
   stored(key: string): string;
 }
 
 interface Step {
-  /** What the step waits for, as in "Waiting for …". It also waits until all calls have ended. */
+  /** What the step waits for, as in "Waiting for …". It also waits until the program can act. */
   readonly awaits: string;
   isReached(facts: Facts): boolean;
   text(facts: Facts): string;
@@ -310,7 +311,7 @@ export interface GuideView {
 export function guideView({ title, steps }: Scenario, done: number, facts: Facts): GuideView {
   const index = Math.min(done, steps.length - 1);
   const step = steps[index] as Step;
-  const isWaiting = facts.performed.some(({ end }) => end === null) || !step.isReached(facts);
+  const isWaiting = facts.isProgramPaused || facts.performed.some(({ end }) => end === null) || !step.isReached(facts);
   const text = isWaiting ? `Waiting for ${step.awaits} …` : step.text(facts);
   return {
     title,

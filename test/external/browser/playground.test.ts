@@ -93,13 +93,14 @@ browserTest('a cluster of seven masters is chosen, edited, broken and stepped th
   await textOf(guideOf(page)).toMatch(/^Split brain 1 of 4/);
   await click(page, 'Your own cluster');
   await page.getByLabel('Masters', { exact: true }).and(page.getByRole('spinbutton')).fill('7');
+  await page.getByLabel('Reads').selectOption('lease');
+  await page.getByLabel('CheckQuorum').check();
   await page.getByLabel('Election timeout').fill('1');
   await look(page, 'playground-setup');
   await click(page, 'Start');
   await textOf(page.getByRole('alert')).toContain('timing.electionTimeoutMs');
   await click(page, 'Your own cluster');
   await page.getByLabel('Election timeout').fill('400');
-  await page.getByLabel('CheckQuorum').check();
   await click(page, 'Start');
   await textOf(card(page, 'master-6')).toContain('ready');
 
@@ -130,13 +131,14 @@ browserTest('a cluster of seven masters is chosen, edited, broken and stepped th
   await page.getByLabel('Speed').selectOption('10');
   await click(page, 'Play');
   await textOf(card(page, 'node-0')).toContain('down');
+  // The newest row is the first.
   await textOf(page.getByRole('region', { name: 'What happens' }).first()).toMatch(
-    /killed[^]*leads the store|leads the store[^]*killed/,
+    /leads the store[^]*master-\d killed/,
   );
   await click(page, 'Pause time');
   await page.getByText('Actions: 5').click();
   await look(page, 'playground-seven');
-  expect(decodeURIComponent(page.url())).toMatch(/#seed=1&masters=7&.*"type":"kill","member":"node-0"/);
+  expect(decodeURIComponent(page.url())).toMatch(/#seed=1&masters=7&.*readMode=lease.*"type":"kill","member":"node-0"/);
   const other = await repeat(page, 'playground-seven');
 
   await other.evaluate("location.hash = location.hash.replace(/hash=\\w+/, 'hash=0')");

@@ -102,6 +102,8 @@ test('the question of a sweep names the settings that vary', () => {
   const page = pageOf(new DesignReport(names, runs));
   expect(page.title).toBe('Which setting of election performs best without faults?');
   expect(page.result).toBe('There is no difference in median latency in eu (10 ms).');
+  // Programs for 0.3.0 can pass a map of pictures.
+  expect(pageOf(new DesignReport(names, runs, new Map([['one', '<svg/>']])))).toEqual(page);
 });
 
 test('a comparison that was interrupted before its first run has a page', () => {

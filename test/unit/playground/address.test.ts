@@ -21,6 +21,7 @@ test('an address gives its run back', () => {
 
 test.each(Object.keys(scenarios))('the name %s is an address', (name) => {
   expect(parseAddress(`scenario=${name}`).run).toEqual(runOfScenario(name));
+  expect(parseAddress(`scenario=${name}&seed=2`).run.setup).toEqual({ ...runOfScenario(name).setup, seed: 2 });
   expect(parseAddress(addressOf(runOfScenario(name))).run).toEqual(runOfScenario(name));
 });
 

@@ -72,7 +72,8 @@ export async function exploreOperator(
       failureFile === undefined || first === undefined ? null : saveFailure(failureFile, first, given, setup);
     const plain = operatorReport(searched, presenter.repeat);
     const view = first === undefined ? null : operatorView(first);
-    const advice = file === null ? [] : [...(view === null ? [] : [saveTracePage(file, view)]), presenter.replay(file)];
+    const advice =
+      file === null ? [] : [...(view === null ? [] : [saveTracePage(file, () => view)]), presenter.replay(file)];
     const report = { ...plain, text: [plain.text, ...advice].join('\n') };
     writeJunit(report.doubts, results, searched.untried);
     isReported = true;

@@ -27,7 +27,7 @@ const tests = `import { clusterTest, fuzzTest } from 'threemaster/vitest';
   simulated.fails('is meant to fail', lamp);
   clusterTest(small)('threads', lamp);
   const run = async ({ cluster }) => expect(await cluster.store.get('key')).toBeDefined();
-  fuzzTest('fuzzed', () => ({ ...small, seconds: 0.5, workloads: [{ run, rate: 10 }] }), { runs: 1 });`;
+  fuzzTest('灯'.repeat(90), () => ({ ...small, seconds: 0.5, workloads: [{ run, rate: 10 }] }), { runs: 1 });`;
 
 test('failed tests print the path of their page, which has their line and no value of a Secret', async () => {
   const folder = temporaryProject({

@@ -4,6 +4,13 @@ import { Cluster } from '../../../../src/index.ts';
 import { type Run, runOfScenario } from '../../../../src/playground/core/address.ts';
 import type { PlaygroundState } from '../../../../src/playground/core/remote.ts';
 import { Playground } from '../../../../src/playground/playground.ts';
+import { realTime } from '../../../../src/waiting/deadline.ts';
+
+async function start(options) {
+  const cluster = await Cluster.start(options);
+  onTestFinished(() => cluster.inspection.abort());
+  return cluster;
+}
 
 /** Resolves with the texts of all steps. The clock jumps instead of sleeping. */
 function follow(run: Run): Promise<string[]> {
@@ -18,11 +25,6 @@ function follow(run: Run): Promise<string[]> {
       texts.push(guide.text);
       if (guide.next === null) (await opened).play(false);
       else (await opened).followGuide(guide.step);
-    };
-    const start = async (options) => {
-      const cluster = await Cluster.start(options);
-      onTestFinished(() => cluster.inspection.abort());
-      return cluster;
     };
     const opened = Playground.open(run, { start, clock, onState, onFailure });
   });
@@ -42,4 +44,22 @@ test.each(cases)('$name with seed $seed', async ({ name, seed, texts }) => {
   const run = runOfScenario(name);
   const said = await follow({ ...run, setup: { ...run.setup, seed } });
   expect(said).toEqual(texts.map((text) => expect.stringMatching(text)));
+});
+
+test('a guide ends when the reader leaves the run that led to its step', async () => {
+  const actions = [{ atMs: 50_000, type: 'kill', member: 'master-1' }];
+  const run = { ...runOfScenario('lost-majority'), actions, guide: { scenario: 'lost-majority', step: 1 } };
+  const states: PlaygroundState[] = [];
+  const playground = await Playground.open(run, {
+    start,
+    clock: realTime,
+    onState: (state) => states.push(state),
+    onFailure: (error) => expect.fail(String(error)),
+  });
+  const { address } = await new Promise((resolve) => playground.share(resolve));
+  expect(address).toMatch(/^seed=1&atMs=\d+&hash=\w+$/);
+  const call = (made) => new Promise((resolve) => playground.call(made, resolve));
+  expect(await call({ type: 'pause', member: 'program', forMs: 3_600_000 })).toBe(null);
+  expect(await call({ type: 'heal' })).toContain('the program is paused');
+  expect(states.at(-1).run).toEqual({ setup: run.setup, actions: [expect.objectContaining({ type: 'pause' })] });
 });
