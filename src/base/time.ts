@@ -22,8 +22,9 @@ export function parseTimestamp(text: string): WallMs | undefined {
   return Number.isNaN(ms) ? undefined : (ms as WallMs);
 }
 
-/** Matches the output of `timestampSeconds`, for days that every month has. */
-const plainTimestamp = /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\dZ$/;
+/** Matches the output of `timestampSeconds`, for days that every year has. */
+const plainTimestamp =
+  /^\d{4}-(?!02-(?:29|3)|(?:0[469]|11)-31)(?:0[1-9]|1[0-2])-(?:0[1-9]|[12]\d|3[01])T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\dZ$/;
 
 /** Recognizes most results of `timestampSeconds`, ten times as fast as a Date could. */
 export function isPlainTimestamp(text: string): boolean {

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { WallMs } from '../../../src/base/brand.ts';
-import { timestampSeconds } from '../../../src/base/time.ts';
+import { isPlainTimestamp, timestampSeconds } from '../../../src/base/time.ts';
 import { decodeScalar } from '../../../src/kubernetes/kinds/decoding/decode-scalar.ts';
 
 const number = (digits: number, max: number): fc.Arbitrary<string> =>
@@ -30,4 +30,11 @@ test('a date that the calendar has is read as the platform reads it, and others 
     }),
     { numRuns: 2_000 },
   );
+});
+
+test('the days of a common year are plain, and no others', () => {
+  const twoDigits = Array.from({ length: 40 }, (_, value) => String(value).padStart(2, '0'));
+  const texts = twoDigits.flatMap((month) => twoDigits.map((day) => `2026-${month}-${day}T00:00:00Z`));
+  const days = Array.from({ length: 365 }, (_, index) => timestampSeconds(Date.UTC(2026, 0, index + 1) as WallMs));
+  expect(texts.filter(isPlainTimestamp)).toEqual(days);
 });
