@@ -25,6 +25,7 @@ export type PackedBytes = Uint8Array | Delta;
 
 interface Base {
   readonly bytes: Uint8Array;
+  readonly view: DataView;
   /** The positions of blocks, by their hash. */
   readonly positions: Uint16Array;
 }
@@ -69,7 +70,7 @@ export class DeltaEncoder {
     // Positions of the former base do no harm, because each match is checked.
     const positions = base?.positions ?? new Uint16Array(1 << hashBits);
     for (let at = 0; at + blockBytes <= bytes.length; at += blockBytes) positions[hashAt(bytes, at)] = at;
-    this.#bases.set(key, { bytes, positions });
+    this.#bases.set(key, { bytes, view: viewOf(bytes), positions });
     return bytes;
   }
 }
@@ -93,8 +94,9 @@ export function unpack(packed: PackedBytes): Uint8Array {
 }
 
 /** Returns null if the delta would take more than half of the value. */
-function encode({ bytes: base, positions }: Base, value: Uint8Array): Delta | null {
+function encode({ bytes: base, view: baseView, positions }: Base, value: Uint8Array): Delta | null {
   const { length } = value;
+  const view = viewOf(value);
   const room = (length >> 1) - headBytes;
   let used = 0;
   /** The instructions so far give this many bytes. */
@@ -104,10 +106,10 @@ function encode({ bytes: base, positions }: Base, value: Uint8Array): Delta | nu
   for (let at = 0; at + matchBytesMin <= length; at += 1) {
     if (used + at - done > room) return null;
     let start = at + shift;
-    let count = commonLength(base, start, value, at);
+    let count = commonLength(baseView, start, view, at, Math.min(base.length - start, length - at));
     if (count < matchBytesMin) {
       start = positions[hashAt(value, at)] as number;
-      count = commonLength(base, start, value, at);
+      count = commonLength(baseView, start, view, at, Math.min(base.length - start, length - at));
       if (count < matchBytesMin) continue;
     }
     shift = start - at;
@@ -121,10 +123,15 @@ function encode({ bytes: base, positions }: Base, value: Uint8Array): Delta | nu
   return { length, base, instructions: binaryText(output.subarray(0, used)) };
 }
 
-function commonLength(base: Uint8Array, start: number, value: Uint8Array, at: number): number {
-  const most = Math.min(base.length - start, value.length - at);
+function viewOf({ buffer, byteOffset, length }: Uint8Array): DataView {
+  return new DataView(buffer, byteOffset, length);
+}
+
+/** Compares up to `most` bytes, four at a time as far as possible. */
+function commonLength(base: DataView, start: number, value: DataView, at: number, most: number): number {
   let count = 0;
-  while (count < most && base[start + count] === value[at + count]) count += 1;
+  while (count + 4 <= most && base.getInt32(start + count, true) === value.getInt32(at + count, true)) count += 4;
+  while (count < most && base.getUint8(start + count) === value.getUint8(at + count)) count += 1;
   return count;
 }
 
