@@ -1,12 +1,14 @@
 /**
  * Compares fast operations on JSON texts with parsing and printing: inserting the resourceVersion, removing the managed
- * fields, and returning only the metadata.
+ * fields, returning only the metadata, and reading one field.
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { utf8, utf8Text } from '../../../src/base/bytes.ts';
 import {
+  fieldPath,
   onlyMetadata,
+  stringAt,
   withoutManagedFields,
   withResourceVersion,
 } from '../../../src/control-plane/apiserver/objects/cache/splice.ts';
@@ -46,4 +48,18 @@ test('any object keeps everything else, in its order', () => {
 test('an object without them is not copied', () => {
   const bytes = withResourceVersion(utf8('{"kind":"Pod","apiVersion":"v1","metadata":{"name":"web"}}'), 1);
   expect(withoutManagedFields(bytes)).toBe(bytes);
+});
+
+test('a string is found at its path, and nowhere else', () => {
+  const key = fc.oneof(fc.constantFrom('spec', 'nodeName', 'x"spec', 'nodeNames'), name);
+  const level = (value: fc.Arbitrary<unknown>) => fc.dictionary(key, fc.oneof(value, tree), { maxKeys: 4 });
+  let found = 0;
+  const property = fc.property(level(level(fc.oneof(name, level(name)))), (object) => {
+    const value = (object['spec'] as { nodeName?: unknown } | null | undefined)?.nodeName;
+    const wanted = typeof value === 'string' ? value : '';
+    if (wanted !== '') found += 1;
+    expect(stringAt(utf8(JSON.stringify(object)), fieldPath('spec.nodeName'))).toBe(wanted);
+  });
+  fc.assert(property, { numRuns: 3_000 });
+  expect(found).toBeGreaterThan(10);
 });

@@ -53,10 +53,13 @@ export function formatFieldSelector(selector: FieldSelector): string {
 }
 
 export function matchesFields(selector: FieldSelector, fields: SelectableFields): boolean {
-  return selector.requirements.every(({ field, operator, value }) => {
-    const actual = Object.hasOwn(fields, field) ? fields[field] : '';
-    return (actual === value) === (operator === '=');
-  });
+  return selector.requirements.every((requirement) =>
+    meetsRequirement(requirement, Object.hasOwn(fields, requirement.field) ? fields[requirement.field] : ''),
+  );
+}
+
+export function meetsRequirement({ operator, value }: FieldRequirement, actual: string | undefined): boolean {
+  return (actual === value) === (operator === '=');
 }
 
 /**

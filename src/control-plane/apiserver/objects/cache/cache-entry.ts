@@ -13,7 +13,7 @@ import type { SelectableFields } from '../../../../kubernetes/api/selectors/fiel
 import type { KeyValue } from '../../../../store/mvcc/key-value.ts';
 import type { KeyOwner } from '../catalog/catalog.ts';
 import type { StoredResource } from '../storage/stored-resource.ts';
-import { withResourceVersion } from './splice.ts';
+import { fieldPath, stringAt, withResourceVersion } from './splice.ts';
 
 export interface EntryFacts {
   readonly uid: string;
@@ -26,6 +26,9 @@ export interface EntryFacts {
 /** A large cluster makes thousands of these from a few templates. Others stay whole, because a delta slows reads. */
 const numerousResources: ReadonlySet<string> = new Set(['pods', 'events', 'nodes', 'leases']);
 
+const nodeNamePath = fieldPath('spec.nodeName');
+const phasePath = fieldPath('status.phase');
+
 export class CacheEntry {
   readonly stored: StoredResource;
   readonly key: string;
@@ -35,6 +38,8 @@ export class CacheEntry {
   readonly revision: number;
   readonly #packed: PackedBytes;
   #facts: EntryFacts | undefined;
+  #nodeName: string | undefined;
+  #phase: string | undefined;
   /**
    * A weak reference: a new version is used several times within a moment, then rarely. Parsed objects would take most
    * of the cache's memory if they were kept.
@@ -69,6 +74,24 @@ export class CacheEntry {
   get facts(): EntryFacts {
     this.#facts ??= readFacts(this.stored, this.#object?.deref() ?? this.decode());
     return this.#facts;
+  }
+
+  /**
+   * Returns a field for selectors. Kubelets and the scheduler select each version of each pod, so their fields are read
+   * without parsing the pod.
+   */
+  field(name: string): string {
+    const { group, resource } = this.stored.info;
+    const isPod = group === '' && resource === 'pods';
+    if (isPod && name === 'spec.nodeName') {
+      this.#nodeName ??= stringAt(this.bytes, nodeNamePath);
+      return this.#nodeName;
+    }
+    if (isPod && name === 'status.phase') {
+      this.#phase ??= stringAt(this.bytes, phasePath);
+      return this.#phase;
+    }
+    return this.facts.fields[name] ?? '';
   }
 
   /** The object, frozen and shared. */

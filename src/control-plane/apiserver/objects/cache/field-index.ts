@@ -31,7 +31,7 @@ export function pinnedValueOf(stored: StoredResource, selection: Selection): str
 export function indexedValueOf(entry: CacheEntry | null): string | undefined {
   const field = entry === null ? undefined : indexedFieldOf(entry.stored);
   if (field === nameField) return entry?.name;
-  return field === undefined ? undefined : (entry?.facts.fields[field] ?? '');
+  return field === undefined ? undefined : entry?.field(field);
 }
 
 interface Change {

@@ -3,6 +3,7 @@ import {
   everyField,
   type FieldSelector,
   matchesFields,
+  meetsRequirement,
   pinnedField,
   type SelectableFields,
 } from '../../../../kubernetes/api/selectors/field-selector.ts';
@@ -41,10 +42,10 @@ export function isUnfiltered(selection: Selection): boolean {
 export function selects(selection: Selection, entry: CacheEntry): boolean {
   if (selection.namespace !== '' && entry.namespace !== selection.namespace) return false;
   if (selection.name !== '' && entry.name !== selection.name) return false;
-  if (isUnfiltered(selection)) return true;
-  const { labels, fields } = entry.facts;
-  if (!matchesLabels(selection.labels, labels)) return false;
-  return matchesFields(selection.fields, selection.convertedFields?.(entry) ?? fields);
+  const { labels, fields, convertedFields } = selection;
+  if (labels.requirements.length > 0 && !matchesLabels(labels, entry.facts.labels)) return false;
+  if (convertedFields !== undefined) return matchesFields(fields, convertedFields(entry));
+  return fields.requirements.every((requirement) => meetsRequirement(requirement, entry.field(requirement.field)));
 }
 
 /** Selects all objects that have to be converted before it is known what `selection` selects. */

@@ -1,6 +1,6 @@
 /**
- * Inserts the resourceVersion into stored JSON without parsing it. Stored objects have none, because it is the revision
- * of the transaction that writes them. It becomes the first field of metadata:
+ * Reads and changes stored JSON without parsing it, above all to insert the resourceVersion. Stored objects have none,
+ * because it is the revision of the transaction that writes them. It becomes the first field of metadata:
  *
  *   stored   {"kind":"Pod","apiVersion":"v1","metadata":{"name":"web",…
  *   spliced  {"kind":"Pod","apiVersion":"v1","metadata":{"resourceVersion":"42","name":"web",…
@@ -9,7 +9,7 @@
  */
 
 import { assert } from '../../../../base/assert.ts';
-import { utf8 } from '../../../../base/bytes.ts';
+import { utf8, utf8Text } from '../../../../base/bytes.ts';
 import { transientBytes } from '../../../../base/transient-bytes.ts';
 
 const metadataOpening = utf8('"metadata":{');
@@ -86,12 +86,41 @@ export function onlyMetadata(bytes: Uint8Array): Uint8Array {
   return result;
 }
 
-/** Returns the position after the string that opens at `at`. */
+/** The names of nested fields, as `fieldPath` returns them. */
+export type FieldPath = readonly Uint8Array[];
+
+/** Prepares a path such as `spec.nodeName` for searches. */
+export function fieldPath(path: string): FieldPath {
+  return path.split('.').map((name) => utf8(`"${name}":`));
+}
+
+/** Returns the string at a path; empty if there is none. */
+export function stringAt(bytes: Uint8Array, path: FieldPath): string {
+  const at = valueStart(bytes, path);
+  if (at === undefined || bytes[at] !== quote) return '';
+  return JSON.parse(utf8Text(bytes.subarray(at, endOfString(bytes, at)))) as string;
+}
+
+/** Returns the position of the value at a path; undefined if there is none. */
+function valueStart(bytes: Uint8Array, path: FieldPath): number | undefined {
+  let at = 0;
+  for (const name of path) {
+    if (bytes[at] !== openBrace || bytes[at + 1] !== quote) return undefined;
+    for (at += 1; !startsAt(bytes, at, name); at += 1) {
+      at = endOfValue(bytes, endOfString(bytes, at) + 1);
+      if (bytes[at] !== comma) return undefined;
+    }
+    at += name.length;
+  }
+  return at;
+}
+
+/** Returns the position after the string that opens at `at`. Most strings are too short for `indexOf` to pay. */
 function endOfString(bytes: Uint8Array, at: number): number {
-  for (let end = bytes.indexOf(quote, at + 1); end >= 0; end = bytes.indexOf(quote, end + 1)) {
-    let escapes = 0;
-    while (bytes[end - 1 - escapes] === backslash) escapes += 1;
-    if (escapes % 2 === 0) return end + 1;
+  for (let place = at + 1; place < bytes.length; place += 1) {
+    const byte = bytes[place];
+    if (byte === quote) return place + 1;
+    if (byte === backslash) place += 1;
   }
   assert(false, 'a string of a stored object ends', { at });
 }
