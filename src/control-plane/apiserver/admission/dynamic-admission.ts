@@ -194,7 +194,7 @@ export function* admitConnection(
  * Returns whether policies and webhooks are called for a resource. They are not called for webhook configurations and
  * for policies, so that a user can still remove one that refuses everything.
  */
-function isAnybodyAsked({ catalog, cache }: AdmissionEnvironment, { info }: ServedResource): boolean {
+export function isAnybodyAsked({ catalog, cache }: AdmissionEnvironment, { info }: ServedResource): boolean {
   if (info.group === registrationGroup) return false;
   return registrations.some((name) => cache.count(catalog.mustServe(name).stored) > 0);
 }

@@ -14,6 +14,12 @@ import type { AdmissionEnvironment } from './environment.ts';
 const namespaceName = { group: '', version: 'v1', resource: 'namespaces' };
 const immortal: ReadonlySet<string> = new Set(['default', 'kube-system', 'kube-public']);
 
+/** Returns whether the cache has the namespace, and it is not being deleted. */
+export function isOpenNamespace({ cache, catalog }: AdmissionEnvironment, namespace: string): boolean {
+  const entry = cache.get(catalog.mustServe(namespaceName).stored, '', namespace);
+  return entry !== undefined && entry.facts.deletionTimestamp === undefined;
+}
+
 /** Throws StatusError NotFound or Forbidden unless objects may be created in `namespace`. */
 export function* admitContent(
   environment: AdmissionEnvironment,

@@ -54,6 +54,10 @@ export function* chargeQuotas(
   }
 }
 
+export function hasQuotas({ cache, catalog }: AdmissionEnvironment, namespace: string): boolean {
+  return cache.entriesOf(catalog.mustServe(quotaResource).stored, namespace).length > 0;
+}
+
 type Named = ServedResource['info'];
 
 function concerns(

@@ -118,8 +118,18 @@ export function* createObject(environment: RequestEnvironment, creation: Creatio
     tried = object.metadata.name ?? '';
   }
   if (isGenerated) throw generateNameConflict(served.info, tried, 1);
-  const other = environment.cache.get(served.stored, namespace, tried);
-  throw alreadyExists(served.info, tried, other?.object.metadata.deletionTimestamp !== undefined);
+  throw nameTaken(environment, served, namespace, tried);
+}
+
+/** Returns the StatusError AlreadyExists for a name. */
+export function nameTaken(
+  { cache }: RequestEnvironment,
+  served: ServedResource,
+  namespace: string,
+  name: string,
+): Error {
+  const other = cache.get(served.stored, namespace, name);
+  return alreadyExists(served.info, name, other?.object.metadata.deletionTimestamp !== undefined);
 }
 
 /**

@@ -32,6 +32,7 @@ import { authorizeWhy, handleWhy, whySubresource } from '../why/handle-why.ts';
 import { handleApply } from './apply.ts';
 import { handleBinding, handleBindingByBody } from './binding.ts';
 import { handleCreate } from './create.ts';
+import { handleCreateEvent } from './create-event.ts';
 import { handleDelete } from './delete.ts';
 import { handleDeleteCollection } from './delete-collection.ts';
 import { handleEviction } from './eviction.ts';
@@ -86,6 +87,7 @@ const handlers: ReadonlyMap<string, Handler> = new Map<string, Handler>([
   ['approval patch', asSigner('approve', (environment, call) => handleAnyPatch(environment, call, 'approval'))],
   [`${requests}/status update`, asSigner('sign', (environment, call) => handleUpdate(environment, call, 'status'))],
   [`${requests}/status patch`, asSigner('sign', (environment, call) => handleAnyPatch(environment, call, 'status'))],
+  ['/events/ create', handleCreateEvent],
   ['/bindings/ create', handleBindingByBody],
   ['/pods/binding create', handleBinding],
   ['/pods/ephemeralcontainers get', handleGet],
