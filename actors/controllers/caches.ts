@@ -1,7 +1,7 @@
 /**
  * The caches of one controller. Each is kept up to date by a watch. Some exist always, but the watch of some of these
  * begins only when another cache has an object. Others depend on the objects in one of the caches: the quota controller
- * and the garbage collector watch all kinds that exist.
+ * and the garbage collector watch custom kinds, and the namespace controller the contents of terminating namespaces.
  */
 
 import { from, map, merge, mergeMap, type Observable, Subject, takeUntil } from 'rxjs';
@@ -135,7 +135,7 @@ export class ControllerCaches {
     return info === undefined ? undefined : { ...object, apiVersion: apiVersionOf(info), kind: info.kind };
   }
 
-  /** Starts the watches that a group needs now, and ends its others. */
+  /** Starts or widens the watches that a group needs now, and ends its others. */
   choose(group: string): void {
     const wanted = this.#controller.dynamic?.watches(this.byName, group) ?? {};
     const running = this.#dynamic.get(group) ?? new Map<string, Dynamic>();
@@ -151,9 +151,12 @@ export class ControllerCaches {
       ended$.next();
     }
     for (const [name, watched] of Object.entries(wanted)) {
-      if (this.byName[name] !== undefined) continue;
-      // The resource may be gone before its watch begins.
-      const informer = this.#add(name, { ...watched, isOptional: true });
+      const known = this.#byCache.get(name);
+      if (known !== undefined) {
+        this.#widen(known, watched);
+        continue;
+      }
+      const informer = this.#add(name, { isOptional: true, ...watched });
       const ended$ = new Subject<void>();
       running.set(name, { informer, ended$ });
       this.#begun$.next(this.#changes$(name, informer).pipe(takeUntil(ended$)));
@@ -161,7 +164,15 @@ export class ControllerCaches {
     if (running.size === 0) this.#dynamic.delete(group);
   }
 
-  #add(name: string, watched: Watched & Pick<InformerOptions, 'isOptional'>): Informer {
+  /** If a cache lacks wanted objects, it gets all objects of its resource. So it is listed again at most once. */
+  #widen(informer: Informer, wanted: Watched): void {
+    const { namespace, ...wide } = informer.requested;
+    if (namespace === undefined || namespace === wanted.namespace) return;
+    this.#api.reselect(informer, wide);
+    this.#listing.add(informer);
+  }
+
+  #add(name: string, watched: Watched): Informer {
     const informer = this.#api.informer(this.#contained(watched as InformerOptions));
     const { neededBy } = watched;
     if (neededBy === undefined) this.#listing.add(informer);

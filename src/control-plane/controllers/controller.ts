@@ -38,6 +38,11 @@ export interface Watched {
   readonly neededBy?: string;
   /** The resource is served by an extension API server, which may be unreachable. The controller works without it. */
   readonly isAwaited?: false;
+  /**
+   * The controller stops waiting for the first list after a few attempts, because the resource may be gone. This is the
+   * default for dynamic watches only.
+   */
+  readonly isOptional?: boolean;
 }
 
 /**
@@ -47,7 +52,10 @@ export interface Watched {
 export interface DynamicWatches {
   /** Returns the group that a change of this object concerns, if any. */
   groupOf(cache: string, object: KubeObject): string | undefined;
-  /** Returns the watches that a group needs now, by the names of their caches. */
+  /**
+   * Returns the watches that a group needs now, by the names of their caches. A cache that exists and lacks some of
+   * these objects gets all objects of its resource. No key is reconciled until it has them.
+   */
   watches(caches: Caches<Record<string, KubeObject>>, group: string): Readonly<Record<string, Watched>>;
 }
 

@@ -15,6 +15,7 @@ import { type Change, Informer, type InformerOptions } from './informer.ts';
 import { LastingConnection } from './lasting-connection.ts';
 import { watchSilenceMs } from './limits.ts';
 import { Reflector, type ReflectorSources } from './reflector.ts';
+import type { WatchSelection } from './watch-event.ts';
 
 export interface ApiConnectionOptions extends Pick<ApiIdentity, 'credentials' | 'userAgent'>, ShortcutSettings {
   /** Emits the paths of the API servers immediately, and again when they change. The preferred server comes first. */
@@ -35,7 +36,8 @@ export class ApiConnection {
   /** Emits the only server that is in use, each time it changes. Emits null if any server can be used. */
   readonly pinned$: Observable<ApiServerRef | null>;
   readonly #sources: ReflectorSources;
-  readonly #reflectors = new Set<Pick<Reflector<KubeObject>, 'replaceServers' | 'checkServer'>>();
+  /** By their informers. */
+  readonly #reflectors = new Map<object, Pick<Reflector<KubeObject>, 'replaceServers' | 'checkServer' | 'restart'>>();
   readonly #unresponsive = new Set<string>();
   #servers: readonly ApiServerRef[] = [];
 
@@ -81,16 +83,22 @@ export class ApiConnection {
   changes$<T extends KubeObject>(informer: Informer<T>): Observable<readonly Change<T>[]> {
     const changes$ = new Observable<readonly Change<T>[]>((subscriber) => {
       const reflector = new Reflector(informer, subscriber, this.#sources);
-      this.#reflectors.add(reflector);
+      this.#reflectors.set(informer, reflector);
       // The preferred server may be cut off, and requests have already found this out.
       reflector.start(this.#servers, this.client.server);
       return () => {
-        this.#reflectors.delete(reflector);
+        this.#reflectors.delete(informer);
         reflector.stop();
       };
     });
     const { exposed } = this.#sources.context;
     return exposed === undefined ? changes$ : defer(() => changes$.pipe(exposeInformer(informer, exposed)));
+  }
+
+  /** Makes an informer list and watch other objects of its resource. Its subscriber receives the differences. */
+  reselect(informer: Informer, selection: WatchSelection): void {
+    informer.reselect(selection);
+    this.#reflectors.get(informer)?.restart();
   }
 
   #failOver$(servers$: ApiConnectionOptions['servers$']): Observable<never> {
@@ -115,7 +123,7 @@ export class ApiConnection {
   #replaceServers(servers: readonly ApiServerRef[]): void {
     this.client.replaceServers(servers);
     this.#servers = servers;
-    for (const reflector of this.#reflectors) reflector.replaceServers(servers);
+    for (const reflector of this.#reflectors.values()) reflector.replaceServers(servers);
   }
 
   /** Leaves a server that hangs or is gone, before a request to this server exceeds its time limit. */
@@ -123,6 +131,6 @@ export class ApiConnection {
     if (status !== 'running') this.client.leave(path);
     if (status === 'unresponsive') this.#unresponsive.add(path);
     else this.#unresponsive.delete(path);
-    for (const reflector of this.#reflectors) reflector.checkServer();
+    for (const reflector of this.#reflectors.values()) reflector.checkServer();
   }
 }

@@ -53,12 +53,13 @@ const fruitlessWatchesMax = 6;
 export type ReadOutcome = 'reading' | 'relist' | 'refused';
 
 export class Informer<T extends KubeObject = KubeObject> {
-  readonly selection: WatchSelection;
   readonly indexer: Indexer<T>;
   readonly #keep: ((object: T) => T) | undefined;
   readonly #isOptional: boolean;
   readonly #isAwaited: boolean;
   readonly #memo: Memo;
+  #selection: WatchSelection;
+  #requested: WatchSelection;
   /** Collects the objects of a list until it is complete; null while watching. */
   #listed: Map<string, T> | null = null;
   #mustList = true;
@@ -66,7 +67,8 @@ export class Informer<T extends KubeObject = KubeObject> {
   #fruitlessWatches = 0;
 
   constructor(options: InformerOptions<T>, memo: Memo) {
-    this.selection = options;
+    this.#selection = options;
+    this.#requested = options;
     this.#memo = memo;
     this.#keep = options.keep;
     this.#isOptional = options.isOptional ?? false;
@@ -74,13 +76,24 @@ export class Informer<T extends KubeObject = KubeObject> {
     this.indexer = new Indexer<T>(options.indexes);
   }
 
+  /** The objects that the cache shows. */
+  get selection(): WatchSelection {
+    return this.#selection;
+  }
+
+  /** The objects that the next watch asks for. They differ from `selection` between `reselect` and the next list. */
+  get requested(): WatchSelection {
+    return this.#requested;
+  }
+
   /**
-   * Whether the cache has received a complete list at least once. Also true for an optional informer that cannot get a
-   * list, and for an informer with `isAwaited: false`.
+   * Whether the cache has received a complete list of the requested objects. Also true for an optional informer that
+   * cannot get its first list, and for an informer with `isAwaited: false`.
    */
   get hasSynced(): boolean {
     if (!this.#isAwaited) return true;
-    return this.#revision > 0 || (this.#isOptional && this.#fruitlessWatches > fruitlessWatchesMax);
+    if (this.#revision > 0) return this.#selection === this.#requested;
+    return this.#isOptional && this.#fruitlessWatches > fruitlessWatchesMax;
   }
 
   /** Whether the current watch begins with a list that is not complete yet. */
@@ -115,6 +128,12 @@ export class Informer<T extends KubeObject = KubeObject> {
   /** Makes the next watch begin with a list. */
   forgetHistory(): void {
     this.#mustList = true;
+  }
+
+  /** Makes the next watch list other objects of the same resource. The current watch must not be read any more. */
+  reselect(selection: WatchSelection): void {
+    this.#requested = selection;
+    this.forgetHistory();
   }
 
   /** Reads a chunk of the watch. Adds its changes to `changes`, in the order of the store. */
@@ -152,7 +171,8 @@ export class Informer<T extends KubeObject = KubeObject> {
   }
 
   #replace(listed: ReadonlyMap<string, T>, revision: number, changes: Change<T>[]): void {
-    if (this.#revision > 0) mark('informerRelisted');
+    if (this.#revision > 0 && this.#selection === this.#requested) mark('informerRelisted');
+    this.#selection = this.#requested;
     for (const key of Array.from(this.indexer.keys())) {
       if (listed.has(key)) continue;
       mark('deletionMissed');

@@ -61,6 +61,12 @@ export class Reflector<T extends KubeObject> {
     this.#watch = null;
   }
 
+  /** Begins another watch at once, at the same server. */
+  restart(): void {
+    this.stop();
+    this.#open();
+  }
+
   /** The watch stays at its server if the new list contains it. */
   replaceServers(servers: readonly ApiServerRef[]): void {
     const isGone = !servers.includes(this.#servers.current);
@@ -78,7 +84,7 @@ export class Reflector<T extends KubeObject> {
     // Five to ten minutes, as in client-go. This spreads the ends of watches, and each new watch can go back to the
     // preferred server.
     const start = this.#informer.begin(random.integer(300, 600));
-    const request = watchRequest(this.#informer.selection, start, this.#sources);
+    const request = watchRequest(this.#informer.requested, start, this.#sources);
     const reader = new WatchReader(this.#informer);
     this.#watch = context.stream$(subscription(this.#servers.current, 'open', request, watchCreditItems)).subscribe({
       next: (item) => this.#read(reader, item),

@@ -5,7 +5,7 @@ import { ControllerCaches } from '../../../actors/controllers/caches.ts';
 import { ChangeMapper } from '../../../actors/controllers/change-mapper.ts';
 import type { KeyQueue } from '../../../actors/controllers/key-queue.ts';
 import type { AnyController } from '../../../src/control-plane/controllers/controller.ts';
-import { namespaceController } from '../../../src/control-plane/controllers/namespace/controller.ts';
+import { garbageCollectionController } from '../../../src/control-plane/controllers/garbagecollection/controller.ts';
 import { definitionCache } from '../../../src/control-plane/controllers/served-resources.ts';
 import { statefulSetController } from '../../../src/control-plane/controllers/statefulset/controller.ts';
 import type { ApiConnection } from '../../../src/kubernetes/informers/api-connection.ts';
@@ -49,7 +49,7 @@ test('the cache of a custom kind comes and goes with its CRD, and no other CRD i
     },
     changes$: () => NEVER,
   } as unknown as ApiConnection;
-  const controller = namespaceController([], []);
+  const controller = garbageCollectionController([]);
   const watch = vi.spyOn(controller.dynamic, 'watches');
   const caches = new ControllerCaches(controller as unknown as AnyController, api);
   const queue = { add: () => {}, look: () => {} } as unknown as KeyQueue;

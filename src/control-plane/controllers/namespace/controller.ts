@@ -1,7 +1,7 @@
 /**
- * Deletes everything in a namespace that is being deleted. Keys are namespaces. All namespaced kinds are watched, as
- * metadata only, because the namespace is removed when none of them is left. Models kubernetes
- * pkg/controller/namespace/deletion.
+ * Deletes everything in a namespace that is being deleted. Keys are namespaces. The namespace is removed when no object
+ * is left in it, so the metadata of all namespaced kinds are watched, but only while a namespace waits for this. The
+ * watches are limited to that namespace unless there are several. Models kubernetes pkg/controller/namespace/deletion.
  */
 import { byNamespace } from '../../../kubernetes/api/object-index.ts';
 import {
@@ -21,7 +21,6 @@ import {
   bareResource,
   cacheName,
   customResources,
-  customWatches,
   definitionCache,
   definitionWatch,
   deletableResources,
@@ -29,32 +28,36 @@ import {
   type ServedResource,
 } from '../served-resources.ts';
 import { extensionReads, type Remaining } from './extension-contents.ts';
-import { type NamespaceObserved, reconcileNamespace, type Sweeps } from './reconcile.ts';
+import { awaitsContents, type NamespaceObserved, reconcileNamespace, type Sweeps } from './reconcile.ts';
 
 /** The namespaces themselves, and one cache per namespaced resource. */
 export type NamespaceKinds = Record<string, KubeObject>;
 
 /** No namespaced resource has this name. */
 const namespaces = 'namespaces';
+/** The index of the namespaces whose contents have to be deleted, and its only value. */
+const emptying = 'emptying';
+const namespaceIndexes = { [emptying]: (namespace: Namespace) => (awaitsContents(namespace) ? [emptying] : []) };
+const contentIndexes = { namespace: byNamespace };
 
 export function namespaceController(
   served: readonly ResourceInfo[] = deletableResources(),
   unwatched: readonly ResourceInfo[] = eventResources(),
 ): Controller<NamespaceKinds, NamespaceObserved, Sweeps> {
   const contents = served.filter((info) => info.isNamespaced);
-  const indexes = { namespace: byNamespace };
   const watches: Record<string, Watched> = {
-    [namespaces]: { resource: namespaceResource, output: 'object', indexes: {} },
+    [namespaces]: { resource: namespaceResource, output: 'object', indexes: namespaceIndexes },
     [definitionCache]: definitionWatch({}),
     [registrationCache]: registrationWatch({}),
   };
-  for (const info of contents) {
-    watches[cacheName(info)] = { resource: bareResource(info), output: 'metadata', indexes };
-  }
   return {
     name: 'namespace-controller',
     watches,
-    dynamic: customWatches(indexes, ({ isNamespaced }) => isNamespaced),
+    dynamic: {
+      groupOf: (cache, object) =>
+        cache === definitionCache || (cache === namespaces && isBeingDeleted(object)) ? 'contents' : undefined,
+      watches: (caches) => contentWatches(caches, contents),
+    },
     remember: () => new Map(),
     keys: (change, caches) => namespaceKeys(change, caches),
     observe: (key, caches) => observe(key, caches, contents, unwatched),
@@ -62,6 +65,21 @@ export function namespaceController(
       extensionReads(extensions, memory.get(uidOf(namespace)) ?? [], nameOf(namespace)),
     reconcile: reconcileNamespace,
   };
+}
+
+function contentWatches(caches: Caches<NamespaceKinds>, builtIn: readonly ServedResource[]): Record<string, Watched> {
+  const [first, second] = cacheOf(caches, namespaces).by(emptying, emptying);
+  if (first === undefined) return {};
+  const place = second === undefined ? { namespace: nameOf(first) } : {};
+  const common = { output: 'metadata', indexes: contentIndexes, ...place } as const;
+  const watches: Record<string, Watched> = {};
+  for (const info of builtIn) watches[cacheName(info)] = { resource: bareResource(info), isOptional: false, ...common };
+  for (const info of customContents(caches)) watches[cacheName(info)] = { resource: bareResource(info), ...common };
+  return watches;
+}
+
+function customContents(caches: Caches<NamespaceKinds>): readonly ServedResource[] {
+  return customResources(caches[definitionCache]).filter(({ isNamespaced }) => isNamespaced);
 }
 
 /** Changes in a namespace that is not being deleted are ignored. */
@@ -86,13 +104,11 @@ function observe(
   unwatched: readonly ServedResource[],
 ): NamespaceObserved | null {
   const namespace = cacheOf(caches, namespaces).get(key) as Namespace | undefined;
-  if (namespace === undefined || !isBeingDeleted(namespace)) return null;
-  const custom = customResources(caches[definitionCache] as Cache).filter(({ isNamespaced }) => isNamespaced);
-  const contents = [...builtIn, ...custom];
+  if (namespace === undefined || !awaitsContents(namespace)) return null;
+  const contents = [...builtIn, ...customContents(caches)];
   const remaining: Remaining[] = [];
   for (const info of contents) {
-    // Right after a CustomResourceDefinition is created, its cache does not exist yet.
-    const objects = (caches[cacheName(info)] as Cache | undefined)?.by('namespace', key) ?? [];
+    const objects = cacheOf(caches, cacheName(info)).by('namespace', key);
     if (objects.length > 0) remaining.push({ resource: bareResource(info), objects });
   }
   const extensions = extendedVersions(caches[registrationCache]);

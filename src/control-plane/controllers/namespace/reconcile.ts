@@ -37,11 +37,15 @@ export type Sweeps = Map<string, readonly ExtendedResource[] | null>;
 
 const ownFinalizer = 'kubernetes';
 
+/** Tells whether a namespace is being deleted and waits for this controller. */
+export function awaitsContents(namespace: Namespace): boolean {
+  return isBeingDeleted(namespace) && (namespace.spec?.finalizers ?? []).includes(ownFinalizer);
+}
+
 export function reconcileNamespace(observed: NamespaceObserved, context: ReconcileContext<Sweeps>): Plan {
   const { namespace } = observed;
   const { memory: sweeps, failure, responses } = context;
   const finalizers = namespace.spec?.finalizers ?? [];
-  if (!finalizers.includes(ownFinalizer)) return plan([]);
   const uid = uidOf(namespace);
   const swept = sweeps.get(uid) ?? null;
   const extended = extensionContents(observed.extensions, swept ?? [], responses);

@@ -84,7 +84,7 @@ test('an informer that does not tell of deletions is found', async () => {
     await api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'note' } });
     await api.delete('configmap/note');
   });
-  const found = await violations({ ...bare, controllers: ['namespace-controller'], workloads }, () =>
+  const found = await violations({ ...bare, controllers: ['garbage-collector'], workloads }, () =>
     vi.spyOn(Informer.prototype, 'read').mockImplementation(function (this: Informer, chunk, changes) {
       const outcome = read.call(this, chunk, changes);
       changes.splice(0, changes.length, ...changes.filter(({ type }) => type !== 'deleted'));
@@ -99,7 +99,7 @@ test('an informer that does not tell of deletions is found', async () => {
 test('an informer that tells of a change twice is found', async () => {
   const { read } = Informer.prototype;
   const found = await violations(
-    { ...bare, controllers: ['namespace-controller'], workloads: ['reads'], seconds: 0.3 },
+    { ...bare, controllers: ['garbage-collector'], workloads: ['reads'], seconds: 0.3 },
     () =>
       vi.spyOn(Informer.prototype, 'read').mockImplementationOnce(function (this: Informer, chunk, changes) {
         const outcome = read.call(this, chunk, changes);
