@@ -166,8 +166,9 @@ export class ControllerCaches {
 
   /** If a cache lacks wanted objects, it gets all objects of its resource. So it is listed again at most once. */
   #widen(informer: Informer, wanted: Watched): void {
-    const { namespace, ...wide } = informer.requested;
-    if (namespace === undefined || namespace === wanted.namespace) return;
+    const { namespace, isOwnedOrDeleting, ...wide } = informer.requested;
+    const coversPlace = namespace === undefined || namespace === wanted.namespace;
+    if (coversPlace && (isOwnedOrDeleting === undefined || wanted.isOwnedOrDeleting === true)) return;
     this.#api.reselect(informer, wide);
     this.#listing.add(informer);
   }

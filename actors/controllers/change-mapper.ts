@@ -58,8 +58,7 @@ export class ChangeMapper {
     for (const change of changes) {
       const { object } = change;
       try {
-        const group = this.#controller.dynamic?.groupOf(cache, object);
-        if (group !== undefined) groups.set(group, object);
+        for (const group of this.#controller.dynamic?.groupsOf(cache, object) ?? []) groups.set(group, object);
         this.#queue.add(this.#controller.keys(cacheChange(cache, change), caches.byName), revisionOf(object));
         caches.assertIndexed(object);
       } catch (error) {

@@ -29,6 +29,8 @@ export interface Watched {
   readonly fieldSelector?: string;
   /** Absent: all namespaces. */
   readonly namespace?: string;
+  /** Only objects that have owner references or are being deleted. */
+  readonly isOwnedOrDeleting?: true;
   /** Returns the part of an object that the cache keeps; absent: all of it. */
   readonly keep?: (object: never) => KubeObject;
   /**
@@ -50,8 +52,8 @@ export interface Watched {
  * CRD costs nothing for the caches of the others.
  */
 export interface DynamicWatches {
-  /** Returns the group that a change of this object concerns, if any. */
-  groupOf(cache: string, object: KubeObject): string | undefined;
+  /** Returns the groups that a change of this object concerns. */
+  groupsOf(cache: string, object: KubeObject): readonly string[];
   /**
    * Returns the watches that a group needs now, by the names of their caches. A cache that exists and lacks some of
    * these objects gets all objects of its resource. No key is reconciled until it has them.
@@ -59,9 +61,9 @@ export interface DynamicWatches {
   watches(caches: Caches<Record<string, KubeObject>>, group: string): Readonly<Record<string, Watched>>;
 }
 
-/** Returns `groupOf` for a single group, which depends on all objects of these caches. */
-export function anyChangeOf(...names: readonly string[]): DynamicWatches['groupOf'] {
-  return (cache) => (names.includes(cache) ? 'all' : undefined);
+/** Returns `groupsOf` for a single group, which depends on all objects of these caches. */
+export function anyChangeOf(...names: readonly string[]): DynamicWatches['groupsOf'] {
+  return (cache) => (names.includes(cache) ? ['all'] : []);
 }
 
 /** A cache as reconcilers read it; src/kubernetes/informers keeps it. Objects are shared: never change them. */

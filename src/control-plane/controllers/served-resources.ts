@@ -6,7 +6,6 @@
 
 import { compareVersions, formatGroupResource, type GroupVersionResource } from '../../kubernetes/api/group-version.ts';
 import type { KubeObject } from '../../kubernetes/api/object-meta.ts';
-import { objectKey } from '../../kubernetes/api/object-meta.ts';
 import {
   type CustomResourceDefinition,
   hasCondition,
@@ -15,7 +14,7 @@ import {
 import type { FeatureSettings } from '../../kubernetes/kinds/features/features.ts';
 import { servedRegistry } from '../../kubernetes/kinds/features/served-registry.ts';
 import { builtInRegistry, type KindRegistry, type ResourceInfo } from '../../kubernetes/kinds/registry.ts';
-import type { Cache, DynamicWatches, Watched } from './controller.ts';
+import type { Cache, Watched } from './controller.ts';
 
 /** The properties of a built-in or custom resource that these controllers need. */
 export type ServedResource = Pick<ResourceInfo, 'group' | 'version' | 'resource' | 'kind' | 'isNamespaced'> & {
@@ -106,17 +105,5 @@ export function customResource(object: KubeObject | null | undefined): ServedRes
     resource: spec.names.plural,
     kind: status?.acceptedNames?.kind ?? spec.names.kind,
     isNamespaced: spec.scope === 'Namespaced',
-  };
-}
-
-/** Returns a watch of metadata for each custom resource that `wants` says yes to. Each is a group of its own. */
-export function customWatches(indexes: Watched['indexes'], wants: (info: ServedResource) => boolean): DynamicWatches {
-  return {
-    groupOf: (cache, definition) => (cache === definitionCache ? objectKey(definition) : undefined),
-    watches(caches, name) {
-      const info = customResource(caches[definitionCache]?.get(name));
-      if (info === undefined || !wants(info)) return {};
-      return { [name]: { resource: bareResource(info), output: 'metadata', indexes } };
-    },
   };
 }

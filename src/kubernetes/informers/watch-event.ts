@@ -87,6 +87,8 @@ export interface WatchSelection {
   readonly namespace?: string;
   readonly labelSelector?: string;
   readonly fieldSelector?: string;
+  /** Selects only objects that have owner references or are being deleted. Other API servers ignore this. */
+  readonly isOwnedOrDeleting?: true;
   /** Default: `object`, which is the object without its managed fields. `whole` includes them. */
   readonly output?: Extract<OutputForm, 'object' | 'metadata'> | 'whole';
   /** A user has written the selectors. If they are invalid, the watch fails instead of being repeated. */
@@ -122,6 +124,7 @@ export function watchRequest(
   if (start.revision > 0) parameters['resourceVersion'] = String(start.revision);
   if (selection.labelSelector !== undefined) parameters['labelSelector'] = selection.labelSelector;
   if (selection.fieldSelector !== undefined) parameters['fieldSelector'] = selection.fieldSelector;
+  if (selection.isOwnedOrDeleting === true) parameters['ownedOrDeleting'] = 'true';
   const { group, version, resource } = selection.resource;
   return {
     type: 'resource',

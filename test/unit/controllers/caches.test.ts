@@ -57,7 +57,7 @@ test('the cache of a custom kind comes and goes with its CRD, and no other CRD i
   const { indexer } = informers.get('customresourcedefinitions');
   const define = (plural: string, isServed: boolean) => {
     const versions = [{ name: 'v1', served: isServed }];
-    const spec = { group: 'a.io', scope: 'Namespaced', names: { plural }, versions };
+    const spec = { group: 'a.io', scope: 'Namespaced', names: { plural, kind: 'Pet' }, versions };
     const status = { conditions: [{ type: 'Established', status: 'True' }] };
     const object = { metadata: { name: `${plural}.a.io` }, spec, status };
     indexer.set(object);

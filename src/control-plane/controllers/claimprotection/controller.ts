@@ -32,7 +32,7 @@ export const claimProtectionController: Controller<ClaimProtectionKinds, ClaimPr
     claims: { resource: persistentVolumeClaimResource, output: 'metadata', indexes: { [goingIndex]: byGoing } },
   },
   dynamic: {
-    groupOf: anyChangeOf('claims'),
+    groupsOf: anyChangeOf('claims'),
     watches({ claims }) {
       if (claims === undefined || claims.by(goingIndex, going).length === 0) return {};
       return {

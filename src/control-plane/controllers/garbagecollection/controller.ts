@@ -4,6 +4,10 @@
  * index by owner are the ownership graph, so there is no second copy of it.
  * Models kubernetes pkg/controller/garbagecollector.
  *
+ * An object without owners matters only while it is being deleted, or as an owner. So the cache of a resource has just
+ * the objects that are owned or being deleted, until the first owner reference names its kind. Then it is listed again
+ * and has all objects, and no key is reconciled in between. An owner that was deleted before is missing from that list.
+ *
  * The kinds of extension API servers are discovered from time to time, under keys of their own: `discovery NAME`, with
  * the name of the APIService.
  */
@@ -31,7 +35,9 @@ interface ServerObserved {
 
 type Observed = GarbageObserved | ServerObserved;
 
-/** The group of the watches for extension API servers. Unlike the name of a CRD, it has no dot. */
+/**
+ * The group of the watches for extension API servers. Any other cache is a group of its own, and none has this name.
+ */
 const extendedGroup = 'extended';
 /** No resource has this name. */
 const serverPrefix = 'discovery ';
@@ -44,9 +50,8 @@ export function garbageCollectionController(
     name: 'garbage-collector',
     watches: graph.watches,
     dynamic: {
-      groupOf: graph.customWatches.groupOf,
-      watches: (caches, group) =>
-        group === extendedGroup ? graph.extendedWatches() : graph.customWatches.watches(caches, group),
+      groupsOf: (cache, object) => graph.cachesToChoose(cache, object),
+      watches: (caches, group) => (group === extendedGroup ? graph.extendedWatches() : graph.watchOf(group, caches)),
     },
     remember: () => null,
     keys: (change, caches) => [...serverKeys(change), ...graph.keys(change, caches)],

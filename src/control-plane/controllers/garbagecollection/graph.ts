@@ -23,7 +23,6 @@ import {
   bareResource,
   cacheName,
   customResource,
-  customWatches,
   definitionCache,
   definitionWatch,
   type ServedResource,
@@ -50,12 +49,13 @@ const ownerIndexes = { [ownerIndex]: byOwnerUid, [uidIndex]: byUid };
  */
 export class Graph {
   readonly watches: Readonly<Record<string, Watched>>;
-  readonly customWatches = customWatches(ownerIndexes, () => true);
   readonly #builtIn = new Map<string, ServedResource>();
   readonly #custom = new Map<string, ServedResource>();
   readonly #extended = new ExtendedKinds();
   #extendedByCache = new Map<string, ServedResource>();
   readonly #byKind = new Map<string, ServedResource>();
+  /** The kinds that owner references have named, in any version; see `ownerKindKey`. */
+  readonly #ownerKinds = new Set<string>();
   /** The caches of custom resources with dependents, by the uid of the owner. There can be hundreds without any. */
   readonly #customDependents = new Map<string, Set<string>>();
   /** Keys of objects with an owner whose kind is not served. */
@@ -68,9 +68,7 @@ export class Graph {
 
   constructor(served: readonly ResourceInfo[]) {
     const watches: Record<string, Watched> = {};
-    for (const info of served) {
-      watches[cacheName(info)] = { resource: bareResource(info), output: 'metadata', indexes: ownerIndexes };
-    }
+    for (const info of served) watches[cacheName(info)] = this.#watch(info);
     this.watches = {
       ...watches,
       [definitionCache]: definitionWatch(ownerIndexes),
@@ -80,6 +78,33 @@ export class Graph {
       this.#builtIn.set(cacheName(info), info);
       for (const key of this.#kindKeys(info)) this.#byKind.set(key, info);
     }
+  }
+
+  /** Notes the kinds of an object's owners. Returns the caches whose watches may have to change. */
+  cachesToChoose(cache: string, object: KubeObject): readonly string[] {
+    const names = cache === definitionCache ? [objectKey(object)] : [];
+    for (const { apiVersion, kind } of ownerReferencesOf(object)) {
+      const key = ownerKindKey({ group: parseApiVersion(apiVersion)?.group ?? '', kind });
+      if (this.#ownerKinds.has(key)) continue;
+      this.#ownerKinds.add(key);
+      for (const [name, info] of [...this.#builtIn, ...this.#custom]) if (ownerKindKey(info) === key) names.push(name);
+    }
+    return names;
+  }
+
+  /** Returns the watch that a built-in or custom resource needs now; none if the resource is not served. */
+  watchOf(cache: string, caches: Caches<GarbageKinds>): Readonly<Record<string, Watched>> {
+    const info = this.#builtIn.get(cache) ?? customResource(caches[definitionCache]?.get(cache));
+    return info === undefined ? {} : { [cache]: this.#watch(info) };
+  }
+
+  #watch(info: ServedResource): Watched {
+    const all: Watched = { resource: bareResource(info), output: 'metadata', indexes: ownerIndexes };
+    return this.#isOwnerKind(info) ? all : { isOwnedOrDeleting: true, ...all };
+  }
+
+  #isOwnerKind(info: ServedResource): boolean {
+    return this.#ownerKinds.has(ownerKindKey(info));
   }
 
   /** Returns the watches of the resources of extension API servers. */
@@ -176,7 +201,8 @@ export class Graph {
     const dependents = this.#dependents(uid, caches);
     for (const { info, object } of dependents) keys.add(`${cacheName(info)} ${objectKey(object)}`);
     if (deleted === undefined || this.watches[cacheName(deleted)] !== undefined) return;
-    if (dependents.length > 0) this.#deleted.set(uid, deleted);
+    // An object of another kind also leaves its cache when it loses its last owner.
+    if (dependents.length > 0 && this.#isOwnerKind(deleted)) this.#deleted.set(uid, deleted);
   }
 
   observe(key: string, caches: Caches<GarbageKinds>): GarbageObserved | null {
@@ -262,6 +288,10 @@ export class Graph {
 function mayServeMore({ cache, old, object }: CacheChange<GarbageKinds>): boolean {
   if (cache !== registrationCache) return cache === definitionCache;
   return extendedVersion(object ?? undefined) !== undefined && extendedVersion(old ?? undefined) === undefined;
+}
+
+function ownerKindKey({ group, kind }: Pick<GroupVersionKind, 'group' | 'kind'>): string {
+  return `${kind.toLowerCase()}.${group}`;
 }
 
 function kindKey({ group, version, kind }: GroupVersionKind): string {

@@ -54,8 +54,8 @@ export function namespaceController(
     name: 'namespace-controller',
     watches,
     dynamic: {
-      groupOf: (cache, object) =>
-        cache === definitionCache || (cache === namespaces && isBeingDeleted(object)) ? 'contents' : undefined,
+      groupsOf: (cache, object) =>
+        cache === definitionCache || (cache === namespaces && isBeingDeleted(object)) ? ['contents'] : [],
       watches: (caches) => contentWatches(caches, contents),
     },
     remember: () => new Map(),
@@ -73,8 +73,8 @@ function contentWatches(caches: Caches<NamespaceKinds>, builtIn: readonly Served
   const place = second === undefined ? { namespace: nameOf(first) } : {};
   const common = { output: 'metadata', indexes: contentIndexes, ...place } as const;
   const watches: Record<string, Watched> = {};
-  for (const info of builtIn) watches[cacheName(info)] = { resource: bareResource(info), isOptional: false, ...common };
   for (const info of customContents(caches)) watches[cacheName(info)] = { resource: bareResource(info), ...common };
+  for (const info of builtIn) watches[cacheName(info)] = { resource: bareResource(info), isOptional: false, ...common };
   return watches;
 }
 

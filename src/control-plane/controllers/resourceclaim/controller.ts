@@ -70,7 +70,7 @@ export const resourceClaimController: Controller<ResourceClaimKinds, ResourceCla
     templates: { resource: resourceClaimTemplateResource, output: 'object', indexes: {} },
   },
   dynamic: {
-    groupOf: anyChangeOf('claims', 'templates'),
+    groupsOf: anyChangeOf('claims', 'templates'),
     watches({ claims, templates, pods }) {
       // Once the watch of pods exists, it stays, because claims are created and deleted with their pods.
       if (pods === undefined && (claims?.size ?? 0) + (templates?.size ?? 0) === 0) return {};

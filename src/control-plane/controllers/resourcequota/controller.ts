@@ -30,7 +30,7 @@ export function resourceQuotaController(): Controller<QuotaKinds, QuotaObserved,
       definitions: definitionWatch({}),
     },
     dynamic: {
-      groupOf: anyChangeOf('quotas'),
+      groupsOf: anyChangeOf('quotas'),
       watches: (caches) => {
         const found: Record<string, Watched> = {};
         for (const { group, resource } of countedResources(caches['quotas']?.values() ?? [])) {

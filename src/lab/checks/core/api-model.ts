@@ -118,7 +118,9 @@ export class ApiModel {
   #viewOf(request: ResourceRequest): View | null {
     const { namespace, name, parameters } = request;
     const { labelSelector, fieldSelector } = parameters;
-    return viewOf(this.#log, this.#objects, { resource: request, namespace, name, labelSelector, fieldSelector });
+    const isOwnedOrDeleting = parameters['ownedOrDeleting'] === 'true';
+    const selection = { resource: request, namespace, name, labelSelector, fieldSelector, isOwnedOrDeleting };
+    return viewOf(this.#log, this.#objects, selection);
   }
 
   #listProblem(request: ResourceRequest, { metadata, items }: List, oldest: number): string | null {

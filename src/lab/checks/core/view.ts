@@ -16,6 +16,7 @@ export interface Selection {
   readonly name?: string;
   readonly labelSelector?: string | undefined;
   readonly fieldSelector?: string | undefined;
+  readonly isOwnedOrDeleting?: boolean;
 }
 
 export interface View {
@@ -85,6 +86,7 @@ export function viewOf(log: CommittedLog, objects: StoredObjects, selection: Sel
   const folder = namespace !== '' && anyKey.includes('/', prefix.length) ? `${prefix}${namespace}/` : prefix;
   const selects = (keyValue: KeyValue | null): boolean => {
     if (keyValue === null || !keyValue.key.startsWith(folder)) return false;
+    if (selection.isOwnedOrDeleting === true && !isOwnedOrDeleting(objects.of(keyValue))) return false;
     if (labelSelector === '' && fields.length === 0) return true;
     const object = objects.of(keyValue);
     if (!matchesLabels(labels, labelsOf(object))) return false;
@@ -107,6 +109,10 @@ export function versionsProblem(shown: ReadonlyMap<string, number>, stored: read
 
 export function versionsOf(prefix: string, objects: Iterable<KubeObject>): ReadonlyMap<string, number> {
   return new Map(Array.from(objects, (object) => [keyOf(prefix, object), Number(object.metadata.resourceVersion)]));
+}
+
+function isOwnedOrDeleting({ metadata }: KubeObject): boolean {
+  return metadata.ownerReferences !== undefined || metadata.deletionTimestamp !== undefined;
 }
 
 function textAt(object: KubeObject, path: string): unknown {

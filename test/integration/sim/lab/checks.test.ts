@@ -25,6 +25,9 @@ afterEach(() => vi.restoreAllMocks());
 
 const agreement = 'all replicas, answers and watches agree with the committed log';
 const bare = { masters: 1, nodes: 0, controllers: [], scheduler: false } as const;
+/** The garbage collector watches an object with this owner, and never collects it. */
+const ownerReferences = [{ apiVersion: 'example.com/v1', kind: 'Unserved', name: 'owner', uid: 'owner' }];
+const ownedNote = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'note', ownerReferences } };
 
 type Options = Parameters<typeof Cluster.start>[0] & Partial<StressOptions>;
 
@@ -81,7 +84,7 @@ test('a watch that begins an event too late is found', async () => {
 test('an informer that does not tell of deletions is found', async () => {
   const { read } = Informer.prototype;
   const workloads = once(async ({ api }) => {
-    await api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'note' } });
+    await api.create(ownedNote);
     await api.delete('configmap/note');
   });
   const found = await violations({ ...bare, controllers: ['garbage-collector'], workloads }, () =>
@@ -98,14 +101,13 @@ test('an informer that does not tell of deletions is found', async () => {
 
 test('an informer that tells of a change twice is found', async () => {
   const { read } = Informer.prototype;
-  const found = await violations(
-    { ...bare, controllers: ['garbage-collector'], workloads: ['reads'], seconds: 0.3 },
-    () =>
-      vi.spyOn(Informer.prototype, 'read').mockImplementationOnce(function (this: Informer, chunk, changes) {
-        const outcome = read.call(this, chunk, changes);
-        changes.push(...changes);
-        return outcome;
-      }),
+  const workloads = once(({ api }) => api.create(ownedNote));
+  const found = await violations({ ...bare, controllers: ['garbage-collector'], workloads, seconds: 0.3 }, () =>
+    vi.spyOn(Informer.prototype, 'read').mockImplementationOnce(function (this: Informer, chunk, changes) {
+      const outcome = read.call(this, chunk, changes);
+      changes.push(...changes);
+      return outcome;
+    }),
   );
   expect(found['nothing crashes by itself']).toContain('an informer tells of each version once');
 });
@@ -347,7 +349,7 @@ test('an informer that misses a change is found, although the next change repair
   const { set } = Indexer.prototype;
   const workloads = once(async (cluster) => {
     for (const step of ['first', 'missed', 'last']) {
-      await cluster.api.apply({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'note', labels: { step } } });
+      await cluster.api.apply({ ...ownedNote, metadata: { ...ownedNote.metadata, labels: { step } } });
       await cluster.sleep(600);
     }
   });

@@ -13,7 +13,7 @@ import type { SelectableFields } from '../../../../kubernetes/api/selectors/fiel
 import type { KeyValue } from '../../../../store/mvcc/key-value.ts';
 import type { KeyOwner } from '../catalog/catalog.ts';
 import type { StoredResource } from '../storage/stored-resource.ts';
-import { fieldPath, stringAt, withResourceVersion } from './splice.ts';
+import { fieldPath, hasField, stringAt, withResourceVersion } from './splice.ts';
 
 export interface EntryFacts {
   readonly uid: string;
@@ -28,6 +28,8 @@ const numerousResources: ReadonlySet<string> = new Set(['pods', 'events', 'nodes
 
 const nodeNamePath = fieldPath('spec.nodeName');
 const phasePath = fieldPath('status.phase');
+const ownersPath = fieldPath('metadata.ownerReferences');
+const deletionPath = fieldPath('metadata.deletionTimestamp');
 
 export class CacheEntry {
   readonly stored: StoredResource;
@@ -92,6 +94,12 @@ export class CacheEntry {
       return this.#phase;
     }
     return this.facts.fields[name] ?? '';
+  }
+
+  /** Whether the object has owner references or is being deleted. It is not parsed for this. */
+  get isOwnedOrDeleting(): boolean {
+    const { bytes } = this;
+    return hasField(bytes, ownersPath) || hasField(bytes, deletionPath);
   }
 
   /** The object, frozen and shared. */

@@ -17,6 +17,8 @@ export interface Selection {
   readonly name: string;
   readonly labels: LabelSelector;
   readonly fields: FieldSelector;
+  /** Only for the watches of the garbage collector. */
+  readonly isOwnedOrDeleting?: true;
   /**
    * Returns the selectable fields of an object after a webhook has converted it. Throws ConversionNeeded if the
    * response of the webhook is not known yet. Absent if the stored object has the fields.
@@ -36,12 +38,14 @@ export function selectionOf(namespace: string, name: string, labels: LabelSelect
 
 /** Returns whether namespace and name alone decide what is selected. */
 export function isUnfiltered(selection: Selection): boolean {
-  return selection.labels.requirements.length === 0 && selection.fields.requirements.length === 0;
+  const { labels, fields, isOwnedOrDeleting } = selection;
+  return labels.requirements.length === 0 && fields.requirements.length === 0 && isOwnedOrDeleting !== true;
 }
 
 export function selects(selection: Selection, entry: CacheEntry): boolean {
   if (selection.namespace !== '' && entry.namespace !== selection.namespace) return false;
   if (selection.name !== '' && entry.name !== selection.name) return false;
+  if (selection.isOwnedOrDeleting === true && !entry.isOwnedOrDeleting) return false;
   const { labels, fields, convertedFields } = selection;
   if (labels.requirements.length > 0 && !matchesLabels(labels, entry.facts.labels)) return false;
   if (convertedFields !== undefined) return matchesFields(fields, convertedFields(entry));

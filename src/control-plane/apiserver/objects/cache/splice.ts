@@ -101,6 +101,10 @@ export function stringAt(bytes: Uint8Array, path: FieldPath): string {
   return JSON.parse(utf8Text(bytes.subarray(at, endOfString(bytes, at)))) as string;
 }
 
+export function hasField(bytes: Uint8Array, path: FieldPath): boolean {
+  return valueStart(bytes, path) !== undefined;
+}
+
 /** Returns the position of the value at a path; undefined if there is none. */
 function valueStart(bytes: Uint8Array, path: FieldPath): number | undefined {
   let at = 0;

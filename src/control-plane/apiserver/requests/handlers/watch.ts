@@ -35,7 +35,7 @@ export function* handleWatch(environment: RequestEnvironment, call: Call): Flow<
   requireCache(environment);
   // The cluster's own informers always stream their lists.
   const options = watchOptions(call.request, isInternal(call.request) || environment.features.isEnabled('WatchList'));
-  const selection = callSelection(call, options);
+  const selection = watchSelection(call, options);
   checkSelectedName(call, options);
   const revision = parseResourceVersion(options.resourceVersion);
   const startsWithState = options.sendInitialEvents ?? revision === 0;
@@ -46,6 +46,12 @@ export function* handleWatch(environment: RequestEnvironment, call: Call): Flow<
   yield* prepareFrames(environment, call, selection, since);
   const plan = yield* converting(environment, () => planOf(environment, call, options, selection, since));
   return { type: 'watch', plan };
+}
+
+function watchSelection(call: Call, options: WatchOptions): Selection {
+  const selection = callSelection(call, options);
+  const isNarrow = isInternal(call.request) && call.request.parameters['ownedOrDeleting'] === 'true';
+  return isNarrow ? { isOwnedOrDeleting: true, ...selection } : selection;
 }
 
 /** Throws StatusError BadRequest if the path names an object, and a field selector does not name the same one. */
