@@ -2,6 +2,7 @@
  * The balancer actor. Its address stays the same when a master dies. It checks whether each API server is ready, and
  * sends new connections to a ready one, for which they can wait a while. It resets the connections of a dead master. It
  * does not repeat requests, because clients do that. With health checks, it follows checked-masters.ts instead.
+ * A single master serves the address itself until its first failure (port-loan.ts).
  */
 import { combineLatest, concat, EMPTY, filter, map, merge, mergeMap, of, shareReplay, switchMap } from 'rxjs';
 import type { BalancerArgs } from '../../src/kubernetes/protocol/args/balancer.ts';
@@ -14,6 +15,7 @@ import { replies } from '../../src/runtime/actor/serving.ts';
 import type { RelayEvent } from '../../src/runtime/ports/relay-port.ts';
 import { CheckedMasters } from './checked-masters.ts';
 import { MasterAddresses } from './master-addresses.ts';
+import { PortLoan } from './port-loan.ts';
 import { ReadyMasters } from './ready-masters.ts';
 import { relay } from './relay.ts';
 
@@ -26,8 +28,9 @@ export const balancerActor: Actor<BalancerArgs, BalancerProtocol, BalancerEvents
   const { args, args$ } = context;
   const checked = args.checks && new CheckedMasters(args.checks, context);
   const routed$ = checked?.answers$(inputs$) ?? EMPTY;
-  const readyMasters = checked ?? new ReadyMasters(args.probeMs, context);
   const relayEvents$ = eventsOf(inputs$, 'tcp');
+  const loan = new PortLoan(context, relayEvents$);
+  const readyMasters = checked ?? new ReadyMasters(args.probeMs, loan.settled$, context);
   const addresses = new MasterAddresses(context);
 
   const stop$ = inputs$.pipe(ofType('stop'));
@@ -46,7 +49,7 @@ export const balancerActor: Actor<BalancerArgs, BalancerProtocol, BalancerEvents
   const listening$ = relayEvents$.pipe(mergeMap(listeningOf), shareReplay(1));
   const complaints$ = listening$.pipe(mergeMap((address) => ('failure' in address ? [complaint(address)] : [])));
   const whenReady$ = (address: GatewayAddress) =>
-    combineLatest([readyMasters.names$, addresses.hosts$]).pipe(
+    combineLatest([readyMasters.names$, addresses.hosts$, loan.settled$]).pipe(
       filter(([ready]) => ready.length > 0),
       map(([ready, hosts]) => ({ ...address, ready, hosts })),
     );
@@ -54,13 +57,19 @@ export const balancerActor: Actor<BalancerArgs, BalancerProtocol, BalancerEvents
     listening$.pipe(switchMap((address) => ('failure' in address ? of(address) : whenReady$(address)))),
   );
   // Gateways still answer open requests before they end. These replies pass through the balancer, so it waits for them.
-  const draining$ = stop$.pipe(map(() => relay({ type: 'drain' })));
+  const draining$ = stop$.pipe(mergeMap(() => concat(loan.end$(), of(relay({ type: 'drain' })))));
   const drained$ = relayEvents$.pipe(
     mergeMap((event): readonly Effect[] => (event.type === 'drained' ? [{ type: 'stop' }] : [])),
   );
-  const { host, port, also } = args;
-  const listen = relay({ type: 'listen', host, port, ...(also === undefined ? {} : { also }) });
-  const opened$ = merge(named$, complaints$, addresses.listen$(relayEvents$));
+  const { host, port, also, waitsForPort } = args;
+  const listen = relay({
+    type: 'listen',
+    host,
+    port,
+    ...(also === undefined ? {} : { also }),
+    ...(waitsForPort && { waitsForPort }),
+  });
+  const opened$ = merge(named$, complaints$, addresses.listen$(relayEvents$), loan.run$(readyMasters.names$, stop$));
   return concat(of(listen), merge(opened$, answered$, routed$, joined$, chosen$, draining$, drained$));
 };
 

@@ -5,7 +5,7 @@
 import {
   BehaviorSubject,
   combineLatest,
-  EMPTY,
+  filter,
   map,
   merge,
   mergeMap,
@@ -54,7 +54,10 @@ export class MasterAddresses {
     );
     return merge(
       events$.pipe(mergeMap((event) => (event.type === 'listeningAt' ? this.#note(event) : []))),
-      events$.pipe(mergeMap((event) => (event.type === 'listening' ? commands$ : EMPTY))),
+      events$.pipe(
+        filter(({ type }) => type === 'listening'),
+        switchMap(() => commands$),
+      ),
     );
   }
 

@@ -57,10 +57,13 @@ export class ReadyMasters {
   #joinedAtMs = 0;
   readonly #names$ = new BehaviorSubject<readonly string[]>([]);
   readonly #probeMs: number;
+  readonly #open$: Observable<unknown>;
   readonly #context: StreamContext;
 
-  constructor(probeMs: number, context: StreamContext) {
+  /** Connections wait until `open$` has emitted, even if a master is ready. */
+  constructor(probeMs: number, open$: Observable<unknown>, context: StreamContext) {
     this.#probeMs = probeMs;
+    this.#open$ = open$;
     this.#context = context;
   }
 
@@ -81,7 +84,10 @@ export class ReadyMasters {
   /** Emits the command for a new connection when a master is ready, or when `end$` emits or the wait is over. */
   join$(connection: number, end$: Observable<unknown>): Observable<Effect> {
     this.#joinedAtMs = this.#nowMs();
-    const ready$ = this.#names$.pipe(filter((names) => names.length > 0));
+    const ready$ = this.#open$.pipe(
+      switchMap(() => this.#names$),
+      filter((names) => names.length > 0),
+    );
     const timeout$ = timer(joinTimeoutMs, this.#context.scheduler);
     return merge(ready$, timeout$, end$).pipe(
       take(1),

@@ -15,6 +15,7 @@ import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { Exchanges } from '../../src/runtime/actor/exchanges.ts';
 import type { Input } from '../../src/runtime/actor/input.ts';
 import type { ListenerEvent } from '../../src/runtime/ports/listener-port.ts';
+import { BorrowedPort } from './borrowed-port.ts';
 import { Connections } from './connections.ts';
 import { http, respond } from './listener-effects.ts';
 import { Requests } from './requests.ts';
@@ -30,6 +31,7 @@ interface GatewayState {
   readonly exchanges: Exchanges;
   readonly requests: Requests;
   readonly connections: Connections;
+  readonly borrowed: BorrowedPort;
 }
 
 /** The events of the ports. */
@@ -55,6 +57,7 @@ function init(args: GatewayArgs, { self, random }: ActorContext): GatewayState {
     exchanges,
     requests: new Requests(args.apiServer, exchanges),
     connections: new Connections(args.apiServer, `${self.path}/${self.incarnation}/`, exchanges),
+    borrowed: new BorrowedPort([self.path, args.apiServer]),
   };
 }
 
@@ -63,6 +66,8 @@ function step(state: GatewayState, input: GatewayInput): readonly Effect[] {
     case 'started':
       return [listen(state), { type: 'watch', path: state.args.apiServer }];
     case 'watched':
+      if (input.path !== state.args.apiServer)
+        return input.status === 'terminated' && state.listener !== 'draining' ? state.borrowed.lenderEnded() : [];
       if (input.status !== 'unresponsive') state.isServerDown = input.status === 'terminated';
       return followServer(state);
     case 'timer':
@@ -70,9 +75,7 @@ function step(state: GatewayState, input: GatewayInput): readonly Effect[] {
     case 'io':
       return onListener(state, input.event);
     case 'ask':
-      if (state.address !== null) return [{ type: 'reply', request: input.request, body: state.address }];
-      state.waiting.push(input.request);
-      return [];
+      return answer(state, input);
     case 'reply':
     case 'askFailed':
     case 'item':
@@ -85,6 +88,20 @@ function step(state: GatewayState, input: GatewayInput): readonly Effect[] {
       // master.
       return [...state.requests.endStreams(), ...state.connections.endStreams(), http({ type: 'drain' })];
     default:
+      return [];
+  }
+}
+
+function answer(state: GatewayState, { request, body }: GatewayInput & { readonly type: 'ask' }): readonly Effect[] {
+  switch (body.type) {
+    case 'borrow':
+      if (state.listener !== 'open') return [{ type: 'reply', request, body: false }];
+      return state.borrowed.borrow(request, body.request);
+    case 'giveBack':
+      return state.borrowed.giveBack(request);
+    case 'address':
+      if (state.address !== null) return [{ type: 'reply', request, body: state.address }];
+      state.waiting.push(request);
       return [];
   }
 }
@@ -127,6 +144,10 @@ function onListener(state: GatewayState, event: ListenerEvent): readonly Effect[
         { type: 'log', level: 'error', message: 'the gateway cannot listen', fields: { error: event.message } },
         ...failedToListen(state, event.message),
       ];
+    case 'borrowed':
+      return state.borrowed.borrowed(event.isListening);
+    case 'givenBack':
+      return state.borrowed.givenBack();
     case 'request':
       return [...mayGoAway(state, event.exchange), ...requests.open(event.exchange, event.request)];
     case 'upgrade':

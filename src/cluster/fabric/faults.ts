@@ -17,7 +17,7 @@ import { FaultReach } from './fault-reach.ts';
 import type { Launcher } from './launcher.ts';
 import { resolveRule, withHomes } from './link-ends.ts';
 import { checkGroups, partitionRules } from './partitions.ts';
-import { pauseTargets, resumeTargets } from './pauses.ts';
+import { pauseTargets, resumeTargets, sharedPauses } from './pauses.ts';
 import { type Slowness, type SlownessOptions, slowdown } from './slowdown.ts';
 
 /** The name for pausing all members together, as if their machine were suspended. */
@@ -150,7 +150,7 @@ export class Faults {
     const targets = [...this.#frontsOf(name), target];
     this.#paused.set(name, [...(this.#paused.get(name) ?? []), ...targets]);
     await pauseTargets(this.#fabric, this.#launcher, targets);
-    const remote = this.children.elsewhere(target).map((path) => ({ type: 'pause', path }) as const);
+    const remote = sharedPauses(this.#launcher, target, this.children.elsewhere(target));
     if (remote.length > 0) await this.children.hold(name, remote);
     this.#emit({ type: 'paused', wallMs: this.#fabric.wallMs(), name });
   }

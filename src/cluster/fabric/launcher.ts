@@ -200,13 +200,13 @@ export class Launcher {
   }
 
   /** Starts killed actors again. If their whole thread was killed, its other actors stay down. */
-  async startActorsAgain(thread: string, paths: readonly string[]): Promise<void> {
+  async startActorsAgain(thread: string, paths: readonly string[], start: 'first' | 'again' = 'again'): Promise<void> {
     const design = this.#table.thread(thread);
     this.forgetDown(paths);
     if (this.#up.has(thread)) {
       const placed = paths.flatMap((path) => this.#table.actorAt(path) ?? []);
       const actors = placed.filter((each) => each.thread === design).map(({ plan }) => plan);
-      return this.#options.fabric.startActors(thread, this.#specs({ actors }, 'again'));
+      return this.#options.fabric.startActors(thread, this.#specs({ actors }, start));
     }
     if (this.#downOnPurpose.has(thread)) {
       for (const { path } of design.actors) if (!paths.includes(path)) this.#actorsDown.set(path, 'killed');
@@ -214,7 +214,7 @@ export class Launcher {
     return this.startAgain(thread);
   }
 
-  /** Ends actors, and starts them with the arguments of another topology, which has the same threads and paths. */
+  /** Replaces actors by new ones from another topology, which has the same threads and paths. */
   async replaceActors({ threads }: Topology, isMeant: (plan: ActorPlan) => boolean): Promise<void> {
     const changed = [...threads.values()].flatMap(({ name, actors }) => {
       const standing = this.#table.thread(name);
@@ -223,7 +223,7 @@ export class Launcher {
       return plans.length === 0 ? [] : [{ name, paths: plans.map(({ path }) => path) }];
     });
     await Promise.all(changed.map(({ name, paths }) => this.killActors(name, paths)));
-    await Promise.all(changed.map(({ name, paths }) => this.startActorsAgain(name, paths)));
+    await Promise.all(changed.map(({ name, paths }) => this.startActorsAgain(name, paths, 'first')));
   }
 
   /** Marks an actor that has ended as killed, so that it does not start again with its thread. */

@@ -1,5 +1,8 @@
 /** Pauses and resumes the targets of faults. */
-import type { MemberTarget } from '../topology/targets.ts';
+import type { BalancerArgs } from '../../kubernetes/protocol/args/balancer.ts';
+import type { ActorHold } from '../../runtime/host/actor-holds.ts';
+import { balancerPath } from '../topology/names.ts';
+import { type MemberTarget, pathsOfTarget } from '../topology/targets.ts';
 import type { Fabric } from './fabric.ts';
 import type { Launcher } from './launcher.ts';
 
@@ -8,6 +11,16 @@ export async function pauseTargets(fabric: Fabric, launcher: Launcher, all: read
     if (target.type === 'actors') await launcher.suspendActors(target.thread.name, target.paths);
     else for (const thread of target.threads) fabric.pauseThread(thread.name);
   }
+}
+
+/**
+ * Returns the pauses that other threads must know of: those of the target's `children` on other threads, and that of a
+ * balancer whose port a gateway may have.
+ */
+export function sharedPauses({ topology }: Launcher, target: MemberTarget, children: readonly string[]): ActorHold[] {
+  const balancer = pathsOfTarget(target).includes(balancerPath) ? topology.actorAt(balancerPath) : undefined;
+  const lendsPort = (balancer?.plan.args('first') as Partial<BalancerArgs> | undefined)?.lendsPort === true;
+  return [...children, ...(lendsPort ? [balancerPath] : [])].map((path) => ({ type: 'pause', path }));
 }
 
 export async function resumeTargets(fabric: Fabric, launcher: Launcher, all: readonly MemberTarget[]): Promise<void> {

@@ -3,7 +3,7 @@
  * same after a restart.
  */
 
-import type { GatewayProtocol } from '../../kubernetes/protocol/gateway.ts';
+import type { ListenerProtocol } from '../../kubernetes/protocol/gateway.ts';
 import type { ActorPath } from '../../runtime/actor/protocol.ts';
 import { Deadline, realTime, type WaitClock } from '../../waiting/deadline.ts';
 import { waitUntil } from '../../waiting/wait-until.ts';
@@ -11,8 +11,7 @@ import type { Bridge } from '../fabric/bridge.ts';
 import type { ClusterIdentity } from '../topology/identity.ts';
 import { balancerPath, gatewayPath } from '../topology/names.ts';
 
-/** All listeners tell their address like a gateway. */
-export type ListenerRef = ActorPath<GatewayProtocol>;
+export type ListenerRef = ActorPath<ListenerProtocol>;
 
 /** How long a listener can take until it reports its address. The balancer does so when a master is ready. */
 const listenTimeoutMs = 15_000;

@@ -71,10 +71,12 @@ export function balancerThread(blueprint: BlueprintOptions): ThreadDesign[] {
   if (identity === null) return simulatedBalancer(blueprint);
   const networks = networksOfCluster(blueprint);
   const checks = balancerChecks(options);
-  const args = (): BalancerArgs => ({
+  const args = (start: 'first' | 'again'): BalancerArgs => ({
     host: options.apiServer.host ?? listenHost,
     port: identity.ports[balancerPath] ?? 0,
     ...(options.bind === null ? {} : { also: options.bind }),
+    lendsPort: start === 'first' && checks === null && roster.withPart('apiserver').length === 1,
+    waitsForPort: start === 'again',
     masters: balancedMasters(blueprint, identity),
     probeMs: balancerProbeMs,
     ...(checks === null ? {} : { checks }),

@@ -60,9 +60,13 @@ const closingTurnsMax = 100;
 
 /**
  * Closes a server after it has accepted the connections that have already been established. Otherwise the system would
- * reset them. `closed` is called when the server accepts no more.
+ * reset them. `closed` is called when the server accepts no more. `shut` replaces the server's `close`.
  */
-export function closeAfterAccepting(server: Server | undefined, closed: () => void): void {
+export function closeAfterAccepting(
+  server: Server | undefined,
+  closed: () => void,
+  shut: () => unknown = () => server?.close(),
+): void {
   let accepted = 1;
   server?.on('connection', () => {
     accepted += 1;
@@ -74,7 +78,7 @@ export function closeAfterAccepting(server: Server | undefined, closed: () => vo
       setImmediate(close, turn + 1);
       return;
     }
-    server?.close();
+    shut();
     closed();
   };
   setImmediate(close, 0);

@@ -6,6 +6,7 @@ import type { RelayCommand, RelayEvent } from '../../runtime/ports/relay-port.ts
 import { holdSockets, joinSockets } from './forwarding/joined-sockets.ts';
 import { closeAfterAccepting, type Listening, listenAt } from './listening.ts';
 import { reset } from './resets.ts';
+import { WaitingPort } from './waiting-port.ts';
 
 type Emit = (event: RelayEvent) => void;
 
@@ -32,6 +33,8 @@ class TcpRelay {
   readonly #servers = new Set<Server>();
   /** The servers of `listenAt`, by their hosts. */
   readonly #further = new Map<string, { readonly server: Server; readonly failure: Promise<string | null> }>();
+  /** The server at the host of `listen`. */
+  #main: { readonly server: Server; readonly port: WaitingPort } | undefined;
   #port = 0;
   #isClosing = false;
   #lastConnection = 0;
@@ -47,6 +50,10 @@ class TcpRelay {
     switch (command.type) {
       case 'listen':
         return this.#listen(command);
+      case 'unlisten':
+        return closeAfterAccepting(this.#main?.server, () => this.#emit({ type: 'unlistened' }));
+      case 'relisten':
+        return this.#main?.port.open(true);
       case 'listenAt':
         return this.#listenAt(command.hosts);
       case 'join':
@@ -99,18 +106,22 @@ class TcpRelay {
 
   close(): void {
     this.#isClosing = true;
+    this.#main?.port.giveUp();
     for (const server of this.#servers) server.close();
     for (const connection of this.#connections.values()) resetBoth(connection);
   }
 
-  #listen({ host, port, also }: Extract<RelayCommand, { type: 'listen' }>): void {
+  #listen({ host, port, also, waitsForPort = false }: Extract<RelayCommand, { type: 'listen' }>): void {
     const failed = (message: string): void => this.#emit({ type: 'failed', message });
     const listening = (event: Listening): void => {
+      const isAgain = this.#port !== 0;
       this.#port = event.port;
-      if (also === undefined) return this.#emit(event);
+      if (also === undefined || isAgain) return this.#emit(event);
       return listenAt(this.#serve(), { host: also, port: event.port }, () => this.#emit(event), failed);
     };
-    listenAt(this.#serve(), { host, port }, listening, failed);
+    const server = this.#serve();
+    this.#main = { server, port: new WaitingPort(server, { host, port }, listening, failed) };
+    this.#main.port.open(waitsForPort);
   }
 
   #listenAt(hosts: readonly string[]): void {
@@ -149,6 +160,7 @@ class TcpRelay {
 
   #drain(): void {
     this.#isClosing = true;
+    this.#main?.port.giveUp();
     for (const connection of this.#connections.values())
       if (connection.phase === 'connected' || connection.phase === 'held') resetBoth(connection);
     let open = this.#servers.size;

@@ -12,7 +12,7 @@ import { assertPath, memberOf } from '../actor/address.ts';
 import type { InputBody } from '../actor/input.ts';
 import { crashesKept, stopGraceMs } from '../actor/limits.ts';
 import type { Memo } from '../actor/memo.ts';
-import type { OpenPort } from '../actor/port.ts';
+import type { OpenPort, PortFaults } from '../actor/port.ts';
 import type { Role } from '../actor/role.ts';
 import { FaultRecord, restartByDefault, type SupervisionDecision } from '../actor/supervision.ts';
 import { describeError, type ThrownError } from '../actor/thrown.ts';
@@ -215,9 +215,17 @@ export class Lifecycle {
 
   /** Tells the ports of an actor its current faults. */
   tellPorts({ ports, status, self }: Cell): void {
-    const { plane } = this.#options.calls;
-    const isCutFrom = (path: string): boolean => plane.isCut(self.path, path) || plane.isCut(path, self.path);
-    for (const port of ports.values()) port.noteFaults?.({ isPaused: status === 'suspended', isCutFrom });
+    const faults = this.#faultsOf(self.path, status === 'suspended');
+    for (const port of ports.values()) port.noteFaults?.(faults);
+  }
+
+  #faultsOf(actor: string, isPaused: boolean): PortFaults {
+    const { calls, holds } = this.#options;
+    return {
+      isPaused,
+      isCutFrom: (path) => calls.plane.isCut(actor, path) || calls.plane.isCut(path, actor),
+      of: (path) => this.#faultsOf(path, holds.isPaused(path)),
+    };
   }
 
   #withFaults(port: string, open: OpenPort): OpenPort {

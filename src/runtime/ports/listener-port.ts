@@ -89,6 +89,24 @@ export type ListenerCommand =
   | { readonly type: 'end'; readonly exchange: number; readonly failure?: string }
   /** Asks the client of an exchange to use a new connection for further requests. Has no effect with HTTP/1.1. */
   | { readonly type: 'goaway'; readonly exchange: number }
+  /**
+   * After `listening`: listens at a second address in place of the actor `lender`, and `borrowed` follows. Connections
+   * there are silent while the lender is paused, or cut off from one of the actors in `backend`.
+   */
+  | {
+      readonly type: 'borrow';
+      readonly host: string;
+      readonly port: number;
+      readonly lender: string;
+      readonly backend: readonly string[];
+    }
+  /**
+   * Stops listening at that address, and `givenBack` follows. Its clients are made to reconnect: their watches end, and
+   * other requests are still answered.
+   */
+  | { readonly type: 'giveBack' }
+  /** Closes that address and its connections at once. */
+  | { readonly type: 'dropBorrowed' }
   /** Closes the server and all its connections at once. `listen` can follow. */
   | { readonly type: 'unlisten' }
   /**
@@ -100,6 +118,8 @@ export type ListenerCommand =
 export type ListenerEvent =
   | { readonly type: 'listening'; readonly host: string; readonly port: number }
   | { readonly type: 'failed'; readonly message: string }
+  | { readonly type: 'borrowed'; readonly isListening: boolean }
+  | { readonly type: 'givenBack' }
   | { readonly type: 'request'; readonly exchange: number; readonly request: HttpRequest }
   /** A request for an upgrade. Its body is empty. */
   | { readonly type: 'upgrade'; readonly exchange: number; readonly request: HttpRequest }

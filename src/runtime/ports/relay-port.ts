@@ -1,8 +1,21 @@
 /** The Relay port: accepts TCP connections and forwards each to a backend, without reading its bytes. */
 
 export type RelayCommand =
-  /** `also` is another address of this machine at which to listen, with the same port. */
-  | { readonly type: 'listen'; readonly host: string; readonly port: number; readonly also?: string }
+  /**
+   * `also` is another address of this machine at which to listen, with the same port. With `waitsForPort`, the relay
+   * retries until the port is free, and `failed` only says that this takes long.
+   */
+  | {
+      readonly type: 'listen';
+      readonly host: string;
+      readonly port: number;
+      readonly also?: string;
+      readonly waitsForPort?: boolean;
+    }
+  /** Stops listening at `host`, but keeps the connections and the other addresses. `unlistened` follows. */
+  | { readonly type: 'unlisten' }
+  /** Listens at `host` again, as with `waitsForPort`. If the relay is waiting already, it retries at once. */
+  | { readonly type: 'relisten' }
   /** After `listening`: the further addresses at which to listen, with the same port. `listeningAt` follows. */
   | { readonly type: 'listenAt'; readonly hosts: readonly string[] }
   /** Connects a client to a backend. `backend` is a name for `reset`. */
@@ -23,6 +36,7 @@ export type RelayCommand =
 
 export type RelayEvent =
   | { readonly type: 'listening'; readonly host: string; readonly port: number }
+  | { readonly type: 'unlistened' }
   | { readonly type: 'failed'; readonly message: string }
   /** `failure` says why one of the `hosts` of a `listenAt` cannot be used. */
   | { readonly type: 'listeningAt'; readonly hosts: readonly string[]; readonly failure: string | null }

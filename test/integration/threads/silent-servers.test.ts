@@ -77,6 +77,16 @@ test('through the balancer, an API server is silent while it is paused or isolat
     await expectSilence(other, urls, { name: cut, begin: () => cluster.isolate(cut), end: () => cluster.heal() });
 });
 
+test('without the relay, the address is just as silent while the master or the balancer is paused or cut off', async () => {
+  await using cluster = await Cluster.start(bare);
+  await using witness = await Cluster.start(bare);
+  const expectOf = (fault: Fault): Promise<void> => expectSilence(witness.access.url, [cluster.access.url], fault);
+  for (const name of ['master-0', 'master-0/apiserver', 'balancer']) {
+    await expectOf({ name, begin: () => cluster.pause(name), end: () => cluster.resume(name) });
+    await expectOf({ name: `isolated ${name}`, begin: () => cluster.isolate(name), end: () => cluster.heal() });
+  }
+});
+
 test('a killed API server closes its connections and refuses new ones, also if it was paused', async () => {
   await using cluster = await Cluster.start(bare);
   const url = gatewayOf(cluster, 'master-0');

@@ -18,6 +18,10 @@ export interface BalancerArgs {
   readonly port: number;
   /** Another address of this machine at which it listens, for other machines. */
   readonly also?: string;
+  /** The only master gets the port when it is ready, and serves clients without a relay. */
+  readonly lendsPort?: boolean;
+  /** A gateway may still have the port from an earlier incarnation, so the balancer retries until it is free. */
+  readonly waitsForPort?: boolean;
   readonly masters: readonly Master[];
   /** The interval of the readiness checks. */
   readonly probeMs: number;

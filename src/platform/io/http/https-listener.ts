@@ -2,72 +2,59 @@
  * The Listener port, with node:http2 and support for HTTP/1.1. kubectl uses HTTP/2, and other clients HTTP/1.1.
  */
 
-import type { Server as HttpServer, IncomingMessage } from 'node:http';
-import {
-  createSecureServer,
-  type Http2SecureServer,
-  type Http2ServerRequest,
-  type Http2ServerResponse,
-  type OutgoingHttpHeaders,
-  type ServerHttp2Session,
-  type ServerHttp2Stream,
-} from 'node:http2';
+import type { IncomingMessage } from 'node:http';
+import type { Http2ServerRequest, Http2ServerResponse, OutgoingHttpHeaders, ServerHttp2Stream } from 'node:http2';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { PeerCertificate, TLSSocket } from 'node:tls';
-import { unreachable } from '../../../base/assert.ts';
+import { must, unreachable } from '../../../base/assert.ts';
 import { emptyBytes } from '../../../base/bytes.ts';
 import { forwardTargetOf } from '../../../kubernetes/http/forwarding.ts';
+import { parseTarget } from '../../../kubernetes/http/path.ts';
 import { bearerHeaders } from '../../../kubernetes/http/upgrade.ts';
-import type { Port } from '../../../runtime/actor/port.ts';
+import type { Port, PortFaults } from '../../../runtime/actor/port.ts';
 import type { HttpHeaders, HttpRequest, ListenerCommand, ListenerEvent } from '../../../runtime/ports/listener-port.ts';
-import { closeAfterAccepting, listenAt, OpenSockets } from '../listening.ts';
+import { listenAt } from '../listening.ts';
 import { organizationsOf } from '../organizations.ts';
 import { ForwardedExchange } from './forwarded-exchange.ts';
 import { ForwardedUpgrade } from './forwarded-upgrade.ts';
-import { readInPieces } from './http2-servers.ts';
+import { HttpsServer } from './https-server.ts';
 import { collectBody, headersOf } from './incoming-request.ts';
-import { SilentServer } from './silent-server.ts';
 import { UpgradedConnection } from './upgraded-connection.ts';
 
 type Emit = (event: ListenerEvent) => void;
+type Command<Type> = Extract<ListenerCommand, { type: Type }>;
+
+/** The server at the cluster's address. */
+interface Borrowed extends Command<'borrow'> {
+  readonly https: HttpsServer;
+  isGivenBack: boolean;
+}
 
 export function openHttpsListener(emit: Emit): Port<ListenerCommand> {
   const listener = new HttpsListener(emit);
   return {
     handle: (command) => listener.handle(command),
     close: () => listener.close(),
-    noteFaults: ({ isPaused }) => listener.silence.set(isPaused),
+    noteFaults: (faults) => listener.noteFaults(faults),
   };
 }
 
-/**
- * The limit for responses that a client has not read yet. Node.js adds them up for each connection, and refuses new
- * requests above the limit. HTTP/2 clients send many lists and other requests over one connection.
- */
-const sessionMemoryMb = 4_096;
-/** The maximum size of a request's headers, as in Kubernetes. The URL of an exec contains the whole command. */
-const headerBytesMax = 1024 * 1024;
-/**
- * An idle connection with HTTP/1.1 is closed after this time, as in Kubernetes. A request that arrives just then is
- * reset, and with the five seconds of Node.js that happens to clients that only pause.
- */
-const idleMs = 90_000;
 /** The time for which a stopping server still serves everything. */
 const lingerMs = 50;
 /** HTTP/1.1 has no flow control, so TLS would encrypt a large answer in one turn. */
 const pieceBytes = 1024 * 1024;
 
 class HttpsListener {
-  readonly silence = new SilentServer();
   readonly #emit: Emit;
   readonly #exchanges = new Map<number, Http2ServerResponse>();
   readonly #upgrades = new Map<number, UpgradedConnection>();
   readonly #forwards = new Map<number, ForwardedExchange | ForwardedUpgrade>();
-  readonly #sessions = new Set<ServerHttp2Session>();
-  #server: Http2SecureServer | undefined;
+  #settings: Command<'listen'> | undefined;
+  #own: HttpsServer | undefined;
+  #borrowed: Borrowed | undefined;
+  #faults: PortFaults | undefined;
   #isDraining = false;
-  #sockets: OpenSockets | undefined;
   #lastExchange = 0;
   #bodyBytesMax = 0;
 
@@ -103,6 +90,12 @@ class HttpsListener {
         return;
       case 'goaway':
         return this.#exchanges.get(command.exchange)?.stream?.session?.close();
+      case 'borrow':
+        return this.#borrow(command);
+      case 'giveBack':
+        return this.#giveBack();
+      case 'dropBorrowed':
+        return this.#borrowed?.https.close();
       case 'unlisten':
         return this.close();
       case 'drain':
@@ -115,58 +108,91 @@ class HttpsListener {
   }
 
   close(): void {
-    this.#server?.close();
-    this.#sockets?.destroy();
+    for (const https of this.#servers()) https.close();
   }
 
-  #listen(command: Extract<ListenerCommand, { type: 'listen' }>): void {
-    const { certificate, key, authority, bodyBytesMax } = command;
-    this.#bodyBytesMax = bodyBytesMax;
-    const server = readInPieces(
-      createSecureServer({
-        allowHTTP1: true,
-        cert: certificate,
-        key,
-        ca: authority,
-        requestCert: true,
-        // Clients without a certificate use a token. The API server reports invalid certificates.
-        rejectUnauthorized: false,
-        maxSessionMemory: sessionMemoryMb,
-      }),
-    );
-    // Node.js has no options for these if the server also supports HTTP/2.
-    Object.assign(server, { maxHeaderSize: headerBytesMax, keepAliveTimeout: idleMs });
-    this.#server = server;
-    this.silence.attach(server);
-    this.#sockets = new OpenSockets(server, () => this.#goOnDraining());
-    server.on('sessionError', () => {});
-    server.on('session', (session) => {
-      this.#sessions.add(session);
-      session.on('close', () => this.#sessions.delete(session));
-      if (this.#isDraining) session.close();
-    });
-    server.on('request', (request, response) => this.#accept(request, response));
-    server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
+  noteFaults(faults: PortFaults | undefined): void {
+    this.#faults = faults;
+    if (faults === undefined) return;
+    this.#own?.silence.set(faults.isPaused);
+    if (this.#borrowed === undefined) return;
+    const { https, lender, backend } = this.#borrowed;
+    const { isPaused, isCutFrom } = faults.of(lender);
+    const isUnreachable = isPaused || backend.some(isCutFrom);
+    https.silence.set(faults.isPaused || isUnreachable);
+    https.silence.holdInput(isUnreachable);
+  }
+
+  #servers(): readonly HttpsServer[] {
+    return [this.#own ?? [], this.#borrowed?.https ?? []].flat();
+  }
+
+  #serve(): HttpsServer {
+    const https = new HttpsServer(must(this.#settings, '`listen` comes first'), () => this.#goOnDraining());
+    https.server.on('request', (request, response) => this.#accept(request, response));
+    https.server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
       this.#upgrade(request, socket as Socket, head);
     });
-    listenAt(server, command, this.#emit, (message) => this.#emit({ type: 'failed', message }));
+    return https;
   }
 
-  /** Closes the server. New connections still get their first response, and are then asked to reconnect. */
-  #drain(): void {
-    closeAfterAccepting(this.#server, () => {
-      this.#isDraining = true;
-      for (const session of this.#sessions) session.close();
-      this.#goOnDraining();
+  #listen(command: Command<'listen'>): void {
+    this.#settings = command;
+    this.#bodyBytesMax = command.bodyBytesMax;
+    this.#own = this.#serve();
+    this.noteFaults(this.#faults);
+    listenAt(this.#own.server, command, this.#emit, (message) => this.#emit({ type: 'failed', message }));
+  }
+
+  #borrow(command: Command<'borrow'>): void {
+    const https = this.#serve();
+    this.#borrowed = { https, isGivenBack: false, ...command };
+    this.noteFaults(this.#faults);
+    const tell = (isListening: boolean) => () => this.#emit({ type: 'borrowed', isListening });
+    listenAt(https.server, command, tell(true), tell(false));
+  }
+
+  #giveBack(): void {
+    const borrowed = this.#borrowed;
+    if (borrowed === undefined) return this.#emit({ type: 'givenBack' });
+    borrowed.https.retire(() => {
+      borrowed.isGivenBack = true;
+      this.#emit({ type: 'givenBack' });
+      for (const response of this.#exchanges.values()) this.#endIfLeftWatch(response);
     });
+  }
+
+  /** Returns whether the connection of a response is one at the address that was given back. */
+  #isLeft(response: Http2ServerResponse): boolean {
+    return this.#borrowed?.isGivenBack === true && response.socket?.localPort === this.#borrowed.port;
+  }
+
+  /** The balancer could not move the client of such a watch to another master. */
+  #endIfLeftWatch(response: Http2ServerResponse): void {
+    if (!this.#isLeft(response) || !response.headersSent || response.writableEnded) return;
+    if (parseTarget(response.req.method, response.req.url).info.verb === 'watch') response.end();
+  }
+
+  /** Closes the servers. New connections still get their first response, and are then asked to reconnect. */
+  #drain(): void {
+    const servers = this.#servers();
+    let open = servers.length;
+    for (const https of servers) {
+      https.retire(() => {
+        open -= 1;
+        this.#isDraining = open === 0;
+        this.#goOnDraining();
+      });
+    }
   }
 
   #goOnDraining(): void {
-    if (!this.#isDraining || this.#server === undefined) return;
-    // A server with `allowHTTP1` has the method, but its type does not.
-    (this.#server as unknown as HttpServer).closeIdleConnections();
+    if (!this.#isDraining) return;
+    const servers = this.#servers();
+    for (const https of servers) https.closeIdleConnections();
+    const connections = servers.reduce((sum, https) => sum + https.connections, 0);
     const upgraded = [...this.#forwards.values()].filter((forward) => forward instanceof ForwardedUpgrade);
-    if ((this.#sockets?.size ?? 0) <= this.#upgrades.size + upgraded.length) this.#emit({ type: 'drained' });
+    if (connections <= this.#upgrades.size + upgraded.length) this.#emit({ type: 'drained' });
   }
 
   #accept(request: Http2ServerRequest, response: Http2ServerResponse): void {
@@ -245,23 +271,28 @@ class HttpsListener {
     if (response.stream !== undefined)
       return respondAtOnce(response.stream, Object.assign(all, { ':status': status }), body);
     // The sessions of HTTP/2 are closed instead.
-    response.writeHead(status, this.#isDraining ? Object.assign(all, { connection: 'close' }) : all);
+    response.writeHead(
+      status,
+      this.#isDraining || this.#isLeft(response) ? Object.assign(all, { connection: 'close' }) : all,
+    );
     endInPieces(response, body);
   }
 
   #begin(exchange: number, status: number, headers: HttpHeaders): void {
     const response = this.#exchanges.get(exchange);
     if (response === undefined || response.headersSent) return;
-    response.writeHead(status, headers as never);
+    const isLast = response.stream === undefined && this.#isLeft(response);
+    response.writeHead(status, (isLast ? { connection: 'close', ...headers } : headers) as never);
     // Watch clients wait for the headers before the first event.
     (response as { flushHeaders?: () => void }).flushHeaders?.();
+    this.#endIfLeftWatch(response);
   }
 
   #write(exchange: number, bytes: Uint8Array): void {
     this.#upgrades.get(exchange)?.write(bytes);
     this.#forwards.get(exchange)?.port.arrived(bytes);
     const response = this.#exchanges.get(exchange);
-    if (response === undefined || response.destroyed) return;
+    if (response === undefined || response.destroyed || response.writableEnded) return;
     response.write(bytes, () => this.#emit({ type: 'written', exchange }));
   }
 }

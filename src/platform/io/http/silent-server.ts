@@ -11,6 +11,8 @@ export class SilentServer {
   /** Begin the handshakes that wait. */
   #waiting: (() => void)[] = [];
   #isSilent = false;
+  /** The sockets that `holdInput` has paused. Null while input flows. */
+  #held: TLSSocket[] | null = null;
 
   /** Must be called before anything else listens for the connections of `server`. */
   attach(server: Server): void {
@@ -26,7 +28,15 @@ export class SilentServer {
       this.#sockets.add(socket);
       socket.on('close', () => this.#sockets.delete(socket));
       if (this.#isSilent) socket.cork();
+      this.#held?.push(socket.pause());
     });
+  }
+
+  /** Leaves requests unread, as if they were still on their way. */
+  holdInput(holds: boolean): void {
+    if (holds === (this.#held !== null)) return;
+    for (const socket of this.#held ?? []) socket.resume();
+    this.#held = holds ? [...this.#sockets].flatMap((socket) => (socket.isPaused() ? [] : [socket.pause()])) : null;
   }
 
   set(isSilent: boolean): void {
