@@ -1,131 +1,110 @@
-/**
- * A load generator for any Kubernetes API server. It writes and reads ConfigMaps of 1 KB. Each connection sends its
- * next request when it has the reply. A failed request ends the measurement, because failures can be faster than
- * replies.
- */
-import { createInterface } from 'node:readline';
-import { setTimeout as delay } from 'node:timers/promises';
-import { type ApiAddress, ApiClient } from './api-client.ts';
-import { quantile } from './statistics.ts';
+/** The loads of `api-peer`: fixed numbers of requests for ConfigMaps of 1 KB, for any Kubernetes API server. */
+import { json } from 'node:stream/consumers';
+import { ApiClient } from './api-client.ts';
+import { type Load, type LoadResult, type Server, sendLoad } from './h2load.ts';
 
-export interface Latency {
-  readonly medianMs: number;
-  readonly p99Ms: number;
-}
-
-export interface Throughput extends Latency {
-  readonly operation: string;
+export interface Row extends LoadResult {
+  readonly operation: 'first creates' | 'later creates' | 'get' | 'patch' | 'list' | 'delete';
   readonly connections: number;
-  readonly perSecond: number;
 }
 
-export interface LoadSize {
-  /** For each operation and number of connections. */
-  readonly seconds: number;
-  readonly connections?: readonly number[];
-  /** The number of objects in a list. */
-  readonly listed?: number;
+const many = 16;
+export const connectionCounts = [1, many] as const;
+/** The size of such a ConfigMap in a response. */
+export const objectBytes = 1_300;
+
+const firstCreates = 500;
+/** These are not measured. With the first creates, they are the objects of a list. */
+const listedCreates = 500;
+const warmUpCreates = 2_000;
+const warmUpGets = 5_000;
+
+/** The numbers of requests with one connection. With many, there are twice as many. */
+const requests = { create: 500, get: 2_500, patch: 400, list: 16, delete: 400 } as const;
+
+const configMap = {
+  apiVersion: 'v1',
+  kind: 'ConfigMap',
+  // h2load sends the same body each time.
+  metadata: { generateName: 'map-', labels: { app: 'load' } },
+  data: { payload: 'x'.repeat(800) },
+};
+
+const firstMaps = '/api/v1/namespaces/first/configmaps';
+const laterMaps = '/api/v1/namespaces/later/configmaps';
+
+/** Measures the first creates of a server that has just started. */
+export async function measureFirstCreates(server: Server, connections: number): Promise<Row> {
+  await createNamespace(server, 'first');
+  const result = await sendLoad(server, creates(firstMaps, firstCreates, connections));
+  return { operation: 'first creates', connections, ...result };
 }
 
-/** Sends the request with this number. */
-type Send = (client: ApiClient, index: number) => Promise<void>;
-
-const payload = 'x'.repeat(800);
-const createIntervalMs = 10;
-
-/** Measures create, get, patch, update, list, a page of a list, and delete. The namespaces stay. */
-export async function measureRequests(
-  address: ApiAddress,
-  { seconds, connections = [1, 16, 64], listed = 1_000 }: LoadSize,
-): Promise<Throughput[]> {
-  const maps = await newCollection(address, 'load');
-  const list = await newCollection(address, 'load-list');
-  const results: Throughput[] = [];
-  /** Returns the number of requests. Their numbers go on from one row to the next. */
-  const measure = async (operation: string, send: Send, total = Number.POSITIVE_INFINITY): Promise<number> => {
-    let first = 0;
-    for (const count of connections) {
-      const beganMs = performance.now();
-      const limits = { first, count: Math.floor(total / connections.length), endMs: beganMs + seconds * 1_000 };
-      const samples = await repeat(address, count, send, limits);
-      const perSecond = (samples.length / (performance.now() - beganMs)) * 1_000;
-      results.push({ operation, connections: count, perSecond, ...latencyOf(samples) });
-      first += samples.length;
-    }
-    return first;
-  };
-  const created = await measure('create', (client, index) => client.send('POST', maps, configMap(index)));
-  const path = (index: number): string => `${maps}/map-${index % created}`;
-  await measure('get', (client, index) => client.send('GET', path(index)));
-  await measure('patch', (client, index) => client.send('PATCH', path(index), { data: { edition: `${index}` } }));
-  await measure('update', (client, index) => client.send('PUT', path(index), configMap(index % created, `u${index}`)));
-  const fill: Send = (client, index) => client.send('POST', list, configMap(index));
-  await repeat(address, 16, fill, { first: 0, count: listed, endMs: Number.POSITIVE_INFINITY });
-  await measure('list', (client) => client.send('GET', list));
-  await measure('list of 100', (client) => client.send('GET', `${list}?limit=100`));
-  await measure('delete', (client, index) => client.send('DELETE', path(index)), created);
-  return results;
+/** Warms up a server that has had its first creates, and measures the other operations. */
+export async function measureLaterRequests(server: Server): Promise<Row[]> {
+  await createNamespace(server, 'later');
+  await sendLoad(server, creates(firstMaps, listedCreates, many));
+  await sendLoad(server, creates(laterMaps, warmUpCreates, many));
+  const paths = await pathsIn(server, laterMaps);
+  if (paths.length !== warmUpCreates) throw new Error(`${warmUpCreates} creates left ${paths.length} ConfigMaps`);
+  const unpatched = [...paths];
+  const undeleted = [...paths];
+  return [
+    ...(await measure(server, 'later creates', requests.create, (count, connections) =>
+      creates(laterMaps, count, connections),
+    )),
+    ...(await measureGets(server, paths[0] as string)),
+    // Each object is patched once, because a second patch would change nothing and skip the write.
+    ...(await measure(server, 'patch', requests.patch, (count, connections) => ({
+      method: 'PATCH',
+      connections,
+      target: { paths: unpatched.splice(0, count) },
+      body: { data: { edition: 'second' } },
+    }))),
+    ...(await measure(server, 'list', requests.list, (count, connections) => gets(firstMaps, count, connections))),
+    ...(await measure(server, 'delete', requests.delete, (count, connections) => ({
+      method: 'DELETE',
+      connections,
+      target: { paths: undeleted.splice(0, count) },
+    }))),
+  ];
 }
 
-/** Measures the time from the start of a create to its event at each watcher, at 100 creates a second. */
-export async function measureWatches(address: ApiAddress, watchers: number, creates = 500): Promise<Latency> {
-  const maps = await newCollection(address, `load-watch-${watchers}`);
-  using client = new ApiClient(address);
-  const sentMs = new Map<string, number>();
-  const watch = `${maps}?watch=true&labelSelector=app%3Dload&timeoutSeconds=120`;
-  const streams = await Promise.all(Array.from({ length: watchers }, () => client.open('GET', watch)));
-  const received = streams.map(async (input) => {
-    const samples: number[] = [];
-    for await (const line of createInterface({ input })) {
-      samples.push(performance.now() - (sentMs.get(JSON.parse(line).object.metadata.name) ?? Number.NaN));
-      if (samples.length === creates) return samples;
-    }
-    throw new Error(`a watch ended after ${samples.length} of ${creates} events`);
-  });
-  const sent = Array.from({ length: creates }, async (_, index) => {
-    await delay(index * createIntervalMs);
-    sentMs.set(`map-${index}`, performance.now());
-    await client.send('POST', maps, configMap(index));
-  });
-  const [samples] = await Promise.all([Promise.all(received), Promise.all(sent)]);
-  for (const stream of streams) stream.destroy();
-  return latencyOf(samples.flat());
+export async function measureGets(server: Server, path: string): Promise<Row[]> {
+  await sendLoad(server, gets(path, warmUpGets, many));
+  return await measure(server, 'get', requests.get, (count, connections) => gets(path, count, connections));
 }
 
-/** Sends requests until `count` are sent or the time is over. Returns their durations in milliseconds. */
-async function repeat(
-  address: ApiAddress,
-  connections: number,
-  send: Send,
-  { first, count, endMs }: { readonly first: number; readonly count: number; readonly endMs: number },
-): Promise<number[]> {
-  using client = new ApiClient(address);
-  const samples: number[] = [];
-  let begun = 0;
-  const connection = async (): Promise<void> => {
-    while (begun < count && performance.now() < endMs) {
-      const beganMs = performance.now();
-      begun += 1;
-      await send(client, first + begun - 1);
-      samples.push(performance.now() - beganMs);
-    }
-  };
-  await Promise.all(Array.from({ length: connections }, connection));
-  return samples;
+async function measure(
+  server: Server,
+  operation: Row['operation'],
+  count: number,
+  loadOf: (count: number, connections: number) => Load,
+): Promise<Row[]> {
+  const rows: Row[] = [];
+  for (const connections of connectionCounts) {
+    const result = await sendLoad(server, loadOf(connections === 1 ? count : 2 * count, connections));
+    rows.push({ operation, connections, ...result });
+  }
+  return rows;
 }
 
-/** Creates a namespace, and returns the path of its ConfigMaps. */
-async function newCollection(address: ApiAddress, name: string): Promise<string> {
-  using client = new ApiClient(address);
+function creates(path: string, count: number, connections: number): Load {
+  return { method: 'POST', connections, target: { path, requests: count }, body: configMap };
+}
+
+function gets(path: string, count: number, connections: number): Load {
+  return { method: 'GET', connections, target: { path, requests: count } };
+}
+
+async function createNamespace(server: Server, name: string): Promise<void> {
+  using client = new ApiClient(server);
   await client.send('POST', '/api/v1/namespaces', { metadata: { name } });
-  return `/api/v1/namespaces/${name}/configmaps`;
 }
 
-function configMap(index: number, edition = 'first'): object {
-  const metadata = { name: `map-${index}`, labels: { app: 'load' } };
-  return { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { payload, edition } };
-}
-
-function latencyOf(samples: readonly number[]): Latency {
-  return { medianMs: quantile(samples, 0.5), p99Ms: quantile(samples, 0.99) };
+async function pathsIn(server: Server, collection: string): Promise<string[]> {
+  using client = new ApiClient(server);
+  const list = await json(await client.open('GET', `${collection}?labelSelector=app%3Dload`));
+  const { items } = list as { items: { metadata: { name: string } }[] };
+  return items.map(({ metadata }) => `${collection}/${metadata.name}`);
 }

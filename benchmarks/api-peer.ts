@@ -1,69 +1,128 @@
 /**
- * Compares 1 and 3 masters with as many kube-apiservers and members of etcd, in turns and with the same load generator.
- * All servers sync their disks. Clusters are started by the command and asked through their balancer.
- * KUBEBUILDER_ASSETS names the folder with the programs `etcd` and `kube-apiserver`. BENCH_BASE names the folder of
- * another built release, which takes turns, too. `npm run bench -- api-peer`.
+ * Compares 1 and 3 masters with as many kube-apiservers and etcd members, and the CPU time of a GET with that of bare
+ * `node:https`. All servers sync their disks. Clusters are started by the CLI, and get requests at their usual address.
+ * KUBEBUILDER_ASSETS names the folder with the programs `etcd` and `kube-apiserver`. `npm run bench -- api-peer`.
  */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { ApiAddress } from './api-client.ts';
-import { measureRequests, type Throughput } from './api-load.ts';
+import { findPackaged } from '../test/installed.ts';
+import {
+  connectionCounts,
+  measureFirstCreates,
+  measureGets,
+  measureLaterRequests,
+  objectBytes,
+  type Row,
+} from './api-load.ts';
+import { startBareServer } from './bare-server.ts';
 import { startByCommand } from './command-cluster.ts';
+import type { Server } from './h2load.ts';
 import { realAssets, startKubeApiservers } from './kube-apiserver.ts';
+import { releases, spreadOf, turnsOf } from './rounds.ts';
 import { type Figure, median } from './statistics.ts';
 
-type Start = (folder: string) => Promise<ApiAddress & AsyncDisposable>;
+type Start = (folder: string) => Promise<Server & AsyncDisposable>;
 
-const rounds = 3;
-const seconds = 1;
-const operations = ['create', 'get', 'patch', 'update', 'list', 'delete'];
-const connections = [1, 16, 64];
+interface Contender {
+  readonly name: string;
+  readonly measure: () => Promise<Row[]>;
+}
+
+interface Sample extends Row {
+  readonly contender: string;
+}
+
+const real = 'kube-apiserver';
+const bare = 'node:https';
 
 export async function benchApiPeer(): Promise<Figure[]> {
+  if (findPackaged('h2load', 'nghttp2-client') === null) {
+    throw new Error('api-peer needs h2load; on Debian, install it with "apt-get install nghttp2-client"');
+  }
   const assets = realAssets();
   if (assets === null) return [];
-  const base = process.env['BENCH_BASE'];
-  const none = (): Throughput[] => [];
-  const sizes = [1, 3].map((masters) => ({ masters, results: none(), peerResults: none(), baseResults: none() }));
-  for (let round = 0; round < rounds; round += 1) {
-    for (const { masters, results, peerResults, baseResults } of sizes) {
-      peerResults.push(...(await measure((folder) => startKubeApiservers(assets, folder, masters))));
-      results.push(...(await measure((folder) => startByCommand(masters, 0, ['--data-dir', folder]))));
-      if (base === undefined) continue;
-      baseResults.push(...(await measure((folder) => startByCommand(masters, 0, ['--data-dir', folder], base))));
+  const figures: Figure[] = [];
+  for (const masters of [1, 3]) {
+    const contenders: Contender[] = [
+      { name: real, measure: () => measureServer((folder) => startKubeApiservers(assets, folder, masters)) },
+    ];
+    for (const { name, root } of releases()) {
+      const start: Start = (folder) => startByCommand(masters, 0, ['--data-dir', folder], root);
+      // The first start of a build writes its code cache.
+      await withServer(start, async () => []);
+      contenders.push({ name, measure: () => measureServer(start) });
     }
+    if (masters === 1) contenders.push({ name: bare, measure: measureBareServer });
+    const samples: Sample[] = [];
+    for (const { name, measure } of turnsOf(contenders)) {
+      samples.push(...(await measure()).map((row) => ({ contender: name, ...row })));
+    }
+    figures.push(...figuresOf(masters === 1 ? '1 master' : `${masters} masters`, samples));
   }
-  return sizes.flatMap(({ masters, results, peerResults, baseResults }) =>
-    operations.flatMap((op) =>
-      connections.map((count) => {
-        const own = rateOf(results, op, count);
-        const real = rateOf(peerResults, op, count);
-        const former = base === undefined ? '' : `; base: ${Math.round(rateOf(baseResults, op, count))}/s`;
-        const note = `${Math.round(own)}/s and ${Math.round(real)}/s${former}`;
-        return {
-          name: `${masters} of each, ${op}, ${count} connections`,
-          value: own / real,
-          unit: 'of kube-apiserver',
-          note,
-        };
-      }),
-    ),
+  return figures;
+}
+
+/** Each row of first creates has a new server. The last of them also gets the later requests. */
+async function measureServer(start: Start): Promise<Row[]> {
+  const [one, many] = connectionCounts;
+  return [
+    ...(await withServer(start, async (server) => [await measureFirstCreates(server, one)])),
+    ...(await withServer(start, async (server) => [
+      await measureFirstCreates(server, many),
+      ...(await measureLaterRequests(server)),
+    ])),
+  ];
+}
+
+function measureBareServer(): Promise<Row[]> {
+  return withServer(
+    () => startBareServer(objectBytes),
+    (server) => measureGets(server, '/'),
   );
 }
 
-async function measure(start: Start): Promise<Throughput[]> {
+async function withServer(start: Start, measure: (server: Server) => Promise<Row[]>): Promise<Row[]> {
   const folder = await mkdtemp(join(tmpdir(), 'threemaster-peer-'));
   try {
     await using server = await start(folder);
-    return await measureRequests(server, { seconds, connections });
+    return await measure(server);
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
 }
 
-/** Returns the median of all rounds. */
-function rateOf(results: readonly Throughput[], operation: string, count: number): number {
-  const rows = results.filter((row) => row.operation === operation && row.connections === count);
-  return median(rows.map(({ perSecond }) => perSecond));
+/** Returns a figure for each row and contender. A release has its ratio to the others, from the medians. */
+function figuresOf(size: string, samples: readonly Sample[]): Figure[] {
+  const titleOf = ({ operation, connections }: Row): string =>
+    `${size}, ${operation}, ${connections} connection${connections === 1 ? '' : 's'}`;
+  return [...new Set(samples.map(titleOf))].flatMap((title) => {
+    const of = (name: string): Row[] => samples.filter((row) => row.contender === name && titleOf(row) === title);
+    const ratios = (other: string, field: 'perSecond' | 'processorUs', suffix: string): Figure[] =>
+      releases().map(({ name }) => ({
+        name: `${title}: ${name}, ${suffix}`,
+        value: medianIn(of(name), field) / medianIn(of(other), field),
+        unit: `of ${other}`,
+      }));
+    const names = [...releases().map(({ name }) => name), real, bare].filter((name) => of(name).length > 0);
+    return [
+      ...names.map((name) => rateFigure(`${title}: ${name}`, of(name))),
+      ...ratios(real, 'perSecond', 'rate'),
+      ...(names.includes(bare) ? ratios(bare, 'processorUs', 'CPU time') : []),
+    ];
+  });
+}
+
+function rateFigure(name: string, rows: readonly Row[]): Figure {
+  const spread = (field: 'perSecond' | 'processorUs'): string => spreadOf(rows.map((row) => row[field]));
+  const note = [
+    `CPU ${Math.round(medianIn(rows, 'processorUs'))} µs`,
+    `p50 ${medianIn(rows, 'medianMs').toFixed(2)} ms, p99 ${medianIn(rows, 'p99Ms').toFixed(2)} ms`,
+    `spread: rate ${spread('perSecond')}, CPU ${spread('processorUs')}`,
+  ].join('; ');
+  return { name, value: medianIn(rows, 'perSecond'), unit: '/s', note };
+}
+
+function medianIn(rows: readonly Row[], field: Exclude<keyof Row, 'operation'>): number {
+  return median(rows.map((row) => row[field]));
 }

@@ -6,12 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { parse } from 'yaml';
-
-export interface CommandCluster extends AsyncDisposable {
-  readonly url: string;
-  readonly token: string;
-  readonly pid: number;
-}
+import type { Server } from './h2load.ts';
 
 interface Kubeconfig {
   readonly users: readonly [{ readonly user: { readonly token: string } }];
@@ -58,7 +53,7 @@ export async function startByCommand(
   nodes: number,
   flags: readonly string[] = [],
   root = '.',
-): Promise<CommandCluster> {
+): Promise<Server & AsyncDisposable> {
   const { command, remove } = await newHome(root);
   const { stdout } = await command(`start --masters ${masters} --nodes ${nodes} --detach --output json`, flags);
   const { url, pid, kubeconfig } = JSON.parse(stdout) as { url: string; pid: number; kubeconfig: string };
@@ -66,7 +61,7 @@ export async function startByCommand(
   return {
     url,
     token: user.token,
-    pid,
+    pids: [pid],
     [Symbol.asyncDispose]: remove,
   };
 }

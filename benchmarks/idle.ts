@@ -1,30 +1,39 @@
 /**
  * Measures the processor time of idle clusters with three masters and three nodes: the first one of a process, and the
- * second one, which runs on the threads of the first. `npm run bench -- idle`.
+ * second one, which runs on the threads of the first. Each round has its own process. `npm run bench -- idle`.
  */
-import { Cluster } from '../src/index.ts';
-import { type Figure, processorMsOf } from './statistics.ts';
+import { execFileSync } from 'node:child_process';
+import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { compareReleases } from './rounds.ts';
+import type { Figure } from './statistics.ts';
 
 const settleMs = 5_000;
-const idleMs = 15_000;
+const idleMs = 8_000;
 
-export async function benchIdle(): Promise<Figure[]> {
-  const figures: Figure[] = [];
-  for (const mastersPerThread of [1, 3]) {
-    for (const order of ['first', 'second']) {
-      await using cluster = await Cluster.start({ masters: 3, nodes: 3, mastersPerThread });
-      await cluster.sleep(settleMs);
-      const before = process.resourceUsage().voluntaryContextSwitches;
-      const value = (100 * (await processorMsOf(() => cluster.sleep(idleMs)))) / idleMs;
-      const wakeUps = ((process.resourceUsage().voluntaryContextSwitches - before) / idleMs) * 1_000;
-      const note = `${wakeUps.toFixed(0)} wake-ups a second, with those of V8's threads`;
-      figures.push({
-        name: `${mastersPerThread} masters a thread, ${order} cluster`,
-        value,
-        unit: '% of a core',
-        note,
-      });
-    }
+const program = `
+import(process.argv[1]).then(async ({ Cluster }) => {
+  const figures = [];
+  for (const order of ['first', 'second']) {
+    const cluster = await Cluster.start({ masters: 3, nodes: 3, mastersPerThread: Number(process.argv[2]) });
+    await cluster.sleep(${settleMs});
+    const before = process.resourceUsage();
+    await cluster.sleep(${idleMs});
+    const after = process.resourceUsage();
+    await cluster.stop();
+    const perSecond = (field) => (after[field] - before[field]) / ${idleMs / 1_000};
+    const percent = (perSecond('userCPUTime') + perSecond('systemCPUTime')) / 10000;
+    figures.push({ name: order + ' cluster, CPU time', value: percent, unit: '% of a core' });
+    figures.push({ name: order + ' cluster, wake-ups', value: perSecond('voluntaryContextSwitches'), unit: '/s' });
   }
-  return figures;
+  process.stdout.write(JSON.stringify(figures));
+});
+`;
+
+export async function benchIdle(mastersPerThread: number): Promise<Figure[]> {
+  return compareReleases((root) => {
+    const entry = pathToFileURL(join(resolve(root), 'dist/index.js')).href;
+    const words = ['--eval', program, entry, String(mastersPerThread)];
+    return JSON.parse(execFileSync(process.execPath, words, { encoding: 'utf8' })) as Figure[];
+  });
 }

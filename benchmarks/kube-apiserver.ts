@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { freePort } from '../test/free-port.ts';
 import type { ApiAddress } from './api-client.ts';
+import type { Server } from './h2load.ts';
 
 const startMs = 60_000;
 /** As often as envtest asks. */
@@ -30,7 +31,7 @@ export async function startKubeApiservers(
   folder: string,
   count: number,
   { etcd = {}, server = {}, env = {} }: ProgramSettings = {},
-): Promise<ApiAddress & AsyncDisposable> {
+): Promise<Server & AsyncDisposable> {
   const members: { name: string; client: string; peer: string; port: number }[] = [];
   for (let index = 0; index < count; index += 1) {
     const client = `http://127.0.0.1:${await freePort()}`;
@@ -82,7 +83,8 @@ export async function startKubeApiservers(
     }
     await delay(lookEveryMs);
   }
-  return { ...(addresses[0] as ApiAddress), [Symbol.asyncDispose]: stop };
+  const pids = [...servers, ...etcds].map(({ pid }) => Number(pid));
+  return { ...(addresses[0] as ApiAddress), pids, [Symbol.asyncDispose]: stop };
 }
 
 function run(program: string, env: NodeJS.ProcessEnv, flags: Readonly<Record<string, string>>): ChildProcess {

@@ -1,7 +1,6 @@
 /** `npm run bench [-- NAME...]`: runs the named benchmarks, or all. Prints a table and one line of JSON. */
 import { cpus } from 'node:os';
 import { benchActors } from './actors.ts';
-import { benchApi, benchApiOfCommand, benchApiOnEtcd } from './api.ts';
 import { benchApiPeer } from './api-peer.ts';
 import { benchChurn } from './churn.ts';
 import { benchContainers } from './containers.ts';
@@ -25,7 +24,7 @@ import { benchNames } from './names.ts';
 import { benchPlayground } from './playground.ts';
 import { benchPods, benchPodsAgain } from './pods.ts';
 import { benchPrograms } from './programs.ts';
-import { benchScale } from './scale.ts';
+import { benchPodCost, benchScale } from './scale.ts';
 import { benchScheduler } from './scheduler.ts';
 import { benchSchedulerCluster } from './scheduler-cluster.ts';
 import { benchServices } from './services.ts';
@@ -40,16 +39,12 @@ const benchmarks: Readonly<Record<string, () => Promise<Figure[]>>> = {
   messages: benchMessages,
   actors: benchActors,
   startup: () => benchStartup(),
-  idle: benchIdle,
+  idle: () => benchIdle(1),
+  'idle-shared-thread': () => benchIdle(3),
   'startup-command': () => benchStartupOfCommand(),
   failover: () => benchFailover(),
   downtime: benchDowntime,
   elections: benchElections,
-  api: () => benchApi(3, 'balancer'),
-  'api-one-master': () => benchApi(1, 'balancer'),
-  'api-direct': () => benchApi(1, 'master-0/gateway'),
-  'api-on-etcd': benchApiOnEtcd,
-  'api-command': () => benchApiOfCommand(1),
   'api-peer': benchApiPeer,
   envtest: benchEnvtest,
   containers: benchContainers,
@@ -68,6 +63,7 @@ const benchmarks: Readonly<Record<string, () => Promise<Figure[]>>> = {
   'memory-demo': () => benchDemoMemory(),
   holders: async () => benchHolders(),
   pods: () => benchPods(100, 1_000),
+  'pod-cost': benchPodCost,
   'pods-again': () => benchPodsAgain(100, 1_000),
   'pods-many': () => benchPods(1_000, 10_000),
   programs: benchPrograms,

@@ -4,6 +4,7 @@
  */
 import { spawnSync } from 'node:child_process';
 import { resolve } from 'node:path';
+import { compareReleases } from './rounds.ts';
 import type { ScaleScenario } from './scale-run.ts';
 import type { Figure } from './statistics.ts';
 
@@ -31,6 +32,16 @@ export async function benchScale(): Promise<Figure[]> {
     });
   });
   return [...figures, ...growthOf(figures)];
+}
+
+/** Measures the CPU time of a pod with three masters, from the creation of its Deployment until all pods are ready. */
+export async function benchPodCost(): Promise<Figure[]> {
+  return compareReleases((root) => {
+    const figures = measure(root, { nodes: 500, idleSeconds: 1, pods: [1_000] });
+    const cost = figures.find(({ name }) => name.endsWith('processor time of each'));
+    if (cost === undefined) throw new Error(`the pods did not start with the release in ${root}`);
+    return [{ ...cost, name: '1,000 pods on 500 nodes, CPU time of each' }];
+  });
 }
 
 /** Returns the cost of ten times the nodes with ten times the pods. */
