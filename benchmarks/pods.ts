@@ -1,7 +1,6 @@
 /**
- * Measures a cluster with one master and many simulated nodes: the cost of idle nodes, the time to start the pods of
- * ten Deployments, the time for an update, and the time until all pods run again after a tenth of the nodes has died.
- * All times are those at which a watch reports the change.
+ * Measures how fast a cluster with one master and many simulated nodes starts the pods of ten Deployments. All times
+ * are those at which a watch reports the change. `npm run bench -- pods-again`.
  */
 import { performance } from 'node:perf_hooks';
 import { Cluster } from '../src/index.ts';
@@ -10,26 +9,9 @@ import type { Pod } from '../src/kubernetes/kinds/pod/types.ts';
 import { type Figure, processorMsOf, quantile } from './statistics.ts';
 
 const deployments = 10;
-const idleMs = 10_000;
 /** The first heartbeats come soon after the cluster is ready. The next ones follow after the normal interval. */
 const warmUpMs = 2_000;
 const lookEveryMs = 20;
-/** The grace period of nodes in the profile `kubernetes`. */
-const graceSeconds = 50;
-
-export async function benchPods(nodes: number, pods: number): Promise<Figure[]> {
-  const startMs = performance.now();
-  await using cluster = await Cluster.start({ masters: 1, nodes, profile: 'kubernetes' });
-  const title = `${pods} pods on ${nodes} nodes`;
-  const figures = [{ name: `${nodes} nodes, start to ready`, value: performance.now() - startMs, unit: 'ms' }];
-  figures.push(...(await idle(cluster, nodes)));
-  const seen = new PodWatch(cluster);
-  figures.push(...(await comeUp(cluster, seen, pods, title)));
-  figures.push(await rollOut(cluster, seen, pods / deployments, title));
-  figures.push(await loseNodes(cluster, seen, nodes / 10, pods, title));
-  seen.close();
-  return figures;
-}
 
 /** Starts the pods in the first cluster of a process, and in a second one on its threads. */
 export async function benchPodsAgain(nodes: number, pods: number): Promise<Figure[]> {
@@ -42,23 +24,6 @@ export async function benchPodsAgain(nodes: number, pods: number): Promise<Figur
     seen.close();
   }
   return figures;
-}
-
-async function idle(cluster: Cluster, nodes: number): Promise<Figure[]> {
-  let heartbeats = 0;
-  const leases = cluster.api.watch('leases', { namespace: 'kube-node-lease' }).subscribe(({ type }) => {
-    if (type === 'MODIFIED') heartbeats += 1;
-  });
-  await cluster.sleep(warmUpMs);
-  heartbeats = 0;
-  const processorMs = await processorMsOf(() => cluster.sleep(idleMs));
-  leases.unsubscribe();
-  const seconds = idleMs / 1_000;
-  return [
-    { name: `${nodes} idle nodes, processor`, value: (100 * processorMs) / idleMs, unit: '% of a core' },
-    { name: `${nodes} idle nodes, memory`, value: process.memoryUsage().rss / 1024 / 1024, unit: 'MB' },
-    { name: `${nodes} idle nodes, heartbeats`, value: heartbeats / seconds, unit: '/s' },
-  ];
 }
 
 async function comeUp(cluster: Cluster, seen: PodWatch, pods: number, title: string): Promise<Figure[]> {
@@ -80,31 +45,6 @@ async function comeUp(cluster: Cluster, seen: PodWatch, pods: number, title: str
   ];
 }
 
-async function rollOut(cluster: Cluster, seen: PodWatch, replicas: number, title: string): Promise<Figure> {
-  const startMs = performance.now();
-  const patch = { spec: { template: { spec: { containers: [{ name: 'main', image: 'web:2' }] } } } };
-  await cluster.api.patch('deployment/web-0', patch, { type: 'strategic' });
-  await seen.until(() => seen.runningOf('web:2') === replicas && seen.total === seen.running);
-  return { name: `${title}, a Deployment of ${replicas} rolled over`, value: performance.now() - startMs, unit: 'ms' };
-}
-
-/** Kills nodes. A pod counts as lost from the moment at which the API shows this. */
-async function loseNodes(
-  cluster: Cluster,
-  seen: PodWatch,
-  count: number,
-  pods: number,
-  title: string,
-): Promise<Figure> {
-  const victims = cluster.nodes().slice(0, count);
-  const lost = new Set(victims);
-  const startMs = performance.now();
-  await Promise.all(victims.map((node) => cluster.kill(node)));
-  await seen.until(() => seen.runningOutside(lost) === pods);
-  const name = `${title}, ${count} nodes killed until all pods run elsewhere, grace of ${graceSeconds} s included`;
-  return { name, value: performance.now() - startMs, unit: 'ms' };
-}
-
 /** The pods, as a watch reports them. */
 class PodWatch {
   readonly startUpMs: number[] = [];
@@ -118,18 +58,6 @@ class PodWatch {
     this.#subscription = cluster.api.watch('pods').subscribe(({ type, object }) => {
       if (type !== 'BOOKMARK') this.#take(type, object as unknown as Pod);
     });
-  }
-
-  get total(): number {
-    return this.#pods.size;
-  }
-
-  runningOf(image: string): number {
-    return this.#count((pod) => pod.spec.containers[0]?.image === image);
-  }
-
-  runningOutside(nodes: ReadonlySet<string>): number {
-    return this.#count((pod) => !nodes.has(pod.spec.nodeName ?? '') && pod.metadata.deletionTimestamp === undefined);
   }
 
   /**
@@ -148,12 +76,6 @@ class PodWatch {
 
   close(): void {
     this.#subscription.unsubscribe();
-  }
-
-  #count(isMeant: (pod: Pod) => boolean): number {
-    let count = 0;
-    for (const pod of this.#pods.values()) if (pod.status?.phase === 'Running' && isMeant(pod)) count += 1;
-    return count;
   }
 
   #take(type: string, pod: Pod): void {
@@ -176,14 +98,6 @@ class PodWatch {
   }
 }
 
-/** With these tolerations, only the grace period of nodes delays the replacement of pods. */
-const tolerations = ['not-ready', 'unreachable'].map((name) => ({
-  key: `node.kubernetes.io/${name}`,
-  operator: 'Exists',
-  effect: 'NoExecute',
-  tolerationSeconds: 1,
-}));
-
 function deployment(index: number, replicas: number): object {
   const labels = { app: `web-${index}` };
   const container = { name: 'main', image: 'web:1', resources: { requests: { cpu: '10m', memory: '10Mi' } } };
@@ -196,7 +110,7 @@ function deployment(index: number, replicas: number): object {
       selector: { matchLabels: labels },
       template: {
         metadata: { labels },
-        spec: { terminationGracePeriodSeconds: 1, tolerations, containers: [container] },
+        spec: { containers: [container] },
       },
     },
   };

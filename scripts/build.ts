@@ -72,7 +72,7 @@ const poolEntries = {
   'workers/lab': 'src/lab/thread.ts',
 };
 /** Threads of tests and benchmarks without actors. They are started directly as modules. */
-const moduleWorkers: ReadonlySet<string> = new Set(['run-seed', 'slow-task', 'bare-echo', 'rival-counter']);
+const moduleWorkers: ReadonlySet<string> = new Set(['run-seed', 'slow-task', 'rival-counter']);
 
 const [first, ...others] = process.argv.slice(2);
 // npm prepares a package from a git URL twice.
