@@ -11,7 +11,6 @@ import { closeSync, fdatasync, mkdirSync, openSync, readdirSync, rmSync, writeSy
 import { open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { promisify } from 'node:util';
 import { unreachable } from '../../../base/assert.ts';
 import type { Port } from '../../../runtime/actor/port.ts';
 import type { DiskCommand, DiskEvent } from '../../../runtime/ports/disk-port.ts';
@@ -32,7 +31,8 @@ interface DiskArgs {
 type Append = Extract<DiskCommand, { type: 'append' | 'create' }>;
 type Replace = Extract<DiskCommand, { type: 'replace' }>;
 
-const syncData = (descriptor: number): Promise<void> => promisify(fdatasync)(descriptor);
+const syncData = (descriptor: number): Promise<void> =>
+  new Promise((resolve, reject) => fdatasync(descriptor, (error) => (error === null ? resolve() : reject(error))));
 
 /** The suffix of a new version of a file until it is complete. A crash can leave such files. */
 const draftSuffix = '.draft';
