@@ -12,6 +12,7 @@ import { findPackaged } from '../test/installed.ts';
 import { type Figure, median } from './statistics.ts';
 
 const rounds = 5;
+const windowOpensMs = 3_000;
 const watchedMs = 10_000;
 const untilReady = `new Promise(function look(resolve) {
   if (document.querySelectorAll('.master').length >= 3) resolve(performance.now());
@@ -28,6 +29,8 @@ export async function benchPlayground(): Promise<Figure[]> {
   const browser = await chromium.launch({ executablePath, args: ['--disable-gpu'] });
   const onPage = async (address: string, measure: (page: Page) => Promise<number>): Promise<number> => {
     const page = await browser.newPage();
+    // A new window keeps the browser busy for a moment.
+    await page.waitForTimeout(windowOpensMs);
     await page.goto(`${pathToFileURL(file).href}#${address}`);
     return measure(page).finally(() => page.close());
   };

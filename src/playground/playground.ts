@@ -30,6 +30,8 @@ const frameMs = 100;
 const slowFrames = 5;
 /** The simulated time after which a frame checks whether its real time is over. */
 const sliceMs = 100;
+/** Simulated time catches up after a stall of at most this real time. */
+const owedMsMax = 1_000;
 /** How long a step waits for a message. */
 const stepLimitMs = 60_000;
 
@@ -48,6 +50,8 @@ export class Playground implements PlaygroundControls {
   #isPlaying = true;
   #hasFrames = false;
   #speed = 1;
+  /** The real time whose simulation is still due. */
+  #owedMs = 0;
   #reachedSpeed: number | null = null;
   /** Settles when the last job has ended. The session allows one at a time. */
   #jobs: Promise<void> = Promise.resolve();
@@ -161,11 +165,11 @@ export class Playground implements PlaygroundControls {
   async #runFrames(): Promise<void> {
     const { clock } = this.#ports;
     this.#hasFrames = true;
+    this.#owedMs = 0;
     let formerMs = clock.monotonicMs();
     for (let frame = 1; this.#isPlaying; frame += 1) {
       const beganMs = clock.monotonicMs();
-      // After a stall, time continues instead of catching up.
-      const passedMs = Math.min(beganMs - formerMs, 3 * frameMs);
+      const passedMs = beganMs - formerMs;
       formerMs = beganMs;
       this.#enqueue(() => this.#advance(passedMs, beganMs + frameMs), frame % slowFrames === 0 ? 'all' : 'moving');
       await this.#jobs;
@@ -179,14 +183,17 @@ export class Playground implements PlaygroundControls {
    */
   async #advance(passedMs: number, deadlineMs: number): Promise<void> {
     const fromMs = this.#cluster.nowMs();
-    const toMs = this.#end?.atMs ?? Math.min(fromMs + passedMs * this.#speed, playgroundRunMsMax);
+    const speed = this.#speed;
+    const dueMs = Math.min(this.#owedMs + passedMs, owedMsMax);
+    const toMs = this.#end?.atMs ?? Math.min(fromMs + dueMs * speed, playgroundRunMsMax);
     const isDue = (): boolean => this.#isPlaying && this.#cluster.nowMs() < toMs;
     while (isDue()) {
       await this.#session.advanceTo(Math.min(toMs, this.#cluster.nowMs() + sliceMs));
       if (this.#ports.clock.monotonicMs() >= deadlineMs) break;
     }
     if (this.#end === undefined && this.#cluster.nowMs() >= playgroundRunMsMax) this.#isPlaying = false;
-    const lags = isDue() && this.#end === undefined;
+    this.#owedMs = isDue() && this.#end === undefined ? (toMs - this.#cluster.nowMs()) / speed : 0;
+    const lags = this.#owedMs > 0 && dueMs === owedMsMax;
     this.#reachedSpeed = lags ? (this.#cluster.nowMs() - fromMs) / passedMs : null;
   }
 
