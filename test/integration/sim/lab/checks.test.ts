@@ -175,7 +175,9 @@ test('a scheduler that never tries a pod again is found', async () => {
 test('a scheduler that counts a pod which is gone is found, although no pod of the apps has to wait', async () => {
   const { remove } = NodeInfo.prototype;
   let hasLeaked = false;
-  const found = await violations({ nodes: 1, workloads: [{ run: 'apps', rate: 10 }], seconds: 2 }, () =>
+  // With this seed, the first pod to be removed is one that was deleted.
+  const options = { simulated: { seed: 2 }, nodes: 1, workloads: [{ run: 'apps', rate: 10 }], seconds: 2 } as const;
+  const found = await violations(options, () =>
     vi.spyOn(NodeInfo.prototype, 'remove').mockImplementation(function (this: NodeInfo, pod) {
       remove.call(this, pod);
       if (!hasLeaked) this.add({ ...pod, uid: 'gone', requests: new Map([['cpu', 1]]) });
