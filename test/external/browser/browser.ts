@@ -3,27 +3,25 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { type Browser, chromium, type Page } from 'playwright-core';
-import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
+import { chromium, type Page } from 'playwright-core';
+import { expect, onTestFinished, test } from 'vitest';
 import { findPackaged } from '../../installed.ts';
 
 const program = findPackaged('chromium');
 const screens = { laptop: { width: 1366, height: 768 }, phone: { width: 390, height: 844 } };
-let launched: Promise<Browser> | undefined;
 
-// A browser and a cluster can share two busy CPUs.
-vi.setConfig({ testTimeout: 300_000 });
-afterAll(async () => (await launched)?.close());
-
-export const browserTest = test.skipIf(program === null);
+/** The time limit allows for a browser and a cluster on two busy CPUs. */
+export function browserTest(title: string, body: () => Promise<void>): void {
+  test.skipIf(program === null)(title, { timeout: 300_000 }, body);
+}
 
 /** Errors that match `expected` are allowed. */
 export async function openUrl(url: string, { expected }: { expected?: RegExp } = {}): Promise<Page> {
-  launched ??= chromium.launch({
+  const browser = await chromium.launch({
     executablePath: program ?? '',
     args: ['--disable-gpu', '--no-proxy-server', '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1'],
   });
-  const context = await (await launched).newContext({ viewport: screens.laptop, ignoreHTTPSErrors: true });
+  const context = await browser.newContext({ viewport: screens.laptop, ignoreHTTPSErrors: true });
   const page = await context.newPage();
   const problems: string[] = [];
   const own = [url.startsWith('file:') ? url.replace(/#.*/, '') : `${new URL(url).origin}/`, 'blob:', 'data:'];
@@ -31,7 +29,7 @@ export async function openUrl(url: string, { expected }: { expected?: RegExp } =
   page.on('pageerror', (error) => problems.push(error.stack ?? error.message));
   page.on('request', (request) => own.some((start) => request.url().startsWith(start)) || problems.push(request.url()));
   onTestFinished(async () => {
-    await context.close();
+    await browser.close();
     expect(problems.filter((problem) => !expected?.test(problem))).toEqual([]);
   });
   await page.goto(url);
