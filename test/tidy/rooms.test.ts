@@ -254,7 +254,7 @@ fileRule('the asap, async and animationFrame schedulers of RxJS are used nowhere
 });
 
 const topLevel =
-  /^(package(-lock)?\.json|tsconfig(\.[a-z]+)?\.json|rooms\.json|biome\.json|vitest\.config\.ts|README\.md|CHANGELOG\.md|CONTRIBUTING\.md|LICENSE|src|actors|test|benchmarks|docs|examples|scripts|\..*|node_modules|dist|coverage)$/;
+  /^(package(-lock)?\.json|tsconfig(\.[a-z]+)?\.json|rooms\.json|biome\.json|vitest\.config\.ts|README\.md|CHANGELOG\.md|CONTRIBUTING\.md|LICENSE|src|actors|test|benchmarks|docs|examples|scripts|\..*|node_modules|dist|coverage|test-results|threemaster-playground\.html)$/;
 
 rule('the top level holds only what the design names', {
   inputs: () => readdirSync('.'),
