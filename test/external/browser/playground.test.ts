@@ -57,7 +57,7 @@ for (const [name, title, steps, conclusion] of [
   ['unfenced-lock', 'A lock without a fence', 6, `Ann's fenced write failed, and the store says "Bob"`],
   ['rolling-upgrade', 'A rolling upgrade', 4, 'Requests that failed: 0'],
 ] as const) {
-  browserTest(`the scenario "${title}" is followed by keyboard`, async () => {
+  browserTest(`the scenario "${title}" is followed by keyboard, and can be repeated`, async () => {
     const page = await open(name === 'failover' ? '' : `#scenario=${name}`);
     await page.getByLabel('Speed').selectOption('10');
     await guideOf(page).getByRole('button').focus();
@@ -68,9 +68,7 @@ for (const [name, title, steps, conclusion] of [
     await textOf(guideOf(page)).toContain(conclusion);
     await click(page, 'Pause time');
     await look(page, name);
-    // These have the calls that the last test lacks: requests that overlap and fail, and locks.
-    if (name === 'split-brain' || name === 'unfenced-lock')
-      await textOf(guideOf(await repeat(page, 'scenario'))).toContain(conclusion);
+    await textOf(guideOf(await repeat(page, 'scenario'))).toContain(conclusion);
   });
 }
 
