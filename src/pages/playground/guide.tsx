@@ -1,9 +1,10 @@
 /** What the playground says about the run: the step of its scenario, the result of a link, and the actions. */
+
 import type { VNode } from 'preact';
+import { secondsText } from '../../lab/reports/core/format.ts';
 import { describeCall, type Performed } from '../../playground/core/calls.ts';
 import type { PlaygroundState } from '../../playground/core/remote.ts';
 import { DataTable } from '../components/data-table.tsx';
-import { secondsText } from './time-bar.tsx';
 
 interface GuideProps {
   readonly state: PlaygroundState | null;
@@ -46,16 +47,16 @@ export function Guide({ state, onNext }: GuideProps): VNode {
 function progressOf(state: PlaygroundState | null): string {
   if (state === null) return 'Starting the cluster …';
   if (state.replaysUntilMs !== null)
-    return `Repeating the run of the link up to ${secondsText(state.replaysUntilMs)} …`;
+    return `Repeating the run of the link up to ${secondsText(state.replaysUntilMs, 3)} …`;
   const planned = state.run.actions[state.performed.length];
-  if (planned !== undefined) return `Next, at ${secondsText(planned.atMs)}: ${describeCall(planned)}.`;
+  if (planned !== undefined) return `Next, at ${secondsText(planned.atMs, 3)}: ${describeCall(planned)}.`;
   return 'Apply a manifest, then kill, pause or cut off masters and nodes. The address of this page repeats what you do.';
 }
 
 export function Actions({ performed }: { readonly performed: readonly Performed[] }): VNode | null {
   const last = performed.at(-1);
   if (last === undefined) return null;
-  const rows = performed.map((each) => [secondsText(each.action.atMs), describeCall(each.action), resultOf(each)]);
+  const rows = performed.map((each) => [secondsText(each.action.atMs, 3), describeCall(each.action), resultOf(each)]);
   return (
     <details class="actions">
       <summary>

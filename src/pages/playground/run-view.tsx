@@ -2,6 +2,7 @@
 import { proxy } from 'comlink';
 import type { VNode } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
+import { secondsText } from '../../lab/reports/core/format.ts';
 import { addressOf, type Run, runOfScenario } from '../../playground/core/address.ts';
 import type { PlaygroundState } from '../../playground/core/remote.ts';
 import { type ScenarioName, scenarios, webDeployment } from '../../playground/core/scenarios.ts';
@@ -11,7 +12,7 @@ import { Actions, Guide } from './guide.tsx';
 import { ManifestDialog } from './manifest-dialog.tsx';
 import { SetupDialog } from './setup-dialog.tsx';
 import { ShareDialog, type Shared } from './share-dialog.tsx';
-import { secondsText, TimeBar } from './time-bar.tsx';
+import { TimeBar } from './time-bar.tsx';
 
 interface RunViewProps {
   /** The URL of the script of the worker. */
@@ -43,7 +44,7 @@ export function RunView({ script, run, open }: RunViewProps): VNode {
   const share = (shared: Shared): void => show({ type: 'share', shared });
   const hide = (): void => show(null);
   const startWallMs = Math.round(state?.startWallMs ?? 0);
-  const timeText = useMemo(() => (wallMs: number) => secondsText(wallMs - startWallMs), [startWallMs]);
+  const timeText = useMemo(() => (wallMs: number) => secondsText(wallMs - startWallMs, 3), [startWallMs]);
   return (
     <Dashboard
       source={source}

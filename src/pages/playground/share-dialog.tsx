@@ -1,10 +1,11 @@
 /** Shows the run as a link and as a test. */
+
 import type { VNode } from 'preact';
 import { useRef, useState } from 'preact/hooks';
+import { secondsText } from '../../lab/reports/core/format.ts';
 import { parseAddress, type Run } from '../../playground/core/address.ts';
 import { Dialog } from '../components/layout.tsx';
 import { saveFile } from '../components/save-file.ts';
-import { secondsText } from './time-bar.tsx';
 
 export interface Shared {
   readonly address: string;
@@ -39,8 +40,8 @@ export function ShareDialog({ shared: { address, test }, open, onClose }: ShareD
         ) : (
           <>
             <p>
-              The link repeats the run up to {secondsText(end.atMs)}, where its trace hash is <code>{end.hash}</code>.
-              To use it on another computer, put the part from the # after the address of the playground there.
+              The link repeats the run up to {secondsText(end.atMs, 3)}, where its trace hash is <code>{end.hash}</code>
+              . To use it on another computer, put the part from the # after the address of the playground there.
             </p>
             <div class="row">
               <input ref={input} class="address" type="text" aria-label="Link" readOnly value={link} />

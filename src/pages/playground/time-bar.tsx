@@ -1,5 +1,7 @@
 /** The controls of simulated time. They stay at the top of the screen. */
+
 import type { ComponentChildren, VNode } from 'preact';
+import { secondsText } from '../../lab/reports/core/format.ts';
 import type { PlaygroundState } from '../../playground/core/remote.ts';
 import type { Connection } from './connection.ts';
 
@@ -11,10 +13,6 @@ interface TimeBarProps {
 }
 
 const speeds = [0.01, 0.1, 1, 10, 100];
-
-export function secondsText(durationMs: number): string {
-  return `${(durationMs / 1_000).toFixed(3)} s`;
-}
 
 export function TimeBar({ state, use, children }: TimeBarProps): VNode {
   const { isPlaying = true, nowMs = 0, reachedSpeed = null, stepped = [] } = state ?? {};
@@ -38,7 +36,7 @@ export function TimeBar({ state, use, children }: TimeBarProps): VNode {
           ))}
         </select>
         <span class="now" role="timer">
-          {secondsText(nowMs)}
+          {secondsText(nowMs, 3)}
         </span>
         {reachedSpeed !== null && <span class="soft">reaches {reachedSpeed.toFixed(1)} ×</span>}
         <span class="row end">{children}</span>
