@@ -25,9 +25,10 @@ export class BorrowedPort {
     return this.#offers.splice(0).map((request) => ({ type: 'reply', request, body: isListening }));
   }
 
+  /** The lender stays watched, because some connections outlive the loan. */
   giveBack(request: number): readonly Effect[] {
     this.#recalls.push(request);
-    return [http({ type: 'giveBack' }), ...this.#forgetLender()];
+    return [http({ type: 'giveBack' })];
   }
 
   givenBack(): readonly Effect[] {
@@ -36,12 +37,8 @@ export class BorrowedPort {
 
   /** To clients, the port belongs to the balancer, so their connections end with it. */
   lenderEnded(): readonly Effect[] {
-    return this.#lender === null ? [] : [http({ type: 'dropBorrowed' }), ...this.#forgetLender()];
-  }
-
-  #forgetLender(): readonly Effect[] {
     const path = this.#lender;
     this.#lender = null;
-    return path === null ? [] : [{ type: 'unwatch', path }];
+    return path === null ? [] : [http({ type: 'dropBorrowed' }), { type: 'unwatch', path }];
   }
 }

@@ -173,6 +173,19 @@ test('a killed balancer closes the port and its connections, and gets the port a
   await expect.poll(() => read(cluster), patience).toBe(200);
 });
 
+test('a killed balancer also closes a connection that has outlived the loan', async () => {
+  await using cluster = await Cluster.start(bare);
+  const agent = new Agent({ keepAlive: true });
+  onTestFinished(() => agent.destroy());
+  const response = await request(cluster, '/version', agent);
+  const { socket } = response;
+  await text(response);
+  await cluster.addMaster();
+  expect(socket.destroyed).toBe(false);
+  await cluster.kill('balancer');
+  await expect.poll(() => socket.destroyed, patience).toBe(true);
+});
+
 test('a request on a kept connection waits while the balancer is paused', async () => {
   await using cluster = await Cluster.start(bare);
   const agent = new Agent({ keepAlive: true, maxSockets: 1 });
