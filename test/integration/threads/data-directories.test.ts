@@ -18,7 +18,8 @@ interface Identity {
   readonly adminToken: string;
 }
 
-const directories = ['one', 'three', 'quota'] as const;
+const directories = ['one', 'three', 'quota', 'nodes'] as const;
+const nodesOf = { one: [], three: ['node-0'], quota: ['node-0'], nodes: ['node-1', 'node-2'] };
 
 test.for(directories)('directory %s of an earlier version is a cluster that goes on', async (name) => {
   const folder = await unpack(name);
@@ -27,6 +28,7 @@ test.for(directories)('directory %s of an earlier version is a cluster that goes
   const cluster = await Cluster.start({ dataDirectory: folder, name, nodes: name === 'one' ? 0 : 1 });
   try {
     expect(cluster.masters()).toHaveLength(name === 'one' ? 1 : 3);
+    expect(cluster.nodes()).toEqual(nodesOf[name]);
     expect(cluster.access.token).toBe(identity.adminToken);
     // The certificate has got a key identifier. Its key is the same, so former kubeconfigs keep working.
     const former = new X509Certificate(identity.certificates.authority);

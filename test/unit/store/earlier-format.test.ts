@@ -88,7 +88,7 @@ function contentsIn(start: ReplicaStart, id: ReplicaId, clusterId: string): obje
   return { revision: reply.revision, keys: Object.fromEntries(entries) };
 }
 
-test.for(['one', 'three', 'quota'] as const)(
+test.for(['one', 'three', 'quota', 'nodes'] as const)(
   'the logs of directory %s hold what their writer read in them',
   async (name) => {
     const folder = await unpack(name);
