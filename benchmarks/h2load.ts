@@ -92,7 +92,8 @@ function sharesOf({ connections, target }: Load): Share[] {
 async function commonFlags({ url, token }: Server, { method, body }: Load, folder: string): Promise<string[]> {
   const type = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
   const headers = [`:method: ${method}`, `authorization: Bearer ${token}`, 'accept: application/json'];
-  const flags = ['--h1', `--base-uri=${url}`, '--connection-inactivity-timeout=60'];
+  // With a choice of groups, Node.js follows the machine's OpenSSL configuration and Go does not.
+  const flags = ['--h1', '--groups=X25519', `--base-uri=${url}`, '--connection-inactivity-timeout=60'];
   flags.push(...headers.map((header) => `--header=${header}`));
   if (body === undefined) return flags;
   const file = join(folder, 'body.json');
