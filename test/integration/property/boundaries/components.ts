@@ -41,6 +41,7 @@ class FilledInformers {
   readonly api = {
     informer: (options: InformerOptions) => this.#add(options),
     changes$: () => EMPTY,
+    reselect: (informer: Informer, selection: InformerOptions) => informer.reselect(selection),
   } as unknown as ApiConnection;
   readonly #subjects: readonly Subject[];
   readonly #informers: Informer[] = [];
@@ -129,6 +130,7 @@ export class Components {
     const object = informers.set(changed) ? cached() : null;
     if (object === null) return;
     caches.assertIndexed(object);
+    for (const group of controller.dynamic?.groupsOf(cache, object) ?? []) caches.choose(group);
     const changes = [
       { old, object },
       { old: null, object },
