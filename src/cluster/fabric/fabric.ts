@@ -80,6 +80,8 @@ export interface Fabric {
    * threads.
    */
   traceHash(): string | null;
+  /** Returns the time until all messages that a thread has sent have arrived. Those of real threads arrive at once. */
+  transitMs(thread: string): number;
   /** Ends a thread at once, like `kill -9`. Ignores unknown names. */
   killThread(name: string): Promise<void>;
   pauseThread(name: string): void;

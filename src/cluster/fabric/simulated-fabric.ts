@@ -151,6 +151,10 @@ export class SimulatedFabric implements Fabric {
     this.#perform(({ universe }) => universe.directory.set(null, paths));
   }
 
+  transitMs(thread: string): number {
+    return this.universe.transitMs(thread);
+  }
+
   async killThread(name: string): Promise<void> {
     assert(name !== this.#options.ownThread, 'the own thread cannot be killed');
     this.#perform(({ universe }) => universe.killThread(name));

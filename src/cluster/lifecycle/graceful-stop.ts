@@ -76,9 +76,14 @@ export class GracefulStops {
     return paths.has(storePath(master)) && users.map(apiServerPath).some(isWatching);
   }
 
+  /** Resolves when the last messages of the actors have arrived, because killing their threads would lose them. */
   async end(threads: readonly ThreadDesign[]): Promise<void> {
+    const { fabric, endThreads } = this.#sources;
     await this.announce(threads);
-    await this.#sources.endThreads(threads);
+    await endThreads(threads);
+    const ended = threads.filter(({ actors }) => actors.length > 0);
+    const transitMs = Math.max(0, ...ended.map(({ name }) => fabric.transitMs(name)));
+    if (transitMs > 0) await fabric.drive(fabric.sleep(transitMs));
   }
 
   /** Lets the API servers of some threads fail `/readyz`. Resolves when their shutdown delays are over. */

@@ -184,6 +184,10 @@ export class WorkerFabric implements Fabric {
     this.#mesh.setRoutes(null, paths);
   }
 
+  transitMs(): number {
+    return 0;
+  }
+
   async killThread(name: string): Promise<void> {
     await this.#workers.get(name)?.kill();
   }

@@ -159,6 +159,12 @@ export class SimulatedThread implements HostWorld {
     return [...this.#links.keys()];
   }
 
+  /** Returns the time until the last posted batch arrives. */
+  transitMs(): number {
+    const { nowMs } = this.#universe;
+    return [...this.#links.values()].reduce((most, { lastArrivalMs }) => Math.max(most, lastArrivalMs - nowMs), 0);
+  }
+
   batchArrived(peer: string, link: number, batch: Batch): void {
     assert(this.#isAlive, 'a dead thread receives nothing');
     if (this.linkId(peer) === link) this.host.receive(peer, batch);

@@ -172,6 +172,12 @@ export class Universe implements ThreadEnvironment {
     }
   }
 
+  /** Returns the time until the last batch of a thread has arrived, and its receiver has had a turn. */
+  transitMs(name: string): number {
+    const thread = this.#threads.get(name);
+    return thread === undefined ? 0 : thread.transitMs() + this.#options.turnDelayMaxMs;
+  }
+
   /** Ends one actor at once. Its machine goes on, so unsynced data stays in the page cache until a later crash. */
   killActor(thread: string, path: string): void {
     const known = this.#threads.get(thread);

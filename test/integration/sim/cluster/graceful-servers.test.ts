@@ -1,6 +1,8 @@
 /** The endpoints of the Service `kubernetes`, shutdown delays, kept connections, and the version of new masters. */
 import { expect, test } from 'vitest';
 import { utf8Text } from '../../../../src/base/bytes.ts';
+import { apiServerPath } from '../../../../src/cluster/topology/names.ts';
+import { translateRequest } from '../../../../src/control-plane/apiserver/requests/gateway/translate.ts';
 import { Cluster, type EndpointSlice } from '../../../../src/index.ts';
 import type { Endpoints } from '../../../../src/kubernetes/kinds/endpoints/types.ts';
 import { compare } from '../../../../src/lab/index.ts';
@@ -64,6 +66,25 @@ test('in its shutdown delay, an API server serves requests, but is not ready and
   expect(await listed(cluster)).toEqual([0, 2]);
   await restarted;
   expect(Math.round((cluster.nowMs() - startMs) / 1_000)).toBe(5);
+});
+
+test.each([1, 2, 3, 4, 5, 6])('a graceful restart ends watches without an error: seed %i', async (seed) => {
+  await using cluster = await Cluster.start({ ...bare, profile: 'kubernetes', simulated: { seed } });
+  const { request } = translateRequest({
+    method: 'GET',
+    target: '/api/v1/namespaces?watch=true',
+    headers: {},
+    certificate: { user: 'admin', groups: ['system:masters'] },
+    body: new Uint8Array(),
+  });
+  const ends: unknown[] = [];
+  cluster.inspection.actors
+    .stream(apiServerPath('master-1'), { type: 'open', request })
+    .subscribe({ complete: () => ends.push('completed'), error: (error) => ends.push(error) });
+  await cluster.sleep(100);
+  await cluster.restart('master-1/api', { graceful: true });
+  await cluster.ready();
+  expect(ends).toEqual(['completed']);
 });
 
 test('a graceful upgrade has no errors if the delay is longer than the health checks take', async () => {
