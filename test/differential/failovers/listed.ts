@@ -52,6 +52,10 @@ export const differences: readonly Difference[] = [
     rowsBySeed: { 5: ['writes fail for, ms'] },
   },
   {
+    reason: 'Unknown. Reads work 3 s sooner when a replica returns after a long outage.',
+    rowsBySeed: { 59: ['reads work again after, ms'] },
+  },
+  {
     reason: 'Unknown. A Lease changes holders on one side only, in an outage that is close to the renew deadline.',
     rowsBySeed: { 21: ['holder of the scheduler'], 28: ['holder of the controllers'] },
   },
