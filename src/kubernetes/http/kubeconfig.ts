@@ -134,13 +134,13 @@ function extensionsOf(entry: ContextEntry | undefined): readonly JsonObject[] {
 
 function formerOf(entry: ContextEntry | undefined): string {
   const extension = extensionsOf(entry).find(({ name }) => name === formerExtension)?.['extension'];
-  return isJsonObject(extension) && typeof extension['name'] === 'string' ? extension['name'] : '';
+  return isJsonObject(extension) && typeof extension['context'] === 'string' ? extension['context'] : '';
 }
 
 function withFormer(entry: ContextEntry, former: unknown): ContextEntry {
   const extensions = [
     ...extensionsOf(entry).filter(({ name }) => name !== formerExtension),
-    ...(typeof former === 'string' && former !== '' ? [{ name: formerExtension, extension: { name: former } }] : []),
+    ...(typeof former === 'string' && former !== '' ? [{ name: formerExtension, extension: { context: former } }] : []),
   ];
   const others = Object.entries(entry.context ?? {}).filter(([field]) => field !== 'extensions');
   return { ...entry, context: { ...Object.fromEntries(others), ...(extensions.length > 0 && { extensions }) } };

@@ -109,7 +109,9 @@ test('only the own entries of a kubeconfig change', () => {
     const added = config('https://two');
     const former = before['current-context'];
     if (former !== undefined)
-      added.contexts[0].context.extensions = [{ name: 'threemaster.dev/former-context', extension: { name: former } }];
+      added.contexts[0].context.extensions = [
+        { name: 'threemaster.dev/former-context', extension: { context: former } },
+      ];
     for (const name of ['clusters', 'users', 'contexts'] as const) {
       const expected = [...((before[name] ?? []) as []), ...added[name]];
       expect(after[name]).toHaveLength(expected.length);
