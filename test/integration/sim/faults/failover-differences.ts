@@ -12,8 +12,7 @@ export function unlistedRows(scenario: Scenario, rounds: readonly Findings[]): r
   return differingRows(scenario, rounds).filter((row) => !listedRows(scenario).includes(row));
 }
 
-/** Uses the seeds of the recorded rounds, because the listed differences are theirs. */
 export async function simulatedDifferences(scenario: Scenario): Promise<readonly string[]> {
-  await using bench = new Bench((layout, round) => startOwnCluster(layout, 1 + round));
+  await using bench = new Bench(startOwnCluster);
   return unlistedRows(scenario, await bench.measure(scenario, { ignored: listedRows(scenario) }));
 }
