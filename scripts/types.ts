@@ -12,8 +12,11 @@ import { entryPoints } from './entry-points.ts';
 const entries = Object.values(entryPoints).map((file) => file.replace(/ts$/, 'd.ts'));
 /** Newer compilers load the types of Node.js only if a file refers to them. */
 const nodeTypes = '/// <reference types="node" />\n';
-/** Matches `from './x.ts'`, and `import("./x.ts")`, which the compiler adds for types that the source does not name. */
-const relativeImport = /(?<before>\bfrom |\bimport\()['"](?<path>\.{1,2}\/[^'"]+)\.ts['"]/g;
+/**
+ * Matches `from './x.ts'`, `declare module './x.ts'`, and `import("./x.ts")`, which the compiler adds for types that the
+ * source does not name.
+ */
+const relativeImport = /(?<before>\bfrom |\bmodule |\bimport\()['"](?<path>\.{1,2}\/[^'"]+)\.ts['"]/g;
 
 /** Matches imports for side effects. They have no declarations. */
 const effectImport = /^import '[^']+';\n/gm;

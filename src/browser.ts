@@ -1,5 +1,6 @@
 /** The entry point `threemaster/browser`: simulated clusters in a page or a Web Worker. */
 
+export type { ContextServices } from './cluster/actor-api/context-services.ts';
 export { textOf } from './cluster/actor-api/store/store-client.ts';
 export { StoreRequestError } from './cluster/actor-api/store/store-request-error.ts';
 export { StatusError } from './cluster/api/api-client.ts';

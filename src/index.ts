@@ -5,35 +5,8 @@ export type { BugName } from './base/bugs.ts';
 export type { Mark } from './base/marks.ts';
 export type { Random } from './base/random.ts';
 export type { Access, EtcdAccess, KubeConfigOptions } from './cluster/access.ts';
-export type {
-  ActorApi,
-  ActorApplyOptions,
-  ActorPatchOptions,
-  ActorReference,
-  ActorUpdateOptions,
-  ActorWatchOptions,
-  ObjectChange,
-} from './cluster/actor-api/actor-api.ts';
-export type { ActorStream } from './cluster/actor-api/actor-stream.ts';
-export type { CustomActor, CustomActorContext, CustomEffect } from './cluster/actor-api/custom-actor.ts';
-export {
-  type ActorBehaviour,
-  type ActorContext,
-  type ActorDefinition,
-  type ActorMessages,
-  type ActorRef,
-  type AnswerOf,
-  type AskOptions,
-  type FirstValue,
-  type HandlersOf,
-  type MessageHandlers,
-  type PayloadOf,
-  type StreamItemOf,
-  type UntypedBehaviour,
-} from './cluster/actor-api/define-actor.ts';
-export { defineActor } from './cluster/actor-api/definitions.ts';
+export type { ContextServices } from './cluster/actor-api/context-services.ts';
 export type { ActorLockHandle } from './cluster/actor-api/locks.ts';
-export type { ChildOptions, RestartOptions } from './cluster/actor-api/spawn-options.ts';
 export {
   StoreClient,
   type StoreReplyOf,
@@ -61,16 +34,15 @@ export type {
 } from './cluster/api/api-options.ts';
 export type { Applied, ApplyOptions } from './cluster/api/apply-manifest.ts';
 export type { CoordinationOptions, LockHandle } from './cluster/api/coordination.ts';
-export type { SpawnOptions } from './cluster/api/custom-actors.ts';
 export type { Dashboard, DashboardOptions } from './cluster/api/dashboard.ts';
 export type { MetricPublisher, MetricReference, MetricValue } from './cluster/api/metric-publisher.ts';
 export type { Published, PublishOptions } from './cluster/api/published-ports.ts';
+export type { SpawnOptions } from './cluster/api/spawned-actors.ts';
 export { WaitTimeoutError } from './cluster/api/wait-timeout-error.ts';
 export { type WaitCondition, type WaitOptions } from './cluster/api/waits.ts';
 export type { WhyOptions } from './cluster/api/why.ts';
 export type { ClusterMembers } from './cluster/cluster.ts';
 export type { ClusterEvent, Leadership, LogEntry, ObservedMessage } from './cluster/events.ts';
-export type { SlownessOptions } from './cluster/fabric/slowdown.ts';
 export type { FaultName } from './cluster/faults/core/kinds.ts';
 export type {
   FaultAction,
@@ -108,7 +80,6 @@ export {
 } from './cluster/options/options.ts';
 export type { SchedulerOptions } from './cluster/options/scheduler-options.ts';
 export { type ProfileName, type TimingOptions, type TimingProfile, timingProfiles } from './cluster/options/timing.ts';
-export type { RecoveryOptions, RecoveryReport, SavedSnapshot } from './cluster/recovery/core/recovery-report.ts';
 export { recoverDataDirectory } from './cluster/recovery/files/recover-directory.ts';
 export { RecoveryError, type RecoveryErrorCode } from './cluster/recovery/recovery-error.ts';
 export type { ActorInfo } from './cluster/reports/core/actor-tree.ts';
@@ -119,6 +90,7 @@ export type {
   PartStatus,
   ThreadStatus,
 } from './cluster/reports/core/cluster-status.ts';
+export type { RecoveryOptions, RecoveryReport, SavedSnapshot } from './cluster/reports/core/recovery-report.ts';
 export type { StoreMemberStatus } from './cluster/reports/status.ts';
 export type { ClusterExtensions } from './cluster/servers/extensions.ts';
 export type {
@@ -138,6 +110,15 @@ export type {
 export type { SpentTime } from './control-plane/why/spent-time.ts';
 export type { Why, WhyStep } from './control-plane/why/why.ts';
 export type * from './deprecated.ts';
+export type {
+  ActorApi,
+  ActorApplyOptions,
+  ActorPatchOptions,
+  ActorReference,
+  ActorUpdateOptions,
+  ActorWatchOptions,
+  ObjectChange,
+} from './kubernetes/actor-api/actor-api.ts';
 export type { Json, JsonObject } from './kubernetes/api/json/json.ts';
 export type {
   KubernetesObject,
@@ -213,6 +194,7 @@ export type { ActorStatus, SendFailure, SendFailureCode, StreamEndReason } from 
 export { AskFailedError, StreamEndedError } from './runtime/actor/failure.ts';
 export type { Flow } from './runtime/actor/flow.ts';
 export type { ThrownError } from './runtime/actor/thrown.ts';
+export type { SlownessOptions } from './runtime/fabric/slowdown.ts';
 export type { FaultRule } from './runtime/host/faults.ts';
 export type { ActorFault } from './runtime/host/host-world.ts';
 export type { ProgramUser } from './runtime/ports/programs-port.ts';
@@ -222,6 +204,25 @@ export type {
   SimulatedExtension,
 } from './runtime/sim/simulated-extensions.ts';
 export type { SimulatedWebhook, WebhookReview } from './runtime/sim/simulated-webhooks.ts';
+export type { ActorStream } from './runtime/spawned/actor-stream.ts';
+export type { CustomActor, CustomActorContext, CustomEffect } from './runtime/spawned/context-types.ts';
+export {
+  type ActorBehaviour,
+  type ActorContext,
+  type ActorDefinition,
+  type ActorMessages,
+  type ActorRef,
+  type AnswerOf,
+  type AskOptions,
+  type FirstValue,
+  type HandlersOf,
+  type MessageHandlers,
+  type PayloadOf,
+  type StreamItemOf,
+  type UntypedBehaviour,
+} from './runtime/spawned/define-actor.ts';
+export { defineActor } from './runtime/spawned/definitions.ts';
+export type { ChildOptions, RestartOptions } from './runtime/spawned/spawn-options.ts';
 export type { Event as StoreEvent } from './store/mvcc/event.ts';
 export type { KeyRange } from './store/mvcc/key-range.ts';
 export type { KeyValue, LeaseId, Revision } from './store/mvcc/key-value.ts';

@@ -36,7 +36,7 @@ const pages: readonly Page[] = [
     name: 'actors',
     title: 'Actors',
     entry: 'threemaster',
-    files: /\/actor-api\/|src\/runtime\/actor\/|spawned-actor|custom-actors|host-world/,
+    files: /\/actor-api\/|src\/runtime\/(actor|spawned)\/|spawned-actor|host-world/,
     first: ['defineActor', 'ActorBehaviour', 'ActorContext'],
   },
   { name: 'faults', title: 'Faults', entry: 'threemaster', files: /\/faults[/.]/, first: ['FaultPlans', 'FaultPlan'] },

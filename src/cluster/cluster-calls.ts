@@ -20,8 +20,8 @@ import {
   trueOrFalse,
   wholeNumber,
 } from '../base/argument-checks.ts';
-import { emits, callOptions as options, rejects, rejectsEach, throws } from './actor-api/checked-calls.ts';
-import { supervisionCheck } from './actor-api/spawn-options.ts';
+import { emits, callOptions as options, rejects, rejectsEach, throws } from '../runtime/spawned/checked-calls.ts';
+import { supervisionCheck } from '../runtime/spawned/spawn-options.ts';
 import { masterFields } from './options/core/control-plane.ts';
 
 const member = text('the name of a member such as "master-0"');

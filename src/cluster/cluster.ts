@@ -9,19 +9,21 @@ import type { Why } from '../control-plane/why/why.ts';
 import type { KubernetesObject } from '../kubernetes/api/kubernetes-object.ts';
 import { electionContest, lockContest } from '../kubernetes/election/contest.ts';
 import type { ImageContent, PushedImage } from '../node/images/content.ts';
+import type { Fabric } from '../runtime/fabric/fabric.ts';
+import type { SlownessOptions } from '../runtime/fabric/slowdown.ts';
 import type { FaultRule } from '../runtime/host/faults.ts';
+import { checkCalls } from '../runtime/spawned/checked-calls.ts';
+import { type ActorBehaviour, type ActorDefinition } from '../runtime/spawned/define-actor.ts';
 import { type Access, type KubeConfigOptions, kubeConfigOptions } from './access.ts';
-import { checkCalls } from './actor-api/checked-calls.ts';
-import { type ActorBehaviour, type ActorDefinition } from './actor-api/define-actor.ts';
 import type { StoreClient } from './actor-api/store/store-client.ts';
 import type { ApiClient } from './api/api-client.ts';
 import type { Applied, ApplyOptions } from './api/apply-manifest.ts';
 import { acquire, type CoordinationOptions, type LockHandle, leaderOf$, tryLockTimeoutMs } from './api/coordination.ts';
-import type { SpawnOptions } from './api/custom-actors.ts';
 import type { Dashboard, DashboardOptions } from './api/dashboard.ts';
 import { MetricPublisher } from './api/metric-publisher.ts';
 import type { ProgramClient } from './api/program-client.ts';
 import type { Published, PublishOptions } from './api/published-ports.ts';
+import type { SpawnOptions } from './api/spawned-actors.ts';
 import {
   type WaitCondition,
   type WaitOptions,
@@ -32,9 +34,7 @@ import {
 import type { WhyOptions } from './api/why.ts';
 import { clusterCalls } from './cluster-calls.ts';
 import type { ClusterEvent, Leadership, LogEntry, ObservedMessage } from './events.ts';
-import type { Fabric } from './fabric/fabric.ts';
 import type { Faults } from './fabric/faults.ts';
-import type { SlownessOptions } from './fabric/slowdown.ts';
 import type { FaultPlans } from './faults/fault-plans.ts';
 import type { Inspection } from './inspection.ts';
 import { inspectCluster } from './inspection.ts';
@@ -50,11 +50,11 @@ import { needed } from './options/environment.ts';
 import type { JoinOptions } from './options/join-options.ts';
 import type { Manifest } from './options/manifest.ts';
 import { type ClusterOptions, ClusterOptionsError, type StartOptions } from './options/options.ts';
-import type { RecoveryOptions, RecoveryReport, SavedSnapshot } from './recovery/core/recovery-report.ts';
 import { recoverRunning } from './recovery/recover.ts';
 import { readActors } from './reports/actors.ts';
 import type { ActorInfo } from './reports/core/actor-tree.ts';
 import type { ClusterStatus } from './reports/core/cluster-status.ts';
+import type { RecoveryOptions, RecoveryReport, SavedSnapshot } from './reports/core/recovery-report.ts';
 import { leadershipOf } from './reports/leadership.ts';
 import type { StoreMemberStatus } from './reports/status.ts';
 import { ClusterExtensions } from './servers/extensions.ts';
@@ -86,7 +86,7 @@ export class Cluster implements AsyncDisposable {
   readonly #client: ProgramClient;
   readonly #faults: Faults;
   readonly #fabric: Fabric;
-  #inspection: Inspection | undefined;
+  #inspection: Inspection<Cluster> | undefined;
 
   /**
    * Starts a cluster and resolves when it is ready. Rejects with ClusterOptionsError for invalid options. If startup
@@ -143,7 +143,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /** What experiments use besides the public calls. @internal */
-  get inspection(): Inspection {
+  get inspection(): Inspection<Cluster> {
     this.#inspection ??= inspectCluster(this.#running, this.#client, (running, client) => new Cluster(running, client));
     return this.#inspection;
   }
@@ -560,7 +560,7 @@ export class Cluster implements AsyncDisposable {
     this.#running.assertNotStopped('spawn');
     refuseInActorFile();
     const module = typeof actor === 'object' && 'module' in actor ? actor : String(actor);
-    await this.#running.customActors.spawn(name, module, options, messengerOf(this.#running, this.#client));
+    await this.#running.spawnedActors.spawn(name, module, options, messengerOf(this.#running, this.#client));
     return new SpawnedActor(this.#running, this.#client, name);
   }
 
@@ -572,7 +572,7 @@ export class Cluster implements AsyncDisposable {
   actor<Actor = never>(name: string): [Actor] extends [never] ? SpawnedActor : TypedActor<Actor>;
   actor(name: string): SpawnedActor;
   actor(name: string): object {
-    this.#running.customActors.mustKnow(name);
+    this.#running.spawnedActors.mustKnow(name);
     return new SpawnedActor(this.#running, this.#client, name);
   }
 

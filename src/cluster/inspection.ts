@@ -1,17 +1,16 @@
 /** All that the lab and the command use of a cluster, besides its public calls. */
 import type { Observable } from 'rxjs';
+import type { Clock } from '../runtime/fabric/fabric.ts';
 import { type ReachedMark } from '../runtime/host/host-world.ts';
 import type { Inspector } from '../runtime/host/inspector.ts';
 import type { Universe } from '../runtime/sim/universe.ts';
 import type { ProgramClient } from './api/program-client.ts';
-import type { Cluster } from './cluster.ts';
 import type { ClusterEvent, Leadership, LogEntry } from './events.ts';
 import type { AskListener } from './fabric/bridge.ts';
 import type { ActorCalls, ClientOptions } from './fabric/client-bridge.ts';
-import type { Clock } from './fabric/fabric.ts';
+import type { ClientFaultListener } from './fabric/core/client-faults.ts';
 import type { FaultView } from './fabric/faults.ts';
 import { SimulatedFabric } from './fabric/simulated-fabric.ts';
-import type { ClientFaultListener } from './faults/core/client-faults.ts';
 import type { HistoryReaders } from './faults/history-readers.ts';
 import { forkCluster } from './lifecycle/fork-cluster.ts';
 import type { Serving } from './lifecycle/platform.ts';
@@ -68,7 +67,7 @@ export interface ClusterView {
 }
 
 /** The view, and the means to arrange an experiment. */
-export interface Inspection extends ClusterView {
+export interface Inspection<Cluster> extends ClusterView {
   readonly historyReaders: HistoryReaders;
   /** Gives fault plans sites that they can name. */
   placeInSites(sites: ReadonlyMap<string, readonly string[]>): void;
@@ -112,7 +111,7 @@ export function viewCluster(running: RunningCluster): ClusterView {
     marks$: reports.marks$,
     replicaViews$: replicaViews(parts),
     leaderClaims$: claimsOfLeadership(parts),
-    spawned: () => running.customActors.names(),
+    spawned: () => running.spawnedActors.names(),
     ungroupedNodes: () => running.nodes.names().length - running.nodes.grouped().length,
     sites: () => running.sites,
     senderOf: (request) => bridge.senders.get(request),
@@ -127,11 +126,11 @@ export function viewCluster(running: RunningCluster): ClusterView {
 }
 
 /** `wrap` is the constructor of `Cluster`. */
-export function inspectCluster(
+export function inspectCluster<Cluster>(
   running: RunningCluster,
   client: ProgramClient,
   wrap: (running: RunningCluster, client?: ProgramClient) => Cluster,
-): Inspection {
+): Inspection<Cluster> {
   const { fabric, launcher } = running.parts;
   return {
     ...viewCluster(running),

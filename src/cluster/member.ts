@@ -2,10 +2,11 @@
  * A member of a cluster (`master-0`, `node-2`), or a part of one (`master-0/store`), that can be killed, paused and
  * restarted.
  */
-import { checkCalls } from './actor-api/checked-calls.ts';
+
+import type { SlownessOptions } from '../runtime/fabric/slowdown.ts';
+import { checkCalls } from '../runtime/spawned/checked-calls.ts';
 import { memberCalls } from './cluster-calls.ts';
 import type { Faults } from './fabric/faults.ts';
-import type { SlownessOptions } from './fabric/slowdown.ts';
 import { ClusterOptionsError } from './options/options.ts';
 
 type MemberFaults = Pick<Faults, 'kill' | 'pause' | 'slow' | 'resume' | 'restart'>;

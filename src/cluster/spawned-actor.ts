@@ -2,10 +2,10 @@
 
 import type { Observable } from 'rxjs';
 import type { ActorStatus } from '../runtime/actor/failure.ts';
-import { type Messenger, refTo } from './actor-api/actor-ref.ts';
-import type { ActorStream } from './actor-api/actor-stream.ts';
-import type { ActorRef, AskOptions } from './actor-api/define-actor.ts';
-import { actorPath } from './actor-api/payloads.ts';
+import { type Messenger, refTo } from '../runtime/spawned/actor-ref.ts';
+import type { ActorStream } from '../runtime/spawned/actor-stream.ts';
+import type { ActorRef, AskOptions } from '../runtime/spawned/define-actor.ts';
+import { actorPath } from '../runtime/spawned/payloads.ts';
 import type { ProgramClient } from './api/program-client.ts';
 import { programMessenger } from './api/program-messenger.ts';
 import type { RunningCluster } from './lifecycle/running-cluster.ts';
@@ -29,7 +29,7 @@ export class SpawnedActor extends Member {
 
   /** The last 100 errors that crashed this actor, oldest first. A kill does not count as a crash. */
   get crashes(): readonly Error[] {
-    return this.#cluster.customActors.crashesOf(this.name);
+    return this.#cluster.spawnedActors.crashesOf(this.name);
   }
 
   /** Emits the status of the actor, initially and on each change. */
@@ -68,7 +68,7 @@ export class SpawnedActor extends Member {
 
   /** Stops the actor and its children permanently. */
   stop(): Promise<void> {
-    return this.name.includes('/') ? this.#ref.stop() : this.#cluster.customActors.remove(this.name);
+    return this.name.includes('/') ? this.#ref.stop() : this.#cluster.spawnedActors.remove(this.name);
   }
 }
 

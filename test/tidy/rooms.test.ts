@@ -65,10 +65,12 @@ function judgeImport(file: string, room: string, specifier: string): string | un
 }
 
 function judgeFloors(file: string, specifier: string): string | undefined {
-  const room = roomOf(file) ?? '';
+  // The cores of `src/cluster` are rooms of their own, and also stand on the floors of their folders.
+  const outerRoomOf = (path: string): string => roomOf(path)?.replace(/(?<=^src\/cluster)\/\*\*\/core$/, '') ?? '';
+  const room = outerRoomOf(file);
   const { floors } = rooms[room] ?? {};
   const target = posix.join(posix.dirname(file), specifier);
-  if (floors === undefined || !specifier.startsWith('.') || roomOf(target) !== room) return undefined;
+  if (floors === undefined || !specifier.startsWith('.') || outerRoomOf(target) !== room) return undefined;
   const floorOf = (path: string): string | undefined =>
     longest(floors.filter((floor) => isWithin(path, `${baseOf(room)}/${floor}`)));
   const [own, other] = [floorOf(file), floorOf(target)];
@@ -96,12 +98,13 @@ rule('the rooms and floors of rooms.json are there', {
   ],
 });
 
-const compiledAsPure = (JSON.parse(readFileSync('src/tsconfig.json', 'utf8')) as { include: string[] }).include;
+const compiledAsPure = JSON.parse(readFileSync('src/tsconfig.json', 'utf8')) as Record<'include' | 'exclude', string[]>;
 
 rule('src/tsconfig.json compiles the pure rooms and no others, and these import only pure rooms', {
   inputs: () => Object.entries(rooms),
   problems([room, { pure = false, node = false, may }]) {
-    const isCompiled = compiledAsPure.some((folder) => `${room}/`.startsWith(`src/${folder}/`));
+    const holdsRoom = (folder: string): boolean => `${room}/`.startsWith(`src/${folder}/`);
+    const isCompiled = compiledAsPure.include.some(holdsRoom) && !compiledAsPure.exclude.some(holdsRoom);
     const reachesOut = node || may.some((other) => rooms[other]?.pure !== true);
     return pure !== isCompiled || (pure && reachesOut) ? [room] : [];
   },
@@ -157,7 +160,7 @@ const timeAndChance: readonly Ban[] = [
   {
     pattern: /\bnew Date\(|\bDate\.UTC\b/,
     instead: 'src/base/time.ts',
-    allowed: /^src\/(base\/time|cluster\/actor-api\/payloads)\.ts$/,
+    allowed: /^src\/(base\/time|runtime\/spawned\/payloads)\.ts$/,
   },
   { pattern: /\bMath\.random\b/, instead: 'src/base/random.ts' },
   { pattern: /\brandomUUID\b/, instead: 'src/base/random.ts, or the Entropy port for keys' },
@@ -190,7 +193,7 @@ fileRule('cores reach the world only through ports', {
 });
 
 fileRule('actors that the simulation runs reach time and chance only through their inputs', {
-  files: { test: (path) => /^(actors|src\/cluster\/actor-api)\//.test(path) && sources.test(path) },
+  files: { test: (path) => /^(actors|src\/(runtime\/spawned|\w+\/actor-api))\//.test(path) && sources.test(path) },
   problems: (file) => banned(file, timeAndChance),
   bad: ['actors/etcd-store/new.ts', ...clocks],
 });

@@ -2,7 +2,7 @@
 
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
 import { startOptions } from '../../cluster/options/core/table.ts';
-import { type RecoveryOptions } from '../../cluster/recovery/core/recovery-report.ts';
+import { type RecoveryOptions } from '../../cluster/reports/core/recovery-report.ts';
 import { addStandby } from '../standby/core/standby-command.ts';
 import { addCompletionCommands } from './completion-commands.ts';
 import { addDemo } from './demo-command.ts';

@@ -2,7 +2,7 @@
  * Commands for a running cluster, sent to its control address. Each command and each response is one JSON object. The
  * address is only for the cluster's own user, but its input is checked like any input from outside.
  */
-import { type RecoveryOptions } from '../../cluster/recovery/core/recovery-report.ts';
+import { type RecoveryOptions } from '../../cluster/reports/core/recovery-report.ts';
 
 /** An action on a member or one of its parts. */
 type MemberAction = 'kill' | 'pause' | 'resume' | 'restart';

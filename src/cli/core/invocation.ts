@@ -2,7 +2,7 @@
 
 import type { FlagValues } from '../../cluster/options/core/row.ts';
 import type { startOptions } from '../../cluster/options/core/table.ts';
-import { type RecoveryOptions } from '../../cluster/recovery/core/recovery-report.ts';
+import { type RecoveryOptions } from '../../cluster/reports/core/recovery-report.ts';
 import type { StandbyRequest } from '../standby/core/standby-command.ts';
 import type { ControlCommand, PlainCommand } from './control.ts';
 import type { DemoRequest } from './demo-command.ts';

@@ -3,16 +3,19 @@
  * exchanges messages takes little memory and no time while it is idle.
  */
 import { defer, filter, ignoreElements, map, merge, type Observable, of, Subject } from 'rxjs';
+import type { ActorApi } from '../../kubernetes/actor-api/actor-api.ts';
 import { ApiConnection } from '../../kubernetes/informers/api-connection.ts';
+import type { ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
 import type { StoreRef } from '../../kubernetes/protocol/store.ts';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
-import type { Effect } from '../../runtime/actor/effect.ts';
 import { subscription } from '../../runtime/actor/messages.ts';
+import { askOutcome, sleep } from '../../runtime/spawned/actor-messenger.ts';
+import { markCallSite, traced } from '../../runtime/spawned/call-sites.ts';
+import type { OpenServices, ServicesHost } from '../../runtime/spawned/services.ts';
+import type { SpawnedArgs } from '../../runtime/spawned/spawned-args.ts';
 import type { StoreReply } from '../../store/replica/store-request.ts';
-import type { ActorApi } from './actor-api.ts';
-import { askOutcome, sleep } from './actor-messenger.ts';
-import { markCallSite } from './call-sites.ts';
-import type { CustomArgs } from './custom-args.ts';
+import { builtInRequestProblem } from './built-in-requests.ts';
+import type { ContextServices } from './context-services.ts';
 import { ActorLocks } from './locks.ts';
 import { StoreClient } from './store/store-client.ts';
 import type { StoreClock, StoreConnection } from './store/store-connection.ts';
@@ -22,22 +25,38 @@ export const noApiServer = 'this cluster has no API server: add apiserver to the
 /** How many items of a store watch can be on their way. */
 const watchCredit = 256;
 
-export interface AccessHost {
-  readonly emit: (effect: Effect) => void;
-  /** Subscribes for as long as the actor runs. An error crashes it. */
-  readonly keep: (work$: Observable<unknown>) => void;
+export interface ClusterArgs extends SpawnedArgs {
+  /** Paths of API servers, the preferred ones first. */
+  readonly apiServers: readonly ApiServerRef[];
+  readonly replicas: readonly StoreRef[];
 }
 
-export class ClusterAccess {
-  readonly #context: StreamContext<CustomArgs>;
-  readonly #host: AccessHost;
+export const openClusterAccess: OpenServices = (context, host) => {
+  const access = new ClusterAccess(context as StreamContext<ClusterArgs>, host);
+  const members: ContextServices = {
+    get api() {
+      return access.api;
+    },
+    get store() {
+      return access.store;
+    },
+    leads$: (name) => traced(() => access.locks.leads$(name)),
+    leadership$: (name) => traced(() => access.locks.leadership$(name)),
+    lock$: (name) => traced(() => access.locks.lock$(name)),
+  };
+  return { members, requestProblem: builtInRequestProblem, release$: () => access.release$() };
+};
+
+class ClusterAccess {
+  readonly #context: StreamContext<ClusterArgs>;
+  readonly #host: ServicesHost;
   #stop$: Subject<void> | undefined;
   #connection: ApiConnection | undefined;
   #locks: ActorLocks | undefined;
   #api: ActorApi | undefined;
   #store: StoreClient | undefined;
 
-  constructor(context: StreamContext<CustomArgs>, host: AccessHost) {
+  constructor(context: StreamContext<ClusterArgs>, host: ServicesHost) {
     // The random numbers of the actor must not depend on when it first uses the cluster.
     this.#context = { ...context, random: context.random.fork('cluster') };
     this.#host = host;

@@ -27,6 +27,7 @@ import {
   tap,
   timer,
 } from 'rxjs';
+import { ActorApi } from '../../kubernetes/actor-api/actor-api.ts';
 import { Contender } from '../../kubernetes/election/contender.ts';
 import { type Contest, electionContest, lockContest } from '../../kubernetes/election/contest.ts';
 import { FencedStore } from '../../kubernetes/election/fenced-store.ts';
@@ -36,9 +37,8 @@ import type { ApiConnection } from '../../kubernetes/informers/api-connection.ts
 import type { Fence } from '../../kubernetes/protocol/apiserver.ts';
 import type { StoreRef } from '../../kubernetes/protocol/store.ts';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
+import { traced } from '../../runtime/spawned/call-sites.ts';
 import type { Fence as StoreFence } from '../../store/replica/recipes/election.ts';
-import { ActorApi } from './actor-api.ts';
-import { traced } from './call-sites.ts';
 
 /** The handle of a lock or leadership that an actor holds. Its writes are fenced, so they fail once it is lost. */
 export interface ActorLockHandle extends Pick<FencedStore, 'put$' | 'transaction$'> {

@@ -13,7 +13,7 @@ import {
   text,
 } from '../../base/argument-checks.ts';
 import { requestForResource } from '../../kubernetes/protocol/request-check.ts';
-import { callOptions, emits, rejects, textOptions } from '../actor-api/checked-calls.ts';
+import { callOptions, emits, rejects, textOptions } from '../../runtime/spawned/checked-calls.ts';
 
 const reference = text('a reference such as "deployment/web"');
 const resource = text('a resource such as "pods"');

@@ -20,6 +20,7 @@ import {
 import { FailoverList } from '../../base/failover-list.ts';
 import type { Random } from '../../base/random.ts';
 import { stoppedText } from '../../base/wait-messages.ts';
+import type { ObjectChange } from '../../kubernetes/actor-api/actor-api.ts';
 import { apiVersionOf } from '../../kubernetes/api/group-version.ts';
 import type { Json } from '../../kubernetes/api/json/json.ts';
 import { copyForPrograms } from '../../kubernetes/api/json/json-for-programs.ts';
@@ -48,12 +49,12 @@ import type {
 } from '../../kubernetes/protocol/apiserver.ts';
 import { requestProblem } from '../../kubernetes/protocol/request-check.ts';
 import { sendFailures } from '../../runtime/actor/failure.ts';
+import type { Fabric } from '../../runtime/fabric/fabric.ts';
+import { checkCalls } from '../../runtime/spawned/checked-calls.ts';
 import { Deadline } from '../../waiting/deadline.ts';
 import { type RetryPolicy, retry } from '../../waiting/retry.ts';
-import type { ObjectChange } from '../actor-api/actor-api.ts';
-import { checkCalls } from '../actor-api/checked-calls.ts';
 import type { ActorCalls } from '../fabric/client-bridge.ts';
-import type { Fabric } from '../fabric/fabric.ts';
+import type { Environment } from '../options/environment.ts';
 import type { Manifest } from '../options/manifest.ts';
 import { objectsToApply } from '../options/manifest-folders.ts';
 import { apiCalls } from './api-calls.ts';
@@ -95,6 +96,7 @@ const noServer = { type: 'failed', failure: sendFailures.noSuchActor } as const;
 export interface ApiClientParts {
   readonly bridge: ActorCalls;
   readonly fabric: Fabric;
+  readonly environment: Environment;
   readonly random: Random;
 }
 
@@ -304,7 +306,7 @@ export class ApiClient {
    */
   async apply(manifest: Manifest, options: ApplyOptions = {}): Promise<Applied[]> {
     const applied: Applied[] = [];
-    const { environment } = this.#fabric;
+    const { environment } = this.#parts;
     const deadline = this.#deadlineOf(options);
     const client = {
       environment,

@@ -13,10 +13,10 @@ import {
 } from '../../control-plane/apiserver/requests/metrics/metric-keys.ts';
 import { formatGroupResource } from '../../kubernetes/api/group-version.ts';
 import { canonicalQuantity } from '../../kubernetes/api/quantity.ts';
-import { checkCalls } from '../actor-api/checked-calls.ts';
+import type { Fabric } from '../../runtime/fabric/fabric.ts';
+import { checkCalls } from '../../runtime/spawned/checked-calls.ts';
 import type { StoreClient } from '../actor-api/store/store-client.ts';
 import { metricCalls } from '../cluster-calls.ts';
-import type { Fabric } from '../fabric/fabric.ts';
 import type { ApiClient } from './api-client.ts';
 
 /** Identifies a metric. */

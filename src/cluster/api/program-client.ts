@@ -3,12 +3,13 @@
 import type { Random } from '../../base/random.ts';
 import type { ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
 import type { StoreRef } from '../../kubernetes/protocol/store.ts';
+import type { ClientLinks } from '../../runtime/fabric/client-links.ts';
+import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import { StoreClient } from '../actor-api/store/store-client.ts';
 import type { Bridge } from '../fabric/bridge.ts';
 import type { ClientOptions } from '../fabric/client-bridge.ts';
 import { ClientBridge } from '../fabric/client-bridge.ts';
-import type { ClientLinks } from '../fabric/client-links.ts';
-import type { Fabric } from '../fabric/fabric.ts';
+import type { Environment } from '../options/environment.ts';
 import type { CheckedOptions } from '../options/options.ts';
 import { apiServerPath, storePath } from '../topology/names.ts';
 import { ApiClient, type ApiClientParts } from './api-client.ts';
@@ -18,6 +19,7 @@ import { KeptConnections } from './kept-connections.ts';
 export interface ProgramClientParts {
   readonly bridge: Bridge;
   readonly fabric: Fabric;
+  readonly environment: Environment;
   readonly random: Random;
   /** Return the paths of the servers that accept connections, the preferred one first. */
   readonly replicas: () => readonly StoreRef[];
@@ -33,10 +35,11 @@ export class ProgramClient {
   readonly #bridge: ClientBridge;
   readonly #fabric: Fabric;
 
-  constructor({ bridge, fabric, random, replicas, apiServers, settings }: ProgramClientParts, options: ClientOptions) {
+  constructor(parts: ProgramClientParts, options: ClientOptions) {
+    const { bridge, fabric, environment, random, replicas, apiServers, settings } = parts;
     this.#bridge = new ClientBridge(bridge, fabric, options);
     this.#fabric = fabric;
-    this.parts = { bridge: this.#bridge, fabric, random };
+    this.parts = { bridge: this.#bridge, fabric, environment, random };
     this.store = new StoreClient(this.#bridge, fabric, () => this.#bridge.usable(replicas()));
     const { loadBalancer, apiServer } = settings;
     const kept =

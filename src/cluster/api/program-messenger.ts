@@ -1,7 +1,7 @@
 /** Lets a client of the program reach spawned actors. */
 import { takeUntil } from 'rxjs';
 import { type AnyProtocol, actorAt } from '../../runtime/actor/protocol.ts';
-import type { Messenger } from '../actor-api/actor-ref.ts';
+import type { Messenger } from '../../runtime/spawned/actor-ref.ts';
 import type { Bridge } from '../fabric/bridge.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import type { ProgramClient } from './program-client.ts';

@@ -17,8 +17,8 @@ import { type Read, WatchReader } from '../../kubernetes/informers/watch-reader.
 import type { ResourceInfo } from '../../kubernetes/kinds/registry.ts';
 import type { ApiRequest, ApiServerRef, ApiStreamItem } from '../../kubernetes/protocol/apiserver.ts';
 import { Memo } from '../../runtime/actor/memo.ts';
+import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { ActorCalls } from '../fabric/client-bridge.ts';
-import type { Fabric } from '../fabric/fabric.ts';
 import { administrator } from './build-request.ts';
 
 export interface ApiEvent<T = KubernetesObject> {

@@ -18,8 +18,8 @@ import { subscription } from '../../runtime/actor/messages.ts';
 import type { ActorPath, Ask, Body, ItemOf, Protocol, ReplyOf, RequestOf } from '../../runtime/actor/protocol.ts';
 import { defineRole, type Role } from '../../runtime/actor/role.ts';
 import type { ThrownError } from '../../runtime/actor/thrown.ts';
-import { markCallSite } from '../actor-api/call-sites.ts';
-import type { ClientFaultListener } from '../faults/core/client-faults.ts';
+import { markCallSite } from '../../runtime/spawned/call-sites.ts';
+import type { ClientFaultListener } from './core/client-faults.ts';
 
 /** How many items can be on their way to user code. */
 const streamCredit = 256;

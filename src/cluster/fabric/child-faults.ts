@@ -4,15 +4,15 @@
  */
 
 import { isWithin, memberOf, parentOf } from '../../runtime/actor/address.ts';
+import type { Fabric } from '../../runtime/fabric/fabric.ts';
+import type { Launcher } from '../../runtime/fabric/launcher.ts';
+import { spawnedEntry } from '../../runtime/fabric/topology.ts';
 import type { ActorHold } from '../../runtime/host/actor-holds.ts';
 import type { HostFaults } from '../../runtime/host/host-faults.ts';
 import type { ClusterEvent } from '../events.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import { controllersPath } from '../topology/names.ts';
 import type { MemberTarget } from '../topology/targets.ts';
-import { spawnedEntry } from '../topology/topology.ts';
-import type { Fabric } from './fabric.ts';
-import type { Launcher } from './launcher.ts';
 
 export interface ChildFaultSources {
   readonly fabric: Fabric;

@@ -9,10 +9,10 @@ import { concatMap, from, map, Observable, of } from 'rxjs';
 import { sendFailures } from '../../runtime/actor/failure.ts';
 import type { AskOutcome } from '../../runtime/actor/flow.ts';
 import type { ActorPath, ItemOf, Protocol, ReplyOf, RequestOf } from '../../runtime/actor/protocol.ts';
-import type { Environment } from '../options/environment.ts';
+import { ClientLinks } from '../../runtime/fabric/client-links.ts';
+import type { FabricEnvironment } from '../../runtime/fabric/environment.ts';
+import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { Bridge, Pacing } from './bridge.ts';
-import { ClientLinks } from './client-links.ts';
-import type { Fabric } from './fabric.ts';
 
 /** What clients of the store and of the API servers use. */
 export type ActorCalls = Pick<Bridge, 'ask' | 'stream' | 'isClosed' | 'closed$'>;
@@ -223,7 +223,7 @@ function cannotServe(outcome: AskOutcome<unknown>): boolean {
 }
 
 /** Subscribers keep their AsyncLocalStorage, as with the callbacks of Node.js. */
-function inAsyncContext<Item>(items$: Observable<Item>, environment: Environment): Observable<Item> {
+function inAsyncContext<Item>(items$: Observable<Item>, environment: FabricEnvironment): Observable<Item> {
   return new Observable((subscriber) => {
     const inContext = environment.captureContext();
     return items$.subscribe({

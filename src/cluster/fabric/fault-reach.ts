@@ -1,13 +1,13 @@
 /** Finds the faults that can reach nothing in the current cluster, and says why. */
 import { isWithin, memberOf, parentOf } from '../../runtime/actor/address.ts';
+import type { Launcher } from '../../runtime/fabric/launcher.ts';
+import { spawnedEntry } from '../../runtime/fabric/topology.ts';
 import { type FaultRule, isCut } from '../../runtime/host/faults.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import { type Conversation, conversationsOf } from '../topology/conversations.ts';
 import { apiServerPath, balancerPath, controllersPath, storePath } from '../topology/names.ts';
 import { findTarget, pathsOfTarget } from '../topology/targets.ts';
-import { spawnedEntry } from '../topology/topology.ts';
 import type { Faults } from './faults.ts';
-import type { Launcher } from './launcher.ts';
 import { processOf } from './link-ends.ts';
 
 /** Each method whose name begins with `of` returns why a fault has no effect now, or null if it can have one. */

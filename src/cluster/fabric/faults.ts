@@ -1,6 +1,11 @@
 /** Injects faults: kills, pauses and restarts members or parts of them, partitions and disturbs links. */
 
 import { memberOf } from '../../runtime/actor/address.ts';
+import type { ClientLinks } from '../../runtime/fabric/client-links.ts';
+import type { Fabric } from '../../runtime/fabric/fabric.ts';
+import type { Launcher } from '../../runtime/fabric/launcher.ts';
+import { type Slowness, type SlownessOptions, slowdown } from '../../runtime/fabric/slowdown.ts';
+import { membersOf } from '../../runtime/fabric/topology.ts';
 import { type FaultRule, isCut, type PlacedRule } from '../../runtime/host/faults.ts';
 import { etcdMember } from '../../runtime/host/faulty-calls.ts';
 import type { HostFaults } from '../../runtime/host/host-faults.ts';
@@ -9,16 +14,11 @@ import { ClusterOptionsError } from '../options/options.ts';
 import { type MemberList, replacedError } from '../topology/member-list.ts';
 import { storePath } from '../topology/names.ts';
 import { findTarget, frontsOf, type MemberTarget, pathsOfTarget, pathsOn } from '../topology/targets.ts';
-import { membersOf } from '../topology/topology.ts';
 import { ChildFaults } from './child-faults.ts';
-import type { ClientLinks } from './client-links.ts';
-import type { Fabric } from './fabric.ts';
 import { FaultReach } from './fault-reach.ts';
-import type { Launcher } from './launcher.ts';
 import { resolveRule, withHomes } from './link-ends.ts';
 import { checkGroups, partitionRules } from './partitions.ts';
 import { pauseTargets, resumeTargets, sharedPauses } from './pauses.ts';
-import { type Slowness, type SlownessOptions, slowdown } from './slowdown.ts';
 
 /** The name for pausing all members together, as if their machine were suspended. */
 export const wholeCluster = 'cluster';

@@ -1,10 +1,10 @@
 /** Translates the names in fault rules into the paths of actors, by which hosts judge messages. */
 import { isWithin, memberOf } from '../../runtime/actor/address.ts';
+import type { ThreadTable } from '../../runtime/fabric/thread-table.ts';
+import { homesOf } from '../../runtime/fabric/topology.ts';
 import type { FaultRule, PlacedRule } from '../../runtime/host/faults.ts';
 import { apiServerPath, etcdPath, gatewayPath, storePath } from '../topology/names.ts';
 import { findTarget, pathsOfTarget } from '../topology/targets.ts';
-import type { ThreadTable } from '../topology/thread-table.ts';
-import { homesOf } from '../topology/topology.ts';
 
 export interface LinkEnds {
   readonly topology: ThreadTable;

@@ -1,10 +1,10 @@
 /** Pauses and resumes the targets of faults. */
 import type { BalancerArgs } from '../../kubernetes/protocol/args/balancer.ts';
+import type { Fabric } from '../../runtime/fabric/fabric.ts';
+import type { Launcher } from '../../runtime/fabric/launcher.ts';
 import type { ActorHold } from '../../runtime/host/actor-holds.ts';
 import { balancerPath } from '../topology/names.ts';
 import { type MemberTarget, pathsOfTarget } from '../topology/targets.ts';
-import type { Fabric } from './fabric.ts';
-import type { Launcher } from './launcher.ts';
 
 export async function pauseTargets(fabric: Fabric, launcher: Launcher, all: readonly MemberTarget[]): Promise<void> {
   for (const target of all) {

@@ -8,6 +8,10 @@ import { assert, must } from '../../base/assert.ts';
 import type { WallMs } from '../../base/brand.ts';
 import type { Effect } from '../../runtime/actor/effect.ts';
 import type { Role } from '../../runtime/actor/role.ts';
+import type { Fabric, FabricEvents, LinkEnd, ScheduledTask, ThreadPlan } from '../../runtime/fabric/fabric.ts';
+import { IdleProgram } from '../../runtime/fabric/idle-program.ts';
+import type { SimulatedUserCode } from '../../runtime/fabric/simulated-user-code.ts';
+import { spawnedEntry } from '../../runtime/fabric/topology.ts';
 import type { ActorSpec } from '../../runtime/host/cell.ts';
 import { bodyTypeOf } from '../../runtime/host/envelope.ts';
 import type { FaultRule } from '../../runtime/host/faults.ts';
@@ -20,16 +24,12 @@ import { type Act, type History, Outside } from '../../runtime/sim/outside.ts';
 import type { SimulatedRoles } from '../../runtime/sim/simulated-roles.ts';
 import type { SimulatedThread } from '../../runtime/sim/simulated-thread.ts';
 import type { Universe } from '../../runtime/sim/universe.ts';
-import { untraced } from '../actor-api/call-sites.ts';
+import { untraced } from '../../runtime/spawned/call-sites.ts';
 import type { Environment } from '../options/environment.ts';
 import type { ReplicaFiles } from '../topology/data-folder.ts';
 import { storePath } from '../topology/names.ts';
-import { spawnedEntry } from '../topology/topology.ts';
 import type { Bridge } from './bridge.ts';
-import type { Fabric, FabricEvents, LinkEnd, ScheduledTask, ThreadPlan } from './fabric.ts';
-import { IdleProgram } from './idle-program.ts';
 import { type ServersWorld, SimulatedServers } from './simulated-servers.ts';
-import type { SimulatedUserCode } from './simulated-user-code.ts';
 
 export interface SimulatedFabricOptions extends FabricEvents {
   readonly environment: Environment;

@@ -8,8 +8,8 @@
  */
 import { NEVER, type Observable, ReplaySubject, Subject, Subscription, skip, take, takeUntil } from 'rxjs';
 import { Random } from '../../base/random.ts';
+import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { ClusterEvent } from '../events.ts';
-import type { Fabric } from '../fabric/fabric.ts';
 import { aimedAt } from './core/actions.ts';
 import type { PlannedFaults, PlannedStep } from './core/parse-plan.ts';
 import type { FaultProgress, FaultReport, InjectedFault } from './core/report.ts';

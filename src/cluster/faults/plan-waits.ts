@@ -2,7 +2,7 @@
  * The waits of a fault plan, by name. A fork of the cluster takes them over: their timers are part of the simulation,
  * so they end at the same moments as in the original.
  */
-import type { Fabric } from '../fabric/fabric.ts';
+import type { Fabric } from '../../runtime/fabric/fabric.ts';
 
 interface Wait {
   readonly end: () => void;

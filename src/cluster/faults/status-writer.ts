@@ -4,8 +4,8 @@
  * under the same name is left alone.
  */
 import { isNotFound } from '../../kubernetes/api/status-errors.ts';
+import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { ApiClient } from '../api/api-client.ts';
-import type { Fabric } from '../fabric/fabric.ts';
 
 const retryMs = 500;
 

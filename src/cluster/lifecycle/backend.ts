@@ -1,8 +1,8 @@
 /** The steps of a start that differ between a simulated cluster and one on threads, in their order. */
 
+import type { Fabric, FabricEvents } from '../../runtime/fabric/fabric.ts';
 import type { StarvationClock } from '../../waiting/starvation-clock.ts';
 import type { Bridge } from '../fabric/bridge.ts';
-import type { Fabric, FabricEvents } from '../fabric/fabric.ts';
 import type { BlueprintOptions } from '../topology/blueprint.ts';
 import type { DataFolder, ReplicaFiles } from '../topology/data-folder.ts';
 import type { ClusterIdentity } from '../topology/identity.ts';

@@ -6,22 +6,23 @@
 import { must } from '../../base/assert.ts';
 import type { Random } from '../../base/random.ts';
 import { machineProxyPath } from '../../kubernetes/protocol/proxy.ts';
+import type { Fabric } from '../../runtime/fabric/fabric.ts';
+import { Launcher } from '../../runtime/fabric/launcher.ts';
+import { ThreadSupervisor } from '../../runtime/fabric/thread-supervisor.ts';
+import type { ThreadDesign } from '../../runtime/fabric/topology.ts';
 import { PublishedPorts } from '../api/published-ports.ts';
 import { Bridge } from '../fabric/bridge.ts';
-import type { Fabric } from '../fabric/fabric.ts';
-import { Launcher } from '../fabric/launcher.ts';
 import { SimulatedFabric } from '../fabric/simulated-fabric.ts';
-import { ThreadSupervisor } from '../fabric/thread-supervisor.ts';
 import { MemberRequests } from '../membership/member-requests.ts';
 import type { CheckedOptions } from '../options/options.ts';
 import type { BlueprintOptions } from '../topology/blueprint.ts';
 import { designCluster } from '../topology/cluster.ts';
 import type { DataFolder } from '../topology/data-folder.ts';
+import { areLinked } from '../topology/links.ts';
 import { designMaster } from '../topology/masters.ts';
 import type { MemberList } from '../topology/member-list.ts';
 import { bridgePath, etcdPath, gatewayPath, ownThread } from '../topology/names.ts';
 import { designNode } from '../topology/nodes.ts';
-import type { ThreadDesign } from '../topology/topology.ts';
 import type { MachineParts } from './backend.ts';
 import { type ListenerRef, Listeners } from './listeners.ts';
 import type { Platform } from './platform.ts';
@@ -48,7 +49,7 @@ export function composeCluster(foundation: ClusterFoundation): RunningCluster {
   const drafted = { options, dataFolder: folder.path, ...folder, roster, ownThread, identity, published };
   let blueprint: BlueprintOptions = { ...drafted, os: platform.os, ...machine?.blueprint };
   const topology = designCluster(blueprint);
-  const launcher = new Launcher({ fabric, topology, ownThread, ownPaths: [bridgePath] });
+  const launcher = new Launcher({ fabric, topology, areLinked, ownThread, ownPaths: [bridgePath] });
   const supervisor = new ThreadSupervisor(fabric, launcher, seed, (thread) =>
     cluster.reports.emit({ type: 'threadCrashed', wallMs: fabric.wallMs(), thread, reason: 'given up' }),
   );

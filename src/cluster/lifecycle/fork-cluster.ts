@@ -4,9 +4,9 @@
  * reached the current state of the original, it continues independently.
  */
 
+import type { FabricEvents } from '../../runtime/fabric/fabric.ts';
 import type { Inspector } from '../../runtime/host/inspector.ts';
 import { Bridge } from '../fabric/bridge.ts';
-import type { FabricEvents } from '../fabric/fabric.ts';
 import { SimulatedFabric } from '../fabric/simulated-fabric.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import { simulatedFolder } from '../topology/data-folder.ts';

@@ -3,15 +3,15 @@ import { hasShortcut } from '../../base/shortcuts.ts';
 import type { ApiServerProtocol } from '../../kubernetes/protocol/apiserver.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
 import { actorAt } from '../../runtime/actor/protocol.ts';
+import type { Fabric } from '../../runtime/fabric/fabric.ts';
+import type { Launcher } from '../../runtime/fabric/launcher.ts';
+import type { ThreadDesign } from '../../runtime/fabric/topology.ts';
 import type { Bridge } from '../fabric/bridge.ts';
-import type { Fabric } from '../fabric/fabric.ts';
 import type { Faults } from '../fabric/faults.ts';
-import type { Launcher } from '../fabric/launcher.ts';
 import type { MasterOptions } from '../options/core/control-plane.ts';
 import type { BlueprintOptions } from '../topology/blueprint.ts';
 import { usesOwnReplica } from '../topology/masters.ts';
 import { apiServerPath, gatewayPath, storePath } from '../topology/names.ts';
-import type { ThreadDesign } from '../topology/topology.ts';
 
 export interface MemberRestartOptions extends Pick<MasterOptions, 'emulatedVersion'> {
   /**

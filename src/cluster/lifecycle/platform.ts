@@ -14,7 +14,7 @@ import type { Environment } from '../options/environment.ts';
 import type { InstalledServer, InstallFiles, InstallOptions } from '../options/install-options.ts';
 import type { JoinOptions } from '../options/join-options.ts';
 import type { CheckedOptions, ClusterOptions } from '../options/options.ts';
-import type { SavedSnapshot } from '../recovery/core/recovery-report.ts';
+import type { SavedSnapshot } from '../reports/core/recovery-report.ts';
 import type { Backend } from './backend.ts';
 import type { RunningCluster } from './running-cluster.ts';
 

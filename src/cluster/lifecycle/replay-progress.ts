@@ -4,8 +4,8 @@
 
 import { isStoreReport, replayingMessage } from '../../kubernetes/protocol/store.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
+import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { LogEntry } from '../../runtime/host/cell.ts';
-import type { Fabric } from '../fabric/fabric.ts';
 
 /** How often the progress is reported to the user. */
 const tellEveryMs = 2_000;

@@ -2,9 +2,9 @@
 import { Deadline } from '../../waiting/deadline.ts';
 import type { StarvationClock } from '../../waiting/starvation-clock.ts';
 import { waitUntil } from '../../waiting/wait-until.ts';
-import { ungroupedCount } from '../membership/core/node-list.ts';
 import { nodesMax } from '../options/core/table.ts';
 import type { CheckedOptions } from '../options/options.ts';
+import { ungroupedCount } from '../topology/core/node-list.ts';
 import type { DataFolder } from '../topology/data-folder.ts';
 import { laterNodes } from './node-waves.ts';
 import type { RunningCluster } from './running-cluster.ts';

@@ -9,21 +9,22 @@ import { EventRecorder } from '../../kubernetes/kinds/event/event-recorder.ts';
 import type { ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
 import type { StoreRef } from '../../kubernetes/protocol/store.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
+import { ChildThreads } from '../../runtime/fabric/child-threads.ts';
+import type { Fabric, ScheduledTask } from '../../runtime/fabric/fabric.ts';
+import type { Launcher } from '../../runtime/fabric/launcher.ts';
+import type { ThreadSupervisor } from '../../runtime/fabric/thread-supervisor.ts';
+import { isSharedThread, type ThreadDesign, type Topology } from '../../runtime/fabric/topology.ts';
 import type { ThreadEvent } from '../../runtime/host/thread-event.ts';
 import type { Access } from '../access.ts';
 import { StoreClient } from '../actor-api/store/store-client.ts';
 import { ApiClient } from '../api/api-client.ts';
-import { CustomActors } from '../api/custom-actors.ts';
 import { ProgramClient } from '../api/program-client.ts';
 import type { Published, PublishedPorts, PublishOptions } from '../api/published-ports.ts';
+import { SpawnedActors } from '../api/spawned-actors.ts';
 import type { Bridge } from '../fabric/bridge.ts';
-import { ChildThreads } from '../fabric/child-threads.ts';
 import type { ClientOptions } from '../fabric/client-bridge.ts';
-import type { Fabric, ScheduledTask } from '../fabric/fabric.ts';
 import { Faults, wholeProgram } from '../fabric/faults.ts';
-import type { Launcher } from '../fabric/launcher.ts';
 import { SimulatedFabric } from '../fabric/simulated-fabric.ts';
-import type { ThreadSupervisor } from '../fabric/thread-supervisor.ts';
 import { FaultPlans } from '../faults/fault-plans.ts';
 import { HistoryReaders } from '../faults/history-readers.ts';
 import { PlanObjects } from '../faults/plan-objects.ts';
@@ -35,8 +36,8 @@ import type { CheckedApiServer } from '../options/api-server-options.ts';
 import { needed } from '../options/environment.ts';
 import { type CheckedOptions, ClusterOptionsError } from '../options/options.ts';
 import { takeoverMsOf } from '../options/timing.ts';
-import type { SavedSnapshot } from '../recovery/core/recovery-report.ts';
 import type { ClusterStatus } from '../reports/core/cluster-status.ts';
+import type { SavedSnapshot } from '../reports/core/recovery-report.ts';
 import { CrashLoops } from '../reports/crash-loops.ts';
 import { DeadLetterLog } from '../reports/dead-letter-log.ts';
 import { leadershipOf } from '../reports/leadership.ts';
@@ -47,7 +48,6 @@ import type { ClusterIdentity } from '../topology/identity.ts';
 import type { MasterDesign } from '../topology/masters.ts';
 import type { MemberList } from '../topology/member-list.ts';
 import { apiServerPath, storePath } from '../topology/names.ts';
-import { isSharedThread, type ThreadDesign, type Topology } from '../topology/topology.ts';
 import { GracefulStops, type MemberRestartOptions } from './graceful-stop.ts';
 import type { Listeners } from './listeners.ts';
 import type { MachineServices, Platform } from './platform.ts';
@@ -101,7 +101,7 @@ export class RunningCluster {
   readonly replayProgress: ReplayProgress;
   readonly status: StatusReader;
   readonly masters: Masters;
-  readonly customActors: CustomActors;
+  readonly spawnedActors: SpawnedActors;
   readonly faultPlans: FaultPlans;
   readonly planObjects: PlanObjects;
   /** The address and credentials for clients outside. Null until the cluster listens, and for a simulated cluster. */
@@ -123,7 +123,7 @@ export class RunningCluster {
     this.#ends = new ActorEnds(fabric);
     this.reports = new Reports(fabric, options.log);
     this.reports.events$.subscribe((event) => this.#crashLoops.take(event));
-    const isSpawned = (name: string): boolean => this.customActors.has(name);
+    const isSpawned = (name: string): boolean => this.spawnedActors.has(name);
     this.deadLetters = new DeadLetterLog(fabric, this.reports, isSpawned);
     this.#childThreads = new ChildThreads(parts);
     this.faults = new Faults({
@@ -137,7 +137,7 @@ export class RunningCluster {
       clients: this.#clients,
     });
     this.store = new StoreClient(bridge, fabric, () => this.#replicas());
-    this.api = new ApiClient({ bridge, fabric, random }, () => this.apiServers());
+    this.api = new ApiClient({ bridge, fabric, environment: parts.platform, random }, () => this.apiServers());
     this.program = this.#makeClient();
     this.#clients.set(wholeProgram, this.program);
     this.nodes = new Nodes({ ...parts, faults: this.faults, api: this.api, store: this.store });
@@ -145,7 +145,7 @@ export class RunningCluster {
     this.refusals = new Refusals(options.name, roster, options.dataDirectory, parts.platform.os?.shell());
     this.replayProgress = new ReplayProgress(fabric, options.progress);
     this.status = this.#makeStatusReader();
-    this.customActors = new CustomActors({
+    this.spawnedActors = new SpawnedActors({
       ...parts,
       faults: this.faults,
       events$: this.reports.events$,
@@ -206,7 +206,8 @@ export class RunningCluster {
     const isListening = (path: string): boolean => launcher.isListening(path);
     const replicas = () => someOrAll(roster.withPart('store').map(storePath), isListening);
     const apiServers = () => roster.withPart('apiserver').map(apiServerPath).filter(isListening);
-    return new ProgramClient({ bridge, fabric, random, replicas, apiServers, settings: this.parts.options }, options);
+    const { platform: environment, options: settings } = this.parts;
+    return new ProgramClient({ bridge, fabric, environment, random, replicas, apiServers, settings }, options);
   }
 
   /**
@@ -229,7 +230,7 @@ export class RunningCluster {
     const { fabric, roster, bridge } = this.parts;
     const userCode = {
       clientOf: (request: object) => bridge.senders.get(request),
-      isSpawned: (path: string) => this.customActors.has(memberOf(path)),
+      isSpawned: (path: string) => this.spawnedActors.has(memberOf(path)),
     };
     return new FaultPlans({
       userMessages:
@@ -238,7 +239,7 @@ export class RunningCluster {
       historyReaders: this.historyReaders,
       assertNotStopped: (call) => this.assertNotStopped(call),
       sites: () => this.sites,
-      actors: () => this.customActors.names(),
+      actors: () => this.spawnedActors.names(),
       children: () => this.parts.launcher.children.all().map(({ path }) => path),
       fabric,
       faults: this.faults,
@@ -286,13 +287,13 @@ export class RunningCluster {
   inherit(former: RunningCluster): void {
     const { launcher, roster, designMaster, supervisor } = this.parts;
     this.nodes.inherit(former.nodes);
-    this.customActors.inherit(former.customActors);
+    this.spawnedActors.inherit(former.spawnedActors);
     const masters = roster.record.masters.flatMap(({ name }) => Object.values(designMaster(name)).flat());
     launcher.inherit(former.parts.launcher, [
       ...launcher.topology.threads.values(),
       ...masters,
       ...this.nodes.designs(),
-      ...this.customActors.designs(),
+      ...this.spawnedActors.designs(),
     ]);
     supervisor.inherit(former.parts.supervisor);
     this.faults.inherit(former.faults);
@@ -423,7 +424,7 @@ export class RunningCluster {
 
   /** Called when a thread ended unexpectedly. */
   onThreadCrash(thread: string, reason: string): void {
-    if (this.#stopping === null) this.customActors.onThreadCrash(thread, reason);
+    if (this.#stopping === null) this.spawnedActors.onThreadCrash(thread, reason);
     this.#restartThread(thread, reason);
   }
 

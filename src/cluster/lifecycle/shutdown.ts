@@ -6,11 +6,11 @@
  */
 import { filter, firstValueFrom, Subscription } from 'rxjs';
 import { stopGraceMs } from '../../runtime/actor/limits.ts';
-import { customRoleName } from '../actor-api/custom-args.ts';
+import { withinTime } from '../../runtime/fabric/deadline.ts';
+import type { Clock, Fabric } from '../../runtime/fabric/fabric.ts';
+import type { ThreadDesign } from '../../runtime/fabric/topology.ts';
+import { spawnedRoleName } from '../../runtime/spawned/spawned-args.ts';
 import type { Bridge } from '../fabric/bridge.ts';
-import { withinTime } from '../fabric/deadline.ts';
-import type { Clock, Fabric } from '../fabric/fabric.ts';
-import type { ThreadDesign } from '../topology/topology.ts';
 
 export interface ShutdownOptions {
   readonly fabric: Fabric;
@@ -99,7 +99,7 @@ export async function shutDown(options: ShutdownOptions): Promise<void> {
 
 /** Their hosts end them after the grace period, which their `stop` hooks can use up, unless a thread is blocked. */
 async function stopSpawned(options: ShutdownOptions): Promise<void> {
-  const spawned = reachableActors(options).filter(({ role }) => role === customRoleName);
+  const spawned = reachableActors(options).filter(({ role }) => role === spawnedRoleName);
   if (spawned.length === 0) return;
   const { fabric } = options;
   const waits = new Subscription();

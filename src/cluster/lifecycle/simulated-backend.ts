@@ -1,14 +1,16 @@
 /** What a simulated cluster needs for its start. Its disks are in memory, and it does not listen. */
 
 import type { BugName } from '../../base/bugs.ts';
+import type { FabricEvents } from '../../runtime/fabric/fabric.ts';
+import { SimulatedUserCode } from '../../runtime/fabric/simulated-user-code.ts';
+import { spawnedEntry } from '../../runtime/fabric/topology.ts';
 import type { Inspector } from '../../runtime/host/inspector.ts';
 import type { SimulatedRoles } from '../../runtime/sim/simulated-roles.ts';
 import { Universe } from '../../runtime/sim/universe.ts';
+import { openClusterAccess } from '../actor-api/cluster-access.ts';
 import { Bridge } from '../fabric/bridge.ts';
-import type { FabricEvents } from '../fabric/fabric.ts';
 import { SimulatedFabric } from '../fabric/simulated-fabric.ts';
 import { emptyServersWorld } from '../fabric/simulated-servers.ts';
-import { SimulatedUserCode } from '../fabric/simulated-user-code.ts';
 import type { Environment } from '../options/environment.ts';
 import { simulatedFolder } from '../topology/data-folder.ts';
 import { ownThread } from '../topology/names.ts';
@@ -45,7 +47,7 @@ export function simulatedFabric(
   const servers = emptyServersWorld();
   const userCode = new SimulatedUserCode(environment);
   const modules = userCode.openModules;
-  const spawnedRoles = [userCode.spawnedRole()];
+  const spawnedRoles = [userCode.spawnedRole(openClusterAccess)];
   return new SimulatedFabric({
     userCode,
     environment,
@@ -53,7 +55,8 @@ export function simulatedFabric(
     bridge,
     servers,
     simulatedRoles,
-    rolesOf: (entry) => (entry === 'custom' ? spawnedRoles : simulatedRoles(entry, universe, { modules, ...servers })),
+    rolesOf: (entry) =>
+      entry === spawnedEntry ? spawnedRoles : simulatedRoles(entry, universe, { modules, ...servers }),
     ownThread,
     ownRoles: [bridge.role()],
     ...events,

@@ -4,11 +4,11 @@
  */
 
 import { Random } from '../../base/random.ts';
+import type { FabricEvents } from '../../runtime/fabric/fabric.ts';
+import { reloadingActorFile } from '../../runtime/spawned/definitions.ts';
 import { StarvationClock } from '../../waiting/starvation-clock.ts';
-import { reloadingActorFile } from '../actor-api/definitions.ts';
 import { hasCondition } from '../api/waits.ts';
 import { Bridge } from '../fabric/bridge.ts';
-import type { FabricEvents } from '../fabric/fabric.ts';
 import { hasPart, type MasterOptions, masterParts } from '../options/core/control-plane.ts';
 import { needed } from '../options/environment.ts';
 import {

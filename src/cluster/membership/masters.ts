@@ -11,6 +11,9 @@
 
 import { backoffMs } from '../../base/backoff.ts';
 import { timedOutText } from '../../base/wait-messages.ts';
+import type { Fabric } from '../../runtime/fabric/fabric.ts';
+import type { Launcher } from '../../runtime/fabric/launcher.ts';
+import type { ThreadDesign } from '../../runtime/fabric/topology.ts';
 import { membersOf } from '../../store/raft/membership.ts';
 import {
   forgetPlan,
@@ -28,8 +31,6 @@ import { waitUntil } from '../../waiting/wait-until.ts';
 import { type StoreClient } from '../actor-api/store/store-client.ts';
 import { StoreRequestError } from '../actor-api/store/store-request-error.ts';
 import type { ClusterEvent } from '../events.ts';
-import type { Fabric } from '../fabric/fabric.ts';
-import type { Launcher } from '../fabric/launcher.ts';
 import { hasPart, type MasterOptions, sizeProblem } from '../options/core/control-plane.ts';
 import { masterProblem, neededParts } from '../options/master-options.ts';
 import { type CheckedOptions, ClusterOptionsError } from '../options/options.ts';
@@ -37,7 +38,6 @@ import type { StatusReader } from '../reports/status.ts';
 import { type MasterDesign } from '../topology/masters.ts';
 import { type MemberList, type NewMaster } from '../topology/member-list.ts';
 import { replicaIdOf, storePath } from '../topology/names.ts';
-import type { ThreadDesign } from '../topology/topology.ts';
 import { MembershipError, type MembershipErrorCode } from './membership-error.ts';
 
 export interface MastersSources {

@@ -14,9 +14,9 @@ import { nameOf, namespaceOf, uidOf } from '../../kubernetes/api/object-meta.ts'
 import { StatusError } from '../../kubernetes/api/status.ts';
 import type { Node } from '../../kubernetes/kinds/node/strategy.ts';
 import type { Pod } from '../../kubernetes/kinds/pod/types.ts';
+import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import { StoreRequestError } from '../actor-api/store/store-request-error.ts';
 import type { ApiClient } from '../api/api-client.ts';
-import type { Fabric } from '../fabric/fabric.ts';
 
 export interface NodeGroupsOptions {
   readonly groups: readonly NodeGroup[];

@@ -2,16 +2,22 @@
 import type { GroupMember } from '../../control-plane/controllers/nodeautoscaler/plan-nodes.ts';
 import { isNotFound } from '../../kubernetes/api/status-errors.ts';
 import { requestTimeoutMs } from '../../kubernetes/client/attempts.ts';
+import type { Launcher } from '../../runtime/fabric/launcher.ts';
+import type { ThreadDesign } from '../../runtime/fabric/topology.ts';
 import type { StoreClient } from '../actor-api/store/store-client.ts';
 import type { ApiClient } from '../api/api-client.ts';
 import { hasCondition } from '../api/waits.ts';
 import type { Faults } from '../fabric/faults.ts';
-import type { Launcher } from '../fabric/launcher.ts';
 import { type CheckedOptions, ClusterOptionsError } from '../options/options.ts';
+import {
+  type NodeList,
+  type NodeNumbers,
+  nodesForStart,
+  withNewNode,
+  withoutNode,
+} from '../topology/core/node-list.ts';
 import { nodeIndex, nodeName, nodeNumbersOf } from '../topology/names.ts';
 import { areNodesSaved, sharingThreads } from '../topology/nodes.ts';
-import type { ThreadDesign } from '../topology/topology.ts';
-import { type NodeList, type NodeNumbers, nodesForStart, withNewNode, withoutNode } from './core/node-list.ts';
 import { registeredNodes, SavedNodes } from './saved-nodes.ts';
 
 export interface NodesSources {

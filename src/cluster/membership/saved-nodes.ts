@@ -8,8 +8,8 @@ import { labelsOf, nameOf } from '../../kubernetes/api/object-meta.ts';
 import { machineLabel } from '../../kubernetes/kinds/node/machine-label.ts';
 import { type StoreClient, type StoreRequestOptions, textOf } from '../actor-api/store/store-client.ts';
 import { StoreRequestError } from '../actor-api/store/store-request-error.ts';
+import type { ListedNode, NodeList, NodeNumbers } from '../topology/core/node-list.ts';
 import { nodeIndex, nodeName } from '../topology/names.ts';
-import type { ListedNode, NodeList, NodeNumbers } from './core/node-list.ts';
 
 export class SavedNodes {
   readonly #store: StoreClient;

@@ -1,28 +1,11 @@
 /** What the parts of a cluster ask of the JavaScript runtime around them. It is the lower half of a `Platform`. */
 
 import type { Shell } from '../../base/shell-word.ts';
-import type { ActorScopes } from '../../runtime/ports/actor-scopes.ts';
+import type { FabricEnvironment } from '../../runtime/fabric/environment.ts';
 import type { AcceptedKey, TokenKey } from '../../runtime/ports/crypto-port.ts';
-import type { CompiledModule, ModulesEvent } from '../../runtime/ports/modules-port.ts';
 import { ClusterOptionsError } from './options-error.ts';
 
-export interface Environment {
-  /** Resolves in a later turn of the event loop, so after all microtasks. */
-  nextTurn(): Promise<void>;
-  /** Calls `run` after real milliseconds, even if a test fakes the timers. The returned function cancels the call. */
-  after(delayMs: number, run: () => void): () => void;
-  /** Returns the type of each timer, file and socket that the program waits for, as far as the runtime tells. */
-  activeResources(): readonly string[];
-  /** Returns a function that runs callbacks in the asynchronous context of this call. */
-  captureContext(): (run: () => void) => void;
-  /** Prepares a module of the user for `importModules`, on any thread. Rejects if it cannot be compiled. */
-  compileModule(specifier: string): Promise<CompiledModule>;
-  /** Makes new instances of modules, in order. Never rejects. */
-  importModules(modules: readonly CompiledModule[]): Promise<ModulesEvent>;
-  /** Returns the scopes for the spawned actors of one simulation. */
-  actorScopes(): ActorScopes;
-  /** Shows a warning to the author of the program. */
-  warn(text: string, type: string): void;
+export interface Environment extends FabricEnvironment {
   /** Null in a browser. */
   readonly os: OperatingSystem | null;
 }

@@ -1,6 +1,7 @@
 /** Prepares a module that the user has named. */
+
+import type { FabricEnvironment } from '../../runtime/fabric/environment.ts';
 import type { CompiledModule } from '../../runtime/ports/modules-port.ts';
-import type { Environment } from './environment.ts';
 import { ClusterOptionsError } from './options-error.ts';
 
 export interface CheckedModule extends CompiledModule {
@@ -9,12 +10,20 @@ export interface CheckedModule extends CompiledModule {
 }
 
 /** Rejects with ClusterOptionsError, in which the module is called `name`. */
-export function compileModule(environment: Environment, specifier: string, name = specifier): Promise<CompiledModule> {
+export function compileModule(
+  environment: FabricEnvironment,
+  specifier: string,
+  name = specifier,
+): Promise<CompiledModule> {
   return environment.compileModule(specifier).catch((error: Error) => refuse(name, error));
 }
 
 /** Compiles a module and runs it once. Rejects like `compileModule`. */
-export async function checkModule(environment: Environment, specifier: string, name: string): Promise<CheckedModule> {
+export async function checkModule(
+  environment: FabricEnvironment,
+  specifier: string,
+  name: string,
+): Promise<CheckedModule> {
   const compiled = await compileModule(environment, specifier, name);
   const event = await environment.importModules([compiled]);
   return event.type === 'failed' ? refuse(name, event) : { ...compiled, exports: event.modules[0]?.exports ?? {} };

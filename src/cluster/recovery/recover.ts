@@ -1,10 +1,10 @@
 /** Recovers a cluster that has lost its majority, while it runs. */
 
+import type { ThreadDesign } from '../../runtime/fabric/topology.ts';
 import type { RunningCluster } from '../lifecycle/running-cluster.ts';
 import { ClusterOptionsError } from '../options/options.ts';
+import type { RecoveryOptions, RecoveryReport } from '../reports/core/recovery-report.ts';
 import { storePath } from '../topology/names.ts';
-import type { ThreadDesign } from '../topology/topology.ts';
-import type { RecoveryOptions, RecoveryReport } from './core/recovery-report.ts';
 import { RecoveryError } from './recovery-error.ts';
 import { readLogs } from './stored-logs.ts';
 import {

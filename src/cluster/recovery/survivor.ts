@@ -11,10 +11,10 @@ import { type InheritedState, restoredLog, revisionBump } from '../../store/repl
 import { areMajority } from '../../store/replica/member-plan.ts';
 import { recoverState } from '../../store/replica/recovered-state.ts';
 import { committedMembership, forgetfulMajority, newestLog } from '../../store/replica/surviving-log.ts';
+import { type RecoveryReport, recoveryText } from '../reports/core/recovery-report.ts';
 import type { ReplicaFiles } from '../topology/data-folder.ts';
 import { type MemberList, masterName } from '../topology/member-list.ts';
 import { etcdPath, gatewayPath, isElectionOfMasters, replicaIdOf } from '../topology/names.ts';
-import { type RecoveryReport, recoveryText } from './core/recovery-report.ts';
 import { RecoveryError } from './recovery-error.ts';
 import type { StoredLogs } from './stored-logs.ts';
 

@@ -1,11 +1,11 @@
 /** Finds out the state of each actor. Its thread is asked. For a thread that does not answer, its last events count. */
 
+import type { Fabric } from '../../runtime/fabric/fabric.ts';
+import type { Launcher } from '../../runtime/fabric/launcher.ts';
+import { isSlowed } from '../../runtime/fabric/slowdown.ts';
+import type { ThreadSupervisor } from '../../runtime/fabric/thread-supervisor.ts';
 import type { HostReport } from '../../runtime/host/host-report.ts';
-import type { Fabric } from '../fabric/fabric.ts';
 import type { Faults } from '../fabric/faults.ts';
-import type { Launcher } from '../fabric/launcher.ts';
-import { isSlowed } from '../fabric/slowdown.ts';
-import type { ThreadSupervisor } from '../fabric/thread-supervisor.ts';
 import { type ActorInfo, type ActorRow, treeOf } from './core/actor-tree.ts';
 import type { DeadLetterLog } from './dead-letter-log.ts';
 

@@ -1,7 +1,7 @@
 /** A cluster whose balancer has health checks is ready when they have found its API servers. */
 import { memberOf } from '../../runtime/actor/address.ts';
+import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { Bridge } from '../fabric/bridge.ts';
-import type { Fabric } from '../fabric/fabric.ts';
 import type { Faults } from '../fabric/faults.ts';
 import type { CheckedOptions } from '../options/options.ts';
 import { balancerChecks } from '../topology/machine.ts';

@@ -1,10 +1,10 @@
 /** Finds the single controllers that have a fault. Their masters count as ready all the same. */
 import { isWithin, memberOf } from '../../runtime/actor/address.ts';
+import type { Fabric } from '../../runtime/fabric/fabric.ts';
+import type { Topology } from '../../runtime/fabric/topology.ts';
 import type { FaultRule } from '../../runtime/host/faults.ts';
-import type { Fabric } from '../fabric/fabric.ts';
 import type { Faults } from '../fabric/faults.ts';
 import { controllersPath } from '../topology/names.ts';
-import type { Topology } from '../topology/topology.ts';
 import type { TroubledController } from './core/problems.ts';
 
 export async function troubledControllers(

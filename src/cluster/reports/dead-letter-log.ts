@@ -3,8 +3,8 @@
  * later ones together once a second.
  */
 import { memberOf } from '../../runtime/actor/address.ts';
+import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import { type CountedLetter, type DeadLetterReason, LetterCounts } from '../../runtime/host/dead-letters.ts';
-import type { Fabric } from '../fabric/fabric.ts';
 import type { Reports } from './reports.ts';
 
 const intervalMs = 1_000;

@@ -12,9 +12,9 @@ import {
   switchMap,
 } from 'rxjs';
 import type { StoreLeadership } from '../../kubernetes/protocol/store.ts';
+import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { Leadership } from '../events.ts';
 import type { Bridge } from '../fabric/bridge.ts';
-import type { Fabric } from '../fabric/fabric.ts';
 import type { MemberList } from '../topology/member-list.ts';
 import { storePath } from '../topology/names.ts';
 

@@ -1,11 +1,11 @@
 /** Describes a member from the reports of its threads and of the store. */
 import { memberOf } from '../../runtime/actor/address.ts';
+import type { Fabric } from '../../runtime/fabric/fabric.ts';
+import { actorsOf, type ThreadDesign } from '../../runtime/fabric/topology.ts';
 import type { disturbedLinks } from '../../runtime/host/disturbed-links.ts';
 import type { HostReport } from '../../runtime/host/host-report.ts';
 import { leaderAmong } from '../../store/replica/member-plan.ts';
 import type { StoreStatus } from '../../store/replica/store-request.ts';
-import type { Fabric } from '../fabric/fabric.ts';
-import { actorsOf, type ThreadDesign } from '../topology/topology.ts';
 import type { LogPositions, MemberStatus, PartStatus, ThreadStatus } from './core/cluster-status.ts';
 
 type NamedStore = StoreStatus & { readonly name: string };

@@ -1,11 +1,11 @@
 /** Makes the Observables `events$`, `logs$` and `messages$` of a cluster from the events of its threads. */
 import { Observable, Subject, type Subscription, share } from 'rxjs';
 import type { WallMs } from '../../base/brand.ts';
+import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { ActorFault } from '../../runtime/host/host-world.ts';
 import { type ReachedMark } from '../../runtime/host/host-world.ts';
 import type { ThreadEvent } from '../../runtime/host/thread-event.ts';
 import type { ClusterEvent, LogEntry, ObservedMessage } from '../events.ts';
-import type { Fabric } from '../fabric/fabric.ts';
 
 export class Reports {
   readonly #fabric: Fabric;

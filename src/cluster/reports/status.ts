@@ -8,6 +8,9 @@
 import type { KubernetesObject } from '../../kubernetes/api/kubernetes-object.ts';
 import type { ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
+import { withinTime } from '../../runtime/fabric/deadline.ts';
+import type { Fabric } from '../../runtime/fabric/fabric.ts';
+import type { ThreadDesign, Topology } from '../../runtime/fabric/topology.ts';
 import { disturbedLinks } from '../../runtime/host/disturbed-links.ts';
 import type { HostReport } from '../../runtime/host/host-report.ts';
 import { membershipOf } from '../../store/raft/membership.ts';
@@ -17,8 +20,6 @@ import type { StarvationClock } from '../../waiting/starvation-clock.ts';
 import { type StoreClient, textOf } from '../actor-api/store/store-client.ts';
 import type { ApiClient } from '../api/api-client.ts';
 import type { Bridge } from '../fabric/bridge.ts';
-import { withinTime } from '../fabric/deadline.ts';
-import type { Fabric } from '../fabric/fabric.ts';
 import type { Faults } from '../fabric/faults.ts';
 import { timingNotes } from '../options/large-clusters.ts';
 import { simulatesPods } from '../options/machines.ts';
@@ -34,7 +35,6 @@ import {
   replicaIdOf,
   storePath,
 } from '../topology/names.ts';
-import type { ThreadDesign, Topology } from '../topology/topology.ts';
 import { balancerDelayMs, unusedByBalancer } from './balancer.ts';
 import { rulesOfMembers, troubledControllers } from './controllers.ts';
 import type { ClusterStatus } from './core/cluster-status.ts';

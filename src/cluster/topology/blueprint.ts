@@ -3,13 +3,13 @@
 import { hasShortcut } from '../../base/shortcuts.ts';
 import type { ResolverSettings } from '../../node/names/resolver-file.ts';
 import type { PublishedPort } from '../../node/network/service-routes.ts';
+import type { ActorPlan } from '../../runtime/fabric/topology.ts';
 import type { OperatingSystem } from '../options/environment.ts';
 import type { CheckedOptions } from '../options/options.ts';
 import type { TimingProfile } from '../options/timing.ts';
 import type { ClusterIdentity } from './identity.ts';
 import type { MemberList } from './member-list.ts';
 import { type Networks, networksOf } from './networks.ts';
-import type { ActorPlan } from './topology.ts';
 
 export interface BlueprintOptions {
   readonly options: CheckedOptions;

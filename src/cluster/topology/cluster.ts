@@ -1,10 +1,10 @@
 /** Makes the topology of a whole cluster from its options: the threads of masters and nodes, and their actors. */
 import { must } from '../../base/assert.ts';
+import { type ThreadDesign, type Topology, threadsOf } from '../../runtime/fabric/topology.ts';
 import type { BlueprintOptions } from './blueprint.ts';
 import { balancerThread, registryThread } from './machine.ts';
 import { designMaster } from './masters.ts';
 import { nodeThreads } from './nodes.ts';
-import { type ThreadDesign, type Topology, threadsOf } from './topology.ts';
 
 /** Returns the topology for the start. Masters that are joining or leaving have only their store replica. */
 export function designCluster(blueprint: BlueprintOptions): Topology {

@@ -2,10 +2,10 @@
 import { hasShortcut, type ShortcutSettings } from '../../base/shortcuts.ts';
 import { machineProxyPath } from '../../kubernetes/protocol/proxy.ts';
 import { memberOf, parentOf } from '../../runtime/actor/address.ts';
+import type { ThreadTable } from '../../runtime/fabric/thread-table.ts';
+import { type ActorPlan, spawnedEntry } from '../../runtime/fabric/topology.ts';
 import { etcdMember } from '../../runtime/host/faulty-calls.ts';
 import { storePath } from './names.ts';
-import type { ThreadTable } from './thread-table.ts';
-import { type ActorPlan, spawnedEntry } from './topology.ts';
 
 /** One direction between two actors. */
 export interface Conversation {

@@ -14,6 +14,7 @@ import type { RegistryArgs } from '../../kubernetes/protocol/args/registry.ts';
 import { machineProxyPath } from '../../kubernetes/protocol/proxy.ts';
 import { withUsualChecks } from '../../node/network/round-robin.ts';
 import type { ProxyPlace } from '../../node/network/service-routes.ts';
+import type { ActorPlan, ThreadDesign } from '../../runtime/fabric/topology.ts';
 import type { NameServerPlace } from '../../runtime/ports/programs-port.ts';
 import { registryOwner } from '../access.ts';
 import type { CheckedOptions } from '../options/options.ts';
@@ -29,7 +30,6 @@ import {
   tunnelPath,
 } from './names.ts';
 import { distantNetworks, type Networks } from './networks.ts';
-import type { ActorPlan, ThreadDesign } from './topology.ts';
 
 const balancerProbeMs = 250;
 

@@ -9,6 +9,7 @@ import type { EtcdStoreArgs } from '../../kubernetes/protocol/args/etcd-store.ts
 import type { GatewayArgs } from '../../kubernetes/protocol/args/gateway.ts';
 import type { SchedulerArgs } from '../../kubernetes/protocol/args/scheduler.ts';
 import type { StoreArgs } from '../../kubernetes/protocol/args/store.ts';
+import type { ThreadDesign } from '../../runtime/fabric/topology.ts';
 import { simulatedTokenKey } from '../../runtime/sim/simulated-crypto.ts';
 import { membershipOf } from '../../store/raft/membership.ts';
 import type { Membership } from '../../store/raft/message.ts';
@@ -31,7 +32,6 @@ import {
   schedulerPath,
   storePath,
 } from './names.ts';
-import type { ThreadDesign } from './topology.ts';
 
 /** How long the store keeps history. kube-apiserver compacts every 5 minutes. */
 const historyMs = 5 * 60 * 1_000;

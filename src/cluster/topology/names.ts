@@ -10,7 +10,7 @@ import type { RegistryProtocol } from '../../kubernetes/protocol/registry.ts';
 import type { StoreRef } from '../../kubernetes/protocol/store.ts';
 import { type ActorPath, actorAt } from '../../runtime/actor/protocol.ts';
 import type { ReplicaId } from '../../store/raft/message.ts';
-import type { NodeNumbers } from '../membership/core/node-list.ts';
+import type { NodeNumbers } from './core/node-list.ts';
 
 /** All servers listen on the loopback address. */
 export const listenHost = '127.0.0.1';

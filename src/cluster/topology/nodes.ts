@@ -10,13 +10,13 @@ import { proxyOf } from '../../kubernetes/protocol/proxy.ts';
 import { runtimeOf } from '../../kubernetes/protocol/runtime.ts';
 import { defaultNodeCapacity, type NodeDescription } from '../../node/kubelet/node/node-object.ts';
 import type { ResolverSettings } from '../../node/names/resolver-file.ts';
+import type { ThreadDesign } from '../../runtime/fabric/topology.ts';
 import { kubeletLimitsOf } from '../options/large-clusters.ts';
 import type { CheckedOptions } from '../options/options.ts';
 import { type BlueprintOptions, dataPath, networksOfCluster, processOf } from './blueprint.ts';
 import { nameServerPlace, proxyArgs, tunnelCredentials } from './machine.ts';
 import { apiServerPath, firstOfMachine, nodeName } from './names.ts';
 import { nodeAddress } from './networks.ts';
-import type { ThreadDesign } from './topology.ts';
 
 const zoneLabel = 'topology.kubernetes.io/zone';
 

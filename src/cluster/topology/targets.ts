@@ -1,7 +1,7 @@
 /** Finds what a name such as `master-0/store` means in a fault. */
 import { memberOf } from '../../runtime/actor/address.ts';
-import type { ThreadTable } from './thread-table.ts';
-import { isSharedThread, type ThreadDesign } from './topology.ts';
+import type { ThreadTable } from '../../runtime/fabric/thread-table.ts';
+import { isSharedThread, type ThreadDesign } from '../../runtime/fabric/topology.ts';
 
 /** The actors that have a thread of their own in some clusters, by the name of this thread. */
 const threadParts: Readonly<Record<string, readonly string[]>> = {

@@ -4,11 +4,11 @@ import { StoreRequestError } from '../../cluster/actor-api/store/store-request-e
 import { StatusError } from '../../cluster/api/api-client.ts';
 import { WaitTimeoutError } from '../../cluster/api/wait-timeout-error.ts';
 import { Cluster } from '../../cluster/cluster.ts';
-import { withinTime } from '../../cluster/fabric/deadline.ts';
 import type { Status } from '../../kubernetes/api/status.ts';
 import { isNotFound } from '../../kubernetes/api/status-errors.ts';
 import { isOutcomeUnknown } from '../../kubernetes/api/store-failures.ts';
 import { AskFailedError, StreamEndedError } from '../../runtime/actor/failure.ts';
+import { withinTime } from '../../runtime/fabric/deadline.ts';
 import { Deadline, type WaitClock } from '../../waiting/deadline.ts';
 import { waitUntil } from '../../waiting/wait-until.ts';
 import type { OutcomeKind } from '../stress/core/meter.ts';

@@ -3,7 +3,6 @@
 import { defer, filter, firstValueFrom, map, type Observable, ReplaySubject, repeat, retry } from 'rxjs';
 import { utf8Text } from '../../base/bytes.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { withinTime } from '../../cluster/fabric/deadline.ts';
 import type { MasterPart } from '../../cluster/options/core/control-plane.ts';
 import { neededParts } from '../../cluster/options/master-options.ts';
 import type { ReplicaView } from '../../cluster/reports/leadership.ts';
@@ -11,6 +10,7 @@ import { storePath } from '../../cluster/topology/names.ts';
 import { registryPrefix } from '../../control-plane/apiserver/objects/storage/storage-prefix.ts';
 import { RunRecorder } from '../../dashboard/run-recorder.ts';
 import type { NewObject } from '../../kubernetes/api/kubernetes-object.ts';
+import { withinTime } from '../../runtime/fabric/deadline.ts';
 import { attempt } from '../common/attempt.ts';
 import type { Recording } from '../reports/core/picture/recording.ts';
 import { manifest, replicatedSpec } from '../stress/core/manifests.ts';

@@ -1,11 +1,11 @@
 /** Runs a trial on any thread, and returns what it has recorded as plain data. */
 
 import { Random } from '../../base/random.ts';
-import { callSiteOf } from '../../cluster/actor-api/call-sites.ts';
 import { Cluster } from '../../cluster/cluster.ts';
 import { describeEvent } from '../../cluster/reports/event-feed.ts';
 import { RunRecorder } from '../../dashboard/run-recorder.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
+import { callSiteOf } from '../../runtime/spawned/call-sites.ts';
 import type { Coverage } from '../fuzz/core/coverage.ts';
 import { CoverageRecorder } from '../fuzz/core/coverage.ts';
 import { planText } from '../fuzz/core/report.ts';

@@ -3,8 +3,8 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { existsSync, readFileSync } from 'node:fs';
 import { isAbsolute, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { setCallTracer } from '../../cluster/actor-api/call-sites.ts';
 import { isLibraryFile } from '../../platform/io/user-modules/library-files.ts';
+import { setCallTracer } from '../../runtime/spawned/call-sites.ts';
 import type { SourceLine } from '../stress/core/source-line.ts';
 
 type Frame = Omit<SourceLine, 'code'>;

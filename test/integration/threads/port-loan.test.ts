@@ -11,8 +11,8 @@ import { text } from 'node:stream/consumers';
 import { connect as connectTls } from 'node:tls';
 import { expect, onTestFinished, test } from 'vitest';
 import { must } from '../../../src/base/assert.ts';
-import type { Fabric } from '../../../src/cluster/fabric/fabric.ts';
 import { Cluster } from '../../../src/index.ts';
+import type { Fabric } from '../../../src/runtime/fabric/fabric.ts';
 import { has } from '../../needs.ts';
 
 const bare = { masters: 1, nodes: 0, controllers: [], scheduler: false } as const;

@@ -4,8 +4,8 @@ import { expect, test } from 'vitest';
 import { concerns, LogSources } from '../../../src/cli/core/log-sources.ts';
 import { logLifecycle } from '../../../src/cli/lifecycle-log.ts';
 import type { ClusterEvent, LogEntry } from '../../../src/cluster/events.ts';
-import type { Clock } from '../../../src/cluster/fabric/fabric.ts';
 import { plainLine } from '../../../src/cluster/reports/log-lines.ts';
+import type { Clock } from '../../../src/runtime/fabric/fabric.ts';
 
 const nodes = ['node-10/kubelet', 'node-2/kubelet'];
 const wallMs = 0;

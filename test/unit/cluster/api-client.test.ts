@@ -4,8 +4,8 @@ import { utf8 } from '../../../src/base/bytes.ts';
 import { Random } from '../../../src/base/random.ts';
 import { ApiClient, type ApiClientParts } from '../../../src/cluster/api/api-client.ts';
 import type { Bridge } from '../../../src/cluster/fabric/bridge.ts';
-import type { Fabric } from '../../../src/cluster/fabric/fabric.ts';
 import { type SendFailureCode, sendFailures } from '../../../src/runtime/actor/failure.ts';
+import type { Fabric } from '../../../src/runtime/fabric/fabric.ts';
 
 /**
  * What a server does: the HTTP status that it answers with, how it fails to answer, or the object that it shows: the one

@@ -2,11 +2,13 @@
  * Goal: the running actors always equal the planned ones, also if a thread fails while actors are added and removed.
  * Method: a launcher with a fabric that only records calls, and starts threads when the test says so.
  */
+
 import { expect, test } from 'vitest';
-import type { Fabric } from '../../../src/cluster/fabric/fabric.ts';
 import { Faults } from '../../../src/cluster/fabric/faults.ts';
-import { Launcher } from '../../../src/cluster/fabric/launcher.ts';
-import type { ThreadDesign } from '../../../src/cluster/topology/topology.ts';
+import { areLinked } from '../../../src/cluster/topology/links.ts';
+import type { Fabric } from '../../../src/runtime/fabric/fabric.ts';
+import { Launcher } from '../../../src/runtime/fabric/launcher.ts';
+import type { ThreadDesign } from '../../../src/runtime/fabric/topology.ts';
 import type { ActorSpec } from '../../../src/runtime/host/cell.ts';
 
 const never = new Promise<void>(() => {});
@@ -82,7 +84,13 @@ function design(...paths: readonly string[]): ThreadDesign {
 async function standing(...paths: readonly string[]): Promise<{ fabric: StandInFabric; launcher: Launcher }> {
   const fabric = new StandInFabric();
   const topology = { threads: new Map([['server', design(...paths)]]) };
-  const launcher = new Launcher({ fabric: fabric as unknown as Fabric, topology, ownThread: 'main', ownPaths: [] });
+  const launcher = new Launcher({
+    fabric: fabric as unknown as Fabric,
+    topology,
+    areLinked,
+    ownThread: 'main',
+    ownPaths: [],
+  });
   await launcher.start();
   return { fabric, launcher };
 }

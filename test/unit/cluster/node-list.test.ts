@@ -1,6 +1,6 @@
 /** How the options of a start change the saved nodes. A node is written as its number, and its group if it has one. */
 import { expect, test } from 'vitest';
-import { type NodeList, nodesForStart, withNewNode } from '../../../src/cluster/membership/core/node-list.ts';
+import { type NodeList, nodesForStart, withNewNode } from '../../../src/cluster/topology/core/node-list.ts';
 
 const numbers = { first: 0, end: 1_000 };
 

@@ -1,9 +1,9 @@
 /** A start waits for stores that read large logs as long as they make progress, and reports this progress. */
 import { expect, test } from 'vitest';
-import type { Fabric } from '../../../src/cluster/fabric/fabric.ts';
 import { ReplayProgress } from '../../../src/cluster/lifecycle/replay-progress.ts';
 import { StatusReader, type StatusSources } from '../../../src/cluster/reports/status.ts';
 import { replayingMessage } from '../../../src/kubernetes/protocol/store.ts';
+import type { Fabric } from '../../../src/runtime/fabric/fabric.ts';
 import type { LogEntry } from '../../../src/runtime/host/cell.ts';
 
 function entry(master: string, readBytes: number): LogEntry {

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { StoreClient } from '../../../src/cluster/actor-api/store/store-client.ts';
 import type { Bridge } from '../../../src/cluster/fabric/bridge.ts';
-import type { Fabric } from '../../../src/cluster/fabric/fabric.ts';
+import type { Fabric } from '../../../src/runtime/fabric/fabric.ts';
 import { definiteError } from '../../../src/store/replica/store-error.ts';
 
 test('a pause that takes too long is followed by no request after the deadline', async () => {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { findTarget } from '../../../src/cluster/topology/targets.ts';
-import { ThreadTable } from '../../../src/cluster/topology/thread-table.ts';
-import type { ThreadDesign } from '../../../src/cluster/topology/topology.ts';
+import { ThreadTable } from '../../../src/runtime/fabric/thread-table.ts';
+import type { ThreadDesign } from '../../../src/runtime/fabric/topology.ts';
 
 const thread = (name: string, ...paths: string[]): ThreadDesign => ({
   name,

@@ -2,12 +2,12 @@
 import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
 import { parseCommandLine } from '../../../src/cli/core/command-line.ts';
-import { ClientLinks } from '../../../src/cluster/fabric/client-links.ts';
 import { parseFaultPlan } from '../../../src/cluster/faults/core/parse-plan.ts';
 import { nameOfRequest } from '../../../src/cluster/faults/core/requests.ts';
 import { Holdings } from '../../../src/lab/fuzz/core/holdings.ts';
 import { tactics } from '../../../src/lab/fuzz/core/tactics.ts';
 import { generatorOf } from '../../../src/lab/fuzz/setups.ts';
+import { ClientLinks } from '../../../src/runtime/fabric/client-links.ts';
 
 const sent = { sender: 'client-0', receiver: 'master-0/store', previous: '', skip: 1, atMs: 100, replyMs: 2 };
 const nextWrite = { name: 'put count', afterMs: 5 };

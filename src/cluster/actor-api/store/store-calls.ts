@@ -10,7 +10,7 @@ import {
   optional,
   text,
 } from '../../../base/argument-checks.ts';
-import { emits, callOptions as options, rejects } from '../checked-calls.ts';
+import { emits, callOptions as options, rejects } from '../../../runtime/spawned/checked-calls.ts';
 
 const requestFields = { timeoutMs: number, replica: text('the path of a replica such as "master-0/store"') };
 const requestOptions = options(requestFields);

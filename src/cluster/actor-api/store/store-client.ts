@@ -13,6 +13,7 @@ import { majorityAdvice, timedOutText } from '../../../base/wait-messages.ts';
 import type { StoreRef, WatchItem } from '../../../kubernetes/protocol/store.ts';
 import type { AskOutcome } from '../../../runtime/actor/flow.ts';
 import { actorAt } from '../../../runtime/actor/protocol.ts';
+import { checkCalls } from '../../../runtime/spawned/checked-calls.ts';
 import type { Event } from '../../../store/mvcc/event.ts';
 import { type KeyRange, prefixRange, singleKey } from '../../../store/mvcc/key-range.ts';
 import { type KeyValue, type LeaseId, noLease, type Revision } from '../../../store/mvcc/key-value.ts';
@@ -21,7 +22,6 @@ import { requestProblem, watchProblem } from '../../../store/replica/request-sha
 import type { StoreReply, StoreRequest } from '../../../store/replica/store-request.ts';
 import { Deadline } from '../../../waiting/deadline.ts';
 import { retry } from '../../../waiting/retry.ts';
-import { checkCalls } from '../checked-calls.ts';
 import { storeCalls } from './store-calls.ts';
 import type { StoreClock, StoreConnection } from './store-connection.ts';
 import { invalidRequest, isPassing, StoreRequestError, storeCancelled } from './store-request-error.ts';

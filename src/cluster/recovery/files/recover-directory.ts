@@ -11,9 +11,9 @@ import { unlistedMasters } from '../../../platform/data-directory/log-checks.ts'
 import { replicaFilesIn } from '../../../platform/data-directory/replica-files.ts';
 import { recoveryChecks } from '../../cluster-calls.ts';
 import { ClusterOptionsError } from '../../options/options.ts';
+import type { RecoveryOptions, RecoveryReport } from '../../reports/core/recovery-report.ts';
 import { MemberList } from '../../topology/member-list.ts';
 import { replicaIdOf } from '../../topology/names.ts';
-import type { RecoveryOptions, RecoveryReport } from '../core/recovery-report.ts';
 import { chooseFormerQuota } from '../quota-choice.ts';
 import { readLogs } from '../stored-logs.ts';
 import { inheritPorts, planRecovery, refuseIfStartable, replaceMasters, reportRecovery } from '../survivor.ts';

@@ -20,8 +20,8 @@ import type { StoreReply, StoreStatus } from '../../../store/replica/store-reque
 import type { StoreClient } from '../../actor-api/store/store-client.ts';
 import type { StoreRequestError } from '../../actor-api/store/store-request-error.ts';
 import { ClusterOptionsError } from '../../options/options.ts';
+import type { SavedSnapshot } from '../../reports/core/recovery-report.ts';
 import { storePath } from '../../topology/names.ts';
-import type { SavedSnapshot } from '../core/recovery-report.ts';
 
 interface SnapshotSources {
   readonly store: StoreClient;

@@ -7,13 +7,13 @@
 import { AsyncResource } from 'node:async_hooks';
 import { Observable, Subscription } from 'rxjs';
 import { must } from '../../../base/assert.ts';
-import { currentCallSite } from '../../../cluster/actor-api/call-sites.ts';
 import type { ApiClient } from '../../../cluster/api/api-client.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { errorResponse } from '../../../control-plane/apiserver/objects/calls/handler-result.ts';
 import { conflict, internalError, timeout } from '../../../kubernetes/api/status-errors.ts';
 import type { ApiRequest, ApiResponse } from '../../../kubernetes/protocol/apiserver.ts';
 import { asTimerOwner } from '../../../platform/io/scopes/timer-scope.ts';
+import { currentCallSite } from '../../../runtime/spawned/call-sites.ts';
 import type { SubjectContext } from '../../engine/subject.ts';
 import { describeRequestTo } from '../../replay/core/messages/describe.ts';
 import { controllerPath } from '../../replay/core/places.ts';

@@ -4,7 +4,7 @@
  */
 
 import type { MonotonicMs } from '../../../base/brand.ts';
-import type { ClientFaultListener } from '../../../cluster/faults/core/client-faults.ts';
+import type { ClientFaultListener } from '../../../cluster/fabric/core/client-faults.ts';
 import type { ApiRequest, ApiResponse } from '../../../kubernetes/protocol/apiserver.ts';
 import { sendFailures } from '../../../runtime/actor/failure.ts';
 import type { InputBody } from '../../../runtime/actor/input.ts';

@@ -7,10 +7,10 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { describe, expect, test, vi } from 'vitest';
-import type { ActorDefinition } from '../../../../src/cluster/actor-api/define-actor.ts';
-import { addressOf, type DefinitionAddress, findDefinition } from '../../../../src/cluster/actor-api/definitions.ts';
 import { compileModule } from '../../../../src/platform/io/user-modules/compile.ts';
 import { instantiateModule } from '../../../../src/platform/io/user-modules/instantiate.ts';
+import type { ActorDefinition } from '../../../../src/runtime/spawned/define-actor.ts';
+import { addressOf, type DefinitionAddress, findDefinition } from '../../../../src/runtime/spawned/definitions.ts';
 import { type Files, linkPackages, temporaryProject } from './projects.ts';
 
 type Exported = Readonly<Record<string, unknown>> & { readonly all: () => ActorDefinition[] };

@@ -1,0 +1,12 @@
+/** The thread of spawned actors. */
+
+import { threadExports } from '../../src/cluster/actor-api/thread-exports.ts';
+import { makeConnectionsSafe } from '../../src/platform/io/safe-connections.ts';
+import { provideExports } from '../../src/platform/io/user-modules/packages.ts';
+import { runWorker } from '../../src/platform/threads/worker-main.ts';
+import { role } from '../spawned/main.ts';
+
+// The module of the actor may have servers and connections.
+makeConnectionsSafe();
+provideExports(threadExports);
+runWorker([role]);

@@ -1,0 +1,8 @@
+/** The role of spawned actors on a worker thread, which loads their modules. */
+
+import { openClusterAccess } from '../../src/cluster/actor-api/cluster-access.ts';
+import { openModules } from '../../src/platform/io/modules.ts';
+import { actorScopes } from '../../src/platform/io/scopes/actor-scopes.ts';
+import { spawnedRole } from '../../src/runtime/spawned/spawned-role.ts';
+
+export const role = spawnedRole(openModules, actorScopes(), openClusterAccess);

@@ -1,0 +1,18 @@
+/** The API servers and the stores get only requests that they understand, also from the `ask$` of a spawned actor. */
+import { describeProblem, plainData } from '../../base/argument-checks.ts';
+import { anyRequest } from '../../kubernetes/protocol/request-check.ts';
+import type { Body } from '../../runtime/actor/protocol.ts';
+import { requestProblem } from '../../store/replica/request-shape.ts';
+import type { StoreRequest } from '../../store/replica/store-request.ts';
+
+export function builtInRequestProblem(to: string, { type, request }: Body): string | null {
+  const unsendable = plainData(request);
+  if (unsendable !== null) return describeProblem('the request', unsendable);
+  if (to.endsWith('/apiserver') && type === 'readiness') return null;
+  if (to.endsWith('/apiserver') && type === 'call') {
+    const problem = anyRequest(request);
+    return problem === null ? null : describeProblem('the request', problem);
+  }
+  if (to.endsWith('/store') && type === 'request') return requestProblem(request as StoreRequest);
+  return 'it is a built-in actor; use `api` for objects';
+}

@@ -1,0 +1,37 @@
+/** The members that a cluster adds to the context of a spawned actor. */
+import type { Observable } from 'rxjs';
+import type { ActorApi } from '../../kubernetes/actor-api/actor-api.ts';
+import type { ActorLockHandle } from './locks.ts';
+import type { StoreClient } from './store/store-client.ts';
+
+/** The members of an actor's context that reach the store and the Kubernetes API. */
+export interface ContextServices {
+  /** The Kubernetes API. If a master fails, watches continue and requests are retried. */
+  readonly api: ActorApi;
+  /** The replicated store, with the methods of `cluster.store`. Its writes are not fenced. */
+  readonly store: StoreClient;
+  /**
+   * Campaigns in an election while subscribed, and emits whether this actor is the leader, starting with `false`.
+   * `Cluster.winElection` uses the same elections. While this actor leads, all its writes through `api` are fenced: if
+   * it has lost leadership without noticing, they fail with a Conflict.
+   * @deprecated Use `leadership$`, and write with the `api` of the leadership.
+   */
+  readonly leads$: (name: string) => Observable<boolean>;
+  /**
+   * Campaigns in an election while subscribed. Emits a handle while this actor is the leader, and null otherwise.
+   * Writes through the handle's `api`, `put$` and `transaction$` are fenced, so they fail once leadership is lost.
+   * `Cluster.winElection` uses the same elections.
+   */
+  readonly leadership$: (name: string) => Observable<ActorLockHandle | null>;
+  /**
+   * Acquires a lock while subscribed. Emits a handle while this actor holds the lock, and null otherwise. The lock is
+   * released when you unsubscribe. `Cluster.acquireLock` uses the same locks.
+   */
+  readonly lock$: (name: string) => Observable<ActorLockHandle | null>;
+}
+
+type Members = ContextServices;
+
+declare module '../../runtime/spawned/services.ts' {
+  interface ContextServices extends Members {}
+}

@@ -1,0 +1,44 @@
+/** Which threads of a cluster are linked with each other. */
+
+/** Kinds of threads that combine several others. */
+const kindsOf: Readonly<Record<string, readonly string[]>> = {
+  master: ['store', 'api', 'control'],
+  masters: ['store', 'api', 'control', 'balancer'],
+  'etcd-master': ['store', 'api', 'control'],
+  'etcd-store': ['store'],
+};
+
+/**
+ * Kinds of threads that are linked with each other; `main` is the thread of user code. The fabric itself links the
+ * threads of spawned actors with each other.
+ */
+const linkedKinds: readonly (readonly [string, string])[] = [
+  ['store', 'store'],
+  ['store', 'api'],
+  ['store', 'control'],
+  ['control', 'control'],
+  ['api', 'api'],
+  ['api', 'control'],
+  ['api', 'node'],
+  ['api', 'balancer'],
+  ['balancer', 'node'],
+  ['etcd', 'store'],
+  ['spawned', 'store'],
+  ['spawned', 'api'],
+  ['main', 'spawned'],
+  ['main', 'store'],
+  ['main', 'api'],
+  ['main', 'control'],
+  ['main', 'node'],
+  ['main', 'balancer'],
+  ['main', 'registry'],
+  ['main', 'etcd'],
+];
+
+export function areLinked(left: string, right: string): boolean {
+  const lefts = kindsOf[left] ?? [left];
+  const others = kindsOf[right] ?? [right];
+  const isPair = (one: string, other: string): boolean =>
+    (lefts.includes(one) && others.includes(other)) || (lefts.includes(other) && others.includes(one));
+  return linkedKinds.some(([one, other]) => isPair(one, other));
+}

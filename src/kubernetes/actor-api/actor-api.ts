@@ -1,0 +1,287 @@
+/**
+ * The Kubernetes API for actors that users write. It has the same methods as `cluster.api`, but returns Observables
+ * instead of Promises, because an actor works only during its steps.
+ */
+
+import { defer, map, mergeMap, type Observable, of, retry, switchMap, tap, timer } from 'rxjs';
+import { anything, either, fields, listOf, object, optional, text } from '../../base/argument-checks.ts';
+import { pollIntervalMs } from '../../base/poll-interval.ts';
+import type { StreamContext } from '../../runtime/actor/actor.ts';
+import { checkCalls, emits, textOptions } from '../../runtime/spawned/checked-calls.ts';
+import type { KubernetesObject, NewObject, TypedObject } from '../api/kubernetes-object.ts';
+import type { KubeObject } from '../api/object-meta.ts';
+import type { PatchType } from '../api/request.ts';
+import { StatusError, statusErrorOf } from '../api/status.ts';
+import { badRequest } from '../api/status-errors.ts';
+import { newUid } from '../api/uid.ts';
+import type { RequestSubject } from '../client/api-client.ts';
+import {
+  type DiscoveryDocument,
+  discoveredKinds,
+  discoveryRequest,
+  isDefined,
+  servedTimeoutMs,
+} from '../client/discovered-kinds.ts';
+import { findKindOf, findReference, findSelection, mustFindResource, selectorForNames } from '../client/find-kind.ts';
+import type { ApiConnection } from '../informers/api-connection.ts';
+import type { Change } from '../informers/informer.ts';
+import { eachOf } from '../informers/operators.ts';
+import type { CustomResourceDefinition } from '../kinds/customresourcedefinition/types.ts';
+import { builtInRegistry, type KindRegistry, type ResourceInfo } from '../kinds/registry.ts';
+import type { Fence } from '../protocol/apiserver.ts';
+import { isFenceRefusal } from '../protocol/fence-refusal.ts';
+
+export interface ActorReference {
+  /** Default: `default`. A watch without a namespace covers all namespaces. */
+  readonly namespace?: string;
+}
+
+export interface ActorWatchOptions extends ActorReference {
+  /** A label selector. */
+  readonly selector?: string;
+  /** Such as `spec.nodeName=node-0`. */
+  readonly fieldSelector?: string;
+}
+
+export interface ActorApplyOptions extends ActorReference {
+  /**
+   * The field manager for server-side apply. A field that the same manager applied before and now omits is removed.
+   * Default: the name of the actor.
+   */
+  readonly fieldManager?: string;
+}
+
+export interface ActorPatchOptions extends ActorReference {
+  /** Default: `merge`. */
+  readonly type?: PatchType;
+  /** Such as `status`. */
+  readonly subresource?: string;
+}
+
+export interface ActorUpdateOptions extends ActorReference {
+  /** Such as `status`. */
+  readonly subresource?: string;
+}
+
+/** A change of an object. `old` is the last known version. */
+export type ObjectChange<T = KubernetesObject> =
+  | { readonly type: 'added'; readonly object: T }
+  | { readonly type: 'updated'; readonly old: T; readonly object: T }
+  | { readonly type: 'deleted'; readonly object: T };
+
+/** The lock or leadership on which the writes of an actor depend. */
+export interface WriteGuard {
+  /** Returns null if the writes depend on nothing at the moment. */
+  readonly fence: () => Fence | null;
+  /** Called when a write was refused because the lock or leadership is lost. */
+  readonly refused: (fence: Fence) => void;
+}
+
+export class ActorApi {
+  readonly #guard: WriteGuard;
+  readonly #connection: () => ApiConnection;
+  readonly #context: StreamContext;
+  readonly #random: StreamContext['random'];
+  #kinds: KindRegistry = builtInRegistry();
+
+  constructor(connection: () => ApiConnection, context: StreamContext, guard: WriteGuard) {
+    this.#guard = guard;
+    this.#connection = connection;
+    this.#context = context;
+    this.#random = context.random.fork('requests');
+  }
+
+  /**
+   * Emits the existing objects of a resource, and then each change, while there is a subscriber. The watch continues
+   * when an API server fails: no change is lost or duplicated. The objects are frozen.
+   */
+  watch$<T = KubernetesObject>(resource: string, options: ActorWatchOptions = {}): Observable<ObjectChange<T>> {
+    const { namespace = '', selector = '', fieldSelector = '' } = options;
+    return this.#find$(findSelection, resource).pipe(
+      switchMap(({ info, name }) => {
+        const selection = {
+          resource: info,
+          namespace,
+          labelSelector: selector,
+          ...selectorForNames([name], fieldSelector),
+          isOfUser: true,
+        } as const;
+        return this.#connection().changes$(this.#connection().informer(selection));
+      }),
+      eachOf((changes) => changes as readonly Change<KubeObject>[] as readonly ObjectChange<T>[]),
+    );
+  }
+
+  /** Reads an object such as `deployment/web`. Fails with a StatusError NotFound if it does not exist. */
+  get$<T = KubernetesObject>(reference: string, options: ActorReference = {}): Observable<T> {
+    return this.#find$(findReference, reference).pipe(
+      mergeMap(({ info, name }) => this.#send$<T>(info, options, { verb: 'get', name })),
+    );
+  }
+
+  /** Lists a resource such as `pods`, in one namespace, or in all of them if `namespace` is empty. */
+  list$<T = KubernetesObject>(resource: string, options: ActorWatchOptions = {}): Observable<T[]> {
+    const { selector = '', fieldSelector = '' } = options;
+    return this.#find$(findSelection, resource).pipe(
+      mergeMap(({ info, name }) => {
+        const parameters = { labelSelector: selector, ...selectorForNames([name], fieldSelector) };
+        return this.#send$<{ items: T[] }>(info, options, { verb: 'list', parameters });
+      }),
+      map(({ items }) => items),
+    );
+  }
+
+  /** Replaces an object. Fails with a StatusError Conflict if its resourceVersion is outdated. */
+  update$<T = KubernetesObject>(
+    object: NewObject | (T & TypedObject),
+    options: ActorUpdateOptions = {},
+  ): Observable<T> {
+    const { subresource = '' } = options;
+    const { name = '' } = object.metadata ?? {};
+    return this.#find$(findKindOf, object as TypedObject).pipe(
+      mergeMap((info) => {
+        if (name === '') throw badRequest(`the ${info.kind} to be updated has no metadata.name`);
+        return this.#send$<T>(info, placeOf(object, options), { verb: 'update', name, subresource, body: object });
+      }),
+    );
+  }
+
+  /** Creates an object. Fails with a StatusError AlreadyExists if the name is taken. */
+  create$<T = KubernetesObject>(object: NewObject | (T & TypedObject), options: ActorReference = {}): Observable<T> {
+    return this.#find$(findKindOf, object as TypedObject).pipe(
+      mergeMap((info) => {
+        const uid = newUid(this.#random);
+        return this.#send$<T>(info, placeOf(object, options), { verb: 'create', body: object, uid });
+      }),
+    );
+  }
+
+  /** Patches an object, and emits the whole updated object. */
+  patch$<T = KubernetesObject>(reference: string, patch: object, options: ActorPatchOptions = {}): Observable<T> {
+    const { type = 'merge', subresource = '' } = options;
+    return this.#find$(findReference, reference).pipe(
+      mergeMap(({ info, name }) =>
+        this.#send$<T>(info, options, { verb: 'patch', name, subresource, patch: type, body: patch }),
+      ),
+    );
+  }
+
+  /** Creates or updates an object with server-side apply, forcing conflicts with other field managers. */
+  apply$<T = KubernetesObject>(object: NewObject | TypedObject, options: ActorApplyOptions = {}): Observable<T> {
+    const { fieldManager = this.#context.self.path } = options;
+    const { name = '' } = object.metadata ?? {};
+    const parameters = { fieldManager, force: 'true' };
+    return this.#find$(findKindOf, object as TypedObject).pipe(
+      mergeMap((info) =>
+        this.#send$<T>(info, placeOf(object, options), {
+          verb: 'patch',
+          name,
+          patch: 'apply',
+          parameters,
+          body: object,
+        }),
+      ),
+    );
+  }
+
+  /** Deletes an object. Fails with a StatusError NotFound if it does not exist. */
+  delete$(reference: string, options: ActorReference = {}): Observable<KubernetesObject> {
+    return this.#find$(findReference, reference).pipe(
+      mergeMap(({ info, name }) => this.#send$<KubernetesObject>(info, options, { verb: 'delete', name })),
+    );
+  }
+
+  #send$<T>(
+    info: ResourceInfo,
+    { namespace = 'default' }: ActorReference,
+    rest: Omit<RequestSubject, 'resource' | 'namespace'>,
+  ): Observable<T> {
+    const fence = this.#guard.fence();
+    const subject = { ...rest, fence, resource: info, namespace: info.isNamespaced ? namespace : '' };
+    const { run$, now } = this.#context;
+    return run$(() => this.#connection().client.send(subject, () => now().monotonicMs)).pipe(
+      map((reply) => {
+        if (reply.type === 'done') return reply.object as T;
+        if (fence !== null && isFenceRefusal(reply.status)) this.#guard.refused(fence);
+        throw statusErrorOf(reply.status);
+      }),
+    );
+  }
+
+  /**
+   * Emits the result of `find`. If `find` fails, the kind may be a new one, so an API server is asked for all kinds,
+   * and again while the kind is defined and not served yet.
+   */
+  #find$<Argument, Found>(
+    find: (kinds: KindRegistry, argument: Argument) => Found,
+    argument: Argument,
+  ): Observable<Found> {
+    const { scheduler } = this.#context;
+    let startMs = 0;
+    return defer(() => of(find(this.#kinds, argument))).pipe(
+      retry({
+        delay: (error: unknown, failed) => {
+          if (failed === 1) startMs = scheduler.now();
+          const elapsedMs = scheduler.now() - startMs;
+          if (!(error instanceof StatusError) || elapsedMs > servedTimeoutMs) throw error;
+          if (failed === 1) return this.#discovered$();
+          const discovered$ = timer(pollIntervalMs(elapsedMs), scheduler).pipe(mergeMap(() => this.#discovered$()));
+          if (failed > 2) return discovered$;
+          return this.#definitions$().pipe(
+            mergeMap((definitions) => {
+              if (isDefined(find, argument, definitions)) return discovered$;
+              throw error;
+            }),
+          );
+        },
+      }),
+    );
+  }
+
+  #definitions$(): Observable<readonly CustomResourceDefinition[]> {
+    const info = mustFindResource(builtInRegistry(), 'customresourcedefinitions');
+    return this.#send$<KubernetesObject>(info, {}, { verb: 'list' }).pipe(map(({ items }) => items));
+  }
+
+  #discovered$(): Observable<KindRegistry> {
+    const { run$, now } = this.#context;
+    return run$(() => this.#connection().client.sendRequest(discoveryRequest, () => now().monotonicMs)).pipe(
+      map((reply) => {
+        if (reply.type === 'refused') throw statusErrorOf(reply.status);
+        return discoveredKinds(reply.object as DiscoveryDocument);
+      }),
+      tap((kinds) => {
+        this.#kinds = kinds;
+      }),
+    );
+  }
+}
+
+/** The namespace of the object takes precedence over the one in the options. */
+function placeOf({ metadata }: TypedObject, options: ActorReference): ActorReference {
+  return metadata?.namespace === undefined ? options : { namespace: metadata.namespace };
+}
+
+const reference = text('a reference such as "deployment/web"');
+const typedObject = fields({ metadata: optional(object()) }, 'an object with apiVersion, kind and metadata');
+
+checkCalls(ActorApi, badRequest, {
+  watch$: emits({
+    resource: text('a resource such as "pods"'),
+    options: textOptions('namespace', 'selector', 'fieldSelector'),
+  }),
+  list$: emits({
+    resource: text('a resource such as "pods"'),
+    options: textOptions('namespace', 'selector', 'fieldSelector'),
+  }),
+  update$: emits({ object: typedObject, options: textOptions('namespace', 'subresource') }),
+  get$: emits({ reference, options: textOptions('namespace') }),
+  create$: emits({ object: typedObject, options: textOptions('namespace') }),
+  patch$: emits({
+    reference,
+    patch: either('an object or a list', object(), listOf(anything)),
+    options: textOptions('namespace', 'type', 'subresource'),
+  }),
+  apply$: emits({ object: typedObject, options: textOptions('namespace', 'fieldManager') }),
+  delete$: emits({ reference, options: textOptions('namespace') }),
+});

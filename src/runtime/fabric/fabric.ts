@@ -1,0 +1,140 @@
+/**
+ * A fabric runs and links the threads and actors of a cluster, and can inject faults into both. There are two fabrics:
+ * `WorkerFabric` with real worker threads, and `SimulatedFabric`. The rest of this folder works with both.
+ *
+ * To start an actor on its own thread: call `startThread`, `link` the thread with the threads that it talks to, then
+ * call `startActors`. `Launcher` does all of this, and restarts the actor after a crash.
+ */
+import type { Observable } from 'rxjs';
+import type { WallMs } from '../../base/brand.ts';
+import type { ActorSpec } from '../host/cell.ts';
+import type { FaultRule } from '../host/faults.ts';
+import type { HostFaults } from '../host/host-faults.ts';
+import type { HostReport } from '../host/host-report.ts';
+import type { ThreadEvent } from '../host/thread-event.ts';
+import type { FabricEnvironment } from './environment.ts';
+
+export interface ThreadPlan {
+  readonly name: string;
+  /**
+   * The type of thread. It decides which roles the actors can have: with workers through the bundled file, in
+   * simulation through `simulatedRoles`.
+   */
+  readonly entry: string;
+  /** The number of masters or nodes whose actors the thread runs. */
+  readonly members: number;
+  readonly memoryLimitMb?: number;
+}
+
+export interface LinkEnd {
+  readonly thread: string;
+  readonly paths: readonly string[];
+}
+
+/** A delayed task of a cluster, as data, so that forks of the cluster can do it; see RunningCluster.run. */
+export type ScheduledTask =
+  | { readonly type: 'resume'; readonly member: string }
+  /** An actor of a shared thread has escalated a crash of this incarnation. */
+  | { readonly type: 'startActor'; readonly path: string; readonly incarnation: number }
+  /** A wait of a fault plan is over. */
+  | { readonly type: 'faultPlan'; readonly plan: number; readonly wait: string }
+  | { readonly type: 'startThread'; readonly thread: string }
+  | { readonly type: 'startChildThread'; readonly name: string; readonly asker: string }
+  | { readonly type: 'lookAtChildThreads' }
+  | { readonly type: 'finishMasters' }
+  | { readonly type: 'lookAfterNodeGroups' };
+
+export interface FabricEvents {
+  /** Called for each event on a thread, and for each message while messages are observed. */
+  readonly onEvent: (thread: string, event: ThreadEvent) => void;
+  /** Called when a thread ended without being killed by the cluster. */
+  readonly onCrash: (thread: string, reason: string) => void;
+}
+
+/** The time of a cluster: real or simulated. */
+export type Clock = Pick<Fabric, 'wallMs' | 'monotonicMs' | 'trueMs' | 'after' | 'afterMessage' | 'drive'>;
+
+export interface Fabric {
+  /** That of the thread on which the program and the library run. */
+  readonly environment: FabricEnvironment;
+  /** Resolves when the thread can start actors. Its name must not be in use. */
+  startThread(plan: ThreadPlan): Promise<void>;
+  /** Starts actors in order. Rejects with the error of an `init`, or if the thread has ended. */
+  startActors(thread: string, specs: readonly ActorSpec[]): Promise<void>;
+  stopActor(thread: string, path: string): Promise<void>;
+  killActor(thread: string, path: string): Promise<void>;
+  /** Sends new args to a running actor. Resolves when it is certain that the actor receives them. */
+  reconfigureActor(thread: string, path: string, args: unknown): Promise<void>;
+  suspendActor(thread: string, path: string): Promise<void>;
+  resumeActor(thread: string, path: string): Promise<void>;
+  /** Links two threads. A paused thread gets the link before it resumes. */
+  link(left: LinkEnd, right: LinkEnd): Promise<void>;
+  /**
+   * Enters spawned actors of a thread in the directory, which the main thread and all threads of spawned actors read.
+   * The fabric links these threads as needed. Call it again when the thread has restarted, to renew the watches.
+   */
+  addRoutes(thread: string, paths: readonly string[]): void;
+  removeRoutes(paths: readonly string[]): void;
+  /**
+   * Returns a digest of all messages between threads. It is equal for equal simulated runs. Returns null for real
+   * threads.
+   */
+  traceHash(): string | null;
+  /** Returns the time until all messages that a thread has sent have arrived. Those of real threads arrive at once. */
+  transitMs(thread: string): number;
+  /** Ends a thread at once, like `kill -9`. Ignores unknown names. */
+  killThread(name: string): Promise<void>;
+  pauseThread(name: string): void;
+  resumeThread(name: string): void;
+  isPaused(name: string): boolean;
+  /**
+   * Stops all threads and their time, as if the whole machine were paused. The program that runs the cluster continues.
+   */
+  pauseAll(): void;
+  resumeAll(): void;
+  threads(): readonly string[];
+  /** Replaces the fault rules on all threads, including those that start later. */
+  setFaults(rules: readonly FaultRule[]): Promise<void>;
+  /** Replaces the faults of clocks, disks and processors on all threads, including those that start later. */
+  setHostFaults(faults: HostFaults): Promise<void>;
+  observeMessages(enabled: boolean): Promise<void>;
+  /**
+   * Resolves with a report about a thread, or with null if it has ended or does not answer because it is paused or
+   * blocked.
+   */
+  inspect(thread: string, extraMs?: number): Promise<HostReport | null>;
+  /** Resolves with true if a thread runs and is not paused, but does not answer. */
+  isBlocked(thread: string): Promise<boolean>;
+  wallMs(): WallMs;
+  /** Returns the time for deadlines. It stops while the whole cluster is paused. */
+  monotonicMs(): number;
+  /** Returns the time for reports. It never stops. */
+  trueMs(): number;
+  /** Returns how long the threads have waited for a CPU, since any fixed moment. Simulated threads never do. */
+  starvedMs(): number;
+  /** Resolves after `durationMs` of the fabric's time. */
+  sleep(durationMs: number): Promise<void>;
+  /**
+   * Calls `run` after `delayMs` of the fabric's time. The returned function cancels the call. `task` describes the
+   * task for forks of the cluster. Tasks without it belong to the program, and forks do not repeat them.
+   */
+  after(delayMs: number, run: () => void, task?: ScheduledTask): () => void;
+  /** Like `after`, for reports. It does not change a simulated run, and does not keep the process alive. */
+  inBackground(delayMs: number, run: () => void): () => void;
+  /**
+   * Calls `run` when the message with this number has been sent, unless the returned function is called before. Returns
+   * null on real threads, where messages have no numbers.
+   */
+  afterMessage(number: number, run: () => void): (() => void) | null;
+  /** Awaits a promise. In simulation, the clock advances only while something is awaited with this method. */
+  drive<T>(promise: Promise<T>): Promise<T>;
+  /** Does work that takes real time. In simulation, the clock stands still for it, and calls end in their order. */
+  whileStill<T>(work: () => Promise<T>): Promise<T>;
+  /**
+   * Returns an Observable for user code. In simulation, the clock advances while an idle program is subscribed to it;
+   * see idle-program.ts.
+   */
+  observable<T>(source$: Observable<T>): Observable<T>;
+  /** Ends all threads and releases the resources of the fabric. */
+  close(): Promise<void>;
+}

@@ -1,0 +1,102 @@
+/**
+ * Decides when virtual time passes for a program that waits for an Observable. The simulator cannot know whether a
+ * program waits for a subscription or only records it. So it checks whether the program is idle: for a moment the
+ * program makes no call to the cluster, and has no timer, file or socket open that it opened since its last call. Then
+ * time passes until something changes: a call, a subscription, or work of the program itself. So the clock stands still
+ * while a program with an open subscription reads a file, and equal seeds give equal runs.
+ */
+
+import type { FabricEnvironment } from './environment.ts';
+
+export interface IdleProgramOptions {
+  readonly environment: FabricEnvironment;
+  /** Returns whether the program awaits a call to the cluster. */
+  readonly isCalling: () => boolean;
+  /** Returns whether the simulator is still finishing an earlier call. */
+  readonly isSimulating: () => boolean;
+  /** Lets time pass until the returned function is called. */
+  readonly letTimePass: () => () => void;
+}
+
+/** How often the program is checked, in real milliseconds. */
+const quietMs = 20;
+/**
+ * After this time, a program counts as idle even if it has other work. The work may not end by itself: it can be a
+ * timeout around the awaited Observable, or a server.
+ */
+const maxWaitMs = 1_000;
+
+export class IdleProgram {
+  readonly #options: IdleProgramOptions;
+  #subscriptions = 0;
+  /** The resources that kept the program running when it last called the cluster, by type. */
+  #known: ReadonlyMap<string, number> = new Map();
+  #cancelLook: (() => void) | undefined;
+  #stopTime: (() => void) | null = null;
+
+  constructor(options: IdleProgramOptions) {
+    this.#options = options;
+  }
+
+  /** True while time passes because the program is idle. */
+  get isWaiting(): boolean {
+    return this.#stopTime !== null;
+  }
+
+  subscribed(): void {
+    this.#subscriptions += 1;
+    this.changed();
+  }
+
+  unsubscribed(): void {
+    this.#subscriptions -= 1;
+    this.changed();
+  }
+
+  /** Must be called when the program has called the cluster, or when such a call has ended. */
+  changed(): void {
+    this.#halt();
+    if (this.#subscriptions === 0 || this.#options.isCalling()) return;
+    this.#known = activeResources(this.#options.environment);
+    this.#lookIn(maxWaitMs);
+  }
+
+  /** Must be called when the program has reacted to a reply or an item. */
+  reacted(): void {
+    if (!this.isWaiting || !this.#isWorking()) return;
+    this.#halt();
+    this.#lookIn(maxWaitMs);
+  }
+
+  #lookIn(leftMs: number): void {
+    this.#cancelLook = this.#options.environment.after(quietMs, () => {
+      // After a stall of the process, this timer can fire before the simulator has stopped. That must not change the
+      // run.
+      if (this.#options.isSimulating()) this.#lookIn(leftMs);
+      // The timer that runs this function still counts until the function returns.
+      else if (leftMs > 0 && this.#isWorking(1)) this.#lookIn(leftMs - quietMs);
+      else this.#stopTime = this.#options.letTimePass();
+    });
+  }
+
+  #halt(): void {
+    this.#cancelLook?.();
+    const stopTime = this.#stopTime;
+    this.#stopTime = null;
+    stopTime?.();
+  }
+
+  #isWorking(ownTimers = 0): boolean {
+    const own = (type: string): number => (type === 'Timeout' ? ownTimers : 0);
+    return [...activeResources(this.#options.environment)].some(
+      ([type, count]) => count - own(type) > (this.#known.get(type) ?? 0),
+    );
+  }
+}
+
+/** Counts the resources that keep this process running, by type. */
+function activeResources(environment: FabricEnvironment): ReadonlyMap<string, number> {
+  const counts = new Map<string, number>();
+  for (const type of environment.activeResources()) counts.set(type, (counts.get(type) ?? 0) + 1);
+  return counts;
+}

@@ -1,0 +1,104 @@
+/**
+ * The top of the supervision tree. It restarts crashed threads with growing pauses, until they have crashed too often.
+ * An actor that escalates on a shared thread is restarted in the same way, but without its thread.
+ */
+
+import type { MonotonicMs } from '../../base/brand.ts';
+import { Random } from '../../base/random.ts';
+import { FaultRecord, restartByDefault } from '../actor/supervision.ts';
+import type { Fabric } from './fabric.ts';
+import type { Launcher } from './launcher.ts';
+
+export class ThreadSupervisor {
+  readonly #fabric: Fabric;
+  readonly #launcher: Launcher;
+  #random: Random;
+  readonly #records = new Map<string, FaultRecord>();
+  readonly #onGivenUp: (thread: string) => void;
+  readonly #givenUp = new Set<string>();
+  #isClosed = false;
+
+  constructor(fabric: Fabric, launcher: Launcher, seed: number, onGivenUp: (thread: string) => void) {
+    this.#fabric = fabric;
+    this.#launcher = launcher;
+    this.#random = new Random(seed, 'thread-keeper');
+    this.#onGivenUp = onGivenUp;
+  }
+
+  /** Restarts a thread that has crashed, or whose actor has failed too often and escalated. */
+  onCrash(thread: string): void {
+    if (!this.#isKept(thread)) return;
+    this.#launcher.noteCrash(thread);
+    const delayMs = this.#delayOf(thread);
+    if (delayMs === null) this.#onGivenUp(thread);
+    else this.#fabric.after(delayMs, () => this.startAgain(thread), { type: 'startThread', thread });
+  }
+
+  /** Restarts an actor that has escalated a crash on a shared thread. */
+  onEscalation(path: string): void {
+    const incarnation = this.#launcher.incarnationAt(path);
+    const delayMs = this.#delayOf(path);
+    if (delayMs !== null)
+      this.#fabric.after(delayMs, () => this.startActorAgain(path, incarnation), {
+        type: 'startActor',
+        path,
+        incarnation,
+      });
+  }
+
+  /** Does nothing if the actor was killed, removed or restarted since this incarnation ended. */
+  startActorAgain(path: string, incarnation: number): void {
+    const launcher = this.#launcher;
+    const thread = launcher.topology.actorAt(path)?.thread.name;
+    if (thread === undefined || this.#isClosed || !launcher.isListening(path)) return;
+    // This fails if the thread crashes or the actor is being restarted, and the actor runs again in both cases.
+    if (launcher.incarnationAt(path) === incarnation) launcher.startActorsAgain(thread, [path]).catch(() => {});
+  }
+
+  /** Forgets the crashes of a thread or an actor that was removed, because its name can be used again. */
+  forget(name: string): void {
+    this.#records.delete(name);
+    this.#givenUp.delete(name);
+  }
+
+  /** Restarts a thread that has crashed, if the topology still has it. */
+  startAgain(thread: string): void {
+    if (this.#isKept(thread)) this.#launcher.startAgain(thread).catch(() => this.onCrash(thread));
+  }
+
+  /** Returns whether the last crash of a thread was one too many. */
+  hasGivenUp(thread: string): boolean {
+    return this.#givenUp.has(thread);
+  }
+
+  /** Takes over the state of `former`, when this cluster is a fork of its cluster. */
+  inherit(former: ThreadSupervisor): void {
+    this.#random = former.#random.copy();
+    for (const [thread, record] of former.#records) this.#records.set(thread, record.copy());
+    for (const thread of former.#givenUp) this.#givenUp.add(thread);
+  }
+
+  /** See Random.divert. */
+  divert(seed: number): void {
+    this.#random.divert(seed);
+  }
+
+  /** Records a crash. Returns the delay of the restart, or null after too many crashes. */
+  #delayOf(name: string): number | null {
+    const record = this.#records.get(name) ?? new FaultRecord(restartByDefault);
+    this.#records.set(name, record);
+    const decision = record.decide(this.#fabric.monotonicMs() as MonotonicMs, this.#random);
+    if (decision.type === 'restart') this.#givenUp.delete(name);
+    else this.#givenUp.add(name);
+    return decision.type === 'restart' ? decision.afterMs : null;
+  }
+
+  #isKept(thread: string): boolean {
+    const isPlanned = this.#launcher.topology.threads.has(thread);
+    return isPlanned && !this.#isClosed && !this.#launcher.isDownOnPurpose(thread);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+  }
+}

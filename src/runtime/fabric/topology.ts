@@ -1,0 +1,106 @@
+/**
+ * The topology of a cluster as plain data: its threads, the actors on each thread, and which threads are linked.
+ * Actors do not know on which thread they run.
+ */
+
+import { memberOf } from '../actor/address.ts';
+import type { Supervision } from '../actor/supervision.ts';
+import type { ActorSpec } from '../host/cell.ts';
+
+/**
+ * A list in the args of an actor that can change while the actor is running: the replicas of the store, or the masters
+ * that serve.
+ */
+export type MemberList = 'replicas' | 'masters';
+
+export interface ActorPlan {
+  readonly path: string;
+  readonly role: string;
+  /** Returns the args as plain data. Called at each start, because some args differ after the first start. */
+  readonly args: (start: 'first' | 'again') => unknown;
+  /**
+   * The list that the args contain. When the list changes, the actor gets new args through the input `reconfigured`.
+   */
+  readonly follows?: MemberList;
+  readonly supervision?: Supervision;
+  /** How the actor imitates a process. */
+  readonly process?: Pick<ActorSpec, 'startupMs' | 'usesTcp'>;
+}
+
+export interface ThreadDesign {
+  readonly name: string;
+  readonly entry: string;
+  readonly actors: readonly ActorPlan[];
+  /**
+   * The paths of actors that can be added while the thread is running. The links of the thread include them from the
+   * beginning.
+   */
+  readonly mayHold?: readonly string[];
+  /** For a thread of spawned actors: the member whose faults it shares. */
+  readonly home?: string | undefined;
+}
+
+export interface Topology {
+  readonly threads: ReadonlyMap<string, ThreadDesign>;
+}
+
+/** The entry of the threads that run spawned actors. */
+export const spawnedEntry = 'spawned';
+
+export function isSharedThread({ name, entry }: ThreadDesign): boolean {
+  return entry === spawnedEntry && memberOf(name).includes('.');
+}
+
+/** Returns whether threads with these entries talk to each other. The thread of the user's program is `main`. */
+export type AreLinked = (left: string, right: string) => boolean;
+
+/** Returns the pairs of threads to link. `ownThread` is the name of the main thread. */
+export function linksBetween(
+  designs: readonly ThreadDesign[],
+  ownThread: string,
+  areLinked: AreLinked,
+): (readonly [string, string])[] {
+  const ends = [...designs.map(({ name, entry }) => ({ name, entry })), { name: ownThread, entry: 'main' }];
+  return ends.flatMap((left, index) =>
+    ends
+      .slice(index + 1)
+      .flatMap((right) => (areLinked(left.entry, right.entry) ? [[left.name, right.name] as const] : [])),
+  );
+}
+
+/** Combines designs of the same thread. */
+export function threadsOf(designs: readonly ThreadDesign[]): Map<string, ThreadDesign> {
+  const threads = new Map<string, ThreadDesign>();
+  for (const design of designs) {
+    const standing = threads.get(design.name);
+    threads.set(
+      design.name,
+      standing === undefined ? design : { ...standing, actors: [...standing.actors, ...design.actors] },
+    );
+  }
+  return threads;
+}
+
+const actorsByMember = new WeakMap<readonly ActorPlan[], ReadonlyMap<string, readonly ActorPlan[]>>();
+
+/** Returns the actors of one member on a thread, which can have thousands of members. */
+export function actorsOf({ actors }: ThreadDesign, member: string): readonly ActorPlan[] {
+  if (!actorsByMember.has(actors)) {
+    const index = new Map<string, readonly ActorPlan[]>();
+    for (const actor of actors) index.set(memberOf(actor.path), [...(index.get(memberOf(actor.path)) ?? []), actor]);
+    actorsByMember.set(actors, index);
+  }
+  return actorsByMember.get(actors)?.get(member) ?? [];
+}
+
+/** Returns the names of all members. */
+export function membersOf({ threads }: Topology): readonly string[] {
+  return [...new Set([...threads.values()].flatMap(({ actors }) => actors.map(({ path }) => memberOf(path))))];
+}
+
+/** Returns the member of each spawned actor, and of each thread of such actors, that lives on one. */
+export function homesOf({ threads }: Topology): readonly (readonly [name: string, member: string])[] {
+  return [...threads.values()].flatMap(({ name, actors, home }) =>
+    home === undefined ? [] : [name, ...actors.map(({ path }) => path)].map((each) => [each, home] as const),
+  );
+}

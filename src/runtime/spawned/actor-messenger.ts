@@ -1,0 +1,37 @@
+/** Lets a spawned actor reach others, and wait, with Promises. They never settle after the actor has ended. */
+import type { SchedulerLike } from 'rxjs';
+import { ArgumentError } from '../../base/argument-checks.ts';
+import type { StreamContext } from '../actor/actor.ts';
+import type { AskFailedError } from '../actor/failure.ts';
+import type { AskOutcome } from '../actor/flow.ts';
+import type { AskRequest } from '../actor/messages.ts';
+import { type Messenger, refTo } from './actor-ref.ts';
+import type { Publisher } from './publication.ts';
+
+export function actorMessenger(context: StreamContext, publisher: Publisher): Messenger {
+  const messenger: Messenger = {
+    tell: (to, body) => publisher.emit({ type: 'send', to, body, overflow: 'queue' }),
+    ask: (to, body, timeoutMs) => askOutcome(context, { to, body, timeoutMs }),
+    stream$: context.stream$,
+    watch$: context.watch$,
+    downstream: () => publisher.downstream,
+    drive: (promise) => promise,
+    observable: (source$) => source$,
+    refTo: (path) => refTo(messenger, path),
+    wrongArgument: (message) => new ArgumentError(message),
+  };
+  return messenger;
+}
+
+export function askOutcome<Reply>({ ask$ }: StreamContext, request: AskRequest<Reply>): Promise<AskOutcome<Reply>> {
+  return new Promise((resolve) => {
+    ask$(request).subscribe({
+      next: (reply) => resolve({ type: 'reply', reply }),
+      error: ({ failure }: AskFailedError) => resolve({ type: 'failed', failure }),
+    });
+  });
+}
+
+export function sleep(scheduler: SchedulerLike, durationMs: number): Promise<void> {
+  return new Promise((resolve) => void scheduler.schedule(() => resolve(), Math.max(0, durationMs)));
+}

@@ -1,0 +1,98 @@
+/** References to spawned actors. The program and the actors use the same ones, each with a messenger of its own. */
+import { defer, distinctUntilChanged, map, type Observable } from 'rxjs';
+import { ArgumentError, number, requireArgument, text } from '../../base/argument-checks.ts';
+import { timedOutText } from '../../base/wait-messages.ts';
+import { AskFailedError, type SendFailure } from '../actor/failure.ts';
+import type { AskOutcome } from '../actor/flow.ts';
+import type { StreamSource, Watched } from '../actor/interactions.ts';
+import { reviveError } from '../actor/thrown.ts';
+import { actorStream, type StreamEnd } from './actor-stream.ts';
+import { markCallSite, traced } from './call-sites.ts';
+import { callOptions } from './checked-calls.ts';
+import { type ActorRef, type AskOptions, askTimeoutMs } from './define-actor.ts';
+import { checkSpawned, type SpawnedBody } from './messages.ts';
+import { actorPath, decodePayload, encodePayload } from './payloads.ts';
+
+/** How the holder of a reference reaches other actors. */
+export interface Messenger extends Pick<StreamEnd, 'downstream' | 'drive' | 'observable'> {
+  tell(to: string, body: SpawnedBody): void;
+  ask(to: string, body: SpawnedBody, timeoutMs: number): Promise<AskOutcome<unknown>>;
+  stream$(source: StreamSource<unknown>): Observable<unknown>;
+  watch$(path: string): Observable<Watched>;
+  /** Returns the reference that a received message gets. */
+  readonly refTo: (path: string) => object;
+  /** Returns the error for a wrong argument. */
+  readonly wrongArgument: (message: string) => Error;
+}
+
+const messageType = text('the type of a message');
+const askOptions = callOptions({ timeoutMs: number });
+
+/** The methods need no `this`, so that they can be destructured. */
+export function refTo(messenger: Messenger, to: string): ActorRef {
+  const payload = (call: string, type: unknown, value: unknown, options?: unknown): unknown => {
+    try {
+      checkSpawned(to, call);
+      requireArgument('type', messageType, type);
+      requireArgument('options', askOptions, options);
+      return encodePayload(value, call === 'tell' || call === 'send' ? 'message' : 'request');
+    } catch (error) {
+      throw error instanceof ArgumentError ? messenger.wrongArgument(`${call}: ${error.message}`) : error;
+    }
+  };
+  const request = (call: 'ask' | 'send', type: string, value: unknown, options?: AskOptions): Promise<unknown> =>
+    traced(async () => {
+      const asked = { type, request: payload(call, type, value, options) };
+      const body = markCallSite<SpawnedBody>(call === 'ask' ? asked : { control: call, ...asked });
+      const { timeoutMs = askTimeoutMs } = options ?? {};
+      const outcome = await messenger.ask(to, body, timeoutMs);
+      if (outcome.type === 'reply') return decodePayload(outcome.reply, messenger.refTo);
+      throw askError(to, body, outcome.failure, timeoutMs);
+    });
+  const ref: ActorRef & { readonly [actorPath]: string } = {
+    [actorPath]: to,
+    name: to,
+    status$: defer(() => messenger.watch$(to)).pipe(
+      map(({ status }) => status),
+      distinctUntilChanged(),
+    ),
+    tell: (type, message?) =>
+      traced(() => messenger.tell(to, markCallSite({ type, message: payload('tell', type, message) }))),
+    ask: (type, value?, options?) => request('ask', type, value, options),
+    send: (type, value?, options?) => request('send', type, value, options) as Promise<void>,
+    stream$(type, value?) {
+      const body = traced(() => markCallSite({ type, request: payload('stream$', type, value) }));
+      const open$: StreamEnd['open$'] = (credit, more$) =>
+        messenger
+          .stream$({ to, body, credit, more$, isReliable: true })
+          .pipe(map((item) => decodePayload(item, messenger.refTo)));
+      return actorStream({ open$, ...messenger });
+    },
+    stop: () => stopActor(messenger, to),
+  };
+  return ref;
+}
+
+/**
+ * Resolves when an actor that was just spawned has called its function, and rejects with its error if that has failed.
+ * An actor that does not reply in time counts as started, because it may be paused, cut off or busy.
+ */
+export async function awaitStart(messenger: Messenger, to: string): Promise<void> {
+  const outcome = await messenger.ask(to, { type: 'start', control: 'start' }, askTimeoutMs);
+  if (outcome.type === 'failed' && outcome.failure.cause !== undefined) throw reviveError(outcome.failure.cause);
+}
+
+/** The end of the actor fails the request, so only a timeout is an error. */
+async function stopActor(messenger: Messenger, to: string): Promise<void> {
+  checkSpawned(to, 'stop');
+  const body = { type: 'stop', control: 'stop' } as const;
+  const outcome = await messenger.ask(to, body, askTimeoutMs);
+  if (outcome.type === 'failed' && outcome.failure.code !== 'peerFailed' && outcome.failure.code !== 'noSuchActor')
+    throw askError(to, body, outcome.failure, askTimeoutMs);
+}
+
+function askError(to: string, { type, control }: SpawnedBody, failure: SendFailure, timeoutMs: number): AskFailedError {
+  const awaited =
+    control === undefined ? `a reply to "${type}"` : control === 'send' ? 'room in the mailbox' : 'its end';
+  return new AskFailedError(to, failure, failure.code === 'deadlineExceeded' ? timedOutText(timeoutMs, awaited) : '');
+}

@@ -1,0 +1,17 @@
+/** The arguments with which the runtime starts a spawned actor. */
+import type { CompiledModule, ModulesArgs } from '../ports/modules-port.ts';
+import type { DefinitionAddress } from './definitions.ts';
+
+export const spawnedRoleName = 'spawned';
+
+/** The layers above add what their services need. A child inherits that, and follows its changes. */
+export interface SpawnedArgs extends ModulesArgs {
+  /** The one module that has the actor. */
+  readonly modules: readonly [CompiledModule];
+  /** Null if the actor is the default export of the module. */
+  readonly definition: DefinitionAddress | null;
+  /** The encoded value of `context.args`. */
+  readonly args: unknown;
+  /** The master or node on which the actor lives. */
+  readonly member?: string | undefined;
+}
