@@ -124,8 +124,11 @@ function* news(state: ServerState, watch: OpenWatch): Generator<Effect> {
 }
 
 function* obey(state: ServerState, order: string): Generator<Effect> {
-  for (const { stream } of state.watches.values()) {
-    if (order === 'bookmark') yield line(stream, 'BOOKMARK', bookmark(state.store.revision, false));
+  for (const watch of state.watches.values()) {
+    const { stream } = watch;
+    // A bookmark promises that all earlier events have been sent.
+    if (order === 'bookmark')
+      yield* [...news(state, watch), line(stream, 'BOOKMARK', bookmark(state.store.revision, false))];
     else if (order !== 'accept') yield { type: 'end', stream, reason: 'completed' };
   }
   if (order === 'cut' || order === 'refuse') state.watches.clear();

@@ -62,7 +62,7 @@ test('a run without a change is equal, and with the first write in time the cust
   const same = await run.change();
   expect(run.compare(same)).toMatchObject({ differsAt: null });
   const { changes, text } = await run.preventions({ runsMax: 12 });
-  expect(text).toMatch(/The test passes if message \d+ /);
+  expect(text).toMatch(/The test passes if messages? \d+ /);
   const other = await run.change(...(changes[0] ?? []));
   expect(other.verdict.text).not.toContain(run.violation?.names[0]);
   expect(run.compare(other).differsAt).toBe(Math.min(...(changes[0] ?? []).flatMap((each) => Object.values(each)[0])));

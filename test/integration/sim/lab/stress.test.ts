@@ -208,10 +208,12 @@ test('an error that no fault explains is not hidden among the refused operations
     stress({ masters: 1, nodes: 0, seconds: 1, simulated: { seed: 1 }, workloads: [{ run: workload, rate: 3 }] });
   const invalid = await run(({ cluster }) => cluster.store.transaction({ success: 'nothing' }));
   expect(invalid.outcome).toBe('violated');
-  const refused = await run(({ cluster }) =>
-    cluster.api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'A' } }),
-  );
-  expect(refused.notApplied).toMatchObject([{ count: 3, reason: expect.stringMatching(/status 422.*is invalid/) }]);
+  let count = 0;
+  const refused = await run(({ cluster }) => {
+    count += 1;
+    return cluster.api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'A' } });
+  });
+  expect(refused.notApplied).toMatchObject([{ count, reason: expect.stringMatching(/status 422.*is invalid/) }]);
 });
 
 test('a workload none of whose checks was applied leaves the verdict unknown', async () => {
