@@ -20,16 +20,12 @@ test('a seed of the cluster scenario gives the same run twice, user code include
   expect(first.traceHash).toMatch(/^[0-9a-f]{16}$/);
 });
 
-test('a seed gives the same run, whatever ran on its thread before', async () => {
+test('a seed gives the same run, whatever ran on its thread before, and another seed gives another run', async () => {
   const results: ScenarioResult[] = [];
   await runSeeds(mastersScenario, { seeds: [1, 2, 1], onResult: (result) => results.push(result) });
   expect(results).toHaveLength(3);
   expect(results[2]).toEqual(results[0]);
-});
-
-test('two seeds give two runs', async () => {
-  const hashes = await Promise.all([1, 2].map(async (seed) => (await storeScenario.run(seed)).traceHash));
-  expect(new Set(hashes).size).toBe(2);
+  expect(results[1]?.traceHash).not.toBe(results[0]?.traceHash);
 });
 
 test('a violation names the command that replays it', () => {

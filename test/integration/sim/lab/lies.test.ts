@@ -29,6 +29,15 @@ async function stress(cluster: Cluster, options: object) {
   return verdict;
 }
 
+/** The workloads that have passed without a lie. */
+const controlled = new Set<WorkloadName>();
+
+/** Runs the control of a workload, unless an earlier test has. */
+async function expectOkWithoutLie(cluster: Cluster, workload: WorkloadName, options: object): Promise<void> {
+  if (!controlled.has(workload)) expect(await stress(cluster, options)).toMatchObject({ outcome: 'ok' });
+  controlled.add(workload);
+}
+
 /** Replaces a method of one object. */
 function replace<Target extends object, Name extends keyof Target>(
   target: Target,
@@ -138,7 +147,7 @@ const lies: readonly (readonly [string, WorkloadName, Lie, string])[] = [
 
 test.each(lies)('%s is found by %s', async (_lie, workload, lie, detail) => {
   await using cluster = await Cluster.start({ nodes: 1, simulated: { seed: 31 } });
-  expect(await stress(cluster, { workloads: [workload], seconds: 1 })).toMatchObject({ outcome: 'ok' });
+  await expectOkWithoutLie(cluster, workload, { workloads: [workload], seconds: 1 });
   lie(cluster);
   // Registers get few lies in a second, and the next write can cover each one.
   const verdict = await stress(cluster, { workloads: [workload], seconds: workload === 'registers' ? 5 : 1 });
@@ -392,7 +401,7 @@ const denser = {
 test.each(brokenPromises)('%s is found by %s', async (_lie, workload, lie, claim) => {
   await using cluster = await Cluster.start({ masters: 2, nodes: 1, simulated: { seed: 31 } });
   const options = { workloads: denser[workload] ?? paced([workload]), seconds: 2 };
-  expect(await stress(cluster, options)).toMatchObject({ outcome: 'ok' });
+  await expectOkWithoutLie(cluster, workload, options);
   lie(cluster);
   const { findings } = await stress(cluster, options);
   // Some of the lies also reach the general checks.
