@@ -137,6 +137,8 @@ function asked(state: ApiServerState, input: ApiServerInput & { readonly type: '
       return sessions.input(request, body.request);
     case 'call':
       return requests.call(request, body.request, timeoutMs);
+    case 'collect':
+      return requests.collect(request, body.request, timeoutMs);
     case 'readiness':
       return [{ type: 'reply', request, body: readinessOf(environment) }];
     case 'shutDown':

@@ -21,10 +21,14 @@ import { Reconciler } from './reconciler.ts';
 
 export const controllerActor: Actor<ControllerArgs> = (inputs$, context) => {
   const { args, args$ } = context;
+  const { withoutShortcuts = [] } = args;
   const controller = makeController(args.controller, args.settings);
   const servers$ = args$.pipe(map(({ servers }) => servers));
   const userAgent = `threemaster-controllers/${controller.name}`;
-  const api = new ApiConnection({ servers$, credentials: controllersCredentials, userAgent }, context);
+  const api = new ApiConnection(
+    { servers$, credentials: controllersCredentials, userAgent, withoutShortcuts },
+    context,
+  );
   const caches = new ControllerCaches(controller, api);
   const queue = new KeyQueue(caches, context, controller.workers);
   const reconciler = new Reconciler({ controller, caches, queue, client: api.client }, context);

@@ -41,6 +41,8 @@ export const controllersActor: Actor<ControllersArgs, ControllersProtocol> = (in
     client: api.client,
     inputs$,
   };
+  // The children use the connection of this actor, so they do not keep one of their own.
+  const inherited = { withoutShortcuts: withoutShortcuts.filter((name) => name !== 'nextServer') };
   const controllers$ = whileLeading$(candidacy, led, context, (fence) => {
     const parent = actorAt<ControllersProtocol>(self.path);
     // One after the other, so that the first ones, which make pods, already work while the others start.
@@ -48,7 +50,15 @@ export const controllersActor: Actor<ControllersArgs, ControllersProtocol> = (in
     const start$ = (controller: string): Observable<never> => {
       const childArgs$ = combineLatest([args$, api.pinned$]).pipe(
         map(([{ servers, settings, authority }, pinned]): ControllerArgs => {
-          return { controller, servers: pinned === null ? servers : [pinned], settings, authority, fence, parent };
+          return {
+            controller,
+            servers: pinned === null ? servers : [pinned],
+            settings,
+            authority,
+            fence,
+            parent,
+            ...inherited,
+          };
         }),
       );
       const path = `${parent}/${controller}`;

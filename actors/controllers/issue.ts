@@ -14,7 +14,6 @@ import {
 } from '../../src/runtime/ports/certificate-port.ts';
 
 const secret = { verb: 'get', resource: secretResource, namespace: 'kube-system', name: authoritySecret.name } as const;
-const timeoutMs = 5_000;
 
 /**
  * Emits the outcome of one order. A machine that has joined does not keep the key. It reads the key, which the API has
@@ -28,7 +27,7 @@ export function issue$(
   const signed$ = (key: { readonly sealedKey?: string }): Observable<IssuedCertificate> =>
     askPort$<CertificateEvent>('certificates', (id) => ({ id, ...order, ...key }));
   if (authority.secret === undefined || authority.key !== '') return signed$({});
-  return run$(() => client.call(secret, timeoutMs)).pipe(
+  return run$(() => client.call(secret)).pipe(
     map((response) =>
       response.type === 'done' ? (response.object as SecretObject).data?.[authoritySecret.field] : undefined,
     ),

@@ -6,13 +6,13 @@
 
 import { must } from '../../src/base/assert.ts';
 import type { WriteFailure } from '../../src/control-plane/controllers/controller.ts';
-import { retryTimeoutMs, writesAtOnceMax } from '../../src/control-plane/controllers/limits.ts';
+import { retrySilenceMs, writesAtOnceMax } from '../../src/control-plane/controllers/limits.ts';
 import type { ApiCall, Plan } from '../../src/control-plane/controllers/plan.ts';
 import { type Reply, retryCreations } from '../../src/control-plane/controllers/retry-creations.ts';
 import type { KubeObject } from '../../src/kubernetes/api/object-meta.ts';
 import type { Status } from '../../src/kubernetes/api/status.ts';
 import { isOfTerminatingNamespace } from '../../src/kubernetes/api/status-errors.ts';
-import type { ApiServerClient, RequestSubject } from '../../src/kubernetes/client/api-client.ts';
+import type { ApiServerClient, CallLimits, RequestSubject } from '../../src/kubernetes/client/api-client.ts';
 import type { Fence, WriteCause } from '../../src/kubernetes/protocol/apiserver.ts';
 import { isFenceRefusal } from '../../src/kubernetes/protocol/fence-refusal.ts';
 import type { Flow } from '../../src/runtime/actor/flow.ts';
@@ -42,12 +42,6 @@ type Result =
   | { readonly type: 'refused'; readonly status: Status }
   | { readonly type: 'withheld' }
   | { readonly type: 'fenceLost' };
-
-/**
- * The time limit of a write. It is shorter than that of a client, because a controller does nothing else for the key
- * while it waits.
- */
-const writeTimeoutMs = 5_000;
 
 const unanswered: Status = {
   kind: 'Status',
@@ -82,7 +76,7 @@ export function* carryOut(plan: Plan, writer: Writer): Flow<PlanEnd> {
 
 /** Sends one write once, without a repetition. Used for events. */
 export function* sendOnce(write: ApiCall, writer: Writer): Flow<void> {
-  yield* writer.api.call(subjectOf(write, writer), writeTimeoutMs);
+  yield* writer.api.call(subjectOf(write, writer));
 }
 
 /**
@@ -95,7 +89,7 @@ function* send(group: readonly ApiCall[], writer: Writer): Flow<readonly Result[
   const second = again.length === 0 ? [] : yield* ask(again, writer);
   const responses = new Map(again.map((write, index) => [write, second[index]]));
   const sent = group.map((write, index) => must(responses.get(write) ?? first[index], 'a response per write'));
-  const settled = yield* retryCreations(group, sent, (writes) => ask(writes, writer, retryTimeoutMs));
+  const settled = yield* retryCreations(group, sent, (writes) => ask(writes, writer, { silenceMs: retrySilenceMs }));
   return group.map((write, index) => interpret(write, must(settled[index], 'a response per write')));
 }
 
@@ -103,13 +97,13 @@ function* send(group: readonly ApiCall[], writer: Writer): Flow<readonly Result[
  * Sends writes in portions, each after the responses to the one before. So a large change leaves the API server and the
  * store time for the requests of others, such as renewals of leases.
  */
-function* ask(group: readonly ApiCall[], writer: Writer, timeoutMs: number = writeTimeoutMs): Flow<readonly Reply[]> {
+function* ask(group: readonly ApiCall[], writer: Writer, limits: CallLimits = {}): Flow<readonly Reply[]> {
   const responses = new Map<ApiCall, Reply | undefined>();
   for (let start = 0; start < group.length; start += writesAtOnceMax) {
     const sent = group.slice(start, start + writesAtOnceMax).filter((write) => writer.isOutdated?.(write) !== true);
     if (sent.length === 0) continue;
     const subjects = sent.map((write) => subjectOf(write, writer));
-    const received = yield* writer.api.callAll(subjects, timeoutMs);
+    const received = yield* writer.api.callAll(subjects, limits);
     for (const [index, write] of sent.entries()) responses.set(write, received[index]);
   }
   return group.map((write) => responses.get(write) ?? { type: 'withheld' });

@@ -40,8 +40,6 @@ type Attempt = Planned | { readonly type: 'threw'; readonly error: unknown };
 
 type Learnt = Pick<ReconcileContext, 'responses' | 'certificate'>;
 
-/** The time limit of a read from the API. It is the same as for a write. */
-const readTimeoutMs = 5_000;
 /** If a key has failed this number of times in a row, a line is logged, and again each time the number doubles. */
 const failuresToReport = 8;
 const nothingLearnt$ = of<Learnt>({ responses: [], certificate: null });
@@ -121,7 +119,7 @@ export class Reconciler {
     const order = controller.orders?.(observed, now().wallMs) ?? null;
     if (reads.length === 0 && order === null) return nothingLearnt$;
     return forkJoin({
-      responses: reads.length === 0 ? of([]) : run$(() => client.callAll(reads, readTimeoutMs)),
+      responses: reads.length === 0 ? of([]) : run$(() => client.callAll(reads)),
       certificate: order === null ? of(null) : issue$(order, client, this.#context),
     });
   }

@@ -65,7 +65,7 @@ export const shortcutTable = {
     real: 'They keep their connection until the API server ends, or has been silent for 45 s.',
   },
   lostRequests: {
-    taken: 'A request between components is lost in a partition, and is retried elsewhere after a timeout.',
+    taken: 'A request between components is lost in a partition, and is retried elsewhere after 5 s of silence.',
     real: 'TCP delivers it, or its response, if the partition ends before the request times out.',
   },
   quickShutdown: {

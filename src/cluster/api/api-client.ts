@@ -72,6 +72,7 @@ import {
   type WatchOptions,
 } from './api-options.ts';
 import { type Applied, type ApplyOptions, applyObject } from './apply-manifest.ts';
+import { attempt } from './attempt.ts';
 import { buildRequest, objectIn, pathDefaults, requestDefaults } from './build-request.ts';
 import { KnownKinds } from './known-kinds.ts';
 import { type ApiEvent, eventsFrom, type WatchError, type WatchedEvent, watchOver } from './retry-watcher.ts';
@@ -410,9 +411,7 @@ export class ApiClient {
       const to = this.#server();
       // Like a refused connection, this ends a call at once, unless its caller has said how long it may wait.
       if (to === undefined && limitMs === undefined) return attempts.giveUp();
-      const timeoutMs = attempts.timeoutMs(this.#fabric.monotonicMs());
-      const body = { type: 'call', request: attempts.request } as const;
-      const outcome = to === undefined ? noServer : await this.#bridge.ask(to, body, timeoutMs);
+      const outcome = to === undefined ? noServer : await attempt(this.#bridge, this.#fabric, to, attempts);
       const reply = attempts.take(to ?? '', outcome, this.#fabric.monotonicMs());
       if (reply !== null) return reply;
       await this.#fabric.sleep(attempts.pauseMs);

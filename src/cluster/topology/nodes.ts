@@ -64,7 +64,9 @@ export function designNode(blueprint: BlueprintOptions, index: number, group = '
   const networks = networksOfCluster(blueprint);
   const address = nodeAddress(networks, index);
   const zone = ('zone' in description ? description.zone : undefined) ?? description.labels?.[zoneLabel] ?? '';
-  const connection = hasShortcut(options.timing, 'nextServer') ? {} : ({ withoutShortcuts: ['nextServer'] } as const);
+  const connection = hasShortcut(options.timing, 'nextServer')
+    ? {}
+    : ({ withoutShortcuts: ['nextServer', 'lostRequests'] } as const);
   const kubeletArgs = (): KubeletArgs => ({
     ...connection,
     node: { ...description, ...machineLabels(options, description.labels), capacity, name, address },

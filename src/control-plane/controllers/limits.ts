@@ -10,11 +10,12 @@ export const writesAtOnceMax = 8;
 export const slowStartBatch = 1;
 
 /**
- * How often a creation is sent again if its outcome is unknown, the pause before each attempt, and the timeout of each.
+ * How often a creation is sent again if its outcome is unknown, the pause before each attempt, and how long the API
+ * server may be silent about each.
  */
 export const repeatsMax = 10;
 export const retryPauseMs = 250;
-export const retryTimeoutMs = 1_000;
+export const retrySilenceMs = 1_000;
 
 /** Endpoints in one slice; the upstream default. */
 export const endpointsPerSlice = 100;

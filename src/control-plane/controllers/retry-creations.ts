@@ -24,7 +24,7 @@ import type { ApiCall } from './plan.ts';
 /** `withheld`: the write was not sent, because it is outdated. */
 export type Reply = ApiOutcome | { readonly type: 'withheld' };
 
-/** Sends writes at once with a short timeout, and returns a response for each. */
+/** Sends writes at once, leaves a silent server soon, and returns a response for each. */
 export type Sender = (writes: readonly ApiCall[]) => Flow<readonly Reply[]>;
 
 /**

@@ -25,8 +25,6 @@ const events: GroupVersionResource = { group: '', version: 'v1', resource: 'even
 /** The reason of the condition DisruptionTarget of preempted pods. */
 export const preemptionReason = 'PreemptionByScheduler';
 
-/** Writes time out after this time, because the election's lease could expire. */
-export const writeTimeoutMs = 5_000;
 const retryMs = 50;
 const attemptsMax = 5;
 
@@ -44,7 +42,7 @@ export function* bindPod(writer: Writer, pod: Pod, nodeName: string): Flow<BindO
   };
   const binding = { ...subjectOf(pod), ...proofOf(writer), subresource: 'binding', body };
   for (let attempt = 1; attempt <= attemptsMax; attempt += 1) {
-    const response = yield* api.call({ ...binding, verb: 'create' }, writeTimeoutMs);
+    const response = yield* api.call({ ...binding, verb: 'create' });
     if (response.type === 'done') return { type: 'bound' };
     if (response.type === 'refused' && !isOutcomeUnknown(response.status))
       return yield* interpretRefusal(api, response.status, pod, nodeName);
@@ -114,7 +112,7 @@ export function* displacePod(writer: Writer, victim: Pod, schedulerName: string,
   if (marked.type === 'refused') return hasGone(marked.status);
   const body = { apiVersion: 'v1', kind: 'DeleteOptions', preconditions: { uid: uidOf(victim) } };
   const subject = { ...subjectOf(victim), ...proofOf(writer), body };
-  const deleted = yield* persist(() => writer.api.call({ ...subject, verb: 'delete' }, writeTimeoutMs));
+  const deleted = yield* persist(() => writer.api.call({ ...subject, verb: 'delete' }));
   return deleted.type === 'done' || (deleted.type === 'refused' && hasGone(deleted.status));
 }
 
@@ -122,18 +120,18 @@ export function* displacePod(writer: Writer, victim: Pod, schedulerName: string,
 export function* recordEvent({ api, fence }: Writer, write: EventWrite): Flow<void> {
   const place = { resource: events, namespace: write.namespace, fence };
   if (write.type === 'create') {
-    yield* persist(() => api.call({ verb: 'create', body: write.event, ...place }, writeTimeoutMs));
+    yield* persist(() => api.call({ verb: 'create', body: write.event, ...place }));
     return;
   }
   const { name, patch: body } = write;
-  yield* persist(() => api.call({ ...place, verb: 'patch', patch: 'merge', name, body }, writeTimeoutMs));
+  yield* persist(() => api.call({ ...place, verb: 'patch', patch: 'merge', name, body }));
 }
 
 /** Changes fields of a pod's status. */
 export function* patchStatus(writer: Writer, pod: Pod, status: object): Flow<ApiOutcome> {
   const body = { metadata: { uid: uidOf(pod) }, status };
   const subject = { ...subjectOf(pod), ...proofOf(writer), subresource: 'status', body };
-  return yield* persist(() => writer.api.call({ ...subject, verb: 'patch', patch: 'strategic' }, writeTimeoutMs));
+  return yield* persist(() => writer.api.call({ ...subject, verb: 'patch', patch: 'strategic' }));
 }
 
 function subjectOf(pod: Pod): Pick<RequestSubject, 'resource' | 'namespace' | 'name'> {
@@ -178,7 +176,7 @@ function* interpretRefusal(api: ApiServerClient, status: Status, pod: Pod, nodeN
 
 function* lookUp(api: ApiServerClient, pod: Pod, nodeName: string): Flow<BindOutcome> {
   for (let attempt = 1; attempt <= attemptsMax; attempt += 1) {
-    const response = yield* api.call({ ...subjectOf(pod), verb: 'get' }, writeTimeoutMs);
+    const response = yield* api.call({ ...subjectOf(pod), verb: 'get' });
     if (response.type === 'done') {
       const found = response.object as Pod;
       const isBound = uidOf(found) === uidOf(pod) && found.spec.nodeName === nodeName;

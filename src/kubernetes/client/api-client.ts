@@ -7,28 +7,31 @@
 import { assert } from '../../base/assert.ts';
 import { utf8Text } from '../../base/bytes.ts';
 import { FailoverList } from '../../base/failover-list.ts';
+import { hasShortcut, type ShortcutSettings } from '../../base/shortcuts.ts';
 import { transientUtf8 } from '../../base/transient-bytes.ts';
-import { type AskOutcome, askAll, type Flow, outcomeOf, sleep } from '../../runtime/actor/flow.ts';
-import { type AskStep, askRequest } from '../../runtime/actor/messages.ts';
+import { type AskOutcome, type Flow, sleep } from '../../runtime/actor/flow.ts';
 import type { GroupVersionResource } from '../api/group-version.ts';
 import { readForPrograms } from '../api/json/json-for-programs.ts';
 import { textOfData } from '../api/json/plain-data.ts';
 import type { KubeObject } from '../api/object-meta.ts';
 import type { OutputForm, PatchType, Verb } from '../api/request.ts';
 import type { Status } from '../api/status.ts';
-import type {
-  ApiRequest,
-  ApiResponse,
-  ApiServerRef,
-  Credentials,
-  Fence,
-  ResourceRequest,
-  WriteCause,
+import {
+  type ApiRequest,
+  type ApiResponse,
+  type ApiServerRef,
+  apiReadTimeoutMs,
+  apiSilenceMs,
+  type Credentials,
+  type Fence,
+  type ResourceRequest,
+  type WriteCause,
 } from '../protocol/apiserver.ts';
 import { Attempts } from './attempts.ts';
+import { exchange, exchangeAll } from './exchange.ts';
 import { attemptEnd } from './retry.ts';
 
-export interface ApiIdentity {
+export interface ApiIdentity extends ShortcutSettings {
   /** Paths of API servers. The preferred one comes first. */
   readonly servers: readonly ApiServerRef[];
   readonly credentials: Credentials;
@@ -67,6 +70,19 @@ export type ApiOutcome =
 /** The response of a server. */
 export type ServerReply = Exclude<ApiOutcome, { readonly type: 'unanswered' }>;
 
+export interface CallLimits {
+  /** The time limit of the request. Default: that of the API server, as for most clients of Kubernetes. */
+  readonly timeoutMs?: number;
+  /**
+   * The request is given up earlier if the server says nothing about it for this time, so that another server can be
+   * tried. Applies only with the shortcut `lostRequests`.
+   */
+  readonly silenceMs?: number;
+}
+
+/** Longer than any limit of an API server, so that its response to a timeout still arrives. */
+const callTimeoutMs = apiReadTimeoutMs + 1_000;
+
 export class ApiServerClient {
   readonly #identity: ApiIdentity;
   readonly #servers: FailoverList<ApiServerRef>;
@@ -96,10 +112,9 @@ export class ApiServerClient {
    * Sends a request once. If the server does not answer, or cannot reach a majority of the store, the next call uses
    * another server.
    */
-  *call(subject: RequestSubject, timeoutMs: number): Flow<ApiOutcome> {
+  *call(subject: RequestSubject, limits: CallLimits = {}): Flow<ApiOutcome> {
     const { server } = this;
-    const step = this.#query(server, subject, timeoutMs);
-    const outcome = outcomeOf(step, yield step);
+    const outcome = yield* exchange(server, this.#request(subject, limits), this.#silenceMs(limits));
     return this.#read(server, subject.subresource, outcome);
   }
 
@@ -107,7 +122,7 @@ export class ApiServerClient {
    * Sends a request to one server after another until one answers, by the rules of src/kubernetes/client/attempts.ts.
    */
   send(subject: RequestSubject, nowMs: () => number): Flow<ServerReply> {
-    return this.sendRequest(this.#request(subject), nowMs);
+    return this.sendRequest(this.#request(subject, {}), nowMs);
   }
 
   /** Like `send`, for a complete request. */
@@ -115,19 +130,18 @@ export class ApiServerClient {
     const attempts = new Attempts(request, this.#servers, nowMs());
     for (;;) {
       const { server } = this;
-      const timeoutMs = attempts.timeoutMs(nowMs());
-      const step = askRequest(server, 'call', attempts.request, timeoutMs);
-      const response = attempts.take(server, outcomeOf(step, yield step), nowMs());
+      const outcome = yield* exchange(server, attempts.requestAt(nowMs()), attempts.timeoutMs(nowMs()));
+      const response = attempts.take(server, outcome, nowMs());
       if (response !== null) return responseOf(response);
       yield* sleep(attempts.pauseMs);
     }
   }
 
   /** Sends several requests to one server at once, like `call`. The responses are in the order of the requests. */
-  *callAll(subjects: readonly RequestSubject[], timeoutMs: number): Flow<readonly ApiOutcome[]> {
+  *callAll(subjects: readonly RequestSubject[], limits: CallLimits = {}): Flow<readonly ApiOutcome[]> {
     const { server } = this;
-    const requests = subjects.map((subject) => this.#query(server, subject, timeoutMs));
-    const outcomes = yield* askAll(requests);
+    const requests = subjects.map((subject) => this.#request(subject, limits));
+    const outcomes = yield* exchangeAll(server, requests, this.#silenceMs(limits));
     return outcomes.map((outcome, index) => this.#read(server, subjects[index]?.subresource, outcome));
   }
 
@@ -141,12 +155,11 @@ export class ApiServerClient {
     return responseOf(outcome.reply);
   }
 
-  #query(server: ApiServerRef, subject: RequestSubject, timeoutMs: number): AskStep<ApiResponse> {
-    const request = this.#request(subject);
-    return askRequest(server, 'call', request, timeoutMs);
+  #silenceMs({ timeoutMs = callTimeoutMs, silenceMs = apiSilenceMs }: CallLimits): number {
+    return hasShortcut(this.#identity, 'lostRequests') ? Math.min(silenceMs, timeoutMs) : timeoutMs;
   }
 
-  #request(subject: RequestSubject): ResourceRequest {
+  #request(subject: RequestSubject, { timeoutMs = callTimeoutMs }: CallLimits): ResourceRequest {
     const { resource, body, patch = null } = subject;
     return {
       type: 'resource',
@@ -163,6 +176,7 @@ export class ApiServerClient {
       credentials: this.#identity.credentials,
       userAgent: this.#identity.userAgent,
       fence: subject.fence ?? null,
+      patienceMs: timeoutMs,
       ...(subject.uid === undefined ? {} : { uid: subject.uid }),
       ...(subject.because === undefined ? {} : { because: subject.because }),
     };

@@ -53,12 +53,13 @@ export class Attempts {
     this.#attemptTimeoutMs = attemptTimeoutOf(request);
   }
 
-  /** The request for the next server. It is the given one until a creation has to be confirmed. */
-  get request(): ApiRequest {
-    return this.#request;
+  /** Returns the request for the next server. It is the given one until a creation has to be confirmed. */
+  requestAt(nowMs: number): ApiRequest {
+    const request = this.#request;
+    return request.type === 'resource' ? { ...request, patienceMs: Math.floor(this.#endMs - nowMs) } : request;
   }
 
-  /** Returns the time limit for the next server. */
+  /** Returns how long the next server may be silent. An interim response begins this time anew. */
   timeoutMs(nowMs: number): number {
     return Math.max(1, Math.min(this.#attemptTimeoutMs, this.#endMs - nowMs));
   }

@@ -5,7 +5,6 @@ import type { EventWrite } from '../kinds/event/event-recorder.ts';
 import type { ApiOutcome, ApiServerClient } from './api-client.ts';
 
 const events: GroupVersionResource = { group: '', version: 'v1', resource: 'events' };
-const attemptTimeoutMs = 5_000;
 const attemptsMax = 10;
 
 /**
@@ -26,8 +25,7 @@ export function* recordEvents(api: ApiServerClient, next: () => EventWrite | und
 
 function* record(api: ApiServerClient, write: EventWrite): Flow<ApiOutcome> {
   const place = { resource: events, namespace: write.namespace };
-  if (write.type === 'create')
-    return yield* api.call({ verb: 'create', body: write.event, ...place }, attemptTimeoutMs);
+  if (write.type === 'create') return yield* api.call({ verb: 'create', body: write.event, ...place });
   const { name, patch: body } = write;
-  return yield* api.call({ ...place, verb: 'patch', patch: 'merge', name, body }, attemptTimeoutMs);
+  return yield* api.call({ ...place, verb: 'patch', patch: 'merge', name, body });
 }

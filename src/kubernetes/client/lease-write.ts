@@ -3,7 +3,7 @@ import type { Flow } from '../../runtime/actor/flow.ts';
 import type { GroupVersionResource } from '../api/group-version.ts';
 import type { Lease } from '../kinds/lease/strategy.ts';
 import type { Fence } from '../protocol/apiserver.ts';
-import type { ApiOutcome, ApiServerClient } from './api-client.ts';
+import type { ApiOutcome, ApiServerClient, CallLimits } from './api-client.ts';
 
 export const leases: GroupVersionResource = { group: 'coordination.k8s.io', version: 'v1', resource: 'leases' };
 
@@ -11,12 +11,12 @@ export const leases: GroupVersionResource = { group: 'coordination.k8s.io', vers
 export function* writeLease(
   api: ApiServerClient,
   lease: Lease,
-  timeoutMs: number,
+  limits: CallLimits,
   fence: Fence | null = null,
 ): Flow<ApiOutcome> {
   const { name = '', namespace = '' } = lease.metadata;
   const place = { resource: leases, namespace, name, fence };
-  const patched = yield* api.call({ verb: 'patch', patch: 'merge', body: lease, ...place }, timeoutMs);
+  const patched = yield* api.call({ verb: 'patch', patch: 'merge', body: lease, ...place }, limits);
   if (patched.type !== 'refused' || patched.status.code !== 404) return patched;
-  return yield* api.call({ verb: 'create', resource: leases, namespace, fence, body: lease }, timeoutMs);
+  return yield* api.call({ verb: 'create', resource: leases, namespace, fence, body: lease }, limits);
 }

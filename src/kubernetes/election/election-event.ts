@@ -8,7 +8,6 @@ import { EventRecorder } from '../kinds/event/event-recorder.ts';
 
 const events = { group: '', version: 'v1', resource: 'events' };
 const namespace = 'kube-system';
-const timeoutMs = 5_000;
 const pausesMs = [5, 20, 100, 500, 2_000, 10_000];
 
 /** Gives up after some attempts, because nothing depends on the event. */
@@ -38,7 +37,7 @@ export function* recordElection(
 /** The first leader may not have created its Lease yet. A conflict means that an earlier attempt has succeeded. */
 function* createWithRetries(api: ApiServerClient, subject: RequestSubject): Flow<ApiOutcome | null> {
   for (const pauseMs of pausesMs) {
-    const reply = yield* api.call(subject, timeoutMs);
+    const reply = yield* api.call(subject);
     if (reply.type === 'done' || (reply.type === 'refused' && reply.status.code === 409)) return reply;
     yield* sleep(pauseMs);
   }

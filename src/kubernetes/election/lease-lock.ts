@@ -94,7 +94,10 @@ export class LeaseLock {
   /** Returns whether the current version is known now. */
   *#read(endMs?: number): Flow<boolean> {
     const { client, name } = this.#options;
-    const reply = yield* client.call({ verb: 'get', resource: leases, namespace, name }, this.#timeoutMs(endMs));
+    const reply = yield* client.call(
+      { verb: 'get', resource: leases, namespace, name },
+      { timeoutMs: this.#timeoutMs(endMs) },
+    );
     if (reply.type !== 'refused' || reply.status.code !== 404) return this.#observe(reply);
     this.#lease = null;
     return true;
@@ -105,7 +108,9 @@ export class LeaseLock {
     const { client, name } = this.#options;
     const body = { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata: { name }, ...this.#lease, spec };
     const how = this.#lease === null ? ({ verb: 'create' } as const) : ({ verb: 'update', name } as const);
-    return this.#observe(yield* client.call({ ...how, resource: leases, namespace, body }, this.#timeoutMs(endMs)));
+    return this.#observe(
+      yield* client.call({ ...how, resource: leases, namespace, body }, { timeoutMs: this.#timeoutMs(endMs) }),
+    );
   }
 
   #observe(reply: ApiOutcome): boolean {

@@ -42,7 +42,8 @@ export function* mirrorLeadership(
   for (;;) {
     transitions ??= yield* readTransitions(leadership, api, retryMs);
     const lease = transitions === null ? null : leaseOf({ ...leadership, leaseSeconds }, transitions, wallMs());
-    const isWritten = lease !== null && (yield* writeLease(api, lease, retryMs, leadership.fence)).type === 'done';
+    const isWritten =
+      lease !== null && (yield* writeLease(api, lease, { silenceMs: retryMs }, leadership.fence)).type === 'done';
     yield* sleep(isWritten ? (leaseSeconds * 1000) / 2 : retryMs);
   }
 }
@@ -51,9 +52,9 @@ export function* mirrorLeadership(
 function* readTransitions(
   { name, holder }: MirroredLeadership,
   api: ApiServerClient,
-  timeoutMs: number,
+  silenceMs: number,
 ): Flow<number | null> {
-  const reply = yield* api.call({ verb: 'get', resource: leases, namespace, name }, timeoutMs);
+  const reply = yield* api.call({ verb: 'get', resource: leases, namespace, name }, { silenceMs });
   if (reply.type === 'refused' && reply.status.code === 404) return 0;
   if (reply.type !== 'done') return null;
   const { spec } = reply.object as Lease;

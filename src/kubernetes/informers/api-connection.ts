@@ -46,6 +46,7 @@ export class ApiConnection {
       servers$,
       credentials,
       userAgent,
+      withoutShortcuts = [],
       bookmarkFactor = 1,
       silenceMs = watchSilenceMs * bookmarkFactor,
     } = options;
@@ -63,7 +64,7 @@ export class ApiConnection {
       userAgent,
       unresponsive: this.#unresponsive,
     };
-    this.client = new ApiServerClient({ servers: [], credentials, userAgent, onHeard });
+    this.client = new ApiServerClient({ servers: [], credentials, userAgent, onHeard, withoutShortcuts });
     this.upkeep$ = lasting === null ? this.#failOver$(servers$) : this.#stay$(lasting, servers$);
   }
 

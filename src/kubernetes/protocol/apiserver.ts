@@ -113,6 +113,11 @@ export interface RecallRequest {
 
 /** A request for a resource. The API server validates its parameters. */
 export interface ResourceRequest extends ResourceRequestInfo, Query {
+  /**
+   * How long the sender waits in all, if that is longer than the timeout of its ask. It then accepts interim responses.
+   * @internal
+   */
+  readonly patienceMs?: number;
   readonly output: OutputForm;
   readonly body: RequestBody | null;
   readonly credentials: Credentials;
@@ -171,6 +176,8 @@ export interface ApiResponse {
    * response.
    */
   readonly isForwarded?: boolean;
+  /** Marks an interim response: the server still works on the request. `collect` takes the ticket. @internal */
+  readonly ticket?: string;
 }
 
 /**
@@ -232,6 +239,8 @@ export interface ApiServerProtocol extends Protocol {
     readonly sendInput: { readonly request: SessionInput; readonly reply: SessionInputOutcome };
     /** All requests except for watches and logs. */
     readonly call: { readonly request: ApiRequest; readonly reply: ApiResponse };
+    /** Continues to wait for a request after an interim response, whose ticket is the request. */
+    readonly collect: { readonly request: string; readonly reply: ApiResponse };
     readonly readiness: { readonly request: null; readonly reply: ApiServerReadiness };
     /** Begins a graceful stop. The sender stops the actor after `remainingMs`, the rest of its shutdown delay. */
     readonly shutDown: { readonly request: null; readonly reply: { readonly remainingMs: number } };
@@ -255,3 +264,6 @@ export type ApiServerRef = ActorPath<ApiServerProtocol>;
 /** The time that a sender waits for the response to a write, and to a read. These are the limits of kube-apiserver. */
 export const apiCallTimeoutMs = 34_000;
 export const apiReadTimeoutMs = 60_000;
+
+/** A component gives up a request if its API server has said nothing about it for this time. */
+export const apiSilenceMs = 5_000;

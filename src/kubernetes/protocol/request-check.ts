@@ -62,6 +62,7 @@ const resourceRequest = fields({
   userAgent: text(),
   fence: orNull(fields({ key: text(), createRevision: number })),
   uid: optional(text()),
+  patienceMs: optional(number),
   because: optional(fields({ revisions: listOf(number), failure: optional(text()), hasWaited: optional(trueOrFalse) })),
   ...query,
 });

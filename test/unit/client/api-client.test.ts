@@ -11,7 +11,7 @@ const pods = { group: '', version: 'v1', resource: 'pods' };
 function answerTo(status: number, text: string): ApiOutcome {
   const credentials = { type: 'component', user: 'system:node:node-0', groups: [] } as const;
   const client = new ApiServerClient({ servers: ['master-0/apiserver'], credentials, userAgent: 'test' });
-  const flow = client.call({ verb: 'get', resource: pods, name: 'web' }, 1_000);
+  const flow = client.call({ verb: 'get', resource: pods, name: 'web' });
   flow.next();
   const reply = { status, bytes: utf8(text), warnings: [] };
   const end = flow.next({ type: 'reply', reply });
@@ -56,7 +56,7 @@ test('a server without a majority is left for the next', () => {
     credentials,
     userAgent: 'test',
   });
-  const flow = client.call({ verb: 'get', resource: pods, name: 'web' }, 1_000);
+  const flow = client.call({ verb: 'get', resource: pods, name: 'web' });
   flow.next();
   flow.next({ type: 'reply', reply: { status: 504, bytes: utf8('{}') } });
   expect(client.server).toBe('master-1/apiserver');

@@ -45,6 +45,7 @@ import type { Relays } from '../requests/sessions/relays.ts';
 import { StartWarnings } from '../requests/start-warnings.ts';
 import type { WatchHub } from '../requests/watches/watch-hub.ts';
 import { PriorityLevels } from './priority-levels.ts';
+import { SlowCalls } from './slow-calls.ts';
 
 const watchTimeoutPrefix = 'watch-timeout:';
 
@@ -69,6 +70,7 @@ export class Requests {
   readonly #levels = new PriorityLevels();
   readonly #paths: NonResourcePaths;
   readonly #warnings: StartWarnings;
+  readonly #slowCalls: SlowCalls;
   readonly #readTimeoutMs: number;
   readonly #calls = new Map<RequestId, Open>();
   readonly #openings = new Map<StreamId, Opening>();
@@ -81,6 +83,10 @@ export class Requests {
     this.#relays = relays;
     this.#paths = new NonResourcePaths(environment);
     this.#warnings = new StartWarnings(environment.settings.flags?.warnings);
+    this.#slowCalls = new SlowCalls(environment, (request) => {
+      const call = this.#calls.get(request);
+      return call === undefined ? [] : runner.cancel(call.flow, 'deadline');
+    });
   }
 
   call(request: RequestId, api: ApiRequest, timeoutMs: number): readonly Effect[] {
@@ -91,7 +97,8 @@ export class Requests {
         ? handlePath(this.#environment, this.#paths, api)
         : handleResource(this.#environment, withEffectiveFence(this.#environment, api));
     const allottedMs = this.#allottedMs(api);
-    const limitMs = Math.min(timeoutMs, allottedMs, Math.max(requestTimeoutMs, isRead(api) ? this.#readTimeoutMs : 0));
+    const patienceMs = Math.max(timeoutMs, api.type === 'resource' ? (api.patienceMs ?? 0) : 0);
+    const limitMs = Math.min(patienceMs, allottedMs, Math.max(requestTimeoutMs, isRead(api) ? this.#readTimeoutMs : 0));
     const sinceMs = this.#environment.stamp.monotonicMs;
     this.#environment.requestMetrics.began(api);
     const admitted = this.#levels.admit(api, flow, sinceMs, limitMs);
@@ -99,8 +106,14 @@ export class Requests {
       const isOverdue = end.type === 'cancelled' && end.reason === 'deadline' && limitMs === allottedMs;
       return this.#answered(request, api, sinceMs, isOverdue ? { type: 'returned', result: overdue() } : end);
     });
-    if (id !== 0) this.#calls.set(request, { flow: id, sinceMs, isInternal: isInternal(api) });
-    return effects;
+    if (id === 0) return effects;
+    this.#calls.set(request, { flow: id, sinceMs, isInternal: isInternal(api) });
+    return limitMs > timeoutMs ? [...effects, this.#slowCalls.add(request, timeoutMs, limitMs)] : effects;
+  }
+
+  /** Lets an ask wait for a request that has got an interim response. */
+  collect(ask: RequestId, ticket: string, timeoutMs: number): readonly Effect[] {
+    return this.#slowCalls.collect(ask, String(ticket), timeoutMs);
   }
 
   /** Returns the time limit that the client or `--request-timeout` has set; Infinity if there is none. */
@@ -115,7 +128,8 @@ export class Requests {
   }
 
   /** Cancels a request whose sender has disconnected. */
-  cancel(request: RequestId): readonly Effect[] {
+  cancel(ask: RequestId): readonly Effect[] {
+    const request = this.#calls.has(ask) ? ask : this.#slowCalls.requestOf(ask);
     const call = this.#calls.get(request);
     this.#calls.delete(request);
     return call === undefined ? [] : this.#runner.cancel(call.flow);
@@ -178,9 +192,9 @@ export class Requests {
     return this.#extensions.giveSigns();
   }
 
-  /** Handles a timer; returns null if the timer belongs to no stream. */
+  /** Handles a timer; returns null if the timer belongs to no request or stream. */
   timer(key: string): readonly Effect[] | null {
-    if (!key.startsWith(watchTimeoutPrefix)) return this.#relays.timer(key);
+    if (!key.startsWith(watchTimeoutPrefix)) return this.#slowCalls.timer(key) ?? this.#relays.timer(key);
     return this.#hub.end(Number(key.slice(watchTimeoutPrefix.length)));
   }
 
@@ -211,11 +225,11 @@ export class Requests {
     const response = responseOf(this.#environment, api, end);
     this.#environment.requestMetrics.ended(api, sinceMs, response?.status ?? null);
     if (response === null) return [];
-    const answer = reply(
+    const answer = this.#slowCalls.respond(
       request,
       this.#warnings.addTo(api, this.#environment.audit?.answered(api, response) ?? response),
     );
-    return end.type === 'returned' ? [answer] : [answer, ...exceptionLog(end, api)];
+    return end.type === 'returned' ? answer : [...answer, ...exceptionLog(end, api)];
   }
 
   #opened(stream: StreamId, api: ResourceRequest, opening: Opening, end: FlowEnd<HandlerResult>): readonly Effect[] {

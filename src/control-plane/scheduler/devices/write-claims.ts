@@ -26,7 +26,7 @@ import { type PluginStatus, success, unschedulable } from '../plugin-status.ts';
 import type { PodInfo } from '../pod-info.ts';
 import type { Snapshot } from '../snapshot.ts';
 import type { Writer } from '../writer.ts';
-import { patchStatus, persist, writeTimeoutMs } from '../writes.ts';
+import { patchStatus, persist } from '../writes.ts';
 import type { ResourceDemand } from './resource-claim.ts';
 
 const resource: GroupVersionResource = { group: 'resource.k8s.io', version: 'v1', resource: 'resourceclaims' };
@@ -98,7 +98,7 @@ export function* bindClaims(
 function* makeClaim(claim: ResourceClaim, writer: Writer): Flow<Written> {
   const { api, fence } = writer;
   const request = { resource, namespace: namespaceOf(claim), verb: 'create', fence } as const;
-  const response = yield* persist(() => api.call({ ...request, body: claim }, writeTimeoutMs));
+  const response = yield* persist(() => api.call({ ...request, body: claim }));
   if (response.type === 'done') return response.object as ResourceClaim;
   const cause = response.type === 'refused' ? response.status : undefined;
   const former = cause?.reason === 'AlreadyExists' ? yield* read(claim, writer) : undefined;
@@ -175,7 +175,7 @@ type Change = {
 
 function* write(claim: ResourceClaim, change: Change, { api, fence }: Writer): Flow<Written | null> {
   const place = { resource, namespace: namespaceOf(claim), name: nameOf(claim) };
-  const response = yield* persist(() => api.call({ ...place, ...change, fence }, writeTimeoutMs));
+  const response = yield* persist(() => api.call({ ...place, ...change, fence }));
   if (response.type === 'done') return response.object as ResourceClaim;
   if (response.type === 'unanswered') return `claim ${wordOf(claim)}: no API server answers`;
   if (response.status.code === 409 && !isFenceRefusal(response.status)) return null;
@@ -184,7 +184,7 @@ function* write(claim: ResourceClaim, change: Change, { api, fence }: Writer): F
 
 function* read(claim: ResourceClaim, { api }: Writer): Flow<Written> {
   const place = { resource, namespace: namespaceOf(claim), name: nameOf(claim) };
-  const response = yield* persist(() => api.call({ ...place, verb: 'get' }, writeTimeoutMs));
+  const response = yield* persist(() => api.call({ ...place, verb: 'get' }));
   if (response.type === 'done') return response.object as ResourceClaim;
   const cause = response.type === 'refused' ? (response.status.message ?? '') : 'no API server answers';
   return `get updated claim ${wordOf(claim)} after conflict: ${cause}`;

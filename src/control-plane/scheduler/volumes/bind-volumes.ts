@@ -15,7 +15,7 @@ import { type PluginStatus, success, unschedulable } from '../plugin-status.ts';
 import type { Snapshot } from '../snapshot.ts';
 import type { VolumePlan } from '../volume-plans.ts';
 import type { Writer } from '../writer.ts';
-import { persist, writeTimeoutMs } from '../writes.ts';
+import { persist } from '../writes.ts';
 import { isBound, isReachable } from './claim.ts';
 
 const claims: GroupVersionResource = { group: '', version: 'v1', resource: 'persistentvolumeclaims' };
@@ -80,7 +80,7 @@ function* write(
   { api, fence }: Writer,
 ): Flow<PluginStatus | null> {
   const patch = { ...subject, verb: 'patch', patch: 'merge', fence } as const;
-  const response = yield* persist(() => api.call(patch, writeTimeoutMs));
+  const response = yield* persist(() => api.call(patch));
   if (response.type === 'done') return null;
   return unschedulable(
     `binding volumes: ${response.type === 'refused' ? response.status.message : 'no API server answers'}`,

@@ -1,5 +1,6 @@
 /** The arguments of a master's controllers. */
 
+import type { ShortcutSettings } from '../../../base/shortcuts.ts';
 import type { ControllerSettings } from '../../../control-plane/controllers/registry.ts';
 import type { ActorPath, Protocol } from '../../../runtime/actor/protocol.ts';
 import type { Authority, CertificateArgs } from '../../../runtime/ports/certificate-port.ts';
@@ -26,7 +27,7 @@ export interface ControllersArgs extends LeaderSettings {
 }
 
 /** The arguments of one controller's actor. It starts when its master has been elected. */
-export interface ControllerArgs extends CertificateArgs {
+export interface ControllerArgs extends CertificateArgs, ShortcutSettings {
   /** A name in src/control-plane/controllers/registry.ts. */
   readonly controller: string;
   readonly servers: readonly ApiServerRef[];

@@ -1,7 +1,7 @@
 /**
  * Writes the objects of a node: its Node, which is registered at first and whose status is refreshed, and its Lease, by
- * which the control plane knows that the node is alive. The actor decides when each is due. Each attempt has a short
- * timeout: when an API server is dead, there is time to try another before the Lease expires.
+ * which the control plane knows that the node is alive. The actor decides when each is due. A silent API server is
+ * left soon, so that there is time to try another before the Lease expires.
  * Models kubernetes pkg/kubelet/kubelet_node_status.go and component-helpers/apimachinery/lease.
  */
 
@@ -47,12 +47,14 @@ export interface NodeSituation {
 
 const nodes: GroupVersionResource = { group: '', version: 'v1', resource: 'nodes' };
 const leaseNamespace = 'kube-node-lease';
+/** The time limit of a kubelet's client for its Lease and its status. Its other requests have none. */
+const heartbeatTimeoutMs = 10_000;
 
 /** Renews the node's Lease once. Returns how many milliseconds later it is due again. */
 export function* renewLease(situation: NodeSituation): Flow<number> {
   const { api, limits } = situation;
-  const attemptMs = Math.min(limits.leaseRenewMs, (limits.leaseDurationSeconds * 1000) / 4, attemptTimeoutMs(limits));
-  const reply = yield* writeLease(api, leaseOf(situation), attemptMs);
+  const silenceMs = Math.min(limits.leaseRenewMs, (limits.leaseDurationSeconds * 1000) / 4);
+  const reply = yield* writeLease(api, leaseOf(situation), { silenceMs, timeoutMs: heartbeatTimeoutMs });
   return reply.type === 'done' ? limits.leaseRenewMs : limits.apiRetryMs;
 }
 
@@ -88,11 +90,10 @@ function leaseOf({ description, limits, wallMs, node }: NodeSituation): Lease {
 /** Registers the node; repeats that until an API server has done it. */
 export function* registerNode(situation: NodeSituation): Flow<void> {
   const { api, description, limits } = situation;
-  const timeoutMs = attemptTimeoutMs(limits);
   for (;;) {
     const { images } = situation;
     const body = nodeObjectOf(description, situation.runtime(), situation.wallMs(), images ?? []);
-    const created = yield* api.call({ verb: 'create', resource: nodes, body }, timeoutMs);
+    const created = yield* api.call({ verb: 'create', resource: nodes, body }, { silenceMs: silenceMsOf(limits) });
     if (created.type === 'done') {
       situation.node = created.object as Node;
       return;
@@ -113,7 +114,7 @@ function* takeOver(situation: NodeSituation): Flow<boolean> {
   const { api, description, limits } = situation;
   const labels = { ...description.labels, ...ownLabels(description) };
   const subject = { verb: 'patch', patch: 'merge', resource: nodes, name: description.name } as const;
-  const reply = yield* api.call({ ...subject, body: { metadata: { labels } } }, attemptTimeoutMs(limits));
+  const reply = yield* api.call({ ...subject, body: { metadata: { labels } } }, { silenceMs: silenceMsOf(limits) });
   if (reply.type !== 'done') return false;
   situation.node = reply.object as Node;
   return (yield* writeStatus(situation)).type === 'done';
@@ -142,7 +143,8 @@ function* writeStatus(situation: NodeSituation): Flow<ApiOutcome> {
     ...changedImages(situation),
   };
   const subject = { verb: 'patch', patch: 'strategic', resource: nodes, name: description.name } as const;
-  const reply = yield* api.call({ ...subject, subresource: 'status', body: { status } }, attemptTimeoutMs(limits));
+  const callLimits = { silenceMs: silenceMsOf(limits), timeoutMs: heartbeatTimeoutMs };
+  const reply = yield* api.call({ ...subject, subresource: 'status', body: { status } }, callLimits);
   if (reply.type === 'done') situation.node = reply.object as Node;
   return reply;
 }
@@ -152,6 +154,6 @@ function changedImages({ images, node }: NodeSituation): Pick<NodeStatus, 'image
   return images === null || equalJson(images, node?.status?.images ?? []) ? {} : { images };
 }
 
-function attemptTimeoutMs({ leaseDurationSeconds }: KubeletLimits): number {
-  return Math.min(10_000, leaseDurationSeconds * 500);
+function silenceMsOf({ leaseDurationSeconds }: KubeletLimits): number {
+  return Math.min(heartbeatTimeoutMs, leaseDurationSeconds * 500);
 }

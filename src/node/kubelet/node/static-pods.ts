@@ -27,7 +27,6 @@ import { needsOf } from '../context/pod-needs.ts';
 
 const hashAnnotation = 'kubernetes.io/config.hash';
 const pods = { group: '', version: 'v1', resource: 'pods' };
-const attemptTimeoutMs = 5_000;
 
 export interface StaticPods {
   readonly pods: readonly Pod[];
@@ -146,8 +145,8 @@ export function* keepMirrors(api: ApiServerClient, steps: () => readonly MirrorS
       const place = { resource: pods, namespace: namespaceOf(pod) };
       const preconditions = { uid: uidOf(pod) };
       const options = { apiVersion: 'v1', kind: 'DeleteOptions', gracePeriodSeconds: 0, preconditions };
-      if (type === 'create') yield* api.call({ ...place, verb: 'create', body: pod }, attemptTimeoutMs);
-      else yield* api.call({ ...place, verb: 'delete', name: nameOf(pod), body: options }, attemptTimeoutMs);
+      if (type === 'create') yield* api.call({ ...place, verb: 'create', body: pod });
+      else yield* api.call({ ...place, verb: 'delete', name: nameOf(pod), body: options });
     }
     yield* sleep(retryMs);
   }

@@ -32,7 +32,6 @@ type StepEnd =
   | { readonly type: 'failed'; readonly message: string };
 
 const pods: GroupVersionResource = { group: '', version: 'v1', resource: 'pods' };
-const attemptTimeoutMs = 5_000;
 /** The reason in the event about a stage that cannot be played. */
 const failedReason = 'StageFailed';
 
@@ -95,7 +94,7 @@ function finalizersPatch({ add, remove, empty }: StageFinalizers, pod: Pod): Jso
 
 function* write(subject: RequestSubject, { api, retryMs }: PlayContext): Flow<StepEnd> {
   for (;;) {
-    const reply: ApiOutcome = yield* api.call(subject, attemptTimeoutMs);
+    const reply: ApiOutcome = yield* api.call(subject);
     if (reply.type === 'done') return { type: 'done', pod: reply.object as Pod };
     if (reply.type === 'refused') {
       const { code, message } = reply.status;

@@ -17,7 +17,6 @@ import { causeIn, removalOf, stayVisible } from '../context/pod-removal.ts';
 import { resizeConditionTypes } from './resize-conditions.ts';
 
 const pods: GroupVersionResource = { group: '', version: 'v1', resource: 'pods' };
-const attemptTimeoutMs = 5_000;
 
 /** `synced`: the API is up to date. `refused`: the API server does not accept the status; `message` is for the log. */
 export type StatusSyncEnd = { readonly type: 'synced' } | { readonly type: 'refused'; readonly message: string };
@@ -44,9 +43,7 @@ export function* syncPodStatus(
       hasBeenSeen = true;
       continue;
     }
-    const reply: ApiOutcome = yield* isWritten
-      ? api.call(removalOf(wanted.pod), attemptTimeoutMs)
-      : writeStatus(api, wanted);
+    const reply: ApiOutcome = yield* isWritten ? api.call(removalOf(wanted.pod)) : writeStatus(api, wanted);
     if (reply.type === 'unanswered' || (reply.type === 'refused' && isPassing(reply.status.code))) {
       mark('podStatusRetried');
       yield* sleep(retryMs);
@@ -63,7 +60,7 @@ function* writeStatus(api: ApiServerClient, { pod, status }: DesiredPod): Flow<A
   const body = { metadata: { uid: uidOf(pod) }, status: statusPatchOf(status) };
   const place = { resource: pods, namespace: namespaceOf(pod), name: nameOf(pod), subresource: 'status' };
   const because = causeIn(pod);
-  return yield* api.call({ verb: 'patch', patch: 'strategic', body, because, ...place }, attemptTimeoutMs);
+  return yield* api.call({ verb: 'patch', patch: 'strategic', body, because, ...place });
 }
 
 /**

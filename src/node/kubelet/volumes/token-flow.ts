@@ -9,7 +9,6 @@ import type { TokenReply } from '../context/turn.ts';
 import type { TokenRequest } from '../context/volume-verdict.ts';
 
 const accounts = { group: '', version: 'v1', resource: 'serviceaccounts' };
-const attemptTimeoutMs = 5_000;
 /** How many API servers are tried before the request fails. */
 const attemptsMax = 5;
 
@@ -26,7 +25,7 @@ export function* requestToken(api: ApiServerClient, request: TokenRequest, retry
   };
   const place = { resource: accounts, namespace, name: account, subresource: 'token' };
   for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
-    const reply = yield* api.call({ ...place, verb: 'create', body }, attemptTimeoutMs);
+    const reply = yield* api.call({ ...place, verb: 'create', body });
     if (reply.type === 'refused') return { type: 'refused', message: reply.status.message ?? '' };
     if (reply.type === 'done') {
       const { spec, status } = reply.object as { spec?: { expirationSeconds?: number }; status?: { token?: string } };

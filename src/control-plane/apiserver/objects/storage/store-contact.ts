@@ -29,6 +29,10 @@ export class StoreContact {
     return this.#answeredAtMs !== null;
   }
 
+  hasAnsweredSince(sinceMs: number): boolean {
+    return this.#answeredAtMs !== null && this.#answeredAtMs > sinceMs;
+  }
+
   /** Records that the watch of the store has ended. Returns false if this was already known. */
   noteUnwatched(nowMs: MonotonicMs): boolean {
     const isNew = this.#unwatchedSinceMs === null;

@@ -13,10 +13,23 @@ export class WebhookClient {
   readonly #requests = new PortRequests<WebhookCommand, WebhookEvent>('webhooks');
   /** The decoded caBundles of webhook configurations. */
   readonly #authorities = new WeakMap<WebhookClientConfig, string>();
+  #waitingFlows = 0;
+
+  /** True while a request waits for a webhook. */
+  get isWaiting(): boolean {
+    return this.#waitingFlows > 0;
+  }
 
   /** Sends several requests at once. Returns their responses in the order of the requests. */
-  askAll(orders: readonly WebhookOrder[]): Flow<readonly WebhookEvent[]> {
-    return this.#requests.askAll(orders.map((order) => (id: number) => ({ type: 'post', id, ...order }) as const));
+  *askAll(orders: readonly WebhookOrder[]): Flow<readonly WebhookEvent[]> {
+    this.#waitingFlows += 1;
+    try {
+      return yield* this.#requests.askAll(
+        orders.map((order) => (id: number) => ({ type: 'post', id, ...order }) as const),
+      );
+    } finally {
+      this.#waitingFlows -= 1;
+    }
   }
 
   /** Returns the commands to the port from the flows of this turn. */
