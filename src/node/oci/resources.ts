@@ -65,15 +65,15 @@ export function quotaOf(cpuLimitMillis: number): number {
   return Math.max(quotaMicrosecondsMin, Math.floor((cpuLimitMillis * periodMicroseconds) / millis));
 }
 
-/** Returns the folders of a process in the mounted hierarchies, from `/proc/PID/cgroup`. */
-export function cgroupFolders(text: string): { readonly memory: string; readonly cpu: string } {
-  const lines = text.split('\n').map((line) => /^\d+:([^:]*):(.*)$/.exec(line));
-  const folderOf = (controller: string): string | undefined => {
-    const line = lines.find((match) => match?.[1]?.split(',').includes(controller));
-    return line === undefined ? undefined : `${line?.[1]}${line?.[2]}`;
-  };
-  const unified = lines.find((match) => match?.[1] === '')?.[2] ?? '';
-  return { memory: folderOf('memory') ?? unified, cpu: folderOf('cpuacct') ?? unified };
+/**
+ * Returns the folders of a container's cgroup, from the text of runc's `state.json`; null if it has none. Unlike
+ * `/proc/PID/cgroup`, this file outlasts a process that is killed as soon as it starts.
+ */
+export function cgroupFolders(state: string): { readonly memory: string; readonly cpu: string } | null {
+  const { cgroup_paths: paths } = JSON.parse(state || '{}') as { readonly cgroup_paths?: Record<string, string> };
+  // In version 1, each controller has a folder. In version 2, there is only the one without a name.
+  const memory = paths?.['memory'] ?? paths?.[''];
+  return memory === undefined ? null : { memory, cpu: paths?.['cpuacct'] ?? memory };
 }
 
 /** The files of a cgroup that have the usage and the events. Files of the other version are empty. */

@@ -19,8 +19,8 @@ test.each([
 
 describe('the first version', () => {
   test('has a folder for each controller', () => {
-    const text = '9:name=systemd:/\n4:memory:/user/a\n2:cpu,cpuacct:/b\n0::/c\n';
-    expect(cgroupFolders(text)).toEqual({ memory: 'memory/user/a', cpu: 'cpu,cpuacct/b' });
+    const state = JSON.stringify({ cgroup_paths: { '': '/c', memory: '/memory/a', cpuacct: '/cpu,cpuacct/b' } });
+    expect(cgroupFolders(state)).toEqual({ memory: '/memory/a', cpu: '/cpu,cpuacct/b' });
   });
 
   test('gives the usage without memory that caches files', () => {
@@ -35,7 +35,7 @@ describe('the first version', () => {
 
 describe('the second version', () => {
   test('has one folder', () => {
-    expect(cgroupFolders('0::/a/b\n')).toEqual({ memory: '/a/b', cpu: '/a/b' });
+    expect(cgroupFolders('{"cgroup_paths":{"":"/a/b"}}')).toEqual({ memory: '/a/b', cpu: '/a/b' });
   });
 
   test('gives the usage without memory that caches files', () => {

@@ -283,12 +283,12 @@ export class LinuxContainers implements ProgramRuntime {
     node: NodeNamespaces,
   ): Required<Pick<ContainerProgramOptions, 'onStart' | 'onExit' | 'usage' | 'limit'>> {
     const file = (kind: 'memory' | 'cpu', name: string): string =>
-      textOf(node.pathOf(join('/sys/fs/cgroup', container.cgroup?.[kind] ?? 'none', name)));
+      container.cgroup === null ? '' : textOf(node.pathOf(join(container.cgroup[kind], name)));
     return {
       onStart: (pid) => {
         container.pid = pid;
         if (isInUserNamespace()) return;
-        container.cgroup = cgroupFolders(textOf(node.pathOf(`/proc/${pid}/cgroup`)));
+        container.cgroup = cgroupFolders(textOf(node.pathOf(join(this.#runcRoot(), id, 'state.json'))));
       },
       onExit: async () => {
         container.pid = null;
