@@ -77,13 +77,15 @@ function runPage(page: string): readonly string[] | null {
   const problems = runScript(folder, script.join('\n'));
   const last = chosen.map(outputOf).findLast((file) => existsSync(file));
   if (problems.length > 0) return [last === undefined ? '' : readFileSync(last, 'utf8'), ...problems];
-  for (const { code, offset } of blocks.filter(({ marks }) => marks.has('output')).toReversed()) {
+  for (const { code, offset, marks } of blocks.filter(({ marks }) => marks.has('output')).toReversed()) {
     const commands = blocks.findLast((block) => block.language === 'sh' && block.offset < offset);
     if (commands === undefined || !chosen.includes(commands)) continue;
     const printed = readFileSync(outputOf(commands), 'utf8');
+    const varying = marks.get('varies');
+    if (showsOutput(code, printed, varying)) continue;
     const shown = values.record ? recordedOutput(code, printed) : code;
     text = text.slice(0, offset) + shown + text.slice(offset + code.length);
-    if (!showsOutput(shown, printed))
+    if (!showsOutput(shown, printed, varying))
       problems.push(`The page shows:\n${shown}But this was printed (see --record):\n${printed}`);
   }
   if (values.record) writeFileSync(page, text);

@@ -30,10 +30,15 @@ export function commandsOf({ code }: Block): string {
   return code.replace(/^(.+?) +# .*\bfails\b.*$/gm, 'code=0; $1 || code=$$?; test $$code = 1');
 }
 
-/** Compares all but figures and the widths of columns. A line `...` stands for any lines. */
-export function showsOutput(shown: string, printed: string): boolean {
-  const pattern = linesOf(shown).map((line) => (line === gap ? '(?:.*\n)*?' : `${line.replace(/\W/g, '\\$&')}\n`));
-  return new RegExp(`^${pattern.join('')}$`).test(`${linesOf(printed).join('\n')}\n`);
+/**
+ * Compares all but figures and the widths of columns. A line `...` stands for any lines. `varying` is a regular
+ * expression for the parts of lines that depend on the run, which are removed from both sides.
+ */
+export function showsOutput(shown: string, printed: string, varying = ''): boolean {
+  const pattern = linesOf(shown, varying).map((line) =>
+    line === gap ? '(?:.*\n)*?' : `${line.replace(/\W/g, '\\$&')}\n`,
+  );
+  return new RegExp(`^${pattern.join('')}$`).test(`${linesOf(printed, varying).join('\n')}\n`);
 }
 
 /** Returns the new text of an output block. It keeps its length if it ends with `...`. */
@@ -44,12 +49,11 @@ export function recordedOutput(shown: string, printed: string): string {
   return `${(former.at(-1) === gap ? [...lines.slice(0, former.length - 1), gap] : lines).join('\n')}\n`;
 }
 
-function linesOf(text: string): readonly string[] {
-  const lines = text.split('\n').map((line) =>
-    line
-      .replace(/\d+([.,]\d+)*/g, '0')
-      .replace(/\s+/g, ' ')
-      .trim(),
-  );
-  return lines.filter((line) => line !== '');
+function linesOf(text: string, varying: string): readonly string[] {
+  const form = new RegExp(varying, 'g');
+  const spaced = (line: string): string => line.replace(/\s+/g, ' ').trim();
+  return text
+    .split('\n')
+    .map((line) => spaced(spaced(line).replace(form, '')).replace(/\d+([.,]\d+)*/g, '0'))
+    .filter((line) => line !== '');
 }

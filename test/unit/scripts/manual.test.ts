@@ -19,3 +19,13 @@ test.each([
   const printed = 'OK   after 12 s\n(done)\n';
   expect([showsOutput(shown, printed), showsOutput(recordedOutput(shown, printed), printed)]).toEqual([isRight, true]);
 });
+
+test.each([
+  ['another run', 'Faults: kill leader\n7  0.5 s  a > b  get\n8  0.6 s  b > a  reply\nFailed.\n', true],
+  ['a renamed heading', 'Plan: kill leader\n7  0.5 s  a > b  get\nFailed.\n', false],
+  ['another format of the trace', 'Faults: kill leader\n#7 at 500 ms: a > b get\nFailed.\n', false],
+  ['another verdict', 'Faults: kill leader\n7  0.5 s  a > b  get\nPassed.\n', false],
+])('an output with varying parts is compared with %s', (_, printed, isRight) => {
+  const shown = 'Faults: drop client-1\n 12  0.1 s  c > d  put\nFailed.\n';
+  expect(showsOutput(shown, printed, String.raw`(?<=^Faults: ).+|^\d+ [\d.]+ s .+`)).toBe(isRight);
+});
