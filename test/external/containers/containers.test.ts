@@ -251,6 +251,21 @@ describe.skipIf(skipped !== null)(`Linux containers ${skipped === null ? '' : `(
     });
   });
 
+  test('a container that runs out of memory before a slow node has noticed its start is OOMKilled', async () => {
+    const { spec } = await cluster.api.get('pod/greedy');
+    const names = ['greedy-0', 'greedy-1', 'greedy-2'];
+    await cluster.slow(spec.nodeName, { runMs: 30, ofMs: 400 });
+    try {
+      for (const name of names) await cluster.api.create({ apiVersion: 'v1', kind: 'Pod', metadata: { name }, spec });
+      for (const name of names) {
+        const pod = await cluster.waitFor(`pod/${name}`, (found) => found.status?.['phase'] === 'Failed');
+        expect(pod.status.containerStatuses[0].state.terminated.reason).toBe('OOMKilled');
+      }
+    } finally {
+      await cluster.resume(spec.nodeName);
+    }
+  });
+
   test('a container has the user, the rights and the volumes of its pod', async () => {
     const pod = await cluster.waitFor('pod/limited', (found) => found.status?.['phase'] === 'Failed');
     const terminated = { exitCode: 7, message: 'done\n' };
