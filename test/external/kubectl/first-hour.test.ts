@@ -41,6 +41,16 @@ spec:
       command: [sleep, infinity]
       volumeMounts: [{ name: shared, mountPath: /work }]
 `;
+/** As in Kubernetes, a server that stops at once resets the connections that it has not accepted yet. */
+const draining = `
+spec:
+  template:
+    spec:
+      containers:
+        - name: nginx
+          readinessProbe: { tcpSocket: { port: 80 }, periodSeconds: 1 }
+          lifecycle: { preStop: { sleep: { seconds: 3 } } }
+`;
 const unhealthy = `
 apiVersion: v1
 kind: Pod
@@ -161,7 +171,10 @@ describe.runIf(canRun).each(['simulated', 'worker'])('with %s pods', (runtime) =
     await run('kubectl delete pod unhealthy');
   });
 
-  test('requests are spread over the pods, and none fails during a rolling update', async () => {
+  test('requests are spread over the pods, and none fails during a rolling update with a preStop hook', async () => {
+    save('draining.yaml', draining);
+    await run('kubectl patch deployment web --patch-file draining.yaml && kubectl rollout status deployment/web');
+    await expect.poll(() => get('pods -l app=web', '{.items[*].metadata.name}'), eventually).toMatch(/^\S+ \S+$/);
     const request = 'curl -fsS -m 20 http://$WEB:8080/';
     const output = await walk('Scale and update', async (line) => {
       if (line.startsWith('kubectl scale')) await run(`while [ ! -e done ]; do ${request} || echo LOST; done &> log &`);
