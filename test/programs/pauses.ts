@@ -31,7 +31,11 @@ cluster.api.watch('nodes').subscribe(({ type: change, object }) => {
   const { conditions = [] } = (object as unknown as Node).status;
   if (conditions.some(({ type, status }) => type === 'Ready' && status !== 'True')) notReady.push(object.metadata.name);
 });
-const terms = async (): Promise<readonly number[]> => (await cluster.storeStatuses()).map(({ term }) => term);
+/** On a busy machine, a replica that answers too late is missing from the statuses. */
+async function terms(): Promise<readonly number[]> {
+  const statuses = await cluster.storeStatuses();
+  return statuses.length === 3 ? statuses.map(({ term }) => term) : terms();
+}
 const before = await terms();
 
 // Windows has no such signal.
