@@ -27,7 +27,9 @@ export class TestPrograms implements AsyncDisposable {
   readonly assets: string;
 
   constructor(variables: NodeJS.ProcessEnv = {}) {
-    this.variables = { ...process.env, THREEMASTER_HOME: join(this.folder, 'home'), ...variables };
+    // A process for the next test would compete with the start of this one for the processors.
+    const own = { THREEMASTER_HOME: join(this.folder, 'home'), THREEMASTER_STANDBY: 'off' };
+    this.variables = { ...process.env, ...own, ...variables };
     this.assets = execFileSync(process.execPath, ['dist/command.js', 'envtest'], {
       env: this.variables,
       encoding: 'utf8',

@@ -68,7 +68,9 @@ test.runIf(has('shell'))(
 );
 
 test.runIf(has('shell'))('a cluster ends with its etcd, and the next one begins empty', async () => {
-  await using programs = new TestPrograms();
+  await using programs = new TestPrograms({ THREEMASTER_STANDBY: 'on' });
+  // Before that process listens, etcd would start a second one beside it.
+  const first = await waitingPid(programs);
   {
     await using environment = await TestEnvironment.start(programs);
     expect((await environment.request('POST', pods, pod)).status).toBe(201);
@@ -86,6 +88,7 @@ test.runIf(has('shell'))('a cluster ends with its etcd, and the next one begins 
     await environment.startServer();
   }
   await expect.poll(() => programs.command('list')).toContain('no clusters');
+  await waitingPid(programs, first);
   await using environment = await TestEnvironment.start(programs);
   expect(await environment.names(pods)).toEqual([]);
 });
@@ -105,7 +108,7 @@ async function waitingPid(programs: TestPrograms, former = 0): Promise<number> {
 test.runIf(has('shell'))('a process waits for a test, is replaced if stopped, and ends with its home', async () => {
   let last = 0;
   {
-    await using programs = new TestPrograms();
+    await using programs = new TestPrograms({ THREEMASTER_STANDBY: 'on' });
     const first = await waitingPid(programs);
     await using served = await TestEnvironment.start(programs);
     expect(await served.names('/api/v1/services')).toEqual(['kubernetes']);
@@ -139,7 +142,6 @@ test.runIf(has('shell'))(
   'without a process that waits, everything works, and variables add what envtest cannot do',
   async () => {
     await using programs = new TestPrograms({
-      THREEMASTER_STANDBY: 'off',
       THREEMASTER_MASTERS: '3',
       THREEMASTER_NODES: '1',
       THREEMASTER_CONTROLLERS: 'all',
@@ -154,7 +156,7 @@ test.runIf(has('shell'))(
 );
 
 test.runIf(has('shell'))('typing errors and files that are missing are refused as by the real programs', async () => {
-  await using programs = new TestPrograms({ THREEMASTER_STANDBY: 'off' });
+  await using programs = new TestPrograms();
   const unknown = await programs.run('kube-apiserver', '--secure-prot=6443');
   expect([unknown.code, unknown.stderr]).toEqual([1, expect.stringContaining('Error: unknown flag: --secure-prot')]);
   const etcd = await programs.run('etcd', '--data-dri=x');
