@@ -14,6 +14,8 @@ import { contentsOf, unpack } from '../../fixtures/data-directories/directories.
 import { freePort } from '../../free-port.ts';
 
 const tree = { recursive: true, force: true };
+/** The system can give a port that it has chosen to another program between two starts. A new port would be a write. */
+const port = await freePort();
 
 /** Runs a cluster during `use`. */
 async function run<Result>(
@@ -23,7 +25,7 @@ async function run<Result>(
 ) {
   // Some tests combine the logs of several starts, so a cluster must write nothing by itself.
   const silent = { nodes: 0, controllers: [], scheduler: false, featureGates: { APIServerIdentity: false } } as const;
-  await using cluster = await Cluster.start({ ...silent, dataDirectory, ...options });
+  await using cluster = await Cluster.start({ ...silent, dataDirectory, port, ...options });
   return await use(cluster);
 }
 
@@ -232,9 +234,9 @@ test('a backup of a survivor keeps leases, and a later recovery keeps its addres
 test('a cluster restarts although another program has taken the saved port of a gateway', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'threemaster-ports-'));
   onTestFinished(() => rmSync(folder, tree));
-  const port = await run(folder, async ({ access }) => access.ports['master-0/gateway'], { port: await freePort() });
-  const other = createServer().listen(port, '127.0.0.1');
+  const saved = await run(folder, async ({ access }) => access.ports['master-0/gateway']);
+  const other = createServer().listen(saved, '127.0.0.1');
   onTestFinished(() => void other.close());
   await once(other, 'listening');
-  expect(await run(folder, async ({ access }) => access.ports['master-0/gateway'])).not.toBe(port);
+  expect(await run(folder, async ({ access }) => access.ports['master-0/gateway'])).not.toBe(saved);
 });
