@@ -3,6 +3,7 @@
  */
 import { writeFileSync } from 'node:fs';
 import { shortcutTable } from '../src/base/shortcuts.ts';
+import { rateOf, recordedAgreement } from '../test/differential/failovers/agreement.ts';
 import { drawnScenario } from '../test/differential/failovers/drawn-scenario.ts';
 import { differences } from '../test/differential/failovers/listed.ts';
 import { differingRows } from '../test/differential/failovers/measure.ts';
@@ -44,19 +45,23 @@ function linesOf(scenario: Scenario): readonly (readonly string[])[] {
 const lastKnownSeed = 40;
 
 function drawnLines(): readonly (readonly string[])[] {
-  const drawn = recordedSeeds().map(drawnScenario);
-  const line = (title: string, set: readonly Scenario[], roundsOf: (name: string) => readonly Findings[]) => {
-    const compared = set.filter(({ name }) => roundsOf(name).length > 0);
-    const agreeing = compared.filter((each) => differingRows(each, roundsOf(each.name)).length === 0);
-    const versions = recordedVersions(compared.map(({ name }) => name)).join('; ');
-    return compared.length === 0 ? [] : [[title, `${agreeing.length} of ${compared.length}`, versions]];
-  };
-  const known = drawn.filter(({ seed = 0 }) => seed <= lastKnownSeed);
-  const simulated = (name: string) => recorded('simulation', name);
+  const agreement = recordedAgreement();
+  const versionsOf = (set: readonly Scenario[]): string => recordedVersions(set.map(({ name }) => name)).join('; ');
+  const line = (title: string, seeds: readonly number[]): readonly string[] => [
+    `simulation, ${seeds.length} ${title}`,
+    `${Math.round(100 * rateOf(agreement, seeds))}% of ${seeds.length * agreement.windows} comparisons`,
+    versionsOf(seeds.map(drawnScenario)),
+  ];
+  const secondRun = ({ name }: Scenario): readonly Findings[] => recorded('real', name).slice(1);
+  const repeated = recordedSeeds()
+    .map(drawnScenario)
+    .filter((each) => secondRun(each).length > 0);
+  const agreeing = repeated.filter((each) => differingRows(each, secondRun(each)).length === 0);
+  const known = recordedSeeds().filter((seed) => seed <= lastKnownSeed);
   return [
-    ...line('simulation, scenarios that were used to correct the profile', known, simulated),
-    ...line('simulation, fresh scenarios', drawn.slice(known.length), simulated),
-    ...line('one more run of the real programs', drawn, (name) => recorded('real', name).slice(1)),
+    line('scenarios that were used to correct the profile', known),
+    line('other scenarios', recordedSeeds().slice(known.length)),
+    ['one more run of the real programs', `${agreeing.length} of ${repeated.length}`, versionsOf(repeated)],
   ];
 }
 

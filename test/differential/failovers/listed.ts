@@ -28,19 +28,19 @@ export const differences: readonly Difference[] = [
   {
     reason: 'A real API server that stops gracefully waits 60 s for open watches before it can restart.',
     rowsBySeed: {
-      7: ['errors of reads', controllers, scheduler, watchEnd, 'holder of the controllers'],
+      7: ['errors of reads', controllers, scheduler, watchEnd, 'holder of the controllers', 'holder of the scheduler'],
       43: [...outageOf('writes'), ...outageOf('reads'), readyz, watchEnd],
     },
   },
   {
     reason:
       'On a slow disk or CPU, real writes take up to three times as long, and a real API server starts more slowly. The likely cause is that etcd also syncs its database file, which the store does not have.',
-    rowsBySeed: { 15: [writeTime], 38: [readyz], 41: [writeTime], 49: [writeTime] },
+    rowsBySeed: { 15: [writeTime], 38: [readyz], 41: [writeTime] },
   },
   {
     reason:
       'While some requests hang or are slow, the real scheduler pauses longer. The likely cause is that it waits for each status update, whereas ours sends them concurrently.',
-    rowsBySeed: { 8: [scheduler], 58: [scheduler] },
+    rowsBySeed: { 8: [scheduler], 57: [scheduler], 58: [scheduler] },
   },
   {
     reason:
@@ -50,10 +50,6 @@ export const differences: readonly Difference[] = [
   {
     reason: 'Unknown. Writes work 5 s sooner when a paused master resumes after the leader has died.',
     rowsBySeed: { 5: ['writes fail for, ms'] },
-  },
-  {
-    reason: 'Unknown. Reads work 3 s sooner when a replica returns after a long outage.',
-    rowsBySeed: { 59: ['reads work again after, ms'] },
   },
   {
     reason: 'Unknown. A Lease changes holders on one side only, in an outage that is close to the renew deadline.',

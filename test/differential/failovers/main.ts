@@ -1,5 +1,6 @@
 /** npm run differential:failovers: measures one side, and compares it with the recorded real one. */
-import { Argument, Command, InvalidArgumentError, Option } from 'commander';
+import { Argument, Command, Option } from 'commander';
+import { parseCount, parseSeeds } from './arguments.ts';
 import { drawnScenario } from './drawn-scenario.ts';
 import { listedRows } from './listed.ts';
 import { Bench, differingRows, type Start } from './measure.ts';
@@ -40,19 +41,6 @@ const command: Command = new Command('npm run differential:failovers --')
 const side = command.args[0] as Side;
 const options = command.opts<Options>();
 
-function parseCount(text: string): number {
-  if (!/^[1-9]\d*$/.test(text)) throw new InvalidArgumentError('Expected a whole number from 1.');
-  return Number(text);
-}
-
-function parseSeeds(text: string): readonly number[] {
-  return text.split(',').flatMap((range) => {
-    const [first = 0, last = first, ...rest] = range.split('-').map(parseCount);
-    if (last < first || rest.length > 0) throw new InvalidArgumentError('Expected seeds such as 1-40,52.');
-    return Array.from({ length: last - first + 1 }, (_, index) => first + index);
-  });
-}
-
 function checkedVersions(): string {
   try {
     return realVersions(options.assets ?? command.error('The real side needs --assets or PEER_ASSETS.'));
@@ -88,12 +76,17 @@ const starts: Readonly<Record<Side, Start>> = {
   simulation: (layout, round) => startOwnCluster(layout, options.seed + round, options.profile),
 };
 
-const known = options.seeds?.map(drawnScenario) ?? [...scenarios, ...recordedSeeds().map(drawnScenario)];
+const usualSeeds = side !== 'real' && options.record ? [] : recordedSeeds();
+const known = options.seeds?.map(drawnScenario) ?? [...scenarios, ...usualSeeds.map(drawnScenario)];
 const waiting = known.filter(({ name }) => new RegExp(options.only).test(name));
 if (waiting.length === 0) command.error(`no such scenario; there are:\n${known.map(({ name }) => name).join('\n')}`);
 const unrecorded = waiting.find(({ name }) => recorded('real', name).length === 0);
 if (unrecorded !== undefined && !(side === 'real' && options.record)) {
   command.error(`The real programs have not run "${unrecorded.name}". Run the side real with --record first.`);
+}
+
+if (side !== 'real' && options.record && waiting.some(({ seed }) => seed !== undefined)) {
+  command.error('Our drawn scenarios are recorded as a rate. Run npm run differential:agreement -- --record.');
 }
 
 const results: (readonly string[])[] = [];

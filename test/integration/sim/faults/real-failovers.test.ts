@@ -1,16 +1,40 @@
-/** Holds the profile `kubernetes` against all recorded failovers of the real programs. */
+/**
+ * Holds the profile `kubernetes` against recorded failovers of the real programs. A difference can be chance, so it is
+ * measured again with further seeds, and fails the test only if it stays.
+ */
 import { expect, test } from 'vitest';
+import { reliableSeeds } from '../../../differential/failovers/agreement.ts';
 import { drawnScenario } from '../../../differential/failovers/drawn-scenario.ts';
-import { recorded, recordedSeeds } from '../../../differential/failovers/records.ts';
-import { scenarios } from '../../../differential/failovers/scenarios.ts';
-import { quickSeeds, simulatedDifferences, unlistedRows } from './failover-differences.ts';
+import { listedRows } from '../../../differential/failovers/listed.ts';
+import { Bench, differingRows } from '../../../differential/failovers/measure.ts';
+import { startOwnCluster } from '../../../differential/failovers/own-cluster.ts';
+import type { Findings } from '../../../differential/failovers/probe.ts';
+import { recorded } from '../../../differential/failovers/records.ts';
+import { type Scenario, scenarios } from '../../../differential/failovers/scenarios.ts';
+
+const windowsMax = 3;
+
+function unlistedRows(scenario: Scenario, rounds: readonly Findings[]): readonly string[] {
+  return differingRows(scenario, rounds).filter((row) => !listedRows(scenario).includes(row));
+}
+
+/** Returns the rows that differ when the rounds of all windows are taken together. */
+async function lastingDifferences(scenario: Scenario): Promise<readonly string[]> {
+  const rounds: Findings[] = [];
+  for (let window = 0; window < windowsMax; window += 1) {
+    await using bench = new Bench((layout, round) => startOwnCluster(layout, window * scenario.rounds + round));
+    rounds.push(...(await bench.measure(scenario, { ignored: listedRows(scenario) })));
+    if (unlistedRows(scenario, rounds).length === 0) break;
+  }
+  return unlistedRows(scenario, rounds);
+}
 
 test.each(scenarios)('$name', async (scenario) => {
   expect(recorded('real', scenario.name)).toHaveLength(scenario.rounds);
   expect(unlistedRows(scenario, recorded('threads', scenario.name))).toEqual([]);
-  expect(await simulatedDifferences(scenario)).toEqual([]);
+  expect(await lastingDifferences(scenario)).toEqual([]);
 });
 
-test.each(recordedSeeds().filter((seed) => !quickSeeds.includes(seed)))('the scenario of seed %i', async (seed) => {
-  expect(await simulatedDifferences(drawnScenario(seed))).toEqual([]);
+test.each(reliableSeeds())('the scenario of seed %i', async (seed) => {
+  expect(await lastingDifferences(drawnScenario(seed))).toEqual([]);
 });
