@@ -1,43 +1,56 @@
-# The functions of .ci/run: they install programs, run steps and stages, and print their times at the end.
+# The functions of .ci/run. They install programs, run steps, and print a table of the steps at the end.
 
 scratch=$(mktemp -d)
 # Some tests run Node.js from here as another user.
 chmod 755 "$scratch"
-touch "$scratch/times"
+touch "$scratch/steps"
 
 finish() {
   local code=$?
-  cat "$scratch/times"
-  printf '%5d s  in all, exit code %d\n' "$SECONDS" "$code"
+  if grep --quiet FAILED "$scratch/steps"; then code=1; fi
+  printf '\n%-12s %7s  %-6s  %-7s  %s\n' STAGE SECONDS RESULT NODE.JS STEP
+  cat "$scratch/steps"
+  record all 0 "$code" "SEED=$seed"
+  tail --lines 1 "$scratch/steps"
   rm -rf "$scratch"
+  exit "$code"
 }
 trap finish EXIT
 
-# record START TEXT
+# record STAGE START EXIT_CODE TEXT
 record() {
-  printf '%5d s  %s\n' $((SECONDS - $1)) "$2" >> "$scratch/times"
+  local result=FAILED major
+  if [ "$3" = 0 ]; then result=passed; fi
+  major=$(node --print 'parseInt(process.versions.node)')
+  printf '%-12s %7d  %-6s  %-7s  %s\n' "$1" $((SECONDS - $2)) "$result" "$major" "$4" >> "$scratch/steps"
 }
 
-# timed COMMAND...: runs a command that needs the network.
-timed() {
-  local start=$SECONDS
-  echo "+ $*"
-  "$@" || { record "$start" "  FAILED with Node.js $(node --version): $*"; return 1; }
-  record "$start" "  $*"
+# step_with_network COMMAND...: runs a command and records its result. After a failure, the next step runs all the same.
+step_with_network() {
+  local start=$SECONDS code=0 text="$*"
+  text=${text#.ci/alone }
+  echo "+ $text"
+  "$@" || code=$?
+  record "$stage" "$start" "$code" "$text"
 }
 
-# step COMMAND...: runs a command without the network.
+# step COMMAND...: does the same where only this machine can be reached.
 step() {
-  timed .ci/alone "$@"
+  step_with_network .ci/alone "$@"
 }
 
-# run_stages STAGE...: each has a subshell, so that its variables and its version of Node.js end with it.
+# run_stages STAGE...: each has a subshell, so that its variables and its version of Node.js end with it. If a stage
+# cannot install its programs, it ends as failed and the next one runs.
 run_stages() {
-  local name start
-  for name in "$@"; do
+  local start code
+  for stage in "$@"; do
     start=$SECONDS
-    ("stage_$name")
-    record "$start" "stage $name"
+    # A subshell that is part of a condition would ignore errors.
+    set +e
+    (set -e; "stage_$stage")
+    code=$?
+    set -e
+    [ "$code" = 0 ] || record "$stage" "$start" "$code" 'the installation of its programs'
   done
 }
 
@@ -58,5 +71,4 @@ use_node() {
   local folder=$scratch/node-$1
   [ -d "$folder" ] || install -D "$(npx --yes --package="node@$1" -c 'node --print process.execPath')" "$folder/node"
   PATH=$folder:$PATH
-  echo "+ Node.js $(node --version)"
 }

@@ -1,4 +1,4 @@
-# Runs the stages of .ci/run on Linux, and the two commands of the README on each system.
+# Runs .ci/run on Linux, and the two commands of the README on each system.
 name: test
 
 on:
@@ -16,25 +16,24 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  stage:
+  ci:
     strategy:
       fail-fast: false
       matrix:
-        stage: ${{ fromJSON(github.event_name == 'schedule' && '["nightly"]' || '["check", "integration", "external", "extended", "imitations", "search"]') }}
+        stages: ${{ fromJSON(github.event_name == 'schedule' && '["nightly", "imitations"]' || '[""]') }}
     runs-on: ubuntu-latest
     # The stages install packages of Debian, and make network namespaces and containers.
     container:
       image: node:20-bookworm
       options: --privileged --init --volume /tmp
-    timeout-minutes: ${{ matrix.stage == 'nightly' && 360 || 60 }}
+    timeout-minutes: ${{ matrix.stages == 'nightly' && 360 || 70 }}
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
       - run: git config --global --add safe.directory '*'
       - uses: mamba-org/setup-micromamba@v2
-        if: matrix.stage != 'check' && matrix.stage != 'integration' && matrix.stage != 'search'
-      - run: .ci/run ${{ matrix.stage }}
+      - run: .ci/run ${{ matrix.stages }}
 
   readme:
     if: github.event_name != 'schedule'
