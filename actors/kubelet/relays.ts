@@ -24,7 +24,7 @@ import type { StagedPods } from '../../src/node/kubelet/stages/staged-pods.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { StreamEndedError } from '../../src/runtime/actor/failure.ts';
-import { askRequest, subscription, tell } from '../../src/runtime/actor/messages.ts';
+import { askRequest, reliably, subscription, tell } from '../../src/runtime/actor/messages.ts';
 import type { Subscription } from '../../src/runtime/actor/serving.ts';
 
 const unanswered: RuntimeFailure = {
@@ -57,7 +57,7 @@ export class Relays {
     if (source.type === 'refused') return of({ bytes: utf8(`${source.message}\n`), status: source.status });
     const { containerId, options } = source;
     return this.#context
-      .stream$({ ...subscription(this.#runtime, 'logs', { containerId, options }, credit), more$ })
+      .stream$({ ...reliably(subscription(this.#runtime, 'logs', { containerId, options }, credit)), more$ })
       .pipe(map(({ bytes }) => ({ bytes, status: 200 })));
   }
 
@@ -73,7 +73,7 @@ export class Relays {
     if (this.#sessions.has(sessionId)) return this.#reject$();
     this.#sessions.add(sessionId);
     const { body } = source;
-    const opened = subscription(this.#runtime, body.type, body.request, credit - 1);
+    const opened = reliably(subscription(this.#runtime, body.type, body.request, credit - 1));
     const output$ = this.#context.stream$({ ...opened, more$ });
     return concat(accepted$, output$).pipe(finalize(() => this.#sessions.delete(sessionId)));
   }
@@ -81,7 +81,7 @@ export class Relays {
   input$(request: SessionInput): Observable<SessionInputOutcome> {
     if (!this.#sessions.has(request.sessionId)) return of(noSession(request.sessionId));
     return this.#context
-      .ask$(askRequest(this.#runtime, 'sendInput', request, sessionInputTimeoutMs))
+      .ask$(reliably(askRequest(this.#runtime, 'sendInput', request, sessionInputTimeoutMs)))
       .pipe(ifUnanswered(() => of(unanswered)));
   }
 

@@ -26,7 +26,7 @@ import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { AskFailedError, StreamEndedError } from '../../src/runtime/actor/failure.ts';
 import { eventsOf } from '../../src/runtime/actor/inputs.ts';
-import { askRequest, subscription } from '../../src/runtime/actor/messages.ts';
+import { askRequest, reliably, subscription } from '../../src/runtime/actor/messages.ts';
 import type { DialerCommand, DialerEvent } from '../../src/runtime/ports/dialer-port.ts';
 import type { ServiceWatch } from './service-watch.ts';
 
@@ -68,13 +68,13 @@ function session$(
   const runtime = runtimeOf(pod.nodeName);
   const sessionId = `${self.path}-${self.incarnation}-${connection}`;
   const request = { sessionId, podUid: pod.uid, port: target.port };
-  const output$ = stream$(subscription(runtime, 'dial', request, outputCredit)).pipe(
+  const output$ = stream$(reliably(subscription(runtime, 'dial', request, outputCredit))).pipe(
     mergeMap((item) => commandsFor(item, connection)),
   );
   const input$ = events$.pipe(
     filter((event) => event.type === 'received'),
     concatMap(({ bytes, isEnd }) =>
-      ask$(askRequest(runtime, 'sendInput', { sessionId, bytes, isEnd }, sessionInputTimeoutMs)),
+      ask$(reliably(askRequest(runtime, 'sendInput', { sessionId, bytes, isEnd }, sessionInputTimeoutMs))),
     ),
     map((): DialerCommand => ({ type: 'read', connection })),
   );

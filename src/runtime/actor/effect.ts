@@ -21,7 +21,15 @@ export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 export type Effect =
   | { readonly type: 'send'; readonly to: string; readonly body: Body; readonly overflow?: Overflow }
   /** `id` must differ from the ids of other open asks of this actor. */
-  | { readonly type: 'ask'; readonly to: string; readonly id: number; readonly body: Body; readonly timeoutMs: number }
+  | {
+      readonly type: 'ask';
+      readonly to: string;
+      readonly id: number;
+      readonly body: Body;
+      readonly timeoutMs: number;
+      /** True if the request and its reply are retransmitted when a fault drops them. */
+      readonly isReliable?: boolean;
+    }
   | { readonly type: 'cancelAsk'; readonly id: number }
   | { readonly type: 'reply'; readonly request: RequestId; readonly body: unknown }
   /** Fails the ask instead of a reply. */

@@ -30,11 +30,12 @@ export class Exchanges {
 
   /** Returns the effect that asks the request. The outcome is passed to `onEnd`. */
   ask<Reply>(
-    { to, body, timeoutMs }: AskRequest<Reply>,
+    { to, body, timeoutMs, isReliable }: AskRequest<Reply>,
     onEnd: (outcome: AskOutcome<Reply>) => readonly Effect[],
   ): AskEffect {
     // The receiver answers as its protocol says, which has given the request its type.
-    return { type: 'ask', to, id: this.openAsk(onEnd as OutcomeReader), body, timeoutMs };
+    const effect = { type: 'ask', to, id: this.openAsk(onEnd as OutcomeReader), body, timeoutMs } as const;
+    return isReliable === true ? { isReliable, ...effect } : effect;
   }
 
   /** Returns the effect that opens the stream. The items and the end are passed to `reader`. */

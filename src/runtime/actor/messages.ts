@@ -13,6 +13,8 @@ export interface AskRequest<Reply = unknown> {
   readonly to: string;
   readonly body: Body;
   readonly timeoutMs: number;
+  /** See the effect `ask`. */
+  readonly isReliable?: boolean;
   /** Never present. It tells the compiler the type of the reply. */
   readonly [answered]?: Reply;
 }
@@ -50,6 +52,11 @@ export function subscription<P extends Protocol, Type extends keyof P['streams']
   credit: number,
 ): StreamRequest<ItemOf<P['streams'][Type]>> {
   return { to, body: { type, request }, credit };
+}
+
+/** Returns a request or a subscription that outlasts a partition, as the TCP connection for which it stands would. */
+export function reliably<Message extends AskRequest | StreamRequest>(message: Message): Message {
+  return { isReliable: true, ...message };
 }
 
 /** Returns the effect that sends a message without a reply. */

@@ -32,7 +32,8 @@ interface Request {
   readonly peer: string;
   readonly from: string;
   readonly askId: number;
-  /** Until when a reply is sent again if a partition drops it. */
+  readonly retransmits: 'cuts' | 'losses' | false;
+  /** Until when a reply is sent again if it is lost. */
   readonly retransmitsUntilMs: number;
 }
 
@@ -59,9 +60,9 @@ export class AskTable {
     const askId = this.#lastAsk;
     const { path, incarnation } = cell.self;
     const parts = [operation.ask, effect.to, path, incarnation, askId, effect.timeoutMs, effect.body] as const;
-    const retransmits = cell.spec.usesTcp === true;
-    const envelope: Envelope = retransmits ? [...parts, true] : parts;
-    if (retransmits && this.#faults.isCut(path, effect.to))
+    const retransmits = effect.isReliable === true ? 'losses' : cell.spec.usesTcp === true && 'cuts';
+    const envelope: Envelope = retransmits ? [...parts, retransmits] : parts;
+    if (this.#mustRetransmit(retransmits, path, effect.to))
       new Retransmission(this.#kernel, peer, path, effect.to, () => this.#outstanding.has(askId)).send(envelope);
     else if (this.#kernel.send(peer, path, effect.to, envelope) === 'rejected')
       return this.#refuse(cell, effect, 'mailboxFull');
@@ -98,7 +99,7 @@ export class AskTable {
     this.#lastRequest += 1;
     const request = this.#lastRequest;
     const retransmitsUntilMs = retransmits ? this.#kernel.stamp.monotonicMs + timeoutMs : 0;
-    this.#requests.set(request, { cell, peer, from, askId, retransmitsUntilMs });
+    this.#requests.set(request, { cell, peer, from, askId, retransmits, retransmitsUntilMs });
     const known = this.#requestOf.get(peer) ?? new Map<number, number>();
     this.#requestOf.set(peer, known.set(askId, request));
     cell.requests.add(request);
@@ -163,11 +164,15 @@ export class AskTable {
     assert(cell.asks.size === 0 && cell.requests.size === 0, 'an actor that is gone neither asks nor answers');
   }
 
-  #respond({ cell, peer, from, retransmitsUntilMs: untilMs }: Request, envelope: Envelope): void {
+  #respond({ cell, peer, from, retransmits, retransmitsUntilMs: untilMs }: Request, envelope: Envelope): void {
     const { path } = cell.self;
-    if (untilMs === 0 || !this.#faults.isCut(path, from)) this.#kernel.send(peer, path, from, envelope);
+    if (!this.#mustRetransmit(retransmits, path, from)) this.#kernel.send(peer, path, from, envelope);
     else
       new Retransmission(this.#kernel, peer, path, from, () => this.#kernel.stamp.monotonicMs < untilMs).send(envelope);
+  }
+
+  #mustRetransmit(retransmits: Request['retransmits'], from: string, to: string): boolean {
+    return retransmits === 'losses' || (retransmits === 'cuts' && this.#faults.isCut(from, to));
   }
 
   #refuse(cell: Cell, effect: AskEffect, code: SendFailureCode): void {

@@ -51,7 +51,8 @@ export type Envelope =
       id: number,
       timeoutMs: number,
       body: Body,
-      retransmits?: boolean,
+      /** Which lost messages of this exchange are sent again: those of a partition, or all. */
+      retransmits?: 'cuts' | 'losses',
     ]
   | readonly [op: Operation['cancel'], id: number]
   | readonly [op: Operation['reply'], id: number, body: unknown]

@@ -114,3 +114,27 @@ test('a session that is not possible is refused before the connection is upgrade
   world.runFor(100);
   expect(refusalOf(world.session('web/exec', ['true']))[0]).toBe(503);
 });
+
+test.for([
+  ['master-0', 'node-0', 1],
+  ['master-0', 'node-0', 0.3],
+  ['node-0/kubelet', 'node-0/runtime', 1],
+] as const)(
+  'a session goes on without a loss when the link from %s to %s drops %d of its messages',
+  ([one, other, drop]) => {
+    const world = withPod(1);
+    const session = world.session('web/exec', ['cat']);
+    for (const [text, from, to] of [
+      ['a', one, other],
+      ['b', other, one],
+      ['c', one, other],
+    ] as const) {
+      world.universe.setFaults([{ from, to, drop }]);
+      world.input(session, utf8(text));
+      world.runFor(1_000);
+      world.universe.setFaults([]);
+      world.until(() => session.text.endsWith(text));
+    }
+    expect([session.text, session.end]).toEqual(['abc', null]);
+  },
+);

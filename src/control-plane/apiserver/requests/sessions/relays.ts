@@ -15,7 +15,7 @@ import type { Effect } from '../../../../runtime/actor/effect.ts';
 import type { Exchanges } from '../../../../runtime/actor/exchanges.ts';
 import type { StreamEndReason } from '../../../../runtime/actor/failure.ts';
 import type { StreamId } from '../../../../runtime/actor/input.ts';
-import { subscription } from '../../../../runtime/actor/messages.ts';
+import { reliably, subscription } from '../../../../runtime/actor/messages.ts';
 import { type HandlerResult, statusResponse } from '../../objects/calls/handler-result.ts';
 import { relayHeadMs } from '../../objects/limits.ts';
 import type { OpenRequest } from '../metrics/request-metrics.ts';
@@ -53,10 +53,13 @@ export class Relays {
     counted: OpenRequest,
   ): readonly Effect[] {
     const { to, request, contentType } = response;
-    const subscribing = this.#exchanges.subscribe(subscription(to, 'logs', request, Math.max(0, credit - 1)), {
-      item: (item) => this.#item(relay, item),
-      ended: (reason) => this.#ended(relay, reason),
-    });
+    const subscribing = this.#exchanges.subscribe(
+      reliably(subscription(to, 'logs', request, Math.max(0, credit - 1))),
+      {
+        item: (item) => this.#item(relay, item),
+        ended: (reason) => this.#ended(relay, reason),
+      },
+    );
     const owed = credit === 0 ? 1 : 0;
     const relay: Relay = { stream, subscription: subscribing.id, contentType, counted, isHeadSent: false, owed };
     this.#byStream.set(stream, relay);

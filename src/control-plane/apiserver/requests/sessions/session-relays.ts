@@ -16,7 +16,7 @@ import {
 import type { Effect } from '../../../../runtime/actor/effect.ts';
 import type { Exchanges, StreamReader } from '../../../../runtime/actor/exchanges.ts';
 import type { RequestId, StreamId } from '../../../../runtime/actor/input.ts';
-import { askRequest, subscription, tell } from '../../../../runtime/actor/messages.ts';
+import { askRequest, reliably, subscription, tell } from '../../../../runtime/actor/messages.ts';
 import type { ActorPath } from '../../../../runtime/actor/protocol.ts';
 import type { OpenRequest } from '../metrics/request-metrics.ts';
 
@@ -76,7 +76,7 @@ export class SessionRelays {
       counted.ended(unknownCode);
       return [{ type: 'end', stream, reason: 'rejected' }];
     }
-    const subscribing = this.#exchanges.subscribe(subscription(to, 'session', request, credit), {
+    const subscribing = this.#exchanges.subscribe(reliably(subscription(to, 'session', request, credit)), {
       item: (item) => reader.item(item),
       ended: (reason) => {
         this.#forget(relay, unknownCode);
@@ -109,7 +109,7 @@ export class SessionRelays {
   input(request: RequestId, input: SessionInput): readonly Effect[] {
     const relay = this.#bySession.get(input.sessionId);
     if (relay === undefined) return [{ type: 'reply', request, body: noSession(input.sessionId) }];
-    const asked = askRequest(relay.to, 'sendInput', input, sessionInputTimeoutMs);
+    const asked = reliably(askRequest(relay.to, 'sendInput', input, sessionInputTimeoutMs));
     const asking = this.#exchanges.ask(asked, (outcome) => {
       this.#asks.delete(request);
       return [{ type: 'reply', request, body: outcome.type === 'reply' ? outcome.reply : unanswered }];
