@@ -42,8 +42,10 @@ export const balancerActor: Actor<BalancerArgs, BalancerProtocol, BalancerEvents
   const joined$ = relayEvents$.pipe(
     mergeMap((event) => {
       if (event.type !== 'accepted') return [];
-      const { connection, host } = event;
-      return host === undefined ? readyMasters.join$(connection, stop$) : addresses.join$(connection, host, stop$);
+      const { connection, host, cutOff = [] } = event;
+      return host === undefined
+        ? readyMasters.join$(connection, cutOff, stop$)
+        : addresses.join$(connection, host, stop$);
     }),
   );
   const listening$ = relayEvents$.pipe(mergeMap(listeningOf), shareReplay(1));

@@ -52,7 +52,7 @@ export class CheckedMasters {
     return merge(...masters.map((master) => this.#checks$(master)));
   }
 
-  /** Emits the command for a new connection. */
+  /** Emits the command for a new connection. As in Kubernetes, it can lead to a master that its client cannot reach. */
   join$(connection: number): Observable<Effect> {
     const backend = this.#backends.next() ?? '';
     const address = this.#addresses.get(backend);

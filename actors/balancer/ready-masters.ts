@@ -81,8 +81,11 @@ export class ReadyMasters {
     return merge(...masters.map((master) => this.#master$(master)));
   }
 
-  /** Emits the command for a new connection when a master is ready, or when `end$` emits or the wait is over. */
-  join$(connection: number, end$: Observable<unknown>): Observable<Effect> {
+  /**
+   * Emits the command for a new connection when a master is ready, or when `end$` emits or the wait is over. The client
+   * cannot reach the masters in `cutOff`.
+   */
+  join$(connection: number, cutOff: readonly string[], end$: Observable<unknown>): Observable<Effect> {
     this.#joinedAtMs = this.#nowMs();
     const ready$ = this.#open$.pipe(
       switchMap(() => this.#names$),
@@ -91,12 +94,12 @@ export class ReadyMasters {
     const timeout$ = timer(joinTimeoutMs, this.#context.scheduler);
     return merge(ready$, timeout$, end$).pipe(
       take(1),
-      map(() => relay(this.#join(connection))),
+      map(() => relay(this.#join(connection, cutOff))),
     );
   }
 
-  #join(connection: number): RelayCommand {
-    const backend = this.#backends.next();
+  #join(connection: number, cutOff: readonly string[]): RelayCommand {
+    const backend = this.#backends.next(cutOff);
     if (backend === null) return { type: 'refuse', connection };
     const { name, host, port } = backend;
     return { type: 'join', connection, backend: name, host, port };

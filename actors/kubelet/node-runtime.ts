@@ -107,6 +107,8 @@ function asked(state: NodeRuntimeState, input: RuntimeAskInput): readonly Effect
       return passTo(runtimeFor(state, body.request.runtimeHandler), state, input);
     case 'pullImage':
       return passTo(runtimeFor(state, body.request.sandbox.runtimeHandler), state, input);
+    case 'signalPod':
+      return passTo(isSimulated(state, body.request.podUid) ? state.simulated : state.programs, state, input);
     case 'setVolume':
     case 'removeVolumes':
       if (isSimulated(state, body.request.podUid)) return passTo(state.simulated, state, input);

@@ -26,3 +26,8 @@ const defaultNetworks: ReadonlySet<string> = new Set(podNetworksOf(defaultPodNet
 export function isInDefaultPodNetwork(address: string): boolean {
   return defaultNetworks.has(/^(\d+\.\d+)\.\d+\.\d+$/.exec(address)?.[1] ?? '');
 }
+
+/** Returns whether an address can be that of a pod, a node or a Service. 127.0.0.0/16 is left to the machine. */
+export function isClusterAddress(address: string): boolean {
+  return address.startsWith('127.') ? !address.startsWith('127.0.') : isInDefaultPodNetwork(address);
+}

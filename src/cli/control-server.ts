@@ -75,7 +75,7 @@ async function respond(
   if (parsed.command.type === 'holdLock') return holdLock(cluster, parsed.command, response);
   if (parsed.command.type === 'ping') return end(response, 200, pong(cluster));
   try {
-    const result = await carryOut(cluster, parsed.command);
+    const result = await withWarnings(cluster, carryOut(cluster, parsed.command));
     if (parsed.command.type === 'addNode' || parsed.command.type === 'removeNode') await onNodesChanged();
     end(response, 200, result);
   } catch (error) {
@@ -105,6 +105,16 @@ async function runFaults(
   } finally {
     clearInterval(sign);
   }
+}
+
+/** Adds the warnings about faults that are logged during a command to its result. */
+async function withWarnings(cluster: Cluster, work: Promise<object>): Promise<object> {
+  const warnings: string[] = [];
+  const logged = cluster.logs$.subscribe(({ actor, level, message }) => {
+    if (actor === 'main/faults' && level === 'warn') warnings.push(message);
+  });
+  const result = await work.finally(() => logged.unsubscribe());
+  return warnings.length === 0 ? result : { ...result, warnings };
 }
 
 function statusOf(error: unknown): number {

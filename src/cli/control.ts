@@ -142,6 +142,7 @@ export async function control(
       `no majority of the masters is responding, so the snapshot was taken from ${reply.survivor} and may lack the latest writes`,
     );
   }
+  for (const warning of reply.warnings ?? []) terminal.warn(warning);
   printResult(terminal, output, doneText(command, reply), { name, ok: true, command, ...reply });
   return 0;
 }
@@ -213,6 +214,8 @@ export async function mustRead(home: Home, name: string): Promise<ClusterRecord>
 }
 
 interface Reply {
+  /** What a fault has missed. */
+  readonly warnings?: readonly string[];
   /** The name of the new master or node. */
   readonly member?: string;
   /** The URL and the certificate of the dashboard. */

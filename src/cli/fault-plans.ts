@@ -93,7 +93,7 @@ function reportText({ faults, fromMs, seed }: FaultReport): string {
     targets.join(', ') || '-',
     seconds(rest.fromMs - fromMs),
     seconds(rest.untilMs - fromMs),
-    faultProblem(rest) ?? '-',
+    faultProblem(rest) ?? rest.missed ?? '-',
   ]);
   return `${alignedColumns([['FAULT', 'TARGETS', 'FROM', 'UNTIL', 'PROBLEM'], ...rows])}\nseed ${seed}`;
 }

@@ -403,7 +403,7 @@ export class Cluster implements AsyncDisposable {
    * @example await cluster.partition(['master-0'], ['master-1', 'master-2']);
    */
   partition(...groups: readonly (readonly string[])[]): Promise<void> {
-    return this.#faults.partition(groups);
+    return this.#faults.links.partition(groups);
   }
 
   /**
@@ -411,7 +411,7 @@ export class Cluster implements AsyncDisposable {
    * @example await cluster.isolate('master-0');
    */
   isolate(name: string): Promise<void> {
-    return this.#faults.partition([[name]]);
+    return this.#faults.links.partition([[name]]);
   }
 
   /**
@@ -420,7 +420,7 @@ export class Cluster implements AsyncDisposable {
    * @example await cluster.disturb({ from: 'master-0', to: 'master-1', delayMinMs: 20, drop: 0.1 });
    */
   disturb(...rules: readonly FaultRule[]): Promise<void> {
-    return this.#faults.disturb(rules);
+    return this.#faults.links.disturb(rules);
   }
 
   /**
@@ -428,7 +428,7 @@ export class Cluster implements AsyncDisposable {
    * @example await cluster.heal();
    */
   heal(): Promise<void> {
-    return this.#faults.heal();
+    return this.#faults.links.heal();
   }
 
   // --- Add and remove masters and nodes ------------------------------------------------------------------------------

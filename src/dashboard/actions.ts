@@ -20,7 +20,7 @@ export async function carryOut(
     case 'pause':
       return faults[command.type](command.member);
     case 'partition':
-      return faults.partition(command.groups);
+      return faults.links.partition(command.groups);
     case 'injectFault': {
       const {
         faults: [fault],
@@ -29,7 +29,7 @@ export async function carryOut(
       return;
     }
     case 'heal':
-      return faults.heal();
+      return faults.links.heal();
     case 'addMaster':
       await masters.add();
       return;

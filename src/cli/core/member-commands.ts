@@ -12,14 +12,15 @@ export interface Common {
 export type AddCommand = (name: string, description: string) => Command;
 export type TakeControl = (options: Common, command: Exclude<PlainCommand, { readonly type: 'recover' }>) => void;
 
-const memberHelp = 'a master, a node or any actor that `actors` lists: master-0, node-2, master-0/apiserver';
+const memberHelp =
+  'a master, a node, a pod or any actor that `actors` lists: master-0, node-2, pod/db-0, master-0/apiserver';
 
 /** Adds the commands for faults. */
 export function addFaultCommands(add: AddCommand, take: TakeControl): void {
-  add('kill', 'kill a master, a node or an actor, like kill -9; `restart` starts it again')
+  add('kill', 'kill a master, a node or an actor until `restart`, or the containers of a pod, like kill -9')
     .argument('<member>', memberHelp)
     .action((member: string, options: Common) => take(options, { type: 'kill', member }));
-  add('pause', 'pause a master, a node or an actor, like SIGSTOP')
+  add('pause', 'pause a master, a node, a pod or an actor, like SIGSTOP')
     .argument('<member>', memberHelp)
     .option('--for <duration>', 'resume it after this time, such as 500ms, 5s or 1m', duration)
     .action((member: string, options: Common & { for?: number }) =>
@@ -34,7 +35,7 @@ export function addFaultCommands(add: AddCommand, take: TakeControl): void {
       const { run: runMs = 10, of: ofMs = 100, for: forMs = null } = options;
       take(options, { type: 'slow', member, runMs, ofMs, forMs });
     });
-  add('resume', 'resume a paused or slowed master, node or actor')
+  add('resume', 'resume a paused or slowed master, node, pod or actor')
     .argument('<member>', memberHelp)
     .action((member: string, options: Common) => take(options, { type: 'resume', member }));
   add('restart', 'restart a master, a node or an actor, killing it first if it is running')

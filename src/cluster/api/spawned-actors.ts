@@ -40,7 +40,7 @@ export interface SpawnedActorsParts {
   readonly launcher: Launcher;
   readonly supervisor: Pick<ThreadSupervisor, 'forget'>;
   readonly roster: MemberList;
-  readonly faults: Pick<Faults, 'isRunning' | 'rules' | 'refreshRules' | 'children'>;
+  readonly faults: Pick<Faults, 'isRunning' | 'rules' | 'links' | 'children'>;
   readonly events$: Observable<ClusterEvent>;
   /** Stops the actors of these threads gracefully. */
   readonly end: (threads: readonly ThreadDesign[]) => Promise<void>;
@@ -163,7 +163,7 @@ export class SpawnedActors {
   /** Active link faults have to know the member of each actor. */
   async #refreshHomes({ member }: Spawned): Promise<void> {
     const { faults } = this.#parts;
-    if (member !== undefined && faults.rules().length > 0) await faults.refreshRules();
+    if (member !== undefined && faults.rules().length > 0) await faults.links.refresh();
   }
 
   #follow(event: ClusterEvent): void {

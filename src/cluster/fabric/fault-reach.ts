@@ -13,9 +13,9 @@ import { processOf } from './link-ends.ts';
 /** Each method whose name begins with `of` returns why a fault has no effect now, or null if it can have one. */
 export class FaultReach {
   readonly #launcher: Launcher;
-  readonly #faults: Pick<Faults, 'children' | 'downParts' | 'placed'>;
+  readonly #faults: Pick<Faults, 'children' | 'downParts' | 'links' | 'pods'>;
 
-  constructor(launcher: Launcher, faults: Pick<Faults, 'children' | 'downParts' | 'placed'>) {
+  constructor(launcher: Launcher, faults: Pick<Faults, 'children' | 'downParts' | 'links' | 'pods'>) {
     this.#launcher = launcher;
     this.#faults = faults;
   }
@@ -61,16 +61,18 @@ export class FaultReach {
     const isOfTells = rules.every(({ duplicate, reorder }) => (duplicate ?? reorder) !== undefined);
     const isUsed = ({ from, to, hasTells }: Conversation): boolean =>
       (hasTells || !isOfTells) && this.#isReachable(from) && this.#isReachable(to);
-    if (this.#hits(rules, isUsed)) return null;
+    if (this.#hits(rules, isUsed) || this.#hitsProgram(rules)) return null;
     const [absent] = names.flatMap((name) => this.ofActors([name]) ?? []);
     if (absent !== undefined) return absent;
-    if (!isOfTells || !this.#hits(rules, () => true)) return unusedLink(rules);
+    if (!isOfTells || !this.#hits(rules, () => true)) return this.#unusedLink(rules);
     return `no tell crosses these links: choose links between store replicas or your own actors, or use drop or delay`;
   }
 
   /** For rules that cross no link, even if all members run. */
   ofAbsentLinks(rules: readonly FaultRule[]): string | null {
-    return rules.length === 0 || this.#hits(rules, () => true) ? null : unusedLink(rules);
+    return rules.length === 0 || this.#hits(rules, () => true) || this.#hitsProgram(rules)
+      ? null
+      : this.#unusedLink(rules);
   }
 
   /** Throws ClusterOptionsError if all rules are about links inside of members, and none of these links exists. */
@@ -81,8 +83,18 @@ export class FaultReach {
     if (reason !== null) throw new ClusterOptionsError(reason);
   }
 
+  #hitsProgram(rules: readonly FaultRule[]): boolean {
+    return this.#faults.pods.reachesProgram(this.#faults.links.forPods(rules));
+  }
+
+  #unusedLink(rules: readonly FaultRule[]): string {
+    const pod = rules.flatMap(({ from, to }) => [from, to]).find((name) => this.#faults.pods.isPod(name));
+    if (pod === undefined) return unusedLink(rules);
+    return `no program uses these links of ${pod}, and simulated pods open no connections: use the runtime worker`;
+  }
+
   #hits(rules: readonly FaultRule[], isUsed: (conversation: Conversation) => boolean): boolean {
-    const cuts = this.#faults.placed(rules).map((rule) => ({ ...rule, drop: 1 }));
+    const cuts = this.#faults.links.placed(rules).map((rule) => ({ ...rule, drop: 1 }));
     const ends = [...new Set(rules.flatMap(({ from, to }) => [from, to]))];
     const children = ends.filter((name) => this.#faults.children.isChild(name));
     for (const each of conversationsOf(this.#launcher.topology, ends.map(memberOf), children))

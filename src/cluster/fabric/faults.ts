@@ -1,12 +1,13 @@
 /** Injects faults: kills, pauses and restarts members or parts of them, partitions and disturbs links. */
 
+import { runtimeOf } from '../../kubernetes/protocol/runtime.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
 import type { ClientLinks } from '../../runtime/fabric/client-links.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { Launcher } from '../../runtime/fabric/launcher.ts';
 import { type Slowness, type SlownessOptions, slowdown } from '../../runtime/fabric/slowdown.ts';
 import { membersOf } from '../../runtime/fabric/topology.ts';
-import { type FaultRule, isCut, type PlacedRule } from '../../runtime/host/faults.ts';
+import type { FaultRule } from '../../runtime/host/faults.ts';
 import { etcdMember } from '../../runtime/host/faulty-calls.ts';
 import type { HostFaults } from '../../runtime/host/host-faults.ts';
 import type { ClusterEvent } from '../events.ts';
@@ -16,9 +17,9 @@ import { storePath } from '../topology/names.ts';
 import { findTarget, frontsOf, type MemberTarget, pathsOfTarget, pathsOn } from '../topology/targets.ts';
 import { ChildFaults } from './child-faults.ts';
 import { FaultReach } from './fault-reach.ts';
-import { resolveRule, withHomes } from './link-ends.ts';
-import { checkGroups, partitionRules } from './partitions.ts';
+import { LinkFaults } from './link-faults.ts';
 import { pauseTargets, resumeTargets, sharedPauses } from './pauses.ts';
+import { type PodFaultSources, PodFaults, type PodPause } from './pod-faults.ts';
 
 /** The name for pausing all members together, as if their machine were suspended. */
 export const wholeCluster = 'cluster';
@@ -26,7 +27,7 @@ export const wholeCluster = 'cluster';
 export const wholeProgram = 'program';
 
 /** A client in this program. */
-interface FaultyClient {
+export interface FaultyClient {
   readonly links: Pick<ClientLinks, 'begin' | 'end'>;
   pause(): void;
   resume(): void;
@@ -37,11 +38,8 @@ interface FaultyClient {
 /** The program, and clients in it that can be paused or cut off by themselves, by name. */
 export type FaultyClients = ReadonlyMap<string, FaultyClient>;
 
-interface FaultSources {
-  readonly fabric: Fabric;
-  readonly launcher: Launcher;
+interface FaultSources extends PodFaultSources {
   readonly emit: (event: ClusterEvent) => void;
-  readonly warn: (message: string) => void;
   /** True if the masters have a store of their own. */
   readonly hasReplicas: boolean;
   readonly clients: FaultyClients;
@@ -71,22 +69,19 @@ export type FaultView = Pick<
 
 export class Faults {
   readonly children: ChildFaults;
+  readonly pods: PodFaults;
+  readonly links: LinkFaults;
   readonly reach: FaultReach;
   readonly #fabric: Fabric;
   readonly #launcher: Launcher;
   readonly #emit: (event: ClusterEvent) => void;
-  readonly #warn: FaultSources['warn'];
+  readonly #nodes: FaultSources['nodes'];
   readonly #hasReplicas: boolean;
   readonly #clients: FaultyClients;
   readonly #roster: FaultSources['roster'];
   readonly #assertNotStopped: FaultSources['assertNotStopped'];
-  #partition: readonly FaultRule[] = [];
-  /** The clients that the partition cuts off. */
-  #cutClients: readonly FaultyClient[] = [];
-  #disturbances: readonly FaultRule[] = [];
-  /** Rules in addition to those of `disturb` and partitions. Each list ends separately. */
-  readonly #added = new Set<readonly FaultRule[]>();
-
+  /** The pauses of pods that calls have begun. A fault plan ends its own. */
+  readonly #podPauses = new Set<PodPause>();
   readonly #hostFaults = new Set<Partial<HostFaults>>();
   /**
    * The threads or actors that were paused, by the name that was used. The same name can mean other threads or actors
@@ -99,6 +94,8 @@ export class Faults {
   constructor(sources: FaultSources) {
     const { fabric, launcher, emit, hasReplicas, clients, roster, assertNotStopped } = sources;
     this.children = new ChildFaults({ ...sources, hosts: this });
+    this.pods = new PodFaults(sources, (path) => this.isRunning(path));
+    this.links = new LinkFaults(sources, this);
     this.reach = new FaultReach(launcher, this);
     this.#clients = clients;
     this.#roster = roster;
@@ -106,23 +103,24 @@ export class Faults {
     this.#fabric = fabric;
     this.#launcher = launcher;
     this.#emit = emit;
-    this.#warn = sources.warn;
+    this.#nodes = sources.nodes;
     this.#hasReplicas = hasReplicas;
   }
 
   /** Takes over the state of `former`, when this cluster is a fork of its cluster. */
   inherit(former: Faults): void {
     this.children.inherit(former.children);
-    this.#partition = former.#partition;
-    this.#disturbances = former.#disturbances;
+    this.pods.inherit(former.pods);
+    this.links.inherit(former.links);
     for (const [name, targets] of former.#paused) if (!former.#clients.has(name)) this.#paused.set(name, targets);
     for (const [name, faults] of former.#slow) this.#slow.set(name, faults);
-    for (const rules of former.#added) this.#added.add(rules);
+    for (const pause of former.#podPauses) this.#podPauses.add(pause);
     for (const faults of former.#hostFaults) this.#hostFaults.add(faults);
   }
 
   async kill(name: string): Promise<void> {
     if (this.children.isChild(name)) return this.children.kill(name);
+    if (this.pods.isPod(name)) return this.#killPods(name);
     this.#assertReplica(name);
     const target = this.target(name);
     this.#emit({ type: 'killed', wallMs: this.#fabric.wallMs(), name });
@@ -135,12 +133,32 @@ export class Faults {
     await Promise.all(target.threads.map((thread) => this.#launcher.kill(thread.name)));
   }
 
+  async #killPods(name: string): Promise<void> {
+    await this.pods.bind(name);
+    await this.pods.kill(name);
+  }
+
   async pause(name: string, { forMs }: { readonly forMs?: number } = {}): Promise<void> {
-    if (name === wholeCluster) return this.#pauseAll(forMs);
     const client = this.#clients.get(name);
     if (client !== undefined) return this.#pauseClient(name, client, forMs);
-    await (this.children.isChild(name) ? this.children.pause(name) : this.#pauseMember(name));
+    if (name === wholeCluster) await this.#pauseAll();
+    else if (this.pods.isPod(name)) await this.#pausePods(name);
+    else await (this.children.isChild(name) ? this.children.pause(name) : this.#pauseMember(name));
+    this.pods.warn(`the pause of ${name}`, this.pods.missesOf({ type: 'pause', of: this.nodesIn([name]) }));
     this.#resumeAfter(name, forMs);
+  }
+
+  async #pausePods(name: string): Promise<void> {
+    await this.pods.bind(name);
+    this.#podPauses.add(await this.pods.pause(name));
+  }
+
+  async #resumePods(name: string): Promise<void> {
+    const isMeant = (pause: PodPause): boolean => pause.name === name || pause.pods.every((pod) => pod.name === name);
+    for (const pause of [...this.#podPauses].filter(isMeant)) {
+      this.#podPauses.delete(pause);
+      await this.pods.end(pause);
+    }
   }
 
   async #pauseMember(name: string): Promise<void> {
@@ -149,6 +167,8 @@ export class Faults {
     for (const actor of this.residentsOf(name)) await this.pause(actor);
     const targets = [...this.#frontsOf(name), target];
     this.#paused.set(name, [...(this.#paused.get(name) ?? []), ...targets]);
+    // A paused thread could not pause the programs of its nodes.
+    await this.pods.setPaused(this.nodesIn([name]), 'node', true);
     await pauseTargets(this.#fabric, this.#launcher, targets);
     const remote = sharedPauses(this.#launcher, target, this.children.elsewhere(target));
     if (remote.length > 0) await this.children.hold(name, remote);
@@ -165,6 +185,7 @@ export class Faults {
     if (name === wholeCluster) {
       this.#paused.delete(name);
       this.#fabric.resumeAll();
+      await this.pods.setPaused(this.#nodes(), 'cluster', false);
       this.#emit({ type: 'resumed', wallMs: this.#fabric.wallMs(), name });
       return;
     }
@@ -175,13 +196,21 @@ export class Faults {
       this.#emit({ type: 'resumed', wallMs: this.#fabric.wallMs(), name });
       return;
     }
+    if (this.pods.isPod(name)) return this.#resumePods(name);
     for (const actor of this.residentsOf(name)) await this.resume(actor);
     const targets = this.children.isChild(name) ? [] : [...(this.#paused.get(name) ?? []), this.target(name)];
     this.#paused.delete(name);
     await this.children.resume(name);
     await this.#endSlowness(name);
     await resumeTargets(this.#fabric, this.#launcher, targets);
+    await this.#resumePrograms(targets);
     this.#emit({ type: 'resumed', wallMs: this.#fabric.wallMs(), name });
+  }
+
+  /** Ends the pause of the programs whose runtime has been resumed or replaced. */
+  #resumePrograms(targets: readonly MemberTarget[]): Promise<void> {
+    const runtimes = targets.flatMap(pathsOfTarget).filter((path) => path === runtimeOf(memberOf(path)));
+    return this.pods.setPaused(runtimes.map(memberOf), 'node', false);
   }
 
   #frontsOf(name: string): readonly MemberTarget[] {
@@ -198,6 +227,9 @@ export class Faults {
     await this.#endSlowness(name);
     this.#slow.set(name, faults);
     await this.addToHosts(faults);
+    const nodes = this.nodesIn([name]);
+    if (nodes.length > 0) await this.pods.inspect();
+    this.pods.warn(`the slowdown of ${name}`, this.pods.missesOf({ type: 'slow', of: nodes }));
     this.#emit({ type: 'slowed', wallMs: this.#fabric.wallMs(), name });
     this.#resumeAfter(name, forMs);
   }
@@ -244,12 +276,11 @@ export class Faults {
     if (forMs !== undefined) this.#fabric.after(forMs, () => void this.resume(name).catch(() => {}));
   }
 
-  #pauseAll(forMs: number | undefined): void {
+  async #pauseAll(): Promise<void> {
     this.#paused.set(wholeCluster, []);
+    await this.pods.setPaused(this.#nodes(), 'cluster', true);
     this.#fabric.pauseAll();
     this.#emit({ type: 'paused', wallMs: this.#fabric.wallMs(), name: wholeCluster });
-    if (forMs !== undefined)
-      this.#fabric.after(forMs, () => void this.resume(wholeCluster), { type: 'resume', member: wholeCluster });
   }
 
   /** `stop` can end the actors in a gentler way, before what is left of them is killed. */
@@ -257,6 +288,7 @@ export class Faults {
     this.#assertNotStopped('restart');
     if (this.#roster.isRetired(memberOf(name))) throw replacedError(memberOf(name));
     if (this.children.isChild(name)) return this.children.restart(name, stop !== undefined);
+    if (this.pods.isPod(name)) return this.#killPods(name);
     this.#assertReplica(name);
     const target = this.target(name);
     if (this.#paused.has(name)) await resumeTargets(this.#fabric, this.#launcher, this.#frontsOf(name));
@@ -271,47 +303,9 @@ export class Faults {
       this.#launcher.forgetDown(pathsOn(target.threads));
       await Promise.all(target.threads.map((thread) => this.#launcher.startAgain(thread.name)));
     }
+    await this.#resumePrograms([target]);
     for (const actor of this.residentsOf(name)) await this.restart(actor);
     this.#emit({ type: 'restarted', wallMs: this.#fabric.wallMs(), name: reportedName });
-  }
-
-  async partition(groups: readonly (readonly string[])[]): Promise<void> {
-    // A client has one connection to all members, so it can only be isolated.
-    const clients = groups.length === 1 ? groups.flat().flatMap((name) => this.#clients.get(name) ?? []) : [];
-    const members = clients.length === 0 ? groups : [groups.flat().filter((name) => !this.#clients.has(name))];
-    for (const name of members.flat()) this.assertEnd(name);
-    for (const name of members.flat()) if (this.children.isChild(name)) await this.children.assertExists(name);
-    checkGroups(members);
-    this.reach.assertLinks(partitionRules(members));
-    this.#cutOff(clients);
-    this.#partition = partitionRules(members);
-    const futility = clients.length === 0 ? this.reach.ofAbsentLinks(this.#partition) : null;
-    if (futility !== null) this.#warn(`the partition has no effect, because ${futility}`);
-    await this.refreshRules();
-    this.#emit({ type: 'partitioned', wallMs: this.#fabric.wallMs(), groups });
-  }
-
-  #cutOff(clients: readonly FaultyClient[]): void {
-    for (const client of clients) client.cutOff();
-    for (const client of this.#cutClients) client.reconnect();
-    this.#cutClients = clients;
-  }
-
-  async disturb(rules: readonly FaultRule[]): Promise<void> {
-    this.reach.assertLinks(rules);
-    this.#disturbances = rules;
-    await this.refreshRules();
-  }
-
-  /** Adds rules until `end` is called with them. `heal` and other partitions do not affect them. */
-  async add(rules: readonly FaultRule[]): Promise<void> {
-    this.#added.add(rules);
-    await this.refreshRules();
-  }
-
-  async end(rules: readonly FaultRule[]): Promise<void> {
-    this.#added.delete(rules);
-    await this.refreshRules();
   }
 
   /** Adds faults of clocks, disks, processors and actors. `endOnHosts` ends them. */
@@ -326,14 +320,6 @@ export class Faults {
     await this.#applyToHosts();
   }
 
-  async heal(): Promise<void> {
-    this.#cutOff([]);
-    this.#partition = [];
-    this.#disturbances = [];
-    await this.refreshRules();
-    this.#emit({ type: 'healed', wallMs: this.#fabric.wallMs() });
-  }
-
   /** Returns the threads of the spawned actors that live on a member. One that is not shared has its actor's name. */
   residentsOf(member: string): readonly string[] {
     return this.#launcher.topology.residentsOf(member);
@@ -345,34 +331,21 @@ export class Faults {
     return (topology.actorAt(memberOf(name))?.thread ?? topology.threads.get(name))?.home === member;
   }
 
-  /** Gives the active rules to all threads. Must also be called when an actor begins to live on a member. */
-  async refreshRules(): Promise<void> {
-    await this.#fabric.setFaults(this.placed(this.rules()));
-  }
-
-  /** Returns rules as hosts get them. */
-  placed(rules: readonly FaultRule[]): readonly PlacedRule[] {
-    return withHomes(this.resolved(rules), this.#launcher.topology);
-  }
-
-  /** Returns all active rules. */
+  /** Returns all active rules of links. */
   rules(): readonly FaultRule[] {
-    return [...this.#partition, ...this.#disturbances, ...[...this.#added].flat()];
+    return this.links.rules();
   }
 
   /** Returns rules with the ends that hosts understand, which `isCut` needs. */
-  resolved(rules: readonly FaultRule[] = this.rules()): readonly FaultRule[] {
-    const ends = { topology: this.#launcher.topology, isChild: (name: string) => this.children.isChild(name) };
-    return rules.flatMap((rule) => resolveRule(rule, ends));
+  resolved(rules?: readonly FaultRule[]): readonly FaultRule[] {
+    return this.links.resolved(rules);
   }
 
-  /** Returns the actors that can reach most of the others, or all actors if there is no majority side. */
-  majorityOf<Path extends string>(paths: readonly Path[]): readonly Path[] {
-    const rules = this.resolved();
-    if (rules.length === 0) return paths;
-    const isLinked = (from: string, to: string): boolean => !isCut(rules, from, to) && !isCut(rules, to, from);
-    const found = paths.filter((path) => paths.filter((other) => isLinked(path, other)).length > paths.length / 2);
-    return found.length > 0 ? found : paths;
+  /** Returns the nodes that lie wholly within members or threads. */
+  nodesIn(names: readonly string[]): readonly string[] {
+    if (names.includes(wholeCluster)) return this.#nodes();
+    const targets = names.flatMap((name) => findTarget(this.#launcher.topology, name) ?? []);
+    return this.pods.nodesWithin(targets.flatMap(pathsOfTarget));
   }
 
   /**
@@ -461,6 +434,8 @@ export class Faults {
     if (target !== undefined) return target;
     if (this.#roster.isRetired(memberOf(name))) throw replacedError(memberOf(name));
     this.children.assertNoChild(name);
+    if (this.pods.isPod(name))
+      throw new ClusterOptionsError(`${name} can be the target of kill, pause and the network faults only`);
     const members = membersOf(topology);
     if (members.includes(memberOf(name)))
       throw new ClusterOptionsError(`no member ${name}; the components are ${this.partsOf(memberOf(name)).join(', ')}`);
@@ -474,9 +449,9 @@ export class Faults {
     if (name !== etcdMember || this.#hasReplicas) this.assertKnown(name);
   }
 
-  /** Throws ClusterOptionsError if `name` means no member, part, thread or child. */
+  /** Throws ClusterOptionsError if `name` means no member, part, thread, child or pod. */
   assertKnown(name: string): void {
-    if (!this.children.isChild(name)) this.target(name);
+    if (!this.children.isChild(name) && !this.pods.isPod(name)) this.target(name);
   }
 
   /** Throws ClusterOptionsError if `name` means the store of a master, but an etcd has the data. */

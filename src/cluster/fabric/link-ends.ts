@@ -1,4 +1,6 @@
 /** Translates the names in fault rules into the paths of actors, by which hosts judge messages. */
+import { kubeletOf } from '../../kubernetes/protocol/kubelet.ts';
+import { runtimeOf } from '../../kubernetes/protocol/runtime.ts';
 import { isWithin, memberOf } from '../../runtime/actor/address.ts';
 import type { ThreadTable } from '../../runtime/fabric/thread-table.ts';
 import { homesOf } from '../../runtime/fabric/topology.ts';
@@ -32,6 +34,35 @@ export function resolveRule(rule: FaultRule, ends: LinkEnds): readonly FaultRule
       return { ...rule, from, to, except: named === '*' || isChild(named) ? except : [...except, memberOf(named)] };
     }),
   );
+}
+
+/**
+ * Returns the rules that the sockets of pods need to carry out `rule`. `podsOf` returns the paths of the pods of a
+ * name, or null if it names none.
+ */
+export function resolveForPods(
+  rule: FaultRule,
+  topology: ThreadTable,
+  podsOf: (name: string) => readonly string[] | null,
+): readonly FaultRule[] {
+  const endsOf = (name: string): readonly string[] => podsOf(name) ?? outermost(scopesOf(topology, name));
+  const except = (rule.except ?? []).flatMap(endsOf);
+  return endsOf(rule.from).flatMap((from) =>
+    endsOf(rule.to).flatMap((to) => {
+      if (from === to && from !== '*') return [];
+      // For a pod, `*` means all others. For anything else, it means the other members.
+      const named = from === '*' ? rule.to : rule.from;
+      const own = named === '*' || podsOf(named) !== null ? [] : [memberOf(from === '*' ? to : from)];
+      return [{ ...rule, from, to, except: [...except, ...own] }];
+    }),
+  );
+}
+
+/** Returns each process once, and a node as a whole if the paths have all of it. */
+function outermost(paths: readonly string[]): readonly string[] {
+  const all = new Set(paths);
+  const isWholeNode = (member: string): boolean => all.has(kubeletOf(member)) && all.has(runtimeOf(member));
+  return [...new Set(paths.map((path) => (isWholeNode(memberOf(path)) ? memberOf(path) : processOf(path))))];
 }
 
 /** Lets the rules of members apply to the spawned actors that live on them. */

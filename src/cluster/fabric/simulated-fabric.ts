@@ -188,6 +188,11 @@ export class SimulatedFabric implements Fabric {
     this.#perform(({ universe }) => universe.setFaults(rules));
   }
 
+  /** A simulation has no real programs. */
+  async setPodFaults(): Promise<readonly never[]> {
+    return [];
+  }
+
   async setHostFaults(faults: HostFaults): Promise<void> {
     this.#perform(({ universe }) => universe.setHostFaults(faults));
   }

@@ -12,11 +12,13 @@ import { isSharedThread } from '../../runtime/fabric/topology.ts';
 import type { FaultRule } from '../../runtime/host/faults.ts';
 import type { DiskFault } from '../../runtime/host/faulty-disk.ts';
 import type { HostFaults } from '../../runtime/host/host-faults.ts';
+import { missesText, type PodEffect } from '../fabric/core/pod-reach.ts';
 import type { FaultReach } from '../fabric/fault-reach.ts';
 import type { FaultyClients } from '../fabric/faults.ts';
 import { type Faults, wholeCluster } from '../fabric/faults.ts';
 import { HeldMembers } from '../fabric/held-members.ts';
 import { ownMember, partitionRules } from '../fabric/partitions.ts';
+import type { PodTarget } from '../fabric/pod-faults.ts';
 import type { Masters } from '../membership/masters.ts';
 import { apiServerPath, storePath } from '../topology/names.ts';
 import type { LinkFault, PlannedAction } from './core/actions.ts';
@@ -41,6 +43,8 @@ export interface Injection {
   readonly heal: Heal;
   /** Returns why the fault has no effect on the cluster as it is now, or null. */
   readonly futility?: (reach: FaultReach) => string | null;
+  /** What it is meant to do to the programs in pods. Absent if it does not concern them, or always reaches them. */
+  readonly onPods?: PodEffect;
 }
 
 export interface InjectorSources {
@@ -53,6 +57,7 @@ export interface InjectorSources {
   readonly stopGracefully: (name: string) => Promise<void>;
   /** Compacts the store up to its newest revision. */
   readonly compact: () => Promise<unknown>;
+  readonly findPods: (choice: PodChoice) => Promise<readonly PodTarget[]>;
   /** Deletes some pods, and resolves with their names. */
   readonly deletePods: (choice: PodChoice, random: Random) => Promise<readonly string[]>;
 }
@@ -73,6 +78,8 @@ export class FaultInjector {
    * target can return, take over or get a peer while they last.
    */
   readonly #futile = new Map<Injection, string>();
+  /** The pods that each fault has missed so far, with the reason. */
+  readonly #missed = new WeakMap<Injection, Map<string, string>>();
 
   constructor(sources: InjectorSources) {
     this.#sources = sources;
@@ -98,6 +105,19 @@ export class FaultInjector {
     return this.#futile.get(injection) ?? null;
   }
 
+  /** Looks at the pods that run now. Resolves with a sentence about all that a fault has missed, or with null. */
+  async missedBy(fault: string, injection: Injection): Promise<string | null> {
+    const { pods } = this.#world.faults;
+    if (injection.onPods === undefined) return null;
+    await pods.inspect();
+    const missed = this.#missed.get(injection) ?? new Map<string, string>();
+    const added = new Map([...pods.missesOf(injection.onPods)].filter(([name]) => !missed.has(name)));
+    // A pause has warned by itself.
+    if (fault !== 'pause') pods.warn(`${fault} of ${injection.targets.join(', ')}`, added);
+    this.#missed.set(injection, new Map([...missed, ...added]));
+    return missed.size + added.size === 0 ? null : missesText(new Map([...missed, ...added]));
+  }
+
   /** Must be called before each change that can take the target of a fault away again. */
   #review(): void {
     for (const injection of this.#futile.keys())
@@ -118,8 +138,8 @@ export class FaultInjector {
 
   async #inject(action: PlannedAction, random: Random): Promise<Injection> {
     const { faults } = this.#sources;
-    const onActors = (targets: readonly string[], heal: Heal): Injection => {
-      return { targets, heal, futility: (reach) => reach.ofActors(targets) };
+    const onActors = (targets: readonly string[], heal: Heal, type?: 'pause' | 'slow'): Injection => {
+      return { targets, heal, futility: (reach) => reach.ofActors(targets), ...(type && this.#onNodes(type, targets)) };
     };
     switch (action.type) {
       case 'kill': {
@@ -130,11 +150,11 @@ export class FaultInjector {
       case 'pause': {
         const isWhole = action.targets.some((choice) => choice.type === 'name' && choice.name === wholeCluster);
         const targets = isWhole ? [wholeCluster] : await this.#choose(action.targets, random, true);
-        return onActors(targets, await this.#all(targets.map((name) => () => this.#pause(name))));
+        return onActors(targets, await this.#all(targets.map((name) => () => this.#pause(name))), 'pause');
       }
       case 'slow': {
         const targets = await this.#choose(action.targets, random);
-        return onActors(targets, await this.#disturbHosts(faults.slowdownOf(targets, action)));
+        return onActors(targets, await this.#disturbHosts(faults.slowdownOf(targets, action)), 'slow');
       }
       case 'isolate': {
         const targets = await this.#choose(action.targets, random, true);
@@ -142,13 +162,15 @@ export class FaultInjector {
         const clients = targets.filter((name) => this.#world.clients.has(name)).map((name) => () => this.#cutOff(name));
         const rules = members.length === 0 ? [] : partitionRules([members], action);
         const heal = await this.#all([() => this.#disturbLinks(rules), ...clients]);
-        return { targets, heal, futility: (reach) => (clients.length > 0 ? null : reach.ofLinks(rules, targets)) };
+        const futility: Injection['futility'] = (reach) => (clients.length > 0 ? null : reach.ofLinks(rules, targets));
+        return { targets, heal, futility, ...this.#onLinks(rules) };
       }
       case 'partition': {
         const groups = await this.#chooseGroups(action.groups, random);
         const targets = groups.flat();
         const rules = partitionRules(groups, action);
-        return { targets, heal: await this.#disturbLinks(rules), futility: (reach) => reach.ofLinks(rules, targets) };
+        const heal = await this.#disturbLinks(rules);
+        return { targets, heal, futility: (reach) => reach.ofLinks(rules, targets), ...this.#onLinks(rules) };
       }
       case 'links':
         return this.#injectOnLinks(action, random);
@@ -162,7 +184,8 @@ export class FaultInjector {
         const clocks = targets.flatMap((name) => this.#threadsOf(name)).map((thread) => ({ thread, offsetMs, rate }));
         const shifted = rate === 1 ? clocks.map(({ thread }) => thread) : [];
         const heal = await this.#disturbHosts({ clocks });
-        return { targets, heal, futility: (reach) => reach.ofActors(targets) ?? reach.ofWallClocks(shifted) };
+        const futility: Injection['futility'] = (reach) => reach.ofActors(targets) ?? reach.ofWallClocks(shifted);
+        return { targets, heal, futility, ...this.#onNodes('clock', targets) };
       }
       case 'refuseWrites':
       case 'delayWatches': {
@@ -191,7 +214,18 @@ export class FaultInjector {
     };
     const futility: Injection['futility'] = (reach) =>
       members.length < targets.length ? reach.ofClients(others) : reach.ofLinks(rules, [...targets, ...(others ?? [])]);
-    return { targets, heal, futility };
+    return { targets, heal, futility, ...this.#onLinks(rules) };
+  }
+
+  #onLinks(rules: readonly FaultRule[]): Pick<Injection, 'onPods'> {
+    const { links, pods } = this.#world.faults;
+    return pods.hasPrograms ? { onPods: { type: 'links', rules: links.forPods(rules) } } : {};
+  }
+
+  #onNodes(type: 'pause' | 'slow' | 'clock', targets: readonly string[]): Pick<Injection, 'onPods'> {
+    const { faults } = this.#world;
+    const nodes = faults.pods.hasPrograms ? faults.nodesIn(targets) : [];
+    return nodes.length === 0 ? {} : { onPods: { type, of: nodes } };
   }
 
   /** Injects the faults that change the data or the members of the cluster. */
@@ -243,6 +277,11 @@ export class FaultInjector {
 
   async #kill(name: string, stop?: InjectorSources['stopGracefully']): Promise<Heal> {
     if (this.#world.faults.children.isChild(name)) return this.#holdChild('kill', name);
+    if (this.#world.faults.pods.isPod(name)) {
+      await this.#world.faults.pods.kill(name);
+      // The kubelet restarts the containers.
+      return async () => {};
+    }
     await this.#world.held.kill(name, stop);
     return ({ held }) => held.endKill(name);
   }
@@ -256,6 +295,10 @@ export class FaultInjector {
   /** Pauses a member or a client. A client may end before its pause does. */
   async #pause(name: string): Promise<Heal> {
     if (this.#world.faults.children.isChild(name)) return this.#holdChild('pause', name);
+    if (this.#world.faults.pods.isPod(name)) {
+      const pause = await this.#world.faults.pods.pause(name);
+      return ({ faults }) => faults.pods.end(pause);
+    }
     const isClient = this.#world.clients.has(name);
     await this.#world.held.pause(name);
     return async ({ clients, held }) => {
@@ -264,8 +307,8 @@ export class FaultInjector {
   }
 
   async #disturbLinks(rules: readonly FaultRule[]): Promise<Heal> {
-    await this.#world.faults.add(rules);
-    return ({ faults }) => faults.end(rules);
+    await this.#world.faults.links.add(rules);
+    return ({ faults }) => faults.links.end(rules);
   }
 
   async #disturbHosts(disturbed: Partial<HostFaults>): Promise<Heal> {
@@ -333,15 +376,40 @@ export class FaultInjector {
     mayBeClients = false,
   ): Promise<readonly (readonly string[])[]> {
     const { membership: readMembership, faults } = this.#sources;
-    const membership = await readMembership(needsOf(groups.flat()));
+    const choices = groups.flat();
+    const members = await readMembership(needsOf(choices));
+    const membership = choices.some((each) => this.#isOfPods(each))
+      ? { ...members, pods: await this.#bindPods(choices) }
+      : members;
     const taken: string[] = [];
-    return groups.map((choices) => {
-      const chosen = chooseTargets(choices, membership, random, taken);
+    return groups.map((group) => {
+      const chosen = chooseTargets(group, membership, random, taken);
       if (chosen.type === 'nobody') throw new NotInjectedError(chosen.reason);
       for (const name of chosen.names) if (!mayBeClients || !this.#world.clients.has(name)) faults.assertEnd(name);
       taken.push(...chosen.names);
       return chosen.names;
     });
+  }
+
+  #isOfPods(choice: TargetChoice): boolean {
+    return choice.type === 'pods' || (choice.type === 'name' && this.#world.faults.pods.isPod(choice.name));
+  }
+
+  /** Binds the names of all pods that can be chosen. Resolves with those of each selector. */
+  async #bindPods(choices: readonly TargetChoice[]): Promise<NonNullable<Membership['pods']>> {
+    const { pods } = this.#world.faults;
+    const candidates = new Map<PodChoice, readonly string[]>();
+    for (const choice of choices.filter((each) => this.#isOfPods(each))) {
+      if (choice.type === 'name') await pods.bind(choice.name);
+      if (choice.type !== 'pods') continue;
+      const found = await this.#sources.findPods(choice.pods);
+      for (const pod of found) await pods.bind(pod.name, [pod]);
+      candidates.set(
+        choice.pods,
+        found.map(({ name }) => name),
+      );
+    }
+    return candidates;
   }
 }
 

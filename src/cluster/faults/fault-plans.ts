@@ -28,7 +28,7 @@ import { type Trigger } from './core/triggers.ts';
 import { FaultInjector, type InjectorSources } from './fault-injector.ts';
 import { FaultRun, type FaultRunSources } from './fault-run.ts';
 import type { HistoryReaders } from './history-readers.ts';
-import { deletePods, nodeLabels } from './labelled-targets.ts';
+import { deletePods, findPods, nodeLabels } from './labelled-targets.ts';
 import {
   eventOccurrence,
   type Occurrence,
@@ -115,6 +115,7 @@ export class FaultPlans {
       ...sources,
       membership: (needs) => this.#membership(needs),
       compact: () => this.#compact(),
+      findPods: (choice) => findPods(sources.api, choice),
       deletePods: (choice, random) => deletePods(sources.api, choice, random),
     });
   }

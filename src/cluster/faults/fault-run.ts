@@ -225,12 +225,15 @@ export class FaultRun {
     const end$ = new ReplaySubject<Occurrence>(1);
     const listening = (step.until === null ? NEVER : this.#sources.occurrences$(step.until)).subscribe(end$);
     let outcome: Pick<InjectedFault, 'prevented' | 'healError'> = { prevented: null };
+    let missed: string | null = null;
     try {
       const { untilMs, ...begun } = known ?? (await this.#begin(step, { name, number, fromMs, random }));
       injection = begun.injection;
+      if (injection.onPods !== undefined) missed = await this.#sources.injector.missedBy(step.fault, injection);
       if (untilMs !== null) {
         if (!this.#isAborted) outcome = { prevented: await this.#waitForEnd(name, untilMs, end$) };
         if (this.#heals) {
+          if (injection.onPods !== undefined) missed = await this.#sources.injector.missedBy(step.fault, injection);
           outcome = { prevented: outcome.prevented ?? this.#sources.injector.futilityOf(injection) };
           await this.#change(() => this.#sources.injector.heal(injection));
           this.#tell('faultHealed', step, injection);
@@ -241,7 +244,7 @@ export class FaultRun {
       outcome = this.#begun.has(name) ? { prevented: null, healError: message } : { prevented: message };
     }
     listening.unsubscribe();
-    this.#note(step, number, { targets: injection.targets, fromMs, ...outcome });
+    this.#note(step, number, { targets: injection.targets, fromMs, ...outcome, ...(missed !== null && { missed }) });
   }
 
   /** Waits for the end of a fault. Resolves with the error of a trigger that cannot be watched, or with null. */
@@ -303,7 +306,7 @@ export class FaultRun {
   #note(
     { index: step, fault }: PlannedStep,
     number: number,
-    reported: Pick<InjectedFault, 'targets' | 'fromMs' | 'prevented' | 'healError'>,
+    reported: Pick<InjectedFault, 'targets' | 'fromMs' | 'prevented' | 'healError' | 'missed'>,
   ): void {
     const ended = { step, fault, untilMs: this.#sources.fabric.trueMs(), ...reported };
     this.#faults.push(ended);

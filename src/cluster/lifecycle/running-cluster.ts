@@ -25,8 +25,10 @@ import type { Bridge } from '../fabric/bridge.ts';
 import type { ClientOptions } from '../fabric/client-bridge.ts';
 import { Faults, wholeProgram } from '../fabric/faults.ts';
 import { SimulatedFabric } from '../fabric/simulated-fabric.ts';
+import { readPodChoice } from '../faults/core/pod-targets.ts';
 import { FaultPlans } from '../faults/fault-plans.ts';
 import { HistoryReaders } from '../faults/history-readers.ts';
+import { findPodsNamed, nodeAddresses } from '../faults/labelled-targets.ts';
 import { PlanObjects } from '../faults/plan-objects.ts';
 import { type MasterPlaces, Masters } from '../membership/masters.ts';
 import { NodeGroups } from '../membership/node-groups.ts';
@@ -135,6 +137,12 @@ export class RunningCluster {
       assertNotStopped: (call) => this.assertNotStopped(call),
       hasReplicas: options.etcd === null,
       clients: this.#clients,
+      // A spawned actor can have the name `pod`, and its children keep their paths.
+      isPod: (name) => readPodChoice(name) !== undefined && !isSpawned(memberOf(name)),
+      findPods: (name) => findPodsNamed(this.api, name, () => random.fork('pod')),
+      findAddresses: (timeoutMs) => nodeAddresses(this.api, timeoutMs),
+      masters: () => roster.members(),
+      nodes: () => this.nodes.names(),
     });
     this.store = new StoreClient(bridge, fabric, () => this.#replicas());
     this.api = new ApiClient({ bridge, fabric, environment: parts.platform, random }, () => this.apiServers());
@@ -336,12 +344,12 @@ export class RunningCluster {
   apiServers(): readonly ApiServerRef[] {
     const paths = this.parts.roster.withPart('apiserver').map(apiServerPath);
     const running = this.status.runningServers();
-    return this.faults.majorityOf(paths).filter((path) => running.includes(path));
+    return this.faults.links.majorityOf(paths).filter((path) => running.includes(path));
   }
 
   /** Returns the paths of the replicas that run, or of all replicas if none runs. */
   #replicas(): readonly StoreRef[] {
-    const paths = this.faults.majorityOf(this.parts.roster.withPart('store').map(storePath));
+    const paths = this.faults.links.majorityOf(this.parts.roster.withPart('store').map(storePath));
     return someOrAll(paths, (path) => this.faults.isRunning(path));
   }
 

@@ -25,7 +25,8 @@ export async function troubledControllers(
   ];
 }
 
-/** Returns the active rules, except for those that only concern children. */
+/** Returns the active rules, except for those that only concern children or pods. */
 export function rulesOfMembers(faults: Faults): readonly FaultRule[] {
-  return faults.rules().filter(({ from, to }) => !faults.children.isChild(from) && !faults.children.isChild(to));
+  const isMember = (name: string): boolean => !faults.children.isChild(name) && !faults.pods.isPod(name);
+  return faults.rules().filter(({ from, to }) => isMember(from) && isMember(to));
 }

@@ -1,7 +1,7 @@
 /** The threads and actors of worker nodes, and the arguments of each actor. */
 
 import { nodesFolder, volumesFolder } from '../../base/data-layout.ts';
-import { nameServerAddress } from '../../base/service-network.ts';
+import { apiServerAddress, nameServerAddress } from '../../base/service-network.ts';
 import { hasShortcut } from '../../base/shortcuts.ts';
 import { machineLabel } from '../../kubernetes/kinds/node/machine-label.ts';
 import type { KubeletArgs, NodeRuntimeArgs } from '../../kubernetes/protocol/args/kubelet.ts';
@@ -86,6 +86,7 @@ export function designNode(blueprint: BlueprintOptions, index: number, group = '
     volumesFolder: dataPath(blueprint, volumesFolder),
     proxy: proxyOf(name),
     ...(identity === null ? {} : { nameServer: nameServerPlace(networks, identity) }),
+    apiService: apiServerAddress(networks.services),
     hostAddress: address,
     startsAtOnce: options.startsAtOnce,
     ...tunnelCredentials(blueprint),

@@ -351,6 +351,14 @@ export interface RuntimeProtocol extends Protocol {
       readonly request: { readonly containerId: string } & RuntimeLimits;
       readonly reply: RuntimeOutcome<Empty>;
     };
+    /**
+     * Injects a fault into all containers of a pod, and is not a part of CRI. SIGKILL is answered when they have ended.
+     * `notFound` if none runs. SIGSTOP and SIGCONT are for simulated pods; real ones follow `PodFaults`.
+     */
+    readonly signalPod: {
+      readonly request: { readonly podUid: string; readonly signal: 'SIGKILL' | 'SIGSTOP' | 'SIGCONT' };
+      readonly reply: RuntimeOutcome<Empty>;
+    };
     readonly removeContainer: {
       readonly request: { readonly containerId: string };
       readonly reply: RuntimeOutcome<Empty>;

@@ -42,9 +42,10 @@ export class Backends {
     return this.#ready.delete(name);
   }
 
-  /** Chooses the backend of the next connection, or null when none is ready. */
-  next(): Backend | null {
-    const ready = this.ready();
+  /** Chooses the backend of the next connection, or null when none is ready. Those in `avoided` are the last resort. */
+  next(avoided: readonly string[] = []): Backend | null {
+    const others = this.ready().filter(({ name }) => !avoided.includes(name));
+    const ready = others.length > 0 ? others : this.ready();
     const nearest = ready.find(({ name }) => name === this.#atLeader);
     if (nearest !== undefined) return nearest;
     const chosen = ready[this.#turn % Math.max(1, ready.length)] ?? null;

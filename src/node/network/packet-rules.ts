@@ -3,6 +3,7 @@
  *
  *   guard      before all: the machine's own programs at 127.0.0.1 stay out of reach
  *   services   connections to Services get the address of an endpoint
+ *   faults     packets that an injected fault loses are dropped (fault-rules.ts)
  *   limits     new connections that NetworkPolicies forbid are dropped. The link tells the pod, whatever address its
  *              packets have
  *   inward     pods in a network of CNI plugins take no connections through their link to the cluster, because the
@@ -17,6 +18,7 @@
  * nft loads all rules or none. So nothing is written that it could refuse: IPv6 addresses have no effect here, and an
  * exception that cannot be written closes what it is an exception of.
  */
+
 import { type AllowedPeer, type AllowedPorts, isPermitted } from '../../runtime/ports/connection-rules.ts';
 import {
   type ConnectionLimits,
@@ -25,6 +27,7 @@ import {
   type SocketAddress,
   type Tunnels,
 } from '../../runtime/ports/routes.ts';
+import { type FaultRulesInput, faultRules } from './fault-rules.ts';
 import { addressV4, blockV4, bothAddresses } from './packet-addresses.ts';
 
 export interface PodLink {
@@ -45,6 +48,8 @@ export interface PacketRulesInput {
   readonly routes: readonly Route[];
   readonly limits: ConnectionLimits;
   readonly tunnels: Tunnels;
+  /** `version` is the name of an empty chain, by which the node sees that these faults are in force. */
+  readonly faults?: FaultRulesInput & { readonly version: string };
 }
 
 type Rules = NonNullable<ConnectionLimits>[string];
@@ -69,6 +74,7 @@ export function packetRules(input: PacketRulesInput): string {
         translated.map(({ host, port }, index) => `${host} . ${port} : goto service${index}`),
       ),
     ]),
+    ...faultChains(input, others),
     ...guarded.flatMap(({ rules, isClosed = false }, index) =>
       isClosed ? [chain(`limit${index}`, '', ['drop'])] : limitChains(index, rules, others),
     ),
@@ -94,6 +100,33 @@ export function packetRules(input: PacketRulesInput): string {
   ];
   const whole = `table ip ${table} { flags owner; ${chains.join(' ')} }`;
   return `add table ip ${table} { flags owner; }; delete table ip ${table}; ${whole}`;
+}
+
+/**
+ * Returns the chains for the faults of the connections that pods have opened. Both see the address of the endpoint:
+ * one runs after the translation of a Service address, and the other before its reversal.
+ */
+function faultChains({ faults, pods, routes }: PacketRulesInput, untranslated: readonly Route[]): readonly string[] {
+  if (faults === undefined) return [];
+  const version = chain(faults.version, '', []);
+  if (faults.faults.rules.length === 0) return [version];
+  const directions = [
+    ['out', 'prerouting priority -95', 'ct direction original', 'iifname'],
+    ['back', 'postrouting priority filter', 'ct direction reply', 'oifname'],
+  ] as const;
+  return directions
+    .flatMap(([direction, hook, isOpener, linkName]) => [
+      ...pods.map(({ address }, index) =>
+        chain(`${direction}${index}`, '', faultRules(faults, { address, direction, routes, untranslated })),
+      ),
+      chain(direction, `type filter hook ${hook}`, [
+        ...mapOf(
+          `${isOpener} ${linkName}`,
+          pods.map(({ link }, index) => `"${link}" : goto ${direction}${index}`),
+        ),
+      ]),
+    ])
+    .concat(version);
 }
 
 /**

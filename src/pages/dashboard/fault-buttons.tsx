@@ -1,5 +1,7 @@
-/** The buttons that kill, restart, pause and resume a master, a node or one actor. */
+/** The buttons that kill, restart, pause and resume a master, a node, a pod or one actor. */
+
 import type { VNode } from 'preact';
+import { podTargetName } from '../../cluster/fabric/core/pod-reach.ts';
 import { useControls } from './context.ts';
 
 const actions = {
@@ -16,8 +18,31 @@ interface FaultButtonsProps {
 }
 
 export function FaultButtons({ member, isDown, isPaused }: FaultButtonsProps): VNode {
+  const button = useButtons(member);
+  return (
+    <>
+      {button('kill', isDown)}
+      {button('restart', false)}
+      {button(isPaused ? 'resume' : 'pause', isDown)}
+    </>
+  );
+}
+
+/** The API does not show that a pod is paused, so both buttons are there. */
+export function PodButtons({ namespace, name }: { readonly namespace: string; readonly name: string }): VNode {
+  const button = useButtons(podTargetName({ namespace, name }));
+  return (
+    <div class="buttons end">
+      {button('kill', false)}
+      {button('pause', false)}
+      {button('resume', false)}
+    </div>
+  );
+}
+
+function useButtons(member: string): (type: keyof typeof actions, isDisabled: boolean) => VNode {
   const { act } = useControls();
-  const button = (type: keyof typeof actions, isDisabled: boolean): VNode => {
+  return (type, isDisabled) => {
     const { label, doing, done } = actions[type];
     const command = type === 'pause' ? { type, member, forMs: null } : { type, member };
     return (
@@ -32,11 +57,4 @@ export function FaultButtons({ member, isDown, isPaused }: FaultButtonsProps): V
       </button>
     );
   };
-  return (
-    <>
-      {button('kill', isDown)}
-      {button('restart', false)}
-      {button(isPaused ? 'resume' : 'pause', isDown)}
-    </>
-  );
 }

@@ -1,4 +1,5 @@
 /** The dialog with the pods of a node, an object with its causes and events, or the log of a pod. */
+
 import type { ComponentChildren, VNode } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { BoardView } from '../../dashboard/core/messages.ts';
@@ -6,6 +7,7 @@ import type { ObjectName } from '../../dashboard/core/source.ts';
 import { DataTable } from '../components/data-table.tsx';
 import { Dialog } from '../components/layout.tsx';
 import { type Failure, type Opened, podResource, useControls, useView } from './context.ts';
+import { PodButtons } from './fault-buttons.tsx';
 import { NodeButtons } from './nodes.tsx';
 import { ObjectTable } from './objects.tsx';
 import { Absence, Stale } from './stale.tsx';
@@ -32,6 +34,7 @@ export function Viewer({ opened, board, stale, onEdit, onClose, children }: View
     <Dialog title={title} onClose={onClose}>
       <div class="viewer">
         {node !== undefined && <NodeButtons node={node} />}
+        {opened.type === 'object' && opened.kind === 'Pod' && <PodButtons namespace={opened.namespace} name={name} />}
         {opened.type === 'node' ? (
           <ObjectTable kind="Pod" selection={{ resource: podResource, namespace: '', node: name }} stale={stale} />
         ) : (

@@ -12,6 +12,7 @@ import type { ActorSpec } from '../../runtime/host/cell.ts';
 import type { FaultRule } from '../../runtime/host/faults.ts';
 import { type HostFaults, noHostFaults } from '../../runtime/host/host-faults.ts';
 import type { HostReport } from '../../runtime/host/host-report.ts';
+import { noPodFaults, type PodFaults, type RealPod } from '../../runtime/ports/pod-faults.ts';
 import { clearTimeout, lateValue, performance, setTimeout, wallClockMs } from '../../waiting/real-timers.ts';
 import { PortTable } from '../system/port-table.ts';
 import { Mesh } from '../threads/mesh.ts';
@@ -41,6 +42,8 @@ const inspectTimeoutMs = 500;
  * messages. The actor of a user may never yield, and must not keep the rest of the cluster from going on.
  */
 const maxWaitMs = 1_000;
+/** A node waits for its programs and for the packet filter, each within a limit of its own. */
+const podFaultsWaitMs = 5_000;
 
 /**
  * Memory for the young generation of a thread's heap. By default, V8 takes 48 MB for it under load and never returns
@@ -77,6 +80,8 @@ export class WorkerFabric implements Fabric {
   #isPausedWhole = false;
   #rules: readonly FaultRule[] = [];
   #hostFaults = noHostFaults;
+  #podFaults = noPodFaults;
+  readonly #realPods = new WeakMap<WorkerThread, readonly RealPod[]>();
   #isObserving = false;
   /** The number of calls and subscriptions that are open. */
   #uses = 0;
@@ -133,6 +138,7 @@ export class WorkerFabric implements Fabric {
     this.#workers.set(name, worker);
     await worker.call((control) => control.setFaults(this.#rules));
     if (this.#hostFaults !== noHostFaults) await worker.call((control) => control.setHostFaults(this.#hostFaults));
+    if (this.#podFaults !== noPodFaults) await worker.call((control) => control.setPodFaults(this.#podFaults));
     if (this.#isObserving) await worker.call((control) => control.observe(true));
     // Children can start as soon as the thread has links, so it gets its faults first.
     if (entry === spawnedEntry) await worker.joinMesh(this.#mesh.join(name));
@@ -234,6 +240,18 @@ export class WorkerFabric implements Fabric {
   async setHostFaults(faults: HostFaults): Promise<void> {
     this.#hostFaults = faults;
     await this.#callAll((control) => control.setHostFaults(faults));
+  }
+
+  async setPodFaults(faults: PodFaults, threads: readonly string[]): Promise<readonly RealPod[]> {
+    this.#podFaults = faults;
+    const workers = threads.flatMap((name) => this.#workers.get(name) ?? []);
+    const apply = async (worker: WorkerThread): Promise<void> => {
+      const applied = worker.call((control) => control.setPodFaults(faults)).catch(() => []);
+      const noted = applied.then((pods) => void this.#realPods.set(worker, pods));
+      if (!worker.isPaused) await withinTime(this, noted, podFaultsWaitMs, undefined);
+    };
+    await Promise.all(workers.map(apply));
+    return workers.flatMap((worker) => this.#realPods.get(worker) ?? []);
   }
 
   async observeMessages(enabled: boolean): Promise<void> {

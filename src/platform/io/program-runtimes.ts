@@ -9,6 +9,9 @@ import { WorkerRuntime } from './programs/worker-runtime.ts';
 export const programRuntimes: Readonly<Record<ProgramType, (node: NodeParts) => ProgramRuntime>> = {
   worker: (node) => new WorkerRuntime(node),
   process: (node) => new ProcessRuntime(node),
-  containers: ({ folders, boundAddress, images, settings }) =>
-    new LinuxContainers(folders, boundAddress(null), images(ownArchitecture), settings.cni),
+  containers: ({ name, folders, boundAddress, images, settings }) => {
+    const { apiService = null, nameServer, cni } = settings;
+    const place = { name, address: boundAddress(null), apiService, nameServer: nameServer?.address ?? null };
+    return new LinuxContainers(folders, place, images(ownArchitecture), cni);
+  },
 };

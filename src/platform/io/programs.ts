@@ -1,5 +1,6 @@
 /** The Programs port, with worker threads, processes, Linux containers, folders and sockets of this machine. */
-import type { Address } from '../../runtime/actor/address.ts';
+
+import { type Address, memberOf } from '../../runtime/actor/address.ts';
 import type { Port } from '../../runtime/actor/port.ts';
 import {
   messageBytesMax,
@@ -12,6 +13,7 @@ import {
   type ProgramType,
 } from '../../runtime/ports/programs-port.ts';
 import type { RouteChanges } from '../../runtime/ports/routes.ts';
+import { currentPodFaults } from '../pod-fault-board.ts';
 import { boundAddress } from './addresses.ts';
 import { ImageStore } from './images/image-store.ts';
 import { programRuntimes } from './program-runtimes.ts';
@@ -21,18 +23,20 @@ import { Guard } from './programs/guard.ts';
 import { probeNetwork } from './programs/network-probe.ts';
 import { PodPorts } from './programs/pod-ports.ts';
 import type { Program, ProgramListener } from './programs/program.ts';
+import { ProgramFaults } from './programs/program-faults.ts';
 import type { NodeParts, ProgramRuntime } from './programs/program-runtime.ts';
+import { WorkerConnections } from './programs/worker-connections.ts';
 import { WorkerRoutes } from './programs/worker-routes.ts';
 
 type Emit = (event: ProgramsEvent) => void;
 type Command<Type extends ProgramsCommand['type']> = Extract<ProgramsCommand, { type: Type }>;
 
-export function openPrograms(emit: Emit, _self: Address, args: ProgramsArgs | null): Port<ProgramsCommand> {
+export function openPrograms(emit: Emit, self: Address, args: ProgramsArgs | null): Port<ProgramsCommand> {
   const { programs } = args ?? {};
   // Most nodes of a large cluster never run a real program.
   let port: Programs | undefined;
   const opened = (): Programs =>
-    (port ??= new Programs(emit, programs ?? { images: {}, folder: '', volumesFolder: '' }));
+    (port ??= new Programs(emit, memberOf(self.path), programs ?? { images: {}, folder: '', volumesFolder: '' }));
   return { handle: (command) => opened().handle(command), close: () => port?.close() };
 }
 
@@ -41,6 +45,8 @@ class Programs {
   readonly #settings: ProgramsSettings;
   readonly #folders: ProgramFolders;
   readonly #routes: WorkerRoutes;
+  readonly #connections: WorkerConnections;
+  readonly #faults: ProgramFaults;
   readonly #ports: PodPorts;
   readonly #runtimes: Readonly<Record<ProgramType, ProgramRuntime>>;
   /** The runtimes of sandboxes and containers, by their ids. */
@@ -49,7 +55,7 @@ class Programs {
   #guard: Guard | undefined;
   #isClosed = false;
 
-  constructor(emit: Emit, settings: ProgramsSettings) {
+  constructor(emit: Emit, node: string, settings: ProgramsSettings) {
     this.#emit = emit;
     this.#settings = settings;
     this.#folders = new ProgramFolders(settings.folder, settings.volumesFolder);
@@ -59,9 +65,11 @@ class Programs {
       credentials: settings.tunnel ?? null,
       changed: (changes) => this.#setRoutes(changes),
     });
-    const parts = this.#parts();
+    this.#connections = new WorkerConnections(currentPodFaults(), settings.tunnel ?? null);
+    const parts = this.#parts(node);
     const made = Object.entries(programRuntimes).map(([type, make]) => [type, make(parts)]);
     this.#runtimes = Object.fromEntries(made) as Record<ProgramType, ProgramRuntime>;
+    this.#faults = new ProgramFaults(node, this.#runtimes, this.#connections);
   }
 
   handle(command: ProgramsCommand): void {
@@ -133,22 +141,26 @@ class Programs {
     this.#isClosed = true;
     for (const program of this.#running.values()) program.signal('SIGKILL');
     for (const runtime of this.#all()) runtime.close();
+    this.#faults.close();
+    this.#connections.close();
     this.#routes.close();
     this.#ports.closeAll();
     this.#folders.close(this.#mounts !== '');
     this.#guard?.close();
   }
 
-  #parts(): NodeParts {
+  #parts(name: string): NodeParts {
     const { registryMirrors: mirrors = {} } = this.#settings;
     const base = (): string => {
       this.#mustGuard();
       return this.#folders.base();
     };
     return {
+      name,
       settings: this.#settings,
       folders: this.#folders,
       routes: this.#routes,
+      connections: this.#connections,
       ports: this.#ports,
       images: (architecture) => new ImageStore(base, { architecture, mirrors }),
       guard: () => this.#mustGuard(),
@@ -256,11 +268,13 @@ class Programs {
       started: () => this.#tell({ type: 'started', program }),
       startFailed: (message) => {
         this.#running.delete(program);
+        this.#faults.remove(program);
         this.#tell({ type: 'startFailed', program, message });
       },
       output: (stream, bytes) => this.#tell({ type: 'output', program, stream, bytes }),
       exited: (exitCode, isOutOfMemory) => {
         this.#running.delete(program);
+        this.#faults.remove(program);
         this.#tell({ type: 'exited', program, exitCode, isOutOfMemory, message: this.#messageOf(spec) });
       },
     };
@@ -279,7 +293,9 @@ class Programs {
   #start({ program, spec }: Command<'start'>): void {
     const listener = this.#listener(program, spec);
     try {
-      this.#running.set(program, this.#runtimes[spec.type].start(program, spec, listener));
+      const started = this.#runtimes[spec.type].start(program, spec, listener);
+      this.#running.set(program, started);
+      this.#faults.add(program, started, spec);
     } catch (error) {
       listener.startFailed((error as Error).message);
     }

@@ -1,9 +1,13 @@
 /** The Relay port, with node:net. */
+
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { unreachable } from '../../base/assert.ts';
+import { isClusterAddress } from '../../base/pod-network.ts';
 import type { Port, PortFaults } from '../../runtime/actor/port.ts';
+import { cutLink, healthyLink, isBroken, type Link, PodLinks } from '../../runtime/ports/pod-faults.ts';
 import type { RelayCommand, RelayEvent } from '../../runtime/ports/relay-port.ts';
-import { holdSockets, joinSockets } from './forwarding/joined-sockets.ts';
+import { currentPodFaults, followPodFaults } from '../pod-fault-board.ts';
+import { disturbSockets, joinSockets } from './forwarding/joined-sockets.ts';
 import { closeAfterAccepting, type Listening, listenAt } from './listening.ts';
 import { reset } from './resets.ts';
 import { WaitingPort } from './waiting-port.ts';
@@ -21,6 +25,8 @@ export function openTcpRelay(emit: Emit): Port<RelayCommand> {
 
 interface Connection {
   readonly client: Socket;
+  /** The address of the client if it is a pod, or else null. */
+  readonly pod: string | null;
   backend: string;
   server: Socket | null;
   /** `connected`: the backend has accepted it, but was silent by then. */
@@ -41,9 +47,14 @@ class TcpRelay {
   #isDraining = false;
   #actors: Readonly<Record<string, readonly string[]>> = {};
   #faults: PortFaults | undefined;
+  readonly #unfollow: () => void;
 
   constructor(emit: Emit) {
     this.#emit = emit;
+    this.#unfollow = followPodFaults(async () => {
+      for (const connection of this.#connections.values()) this.#forwardOrHold(connection);
+      return [];
+    });
   }
 
   handle(command: RelayCommand): void {
@@ -88,10 +99,19 @@ class TcpRelay {
     if (server === null || phase === 'connecting') return;
     const faults = this.#faults;
     const isSilent = faults !== undefined && (faults.isPaused || (this.#actors[backend] ?? []).some(faults.isCutFrom));
-    if (isSilent !== (phase === 'joined')) return;
-    connection.phase = isSilent ? 'held' : 'joined';
+    const link = isSilent ? cutLink : this.#linkOf(connection.pod, backend);
+    if (phase === 'connected' && isBroken(link)) return;
+    connection.phase = isBroken(link) ? 'held' : 'joined';
     if (phase === 'connected') joinSockets(client, server);
-    else holdSockets([client, server], isSilent);
+    disturbSockets(client, link);
+  }
+
+  /** Returns the link between a client and a backend. With a single backend, the node of a pod applies its faults. */
+  #linkOf(pod: string | null, backend: string): Link {
+    const faults = currentPodFaults();
+    if (pod === null || faults.apiServers.length < 2) return healthyLink;
+    const server = this.#actors[backend]?.find((path) => faults.apiServers.includes(path));
+    return server === undefined ? healthyLink : new PodLinks(faults, { address: pod }).to(server);
   }
 
   #reset(backend: string): void {
@@ -105,6 +125,7 @@ class TcpRelay {
   }
 
   close(): void {
+    this.#unfollow();
     this.#isClosing = true;
     this.#main?.port.giveUp();
     for (const server of this.#servers) server.close();
@@ -176,7 +197,9 @@ class TcpRelay {
   #accept(client: Socket, host: string | undefined): void {
     this.#lastConnection += 1;
     const connection = this.#lastConnection;
-    const entry: Connection = { client, backend: '', server: null, phase: 'connecting' };
+    const { remoteAddress = '' } = client;
+    const pod = isClusterAddress(remoteAddress) ? remoteAddress : null;
+    const entry: Connection = { client, pod, backend: '', server: null, phase: 'connecting' };
     this.#connections.set(connection, entry);
     client.on('error', () => resetBoth(entry));
     client.on('close', () => {
@@ -185,7 +208,13 @@ class TcpRelay {
       // After the connections are joined, the data that the client has sent is still forwarded to the backend.
       if (entry.phase === 'connecting' || entry.phase === 'connected') entry.server?.destroy();
     });
-    this.#emit({ type: 'accepted', connection, ...(host !== undefined && { host }) });
+    const cutOff = Object.keys(this.#actors).filter((backend) => isBroken(this.#linkOf(pod, backend)));
+    this.#emit({
+      type: 'accepted',
+      connection,
+      ...(host !== undefined && { host }),
+      ...(cutOff.length > 0 && { cutOff }),
+    });
   }
 
   #join({ connection, backend, host, port }: Extract<RelayCommand, { type: 'join' }>): void {

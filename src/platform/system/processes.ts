@@ -21,7 +21,7 @@ export function startTree(argv: readonly string[], options: SpawnOptions): Child
 }
 
 /** Signals the processes of a program from `startTree`. Windows has no signals, so they end at once there. */
-export function signalTree(child: ChildProcess, signal: 'SIGINT' | 'SIGTERM' | 'SIGKILL'): void {
+export function signalTree(child: ChildProcess, signal: NodeJS.Signals): void {
   if (child.pid === undefined) return;
   if (!system.hasSignals) return stopProgram(child);
   try {

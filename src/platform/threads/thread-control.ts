@@ -2,6 +2,7 @@
  * The interface for the control of one thread. Its creator calls it through Comlink. Messages between actors use other
  * channels.
  */
+
 import type { MessagePort } from 'node:worker_threads';
 import type { BugName } from '../../base/bugs.ts';
 import type { ActorSpec } from '../../runtime/host/cell.ts';
@@ -9,6 +10,7 @@ import type { DeadLetter } from '../../runtime/host/dead-letters.ts';
 import type { FaultRule } from '../../runtime/host/faults.ts';
 import type { HostFaults } from '../../runtime/host/host-faults.ts';
 import type { HostReport } from '../../runtime/host/host-report.ts';
+import type { PodFaults, RealPod } from '../../runtime/ports/pod-faults.ts';
 import type { MeshEnd } from './mesh.ts';
 
 export interface ThreadControl {
@@ -33,6 +35,8 @@ export interface ThreadControl {
   catchUp(): void | Promise<void>;
   setFaults(rules: readonly FaultRule[]): void | Promise<void>;
   setHostFaults(faults: HostFaults): void | Promise<void>;
+  /** Resolves when they are in force, with the pods of this thread that run real programs. */
+  setPodFaults(faults: PodFaults): Promise<readonly RealPod[]>;
   inspect(): HostReport | Promise<HostReport>;
   deadLetters(): readonly DeadLetter[] | Promise<readonly DeadLetter[]>;
   /** Starts or stops reporting each message that leaves an actor of this thread (`messageSent` events). */

@@ -12,6 +12,7 @@ import { ProcessClock, processClockMemory } from '../../runtime/host/process-clo
 import { type ProcessorFault, restMs } from '../../runtime/host/slow-processor.ts';
 import type { ThreadEvent } from '../../runtime/host/thread-event.ts';
 import { clearTimeout, original, performance, setTimeout, wallClockMs } from '../../waiting/real-timers.ts';
+import { setPodFaults } from '../pod-fault-board.ts';
 import { clearImmediate, nextTick, setImmediate } from '../system/real-immediates.ts';
 import { batchOf, type PostedBatch, postBatch } from './batch-post.ts';
 import { type MeshChange, MeshMember } from './mesh.ts';
@@ -175,6 +176,7 @@ export class ThreadWorld implements HostWorld {
         this.#slowProcessors = faults.processors.filter(({ thread }) => thread === host.thread);
         host.setHostFaults(faults);
       },
+      setPodFaults,
       inspect: () => {
         this.#mesh?.catchUp();
         return host.inspect();

@@ -10,6 +10,8 @@ import { must } from '../../base/assert.ts';
 import { switchBugs } from '../../base/bugs.ts';
 import type { Role } from '../../runtime/actor/role.ts';
 import type { ThreadEvent } from '../../runtime/host/thread-event.ts';
+import { noPodFaults } from '../../runtime/ports/pod-faults.ts';
+import { setPodFaults } from '../pod-fault-board.ts';
 import { mapPodPorts } from '../system/port-mapping.ts';
 import { PortTable } from '../system/port-table.ts';
 import { setImmediate } from '../system/real-immediates.ts';
@@ -27,6 +29,7 @@ export function runWorker(roles: readonly Role[]): void {
     },
     finish: () => {
       world?.end();
+      void setPodFaults(noPodFaults);
       // Nothing else refers to the world, so its memory is free.
       world = null;
       return isIdle();

@@ -14,7 +14,7 @@ export type Family = 0 | 4 | 6;
 /** Sends a question to one name server after another, like Resolver of Node.js. Rejects with its error. */
 export type AskServers = (name: string, family: 4 | 6, settings: ServerSettings) => Promise<readonly Answer[]>;
 
-export interface Answer {
+interface Answer {
   readonly address: string;
   /** The time to live in seconds. */
   readonly ttl: number;

@@ -4,12 +4,15 @@
  * names to name servers, as in pods of any cluster. This is not a security boundary: threads and processes that a
  * module starts use the original module.
  */
+
 import dns, { type LookupAddress, type LookupOptions } from 'node:dns';
 import { syncBuiltinESMExports } from 'node:module';
 import { isIP } from 'node:net';
 import type { ContainerBirth } from '../../runtime/ports/container-thread.ts';
+import type { ContainerFaults } from './container-faults.ts';
 import { ContainerPaths } from './container-paths.ts';
-import { type Answer, type Family, PodNames, type ServerSettings } from './pod-names.ts';
+import { FaultyQueries } from './faulty-queries.ts';
+import { type AskServers, type Family, PodNames } from './pod-names.ts';
 
 type Callback = (error: Error | null, found?: string | readonly LookupAddress[], family?: number) => void;
 type Functions = Record<string, (...args: unknown[]) => unknown>;
@@ -26,12 +29,13 @@ const sharedResolver = [
  * Redirects the name lookups of this thread to the name servers in its container's files. Until the program resolves a
  * name, this sends no question and opens no socket.
  */
-export function resolveAsPod(birth: ContainerBirth): void {
+export function resolveAsPod(birth: ContainerBirth, faults: ContainerFaults): void {
   const paths = new ContainerPaths(birth);
-  const names = new PodNames((path) => paths.find('/', path).host, birth.nameServer, askServers);
+  const queries = new FaultyQueries(faults, () => names.servers.timeoutMs * names.servers.attempts);
+  const names: PodNames = new PodNames((path) => paths.find('/', path).host, birth.nameServer, askingServers(queries));
   if (names.servers.servers.length === 0) return;
   leadLookups(names);
-  leadResolvers(names);
+  leadResolvers(names, queries);
   syncBuiltinESMExports();
 }
 
@@ -87,12 +91,13 @@ function inOrder(found: readonly LookupAddress[], isSixFirst: boolean): readonly
  * Sets the name servers of the shared resolver when it is first used. Creating a resolver takes longer than the start
  * of many programs.
  */
-function leadResolvers(names: PodNames): void {
+function leadResolvers(names: PodNames, queries: FaultyQueries): void {
   const { setServers } = dns;
   let isLed = false;
   const lead = (): void => {
     if (isLed) return;
     isLed = true;
+    queries.add(new OwnResolver());
     // `setServers` also restores the original functions, which then use these servers.
     setServers(names.servers.servers);
     syncBuiltinESMExports();
@@ -113,28 +118,32 @@ function leadResolvers(names: PodNames): void {
   dns.Resolver = class extends dns.Resolver {
     constructor(...args: ConstructorParameters<typeof dns.Resolver>) {
       super(...args);
+      queries.add(this, ...args);
       this.setServers(serversOf());
     }
   };
   dns.promises.Resolver = class extends dns.promises.Resolver {
     constructor(...args: ConstructorParameters<typeof dns.promises.Resolver>) {
       super(...args);
+      queries.add(this, ...args);
       this.setServers(serversOf());
     }
   };
 }
 
 const OwnResolver = dns.promises.Resolver;
-let asker: { readonly resolver: InstanceType<typeof OwnResolver>; readonly key: string } | undefined;
 
-async function askServers(name: string, family: 4 | 6, settings: ServerSettings): Promise<readonly Answer[]> {
-  const { servers, timeoutMs, attempts } = settings;
-  const key = `${timeoutMs} ${attempts} ${servers.join()}`;
-  if (asker?.key !== key) {
-    const resolver = new OwnResolver({ timeout: timeoutMs, tries: attempts });
-    resolver.setServers(servers);
-    asker = { resolver, key };
-  }
-  const { resolver } = asker;
-  return family === 4 ? resolver.resolve4(name, { ttl: true }) : resolver.resolve6(name, { ttl: true });
+function askingServers(queries: FaultyQueries): AskServers {
+  let asker: { readonly resolver: InstanceType<typeof OwnResolver>; readonly key: string } | undefined;
+  return async (name, family, { servers, timeoutMs, attempts }) => {
+    const key = `${timeoutMs} ${attempts} ${servers.join()}`;
+    if (asker?.key !== key) {
+      const resolver = new OwnResolver({ timeout: timeoutMs, tries: attempts });
+      resolver.setServers(servers);
+      queries.add(resolver);
+      asker = { resolver, key };
+    }
+    const { resolver } = asker;
+    return family === 4 ? resolver.resolve4(name, { ttl: true }) : resolver.resolve6(name, { ttl: true });
+  };
 }

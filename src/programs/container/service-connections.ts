@@ -1,14 +1,14 @@
 /**
- * Connects this thread directly to the endpoints of Services. This is done where Node.js passes an address to the
+ * Connects this thread to the endpoints of Services. This is done where Node.js passes an address to the
  * operating system: below all variants of `connect`, and after names are resolved. The kernel of a node does the same
- * in Kubernetes. So no bytes are copied, errors contain the address of the Service, and `remoteAddress` is that of the
- * endpoint.
+ * in Kubernetes. So errors contain the address of the Service, and `remoteAddress` is that of the endpoint.
  *
  * If an endpoint refuses the connection, the next one is tried before the program gets an error. All datagrams of one
  * socket go to the same endpoint, as long as it exists.
  *
- * The system cannot connect to simulated pods and to pods of other machines. The node does that, and this thread
- * connects to the node. For datagrams, see `relayed-datagrams.ts`.
+ * The node opens all TCP connections into the cluster, and this thread connects to the node. So faults can hold their
+ * bytes, and they also lead to simulated pods and to other machines. For datagrams, see `relayed-datagrams.ts` and
+ * `faulty-datagrams.ts`.
  */
 
 import { performance } from 'node:perf_hooks';
@@ -16,33 +16,37 @@ import { defaultServiceNetwork } from '../../base/service-network.ts';
 import {
   type ConnectRequest,
   errorNumber,
+  type SocketEnd,
   type TcpHandle,
   tcpPrototype,
   type UdpHandle,
   udpPrototype,
 } from '../../platform/system/socket-handles.ts';
 import { inUsualNotation } from '../../runtime/ports/connection-rules.ts';
-import { routeKey, type SocketAddress, waysTo } from '../../runtime/ports/routes.ts';
+import type { Dial } from '../../runtime/ports/container-thread.ts';
+import type { Link, PodLinks } from '../../runtime/ports/pod-faults.ts';
+import { routeKey, type SocketAddress } from '../../runtime/ports/routes.ts';
+import type { ContainerFaults } from './container-faults.ts';
 import { DatagramPeers } from './datagram-peers.ts';
+import { disturbDatagrams } from './faulty-datagrams.ts';
 import { relayDatagrams } from './relayed-datagrams.ts';
-import type { ServiceRoutes } from './service-routes.ts';
+import { connectTimeoutMs, type ServiceRoutes } from './service-routes.ts';
 
 const refused = errorNumber('ECONNREFUSED');
 const timedOut = errorNumber('ETIMEDOUT');
 const aborted = errorNumber('ECONNABORTED');
 const canceled = errorNumber('ECANCELED');
-const closed = errorNumber('EBADF');
 
-/** Does the same as `TcpHandle.connect`, for one way to an endpoint. */
-type Connect = (this: TcpHandle, request: ConnectRequest, way: SocketAddress) => number;
+/** Does the same as `TcpHandle.connect`, for one endpoint. */
+type Connect = (this: TcpHandle, request: ConnectRequest, endpoint: SocketAddress) => number;
 
 /** Takes effect for the whole thread, from now on. */
-export function leadToServices(routes: ServiceRoutes): void {
-  leadStreams(routes);
-  leadDatagrams(routes);
+export function leadToServices(routes: ServiceRoutes, faults: ContainerFaults): void {
+  leadStreams(routes, faults);
+  leadDatagrams(routes, faults);
 }
 
-function leadStreams(routes: ServiceRoutes): void {
+function leadStreams(routes: ServiceRoutes, faults: ContainerFaults): void {
   const prototype = tcpPrototype();
   if (prototype === null) return;
   const { connect: open, connect6: open6 } = prototype;
@@ -52,29 +56,20 @@ function leadStreams(routes: ServiceRoutes): void {
     setImmediate(() => request.oncomplete(timedOut, handle, request, false, false));
     return 0;
   };
-  const connect: Connect = function (request, { host, port, isSimulated }): number {
-    if (!routes.permits('TCP', { host, port })) return refuse(this, request);
-    if (!isSimulated && !routes.isDistant(host)) return open.call(this, request, host, port);
-    routes.reach({ host, port }, (address) => {
-      const start = (each: ConnectRequest): number =>
-        address === null ? refused : open.call(this, each, address.host, address.port);
-      const first = start(request);
-      const error = first === aborted ? start(renewed(request)) : first;
-      if (error === 0) showPort(this, port);
-      // The program has closed its socket in the meantime.
-      else request.oncomplete(error === closed ? canceled : error, this, request, false, false);
-    });
-    return 0;
+  const throughNode = connectThroughNode(open, routes, faults);
+  const connect: Connect = function (request, endpoint): number {
+    const { host, port } = endpoint;
+    if (!routes.permits('TCP', endpoint)) return refuse(this, request);
+    const isRelayed = routes.isPeer(host) || routes.isApi(endpoint);
+    return isRelayed ? throughNode.call(this, request, endpoint) : open.call(this, request, host, port);
   };
   prototype.connect = function (this: TcpHandle, request, host, port): number {
     const key = routeKey({ protocol: 'tcp', host, port });
     const known = routes.choose(key);
     const others = isForServices(host) ? [] : [{ host, port }];
-    if (known === null && others.length > 0 && !routes.canBeSimulated(host))
-      return connect.call(this, request, { host, port });
+    if (known === null && others.length > 0) return connect.call(this, request, { host, port });
     const attempt = new Attempt(this, connect, request);
-    const begin = (endpoints: readonly SocketAddress[] | null): void =>
-      attempt.next((endpoints ?? others).flatMap((each) => (routes.canBeSimulated(each.host) ? waysTo(each) : each)));
+    const begin = (endpoints: readonly SocketAddress[] | null): void => attempt.next(endpoints ?? others);
     if (known !== undefined) begin(known);
     else routes.ask(key, begin);
     return 0;
@@ -88,12 +83,51 @@ function leadStreams(routes: ServiceRoutes): void {
   };
 }
 
-/** Makes `port` the remote port of a connection, instead of that of the node. */
-function showPort(handle: TcpHandle, port: number): void {
+/** Returns the function that waits until a handshake could cross the link to a peer, and lets the node connect. */
+function connectThroughNode(open: TcpHandle['connect'], routes: ServiceRoutes, faults: ContainerFaults): Connect {
+  return function (request, peer): number {
+    const dial = dialOf(this, peer, routes);
+    const linkOf = (links: PodLinks): Link => (dial.isApi ? links.toApi() : links.toAddress(peer.host));
+    const cancels: (() => void)[] = [];
+    const fail = (error: number): void => {
+      Reflect.deleteProperty(this, 'close');
+      for (const cancel of cancels) cancel();
+      setImmediate(() => request.oncomplete(error, this, request, false, false));
+    };
+    const connect = (address: SocketAddress | null): void => {
+      if (address === null) return fail(refused);
+      const first = open.call(this, request, address.host, address.port);
+      const error = first === aborted ? open.call(this, renewed(request), address.host, address.port) : first;
+      if (error !== 0) return fail(error);
+      Reflect.deleteProperty(this, 'close');
+      return showPeer(this, peer);
+    };
+    // A program that gives up must be able to end.
+    this.close = (...args): void => {
+      fail(canceled);
+      this.close(...args);
+    };
+    const go = (isThrough: boolean): unknown => (isThrough ? cancels.push(routes.dial(dial, connect)) : fail(timedOut));
+    cancels.push(faults.roundTrip({ linkOf, timeoutMs: connectTimeoutMs, go }));
+    return 0;
+  };
+}
+
+/** A connection comes from the address to which its socket is bound. The balancer needs that of the pod. */
+function dialOf(handle: TcpHandle, peer: SocketAddress, routes: ServiceRoutes): Dial {
+  const isApi = routes.isApi(peer);
+  const bound: Partial<SocketEnd> = {};
+  handle.getsockname(bound);
+  const isFromPod = isApi ? peer.host.startsWith('127.') : routes.isOwn(bound.address ?? '');
+  return isFromPod ? { peer, isApi, source: routes.address } : { peer, isApi };
+}
+
+/** Makes `peer` the remote end of a connection, instead of the node. */
+function showPeer(handle: TcpHandle, { host: address, port }: SocketAddress): void {
   const { getpeername } = handle;
   handle.getpeername = (end) => {
     const error = getpeername.call(handle, end);
-    if (error === 0) end.port = port;
+    if (error === 0) Object.assign(end, { address, port });
     return error;
   };
 }
@@ -147,11 +181,12 @@ class Attempt {
   }
 }
 
-function leadDatagrams(routes: ServiceRoutes): void {
+function leadDatagrams(routes: ServiceRoutes, faults: ContainerFaults): void {
   const prototype = udpPrototype();
   if (prototype === null) return;
   // What follows sees the addresses of pods, not that of the relay.
   relayDatagrams(prototype, routes);
+  disturbDatagrams(prototype, routes, faults);
   const { connect, send, recvStart } = prototype;
   const peers = new DatagramPeers();
   prototype.recvStart = function (this: UdpHandle): number {

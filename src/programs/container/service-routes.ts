@@ -5,23 +5,34 @@
 import { randomInt } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
 import type { MessagePort } from 'node:worker_threads';
-import { isInDefaultPodNetwork } from '../../base/pod-network.ts';
+import { isClusterAddress } from '../../base/pod-network.ts';
 import { Random } from '../../base/random.ts';
 import { admits, RouteTable } from '../../node/network/route-table.ts';
 import { isPermitted, unlimited } from '../../runtime/ports/connection-rules.ts';
-import type { ContainerBirth, FromContainer, ToContainer } from '../../runtime/ports/container-thread.ts';
-import { noTunnels, type Route, type RouteChanges, type SocketAddress, tunnelTo } from '../../runtime/ports/routes.ts';
+import type { ContainerBirth, Dial, FromContainer, ToContainer } from '../../runtime/ports/container-thread.ts';
+import {
+  noTunnels,
+  type Route,
+  type RouteChanges,
+  routeKey,
+  type SocketAddress,
+  tunnelTo,
+} from '../../runtime/ports/routes.ts';
 
 type Endpoints = readonly SocketAddress[];
 
-/** How long a connection waits for a reply of the node. */
+/** How long a connection waits for the routes, or for the node's choice of an endpoint. */
 const replyMs = 2_000;
+/** The time after which Linux gives up a connection that gets no answer. */
+export const connectTimeoutMs = 127_000;
 
 export class ServiceRoutes {
   readonly #table = new RouteTable(new Random(randomInt(2 ** 32)));
-  readonly #address: string;
+  /** The address of the pod. */
+  readonly address: string;
   readonly #port: MessagePort;
   readonly #hasOwnNetwork: boolean;
+  readonly #apiRoute: string;
   /**
    * The functions that wait for a reply of the node, by the number of the request. 0 stands for the routes and
    * NetworkPolicies.
@@ -35,9 +46,10 @@ export class ServiceRoutes {
   #areLimitsKnown = true;
   #lastRequest = 0;
 
-  constructor(birth: Pick<ContainerBirth, 'address' | 'hasOwnNetwork' | 'routes'>, port: MessagePort) {
-    const { address, hasOwnNetwork, routes } = birth;
-    this.#address = address;
+  constructor(birth: Pick<ContainerBirth, 'address' | 'hasOwnNetwork' | 'routes' | 'apiService'>, port: MessagePort) {
+    const { address, hasOwnNetwork, routes, apiService = '' } = birth;
+    this.#apiRoute = routeKey({ protocol: 'tcp', host: apiService, port: 443 });
+    this.address = address;
     this.#hasOwnNetwork = hasOwnNetwork;
     this.#port = port;
     if (routes !== null) this.#apply(routes);
@@ -56,7 +68,7 @@ export class ServiceRoutes {
 
   /** Returns whether the Service accepts connections from this pod at that address. */
   admits(route: Route): boolean {
-    return admits(route, this.#address);
+    return admits(route, this.address);
   }
 
   get(key: string): Route | undefined {
@@ -65,7 +77,7 @@ export class ServiceRoutes {
 
   /** Returns the next endpoint. Each thread has its own round robin. */
   next(key: string): SocketAddress | undefined {
-    return this.#table.choose(key, this.#address, performance.now())?.[0];
+    return this.#table.choose(key, this.address, performance.now())?.[0];
   }
 
   /**
@@ -76,7 +88,7 @@ export class ServiceRoutes {
     if (!this.#isKnown) return undefined;
     const route = this.#table.get(key);
     if (route === undefined) return null;
-    return route.affinityMs > 0 ? undefined : this.#table.choose(key, this.#address, 0);
+    return route.affinityMs > 0 ? undefined : this.#table.choose(key, this.address, 0);
   }
 
   /**
@@ -94,7 +106,7 @@ export class ServiceRoutes {
     const id = this.#nextRequest();
     this.#port.postMessage({ type: 'wantEndpoints', id, route: key } satisfies FromContainer);
     return this.#wait(id, (endpoints) =>
-      take(endpoints ?? this.#table.choose(key, this.#address, performance.now()) ?? []),
+      take(endpoints ?? this.#table.choose(key, this.address, performance.now()) ?? []),
     );
   }
 
@@ -108,22 +120,41 @@ export class ServiceRoutes {
     return this.#relay?.port === port && this.#relay.host === host;
   }
 
-  /** Returns whether an address belongs to a pod of another machine. Use `reach` for connections to it. */
+  /** Returns whether an address belongs to a pod of another machine. */
   isDistant(host: string): boolean {
     return tunnelTo(host, this.#tunnels) !== undefined;
   }
 
-  /** Returns whether an address can belong to another pod of this machine. Use `reach` if that pod is simulated. */
-  canBeSimulated(host: string): boolean {
-    const isPod = isInDefaultPodNetwork(host) || (host.startsWith('127.') && !host.startsWith('127.0.'));
-    return isPod && host !== this.#address && !this.isDistant(host);
+  isOwn(host: string): boolean {
+    return host === this.address;
   }
 
-  /** Passes on an address of this machine for one connection to a simulated or distant pod; null if it is refused. */
-  reach(pod: SocketAddress, take: (address: SocketAddress | null) => void): void {
+  /** Returns whether an address belongs to the cluster, but not to this pod: to another pod, a node or a Service. */
+  isPeer(host: string): boolean {
+    return !this.isOwn(host) && (isClusterAddress(host) || this.isDistant(host));
+  }
+
+  /** Returns whether an address leads to the API. Each master can have an address at the port of the endpoint. */
+  isApi({ host, port }: SocketAddress): boolean {
+    const isAt = (endpoint: SocketAddress): boolean =>
+      endpoint.port === port && (endpoint.host === host || host.startsWith('127.0.'));
+    return this.#table.get(this.#apiRoute)?.endpoints.some(isAt) === true;
+  }
+
+  /**
+   * Lets the node connect to a peer. Passes on an address of this machine for that one connection, or null if it is
+   * refused. Returns the function to call if the program will not connect to it.
+   */
+  dial(dial: Dial, take: (address: SocketAddress | null) => void): () => void {
     const id = this.#nextRequest();
-    this.#port.postMessage({ type: 'wantPod', id, pod } satisfies FromContainer);
-    this.#wait(id, (endpoints) => take(endpoints?.[0] ?? null));
+    let isCancelled = false;
+    this.#port.postMessage({ type: 'dial', id, dial } satisfies FromContainer);
+    this.#wait(id, (endpoints) => isCancelled || take(endpoints?.[0] ?? null), connectTimeoutMs);
+    return () => {
+      isCancelled = true;
+      this.#answered(id, undefined);
+      this.#port.postMessage({ type: 'cancelDial', id } satisfies FromContainer);
+    };
   }
 
   #nextRequest(): number {
@@ -134,8 +165,8 @@ export class ServiceRoutes {
   /**
    * Calls `go` with the reply, or with undefined after the time limit. The timer keeps the thread alive until then.
    */
-  #wait(request: number, go: (endpoints: Endpoints | undefined) => void): void {
-    const timer = setTimeout(() => this.#answered(request, undefined), replyMs);
+  #wait(request: number, go: (endpoints: Endpoints | undefined) => void, waitMs = replyMs): void {
+    const timer = setTimeout(() => this.#answered(request, undefined), waitMs);
     const waiting = this.#waiting.get(request) ?? [];
     this.#waiting.set(request, waiting);
     waiting.push((endpoints) => {
@@ -161,7 +192,7 @@ export class ServiceRoutes {
     this.#areRoutesKnown ||= changes.isWhole;
     const { limits } = changes;
     if (limits === undefined || !this.#hasOwnNetwork) return;
-    const own = limits === null ? unlimited : limits[this.#address];
+    const own = limits === null ? unlimited : limits[this.address];
     this.#areLimitsKnown = own !== undefined;
     this.#limits = own ?? unlimited;
   }

@@ -1,6 +1,7 @@
 /** Runs in the thread of a container: creates its Container object and starts its program. */
 
-import { getPriority, setPriority } from 'node:os';
+import { syncBuiltinESMExports } from 'node:module';
+import os, { getPriority, setPriority } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { parentPort, workerData } from 'node:worker_threads';
 import { must } from '../../base/assert.ts';
@@ -9,6 +10,8 @@ import { PortTable } from '../../platform/system/port-table.ts';
 import { system } from '../../platform/system/system.ts';
 import type { ContainerBirth, FromContainer } from '../../runtime/ports/container-thread.ts';
 import { Container, type ContainerMain } from '../container/container.ts';
+import { ContainerFaults } from '../container/container-faults.ts';
+import { mountVolumes } from '../container/pod-files.ts';
 import { confineToPod } from '../container/pod-network.ts';
 import { resolveAsPod } from '../container/pod-resolver.ts';
 import { leadToServices } from '../container/service-connections.ts';
@@ -27,7 +30,9 @@ export function runContainer(load: ImportProgram): void {
   yieldToMasters();
   const birth = workerData as ContainerBirth;
   const env = process.env as Readonly<Record<string, string>>;
-  const container = new Container(birth, { ...env }, must(parentPort, 'a container runs in a worker thread'));
+  const port = must(parentPort, 'a container runs in a worker thread');
+  const container = new Container(birth, { ...env }, port);
+  const faults = new ContainerFaults(birth, port);
   captureOutput(container);
   // This comes first, so that all other redirections see the addresses of pods.
   if (birth.podPorts !== undefined) mapPodPorts(new PortTable(birth.podPorts.memory), birth.podPorts.nodeThread);
@@ -35,10 +40,18 @@ export function runContainer(load: ImportProgram): void {
     allowPrivilegedPorts(birth.address);
     confineToPod(birth.address, birth.hostname);
   }
-  leadToServices(new ServiceRoutes(birth, must(parentPort, 'a container runs in a worker thread')));
-  resolveAsPod(birth);
+  leadToServices(new ServiceRoutes(birth, port), faults);
+  resolveAsPod(birth, faults);
+  if (birth.start.type === 'module') showPod(birth, birth.start.url);
   (globalThis as { container?: Container }).container = container;
-  void start(birth, container, load);
+  void start(birth, container, faults, load);
+}
+
+/** Gives a module and its packages the volumes and the host name of the pod. */
+function showPod(birth: ContainerBirth, moduleUrl: string): void {
+  mountVolumes(birth, moduleUrl);
+  os.hostname = (): string => birth.hostname;
+  syncBuiltinESMExports();
 }
 
 /** Lowers the priority of this thread. Only Linux has priorities for single threads. */
@@ -51,9 +64,15 @@ function yieldToMasters(): void {
   }
 }
 
-async function start({ start: how }: ContainerBirth, container: Container, load: ImportProgram): Promise<void> {
+async function start(
+  { start: how }: ContainerBirth,
+  container: Container,
+  faults: ContainerFaults,
+  load: ImportProgram,
+): Promise<void> {
   try {
     container.started(how.type === 'tool' ? missingTool(container) : null);
+    faults.blockWhilePaused();
     const main =
       how.type === 'module' ? await mainOf(how.url, load) : how.type === 'tool' ? runTool : builtIns[how.name];
     setImmediate(() => parentPort?.postMessage({ type: 'initialized' } satisfies FromContainer));

@@ -5,6 +5,7 @@
  * To start an actor on its own thread: call `startThread`, `link` the thread with the threads that it talks to, then
  * call `startActors`. `Launcher` does all of this, and restarts the actor after a crash.
  */
+
 import type { Observable } from 'rxjs';
 import type { WallMs } from '../../base/brand.ts';
 import type { ActorSpec } from '../host/cell.ts';
@@ -12,6 +13,7 @@ import type { FaultRule } from '../host/faults.ts';
 import type { HostFaults } from '../host/host-faults.ts';
 import type { HostReport } from '../host/host-report.ts';
 import type { ThreadEvent } from '../host/thread-event.ts';
+import type { PodFaults, RealPod } from '../ports/pod-faults.ts';
 import type { FabricEnvironment } from './environment.ts';
 
 export interface ThreadPlan {
@@ -97,6 +99,11 @@ export interface Fabric {
   setFaults(rules: readonly FaultRule[]): Promise<void>;
   /** Replaces the faults of clocks, disks and processors on all threads, including those that start later. */
   setHostFaults(faults: HostFaults): Promise<void>;
+  /**
+   * Replaces the faults of real programs on these threads, and on those that start later. Resolves when they are in
+   * force, with the pods of these threads. For one that is paused or does not answer, these are the last known ones.
+   */
+  setPodFaults(faults: PodFaults, threads: readonly string[]): Promise<readonly RealPod[]>;
   observeMessages(enabled: boolean): Promise<void>;
   /**
    * Resolves with a report about a thread, or with null if it has ended or does not answer because it is paused or

@@ -2,6 +2,7 @@
  * The messages between the thread of a container and the thread of its node, and the data with which a container
  * starts.
  */
+import type { PodFaults, PodPlace } from './pod-faults.ts';
 import type { NameServerPlace, ProgramUser } from './programs-port.ts';
 import type { RouteChanges, SocketAddress } from './routes.ts';
 
@@ -40,6 +41,12 @@ export interface ContainerBirth {
   readonly podPorts?: { readonly memory: SharedArrayBuffer; readonly nodeThread: number };
   /** Absent if there is no name server. */
   readonly nameServer?: NameServerPlace;
+  /** The address of the Service `kubernetes`. Absent outside of a cluster. */
+  readonly apiService?: string;
+  readonly place: PodPlace;
+  readonly faults: PodFaults;
+  /** A 32-bit cell with one of `runStates`. A paused thread handles no message, so it waits at this cell. */
+  readonly runState: SharedArrayBuffer;
   /** True if there can be standard input. */
   readonly stdin: boolean;
   readonly tty: boolean;
@@ -47,9 +54,22 @@ export interface ContainerBirth {
   readonly outputBytes: SharedArrayBuffer;
 }
 
+export const runStates = { running: 0, paused: 1, killed: 2 } as const;
+
+/** A TCP connection that the node opens for a program. */
+export interface Dial {
+  readonly peer: SocketAddress;
+  /** True if the peer is an endpoint of the Service `kubernetes`. */
+  readonly isApi: boolean;
+  /** The address from which the connection must come. Absent for any. */
+  readonly source?: string;
+}
+
 export type ToContainer =
+  /** The reply is `faultsApplied`. The thread then looks whether it is paused. */
+  | { readonly type: 'faults'; readonly faults: PodFaults }
   | { readonly type: 'routes'; readonly changes: RouteChanges }
-  /** The reply to `wantEndpoints` and `wantPod`: the addresses for a connection, in the order in which to try them. */
+  /** The reply to `wantEndpoints` and `dial`: the addresses for a connection, in the order in which to try them. */
   | { readonly type: 'endpoints'; readonly id: number; readonly endpoints: readonly SocketAddress[] }
   /** In a terminal, empty `bytes` stand for Ctrl-D: one read returns the end of the input. */
   | { readonly type: 'input'; readonly id: number; readonly bytes: Uint8Array; readonly isEnd: boolean }
@@ -68,8 +88,11 @@ export type FromContainer =
    * client.
    */
   | { readonly type: 'wantEndpoints'; readonly id: number; readonly route: string }
-  /** Asks for an address of this machine that leads to a pod of another machine, for one TCP connection. */
-  | { readonly type: 'wantPod'; readonly id: number; readonly pod: SocketAddress }
+  /** Asks for an address of this machine that leads to a peer in the cluster, for one TCP connection. */
+  | { readonly type: 'dial'; readonly id: number; readonly dial: Dial }
+  /** The program will not connect to the address that it has asked for. */
+  | { readonly type: 'cancelDial'; readonly id: number }
+  | { readonly type: 'faultsApplied' }
   | { readonly type: 'output'; readonly stream: 'stdout' | 'stderr'; readonly bytes: Uint8Array }
   | { readonly type: 'inputTaken'; readonly id: number }
   | { readonly type: 'wantMemory'; readonly id: number; readonly key: string; readonly bytes: number }

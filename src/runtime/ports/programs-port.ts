@@ -126,6 +126,8 @@ interface SharedSpec {
   /** The container with the program's root folder, which `makeFolder` has created. */
   readonly container: string;
   readonly podUid: string;
+  /** The names in the API, for reports about faults. */
+  readonly pod?: { readonly namespace: string; readonly name: string };
   /** The image of the container. Null for an additional command in a container. */
   readonly image: string | null;
   /** Replaces the command of the image, unless it is empty. */
@@ -355,6 +357,8 @@ export interface ProgramsSettings {
   /** The actor that sends Services with `setRoutes`, once it knows that a program starts. Absent if there is none. */
   readonly proxy?: string;
   readonly nameServer?: NameServerPlace;
+  /** The address of the Service `kubernetes`. */
+  readonly apiService?: string;
   /** How many containers of the node can start at the same time. Default: 1. */
   readonly startsAtOnce?: number;
   /** What this machine shows to others, so that workers can connect to pods there. Absent if there are no others. */

@@ -40,6 +40,13 @@ export type RelayEvent =
   | { readonly type: 'failed'; readonly message: string }
   /** `failure` says why one of the `hosts` of a `listenAt` cannot be used. */
   | { readonly type: 'listeningAt'; readonly hosts: readonly string[]; readonly failure: string | null }
-  /** A client has connected and waits for `join`. `host` is present if it is one of `listenAt`. */
-  | { readonly type: 'accepted'; readonly connection: number; readonly host?: string }
+  /** A client has connected and waits for `join`. */
+  | {
+      readonly type: 'accepted';
+      readonly connection: number;
+      /** Present if it is one of `listenAt`. */
+      readonly host?: string;
+      /** The backends from which a fault separates this client. Absent if there are none. */
+      readonly cutOff?: readonly string[];
+    }
   | { readonly type: 'drained' };

@@ -4,6 +4,7 @@
  */
 
 import type { ConnectionRules } from './connection-rules.ts';
+import { rangeOf } from './pod-faults.ts';
 
 export type RouteProtocol = 'tcp' | 'udp';
 
@@ -72,7 +73,7 @@ export function tunnelTo(host: string, tunnels: Tunnels): SocketAddress | undefi
 
 /** Returns the tunnel to a pod with an address of its own; undefined if the address is none of another machine. */
 export function tunnelToPod(host: string, { pods }: Tunnels): SocketAddress | undefined {
-  const range = `${host.slice(0, host.lastIndexOf('.'))}.0/24`;
+  const range = rangeOf(host);
   return Object.hasOwn(pods, range) ? pods[range] : undefined;
 }
 

@@ -1,11 +1,14 @@
 /** UDP sockets of a program that exchange datagrams with pods of another machine. The relay here answers itself. */
+
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { MessageChannel } from 'node:worker_threads';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { readRelayedDatagram, relayHeader } from '../../../src/node/network/relayed-datagram.ts';
+import { ContainerFaults } from '../../../src/programs/container/container-faults.ts';
 import { leadToServices } from '../../../src/programs/container/service-connections.ts';
 import { ServiceRoutes } from '../../../src/programs/container/service-routes.ts';
+import { noPodFaults } from '../../../src/runtime/ports/pod-faults.ts';
 
 const pod = { host: '127.70.1.2', port: 53 };
 const other = { host: '127.70.1.3', port: 53 };
@@ -31,7 +34,9 @@ beforeAll(async () => {
   const address = { host: '127.0.0.1', port: relay.address().port };
   const routes = { isWhole: true, set: [], removed: [], tunnels, relay: address };
   const birth = { address: '127.70.0.2', hasOwnNetwork: true, routes };
-  leadToServices(new ServiceRoutes(birth, new MessageChannel().port1));
+  const { port1: port } = new MessageChannel();
+  const faults = new ContainerFaults({ place: birth, faults: noPodFaults, runState: new SharedArrayBuffer(4) }, port);
+  leadToServices(new ServiceRoutes(birth, port), faults);
 });
 
 afterAll(() => {

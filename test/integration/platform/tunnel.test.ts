@@ -10,10 +10,11 @@ import { readRelayedDatagram, relayHeader } from '../../../src/node/network/rela
 import { makeCertificates, makeClientCertificate } from '../../../src/platform/data-directory/certificates.ts';
 import { DatagramRelay } from '../../../src/platform/io/forwarding/datagram-relay.ts';
 import { openForwarder } from '../../../src/platform/io/forwarding/forwarder.ts';
-import { openLocalEnd } from '../../../src/platform/io/forwarding/local-end.ts';
 import { openTunnel } from '../../../src/platform/io/forwarding/tunnel.ts';
+import { WorkerConnections } from '../../../src/platform/io/programs/worker-connections.ts';
 import type { Port } from '../../../src/runtime/actor/port.ts';
 import type { ForwardEvent } from '../../../src/runtime/ports/forward-port.ts';
+import { noPodFaults } from '../../../src/runtime/ports/pod-faults.ts';
 import type { SocketAddress } from '../../../src/runtime/ports/routes.ts';
 import type { TunnelCommand, TunnelEvent } from '../../../src/runtime/ports/tunnel-port.ts';
 import { freePort } from '../../free-port.ts';
@@ -87,11 +88,17 @@ async function listenAsPod(serve: (socket: Socket) => void, podHost = host): Pro
   return (pod.address() as { port: number }).port;
 }
 
+/** Gives up the last address of `localEndOf`. */
+let giveUp = (): void => {};
+
 /** Returns an address for one connection to a port of the pod; null if it is refused. */
 async function localEndOf(port: number): Promise<SocketAddress | null> {
   const own = await makeClientCertificate(certificates, 'machine', [group]);
   const credentials = { ...own, authority: certificates.authority };
-  return new Promise((resolve) => openLocalEnd({ host, port, via: tunnel }, credentials, resolve));
+  const connections = new WorkerConnections(noPodFaults, credentials);
+  open.push({ handle: () => {}, close: () => connections.close() });
+  const dial = { peer: { host, port, via: tunnel }, isApi: false };
+  return new Promise((resolve) => (giveUp = connections.open({ address: '127.70.0.2' }, dial, resolve, () => {})));
 }
 
 /** Resolves with an address that answers each datagram with the same bytes. */
@@ -134,18 +141,19 @@ test('an address for one connection leads to a pod, and serves no second client'
   const port = await listenAsPod((socket) => socket.end('hello'));
   const address = await localEndOf(port);
   expect(await text(connect({ port: 0, ...address }))).toBe('hello');
-  await expect(text(connect({ port: 0, ...address }))).rejects.toThrow('ECONNREFUSED');
+  await expect(text(connect({ port: 0, ...address }))).rejects.toThrow('ECONNRESET');
 });
 
 test('there is no address for a port at which the pod does not listen', async () => {
   expect(await localEndOf(await freePort())).toBeNull();
 });
 
-test('an address that nobody uses expires, and the pod is disconnected', async () => {
+test('an address that is given up is closed, and the pod is disconnected', async () => {
   let disconnected = (): void => {};
   const isDisconnected = new Promise<void>((resolve) => (disconnected = resolve));
   const port = await listenAsPod((socket) => socket.resume().on('end', () => socket.end(disconnected)));
   const address = await localEndOf(port);
+  giveUp();
   await isDisconnected;
   await expect(text(connect({ port: 0, ...address }))).rejects.toThrow('ECONNREFUSED');
 });

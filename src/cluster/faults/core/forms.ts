@@ -88,7 +88,7 @@ const common = {
   duration: durationForm('a duration such as 500ms, 3s or 1m', positiveForm, { exclusiveMinimum: 0 }),
   time: durationForm('a time such as 0s, 500ms or 3s', anyForm, { minimum: 0 }),
   target: choicesForm(
-    "a target such as master-0, master-0/store, leader, 'random node' or '30% of nodes with zone=a', or a list of them",
+    "a target such as master-0, master-0/store, leader, pod/db-0, 'random node' or '30% of nodes with zone=a', or a list of them",
     targetPattern,
     readTarget,
   ),
@@ -146,7 +146,7 @@ export const version: Form<string> = form(
 );
 
 export const pods: Form<readonly PodChoice[]> = choicesForm(
-  "pods such as 'random pod', 'every pod with app=web' or '50% of pods in shop', or a list of them",
+  "pods such as pod/db-0, 'random pod', 'every pod with app=web' or '50% of pods in shop', or a list of them",
   podsPattern,
   readPodChoice,
 );

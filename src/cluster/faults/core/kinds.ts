@@ -34,6 +34,8 @@ export interface FaultKind {
   readonly subject: forms.Form<unknown>;
   readonly needs: Fields;
   readonly may: Fields;
+  /** The targets for which the fault has no duration, so that it needs none of `needs`. */
+  readonly instantFor?: forms.Form<unknown>;
   /** Takes the parsed values of these fields. */
   readonly action: (subject: never, values: never) => PlannedAction;
   /** How often a search chooses this kind for each type of target. */
@@ -49,7 +51,7 @@ type Values<Of extends Fields> = {
 
 /** Gives `action` the types of the fields. Each fault that lasts can end early. */
 function kind<Subject, Needs extends Fields, May extends Fields>(
-  row: Pick<FaultKind, 'help' | 'weights' | 'draw' | 'excuses'> & {
+  row: Pick<FaultKind, 'help' | 'weights' | 'draw' | 'excuses' | 'instantFor'> & {
     readonly subject: forms.Form<Subject>;
     readonly needs?: Needs;
     readonly may?: May;
@@ -116,6 +118,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     help: 'kills the targets like kill -9, and restarts them at the end',
     subject: forms.target,
     needs: lasts,
+    instantFor: forms.pods,
     action: (targets) => ({ type: 'kill', targets }),
     weights: { master: 16, part: 6, node: 6, actor: 20, controller: 6, child: 20 },
     draw: (kill, duration) => ({ kill, for: duration }),

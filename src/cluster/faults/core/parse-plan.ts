@@ -70,10 +70,11 @@ function objectAt(value: unknown, path: string): Values {
 function parseStep(step: Values, index: number, names: readonly unknown[]): PlannedStep {
   const path = `steps[${index}]`;
   const fault = faultOf(step, path);
-  const { subject, needs, may, action } = faultKinds[fault];
+  const { subject, needs, may, instantFor, action } = faultKinds[fault];
   const fields = { ...timingFields, [fault]: subject, ...needs, ...may };
   const values = readFields(step, path, fields, Object.keys(fields));
-  for (const [name, { expected }] of Object.entries(needs)) {
+  const isInstant = instantFor?.check(step[fault]) === null;
+  for (const [name, { expected }] of Object.entries(isInstant ? {} : needs)) {
     if (values[name] === undefined) throw new FaultPlanError(`${path}.${name}`, expected, 'nothing');
   }
   const { run, of } = values;

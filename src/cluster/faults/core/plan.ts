@@ -15,12 +15,13 @@ export type FaultDuration = string | number;
  * by a component: `leader/store`. Nodes can be chosen by their labels: `random node with zone=a`. In `compare`, `site
  * eu` means all members of a region. `that member` is the member that triggered `when`. A list combines targets.
  * Single controllers are components, too: `controllers leader/controllers/job-controller`. `random actor` is a spawned
- * actor, and `random child` one of their descendants.
+ * actor, and `random child` one of their descendants. `kill`, `pause` and the network faults also take pods, as in
+ * `FaultPods`.
  */
 export type FaultTarget = string | readonly string[];
 
 /**
- * The pods that a fault deletes: `random pod`, `every pod with app=web`, `50% of pods with app=web in shop`. `shop` is
+ * Pods as targets: `pod/db-0`, `random pod`, `every pod with app=web`, `50% of pods with app=web in shop`. `shop` is
  * the namespace, by default `default`. A list combines them.
  */
 export type FaultPods = string | readonly string[];
@@ -94,6 +95,8 @@ interface OnLinks extends Lasting {
 export type FaultAction =
   /** Kills the targets like `kill -9`, and restarts them at the end. */
   | ({ readonly kill: FaultTarget } & Lasting)
+  /** Kills the containers of pods. Their kubelet restarts them, so the fault needs no duration. */
+  | { readonly kill: FaultPods }
   /**
    * Pauses the targets. The target `cluster` pauses all members and their clocks, as when the machine sleeps. `program`
    * pauses your own program, and `random client` a client of a stress test.

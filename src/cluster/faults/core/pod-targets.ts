@@ -1,24 +1,31 @@
-/** The pods that a fault deletes: parses the texts of a plan, and chooses pods when the fault begins. */
+/** The pods that a fault hits: parses the texts of a plan, and chooses pods when the fault begins. */
 import { formatLabelSelector, type LabelSelector } from '../../../kubernetes/api/selectors/label-selector.ts';
 import { readSelector } from './selector.ts';
-import { type Share } from './targets.ts';
+
+/** A fraction of a group, above 0 and up to 1, or one member, or a majority. */
+export type Share = number | 'one' | 'majority';
 
 /** Some pods of a namespace. Without labels, all its pods can be chosen. */
 export interface PodChoice {
   readonly share: Share;
   readonly labels: LabelSelector | null;
   readonly namespace: string;
+  /** Present for the one pod of this name. */
+  readonly name?: string;
 }
 
-const podsForm =
+const selectedForm =
   /^(?:(random|every) pod|(?:([1-9]\d?|100)%|(majority)) of pods)(?: with (.+?))?(?: in ([a-z0-9](?:[a-z0-9-]*[a-z0-9])?))?$/;
+const namedForm = /^pod\/([a-z0-9](?:[a-z0-9.-]*[a-z0-9])?)(?: in ([a-z0-9](?:[a-z0-9-]*[a-z0-9])?))?$/;
 
 /** The form of the texts, for the JSON schema. */
-export const podsPattern = podsForm.source;
+export const podsPattern = `(?:${selectedForm.source})|(?:${namedForm.source})`;
 
-/** Parses `random pod with app=web in shop` or `50% of pods`. Returns undefined if the text has another form. */
+/** Parses `pod/db-0`, `random pod with app=web in shop` or `50% of pods`. Returns undefined for another form. */
 export function readPodChoice(text: string): PodChoice | undefined {
-  const match = podsForm.exec(text);
+  const [, name, inNamespace = 'default'] = namedForm.exec(text) ?? [];
+  if (name !== undefined) return { share: 1, labels: null, namespace: inNamespace, name };
+  const match = selectedForm.exec(text);
   if (match === null) return undefined;
   const [, one, percent, majority, selector, namespace = 'default'] = match;
   const labels = selector === undefined ? null : readSelector(selector);
@@ -28,6 +35,7 @@ export function readPodChoice(text: string): PodChoice | undefined {
 }
 
 /** Says which pods a choice is about: `pods with app=web in shop`. */
-export function describePods({ labels, namespace }: PodChoice): string {
+export function describePods({ labels, namespace, name }: PodChoice): string {
+  if (name !== undefined) return `pods named ${name} in ${namespace}`;
   return `pods${labels === null ? '' : ` with ${formatLabelSelector(labels)}`} in ${namespace}`;
 }

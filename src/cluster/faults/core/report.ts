@@ -15,6 +15,8 @@ export interface InjectedFault {
   readonly prevented: string | null;
   /** Present only if the fault was injected, but could not be healed: the reason. It may still be in effect. */
   readonly healError?: string;
+  /** Present only if the fault could not reach the programs of some pods: which ones, why, and what to use instead. */
+  readonly missed?: string;
 }
 
 /** A fault of a running plan. It is reported when the fault begins, and again when it has ended. */

@@ -32,11 +32,13 @@ export function faultPlanSchema(): object {
   };
 }
 
-function stepSchema([fault, { subject, needs, may }]: readonly [string, FaultKind]): object {
+function stepSchema([fault, { subject, needs, may, instantFor }]: readonly [string, FaultKind]): object {
+  const needed = Object.keys(needs);
   return {
     title: fault,
     type: 'object',
-    required: [fault, ...Object.keys(needs)],
+    required: instantFor === undefined ? [fault, ...needed] : [fault],
+    ...(instantFor && { anyOf: [{ required: needed }, { properties: { [fault]: instantFor.schema } }] }),
     additionalProperties: false,
     properties: { ...schemasOf({ [fault]: subject, ...needs, ...may }), ...timed },
     $ref: '#/$defs/timing',

@@ -1,10 +1,12 @@
 /** The targets of faults: parses the texts of a plan, and chooses members when a fault begins. */
+
 import type { Random } from '../../../base/random.ts';
 import {
   formatLabelSelector,
   type LabelSelector,
   matchesLabels,
 } from '../../../kubernetes/api/selectors/label-selector.ts';
+import { describePods, type PodChoice, podsPattern, readPodChoice, type Share } from './pod-targets.ts';
 import { readSelector } from './selector.ts';
 
 type Group = 'master' | 'node' | 'follower' | 'client' | 'actor' | 'child';
@@ -17,6 +19,8 @@ export type TargetChoice =
   /** The member that the `when` of the step is about. */
   | { readonly type: 'concerned'; readonly part: string }
   | { readonly type: 'site'; readonly name: string }
+  /** Pods that are not named. One that is has the type `name`, because a spawned actor `pod` can have such a child. */
+  | { readonly type: 'pods'; readonly pods: PodChoice }
   | { readonly type: 'leader'; readonly of: 'store' | 'controllers' | 'scheduler'; readonly part: string }
   | {
       readonly type: 'some';
@@ -26,9 +30,6 @@ export type TargetChoice =
       /** Only nodes with these labels. Null for all members of the group. */
       readonly labels: LabelSelector | null;
     };
-
-/** A fraction of a group, above 0 and up to 1, or one member, or a majority. */
-export type Share = number | 'one' | 'majority';
 
 /** What a choice depends on, besides the names of members. */
 export interface Needs {
@@ -50,6 +51,8 @@ export interface Membership {
   readonly children?: readonly string[];
   /** The labels of each node. Empty if no choice depends on them. */
   readonly labels: ReadonlyMap<string, Readonly<Record<string, string>>>;
+  /** The names of the pods among which each choice of pods can choose. */
+  readonly pods?: ReadonlyMap<PodChoice, readonly string[]>;
   /** The members of each site. */
   readonly sites?: ReadonlyMap<string, readonly string[]>;
   /** The leaders. Null for a role without a leader. */
@@ -89,6 +92,7 @@ export const targetPattern = [
   nameForm,
 ]
   .map(({ source }) => `(?:${source})`)
+  .concat(podsPattern)
   .join('|');
 
 /** Parses a target. Returns undefined if the text is not a target. */
@@ -124,6 +128,8 @@ export function readTarget(text: string): TargetChoice | undefined {
   if (site !== undefined) return { type: 'site', name: site };
   const [, actor] = actorForm.exec(text) ?? [];
   if (actor !== undefined) return { type: 'actor', actor };
+  const pods = readPodChoice(text);
+  if (pods !== undefined) return pods.name === undefined ? { type: 'pods', pods } : { type: 'name', name: text };
   return nameForm.test(text) ? { type: 'name', name: text } : undefined;
 }
 
@@ -159,6 +165,11 @@ function chooseOne(
   if (choice.type === 'name') return [choice.name];
   if (choice.type === 'concerned') return [];
   if (choice.type === 'site') return membership.sites?.get(choice.name) ?? [];
+  if (choice.type === 'pods') {
+    const all = membership.pods?.get(choice.pods) ?? [];
+    const untaken = all.filter((name) => !taken.includes(name));
+    return takeShare(untaken, choice.pods.share, all.length, random);
+  }
   if (choice.type === 'actor')
     return [membership.actors, membership.children].some((all) => all?.includes(choice.actor)) ? [choice.actor] : [];
   const withPart = (name: string): string => (choice.part === '' ? name : `${name}/${choice.part}`);
@@ -206,6 +217,7 @@ function reasonOf(choice: TargetChoice): string {
   if (choice.type === 'name') return `there is no ${choice.name}`;
   if (choice.type === 'concerned') return 'the trigger of the step refers to no member';
   if (choice.type === 'site') return `no member is in the site ${choice.name}`;
+  if (choice.type === 'pods') return `there are no running ${describePods(choice.pods)} to choose from`;
   if (choice.type === 'actor') return `no actor ${choice.actor} was spawned`;
   const labelled = choice.labels === null ? '' : ` with ${formatLabelSelector(choice.labels)}`;
   return `there is no ${choice.of}${labelled} to choose from`;

@@ -112,6 +112,8 @@ function targetWith(effect: FaultEffect, { fault, targets }: InjectedFault, on: 
 
 function componentsOf(target: string, { nodes = [], controller }: Dependencies): readonly string[] {
   const [member = '', part, child] = target.split('/');
+  // A report does not say on which node a pod was.
+  if (member === 'pod' && nodes.length > 0) return nodeParts;
   if (nodes.includes(member)) return part === undefined ? nodeParts : [part];
   if (!/^master-\d+$/.test(member)) return [member];
   if (part === undefined) return masterParts;

@@ -199,7 +199,8 @@ function faultLines(report: unknown): readonly string[] {
   if (!Array.isArray(faults) || startMs === undefined) return [];
   const lines = (faults as readonly InjectedFault[]).map(({ fault, targets, fromMs, untilMs, ...rest }) => {
     const { prevented } = rest;
-    const end = rest.healError === undefined ? '' : `, ${faultProblem(rest)}`;
+    const remark = faultProblem(rest) ?? rest.missed;
+    const end = remark === undefined ? '' : `, ${remark}`;
     const lasted = prevented === null ? `for ${secondsText(untilMs - fromMs)}${end}` : `prevented: ${prevented}`;
     return `${'fault'.padEnd(10)}${[fault, ...targets].join(' ')}, ${secondsText(fromMs - startMs)} after the start, ${lasted}`;
   });

@@ -86,6 +86,7 @@ export class ProgramContainer {
     const shared = {
       container: this.id,
       podUid: this.podUid,
+      pod: { namespace: sandbox?.namespace ?? '', name: sandbox?.name ?? '' },
       image: null,
       command,
       args: [],

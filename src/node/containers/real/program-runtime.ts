@@ -212,6 +212,8 @@ export class ProgramRuntime implements ContainerRuntime {
         return this.#containers.start(request, ask.request.containerId);
       case 'stopContainer':
         return this.#containers.stop(request, ask.request.containerId, ask.request.graceMs);
+      case 'signalPod':
+        return this.#signalPod(request, ask.request);
       case 'updateContainerResources':
         return this.#containers.limit(request, ask.request);
       case 'removeContainer':
@@ -265,6 +267,13 @@ export class ProgramRuntime implements ContainerRuntime {
       if (!isOfPort) return finish();
       return this.#push([this.#calls.call({ type: 'removeSandbox', sandbox: sandboxId }, finish)]);
     });
+  }
+
+  #signalPod(request: number, { podUid, signal }: Extract<RuntimeAsk, { type: 'signalPod' }>['request']): void {
+    const container = this.#containers.running().find((each) => each.podUid === podUid);
+    if (container === undefined) return this.#push([failure(request, 'notFound', `no container of ${podUid} runs`)]);
+    if (signal !== 'SIGKILL') return this.#push([done(request)]);
+    return this.#containers.endAll(container.sandboxId, () => this.#push([done(request)]));
   }
 
   #removeSandbox(request: number, sandboxId: string): void {

@@ -45,6 +45,9 @@ export class SimulatedContainer {
   /** The time at which it ends because of a request to stop it, and the exit code. */
   #stopAtMs = Number.POSITIVE_INFINITY;
   #stopExitCode = 0;
+  /** The time at which it is killed if it has not stopped. */
+  #killAtMs = Number.POSITIVE_INFINITY;
+  #pausedAtMs: MonotonicMs | null = null;
   #linesWritten = 0;
   /** The time from its start until it exceeds its memory limit. */
   #memoryLastsMs: number;
@@ -72,9 +75,24 @@ export class SimulatedContainer {
 
   /** The time at which it ends. Infinite if this is unknown. */
   get dueAtMs(): number {
+    if (this.isPaused) return this.#killAtMs;
     return this.#state === 'running'
       ? Math.min(this.#sinceMs + Math.min(this.profile.runMs, this.#memoryLastsMs), this.#stopAtMs)
       : Number.POSITIVE_INFINITY;
+  }
+
+  get isPaused(): boolean {
+    return this.#state === 'running' && this.#pausedAtMs !== null;
+  }
+
+  /** Stops its time until `resume`. Meanwhile it ends only if it is killed. */
+  pause(nowMs: MonotonicMs): void {
+    this.#pausedAtMs ??= nowMs;
+  }
+
+  resume(nowMs: MonotonicMs): void {
+    this.#sinceMs = (this.#sinceMs + nowMs - (this.#pausedAtMs ?? nowMs)) as MonotonicMs;
+    this.#pausedAtMs = null;
   }
 
   status(): RuntimeContainer {
@@ -108,6 +126,7 @@ export class SimulatedContainer {
   /** Stops it. It ends at `nowMs + graceMs` at the latest. */
   stop(nowMs: MonotonicMs, graceMs: number): void {
     if (this.#state !== 'running') return;
+    this.#killAtMs = Math.min(this.#killAtMs, nowMs + graceMs);
     const { ignoresStop, stopLatencyMs } = this.profile;
     const isKilled = ignoresStop || stopLatencyMs > graceMs;
     const atMs = nowMs + (isKilled ? graceMs : stopLatencyMs);
@@ -129,6 +148,7 @@ export class SimulatedContainer {
   /** Ends it if its time has come. Returns whether it has ended. */
   advance(nowMs: MonotonicMs, wallMs: WallMs): boolean {
     if (this.dueAtMs > nowMs) return false;
+    if (this.isPaused) return this.kill(wallMs);
     if (this.#memoryLastsMs <= this.profile.runMs && this.#sinceMs + this.#memoryLastsMs <= this.#stopAtMs) {
       this.#end(killedExitCode, wallMs, '', 'OOMKilled');
       return true;

@@ -69,6 +69,8 @@ export class SimulatedRuntime {
   readonly #files = new Map<string, ContainerFiles>();
   /** Requests to stop a container, by its id. They get their responses when it has ended. */
   readonly #stopping = new Map<string, number[]>();
+  /** The uids of paused pods. Their containers also start paused. */
+  readonly #paused = new Set<string>();
   readonly #due = new TimerQueue<Due>();
   /** The next configurations share their equal parts with these, such as the variables of Services. */
   #lastSandbox: SandboxConfig | undefined;
@@ -241,6 +243,8 @@ export class SimulatedRuntime {
         return this.#start(request, ask.request.containerId);
       case 'stopContainer':
         return this.#stop(request, ask.request.containerId, ask.request.graceMs);
+      case 'signalPod':
+        return this.#signalPod(request, ask.request);
       case 'updateContainerResources':
         return this.#limit(request, ask.request);
       case 'removeContainer':
@@ -250,7 +254,7 @@ export class SimulatedRuntime {
       case 'execSync':
         return this.#exec(request, ask.request.containerId, ask.request.command, ask.request.timeoutMs);
       case 'probe':
-        return this.#probe(request, ask.request.containerId);
+        return this.#probe(request, ask.request.containerId, ask.request.timeoutMs);
       default:
         return unreachable(ask);
     }
@@ -359,6 +363,7 @@ export class SimulatedRuntime {
       // In the meantime, another request may have started or removed the container.
       if (container.state === 'created' && this.#containers.get(containerId) !== undefined) {
         container.start(this.#nowMs, this.#wallMs);
+        if (this.#paused.has(container.podUid)) container.pause(this.#nowMs);
         this.#watch(container);
         this.#changes.push(container.status());
       }
@@ -374,6 +379,20 @@ export class SimulatedRuntime {
     if (container.advance(this.#nowMs, this.#wallMs)) this.#ended(container);
     else this.#watch(container);
     return undefined;
+  }
+
+  #signalPod(request: number, { podUid, signal }: RequestOf<RuntimeProtocol['asks']['signalPod']>): void {
+    const running = this.#containers.all().filter((each) => each.podUid === podUid && each.state === 'running');
+    if (signal === 'SIGCONT') this.#paused.delete(podUid);
+    if (running.length === 0) return this.#fail(request, 'notFound', `no container of ${podUid} runs`);
+    if (signal === 'SIGSTOP') this.#paused.add(podUid);
+    for (const container of running) {
+      if (signal === 'SIGSTOP') container.pause(this.#nowMs);
+      else if (signal === 'SIGCONT') container.resume(this.#nowMs);
+      else if (container.kill(this.#wallMs)) this.#ended(container);
+      this.#watch(container);
+    }
+    return this.#done(request);
   }
 
   #limit(
@@ -426,7 +445,7 @@ export class SimulatedRuntime {
     const hostname = this.#sandboxes.get(container.sandboxId)?.config.hostname ?? '';
     const folder = workingDirectory === '' ? '/' : workingDirectory;
     const output = outputOfCommand(command, env, { hostname, folder, user: userOf(rights), startMs: this.#wallMs });
-    if (output !== null && output.durationMs > timeoutMs) {
+    if (container.isPaused || (output !== null && output.durationMs > timeoutMs)) {
       this.#after(timeoutMs, () => this.#fail(request, 'timedOut', `command "${command.join(' ')}" timed out`));
       return;
     }
@@ -438,10 +457,12 @@ export class SimulatedRuntime {
     );
   }
 
-  #probe(request: number, containerId: string): void {
+  #probe(request: number, containerId: string, timeoutMs: number): void {
     const container = this.#containers.get(containerId);
     if (container?.state !== 'running')
       return this.#fail(request, 'notFound', `container ${containerId} is not running`);
+    const timedOut = { type: 'done', isSuccessful: false, message: 'context deadline exceeded' };
+    if (container.isPaused) return this.#after(timeoutMs, () => this.#reply(request, timedOut));
     const isSuccessful = container.isServing(this.#nowMs);
     const message = isSuccessful ? '' : 'connect: connection refused';
     return this.#reply(request, { type: 'done', isSuccessful, message });

@@ -117,6 +117,7 @@ export class SimulatedSessions {
   nextAtMs(): number {
     let nextAtMs = Number.POSITIVE_INFINITY;
     for (const { program, container, lingersUntilMs, credit } of this.#sessions.values()) {
+      if (container.isPaused) continue;
       if (credit > 0) nextAtMs = Math.min(nextAtMs, program.dueAtMs);
       if (credit > 0 && lingersUntilMs > 0 && container.state !== 'running')
         nextAtMs = Math.min(nextAtMs, lingersUntilMs);
@@ -167,7 +168,7 @@ export class SimulatedSessions {
 
   #pump(stream: StreamId, moment: ClockReading): readonly Effect[] {
     const session = this.#sessions.get(stream);
-    if (session === undefined) return [];
+    if (session === undefined || session.container.isPaused) return [];
     const { program } = session;
     this.#runtime.noteTime(moment.wallMs);
     const effects: Effect[] = [];

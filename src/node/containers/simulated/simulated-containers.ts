@@ -118,7 +118,10 @@ export class SimulatedContainers implements ContainerRuntime {
   #asked(input: RuntimeAskInput): RuntimeResult {
     const { request, body, monotonicMs, wallMs } = input;
     if (body.type === 'sendInput') return withoutChanges(this.#sessions.input(request, body.request, input));
-    return this.#resultOf(this.runtime.handle(request, body, monotonicMs, wallMs), input);
+    const result = this.#resultOf(this.runtime.handle(request, body, monotonicMs, wallMs), input);
+    if (body.type !== 'signalPod') return result;
+    // The sessions of a pod go on when it resumes.
+    return { ...result, effects: [...this.#sessions.advance(input), ...result.effects] };
   }
 
   #subscribed({ stream, credit, body, ...stamp }: Extract<RuntimeInput, { type: 'subscribed' }>): readonly Effect[] {

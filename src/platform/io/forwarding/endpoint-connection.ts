@@ -18,13 +18,14 @@ const serverName = 'kubernetes';
 
 /**
  * Calls exactly one of `connected` and `failed`, the latter also if the endpoint does not answer in time. The socket
- * allows half-open connections.
+ * allows half-open connections. `source` is the address from which a direct connection comes.
  */
 export function connectEndpoint(
   endpoint: SocketAddress,
   credentials: TunnelCredentials | null,
   connected: Connected,
   failed: Failed,
+  source?: string,
 ): void {
   const { via } = endpoint;
   if (via !== undefined) {
@@ -32,23 +33,23 @@ export function connectEndpoint(
     return connectThrough(request({ ...optionsOfTunnel(via, credentials), ...askFor(endpoint) }), connected, failed);
   }
   const [first, second] = waysTo(endpoint);
-  return connectLocally(first, connected, (reason) => connectLocally(second, connected, () => failed(reason)));
+  const attempt = (way: SocketAddress, failedThere: Failed): void =>
+    way.isSimulated
+      ? connectSimulated(way, connected, failedThere)
+      : connectDirectly(way, connected, failedThere, source);
+  return attempt(first, (reason) => attempt(second, () => failed(reason)));
 }
 
-function connectLocally(way: SocketAddress, connected: Connected, failed: Failed): void {
-  return (way.isSimulated ? connectSimulated : connectDirectly)(way, connected, failed);
-}
-
-/** Does the same as `connectEndpoint`, but fails unless the address is that of a simulated pod of this machine. */
-export function connectSimulated(pod: SocketAddress, connected: Connected, failed: Failed): void {
+/** Fails unless the address is that of a simulated pod of this machine. */
+function connectSimulated(pod: SocketAddress, connected: Connected, failed: Failed): void {
   const port = portTable()?.dialerPort() ?? null;
   if (port === null) return failed('there is no dialer');
   const dialer = { host: dialerHost, port, agent: false, timeout: endpointConnectMs };
   return connectThrough(plainRequest({ ...dialer, ...askFor(pod) }), connected, failed);
 }
 
-function connectDirectly({ host, port }: SocketAddress, connected: Connected, failed: Failed): void {
-  const socket = connect({ host, port, noDelay: true, allowHalfOpen: true });
+function connectDirectly({ host, port }: SocketAddress, connected: Connected, failed: Failed, source?: string): void {
+  const socket = connect({ host, port, localAddress: source, noDelay: true, allowHalfOpen: true });
   const decide = once();
   const fail = ({ message }: Error): void =>
     decide(() => {

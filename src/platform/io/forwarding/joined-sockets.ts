@@ -4,7 +4,9 @@
  * short connections, whose cost is mostly the creation of objects.
  */
 import type { Socket } from 'node:net';
+import { isHealthy, type Link, type PacketFault } from '../../../runtime/ports/pod-faults.ts';
 import { reset } from '../resets.ts';
+import { FaultyDirection } from './faulty-direction.ts';
 import { halfOpenSilenceMs } from './limits.ts';
 
 /** Both sockets must allow half-open connections, because a client can end its side and still wait for the response. */
@@ -15,21 +17,21 @@ export function joinSockets(left: Socket, right: Socket): void {
   right.resume();
 }
 
-/** Stops or continues the forwarding between joined sockets. Their data waits, as behind a link that is cut. */
-export function holdSockets(sockets: readonly Socket[], isHeld: boolean): void {
-  for (const socket of sockets as readonly JoinedSocket[]) {
-    socket[held] = isHeld;
-    if (isHeld) socket.pause();
-    else socket.resume();
-  }
+/** Replaces the faults of a joined connection. `link.out` is the direction from `client` to the other socket. */
+export function disturbSockets(client: Socket, link: Link): void {
+  const socket = client as JoinedSocket;
+  if (socket[direction] === undefined && isHealthy(link)) return;
+  disturb(socket, link.out);
+  disturb(socket[other], link.back);
 }
 
 const other = Symbol('the other socket');
-const held = Symbol('the socket is held');
+const direction = Symbol('the way to the other socket');
 
 interface JoinedSocket extends Socket {
   [other]: JoinedSocket;
-  [held]?: boolean;
+  /** Absent until the connection has its first fault. */
+  [direction]?: FaultyDirection;
 }
 
 function join(socket: JoinedSocket, to: JoinedSocket): void {
@@ -41,16 +43,43 @@ function join(socket: JoinedSocket, to: JoinedSocket): void {
   socket.on('close', resetOtherUnlessEnded);
 }
 
+function disturb(socket: JoinedSocket, fault: PacketFault): void {
+  socket[direction] ??= new FaultyDirection(fault, () => resumeIfRoom(socket));
+  socket[direction].set(fault);
+}
+
 function passOn(this: JoinedSocket, bytes: Buffer): void {
-  if (!this[other].write(bytes)) this.pause();
+  const to = this[other];
+  const way = this[direction];
+  if (way === undefined) to.write(bytes);
+  else way.send(bytes.length, () => to.write(bytes));
+  if (!hasRoom(this)) this.pause();
+}
+
+function hasRoom(from: JoinedSocket): boolean {
+  return !from[other].writableNeedDrain && from[direction]?.isFull !== true;
+}
+
+function resumeIfRoom(from: JoinedSocket): void {
+  if (hasRoom(from)) from.resume();
 }
 
 function letOtherGoOn(this: JoinedSocket): void {
-  if (this[held] !== true) this[other].resume();
+  resumeIfRoom(this[other]);
+}
+
+/** Does something to the other socket once all earlier data of `from` has been passed on. */
+function afterData(from: JoinedSocket, act: (to: JoinedSocket) => void): void {
+  const way = from[direction];
+  if (way === undefined) act(from[other]);
+  else way.send(0, () => act(from[other]));
 }
 
 function passEndOn(this: JoinedSocket): void {
-  const to = this[other];
+  afterData(this, end);
+}
+
+function end(to: JoinedSocket): void {
   // Both sides have ended and all data is sent, so the socket can be closed at once.
   if (to.readableEnded && to.writableLength === 0) {
     to.destroy();
@@ -63,10 +92,10 @@ function passEndOn(this: JoinedSocket): void {
 
 function resetBoth(this: JoinedSocket): void {
   reset(this);
-  reset(this[other]);
+  afterData(this, reset);
 }
 
 /** Resets the other side if this one was destroyed before its end. */
 function resetOtherUnlessEnded(this: JoinedSocket): void {
-  if (!this.readableEnded) reset(this[other]);
+  if (!this.readableEnded) afterData(this, reset);
 }

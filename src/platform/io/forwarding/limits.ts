@@ -17,7 +17,12 @@ export const halfOpenSilenceMs = 10 * 60 * 1_000;
 export const associationsMax = 4_096;
 /** After this time without a datagram in either direction, a UDP client can get another endpoint. */
 export const associationSilenceMs = 60_000;
-/** Bytes of datagrams that wait for a connection to another machine. Later datagrams are lost. */
+/** Ports that a node keeps open for the next connections of its `worker` pods. */
+export const idleLocalEndsMax = 16;
+/**
+ * Bytes that wait for a connection to another machine, or behind a fault. Later datagrams are lost, and the sender of a
+ * TCP connection waits.
+ */
 export const waitingBytesMax = 1_048_576;
 /** Datagrams of one client that wait until its endpoint is connected. */
 export const waitingDatagramsMax = 64;

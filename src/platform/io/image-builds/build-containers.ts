@@ -48,7 +48,8 @@ export class BuildContainers {
     this.#folders = folders;
     this.#cache = cache;
     this.#images = images;
-    this.#containers = new LinuxContainers(folders, '127.0.0.1', images);
+    const place = { name: 'build', address: '127.0.0.1', apiService: null, nameServer: null };
+    this.#containers = new LinuxContainers(folders, place, images);
     this.#output = output;
   }
 

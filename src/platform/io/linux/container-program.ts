@@ -9,6 +9,7 @@ import { existsSync, type FSWatcher, readFileSync, rmSync, watch } from 'node:fs
 import { constants } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { ContainerLimits } from '../../../node/oci/resources.ts';
+import type { PodFaults } from '../../../runtime/ports/pod-faults.ts';
 import type { ProgramLimits } from '../../../runtime/ports/programs-port.ts';
 import { ChildStreams } from '../programs/child-streams.ts';
 import { exitCodes, type Program, type ProgramListener, type ProgramUsage } from '../programs/program.ts';
@@ -37,6 +38,19 @@ export interface ContainerProgramOptions {
   readonly limit?: (limits: ContainerLimits) => void;
 }
 
+/**
+ * Sends a signal to all processes of a container, which are those in the mount namespace of its program. The second
+ * round finds those that were started during the first. A frozen cgroup would not do: it needs root, and with cgroups
+ * v1 its processes survive SIGKILL.
+ */
+const signalAllScript = `
+for round in 1 2; do
+  for process in /proc/[0-9]*; do
+    if [ "$process/ns/mnt" -ef "/proc/$2/ns/mnt" ]; then kill "-$1" "\${process#/proc/}" || true; fi
+  done
+done
+`;
+
 export class ContainerProgram implements Program {
   readonly #options: ContainerProgramOptions;
   readonly #child: ChildProcess;
@@ -47,6 +61,9 @@ export class ContainerProgram implements Program {
   /** The process id in the namespaces of the node. 0 before the start. */
   #pid = 0;
   #waitingSignal: number | null = null;
+  #isPaused = false;
+  /** Resolves when the last pause or resume is in force. */
+  #signalling = Promise.resolve();
   #size: readonly [number, number] | null = null;
 
   constructor(options: ContainerProgramOptions) {
@@ -85,6 +102,19 @@ export class ContainerProgram implements Program {
     else this.#options.node.signal(this.#pid, sent);
   }
 
+  async setFaults(_faults: PodFaults, isPaused: boolean): Promise<null> {
+    if (isPaused !== this.#isPaused && this.#pid !== 0) this.#signalAll(isPaused ? 'STOP' : 'CONT');
+    this.#isPaused = isPaused;
+    await this.#signalling;
+    return null;
+  }
+
+  #signalAll(signal: 'STOP' | 'CONT'): void {
+    const send = (): Promise<void> => this.#options.node.run(signalAllScript, [signal, String(this.#pid)]);
+    // The script only fails if the node has ended.
+    this.#signalling = this.#signalling.then(send).catch(() => {});
+  }
+
   limit({ memoryLimitBytes, cpuLimitMillis = 0, cpuRequestMillis = 0 }: ProgramLimits): void {
     this.#options.limit?.({ memoryLimitBytes, cpuLimitMillis, cpuRequestMillis });
   }
@@ -107,6 +137,7 @@ export class ContainerProgram implements Program {
     const { listener, onStart, files } = this.#options;
     this.#pid = Number(readFileSync(`${files}.pid`, 'utf8'));
     this.#watcher.close();
+    if (this.#isPaused) this.#signalAll('STOP');
     onStart?.(this.#pid);
     listener.started();
     for (const [stream, bytes] of this.#early) listener.output(stream, bytes);

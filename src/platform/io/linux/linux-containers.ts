@@ -1,10 +1,12 @@
 /** Runs the programs of the type `containers`: Linux images with runc, without a container engine. */
+
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join, normalize } from 'node:path';
 import { commandLineOf } from '../../../node/images/launch.ts';
 import type { ImageConfig } from '../../../node/images/manifest.ts';
 import { parseReference, withRegistry } from '../../../node/images/reference.ts';
 import { signalNumber, signalProblem } from '../../../node/images/stop-signal.ts';
+import type { NodePlace } from '../../../node/network/fault-rules.ts';
 import { hostPortPlaces } from '../../../node/network/host-ports.ts';
 import { capabilitiesIn } from '../../../node/oci/capabilities.ts';
 import {
@@ -18,6 +20,7 @@ import {
 } from '../../../node/oci/resources.ts';
 import { type BindMount, type ProcessPlan, processOf, specificationOf } from '../../../node/oci/specification.ts';
 import { findUser, type ProcessUser } from '../../../node/oci/users.ts';
+import type { PodFaults } from '../../../runtime/ports/pod-faults.ts';
 import type {
   CniSettings,
   ContainerPrivileges,
@@ -72,11 +75,10 @@ export class LinuxContainers implements ProgramRuntime {
   #node: NodeNamespaces | undefined;
   #isClosed = false;
 
-  /** `nodeAddress` is the address from which the programs of the machine connect to pods. */
-  constructor(folders: ProgramFolders, nodeAddress: string, images: ImageStore, cni: CniSettings | null = null) {
+  constructor(folders: ProgramFolders, place: NodePlace, images: ImageStore, cni: CniSettings | null = null) {
     this.#folders = folders;
-    this.#nodeAddress = nodeAddress;
-    this.#rules = new PacketRules(nodeAddress);
+    this.#nodeAddress = place.address;
+    this.#rules = new PacketRules(place);
     this.#images = images;
     this.#cni = cni === null ? null : new CniNetworks(cni);
   }
@@ -142,6 +144,16 @@ export class LinuxContainers implements ProgramRuntime {
 
   setRoutes(routes: RouteChanges | null): void {
     if (routes !== null) this.#rules.setRoutes(routes);
+  }
+
+  setFaults(faults: PodFaults): Promise<void> {
+    return this.#rules.setFaults(faults);
+  }
+
+  networkObstacle({ address }: ProgramSpec): string | null {
+    if (address === null) return 'it uses the network of the host: remove hostNetwork';
+    if (this.#cni !== null) return 'its network belongs to CNI plugins: use the built-in network';
+    return this.#rules.faultError;
   }
 
   async makeFolder({ container, podUid, imageId, mounts, files }: MakeFolder): Promise<void> {

@@ -2,20 +2,23 @@
  * Keeps the nftables rules of a node up to date. They belong to one process of nft: when it ends, Linux removes them.
  * Many changes at once become one change of the rules.
  */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { setTimeout as setTimeoutAsync } from 'node:timers/promises';
+import { type NodePlace } from '../../../node/network/fault-rules.ts';
 import { type PacketRulesInput, type PodLink, packetRules } from '../../../node/network/packet-rules.ts';
 import { RefusedRules } from '../../../node/network/refused-rules.ts';
+import { noPodFaults, type PodFaults } from '../../../runtime/ports/pod-faults.ts';
 import { noTunnels, type RouteChanges } from '../../../runtime/ports/routes.ts';
 import { type NodeNamespaces, toolPath } from './node-namespaces.ts';
 
 /** The rules are written at most once in this time. */
 const writeEveryMs = 20;
-/** How often the first pod of a node looks for the rules. */
+/** How often the first pod of a node, or a fault, looks for the rules. */
 const loadAttemptsMax = 100;
 
 export class PacketRules {
-  readonly #nodeAddress: string;
+  readonly #place: NodePlace;
   readonly #pods = new Map<string, PodLink>();
   readonly #refused = new RefusedRules();
   #routes: RouteChanges = { isWhole: true, set: [], removed: [] };
@@ -26,9 +29,13 @@ export class PacketRules {
   #isSearching = false;
   /** True once Linux has had the rules of this node. */
   #isLoaded = false;
+  #faults = noPodFaults;
+  /** The number of changes of the faults. The rules have an empty chain with this number, which shows their version. */
+  #faultChanges = 0;
+  #faultError: string | null = null;
 
-  constructor(nodeAddress: string) {
-    this.#nodeAddress = nodeAddress;
+  constructor(place: NodePlace) {
+    this.#place = place;
   }
 
   /** Adds the link of a new pod. Throws if the last rules were refused. */
@@ -46,17 +53,42 @@ export class PacketRules {
 
   /** Resolves when the node has rules. Without them, its first pod would be open. Rejects with a message for users. */
   async whenLoaded(node: NodeNamespaces): Promise<void> {
-    for (let attempt = 0; !this.#isLoaded; attempt += 1) {
-      if (attempt === loadAttemptsMax) {
-        throw new Error(`nft has not loaded the rules for Services and NetworkPolicies: ${this.#error}`);
-      }
+    this.#isLoaded ||= await this.#isInForce(node);
+    if (!this.#isLoaded)
+      throw new Error(`nft has not loaded the rules for Services and NetworkPolicies: ${this.#error}`);
+  }
+
+  /** Resolves when the faults are in force, or when `faultError` says why they are not. */
+  async setFaults(faults: PodFaults): Promise<void> {
+    const isChange = faults.rules.length + this.#faults.rules.length > 0;
+    this.#faults = faults;
+    if (!isChange || this.#node === undefined) return;
+    this.#faultChanges += 1;
+    this.#writeSoon();
+    const isInForce = await this.#isInForce(this.#node);
+    this.#faultError = isInForce ? null : `nft has not loaded the rules (${this.#error}): use the runtime worker`;
+  }
+
+  get faultError(): string | null {
+    return this.#faultError;
+  }
+
+  /** Resolves with true when Linux has the rules with the current faults, and with false if that takes too long. */
+  async #isInForce(node: NodeNamespaces): Promise<boolean> {
+    for (let attempt = 0; attempt < loadAttemptsMax; attempt += 1) {
       await setTimeoutAsync(writeEveryMs);
-      const found = node.run('nft list table ip "$1" > /dev/null', [tableOf(node)]);
-      this.#isLoaded = await found.then(
+      const listed = node.run('nft list chain ip "$1" "$2" > /dev/null', [tableOf(node), this.#versionChain]);
+      const isThere = await listed.then(
         () => true,
         () => false,
       );
+      if (isThere) return true;
     }
+    return false;
+  }
+
+  get #versionChain(): string {
+    return `faults${this.#faultChanges}`;
   }
 
   /** Takes the address that CNI plugins have chosen for a pod. */
@@ -97,14 +129,16 @@ export class PacketRules {
 
   #input(node: NodeNamespaces): PacketRulesInput {
     const { set, limits = null, tunnels = noTunnels } = this.#routes;
+    const pods = [...this.#pods.values()];
     return {
       table: tableOf(node),
       linkPrefix: node.linkPrefix,
-      nodeAddress: this.#nodeAddress,
-      pods: [...this.#pods.values()],
+      nodeAddress: this.#place.address,
+      pods,
       routes: set,
       limits,
       tunnels,
+      faults: { faults: this.#faults, place: this.#place, version: this.#versionChain },
     };
   }
 

@@ -12,6 +12,8 @@ export const volumeFileBytesMax = 1024 * 1024;
 export const accountsBytesMax = 4 * 1024 * 1024;
 /** The time in which a killed thread can end by itself. */
 export const killWaitMs = 200;
+/** How long a fault waits for a thread that does not yield. */
+export const faultWaitMs = 2_000;
 /** Memory that the containers of one pod can share, in bytes. */
 export const sharedMemoryBytesMax = 64 * 1024 * 1024;
 /** The minimum heap of a worker in MiB, even if its limit is lower, because a thread cannot start with less. */

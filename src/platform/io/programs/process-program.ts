@@ -6,6 +6,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
 import { emptyBytes } from '../../../base/bytes.ts';
+import type { PodFaults } from '../../../runtime/ports/pod-faults.ts';
 import type { ProgramLimits } from '../../../runtime/ports/programs-port.ts';
 import { signalTree, startTree } from '../../system/processes.ts';
 import { system } from '../../system/system.ts';
@@ -47,6 +48,7 @@ export class ProcessProgram implements ForegroundProgram {
   readonly #group: number;
   #isOutOfMemory = false;
   #hasEnded = false;
+  #isPaused = false;
   #couldNotListen = false;
   /** On systems without signals, the one for which the program was ended. */
   #endedFor: 'SIGTERM' | 'SIGKILL' | null = null;
@@ -85,7 +87,17 @@ export class ProcessProgram implements ForegroundProgram {
     if (!system.hasSignals && this.#child.exitCode === null) this.#endedFor ??= signal;
     signalTree(this.#child, signal);
     // Processes that have left the group are found by the mark in their environment.
-    if (signal === 'SIGKILL') this.#options.table.killMarked(this.#group);
+    if (signal === 'SIGKILL') this.#options.table.signalMarked(this.#group, 'SIGKILL');
+  }
+
+  async setFaults(_faults: PodFaults, isPaused: boolean): Promise<string | null> {
+    if (!system.hasSignals) return isPaused ? 'this system has no SIGSTOP: use the runtime worker' : null;
+    if (isPaused === this.#isPaused || this.#group === 0 || this.#hasEnded) return null;
+    this.#isPaused = isPaused;
+    const signal = isPaused ? 'SIGSTOP' : 'SIGCONT';
+    signalTree(this.#child, signal);
+    this.#options.table.signalMarked(this.#group, signal);
+    return null;
   }
 
   interrupt(): void {
@@ -119,7 +131,7 @@ export class ProcessProgram implements ForegroundProgram {
     child.once('exit', () => {
       // When the first process ends, the container ends. So the rest of its group is killed.
       signalTree(child, 'SIGKILL');
-      this.#options.table.killMarked(this.#group);
+      this.#options.table.signalMarked(this.#group, 'SIGKILL');
       if (system.hasSignals) return;
       // Windows has no way to find them now, and they keep the pipes open.
       this.#options.guard.remove(this.#group);

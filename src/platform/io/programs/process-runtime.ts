@@ -100,6 +100,10 @@ export class ProcessRuntime implements ProgramRuntime {
     return this.#node.folders.read(container, path, bytesMax);
   }
 
+  networkObstacle(): string {
+    return 'a process uses the sockets of the machine: use the runtime worker or containers';
+  }
+
   close(): void {
     this.#table.close();
     for (const unshare of this.#shared.values()) unshare();

@@ -43,14 +43,14 @@ export class ProcessTable {
     this.#timer = undefined;
   }
 
-  /** Kills processes of a program that have left its group. */
-  killMarked(group: number): void {
+  /** Signals the processes of a program by their mark, which also finds those that have left its group. */
+  signalMarked(group: number, signal: NodeJS.Signals): void {
     const mark = this.#watched.get(group)?.mark;
     if (mark === undefined || !system.hasProc) return;
     for (const pid of pids()) {
       if (!text(`/proc/${pid}/environ`).split('\0').includes(mark)) continue;
       try {
-        process.kill(pid, 'SIGKILL');
+        process.kill(pid, signal);
       } catch {
         // The process has ended already.
       }

@@ -2,6 +2,7 @@
  * The interface between the port and a way to run the programs of containers. A new way needs a file with a class like
  * this, and a line in `program-runtimes.ts`.
  */
+import type { PodFaults } from '../../../runtime/ports/pod-faults.ts';
 import type {
   ProgramSpec,
   ProgramsCommand,
@@ -15,6 +16,7 @@ import type { ProgramFolders } from './folders.ts';
 import type { Guard } from './guard.ts';
 import type { PodPorts } from './pod-ports.ts';
 import type { Program, ProgramListener } from './program.ts';
+import type { WorkerConnections } from './worker-connections.ts';
 import type { WorkerRoutes } from './worker-routes.ts';
 
 export type FindImage = Pick<Extract<ProgramsCommand, { type: 'findImage' }>, 'image' | 'credentials'>;
@@ -39,6 +41,10 @@ export interface ProgramRuntime {
   read(container: string, path: string, bytesMax: number): string;
   /** Gets all present routes after each change. Null if they are not known yet. */
   setRoutes?(routes: RouteChanges | null): void;
+  /** Applies the faults of links, if its programs do not. Resolves when they are in force. Never rejects. */
+  setFaults?(faults: PodFaults): Promise<void>;
+  /** Returns why no network fault reaches a program, and what to use instead. Null if they do. */
+  networkObstacle(spec: ProgramSpec): string | null;
   /** Called when the volumes of a pod are removed, because it has ended. */
   forgetPod?(podUid: string): void;
   close(): void;
@@ -46,9 +52,12 @@ export interface ProgramRuntime {
 
 /** What the runtimes of a node share. */
 export interface NodeParts {
+  /** The name of the node. */
+  readonly name: string;
   readonly settings: ProgramsSettings;
   readonly folders: ProgramFolders;
   readonly routes: WorkerRoutes;
+  readonly connections: WorkerConnections;
   readonly ports: PodPorts;
   /** Makes a store for pulled images of an architecture. Null for images with JavaScript. */
   readonly images: (architecture: string | null) => ImageStore;

@@ -1,5 +1,6 @@
 /** The interface between the port and a running program, for all types of programs. */
 
+import type { PodFaults } from '../../../runtime/ports/pod-faults.ts';
 import type { ProgramLimits, ProgramReading } from '../../../runtime/ports/programs-port.ts';
 import type { RouteChanges } from '../../../runtime/ports/routes.ts';
 
@@ -27,6 +28,11 @@ export interface Program {
   resize(columns: number, rows: number): void;
   /** Only for programs that connect to Services by themselves. */
   setRoutes?(changes: RouteChanges): void;
+  /**
+   * Pauses or resumes the program, and tells it the faults of links if it applies them itself. Resolves soon: with null
+   * once that is in force, or with the reason why the program runs in spite of a pause. Absent for connections.
+   */
+  setFaults?(faults: PodFaults, isPaused: boolean): Promise<string | null>;
   /** Resolves soon. Resolves with null if the usage is unknown. */
   usage(): Promise<ProgramUsage | null>;
 }

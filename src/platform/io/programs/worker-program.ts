@@ -5,23 +5,33 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { type ResourceLimits, threadId, Worker } from 'node:worker_threads';
 import { emptyBytes, ownBytes } from '../../../base/bytes.ts';
-import type { ContainerBirth, FromContainer, ToContainer } from '../../../runtime/ports/container-thread.ts';
-import type { RouteChanges } from '../../../runtime/ports/routes.ts';
+import {
+  type ContainerBirth,
+  type Dial,
+  type FromContainer,
+  runStates,
+  type ToContainer,
+} from '../../../runtime/ports/container-thread.ts';
+import type { PodFaults } from '../../../runtime/ports/pod-faults.ts';
+import type { RouteChanges, SocketAddress } from '../../../runtime/ports/routes.ts';
 import { portTable } from '../../system/port-mapping.ts';
-import { firstTurnWaitMs, killWaitMs, measureWaitMs, workerHeapMbMin } from './limits.ts';
+import { endpointConnectMs } from '../forwarding/limits.ts';
+import { faultWaitMs, firstTurnWaitMs, killWaitMs, measureWaitMs, workerHeapMbMin } from './limits.ts';
 import { exitCodes, type ProgramListener, type ProgramUsage } from './program.ts';
 import type { SharedMemory } from './shared-memory.ts';
 import type { ForegroundProgram } from './terminal-program.ts';
 import { threadNanoseconds } from './thread-time.ts';
+import type { WorkerConnections } from './worker-connections.ts';
 import type { WorkerRoutes } from './worker-routes.ts';
 
 export interface WorkerProgramOptions {
-  readonly birth: Omit<ContainerBirth, 'outputBytes' | 'routes' | 'podPorts'>;
+  readonly birth: Omit<ContainerBirth, 'outputBytes' | 'routes' | 'podPorts' | 'faults' | 'runState'>;
   readonly env: Readonly<Record<string, string>>;
   /** In bytes. 0 means no limit. */
   readonly memoryLimitBytes: number;
   readonly memory: SharedMemory;
   readonly routes: WorkerRoutes;
+  readonly connections: WorkerConnections;
   readonly podUid: string;
   readonly listener: ProgramListener;
 }
@@ -37,6 +47,13 @@ export class WorkerProgram implements ForegroundProgram {
   readonly #options: WorkerProgramOptions;
   readonly #outputBytes: Int32Array;
   readonly #inputs = new Map<number, (isTaken: boolean) => void>();
+  readonly #runState: Int32Array;
+  /** The functions that cancel the connections which it has asked for, but not yet made. */
+  readonly #dials = new Map<number, () => void>();
+  /** The functions that wait until it has applied faults, one for each message. */
+  readonly #applying: (() => void)[] = [];
+  /** Resolves when it has applied the faults with which its pause began. */
+  #pausing: Promise<void> | undefined;
   #lastInput = 0;
   #isKilled = false;
   #isOutOfMemory = false;
@@ -61,7 +78,10 @@ export class WorkerProgram implements ForegroundProgram {
     this.#outputBytes = new Int32Array(outputBytes);
     const ports = portTable();
     const mapping = ports === null ? {} : { podPorts: { memory: ports.memory, nodeThread: threadId } };
-    const workerData: ContainerBirth = { ...birth, ...mapping, outputBytes, routes: options.routes.whole() };
+    const runState = new SharedArrayBuffer(4);
+    this.#runState = new Int32Array(runState);
+    const current = { routes: options.routes.whole(), faults: options.connections.faults };
+    const workerData: ContainerBirth = { ...birth, ...mapping, ...current, outputBytes, runState };
     const { resolve } = createRequire(import.meta.url);
     this.#worker = new Worker(pathToFileURL(resolve(entry)), {
       name: birth.container,
@@ -100,6 +120,7 @@ export class WorkerProgram implements ForegroundProgram {
     this.#tell({ type: 'signal', signal });
     if (signal === 'SIGTERM' || this.#isKilled) return;
     this.#isKilled = true;
+    this.#setRunState(runStates.killed);
     const impatient = setTimeout(() => void this.#worker.terminate(), killWaitMs);
     this.#worker.once('exit', () => clearTimeout(impatient));
   }
@@ -118,6 +139,43 @@ export class WorkerProgram implements ForegroundProgram {
 
   setRoutes(changes: RouteChanges): void {
     this.#tell({ type: 'routes', changes });
+  }
+
+  async setFaults(faults: PodFaults, isPaused: boolean): Promise<string | null> {
+    if (this.#isKilled) return null;
+    const applied = new Promise<void>((resolve) => this.#applying.push(resolve));
+    // A paused thread gets the faults when it resumes, before its program runs again.
+    this.#pausing = isPaused ? (this.#pausing ?? applied) : undefined;
+    if (isPaused) this.#setRunState(runStates.paused);
+    this.#tell({ type: 'faults', faults });
+    if (!isPaused) this.#setRunState(runStates.running);
+    // A thread that is still starting has run nothing of its program, and looks at the cell first.
+    if (!this.#hasStarted) return null;
+    const isLate = await Promise.race([this.#pausing ?? applied, delay(faultWaitMs, true, { ref: false })]);
+    return isLate === true && isPaused
+      ? 'its thread is busy, and pauses only when it yields: use the runtime process'
+      : null;
+  }
+
+  #setRunState(state: number): void {
+    Atomics.store(this.#runState, 0, state);
+    Atomics.notify(this.#runState, 0);
+  }
+
+  #dial(id: number, dial: Dial): void {
+    const { connections, routes, birth } = this.#options;
+    const routed = dial.isApi ? dial : { ...dial, peer: routes.withTunnel(dial.peer) };
+    const reply = (address: SocketAddress | null): void =>
+      this.#tell({ type: 'endpoints', id, endpoints: address === null ? [] : [address] });
+    this.#dials.set(
+      id,
+      connections.open(birth.place, routed, reply, () => this.#dials.delete(id)),
+    );
+  }
+
+  #cancelDial(id: number): void {
+    this.#dials.get(id)?.();
+    this.#dials.delete(id);
   }
 
   async usage(): Promise<ProgramUsage | null> {
@@ -154,6 +212,9 @@ export class WorkerProgram implements ForegroundProgram {
     worker.once('exit', (code) => {
       for (const taken of this.#inputs.values()) taken(false);
       this.#inputs.clear();
+      for (const resolve of this.#applying.splice(0)) resolve();
+      // Its last connections may still wait to be accepted.
+      for (const cancel of this.#dials.values()) setTimeout(cancel, endpointConnectMs).unref();
       this.#tellOutput();
       if (this.#refusal !== null) return listener.startFailed(this.#refusal);
       this.#reportStart();
@@ -178,10 +239,12 @@ export class WorkerProgram implements ForegroundProgram {
         const endpoints = this.#options.routes.endpoints(message.route, this.#options.birth.address);
         return this.#tell({ type: 'endpoints', id: message.id, endpoints });
       }
-      case 'wantPod': {
-        const { id, pod } = message;
-        return this.#options.routes.reach(pod, (endpoints) => this.#tell({ type: 'endpoints', id, endpoints }));
-      }
+      case 'dial':
+        return this.#dial(message.id, message.dial);
+      case 'cancelDial':
+        return this.#cancelDial(message.id);
+      case 'faultsApplied':
+        return this.#applying.shift()?.();
       case 'started':
         this.#hasStarted = true;
         this.#thread = message.thread;

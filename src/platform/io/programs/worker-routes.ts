@@ -9,7 +9,6 @@ import { RouteTable } from '../../../node/network/route-table.ts';
 import { noTunnels, type RouteChanges, type SocketAddress, tunnelTo } from '../../../runtime/ports/routes.ts';
 import type { TunnelCredentials } from '../../../runtime/ports/tunnel-port.ts';
 import { DatagramRelay } from '../forwarding/datagram-relay.ts';
-import { openLocalEnd } from '../forwarding/local-end.ts';
 
 export interface WorkerRoutesOptions {
   /** True if a proxy will send the routes. */
@@ -50,15 +49,10 @@ export class WorkerRoutes {
     return this.#table.choose(route, client, performance.now()) ?? [];
   }
 
-  /**
-   * Connects to a simulated pod, or to a pod of another machine. Answers with an address for one connection; with none
-   * if that fails.
-   */
-  reach(pod: SocketAddress, reply: (endpoints: readonly SocketAddress[]) => void): void {
-    const via = this.#tunnelTo(pod.host);
-    const target = via === undefined ? pod : { ...pod, via };
-    const { credentials } = this.#options;
-    return openLocalEnd(target, credentials, (address) => reply(address === null ? [] : [address]));
+  /** Returns a peer with the tunnel that leads to it, if it is on another machine. */
+  withTunnel(peer: SocketAddress): SocketAddress {
+    const via = this.#tunnelTo(peer.host);
+    return via === undefined ? peer : { ...peer, via };
   }
 
   close(): void {

@@ -83,8 +83,8 @@ export class WorkerRuntime implements ProgramRuntime {
 
   start(_program: number, spec: ProgramSpec, listener: ProgramListener): Program {
     const { container, podUid, command, args, hostname, address, stdin, tty, user } = spec;
-    const { folders, routes, boundAddress } = this.#node;
-    const { nameServer } = this.#node.settings;
+    const { folders, routes, connections, boundAddress, name } = this.#node;
+    const { nameServer, apiService } = this.#node.settings;
     const image = this.#imageOf.get(container);
     const asked = spec.workingDirectory === '' ? (image?.config.workingDirectory ?? '') : spec.workingDirectory;
     const workingDirectory = asked === '' ? '/' : asked;
@@ -125,12 +125,15 @@ export class WorkerRuntime implements ProgramRuntime {
         hasOwnNetwork: address !== null,
         stdin,
         tty,
+        place: { address: boundAddress(address), node: { name, address: boundAddress(null) } },
         ...(nameServer === undefined ? {} : { nameServer }),
+        ...(apiService === undefined ? {} : { apiService }),
       },
       env,
       memoryLimitBytes: spec.memoryLimitBytes,
       memory: this.#memory,
       routes,
+      connections,
       podUid,
     };
     const told = complaint === '' ? listener : { ...listener, startFailed: () => listener.startFailed(complaint) };
@@ -139,6 +142,10 @@ export class WorkerRuntime implements ProgramRuntime {
 
   read(container: string, path: string, bytesMax: number): string {
     return this.#node.folders.read(container, path, bytesMax);
+  }
+
+  networkObstacle(): null {
+    return null;
   }
 
   forgetPod(podUid: string): void {

@@ -1,7 +1,9 @@
 /** The events of a running FaultPlan: about the plan, and about the nodes and pods that its faults affect. */
+
 import type { KubeObject } from '../../../../kubernetes/api/object-meta.ts';
 import type { Occurrence } from '../../../../kubernetes/kinds/event/event-recorder.ts';
 import { memberOf } from '../../../../runtime/actor/address.ts';
+import { readPodChoice } from '../pod-targets.ts';
 import { type FaultProgress, faultProblem } from '../report.ts';
 
 /**
@@ -29,6 +31,9 @@ function objectOf({ fault }: FaultProgress, target: string, nodes: readonly stri
     const [namespace = '', name = ''] = target.split('/');
     return [{ apiVersion: 'v1', kind: 'Pod', metadata: { name, namespace } }];
   }
+  const pod = readPodChoice(target);
+  if (pod?.name !== undefined)
+    return [{ apiVersion: 'v1', kind: 'Pod', metadata: { name: pod.name, namespace: pod.namespace } }];
   const name = memberOf(target);
   // As in the events of kubelets, the uid of a node is its name.
   return nodes.includes(name) ? [{ apiVersion: 'v1', kind: 'Node', metadata: { name, uid: name } }] : [];

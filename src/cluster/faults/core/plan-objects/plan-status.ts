@@ -66,7 +66,7 @@ function endedStatus(nowMs: WallMs, finished: Partial<Condition>, succeeded: Omi
 type Ended = Pick<FaultReport, 'faults' | 'isAborted'>;
 
 function faultStatus({ step, fault, targets, fromMs, untilMs, ...rest }: FaultProgress, toWall: ToWall): FaultStatus {
-  const message = faultProblem(rest);
+  const message = faultProblem(rest) ?? rest.missed ?? null;
   return {
     step,
     fault,

@@ -1,0 +1,105 @@
+/** Finds the real programs in pods that a fault concerns, and those among them that it cannot reach. */
+import { isWithin } from '../../../runtime/actor/address.ts';
+import {
+  addressOfEnd,
+  isHealthy,
+  linkBetween,
+  nameServerEnd,
+  type PacketRule,
+  podEnd,
+  type RealPod,
+} from '../../../runtime/ports/pod-faults.ts';
+
+type Rule = PacketRule & { readonly duplicate?: number; readonly reorder?: number };
+
+/** What a fault is meant to do to pods. `of` has the names of nodes and the uids of pods. */
+export type PodEffect =
+  | { readonly type: 'links'; readonly rules: readonly Rule[] }
+  | { readonly type: 'pause' | 'slow' | 'clock'; readonly of: readonly string[] };
+
+export interface PodScene {
+  readonly pods: readonly RealPod[];
+  readonly apiServers: readonly string[];
+  readonly isNode: (name: string) => boolean;
+}
+
+/** For each pod that a fault misses, by its target name: why, and what to use instead. */
+export type Misses = ReadonlyMap<string, string>;
+
+/** How many pods a message lists for each reason. */
+const namesShown = 5;
+
+/** Returns the name of a pod as a target of faults. */
+export function podTargetName({ namespace, name }: { readonly namespace: string; readonly name: string }): string {
+  return namespace === 'default' ? `pod/${name}` : `pod/${name} in ${namespace}`;
+}
+
+export function missesOf(effect: PodEffect, scene: PodScene): Misses {
+  const misses = new Map<string, string>();
+  for (const pod of scene.pods) {
+    const reason = missOf(effect, pod, scene);
+    if (reason !== null) misses.set(podTargetName(pod), reason);
+  }
+  return misses;
+}
+
+/** Returns whether rules change a connection that a real program can open. */
+export function reachesProgram(rules: readonly Rule[], scene: PodScene): boolean {
+  const enforcedBy = (pod: RealPod): readonly Rule[] => rules.filter((rule) => obstacleTo(rule, pod) === null);
+  return scene.pods.some((pod) => concerns(enforcedBy(pod), pod, scene));
+}
+
+/** Returns a sentence such as `misses pod/a, pod/b, because ...`. */
+export function missesText(misses: Misses): string {
+  const parts = [...new Set(misses.values())].map((reason) => {
+    const names = [...misses.keys()].filter((name) => misses.get(name) === reason);
+    const rest = names.length > namesShown ? ` and ${names.length - namesShown} more` : '';
+    return `${names.slice(0, namesShown).join(', ')}${rest}, because ${reason}`;
+  });
+  return `misses ${parts.join('; and ')}`;
+}
+
+function missOf(effect: PodEffect, pod: RealPod, scene: PodScene): string | null {
+  if (effect.type === 'links') {
+    const missed = effect.rules.filter((rule) => obstacleTo(rule, pod) !== null && !isLeftToBalancer(rule, scene));
+    const rule = missed.find((each) => concerns([each], pod, scene));
+    return rule === undefined ? null : obstacleTo(rule, pod);
+  }
+  if (!effect.of.includes(pod.node) && !effect.of.includes(pod.uid)) return null;
+  if (effect.type === 'pause') return pod.pauseObstacle;
+  return effect.type === 'slow'
+    ? 'programs in pods keep their speed: use short pauses'
+    : 'programs in pods read the clock of the machine: use pause to make them late';
+}
+
+function obstacleTo({ drop = 0, delayMinMs = 0, delayMaxMs = delayMinMs }: Rule, pod: RealPod): string | null {
+  if (drop === 0 && delayMaxMs === 0) return 'only tells of actors are duplicated and reordered: use drop or delay';
+  if (pod.networkObstacle !== null || delayMaxMs === 0) return pod.networkObstacle;
+  return pod.runtime === 'worker' ? null : `the runtime ${pod.runtime} cannot delay packets: use the runtime worker`;
+}
+
+/** A master that is cut off from everyone is also cut off from the balancer, and so from all of its clients. */
+function isLeftToBalancer({ from, to, drop }: Rule, { apiServers }: PodScene): boolean {
+  const named = from === '*' ? to : from;
+  return drop === 1 && (from === '*' || to === '*') && apiServers.some((server) => isWithin(server, named));
+}
+
+/** Returns whether a rule applies to a link between a pod and anything that it can connect to. */
+function concerns(rules: readonly Rule[], pod: RealPod, { pods, apiServers, isNode }: PodScene): boolean {
+  const cuts = rules.map((rule) => ({ ...rule, drop: 1 }));
+  const ends = rules.flatMap(({ from, to }) => [from, to]);
+  // Simulated pods are not reported, so each named pod, and each node at the far end of a link, stands for one.
+  const linked = rules.flatMap(({ from, to }) => (from === '*' || to === '*' ? [] : [from, to]));
+  const peers = [
+    nameServerEnd,
+    ...apiServers,
+    ...pods.map(endOf),
+    ...ends.filter((end) => addressOfEnd(end) !== null),
+    ...linked.filter(isNode).map((node) => podEnd(node, 'any')),
+  ];
+  return peers.some((peer) => !isHealthy(linkBetween(cuts, endOf(pod), peer)));
+}
+
+function endOf({ node, address }: RealPod): string {
+  return podEnd(node, address ?? 'host');
+}

@@ -1,0 +1,172 @@
+/** The active faults of links: the partition, the rules of `disturb`, and those of fault plans. */
+import type { Fabric } from '../../runtime/fabric/fabric.ts';
+import type { Launcher } from '../../runtime/fabric/launcher.ts';
+import { type FaultRule, isCut, type PlacedRule } from '../../runtime/host/faults.ts';
+import type { ClusterEvent } from '../events.ts';
+import type { Faults, FaultyClient, FaultyClients } from './faults.ts';
+import { resolveForPods, resolveRule, withHomes } from './link-ends.ts';
+import { checkGroups, partitionRules } from './partitions.ts';
+
+interface LinkFaultSources {
+  readonly fabric: Fabric;
+  readonly launcher: Launcher;
+  readonly emit: (event: ClusterEvent) => void;
+  readonly warn: (message: string) => void;
+  readonly clients: FaultyClients;
+}
+
+type Others = Pick<Faults, 'children' | 'pods' | 'reach' | 'assertEnd'>;
+
+export class LinkFaults {
+  readonly #sources: LinkFaultSources;
+  readonly #faults: Others;
+  #partition: readonly FaultRule[] = [];
+  /** The clients that the partition cuts off. */
+  #cutClients: readonly FaultyClient[] = [];
+  #disturbances: readonly FaultRule[] = [];
+  /** Rules in addition to those of `disturb` and partitions. Each list ends separately. */
+  readonly #added = new Set<readonly FaultRule[]>();
+  /** The pods that the partition and the disturbances were known to miss when they began. */
+  readonly #missed = new WeakMap<readonly FaultRule[], ReadonlySet<string>>();
+
+  constructor(sources: LinkFaultSources, faults: Others) {
+    this.#sources = sources;
+    this.#faults = faults;
+  }
+
+  /** Takes over the state of `former`, when this cluster is a fork of its cluster. */
+  inherit(former: LinkFaults): void {
+    this.#partition = former.#partition;
+    this.#disturbances = former.#disturbances;
+    for (const rules of former.#added) this.#added.add(rules);
+  }
+
+  async partition(groups: readonly (readonly string[])[]): Promise<void> {
+    const { clients: all, fabric, emit, warn } = this.#sources;
+    const { children, reach } = this.#faults;
+    // A client has one connection to all members, so it can only be isolated.
+    const clients = groups.length === 1 ? groups.flat().flatMap((name) => all.get(name) ?? []) : [];
+    const members = clients.length === 0 ? groups : [groups.flat().filter((name) => !all.has(name))];
+    for (const name of members.flat()) this.#faults.assertEnd(name);
+    for (const name of members.flat()) if (children.isChild(name)) await children.assertExists(name);
+    checkGroups(members);
+    const rules = partitionRules(members);
+    reach.assertLinks(rules);
+    if (this.#podsIn(rules).length > 0) await this.#bindPods(rules);
+    this.#cutOff(clients);
+    const former = this.#partition;
+    this.#partition = rules;
+    await this.refresh();
+    const futility = clients.length === 0 ? reach.ofAbsentLinks(rules) : null;
+    if (futility !== null) warn(`the partition has no effect, because ${futility}`);
+    this.#warnOfMisses('the partition', [former, rules]);
+    emit({ type: 'partitioned', wallMs: fabric.wallMs(), groups });
+  }
+
+  async disturb(rules: readonly FaultRule[]): Promise<void> {
+    this.#faults.reach.assertLinks(rules);
+    if (this.#podsIn(rules).length > 0) await this.#bindPods(rules);
+    const former = this.#disturbances;
+    this.#disturbances = rules;
+    await this.refresh();
+    this.#warnOfMisses('the disturbance', [former, rules]);
+  }
+
+  async heal(): Promise<void> {
+    const { emit, fabric } = this.#sources;
+    const former = [this.#partition, this.#disturbances];
+    this.#cutOff([]);
+    this.#partition = [];
+    this.#disturbances = [];
+    await this.refresh();
+    this.#warnOfMisses('the fault that was healed', former);
+    emit({ type: 'healed', wallMs: fabric.wallMs() });
+  }
+
+  /**
+   * Adds rules until `end` is called with them. `heal` and other partitions do not affect them. The pods that they name
+   * must be bound.
+   */
+  async add(rules: readonly FaultRule[]): Promise<void> {
+    const pods = this.#podsIn(rules);
+    if (pods.length > 0) await this.#faults.pods.assertReached(this.forPods(rules), pods);
+    this.#added.add(rules);
+    await this.refresh();
+  }
+
+  async end(rules: readonly FaultRule[]): Promise<void> {
+    this.#added.delete(rules);
+    await this.refresh();
+  }
+
+  /** Gives the active rules to all threads. Must also be called when an actor begins to live on a member. */
+  async refresh(): Promise<void> {
+    const rules = this.rules();
+    await Promise.all([
+      this.#sources.fabric.setFaults(this.placed(rules)),
+      this.#faults.pods.setRules(this.forPods(rules)),
+    ]);
+  }
+
+  /** Returns all active rules. */
+  rules(): readonly FaultRule[] {
+    return [...this.#partition, ...this.#disturbances, ...[...this.#added].flat()];
+  }
+
+  /** Returns rules with the ends that hosts understand, which `isCut` needs. */
+  resolved(rules: readonly FaultRule[] = this.rules()): readonly FaultRule[] {
+    const { children, pods } = this.#faults;
+    const ends = { topology: this.#sources.launcher.topology, isChild: (name: string) => children.isChild(name) };
+    return rules.flatMap((rule) => (pods.isPod(rule.from) || pods.isPod(rule.to) ? [] : resolveRule(rule, ends)));
+  }
+
+  /** Returns rules as hosts get them. */
+  placed(rules: readonly FaultRule[]): readonly PlacedRule[] {
+    return withHomes(this.resolved(rules), this.#sources.launcher.topology);
+  }
+
+  /** Returns rules as the nodes and the balancer get them for the sockets of pods. */
+  forPods(rules: readonly FaultRule[]): readonly FaultRule[] {
+    const { pods } = this.#faults;
+    const podsOf = (name: string): readonly string[] | null => (pods.isPod(name) ? pods.endsOf(name) : null);
+    return rules.flatMap((rule) => resolveForPods(rule, this.#sources.launcher.topology, podsOf));
+  }
+
+  /** Returns the actors that can reach most of the others, or all actors if there is no majority side. */
+  majorityOf<Path extends string>(paths: readonly Path[]): readonly Path[] {
+    const rules = this.resolved();
+    if (rules.length === 0) return paths;
+    const isLinked = (from: string, to: string): boolean => !isCut(rules, from, to) && !isCut(rules, to, from);
+    const found = paths.filter((path) => paths.filter((other) => isLinked(path, other)).length > paths.length / 2);
+    return found.length > 0 ? found : paths;
+  }
+
+  #podsIn(rules: readonly FaultRule[]): readonly string[] {
+    const names = new Set(rules.flatMap(({ from, to, except = [] }) => [from, to, ...except]));
+    return [...names].filter((name) => this.#faults.pods.isPod(name));
+  }
+
+  async #bindPods(rules: readonly FaultRule[]): Promise<void> {
+    const { pods } = this.#faults;
+    const names = this.#podsIn(rules);
+    for (const name of names) await pods.bind(name);
+    await pods.assertReached(this.forPods(rules), names);
+  }
+
+  /** Rules that have ended are looked at again, because pods can have started while they lasted. */
+  #warnOfMisses(fault: string, lists: readonly (readonly FaultRule[])[]): void {
+    const { pods } = this.#faults;
+    for (const rules of lists.filter(({ length }) => length > 0)) {
+      const misses = pods.missesOf({ type: 'links', rules: this.forPods(rules) });
+      const known = this.#missed.get(rules);
+      pods.warn(fault, new Map([...misses].filter(([name]) => known?.has(name) !== true)));
+      this.#missed.set(rules, new Set(misses.keys()));
+    }
+  }
+
+  #cutOff(clients: readonly FaultyClient[]): void {
+    for (const client of clients) client.cutOff();
+    for (const client of this.#cutClients) client.reconnect();
+    this.#cutClients = clients;
+  }
+}

@@ -1,0 +1,259 @@
+/**
+ * The faults of pods: those that name a pod, and those of nodes and links as far as they concern the programs in pods.
+ * A name such as `pod/db-0` or `random pod with app=db` is bound to pods when its fault begins. It does not follow a
+ * pod that replaces one of them.
+ */
+import { equalJson } from '../../kubernetes/api/json/json.ts';
+import { kubeletOf } from '../../kubernetes/protocol/kubelet.ts';
+import { runtimeCallTimeoutMs, runtimeOf } from '../../kubernetes/protocol/runtime.ts';
+import { memberOf } from '../../runtime/actor/address.ts';
+import type { Fabric } from '../../runtime/fabric/fabric.ts';
+import type { Launcher } from '../../runtime/fabric/launcher.ts';
+import type { FaultRule } from '../../runtime/host/faults.ts';
+import { podEnd, type RealPod, rangeOf } from '../../runtime/ports/pod-faults.ts';
+import { ClusterOptionsError } from '../options/options.ts';
+import { apiServerPath, balancerPath } from '../topology/names.ts';
+import type { Bridge } from './bridge.ts';
+import { type Misses, missesOf, missesText, type PodEffect, type PodScene, reachesProgram } from './core/pod-reach.ts';
+import { type FindAddresses, NodeAddresses } from './node-addresses.ts';
+
+/** A pod that a name has selected. */
+export interface PodTarget {
+  /** Such as `pod/db-0`. */
+  readonly name: string;
+  readonly uid: string;
+  readonly node: string;
+  /** Null if it has none of its own. */
+  readonly address: string | null;
+}
+
+export interface PodFaultSources {
+  readonly fabric: Fabric;
+  readonly launcher: Launcher;
+  readonly bridge: Bridge;
+  readonly isPod: (name: string) => boolean;
+  /** Resolves with at least one pod, or rejects with the reason. */
+  readonly findPods: (name: string) => Promise<readonly PodTarget[]>;
+  readonly findAddresses: FindAddresses;
+  readonly masters: () => readonly string[];
+  readonly nodes: () => readonly string[];
+  readonly warn: (message: string) => void;
+}
+
+/** One pause of the pods of a name. */
+export interface PodPause {
+  readonly name: string;
+  readonly pods: readonly PodTarget[];
+}
+
+/** A runtime that is paused gets a request when it resumes. */
+const pausedRuntimeMs = 30 * 86_400_000;
+
+export class PodFaults {
+  readonly #sources: PodFaultSources;
+  readonly #isRunning: (path: string) => boolean;
+  readonly #addresses: NodeAddresses;
+  readonly #bound = new Map<string, readonly PodTarget[]>();
+  readonly #pauses = new Set<PodPause>();
+  /** The nodes whose programs are paused, with the names that were paused. */
+  readonly #pausedNodes = new Map<string, Set<string>>();
+  #rules: readonly FaultRule[] = [];
+  #pods: readonly RealPod[] = [];
+
+  constructor(sources: PodFaultSources, isRunning: (path: string) => boolean) {
+    this.#sources = sources;
+    this.#isRunning = isRunning;
+    this.#addresses = new NodeAddresses(sources, () => this.#push());
+  }
+
+  /** Takes over the state of `former`, when this cluster is a fork of its cluster. */
+  inherit(former: PodFaults): void {
+    for (const [name, pods] of former.#bound) this.#bound.set(name, pods);
+    for (const pause of former.#pauses) this.#pauses.add(pause);
+  }
+
+  isPod(name: string): boolean {
+    return this.#sources.isPod(name);
+  }
+
+  /** Binds a name to the pods that it selects now. Rejects if there are none. */
+  async bind(name: string, pods?: readonly PodTarget[]): Promise<readonly PodTarget[]> {
+    const found = pods ?? (await this.#sources.findPods(name));
+    this.#bound.set(name, found);
+    return found;
+  }
+
+  /** Returns the paths by which rules know the pods of a bound name. Throws if one has no address. */
+  endsOf(name: string): readonly string[] {
+    return this.#podsOf(name).map(({ name: pod, node, address }) => {
+      if (address !== null) return podEnd(node, address);
+      throw new ClusterOptionsError(`${pod} has no address of its own: wait until it runs, or choose ${node}`);
+    });
+  }
+
+  /** Kills all containers of the pods of a bound name, as SIGKILL does. Resolves when they have ended. */
+  async kill(name: string): Promise<void> {
+    await Promise.all(this.#podsOf(name).map((pod) => this.#signal(pod, 'SIGKILL')));
+  }
+
+  /** Pauses the pods of a bound name until `end` is called with the result. Rejects if one cannot be paused. */
+  async pause(name: string): Promise<PodPause> {
+    const pause = { name, pods: this.#podsOf(name) };
+    this.#pauses.add(pause);
+    try {
+      await this.#push();
+      this.#refuse(this.missesOf({ type: 'pause', of: pause.pods.map(({ uid }) => uid) }), [name]);
+      await Promise.all(this.#simulated(pause.pods).map((pod) => this.#signal(pod, 'SIGSTOP')));
+    } catch (error) {
+      await this.end(pause);
+      throw error;
+    }
+    return pause;
+  }
+
+  async end(pause: PodPause): Promise<void> {
+    this.#pauses.delete(pause);
+    await this.#push();
+    const paused = this.#pausedUids();
+    for (const { uid: podUid, node } of this.#simulated(pause.pods).filter(({ uid }) => !paused.includes(uid))) {
+      const body = { type: 'signalPod', request: { podUid, signal: 'SIGCONT' } } as const;
+      const resumed = this.#sources.bridge.ask(runtimeOf(node), body, pausedRuntimeMs);
+      if (this.#isUp(node)) await this.#sources.fabric.drive(resumed);
+    }
+  }
+
+  /** Returns the nodes that lie wholly within some actors. A fault of these also concerns their pods. */
+  nodesWithin(paths: readonly string[]): readonly string[] {
+    const all = new Set(paths);
+    return [...new Set(paths.map(memberOf))].filter((node) => all.has(runtimeOf(node)) && all.has(kubeletOf(node)));
+  }
+
+  /** Pauses the programs of nodes, or ends that. `cause` tells the pause of the whole cluster from others. */
+  async setPaused(nodes: readonly string[], cause: 'node' | 'cluster', isPaused: boolean): Promise<void> {
+    const changed = nodes.filter((node) => (this.#pausedNodes.get(node)?.has(cause) === true) !== isPaused);
+    for (const node of changed) {
+      const causes = this.#pausedNodes.get(node) ?? new Set();
+      causes[isPaused ? 'add' : 'delete'](cause);
+      if (causes.size > 0) this.#pausedNodes.set(node, causes);
+      else this.#pausedNodes.delete(node);
+    }
+    if (changed.length > 0) await this.#push();
+  }
+
+  /** Replaces the rules, whose ends must be paths. Resolves when they are in force. */
+  async setRules(rules: readonly FaultRule[]): Promise<void> {
+    if (!this.hasPrograms || equalJson(rules, this.#rules)) return;
+    this.#rules = rules;
+    await this.#push();
+    const ends = rules.flatMap(({ from, to, except = [] }) => [from, to, ...except]);
+    const named = [...new Set(ends.map(memberOf))].filter((name) => this.#isNode(name));
+    const known = this.#addresses.need(named);
+    // Without programs, the addresses are only needed for those that start later.
+    if (this.#pods.length > 0) await known;
+  }
+
+  /** Asks the nodes which programs they run now. */
+  async inspect(): Promise<void> {
+    await this.#push();
+  }
+
+  /** Returns the pods that a fault misses, as far as the nodes have reported them. */
+  missesOf(effect: PodEffect): Misses {
+    return missesOf(effect, this.#scene());
+  }
+
+  /** Returns whether rules, whose ends must be paths, change a connection that a real program can open. */
+  reachesProgram(rules: readonly FaultRule[]): boolean {
+    return reachesProgram(rules, this.#scene());
+  }
+
+  /** Rejects if rules, whose ends must be paths, would miss a pod of these bound names. */
+  async assertReached(rules: readonly FaultRule[], names: readonly string[]): Promise<void> {
+    if (names.length === 0) return;
+    await this.inspect();
+    this.#refuse(this.missesOf({ type: 'links', rules }), names);
+  }
+
+  /** Warns if there are misses. `fault` is the subject of the sentence. */
+  warn(fault: string, misses: Misses): void {
+    if (misses.size === 0) return;
+    const message = `${fault} ${missesText(misses)}`;
+    this.#sources.warn(message);
+    this.#sources.fabric.environment.warn(message, 'MissedPodsWarning');
+  }
+
+  #refuse(misses: Misses, names: readonly string[]): void {
+    const named = new Set(names.flatMap((name) => this.#podsOf(name)).map(({ name }) => name));
+    const refused = new Map([...misses].filter(([name]) => named.has(name)));
+    if (refused.size > 0) throw new ClusterOptionsError(`this fault ${missesText(refused)}`);
+  }
+
+  async #signal({ name, uid: podUid, node }: PodTarget, signal: 'SIGKILL' | 'SIGSTOP'): Promise<void> {
+    const { bridge, fabric } = this.#sources;
+    if (!this.#isUp(node))
+      throw new ClusterOptionsError(`${name} is on ${node}, which is down, paused or on another machine`);
+    const body = { type: 'signalPod', request: { podUid, signal } } as const;
+    const outcome = await fabric.drive(bridge.ask(runtimeOf(node), body, runtimeCallTimeoutMs));
+    if (outcome.type !== 'reply') throw new Error(`${runtimeOf(node)} did not reply, so ${name} may still run`);
+    if (outcome.reply.type === 'failed')
+      throw new ClusterOptionsError(`${name} has no running container: wait until it runs`);
+  }
+
+  /** Gives the current faults to the threads that have sockets of pods, and takes their reports. */
+  async #push(): Promise<void> {
+    if (!this.hasPrograms) return;
+    const { fabric, launcher, nodes } = this.#sources;
+    const named = [...this.#bound.values()].flat();
+    const faults = {
+      rules: this.#rules,
+      nodes: Object.fromEntries([
+        ...this.#addresses.entries(),
+        ...[...named, ...this.#pods].flatMap(({ node, address }) => (address ? [[rangeOf(address), node]] : [])),
+      ]),
+      apiServers: this.#apiServers(),
+      paused: [...this.#pausedNodes.keys(), ...this.#pausedUids()],
+    };
+    const paths = [balancerPath, ...nodes().map(runtimeOf)];
+    const threads = new Set(paths.flatMap((path) => launcher.topology.actorAt(path)?.thread.name ?? []));
+    this.#pods = await fabric.setPodFaults(faults, [...threads]);
+    // The first report about a node tells its range, which the other nodes need.
+    const isNew = ({ address }: RealPod): boolean => address !== null && !(rangeOf(address) in faults.nodes);
+    if (this.#rules.length > 0 && this.#pods.some(isNew)) await this.#push();
+  }
+
+  /** False in simulation, where no pod runs a program. */
+  get hasPrograms(): boolean {
+    return this.#sources.fabric.traceHash() === null;
+  }
+
+  #scene(): PodScene {
+    return { pods: this.#pods, apiServers: this.#apiServers(), isNode: (name) => this.#isNode(name) };
+  }
+
+  #apiServers(): readonly string[] {
+    const { masters, launcher } = this.#sources;
+    return masters()
+      .map(apiServerPath)
+      .filter((path) => launcher.holds(path));
+  }
+
+  #isNode(name: string): boolean {
+    return this.#sources.launcher.holds(kubeletOf(name));
+  }
+
+  #isUp(node: string): boolean {
+    return this.#isNode(node) && this.#isRunning(runtimeOf(node));
+  }
+
+  #podsOf(name: string): readonly PodTarget[] {
+    return this.#bound.get(name) ?? [];
+  }
+
+  #simulated(pods: readonly PodTarget[]): readonly PodTarget[] {
+    return pods.filter(({ uid }) => !this.#pods.some((pod) => pod.uid === uid));
+  }
+
+  #pausedUids(): readonly string[] {
+    return [...this.#pauses].flatMap(({ pods }) => pods.map(({ uid }) => uid));
+  }
+}

@@ -1,0 +1,23 @@
+/** How late data arrives over a link with faults. TCP sends lost packets again, so a program sees loss as delay. */
+import type { Random } from '../../base/random.ts';
+import type { PacketFault } from '../../runtime/ports/pod-faults.ts';
+
+/** The first and the longest retransmission timeout of Linux. */
+const retransmissionMinMs = 200;
+const retransmissionMaxMs = 120_000;
+
+/** Returns the delay of a datagram, or null if it is lost. */
+export function datagramDelayMs({ drop, delayMinMs, delayMaxMs }: PacketFault, random: Random): number | null {
+  return drop > 0 && random.chance(drop) ? null : delayMinMs + (delayMaxMs - delayMinMs) * random.fraction();
+}
+
+/** Returns the delay of a TCP segment in a direction that is not cut. */
+export function segmentDelayMs(fault: PacketFault, random: Random): number {
+  let waitedMs = 0;
+  for (let timeoutMs = retransmissionMinMs; timeoutMs < retransmissionMaxMs; timeoutMs *= 2) {
+    const delayMs = datagramDelayMs(fault, random);
+    if (delayMs !== null) return waitedMs + delayMs;
+    waitedMs += timeoutMs;
+  }
+  return waitedMs;
+}

@@ -1,0 +1,91 @@
+/**
+ * Hands a connection of this thread to a program on another one. Threads cannot pass sockets, so the program connects
+ * to a port at which only that connection waits, and the two are joined. Ports are used again, because opening one
+ * costs as much as a connection.
+ */
+import { createServer, type Server, type Socket } from 'node:net';
+import type { SocketAddress } from '../../../runtime/ports/routes.ts';
+import { listenAt } from '../listening.ts';
+import { reset } from '../resets.ts';
+import { joinSockets } from './joined-sockets.ts';
+import { dialerHost, idleLocalEndsMax } from './limits.ts';
+
+interface Waiting {
+  readonly remote: Socket;
+  readonly joined: (client: Socket) => void;
+}
+
+interface LocalEnd {
+  readonly server: Server;
+  readonly address: SocketAddress;
+  waiting: Waiting | null;
+}
+
+export class LocalEnds {
+  readonly #all = new Set<LocalEnd>();
+  readonly #idle: LocalEnd[] = [];
+  #isClosed = false;
+
+  /**
+   * Calls `opened` with an address for exactly one connection, which leads to `remote`, or with null if no port is
+   * free. Calls `joined` with that connection. Returns the function to call if the program will not connect.
+   */
+  open(remote: Socket, opened: (address: SocketAddress | null) => void, joined: Waiting['joined']): () => void {
+    const waiting = { remote, joined };
+    let used: LocalEnd | undefined;
+    const use = (end: LocalEnd): void => {
+      used = end;
+      end.waiting = waiting;
+      opened(end.address);
+    };
+    const failed = (): void => {
+      reset(remote);
+      opened(null);
+    };
+    const idle = this.#idle.pop();
+    if (idle === undefined) this.#listen(use, failed);
+    else use(idle);
+    return () => {
+      // The port is not used again, because a connection to it may be on its way.
+      if (used?.waiting === waiting) this.#close(used);
+    };
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const end of this.#all) this.#close(end);
+  }
+
+  #listen(listening: (end: LocalEnd) => void, failed: () => void): void {
+    const server = createServer({ noDelay: true, allowHalfOpen: true });
+    const opened = ({ host, port }: SocketAddress): void => {
+      const end: LocalEnd = { server, address: { host, port }, waiting: null };
+      server.on('connection', (client) => this.#accept(end, client));
+      this.#all.add(end);
+      listening(end);
+      if (this.#isClosed) this.#close(end);
+    };
+    listenAt(server, { host: dialerHost, port: 0 }, opened, failed);
+  }
+
+  #accept(end: LocalEnd, client: Socket): void {
+    const { waiting } = end;
+    if (waiting === null) return reset(client);
+    end.waiting = null;
+    if (this.#idle.length < idleLocalEndsMax) this.#idle.push(end);
+    else this.#close(end);
+    // The peer has reset the connection in the meantime.
+    if (waiting.remote.destroyed) return reset(client);
+    joinSockets(client, waiting.remote);
+    // Or it has ended its side without sending anything.
+    if (waiting.remote.readableEnded) client.end();
+    return waiting.joined(client);
+  }
+
+  #close(end: LocalEnd): void {
+    if (end.waiting !== null) reset(end.waiting.remote);
+    end.waiting = null;
+    end.server.close();
+    this.#all.delete(end);
+  }
+}

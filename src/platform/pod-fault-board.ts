@@ -1,0 +1,27 @@
+/**
+ * Passes the faults of pods to the ports of this thread. They come through the control of the thread, not as messages,
+ * so they also arrive while the actors of these ports are paused or cut off.
+ */
+import { noPodFaults, type PodFaults, type RealPod } from '../runtime/ports/pod-faults.ts';
+
+/** Puts faults in force, and then resolves with the pods of the port. Never rejects. */
+type Enforcer = (faults: PodFaults) => Promise<readonly RealPod[]>;
+
+const enforcers = new Set<Enforcer>();
+let current = noPodFaults;
+
+export function currentPodFaults(): PodFaults {
+  return current;
+}
+
+/** Calls `enforce` for each later change, until the returned function is called. */
+export function followPodFaults(enforce: Enforcer): () => void {
+  enforcers.add(enforce);
+  return () => enforcers.delete(enforce);
+}
+
+/** Replaces the faults. Resolves when they are in force, with the pods of this thread that run real programs. */
+export async function setPodFaults(faults: PodFaults): Promise<readonly RealPod[]> {
+  current = faults;
+  return (await Promise.all(Array.from(enforcers, (enforce) => enforce(faults)))).flat();
+}
