@@ -14,6 +14,7 @@ import { benchIdle } from './idle.ts';
 import { benchLongTurns } from './long-turns.ts';
 import { benchDemoMemory, benchMemory } from './memory.ts';
 import { benchPlayground } from './playground.ts';
+import { benchPodConnections } from './pod-connections.ts';
 import { benchPodsAgain } from './pods.ts';
 import { benchPodCost, benchScale } from './scale.ts';
 import { benchScheduler } from './scheduler.ts';
@@ -42,6 +43,7 @@ const benchmarks: Readonly<Record<string, () => Promise<Figure[]>>> = {
   memory: () => benchMemory(),
   'memory-demo': () => benchDemoMemory(),
   'pod-cost': benchPodCost,
+  'pod-connections': benchPodConnections,
   'pods-again': () => benchPodsAgain(100, 1_000),
   scheduler: async () => benchScheduler(),
 };
