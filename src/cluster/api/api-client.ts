@@ -71,7 +71,7 @@ import {
   type UpdateOptions,
   type WatchOptions,
 } from './api-options.ts';
-import { type Applied, type ApplyOptions, applyObject } from './apply-manifest.ts';
+import { type Applied, type ApplyOptions, applyObject, quotaStatusTimeoutMs } from './apply-manifest.ts';
 import { attempt } from './attempt.ts';
 import { buildRequest, objectIn, pathDefaults, requestDefaults } from './build-request.ts';
 import { KnownKinds } from './known-kinds.ts';
@@ -299,8 +299,8 @@ export class ApiClient {
   }
 
   /**
-   * Creates the objects of a manifest, or updates the fields that differ. Fields that an earlier manifest set and this
-   * one does not have are removed. A manifest is YAML or JSON with one or more documents, given as the path of a file,
+   * Creates or updates the objects of a manifest, as `kubectl apply` does: fields that an earlier manifest set and this
+   * one does not have are removed, and those of others stay. A manifest is YAML or JSON, given as the path of a file,
    * a string or bytes. A folder stands for its kustomization, or else for the manifests directly in it. Resolves with a
    * result for each object, in order. Rejects at the first error, and for a manifest without objects.
    * @example const [applied] = await cluster.api.apply('web.yaml', { validate: 'strict' });
@@ -313,6 +313,8 @@ export class ApiClient {
       environment,
       send: (request: ApiRequest) => this.send(request, remainderOf(deadline)),
       newUid: () => newUid(this.#parts.random),
+      quotaDeadline: () =>
+        new Deadline(this.#fabric, Math.min(quotaStatusTimeoutMs, deadline?.remainingMs ?? Infinity)),
     };
     for (const object of await objectsToApply(manifest, environment.os)) {
       const info = await this.#kinds.find(findKindOf, object, deadline);

@@ -1,14 +1,21 @@
 /** Applies the objects of a manifest on the client's side, as `kubectl apply` does. */
-import { isJsonObject, type JsonObject } from '../../kubernetes/api/json/json.ts';
+
+import { equalJson, type JsonObject } from '../../kubernetes/api/json/json.ts';
 import { textOfProgram } from '../../kubernetes/api/json/json-for-programs.ts';
 import { readJson } from '../../kubernetes/api/json/json-text.ts';
 import type { KubernetesObject } from '../../kubernetes/api/kubernetes-object.ts';
+import { asLastApplied, lastApplied } from '../../kubernetes/api/managed-fields/last-applied.ts';
 import type { AnyObject } from '../../kubernetes/api/object-meta.ts';
-import { objectOf, treeOf } from '../../kubernetes/api/object-tree.ts';
-import { makeMergePatch } from '../../kubernetes/api/patch/merge-patch.ts';
-import { isNotFound } from '../../kubernetes/api/status-errors.ts';
-import type { ResourceInfo } from '../../kubernetes/kinds/registry.ts';
+import { applyMergePatch } from '../../kubernetes/api/patch/merge-patch.ts';
+import { threeWayPatch } from '../../kubernetes/api/patch/three-way-patch.ts';
+import { StatusError } from '../../kubernetes/api/status.ts';
+import { findKindOf } from '../../kubernetes/client/find-kind.ts';
+import { builtInSchemas } from '../../kubernetes/kinds/decoding/schema.ts';
+import { builtInRegistry, type ResourceInfo } from '../../kubernetes/kinds/registry.ts';
+import type { ResourceQuota } from '../../kubernetes/kinds/resourcequota/types.ts';
 import type { ApiResponse, ResourceRequest } from '../../kubernetes/protocol/apiserver.ts';
+import type { Deadline } from '../../waiting/deadline.ts';
+import { waitUntil } from '../../waiting/wait-until.ts';
 import type { Environment } from '../options/environment.ts';
 import { type CallOptions } from './api-options.ts';
 import { buildRequest, objectIn, type RequestDetails } from './build-request.ts';
@@ -36,36 +43,80 @@ export interface ApplyTarget {
   readonly send: (request: ResourceRequest) => Promise<ApiResponse>;
   readonly environment: Environment;
   readonly newUid: () => string;
+  readonly quotaDeadline: () => Deadline;
 }
 
-const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
 const validationModes = { strict: 'Strict', warn: 'Warn', ignore: 'Ignore' } as const;
+
+/** How long an object waits for the controller of a ResourceQuota that was applied just before it. */
+export const quotaStatusTimeoutMs = 10_000;
+const quotaRefusal = /forbidden: (exceeded|status unknown for) quota: ([^,]+),/;
 
 /** Creates an object, or changes the fields that differ. Rejects with StatusError. */
 export async function applyObject(object: AnyObject, target: ApplyTarget, options: ApplyOptions): Promise<Applied> {
-  const { name = '', namespace = options.namespace ?? 'default' } = object.metadata;
-  const send = (verb: 'get' | 'create' | 'patch', details: RequestDetails): Promise<ApiResponse> =>
-    target.send(buildRequest(verb, target.info, { namespace }, details));
-  const text = textOfProgram(object);
-  const wanted = objectOf(readJson(text));
-  const annotations = { ...wanted.metadata.annotations, [lastApplied]: `${text}\n` };
-  const remembered = { ...wanted, metadata: { ...wanted.metadata, annotations } };
-  const parameters = { fieldValidation: validationModes[options.validate ?? 'warn'] };
-  const current = await send('get', { name })
-    .then(objectIn)
-    .catch((error: unknown) => {
-      if (isNotFound(error)) return null;
-      throw error;
+  const deadline = target.quotaDeadline();
+  let quota: string | undefined;
+  const attempt = async (): Promise<Applied | null> => {
+    // Whether the limits are in force must be known before the attempt, because they can change at any time.
+    const isFinal = deadline.hasPassed || (quota !== undefined && (await isInForce(quota, object, target, options)));
+    return createOrPatch(object, target, options).catch((error: unknown) => {
+      const [, cause, name] = quotaRefusal.exec(error instanceof StatusError ? error.message : '') ?? [];
+      if (name === undefined || (isFinal && cause === 'exceeded') || deadline.hasPassed) throw error;
+      quota = name;
+      return null;
     });
-  if (current === null)
-    return applied(await send('create', { body: remembered, parameters, uid: target.newUid() }), null, target);
-  const before = current.metadata.annotations?.[lastApplied];
-  const removed = before === undefined ? {} : (makeMergePatch(readJson(before), treeOf(wanted)) as JsonObject);
-  const body = mergePatches(removed, treeOf(remembered));
-  // Admission adds items to the lists of a pod, which then cannot be replaced.
-  const isSamePod = object.apiVersion === 'v1' && object.kind === 'Pod' && !('spec' in removed);
-  const patch = isSamePod ? 'strategic' : 'merge';
+  };
+  return (await waitUntil(deadline, attempt)) ?? createOrPatch(object, target, options);
+}
+
+/** Returns whether the controller has copied the limits of a quota into its status, which admission reads. */
+async function isInForce(
+  name: string,
+  object: AnyObject,
+  target: ApplyTarget,
+  options: ApplyOptions,
+): Promise<boolean> {
+  const request = buildRequest('get', quotaInfo(), { namespace: namespaceFor(object, options) }, { name });
+  const quota = await target.send(request).then(objectIn, () => null);
+  const { spec, status } = (quota ?? {}) as Partial<ResourceQuota>;
+  return equalJson(spec?.hard, status?.hard);
+}
+
+function quotaInfo(): ResourceInfo {
+  return findKindOf(builtInRegistry(), { apiVersion: 'v1', kind: 'ResourceQuota' });
+}
+
+function namespaceFor({ metadata }: AnyObject, options: ApplyOptions): string {
+  return metadata.namespace || (options.namespace ?? 'default');
+}
+
+async function createOrPatch(object: AnyObject, target: ApplyTarget, options: ApplyOptions): Promise<Applied> {
+  const { info } = target;
+  const name = object.metadata.name ?? '';
+  const namespace = namespaceFor(object, options);
+  const send = (verb: 'get' | 'create' | 'patch', details: RequestDetails): Promise<ApiResponse> =>
+    target.send(buildRequest(verb, info, { namespace }, details));
+  const metadata = { ...object.metadata, namespace: info.isNamespaced ? namespace : undefined };
+  const wanted = asLastApplied(exactTree({ ...object, metadata }));
+  const parameters = { fieldValidation: validationModes[options.validate ?? 'warn'] };
+  const found = await send('get', { name });
+  if (found.status === 404) {
+    // As a patch would, this leaves out the fields that are null.
+    const body = applyMergePatch({}, wanted);
+    return applied(await send('create', { body, parameters, uid: target.newUid() }), null, target);
+  }
+  const current = objectIn(found);
+  const live = exactTree(current);
+  const schema = builtInSchemas.kind(info);
+  const shape = schema === undefined ? null : builtInSchemas.patchShape(schema);
+  const body = threeWayPatch({ last: lastApplied(live) ?? {}, wanted, live }, shape);
+  if (Object.keys(body).length === 0) return applied(found, current, target);
+  const patch = shape === null ? 'merge' : 'strategic';
   return applied(await send('patch', { name, body, patch, parameters }), current, target);
+}
+
+function exactTree(object: unknown): JsonObject {
+  return readJson(textOfProgram(object)) as JsonObject;
 }
 
 function applied(response: ApiResponse, former: KubernetesObject | null, { environment }: ApplyTarget): Applied {
@@ -77,14 +128,4 @@ function applied(response: ApiResponse, former: KubernetesObject | null, { envir
   const isSame = object.metadata.resourceVersion === former?.metadata.resourceVersion;
   const change = former === null ? 'created' : isSame ? 'unchanged' : 'configured';
   return warnings.length === 0 ? { object, change } : { object, change, warnings };
-}
-
-/** Merges two merge patches. If both set a field, the value of `over` is used. */
-function mergePatches(under: JsonObject, over: JsonObject): JsonObject {
-  const merged: JsonObject = { ...under, ...over };
-  for (const [name, value] of Object.entries(over)) {
-    const below = under[name];
-    if (isJsonObject(value) && isJsonObject(below)) merged[name] = mergePatches(below, value);
-  }
-  return merged;
 }

@@ -2,13 +2,15 @@
  * The laws of patches: a generated patch gives its target, a patch is atomic, and applying the same state twice changes
  * nothing.
  */
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { cloneJson, equalJson, type Json, type JsonObject } from '../../../src/kubernetes/api/json/json.ts';
 import { applyJsonPatch } from '../../../src/kubernetes/api/patch/json-patch.ts';
 import { orderMerged } from '../../../src/kubernetes/api/patch/merge-order.ts';
-import { applyMergePatch, makeMergePatch } from '../../../src/kubernetes/api/patch/merge-patch.ts';
+import { applyMergePatch } from '../../../src/kubernetes/api/patch/merge-patch.ts';
 import { applyStrategicMergePatch, type PatchShape } from '../../../src/kubernetes/api/patch/strategic-merge-patch.ts';
+import { threeWayPatch } from '../../../src/kubernetes/api/patch/three-way-patch.ts';
 
 const name = fc.constantFrom('a', 'b', 'c', '__proto__', 'x/y', '~z');
 const scalar = fc.oneof(fc.integer({ min: 0, max: 3 }), fc.constantFrom('x', 'y'), fc.boolean());
@@ -26,8 +28,9 @@ const tree = fc.letrec<{ value: Json; object: Json }>((tie) => ({
 
 test('a made merge patch turns source into target', () => {
   fc.assert(
-    fc.property(tree.value, tree.value, (source, target) => {
-      expect(equalJson(applyMergePatch(source, makeMergePatch(source, target)), target)).toBe(true);
+    fc.property(tree.object, tree.object, (source, target) => {
+      const patch = threeWayPatch({ last: source, wanted: target, live: source }, null);
+      expect(equalJson(applyMergePatch(source, patch), target)).toBe(true);
     }),
   );
 });

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { freezeJson, type Json, type JsonObject } from '../../../src/kubernetes/api/json/json.ts';
 import { applyJsonPatch } from '../../../src/kubernetes/api/patch/json-patch.ts';
-import { applyMergePatch, makeMergePatch } from '../../../src/kubernetes/api/patch/merge-patch.ts';
+import { applyMergePatch } from '../../../src/kubernetes/api/patch/merge-patch.ts';
 import {
   applyStrategicMergePatch,
   type PatchField,
@@ -143,14 +143,6 @@ test('a merge patch can set a field named __proto__ without touching the prototy
   const result = applyMergePatch({}, JSON.parse('{"__proto__": {"polluted": true}}') as Json) as JsonObject;
   expect(JSON.stringify(result)).toBe('{"__proto__":{"polluted":true}}');
   expect(Object.getPrototypeOf(result)).toBe(Object.prototype);
-});
-
-test('a made merge patch says only what differs', () => {
-  expect(makeMergePatch({ a: 1, b: { c: 1, d: 2 }, e: [1] }, { b: { c: 1, d: 3 }, e: [1], f: 0 })).toEqual({
-    a: null,
-    b: { d: 3 },
-    f: 0,
-  });
 });
 
 test.each<[string, Json, Json, Json]>([

@@ -1,6 +1,6 @@
 /**
- * Lets users of kubectl change from client-side to server-side apply without conflicts. Client-side apply stores the
- * last configuration in an annotation. The ownership of fields that still have these values can be taken over.
+ * The annotation in which client-side apply stores the last configuration. It also lets users of kubectl change to
+ * server-side apply without conflicts: the ownership of fields that still have these values can be taken over.
  * Models apimachinery pkg/util/managedfields/internal/{lastapplied,lastappliedupdater}.go.
  */
 import { fieldOf, isJsonObject, type Json, type JsonObject, sortedJson } from '../json/json.ts';
@@ -16,11 +16,28 @@ const annotation = 'kubectl.kubernetes.io/last-applied-configuration';
 /** The maximum size of all annotations of an object. */
 const annotationBytesMax = 256 * 1024;
 
-/** Returns the fields that still have the values of the last client-side apply. */
-export function fieldsLastApplied(shape: TypeShape, live: JsonObject, apiVersion: string): FieldSet {
+/** Returns the configuration of the last client-side apply, or undefined if the object has none that can be read. */
+export function lastApplied(live: JsonObject): JsonObject | undefined {
   const text = noteOf(live);
   const applied = text === undefined ? undefined : parsed(text);
-  if (!isJsonObject(applied) || applied['apiVersion'] !== apiVersion) return noFields;
+  return isJsonObject(applied) ? applied : undefined;
+}
+
+/** Returns a configuration with the annotation that records it. The text is that of kubectl, byte for byte. */
+export function asLastApplied(configuration: JsonObject): JsonObject {
+  const metadata = withoutNote(configuration)['metadata'] as JsonObject;
+  const annotated = (more: JsonObject): JsonObject => ({
+    ...configuration,
+    metadata: { ...metadata, annotations: { ...(metadata['annotations'] as JsonObject), ...more } },
+  });
+  const escape = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  return annotated({ [annotation]: `${sortedJson(annotated({})).replace(/[<>&\u2028\u2029]/g, escape)}\n` });
+}
+
+/** Returns the fields that still have the values of the last client-side apply. */
+export function fieldsLastApplied(shape: TypeShape, live: JsonObject, apiVersion: string): FieldSet {
+  const applied = lastApplied(live);
+  if (applied === undefined || applied['apiVersion'] !== apiVersion) return noFields;
   const { added, modified, removed } = compareValues(shape, applied, live);
   return [modified, added, removed].reduce(differenceOf, appliedFields(shape, applied));
 }

@@ -2,7 +2,7 @@
  * JSON Merge Patch (RFC 7386): objects are merged field by field, null removes a field, and any other value replaces
  * it. As in Kubernetes, null fields of the objects in a list are dropped, too, unless the list replaces an object.
  */
-import { cloneJson, equalJson, fieldOf, isJsonObject, type Json, type JsonObject, setField } from '../json/json.ts';
+import { fieldOf, isJsonObject, type Json, type JsonObject, setField } from '../json/json.ts';
 
 /** Returns the patched value. It shares unchanged parts with `target`. Neither argument is changed. */
 export function applyMergePatch(target: Json | undefined, patch: Json): Json {
@@ -19,23 +19,4 @@ export function applyMergePatch(target: Json | undefined, patch: Json): Json {
     if (change !== null) setField(result, name, applyMergePatch(fieldOf(result, name), change));
   }
   return result;
-}
-
-/** Returns a patch that turns `source` into `target`. No field of `target` can be null. */
-export function makeMergePatch(source: Json, target: Json): Json {
-  if (!isJsonObject(source) || !isJsonObject(target)) return cloneJson(target);
-  const patch: JsonObject = {};
-  for (const name of Object.keys(source)) {
-    if (!Object.hasOwn(target, name)) setField(patch, name, null);
-  }
-  for (const name of Object.keys(target)) {
-    const before = fieldOf(source, name);
-    const after = target[name] as Json;
-    if (before === undefined) setField(patch, name, cloneJson(after));
-    else if (isJsonObject(before) && isJsonObject(after)) {
-      const change = makeMergePatch(before, after) as JsonObject;
-      if (Object.keys(change).length > 0) setField(patch, name, change);
-    } else if (!equalJson(before, after)) setField(patch, name, cloneJson(after));
-  }
-  return patch;
 }

@@ -27,8 +27,8 @@ export interface PatchShape {
   field(name: string): PatchField | undefined;
 }
 
-const deletePrefix = '$deleteFromPrimitiveList/';
-const orderPrefix = '$setElementOrder/';
+export const deletePrefix = '$deleteFromPrimitiveList/';
+export const orderPrefix = '$setElementOrder/';
 const plainField: PatchField = { strategies: [] };
 
 /** Returns the patched object. Neither argument is changed. Throws StatusError BadRequest for an invalid directive. */
