@@ -28,11 +28,18 @@ export interface Writer {
   readonly isOutdated?: (write: ApiCall) => boolean;
 }
 
+/** What a plan has done before it stopped. */
+interface Progress {
+  readonly requirements: readonly Requirement[];
+  /** The writes that have changed something. */
+  readonly written: readonly ApiCall[];
+}
+
 export type PlanEnd =
   | { readonly type: 'done'; readonly requirements: readonly Requirement[] }
-  | { readonly type: 'failed'; readonly failure: WriteFailure; readonly requirements: readonly Requirement[] }
+  | ({ readonly type: 'failed'; readonly failure: WriteFailure } & Progress)
   /** An object exists, although a cache did not show it, or an owner has changed. So the plan is outdated. */
-  | { readonly type: 'outdated'; readonly requirements: readonly Requirement[] }
+  | ({ readonly type: 'outdated' } & Progress)
   | { readonly type: 'fenceLost' };
 
 /** The meaning of a response for the plan. */
@@ -55,6 +62,7 @@ const unanswered: Status = {
 
 export function* carryOut(plan: Plan, writer: Writer): Flow<PlanEnd> {
   const requirements: Requirement[] = [];
+  const written: ApiCall[] = [];
   for (const group of plan.groups) {
     const results = yield* send(group, writer);
     if (results.some(({ type }) => type === 'fenceLost')) return { type: 'fenceLost' };
@@ -65,18 +73,14 @@ export function* carryOut(plan: Plan, writer: Writer): Flow<PlanEnd> {
       if (result.type === 'accepted') {
         if (write.verb === 'get' || write.verb === 'list') isOutdated ||= contradicts(write, result.object);
         else requirements.push(...requirementsOf(write, result.object));
+        if (result.object !== null) written.push(write);
       } else if (result.type === 'refused') failure ??= { write, status: result.status };
       else isOutdated = true;
     }
-    if (failure !== null) return { type: 'failed', failure, requirements };
-    if (isOutdated) return { type: 'outdated', requirements };
+    if (failure !== null) return { type: 'failed', failure, requirements, written };
+    if (isOutdated) return { type: 'outdated', requirements, written };
   }
   return { type: 'done', requirements };
-}
-
-/** Sends one write once, without a repetition. Used for events. */
-export function* sendOnce(write: ApiCall, writer: Writer): Flow<void> {
-  yield* writer.api.call(subjectOf(write, writer));
 }
 
 /**

@@ -6,10 +6,10 @@
 import { catchError, defer, EMPTY, forkJoin, ignoreElements, map, merge, mergeMap, type Observable, of } from 'rxjs';
 import { mark } from '../../src/base/marks.ts';
 import type { AnyController, ReconcileContext, WriteFailure } from '../../src/control-plane/controllers/controller.ts';
-import { eventWrite } from '../../src/control-plane/controllers/event-write.ts';
 import { outdatedCreations } from '../../src/control-plane/controllers/outdated-creations.ts';
-import { type EventRecord, nothingToDo, type Plan } from '../../src/control-plane/controllers/plan.ts';
+import { type EventRecord, eventsAfter, nothingToDo, type Plan } from '../../src/control-plane/controllers/plan.ts';
 import type { ApiServerClient } from '../../src/kubernetes/client/api-client.ts';
+import { writeEvent } from '../../src/kubernetes/client/event-flow.ts';
 import { EventRecorder } from '../../src/kubernetes/kinds/event/event-recorder.ts';
 import type { WriteCause } from '../../src/kubernetes/protocol/apiserver.ts';
 import type { ControllerArgs } from '../../src/kubernetes/protocol/args/controllers.ts';
@@ -20,7 +20,7 @@ import { tell } from '../../src/runtime/actor/messages.ts';
 import type { CachedObject, ControllerCaches } from './caches.ts';
 import { issue$ } from './issue.ts';
 import type { KeyQueue } from './key-queue.ts';
-import { carryOut, type PlanEnd, sendOnce, type Writer } from './plan-flow.ts';
+import { carryOut, type PlanEnd, type Writer } from './plan-flow.ts';
 
 export interface ReconcilerParts {
   readonly controller: AnyController;
@@ -136,7 +136,7 @@ export class Reconciler {
       // The key is not returned to the queue. The new leader works on it, and this actor will be stopped.
       return of(tell(this.#context.args.parent, 'fenceLost', { controller: controller.name }));
     }
-    const events = (plan.events ?? []).filter(({ isOfFailure }) => end.type === 'done' || isOfFailure === true);
+    const events = end.type === 'done' ? (plan.events ?? []) : eventsAfter(plan, end.written);
     const recorded$ = events.map((event) => this.#record$(event));
     if (end.type === 'done') {
       this.#failures.delete(key);
@@ -155,7 +155,10 @@ export class Reconciler {
   #record$({ object, type, reason, message }: EventRecord): Observable<never> {
     const write = this.#recorder.record({ object, type, reason, message, fieldPath: '' }, this.#context.now().wallMs);
     if (write === null) return EMPTY;
-    return this.#context.run$(() => sendOnce(eventWrite(write), this.#writer)).pipe(ignoreElements());
+    const { api, fence } = this.#writer;
+    return this.#context
+      .run$(() => writeEvent(write, (subject) => api.call({ fence, ...subject })))
+      .pipe(ignoreElements());
   }
 }
 

@@ -144,9 +144,10 @@ export class PlanObjects {
       for (const occurrence of eventsOf(plan, fault, nodes())) {
         const write = recorder.record(occurrence, fabric.wallMs());
         if (write === null) continue;
-        const { namespace } = write;
-        if (write.type === 'create') await api.create(write.event, { namespace });
-        else await api.patch(`event/${write.name}`, write.patch, { namespace });
+        const { namespace, name, event, patch } = write;
+        const create = (): Promise<unknown> => api.create(event, { namespace });
+        const recreate = (error: unknown): Promise<unknown> => (isNotFound(error) ? create() : Promise.reject(error));
+        await (patch === null ? create() : api.patch(`event/${name}`, patch, { namespace }).catch(recreate));
       }
     } catch (error: unknown) {
       if (!(error instanceof StatusError) && !this.#isOver) this.#sources.onError(error as Error);

@@ -96,7 +96,7 @@ export type CacheChange<K extends Kinds> = {
 
 /** A write that the API server refused or did not answer. */
 export interface WriteFailure {
-  readonly write: Pick<ApiCall, 'verb' | 'resource' | 'subresource' | 'name'>;
+  readonly write: Pick<ApiCall, 'verb' | 'resource' | 'subresource' | 'name' | 'body'>;
   readonly status: Status;
 }
 

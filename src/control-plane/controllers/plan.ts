@@ -31,6 +31,8 @@ export interface ApiCall {
   readonly contradicts?: (object: KubeObject) => boolean;
 }
 
+export type ReportedWrite = Pick<ApiCall, 'verb' | 'name'>;
+
 export interface EventRecord {
   readonly object: KubeObject;
   readonly type: 'Normal' | 'Warning';
@@ -39,12 +41,14 @@ export interface EventRecord {
   readonly message: string;
   /** The event reports why the last plan failed. It is recorded even if this plan fails, too. */
   readonly isOfFailure?: boolean;
+  /** The event reports this write of the plan. It is recorded if that succeeds, even if other writes fail. */
+  readonly write?: ReportedWrite;
 }
 
 export interface Plan {
   readonly groups: readonly (readonly ApiCall[])[];
   readonly requeueAfterMs?: number;
-  /** Recorded when the plan has been carried out. Events with `isOfFailure` are recorded at once. */
+  /** Recorded when the plan has been carried out. For one that has stopped early, see `eventsAfter`. */
   readonly events?: readonly EventRecord[];
   /** The group of dynamic watches that has to be chosen again. */
   readonly changedWatches?: string | undefined;
@@ -56,6 +60,19 @@ export const nothingToDo: Plan = { groups: [] };
 export function plan(groups: readonly (readonly ApiCall[])[], rest: Omit<Plan, 'groups'> = {}): Plan {
   assertWritesDiffer(groups);
   return { groups: groups.filter((group) => group.length > 0), ...rest };
+}
+
+/** Returns the events that are true although a plan has stopped after these writes. */
+export function eventsAfter({ events = [] }: Plan, written: readonly ApiCall[]): readonly EventRecord[] {
+  const done = new Set(written.map((write) => `${write.verb} ${writtenName(write)}`));
+  return events.filter(
+    ({ isOfFailure, write }) => isOfFailure ?? (write !== undefined && done.has(`${write.verb} ${write.name}`)),
+  );
+}
+
+/** Returns the name of the object that a write concerns. */
+export function writtenName({ verb, name, body }: Pick<ApiCall, 'verb' | 'name' | 'body'>): string {
+  return verb === 'create' ? nameOf(body as KubeObject) : name;
 }
 
 /** A second update of an object would carry an old resourceVersion, and so fail each time that the plan is made. */

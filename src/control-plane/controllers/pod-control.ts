@@ -3,7 +3,6 @@
  * Models kubernetes pkg/controller/controller_utils.go GetPodFromTemplate, RealPodControl and slowStartBatch.
  */
 import { controllerReference, type KubeObject, nameOf, namespaceOf } from '../../kubernetes/api/object-meta.ts';
-import type { Status } from '../../kubernetes/api/status.ts';
 import type { Pod, PodTemplateSpec } from '../../kubernetes/kinds/pod/types.ts';
 import type { ReconcileContext } from './controller.ts';
 import { slowStartBatch } from './limits.ts';
@@ -46,23 +45,31 @@ export function slowlyStarted(writes: readonly ApiCall[]): readonly (readonly Ap
 }
 
 export function createdEvent(owner: KubeObject, pod: Pod): EventRecord {
-  return { object: owner, type: 'Normal', reason: 'SuccessfulCreate', message: `Created pod: ${nameOf(pod)}` };
+  const write = { verb: 'create', name: nameOf(pod) } as const;
+  return { object: owner, type: 'Normal', reason: 'SuccessfulCreate', message: `Created pod: ${write.name}`, write };
 }
 
 export function deletedEvent(owner: KubeObject, pod: Pod): EventRecord {
-  return { object: owner, type: 'Normal', reason: 'SuccessfulDelete', message: `Deleted pod: ${nameOf(pod)}` };
+  const write = { verb: 'delete', name: nameOf(pod) } as const;
+  return { object: owner, type: 'Normal', reason: 'SuccessfulDelete', message: `Deleted pod: ${write.name}`, write };
+}
+
+export interface PodFailure {
+  readonly reason: 'FailedCreate' | 'FailedDelete';
+  readonly message: string;
 }
 
 /**
  * Returns why a pod could not be created or deleted; null for other failures, which the owner's status does not report.
  */
-export function podFailure({ failure }: ReconcileContext<unknown>): Status | null {
+export function podFailure({ failure }: ReconcileContext<unknown>): PodFailure | null {
   if (failure === null || failure.write.resource.resource !== podResource.resource) return null;
-  return failure.write.verb === 'create' || failure.write.verb === 'delete' ? failure.status : null;
+  const { verb } = failure.write;
+  if (verb !== 'create' && verb !== 'delete') return null;
+  return { reason: verb === 'create' ? 'FailedCreate' : 'FailedDelete', message: failure.status.message ?? '' };
 }
 
-export function podFailureEvent(owner: KubeObject, isCreating: boolean, failure: Status): EventRecord {
-  const [reason, verb] = isCreating ? ['FailedCreate', 'creating'] : ['FailedDelete', 'deleting'];
-  const message = `Error ${verb}: ${failure.message ?? ''}`;
+export function podFailureEvent(owner: KubeObject, { reason, message: cause }: PodFailure): EventRecord {
+  const message = `Error ${reason === 'FailedCreate' ? 'creating' : 'deleting'}: ${cause}`;
   return { object: owner, type: 'Warning', reason, message, isOfFailure: true };
 }

@@ -10,6 +10,7 @@ import { nameOf, namespaceOf, uidOf } from '../../kubernetes/api/object-meta.ts'
 import type { Status } from '../../kubernetes/api/status.ts';
 import { isOutcomeUnknown } from '../../kubernetes/api/store-failures.ts';
 import type { ApiOutcome, ApiServerClient, RequestSubject } from '../../kubernetes/client/api-client.ts';
+import { writeEvent } from '../../kubernetes/client/event-flow.ts';
 import type { Binding } from '../../kubernetes/kinds/binding/types.ts';
 import { findCondition } from '../../kubernetes/kinds/condition.ts';
 import type { EventWrite } from '../../kubernetes/kinds/event/event-recorder.ts';
@@ -20,7 +21,6 @@ import type { BindOutcome } from './plugin.ts';
 import type { Writer } from './writer.ts';
 
 const pods: GroupVersionResource = { group: '', version: 'v1', resource: 'pods' };
-const events: GroupVersionResource = { group: '', version: 'v1', resource: 'events' };
 
 /** The reason of the condition DisruptionTarget of preempted pods. */
 export const preemptionReason = 'PreemptionByScheduler';
@@ -118,13 +118,7 @@ export function* displacePod(writer: Writer, victim: Pod, schedulerName: string,
 
 /** Records an event. If that fails, the event is dropped. */
 export function* recordEvent({ api, fence }: Writer, write: EventWrite): Flow<void> {
-  const place = { resource: events, namespace: write.namespace, fence };
-  if (write.type === 'create') {
-    yield* persist(() => api.call({ verb: 'create', body: write.event, ...place }));
-    return;
-  }
-  const { name, patch: body } = write;
-  yield* persist(() => api.call({ ...place, verb: 'patch', patch: 'merge', name, body }));
+  yield* writeEvent(write, (subject) => persist(() => api.call({ fence, ...subject })));
 }
 
 /** Changes fields of a pod's status. */

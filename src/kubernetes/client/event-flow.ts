@@ -2,7 +2,7 @@
 import { type Flow, sleep } from '../../runtime/actor/flow.ts';
 import type { GroupVersionResource } from '../api/group-version.ts';
 import type { EventWrite } from '../kinds/event/event-recorder.ts';
-import type { ApiOutcome, ApiServerClient } from './api-client.ts';
+import type { ApiOutcome, ApiServerClient, RequestSubject } from './api-client.ts';
 
 const events: GroupVersionResource = { group: '', version: 'v1', resource: 'events' };
 const attemptsMax = 10;
@@ -16,16 +16,19 @@ export function* recordEvents(api: ApiServerClient, next: () => EventWrite | und
     const write = next();
     if (write === undefined) return;
     for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
-      const response = yield* record(api, write);
+      const response = yield* writeEvent(write, (subject) => api.call(subject));
       if (response.type !== 'unanswered') break;
       yield* sleep(retryMs);
     }
   }
 }
 
-function* record(api: ApiServerClient, write: EventWrite): Flow<ApiOutcome> {
-  const place = { resource: events, namespace: write.namespace };
-  if (write.type === 'create') return yield* api.call({ verb: 'create', body: write.event, ...place });
-  const { name, patch: body } = write;
-  return yield* api.call({ ...place, verb: 'patch', patch: 'merge', name, body });
+/** Raises the count of an Event, or creates it if it does not exist. */
+export function* writeEvent(write: EventWrite, call: (subject: RequestSubject) => Flow<ApiOutcome>): Flow<ApiOutcome> {
+  const { namespace, name, event, patch } = write;
+  if (patch !== null) {
+    const outcome = yield* call({ verb: 'patch', resource: events, namespace, name, patch: 'merge', body: patch });
+    if (outcome.type !== 'refused' || outcome.status.code !== 404) return outcome;
+  }
+  return yield* call({ verb: 'create', resource: events, namespace, body: event });
 }

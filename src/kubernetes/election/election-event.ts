@@ -30,8 +30,7 @@ export function* recordElection(
     },
     wallMs,
   );
-  if (write?.type === 'create')
-    yield* createWithRetries(api, { verb: 'create', resource: events, namespace, body: write.event });
+  if (write !== null) yield* createWithRetries(api, { verb: 'create', resource: events, namespace, body: write.event });
 }
 
 /** The first leader may not have created its Lease yet. A conflict means that an earlier attempt has succeeded. */

@@ -1,10 +1,12 @@
 /** Runs scenarios with the real kube-controller-manager and with Threemaster's controllers, and compares the states. */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { writeKubeconfig } from '../access.ts';
 import { Comparison } from '../comparison.ts';
 import { isBranch, patchTypes, type Request, type Tree } from '../request.ts';
 import { Session } from '../session.ts';
+import { comparableEvents } from './events.ts';
 import { podUpdates } from './kubelet.ts';
 import { withoutListed } from './listed.ts';
 import type { Place, Scenario, Step } from './scenario.ts';
@@ -136,7 +138,9 @@ export class ScenarioRun {
   async #observe(server: Session): Promise<Tree> {
     const objects = await this.#objects(server);
     for (const request of podUpdates(this.#place, objects)) await server.send(request);
-    return comparableState(objects.map(withoutListed));
+    const events = objects.filter(({ kind }) => kind === 'Event');
+    const others = objects.filter(({ kind }) => kind !== 'Event');
+    return { ...comparableState(others.map(withoutListed)), ...comparableEvents(events) };
   }
 
   async #objects(server: Session): Promise<Tree[]> {

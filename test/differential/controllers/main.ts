@@ -1,7 +1,9 @@
 /** npm run differential:controllers: compares the controllers with kube-controller-manager. Exits with 1 for a difference. */
+
 import { Command, Option } from 'commander';
 import { Random } from '../../../src/base/random.ts';
 import { ScenarioRun, startControlPlanes } from './control-planes.ts';
+import { refusals } from './events.ts';
 import { budgets, namespaces, owners, quotas, services } from './others.ts';
 import { Place } from './scenario.ts';
 import { daemonSets, deployments, jobs, replicaSets, statefulSets } from './workloads.ts';
@@ -25,6 +27,7 @@ const generators = Object.entries({
   services,
   quotas,
   budgets,
+  refusals,
 });
 const shownMax = 8;
 

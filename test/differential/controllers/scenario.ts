@@ -26,6 +26,7 @@ const groupVersions = {
   Deployment: 'apps/v1',
   Endpoints: 'v1',
   EndpointSlice: 'discovery.k8s.io/v1',
+  Event: 'v1',
   Job: 'batch/v1',
   PersistentVolumeClaim: 'v1',
   Pod: 'v1',

@@ -84,7 +84,7 @@ export const deployments: ScenarioGenerator = (random, place) => {
     change({ minReadySeconds: 1 }),
   ];
   return {
-    kinds: ['Deployment', 'ReplicaSet', 'Pod'],
+    kinds: ['Deployment', 'ReplicaSet', 'Pod', 'Event'],
     steps: [create, ...someSteps(random, 7, choices), removal(random, place, 'Deployment'), create],
   };
 };
@@ -117,7 +117,7 @@ export const replicaSets: ScenarioGenerator = (random, place) => {
     onPod('fails', '/status', { status: ending(1) }),
   ]);
   return {
-    kinds: [kind, 'Pod', 'ResourceQuota'],
+    kinds: [kind, 'Pod', 'ResourceQuota', 'Event'],
     steps: [...first, create, scale(), disturbance(), scale(), removal(random, place, kind), create],
   };
 };
@@ -153,7 +153,7 @@ export const statefulSets: ScenarioGenerator = (random, place) => {
     change(() => ({ persistentVolumeClaimRetentionPolicy: retention() })),
   ];
   return {
-    kinds: ['StatefulSet', 'ControllerRevision', 'Pod', 'PersistentVolumeClaim'],
+    kinds: ['StatefulSet', 'ControllerRevision', 'Pod', 'PersistentVolumeClaim', 'Event'],
     steps: [create, ...someSteps(random, 7, choices), removal(random, place, 'StatefulSet'), create],
   };
 };
@@ -203,7 +203,7 @@ export const daemonSets: ScenarioGenerator = (random, place) => {
     ({ title }) => !isOrdered || !title.includes('unready'),
   );
   return {
-    kinds: ['DaemonSet', 'ControllerRevision', 'Pod'],
+    kinds: ['DaemonSet', 'ControllerRevision', 'Pod', 'Event'],
     steps: [create, ...steps, removal(random, place, 'DaemonSet'), create],
   };
 };
@@ -259,7 +259,7 @@ export const jobs: ScenarioGenerator = (random, place) => {
     change(() => ({ parallelism: random.integer(isIndexed ? 3 : 0, 3) })),
   ];
   return {
-    kinds: ['Job', 'Pod'],
+    kinds: ['Job', 'Pod', 'Event'],
     steps: [
       step(place.create('Job', 'web', { spec })),
       ...someSteps(random, 5, choices),

@@ -57,6 +57,7 @@ test.each([
     type: 'outdated',
     sent: ['create first', 'get first'],
     requirements: [],
+    written: [],
   });
 });
 
@@ -65,5 +66,6 @@ test('the next reconcile waits for an object whose answer was lost, and the rest
     type: 'outdated',
     sent: ['create first', 'get first'],
     requirements: [{ type: 'revision', resource: '/pods', revision: 7 }],
+    written: [expect.objectContaining({ verb: 'create' })],
   });
 });

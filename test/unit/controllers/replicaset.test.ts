@@ -106,6 +106,8 @@ test('a creation that was refused becomes the condition ReplicaFailure, and goes
     { type: 'ReplicaFailure', status: 'True', reason: 'FailedCreate', message: status.message },
   ]);
   expect(events(refused)[0]).toBe(`Warning FailedCreate: Error creating: ${status.message}`);
+  // It remains a failed creation after the set is scaled down.
+  expect(events(reconcile(replicaSet(0), [], { failure: { write, status } }))).toEqual([events(refused)[0]]);
   const set = replicaSet(1, { ...ready(1), conditions: conditions ?? [] });
   const healed = reconcile(set, [pod('a', { owner: set, isReady: true })]);
   expect(statusOf(healed.groups)?.conditions).toBeUndefined();

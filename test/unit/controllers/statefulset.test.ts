@@ -126,7 +126,10 @@ test('the first pod is made alone, with its identity, after its revision and its
     },
   });
   expect(createdOf(plan, 'persistentvolumeclaims')[0]).toMatchObject({ metadata: { labels }, spec: dataClaim.spec });
-  expect(events(plan)).toEqual(['Normal SuccessfulCreate: create Pod web-0 in StatefulSet web successful']);
+  expect(events(plan)).toEqual([
+    'Normal SuccessfulCreate: create Claim data-web-0 Pod web-0 in StatefulSet web success',
+    'Normal SuccessfulCreate: create Pod web-0 in StatefulSet web successful',
+  ]);
 });
 
 const gone = (ordinal: number): Pod => member(ordinal, { metadata: terminating, isReady: false });
@@ -327,7 +330,7 @@ test('an orphan is adopted by its name and gets the labels of its place; another
 });
 
 test('a creation that is refused is told', () => {
-  const write = { verb: 'create', resource: podResource, subresource: '', name: '' } as const;
+  const write = { verb: 'create', resource: podResource, subresource: '', name: '', body: member(0) } as const;
   const failure = { write, status: { message: 'pods "web-0" is forbidden', code: 403 } };
   expect(events(reconcile(statefulSet(), {}, { failure }))[0]).toBe(
     'Warning FailedCreate: create Pod web-0 in StatefulSet web failed error: pods "web-0" is forbidden',

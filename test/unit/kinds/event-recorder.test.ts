@@ -18,19 +18,19 @@ const at = (seconds: number) => (1_700_000_000_000 + seconds * 1_000) as WallMs;
 test('the same event again becomes a count of the first', () => {
   const recorder = new EventRecorder({ component: 'kubelet', host: 'node-0' }, new Random(1));
   const first = recorder.record(occurrence('a'), at(0));
-  if (first?.type !== 'create') throw new Error(first?.type);
+  expect(first.patch).toBeNull();
   expect(first.event).toMatchObject({
     metadata: { name: expect.stringMatching(/^web\.[0-9a-f]{16}$/), namespace: 'default' },
     involvedObject: { kind: 'Pod', name: 'web', namespace: 'default', uid: 'u1' },
     source: { component: 'kubelet', host: 'node-0' },
     count: 1,
   });
-  expect(recorder.record(occurrence('b'), at(1))?.type).toBe('create');
+  expect(recorder.record(occurrence('b'), at(1))?.patch).toBeNull();
   expect(recorder.record(occurrence('a'), at(60))).toEqual({
-    type: 'count',
+    event: { ...first.event, count: 2, lastTimestamp: '2023-11-14T22:14:20Z' },
     namespace: 'default',
     name: first.event.metadata.name,
-    patch: { count: 2, lastTimestamp: '2023-11-14T22:14:20Z' },
+    patch: { count: 2, lastTimestamp: '2023-11-14T22:14:20Z', message: 'a' },
   });
 });
 
@@ -38,7 +38,6 @@ test('events about objects of cluster scope live in the default namespace', () =
   const recorder = new EventRecorder({ component: 'kubelet', host: 'node-0' }, new Random(1));
   const node = { apiVersion: 'v1', kind: 'Node', metadata: { name: 'node-0' } };
   const write = recorder.record({ ...occurrence('a'), object: node }, at(0));
-  if (write?.type !== 'create') throw new Error(write?.type);
   expect(write.namespace).toBe('default');
   expect(write.event.involvedObject).not.toHaveProperty('namespace');
 });
@@ -48,7 +47,7 @@ test('names of events of one second stand in the order in which they were told',
   const names = Array.from({ length: 50 }, (_, index) => {
     const pod = { ...object, metadata: { ...object.metadata, uid: String(index) } };
     const write = recorder.record({ ...occurrence('a'), object: pod }, at(Math.floor(index / 20) / 1_000));
-    return write?.type === 'create' ? (write.event.metadata.name ?? '') : '';
+    return write.name;
   });
   expect(new Set(names).size).toBe(50);
   expect(names.toSorted()).toEqual(names);
@@ -57,24 +56,22 @@ test('names of events of one second stand in the order in which they were told',
 test('from the tenth on, different messages of one kind are combined', () => {
   const recorder = new EventRecorder({ component: 'replicaset-controller', host: '' }, new Random(1));
   const writes = Array.from({ length: 12 }, (_, index) => recorder.record(occurrence(`pod ${index}`), at(index)));
-  expect(writes.slice(0, 10).map((write) => write?.type)).toEqual(Array.from({ length: 10 }, () => 'create'));
-  const tenth = writes[9]?.type === 'create' ? writes[9].event : undefined;
+  expect(writes.slice(0, 10).map((write) => write.patch)).toEqual(Array(10).fill(null));
+  const tenth = writes[9].event;
   expect(tenth?.message).toBe('(combined from similar events): pod 9');
   expect(writes.slice(10)).toMatchObject([
     {
-      type: 'count',
       name: tenth?.metadata.name,
       patch: { count: 2, message: '(combined from similar events): pod 10' },
     },
     {
-      type: 'count',
       name: tenth?.metadata.name,
       patch: { count: 3, message: '(combined from similar events): pod 11' },
     },
   ]);
-  expect(recorder.record(occurrence('pod 3'), at(12))).toMatchObject({ type: 'count', patch: { count: 2 } });
+  expect(recorder.record(occurrence('pod 3'), at(12))).toMatchObject({ patch: { count: 2 } });
   // Ten quiet minutes later, they are no longer similar.
-  expect(recorder.record(occurrence('another'), at(700))?.type).toBe('create');
+  expect(recorder.record(occurrence('another'), at(700))?.patch).toBeNull();
 });
 
 test('an object has 25 event writes at once, and one more every five minutes', () => {
@@ -85,8 +82,13 @@ test('an object has 25 event writes at once, and one more every five minutes', (
   expect(writes(3, 299)).toBe(0);
   expect(writes(3, 300)).toBe(1);
   expect(writes(3, 1_000)).toBe(2);
+  // Warnings have a budget of their own.
+  expect(recorder.record({ ...occurrence('failed'), type: 'Warning' }, at(1_000))).not.toBeNull();
+  // An event that was held back is first written with its whole count.
+  expect(recorder.record(occurrence('new'), at(1_000))).toBeNull();
+  expect(recorder.record(occurrence('new'), at(1_200))).toMatchObject({ patch: null, event: { count: 2 } });
   const other = { ...occurrence('back-off'), object: { ...object, metadata: { name: 'other' } } };
-  expect(recorder.record(other, at(1_000))?.type).toBe('create');
+  expect(recorder.record(other, at(1_000))?.patch).toBeNull();
 });
 
 test('objects are forgotten when their events no longer limit later ones', () => {
@@ -94,7 +96,7 @@ test('objects are forgotten when their events no longer limit later ones', () =>
   const tell = (uid: string, seconds: number): boolean => {
     const pod = { ...object, metadata: { ...object.metadata, uid } };
     correlator.correlate({ ...occurrence('a'), object: pod }, at(seconds));
-    return correlator.mayWrite(pod, at(seconds));
+    return correlator.mayWrite({ ...occurrence('a'), object: pod }, at(seconds));
   };
   for (let index = 0; index < 100; index += 1) tell(`quiet-${index}`, 0);
   for (let index = 0; index < 25; index += 1) tell('noisy', 0);

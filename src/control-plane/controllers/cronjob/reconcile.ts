@@ -78,7 +78,7 @@ export function reconcileCronJob({ cronJob, jobs }: CronJobObserved, context: Re
     const message = `Error creating job: ${context.failure.status.message ?? ''}`;
     draft.events.push({ object: cronJob, type: 'Warning', reason: 'FailedCreate', message, isOfFailure: true });
   }
-  tell(draft, 'Normal', 'SuccessfulCreate', `Created job ${nameOf(job)}`);
+  draft.events.push(jobEvent(cronJob, 'create', job));
   draft.status = { ...draft.status, lastScheduleTime: timestampSeconds(dueMs) };
   return finish(draft, [create(jobResource, job)], waitMs);
 }
@@ -131,7 +131,14 @@ function removeHistory(draft: Draft, jobs: readonly Job[]): void {
 
 function removeJob(draft: Draft, job: Job): void {
   draft.deletions.push(remove(jobResource, job, { propagationPolicy: 'Background' }));
-  tell(draft, 'Normal', 'SuccessfulDelete', `Deleted job ${nameOf(job)}`);
+  draft.events.push(jobEvent(draft.cronJob, 'delete', job));
+}
+
+function jobEvent(cronJob: CronJob, verb: 'create' | 'delete', job: Job): EventRecord {
+  const name = nameOf(job);
+  const reason = verb === 'create' ? 'SuccessfulCreate' : 'SuccessfulDelete';
+  const message = `${verb === 'create' ? 'Created' : 'Deleted'} job ${name}`;
+  return { object: cronJob, type: 'Normal', reason, message, write: { verb, name } };
 }
 
 interface DueTimes {

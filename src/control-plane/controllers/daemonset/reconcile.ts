@@ -85,7 +85,7 @@ export function reconcileDaemonSet(observed: DaemonSetObserved, context: Reconci
   ];
   return plan(groups, {
     events: [
-      ...(failure === null ? [] : [podFailureEvent(daemonSet, made.length > 0, failure)]),
+      ...(failure === null ? [] : [podFailureEvent(daemonSet, failure)]),
       ...change.events,
       ...made.map((pod) => createdEvent(daemonSet, pod)),
       ...doomed.map((pod) => deletedEvent(daemonSet, pod)),

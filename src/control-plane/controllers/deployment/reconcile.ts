@@ -19,7 +19,17 @@ import type { Deployment } from '../../../kubernetes/kinds/deployment/strategy.t
 import type { ReplicaSet } from '../../../kubernetes/kinds/replicaset/strategy.ts';
 import type { ReconcileContext } from '../controller.ts';
 import { claimWrites } from '../ownership.ts';
-import { type ApiCall, create, type EventRecord, nothingToDo, type Plan, plan, remove, update } from '../plan.ts';
+import {
+  type ApiCall,
+  create,
+  type EventRecord,
+  nothingToDo,
+  type Plan,
+  plan,
+  type ReportedWrite,
+  remove,
+  update,
+} from '../plan.ts';
 import { deploymentResource, replicaSetResource } from '../resources.ts';
 import { currentAnnotations, revisionAnnotation, rolloutRevision, sizeAnnotations } from './annotations.ts';
 import { deadlineInMs, hasDeadline, isComplete, withPauseNoted, withProgress } from './conditions.ts';
@@ -128,7 +138,7 @@ function ensureCurrent(draft: Draft, observed: DeploymentObserved): boolean {
   draft.revision = nextRevision(sets);
   const size = currentSize(deployment, sets);
   draft.writes.push(create(replicaSetResource, newReplicaSet(draft, name, hash, size)));
-  if (size > 0) draft.events.push(scaledEvent(deployment, name, 0, size));
+  if (size > 0) draft.events.push(scaledEvent(deployment, { verb: 'create', name }, 0, size));
   noteCreation(draft, name);
   return false;
 }
@@ -221,14 +231,15 @@ function resize(draft: Draft, sizes: Sizes): void {
     const planned = draft.writes.findIndex((write) => write.body === set);
     if (planned === -1) draft.writes.push(update(replicaSetResource, next));
     else draft.writes[planned] = update(replicaSetResource, next);
-    if (replicasOf(set) !== size) draft.events.push(scaledEvent(deployment, nameOf(set), replicasOf(set), size));
+    const write = { verb: 'update', name: nameOf(set) } as const;
+    if (replicasOf(set) !== size) draft.events.push(scaledEvent(deployment, write, replicasOf(set), size));
   }
 }
 
-function scaledEvent(deployment: Deployment, name: string, from: number, to: number): EventRecord {
+function scaledEvent(deployment: Deployment, write: ReportedWrite, from: number, to: number): EventRecord {
   const direction = to > from ? 'up' : 'down';
-  const message = `Scaled ${direction} replica set ${name} from ${from} to ${to}`;
-  return { object: deployment, type: 'Normal', reason: 'ScalingReplicaSet', message };
+  const message = `Scaled ${direction} replica set ${write.name} from ${from} to ${to}`;
+  return { object: deployment, type: 'Normal', reason: 'ScalingReplicaSet', message, write };
 }
 
 function removeHistoryIfComplete(draft: Draft): void {

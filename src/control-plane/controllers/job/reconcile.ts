@@ -171,7 +171,7 @@ function eventsOf(
 ): readonly EventRecord[] {
   const failure = podFailure(context);
   return [
-    ...(failure === null ? [] : [podFailureEvent(job, made.length > 0, failure)]),
+    ...(failure === null ? [] : [podFailureEvent(job, failure)]),
     ...made.map((pod) => createdEvent(job, pod)),
     ...deletions.map((pod) => deletedEvent(job, pod)),
     ...conditions.flatMap((condition) => conditionEvent(job, condition)),

@@ -85,10 +85,7 @@ export function reconcileReplicaSet(
   const first = [...claimWrites(replicaSet, podResource, claim), ...statusWrites];
   const change = isBeingDeleted(replicaSet) ? none : replicaChange(observed, active, context);
   const [head = [], ...rest] = change.groups;
-  const events =
-    failure === null
-      ? change.events
-      : [podFailureEvent(replicaSet, isShort(replicaSet, active), failure), ...change.events];
+  const events = failure === null ? change.events : [podFailureEvent(replicaSet, failure), ...change.events];
   const waitMs = nextAvailableInMs(active, replicaSet.spec.minReadySeconds ?? 0, wallMs);
   return plan([[...first, ...head], ...rest], {
     events,
@@ -129,10 +126,6 @@ function creations(replicaSet: ReplicaSet, count: number, random: Random): Repli
     groups: slowlyStarted(pods.map((pod) => create(podResource, pod))),
     events: pods.map((pod) => createdEvent(replicaSet, pod)),
   };
-}
-
-function isShort(replicaSet: ReplicaSet, active: readonly Pod[]): boolean {
-  return active.length < (replicaSet.spec.replicas ?? 1);
 }
 
 function relatedPods(replicaSet: ReplicaSet, caches: Caches<ReplicaSetKinds>): readonly Pod[] {

@@ -7,10 +7,10 @@ import type { WallMs } from '../../../base/brand.ts';
 import { timestampSeconds } from '../../../base/time.ts';
 import { equalSemantic } from '../../../kubernetes/api/json/json.ts';
 import { generationOf, labelsOf } from '../../../kubernetes/api/object-meta.ts';
-import type { Status } from '../../../kubernetes/api/status.ts';
 import type { Condition } from '../../../kubernetes/kinds/condition.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { ReplicaSet, ReplicaSetStatus } from '../../../kubernetes/kinds/replicaset/strategy.ts';
+import type { PodFailure } from '../pod-control.ts';
 import { availableInMs, isReady } from '../pod-state.ts';
 
 const replicaFailure = 'ReplicaFailure';
@@ -19,7 +19,7 @@ export interface StatusFacts {
   readonly active: readonly Pod[];
   readonly terminating: readonly Pod[];
   /** Why pods could not be created or deleted, or null. */
-  readonly failure: Status | null;
+  readonly failure: PodFailure | null;
   readonly wallMs: WallMs;
 }
 
@@ -50,18 +50,16 @@ function normal(status: ReplicaSetStatus | undefined): ReplicaSetStatus {
   return { ...none, observedGeneration: 0, ...status };
 }
 
-function conditionsOf(replicaSet: ReplicaSet, { active, failure, wallMs }: StatusFacts): readonly Condition[] {
+function conditionsOf(replicaSet: ReplicaSet, { failure, wallMs }: StatusFacts): readonly Condition[] {
   const others = (replicaSet.status?.conditions ?? []).filter(({ type }) => type !== replicaFailure);
   const former = (replicaSet.status?.conditions ?? []).find(({ type }) => type === replicaFailure);
   if (failure === null) return others;
   if (former !== undefined) return [...others, former];
-  const isCreating = active.length < (replicaSet.spec.replicas ?? 1);
   const condition: Condition = {
     type: replicaFailure,
     status: 'True',
     lastTransitionTime: timestampSeconds(wallMs),
-    reason: isCreating ? 'FailedCreate' : 'FailedDelete',
-    message: failure.message ?? '',
+    ...failure,
   };
   return [...others, condition];
 }

@@ -1,26 +1,18 @@
 /**
  * Keeps one pod for each ordinal of a StatefulSet, with a stable name and its own claims. An ordinal never has two pods
  * at a time, because the name is fixed, and the next pod is created only when the last is gone from the API.
- * Models kubernetes pkg/controller/statefulset/stateful_set{,_control}.go and stateful_pod_control.go.
+ * Models kubernetes pkg/controller/statefulset/stateful_set{,_control}.go.
  */
 
 import { assert } from '../../../base/assert.ts';
-import {
-  isBeingDeleted,
-  type KubeObject,
-  labelsOf,
-  nameOf,
-  namespaceOf,
-  uidOf,
-} from '../../../kubernetes/api/object-meta.ts';
-import type { Status } from '../../../kubernetes/api/status.ts';
+import { isBeingDeleted, type KubeObject, labelsOf, nameOf, uidOf } from '../../../kubernetes/api/object-meta.ts';
 import type { ControllerRevision } from '../../../kubernetes/kinds/controllerrevision/strategy.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { StatefulSet } from '../../../kubernetes/kinds/statefulset/strategy.ts';
 import type { ReconcileContext } from '../controller.ts';
 import { claimWrites } from '../ownership.ts';
-import { type ApiCall, create, type EventRecord, type Plan, patch, plan, remove, update } from '../plan.ts';
-import { podFailure, slowlyStarted } from '../pod-control.ts';
+import { type ApiCall, create, type Plan, patch, plan, remove, update } from '../plan.ts';
+import { slowlyStarted } from '../pod-control.ts';
 import { nextAvailableInMs } from '../pod-state.ts';
 import {
   controllerRevisionResource,
@@ -29,6 +21,7 @@ import {
   statefulSetResource,
 } from '../resources.ts';
 import { prunedRevisions, type RevisionHistory, revisionHistory } from '../revision-history.ts';
+import { eventsOf } from './events.ts';
 import {
   claimName,
   claimOf,
@@ -87,7 +80,7 @@ export function reconcileStatefulSet(observed: StatefulSetObserved, context: Rec
     pruned(set, history, pods, current),
   ];
   return plan(groups, {
-    events: eventsOf(observed, step, made, context),
+    events: eventsOf(set, step.recreations, groups.flat(), context.failure),
     ...(waitMs === Number.POSITIVE_INFINITY ? {} : { requeueAfterMs: waitMs }),
   });
 }
@@ -183,39 +176,4 @@ function pruned(
 ): readonly ApiCall[] {
   const used = new Set([nameOf(current), ...pods.map(revisionOf)]);
   return prunedRevisions(history, (revision) => used.has(nameOf(revision)), spec.revisionHistoryLimit ?? 10);
-}
-
-function eventsOf(
-  { set }: StatefulSetObserved,
-  step: Step,
-  made: readonly Pod[],
-  context: ReconcileContext,
-): readonly EventRecord[] {
-  const failure = podFailure(context);
-  const tell = (type: EventRecord['type'], reason: string, message: string): EventRecord => ({
-    object: set,
-    type,
-    reason,
-    message,
-  });
-  const done = (verb: string, pod: Pod): string =>
-    `${verb} Pod ${nameOf(pod)} in StatefulSet ${nameOf(set)} successful`;
-  const again = (pod: Pod): EventRecord => {
-    const place = `StatefulSet ${namespaceOf(set)}/${nameOf(set)}`;
-    return pod.status?.phase === 'Failed'
-      ? tell('Warning', 'RecreatingFailedPod', `${place} is recreating failed Pod ${nameOf(pod)}`)
-      : tell('Normal', 'RecreatingTerminatedPod', `${place} is recreating terminated Pod ${nameOf(pod)}`);
-  };
-  return [
-    ...(failure === null || made.length === 0 ? [] : [refusal(set, made, failure)]),
-    ...step.recreations.map(again),
-    ...[...step.recreations, ...step.deletions].map((pod) => tell('Normal', 'SuccessfulDelete', done('delete', pod))),
-    ...made.map((pod) => tell('Normal', 'SuccessfulCreate', done('create', pod))),
-  ];
-}
-
-function refusal(set: StatefulSet, made: readonly Pod[], failure: Status): EventRecord {
-  const pods = made.map(nameOf).join(', ');
-  const message = `create Pod ${pods} in StatefulSet ${nameOf(set)} failed error: ${failure.message ?? ''}`;
-  return { object: set, type: 'Warning', reason: 'FailedCreate', message, isOfFailure: true };
 }

@@ -1,4 +1,4 @@
-/** YAML texts that are not request bodies: fault plans, and the input and output of templates. */
+/** YAML texts that are not request bodies: values that are typed, and the input and output of templates. */
 import { utf8 } from '../../../base/bytes.ts';
 import { parseYaml } from '../body.ts';
 import type { Json } from '../json/json.ts';

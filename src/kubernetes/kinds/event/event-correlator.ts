@@ -1,7 +1,7 @@
 /**
  * Keeps the events of one component few. Many similar events about an object, such as the names of 500 new pods, are
- * combined into one, and an object has a limited number of event writes in a time. Without this, the events of a large
- * change cost as much as the change itself. Models client-go tools/record (events_cache.go).
+ * combined into one, and an object has a limited number of writes of each type in a time. Without this, the events of a
+ * large change cost as much as the change itself. Models client-go tools/record (events_cache.go).
  */
 import type { WallMs } from '../../../base/brand.ts';
 import { type KubeObject, nameOf, namespaceOf, uidOf } from '../../api/object-meta.ts';
@@ -11,7 +11,7 @@ import type { Occurrence } from './event-recorder.ts';
 const similarMax = 10;
 /** Events are similar if each comes within this time after the one before. */
 const similarMs = 600_000;
-/** Event writes about one object that are possible at once, and the time after which another one is possible. */
+/** Event writes of one type about one object that are possible at once, and the time until another one is. */
 const writesMax = 25;
 const writeEveryMs = 300_000;
 /** How many objects and kinds of events are remembered at most. */
@@ -59,9 +59,9 @@ export class EventCorrelator {
     return { key: [kind, fieldPath, message].join('\n'), message };
   }
 
-  /** Returns whether another event about the object may be written, and counts it. */
-  mayWrite(object: KubeObject, nowMs: WallMs): boolean {
-    const key = identityOf(object).join('\n');
+  /** Returns whether another event of this type about the object may be written, and counts it. */
+  mayWrite({ object, type }: Occurrence, nowMs: WallMs): boolean {
+    const key = [...identityOf(object), type].join('\n');
     const budget = this.#budgets.get(key) ?? { writes: writesMax, countedMs: nowMs };
     remember(this.#budgets, key, budget, (other) => other.writes + regainedBy(other, nowMs) >= writesMax);
     const regained = regainedBy(budget, nowMs);

@@ -26,19 +26,19 @@ export interface Occurrence {
   readonly message: string;
 }
 
-/** The request that records an event: the creation of a new object, or a merge patch of an existing one. */
-export type EventWrite =
-  | { readonly type: 'create'; readonly namespace: string; readonly event: Event }
-  | {
-      readonly type: 'count';
-      readonly namespace: string;
-      readonly name: string;
-      readonly patch: { readonly count: number; readonly lastTimestamp: string; readonly message?: string };
-    };
+/** An Event as it should be in the API. */
+export interface EventWrite {
+  readonly namespace: string;
+  readonly name: string;
+  readonly event: Event;
+  /** The merge patch for an Event that was written before. It is created again if it has expired or was deleted. */
+  readonly patch: { readonly count: number; readonly lastTimestamp: string; readonly message: string } | null;
+}
 
 interface RecordedEvent {
-  readonly name: string;
-  message: string;
+  /** Null until it is first written. */
+  name: string | null;
+  readonly firstMs: WallMs;
   count: number;
 }
 
@@ -66,25 +66,35 @@ export class EventRecorder {
   record(occurrence: Occurrence, wallMs: WallMs): EventWrite | null {
     const { object } = occurrence;
     const { key, message } = this.#correlator.correlate(occurrence, wallMs);
-    const known = this.#recorded.get(key);
-    if (known !== undefined) {
-      known.count += 1;
-      this.#recorded.delete(key);
-      this.#recorded.set(key, known);
-    }
-    if (!this.#correlator.mayWrite(object, wallMs)) return null;
-    const namespace = namespaceOf(object) === '' ? 'default' : namespaceOf(object);
-    const now = timestampSeconds(wallMs);
-    if (known !== undefined) {
-      const changed = known.message === message ? {} : { message };
-      known.message = message;
-      const patch = { count: known.count, lastTimestamp: now, ...changed };
-      return { type: 'count', namespace, name: known.name, patch };
-    }
-    const name = `${nameOf(object)}.${this.#nextSuffix(wallMs)}`;
-    this.#recorded.set(key, { name, message, count: 1 });
+    const recorded = this.#recorded.get(key) ?? { name: null, firstMs: wallMs, count: 0 };
+    recorded.count += 1;
+    this.#recorded.delete(key);
+    this.#recorded.set(key, recorded);
     this.#forgetOldest();
-    return { type: 'create', namespace, event: this.#event({ ...occurrence, message }, namespace, name, now) };
+    if (!this.#correlator.mayWrite(occurrence, wallMs)) return null;
+    const { count, firstMs } = recorded;
+    const lastTimestamp = timestampSeconds(wallMs);
+    const patch = recorded.name === null ? null : { count, lastTimestamp, message };
+    const name = recorded.name ?? `${nameOf(object)}.${this.#nextSuffix(wallMs)}`;
+    recorded.name = name;
+    const namespace = namespaceOf(object) === '' ? 'default' : namespaceOf(object);
+    const { component, host } = this.#source;
+    const event: Event = {
+      apiVersion: 'v1',
+      kind: 'Event',
+      metadata: { name, namespace },
+      involvedObject: referenceTo(object, occurrence.fieldPath),
+      reason: occurrence.reason,
+      message,
+      source: host === '' ? { component } : { component, host },
+      firstTimestamp: count === 1 ? lastTimestamp : timestampSeconds(firstMs),
+      lastTimestamp,
+      count,
+      type: occurrence.type,
+      reportingComponent: component,
+      reportingInstance: host,
+    };
+    return { namespace, name, event, patch };
   }
 
   /**
@@ -96,30 +106,6 @@ export class EventRecorder {
     const nanos = BigInt(Math.floor(wallMs)) * nanosPerMs + BigInt(this.#random.integer(0, 999));
     this.#lastNanos = nanos > this.#lastNanos ? nanos : this.#lastNanos + BigInt(this.#random.integer(1, 999));
     return this.#lastNanos.toString(16);
-  }
-
-  #event(
-    { object, fieldPath, type, reason, message }: Occurrence,
-    namespace: string,
-    name: string,
-    now: string,
-  ): Event {
-    const { component, host } = this.#source;
-    return {
-      apiVersion: 'v1',
-      kind: 'Event',
-      metadata: { name, namespace },
-      involvedObject: referenceTo(object, fieldPath),
-      reason,
-      message,
-      source: host === '' ? { component } : { component, host },
-      firstTimestamp: now,
-      lastTimestamp: now,
-      count: 1,
-      type,
-      reportingComponent: component,
-      reportingInstance: host,
-    };
   }
 
   #forgetOldest(): void {
