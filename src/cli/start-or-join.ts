@@ -18,12 +18,17 @@ interface NamedStart {
   readonly kept: KeptOptions;
 }
 
+const rootWarning =
+  'warning: as root, pods of the runtime process can signal any process of this machine. A preStop hook such as `kill 1` reaches its init. Start the cluster as another user, or use --runtime containers';
+
 /** Without `--nodes`, the nodes in the data of the cluster count, and the kept number only if it has none. */
 export async function startOrJoin(named: NamedStart, { nodes: _, ...others }: ClusterOptions): Promise<Cluster> {
   const { nodes } = named.request;
   const { options, variant } = await startOf(named, nodes === undefined ? others : { ...others, nodes });
   const obstacle = options.runtime === 'containers' ? obstacleToContainers() : null;
   if (obstacle !== null) options.progress?.(`warning: the pods will not start: ${obstacle}`);
+  const runtimes = [options.runtime, ...(options.machines ?? []).map(({ runtime }) => runtime)];
+  if (runtimes.includes('process') && process.getuid?.() === 0) options.progress?.(rootWarning);
   return Cluster.startOn(nodePlatform, options, { ...variant, defaultNodes: named.kept.nodes });
 }
 

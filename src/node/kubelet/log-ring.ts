@@ -20,12 +20,17 @@ type LogStream = NonNullable<LogOptions['stream']>;
 
 export const logLinesMax = 4_096;
 const logCharactersMax = 1_048_576;
+/** Lines that a reader has not got yet are kept longer, so that it can follow a burst. */
+const unreadLinesMax = 1_000_000;
+const unreadCharactersMax = 32 * 1_048_576;
 
 /** The number of the next line to read, counted from the first line that was ever written. */
 export type LogPosition = number;
 
 export class LogRing {
-  readonly #lines = new RingBuffer<LogLine>(logLinesMax);
+  /** The open streams. Each moves its own position. */
+  readonly readers = new Set<{ readonly position: LogPosition }>();
+  readonly #lines = new RingBuffer<LogLine>(unreadLinesMax);
   #characters = 0;
   #written = 0;
 
@@ -39,7 +44,7 @@ export class LogRing {
     this.#lines.push(line);
     this.#written += 1;
     this.#characters += line.text.length;
-    while (this.#characters > logCharactersMax && this.#lines.length > 1) this.#drop();
+    while (this.#lines.length > 1 && this.#isTooLong()) this.#drop();
   }
 
   /** Returns where reading starts under `options`. */
@@ -56,7 +61,7 @@ export class LogRing {
 
   /**
    * Returns the lines from `position` on as text, at most about `bytesMax` of it, and the position to continue at.
-   * Skips lines that were dropped meanwhile and, if `stream` is given, lines of the other stream. `isOpen`: the last
+   * A note replaces lines that were dropped meanwhile. With `stream`, the other one is skipped. `isOpen`: the last
    * line has no end yet. Pass it on as `isContinued`, so that the rest of the line gets no timestamp of its own.
    */
   read(
@@ -68,8 +73,11 @@ export class LogRing {
   ): { bytes: Uint8Array; next: LogPosition; isOpen: boolean } {
     const oldest = this.#written - this.#lines.length;
     let next = Math.max(position, oldest);
-    let text = '';
-    let isOpen = isContinued;
+    let text =
+      next === position
+        ? ''
+        : `${isContinued ? '\n' : ''}[${next - position} lines were dropped, because the log grew faster than it was read]\n`;
+    let isOpen = isContinued && next === position;
     while (next < this.#written && text.length < bytesMax) {
       const line = this.#lines.at(next - oldest);
       if (line === undefined) break;
@@ -86,6 +94,13 @@ export class LogRing {
   tail(lines: number, charactersMax: number): string {
     const { bytes } = this.read(this.start({ tailLines: lines, sinceMs: null }), false, charactersMax);
     return utf8Text(bytes).slice(-charactersMax);
+  }
+
+  #isTooLong(): boolean {
+    if (this.#lines.length <= logLinesMax && this.#characters <= logCharactersMax) return false;
+    const oldest = this.#written - this.#lines.length;
+    for (const { position } of this.readers) if (position <= oldest) return this.#characters > unreadCharactersMax;
+    return true;
   }
 
   #drop(): void {

@@ -265,6 +265,8 @@ export type ProgramsCommand =
       readonly mounts: readonly Mount[];
       /** Files that are written before the mounts are made. Mounts can hide them. */
       readonly files: readonly ContainerFile[];
+      /** It is created if it does not exist. */
+      readonly workingDirectory?: string;
     }
   | { readonly type: 'removeFolder'; readonly id: number; readonly container: string }
   | { readonly type: 'start'; readonly program: number; readonly spec: ProgramSpec }

@@ -167,9 +167,22 @@ describe('logs', () => {
 
   test('the oldest lines are dropped, and a slow reader continues with the lines that are left', () => {
     const ring = filled(logLinesMax + 10);
-    const { bytes } = ring.read(0, false, 10);
-    expect(utf8Text(bytes)).toBe('line 10\nline 11\n');
+    const { bytes } = ring.read(0, false, 80);
+    expect(utf8Text(bytes)).toMatch(/^\[10 lines were dropped, .*\]\nline 10\n/);
     expect(ring.end).toBe(logLinesMax + 10);
+  });
+
+  test('lines are kept until an open stream has read them', () => {
+    const ring = filled(10);
+    const reader = { position: 5 };
+    ring.readers.add(reader);
+    const oldestAfter = (count: number): number => {
+      for (let index = 0; index < count; index += 1) ring.write({ atMs: 0, text: 'a' });
+      return ring.start({ tailLines: null, sinceMs: null });
+    };
+    expect(oldestAfter(10 * logLinesMax)).toBe(5);
+    ring.readers.delete(reader);
+    expect(oldestAfter(1)).toBe(ring.end - logLinesMax);
   });
 
   test('a timestamp stands before each line when asked for', () => {

@@ -17,6 +17,7 @@ export interface LogView {
 
 interface Reader {
   readonly containerId: string;
+  readonly ring: LogRing;
   readonly options: LogOptions;
   /**
    * The end for a stream without `follow`. It is the end of the log when the stream was opened, because the log may
@@ -54,7 +55,9 @@ export class LogReaders {
     const position = view.ring.start(options);
     const bytesLeft = options.limitBytes ?? Number.POSITIVE_INFINITY;
     const endAt = options.follow ? Number.POSITIVE_INFINITY : view.ring.end;
-    this.#readers.set(stream, { containerId, options, endAt, position, isInLine: false, credit, bytesLeft });
+    const reader = { containerId, ring: view.ring, options, endAt, position, isInLine: false, credit, bytesLeft };
+    this.#readers.set(stream, reader);
+    view.ring.readers.add(reader);
     return this.#read(stream);
   }
 
@@ -67,6 +70,8 @@ export class LogReaders {
   }
 
   close(stream: StreamId): void {
+    const reader = this.#readers.get(stream);
+    reader?.ring.readers.delete(reader);
     this.#readers.delete(stream);
   }
 
@@ -107,7 +112,7 @@ export class LogReaders {
   }
 
   #finish(stream: StreamId, effects: readonly Effect[]): readonly Effect[] {
-    this.#readers.delete(stream);
+    this.close(stream);
     return [...effects, { type: 'end', stream, reason: 'completed' }];
   }
 }

@@ -127,11 +127,11 @@ export class ProgramContainers {
         else this.#fail(each, 'startFailed', error);
       }
     };
-    const { mounts, imageId } = config;
+    const { mounts, imageId, workingDirectory } = config;
     const { uid: podUid } = sandbox.config;
     const files = containerFilesOf(sandbox.config, config);
     const program = this.#context.typeOf(sandbox.config.runtimeHandler);
-    const folder = { container: id, program, podUid, imageId, mounts, files };
+    const folder = { container: id, program, podUid, imageId, mounts, files, workingDirectory };
     return this.#context.push([this.#context.calls.call({ type: 'makeFolder', ...folder }, onCompletion)]);
   }
 

@@ -2,19 +2,31 @@
 import type { ChildProcess } from 'node:child_process';
 import { outputWindowBytes } from '../../../runtime/ports/programs-port.ts';
 
+/** After the exit of a program, its output ends with a pause of this length, or after the longer time. */
+const lastOutputMs = 1_000;
+const lastOutputMsMax = 5_000;
+/** More than all buffers between a program and its stream can hold. */
+const bufferedOutputBytesMax = 4 * 1024 * 1024;
+
 export class ChildStreams {
   readonly #child: ChildProcess;
+  readonly #source: ChildProcess;
   readonly #output: (stream: 'stdout' | 'stderr', bytes: Uint8Array) => void;
   /** The bytes of output in transit. */
   #outputBytes = 0;
+  #writtenBytes = 0;
+  #hasClosed = false;
 
-  constructor(child: ChildProcess, output: (stream: 'stdout' | 'stderr', bytes: Uint8Array) => void) {
+  /** `source` is the process that has the output, if that is another one. */
+  constructor(child: ChildProcess, output: (stream: 'stdout' | 'stderr', bytes: Uint8Array) => void, source = child) {
     this.#child = child;
+    this.#source = source;
     this.#output = output;
     child.stdin?.on('error', () => {});
+    source.once('close', () => (this.#hasClosed = true));
     for (const stream of ['stdout', 'stderr'] as const) {
-      child[stream]?.on('data', (bytes: Buffer) => this.wrote(stream, bytes));
-      child[stream]?.on('error', () => {});
+      source[stream]?.on('data', (bytes: Buffer) => this.wrote(stream, bytes));
+      source[stream]?.on('error', () => {});
     }
   }
 
@@ -32,15 +44,34 @@ export class ChildStreams {
   taken(bytes: number): void {
     this.#outputBytes -= bytes;
     if (this.#outputBytes >= outputWindowBytes) return;
-    this.#child.stdout?.resume();
-    this.#child.stderr?.resume();
+    this.#source.stdout?.resume();
+    this.#source.stderr?.resume();
+  }
+
+  /**
+   * For a program that has exited. A descendant can keep its output open, so this calls `giveUp` once all that the
+   * program itself can have written has been read.
+   */
+  drain(giveUp: () => void): void {
+    if (this.#hasClosed) return;
+    const limitBytes = this.#writtenBytes + bufferedOutputBytesMax;
+    const lastMs = performance.now() + lastOutputMsMax;
+    let seenBytes = -1;
+    const timer = setInterval(() => {
+      const isWaiting = this.#outputBytes >= outputWindowBytes;
+      const isQuiet = !isWaiting && (this.#writtenBytes === seenBytes || performance.now() > lastMs);
+      seenBytes = isWaiting ? -1 : this.#writtenBytes;
+      if (isQuiet || this.#writtenBytes > limitBytes) giveUp();
+    }, lastOutputMs).unref();
+    this.#source.once('close', () => clearInterval(timer));
   }
 
   wrote(stream: 'stdout' | 'stderr', bytes: Buffer): void {
     this.#outputBytes += bytes.length;
+    this.#writtenBytes += bytes.length;
     if (this.#outputBytes >= outputWindowBytes) {
-      this.#child.stdout?.pause();
-      this.#child.stderr?.pause();
+      this.#source.stdout?.pause();
+      this.#source.stderr?.pause();
     }
     this.#output(stream, bytes);
   }

@@ -20,7 +20,7 @@ import { volumeFileBytesMax } from './limits.ts';
 import { linkMount } from './mount-links.ts';
 import { readEndWithin } from './open-within.ts';
 import { resolvedWithin } from './resolved-within.ts';
-import { throughLinks, writeRootFiles } from './root-files.ts';
+import { makeWorkingDirectory, throughLinks, writeRootFiles } from './root-files.ts';
 import { replaceFiles } from './volume-files.ts';
 
 /** A mount for the thread of a program: the path in the container, and the folder or file on the machine. */
@@ -44,6 +44,8 @@ export interface VolumeMount extends PlacedMount {
 export interface RootContent {
   readonly folders?: readonly string[];
   readonly files?: readonly ContainerFile[];
+  /** It is created after the mounts, because it can be in a volume. */
+  readonly workingDirectory?: string;
   /** True if its programs can reach the volumes only through the root. */
   readonly isForProcess?: boolean;
 }
@@ -201,7 +203,7 @@ export class ProgramFolders {
     container: string,
     podUid: string,
     mounts: readonly Mount[],
-    { folders = [], files = [], isForProcess = false }: RootContent = {},
+    { folders = [], files = [], workingDirectory = '', isForProcess = false }: RootContent = {},
   ): Promise<void> {
     const root = this.root(container);
     for (const folder of [...rootFolders, ...folders]) {
@@ -222,6 +224,7 @@ export class ProgramFolders {
       await linkMount(root, { ...found, containerPath }, isForProcess);
     }
     this.#mounts.set(container, placed);
+    await makeWorkingDirectory(root, ContainerPath.of(workingDirectory), placed);
   }
 
   async removeRoot(container: string): Promise<void> {

@@ -12,6 +12,7 @@ import { signalTree, startTree } from '../../system/processes.ts';
 import { system } from '../../system/system.ts';
 import { ChildStreams } from './child-streams.ts';
 import { type Guard, markVariable } from './guard.ts';
+import type { OutputPipes } from './output-pipes.ts';
 import type { ProcessTable } from './process-table.ts';
 import { exitCodes, type ProgramListener, type ProgramUsage } from './program.ts';
 import type { ForegroundProgram } from './terminal-program.ts';
@@ -23,8 +24,12 @@ export interface ProcessProgramOptions {
   readonly stdin: boolean;
   /** In bytes. 0 means no limit. */
   readonly memoryLimitBytes: number;
-  /** The mark that distinguishes this program from others of the node. */
+  /** The mark that distinguishes this program from others of the node. That of an exec begins with its container's. */
   readonly mark: string;
+  /** True for an additional command in a container. */
+  readonly isExec: boolean;
+  /** Null where the streams of Node.js are good enough. */
+  readonly pipes: OutputPipes | null;
   readonly guard: Guard;
   readonly table: ProcessTable;
   readonly listener: ProgramListener;
@@ -37,12 +42,12 @@ export const sharedPortsAdvice =
 /** How Node.js, Go, Python and Java say that they cannot listen. */
 const listenErrors =
   /EADDRINUSE|EADDRNOTAVAIL|address already in use|assign requested address|one usage of each socket|not valid in its context/i;
-/** How long output can follow the exit of a program, if its descendants cannot be ended. */
-const lastOutputMs = 1_000;
 
 export class ProcessProgram implements ForegroundProgram {
   readonly #options: ProcessProgramOptions;
   readonly #child: ChildProcess;
+  /** The process whose streams have the output. */
+  readonly #relay: ChildProcess;
   readonly #streams: ChildStreams;
   /** The id of its process group, or 0 if it has not started. */
   readonly #group: number;
@@ -56,15 +61,20 @@ export class ProcessProgram implements ForegroundProgram {
   constructor(options: ProcessProgramOptions) {
     this.#options = options;
     const { argv, env, workingDirectory, stdin, guard, table, mark, memoryLimitBytes } = options;
-    this.#child = startTree(argv, {
-      cwd: workingDirectory,
-      env: { ...env, [markVariable]: mark },
-      stdio: [stdin ? 'pipe' : 'ignore', 'pipe', 'pipe'],
-    });
-    this.#streams = new ChildStreams(this.#child, (stream, bytes) => {
+    const start = (stdout: number | 'pipe', stderr: number | 'pipe'): ChildProcess =>
+      startTree(argv, {
+        cwd: workingDirectory,
+        env: { ...env, [markVariable]: mark },
+        stdio: [stdin ? 'pipe' : 'ignore', stdout, stderr],
+      });
+    const piped = options.pipes?.open(start);
+    this.#child = piped?.started ?? start('pipe', 'pipe');
+    this.#relay = piped?.relay ?? this.#child;
+    const output = (stream: 'stdout' | 'stderr', bytes: Uint8Array): void => {
       if (!system.hasLoopbackNetwork) this.#couldNotListen ||= listenErrors.test(Buffer.from(bytes).toString('latin1'));
       options.listener.output(stream, bytes);
-    });
+    };
+    this.#streams = new ChildStreams(this.#child, output, this.#relay);
     this.#group = this.#child.pid ?? 0;
     if (this.#group > 0) {
       guard.add(this.#group);
@@ -128,24 +138,32 @@ export class ProcessProgram implements ForegroundProgram {
     child.once('error', (error) => {
       if (this.#group === 0) listener.startFailed(startError(this.#options.argv[0] ?? '', error));
     });
+    const relay = this.#relay;
+    const closed = (each: ChildProcess): Promise<void> => new Promise((resolve) => each.once('close', () => resolve()));
     child.once('exit', () => {
-      // When the first process ends, the container ends. So the rest of its group is killed.
-      signalTree(child, 'SIGKILL');
-      this.#options.table.signalMarked(this.#group, 'SIGKILL');
-      if (system.hasSignals) return;
-      // Windows has no way to find them now, and they keep the pipes open.
+      // When the first process ends, the container ends. What a hook has left in the background runs until then, if it
+      // can be found by its mark.
+      if (!this.#options.isExec || !system.hasProc) {
+        signalTree(child, 'SIGKILL');
+        this.#options.table.signalMarked(this.#group, 'SIGKILL');
+      }
       this.#options.guard.remove(this.#group);
-      setTimeout(() => child.stdio.map((stream) => stream?.destroy()), lastOutputMs).unref();
+      this.#streams.drain(() => {
+        if (relay !== child) signalTree(relay, 'SIGKILL');
+        for (const stream of relay.stdio) stream?.destroy();
+      });
     });
-    child.once('close', (code, signal) => {
-      if (this.#group === 0) return;
-      this.#hasEnded = true;
-      this.#options.table.forget(this.#group);
-      this.#options.guard.remove(this.#group);
-      if (this.#couldNotListen && code !== 0) this.#streams.wrote('stderr', Buffer.from(`${sharedPortsAdvice}\n`));
-      const exitCode = this.#endedFor === null ? codeOf(code, signal) : codeOf(null, this.#endedFor);
-      listener.exited(this.#isOutOfMemory ? exitCodes.killed : exitCode, this.#isOutOfMemory);
-    });
+    void Promise.all([closed(child), closed(relay)]).then(() => this.#ended());
+  }
+
+  #ended(): void {
+    if (this.#group === 0) return;
+    const { exitCode: code, signalCode: signal } = this.#child;
+    this.#hasEnded = true;
+    this.#options.table.forget(this.#group);
+    if (this.#couldNotListen && code !== 0) this.#streams.wrote('stderr', Buffer.from(`${sharedPortsAdvice}\n`));
+    const exitCode = this.#endedFor === null ? codeOf(code, signal) : codeOf(null, this.#endedFor);
+    this.#options.listener.exited(this.#isOutOfMemory ? exitCodes.killed : exitCode, this.#isOutOfMemory);
   }
 
   #exceeded(excess: 'memory' | 'processes'): void {

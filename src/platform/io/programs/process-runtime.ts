@@ -12,6 +12,7 @@ import { system } from '../../system/system.ts';
 import { environmentOf } from './environment.ts';
 import { filesOf, layOutFiles } from './image-files.ts';
 import { findImage } from './images.ts';
+import { OutputPipes } from './output-pipes.ts';
 import { ProcessProgram, sharedPortsAdvice } from './process-program.ts';
 import { ProcessTable } from './process-table.ts';
 import type { Program, ProgramListener } from './program.ts';
@@ -31,6 +32,7 @@ const interactiveOptions = new Map([
 export class ProcessRuntime implements ProgramRuntime {
   readonly #node: NodeParts;
   readonly #table = new ProcessTable();
+  #pipes: OutputPipes | undefined;
   /** The addresses of pods that lead to the ports of the machine, by container, with the function that ends this. */
   readonly #shared = new Map<string, () => void>();
 
@@ -51,10 +53,10 @@ export class ProcessRuntime implements ProgramRuntime {
     this.#node.ports.close(sandbox);
   }
 
-  async makeFolder({ container, podUid, mounts, files }: MakeFolder): Promise<void> {
+  async makeFolder({ container, podUid, mounts, files, workingDirectory = '' }: MakeFolder): Promise<void> {
     const { folders } = this.#node;
     await folders.addImages(podUid, mounts, async (image, folder) => this.#writeImage(image, folder));
-    await folders.makeRoot(container, podUid, mounts, { files, isForProcess: true });
+    await folders.makeRoot(container, podUid, mounts, { files, workingDirectory, isForProcess: true });
   }
 
   /** Writes the files of a built-in image that is a volume, and returns their folder. */
@@ -89,7 +91,9 @@ export class ProcessRuntime implements ProgramRuntime {
       workingDirectory,
       stdin,
       memoryLimitBytes,
-      mark: `${folders.base()}/${program}`,
+      mark: `${folders.base()}/${container}/${spec.image === null ? `${program}/` : ''}`,
+      isExec: spec.image === null,
+      pipes: system.hasProc ? (this.#pipes ??= new OutputPipes(folders.base())) : null,
       guard: guard(),
       table: this.#table,
     };

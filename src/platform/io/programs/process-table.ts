@@ -11,7 +11,7 @@ import type { ProgramUsage } from './program.ts';
 type Excess = 'memory' | 'processes';
 
 interface Watched {
-  /** A variable `NAME=value` in the environment of the program's processes. No other process has it. */
+  /** The beginning of a variable `NAME=value` in the environment of the program's processes, and of no others. */
   readonly mark: string;
   readonly memoryLimitBytes: number;
   readonly onExcess: (excess: Excess) => void;
@@ -48,7 +48,12 @@ export class ProcessTable {
     const mark = this.#watched.get(group)?.mark;
     if (mark === undefined || !system.hasProc) return;
     for (const pid of pids()) {
-      if (!text(`/proc/${pid}/environ`).split('\0').includes(mark)) continue;
+      if (
+        !text(`/proc/${pid}/environ`)
+          .split('\0')
+          .some((each) => each.startsWith(mark))
+      )
+        continue;
       try {
         process.kill(pid, signal);
       } catch {

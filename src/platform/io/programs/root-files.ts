@@ -1,10 +1,11 @@
 /** Writes the files into a container's root that its image does not contain. */
 
-import { lstatSync, readFileSync, readlinkSync } from 'node:fs';
+import { existsSync, lstatSync, readFileSync, readlinkSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import type { ContainerFile } from '../../../runtime/ports/programs-port.ts';
-import { ContainerPath } from '../../system/container-path.ts';
+import { ContainerPath, type MountPoint, mountAt } from '../../system/container-path.ts';
 import { linksMax } from './limits.ts';
+import { resolvedWithin } from './resolved-within.ts';
 
 /**
  * Replaces existing files instead of changing them, because files of an image can be shared with other containers.
@@ -54,4 +55,16 @@ export function throughLinks(
     waiting.unshift(...target.split('/').filter((each) => each !== '' && each !== '.'));
   }
   return at;
+}
+
+/** Creates a folder that does not exist, in the root or in a volume. No link can lead it elsewhere. */
+export async function makeWorkingDirectory(
+  root: string,
+  wanted: ContainerPath,
+  mounts: readonly MountPoint[],
+): Promise<void> {
+  const path = throughLinks(root, wanted, (each) => mounts.some(({ containerPath }) => containerPath.equals(each)));
+  const mount = mountAt(path, mounts);
+  const place = mount === undefined ? path.below(root) : resolvedWithin(mount.source, path.from(mount.containerPath));
+  if (place !== null && !existsSync(place)) await mkdir(place, { recursive: true });
 }

@@ -53,7 +53,7 @@ export class WorkerRuntime implements ProgramRuntime {
     this.#node.ports.close(sandbox);
   }
 
-  async makeFolder({ container, podUid, imageId, mounts, files }: MakeFolder): Promise<void> {
+  async makeFolder({ container, podUid, imageId, mounts, files, workingDirectory = '' }: MakeFolder): Promise<void> {
     const { folders } = this.#node;
     await folders.addImages(podUid, mounts, (mounted, folder) => this.#writeImage(mounted, folder));
     const image = this.#images.find(imageId);
@@ -62,7 +62,7 @@ export class WorkerRuntime implements ProgramRuntime {
       await this.#images.layOut(image, folders.root(container));
     }
     const own = image === undefined ? [] : [image.config.workingDirectory];
-    await folders.makeRoot(container, podUid, mounts, { folders: own, files });
+    await folders.makeRoot(container, podUid, mounts, { folders: own, files, workingDirectory });
   }
 
   /** Writes the files of an image that is a volume, and returns their folder. */
