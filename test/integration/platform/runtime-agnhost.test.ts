@@ -273,7 +273,7 @@ test('servers that parts of a cluster ask: webhooks over HTTPS, health over gRPC
     request: { uid: 'c', desiredAPIVersion: 'stable.example.com/v2', objects },
   };
   const at = `https://${config.podIp ?? ''}`;
-  const script = `for port in 8443/readyz 8444/readyz 8445/readyz; do until curl -sk ${at}:$port > /dev/null; do :; done; done
+  const script = `for port in 8443/readyz 8444/readyz 8445/readyz 8446/healthz; do until curl -sk ${at}:$port > /dev/null; do :; done; done
     curl -sk -d '${JSON.stringify(admission)}' ${at}:8443/pods; echo
     curl -sk -d '${JSON.stringify(admission)}' ${at}:8443/add-label; echo
     curl -sk -d '${JSON.stringify(conversion)}' ${at}:8444/crdconvert; echo
@@ -294,14 +294,15 @@ test('servers that parts of a cluster ask: webhooks over HTTPS, health over gRPC
   expect(metrics).toMatchObject({ items: [{ metricName: 'queue_messages_ready', value: '7' }] });
   const probe = (service: string) =>
     node.ask('probe', { containerId: ids[2] ?? '', action: { type: 'grpc', port: 5_000, service }, timeoutMs: 10_000 });
-  expect(await probe('own')).toMatchObject({ isSuccessful: true });
+  await expect.poll(() => probe('own'), patience).toMatchObject({ isSuccessful: true });
   expect(await probe('other')).toMatchObject({ isSuccessful: false });
   await sh(`curl -s http://${config.podIp ?? ''}:8080/make-not-serving`);
   expect(await probe('own')).toMatchObject({ isSuccessful: false });
   // What it takes for an API server is the netexec over HTTPS above.
   const account = '/var/run/secrets/kubernetes.io/serviceaccount';
   const asks = `mkdir -p ${account}; echo secret > ${account}/token; echo '${identity.cert}' > ${account}/ca.crt
-    export KUBERNETES_SERVICE_HOST=${config.podIp ?? ''} KUBERNETES_SERVICE_PORT=8446; timeout 0.5 agnhost inclusterclient --poll-interval=0 2>&1 | head -n 6`;
+    export KUBERNETES_SERVICE_HOST=${config.podIp ?? ''} KUBERNETES_SERVICE_PORT=8446; agnhost inclusterclient --poll-interval=0 > said 2>&1 &
+    until [ "$(grep -c calling said)" -ge 2 ]; do sleep 0.1; done 2> /dev/null; kill $!; head -n 6 said`;
   const said = await sh(asks);
   expect(said).toMatch(/started\n.* calling \/healthz\n.* authz_header=[\w-]{43}\n.* calling \/healthz\n/);
   expect(said).not.toContain('status=failed');
