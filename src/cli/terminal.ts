@@ -7,15 +7,16 @@ import { visibleJson, visibleText } from './core/visible-text.ts';
 export interface Terminal {
   print(line: string): void;
   warn(line: string): void;
-  /** Replaces the progress line if standard error is a terminal. An empty string removes the line. */
-  progress(line: string): void;
+  /** Replaces the progress line of a terminal, and an empty string removes it. A pipe gets only the milestones. */
+  progress(line: string, isMilestone?: boolean): void;
 }
 
 export const processTerminal: Terminal = {
   print: (line) => process.stdout.write(`${visibleText(line)}\n`),
   warn: (line) => process.stderr.write(`${visibleText(line)}\n`),
-  progress: (line) => {
+  progress: (line, isMilestone = false) => {
     if (process.stderr.isTTY) process.stderr.write(`\r\u001B[K${visibleText(line)}`);
+    else if (isMilestone) process.stderr.write(`${visibleText(line)}\n`);
   },
 };
 

@@ -8,6 +8,7 @@ export interface LabSetup {
   readonly masters: number;
   /** The number of masters without a vote. */
   readonly learners: number;
+  readonly nodes?: number;
   readonly profile: 'fast' | 'kubernetes';
   /** The given timings, under the names of the cluster's options. */
   readonly timing: Readonly<Record<string, number>>;
@@ -24,7 +25,7 @@ export interface LabSetup {
 }
 
 export const setupHelp =
-  'one or more settings, separated by commas: masters=3, learners=1, profile=kubernetes, heartbeat=50, election=300 (ms), lease=2 (s), delay=40 or delay=1-70 (ms between masters), preVote=false, checkQuorum=false, readMode=lease, regions=eu/us with rtt=eu:us:80 (ms). Alternatives such as election=200/600 give one setup each';
+  'one or more settings, separated by commas: masters=3, learners=1, nodes=3, profile=kubernetes, heartbeat=50, election=300 (ms), lease=2 (s), delay=40 or delay=1-70 (ms between masters), preVote=false, checkQuorum=false, readMode=lease, regions=eu/us with rtt=eu:us:80 (ms). Alternatives such as election=200/600 give one setup each';
 
 const readModes = ['readIndex', 'lease', 'local'] as const;
 type ReadMode = (typeof readModes)[number];
@@ -34,6 +35,7 @@ const timings = { heartbeat: 'heartbeatMs', election: 'electionTimeoutMs', lease
 const keys: ReadonlySet<string> = new Set([
   'masters',
   'learners',
+  'nodes',
   'profile',
   'delay',
   'regions',
@@ -78,6 +80,7 @@ function labSetup(text: string): LabSetup {
     name: text,
     masters,
     learners: number('learners', 0, masters - 1, 0),
+    ...(given.has('nodes') ? { nodes: number('nodes', 0, 1_000, 0) } : {}),
     profile,
     timing: Object.fromEntries(timing),
     delayMs,

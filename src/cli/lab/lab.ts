@@ -12,7 +12,7 @@ import { stress } from '../../lab/stress/stress.ts';
 import { prepareOutputFile } from '../../platform/io/output-file.ts';
 import type { FailoverRequest, LabRequest, StressRequest } from '../core/lab-commands.ts';
 import type { LabSetup } from '../core/lab-setup.ts';
-import { progressLine } from '../core/progress-line.ts';
+import { isMilestone, progressLine } from '../core/progress-line.ts';
 import { faultPlanNamed } from '../fault-plans.ts';
 import type { Terminal } from '../terminal.ts';
 import { asTyped } from '../typed-command.ts';
@@ -24,7 +24,7 @@ import { printReport } from './reports.ts';
 import { runScore } from './score.ts';
 
 /** The number of nodes of each cluster in a comparison. */
-const nodes = 2;
+const usualNodes = 2;
 
 export async function runLab(request: LabRequest, plain: Terminal): Promise<number> {
   const terminal = { ...plain, print: (text: string) => plain.print(asTyped(text)) };
@@ -75,7 +75,8 @@ async function runFailovers(request: FailoverRequest, terminal: Terminal): Promi
     faults: request.faults,
     rounds: request.rounds,
     signal: interrupt.signal,
-    onProgress: ({ done, rounds }) => terminal.progress(progressLine(done, rounds, performance.now() - startedMs)),
+    onProgress: ({ done, rounds }) =>
+      terminal.progress(progressLine(done, rounds, performance.now() - startedMs), isMilestone(done, rounds)),
   };
   const cluster: ClusterOptions = request.seed === null ? {} : { simulated: { seed: request.seed } };
   const report =
@@ -91,7 +92,7 @@ async function runFailovers(request: FailoverRequest, terminal: Terminal): Promi
 }
 
 function setupOf(setup: LabSetup, cluster: ClusterOptions): Setup {
-  const { name, masters, learners, profile, timing, raft, regions, roundTripMs } = setup;
+  const { name, masters, learners, nodes = usualNodes, profile, timing, raft, regions, roundTripMs } = setup;
   const members = distribute(memberNames(masters, nodes), regions);
   return {
     name,

@@ -48,14 +48,34 @@ export class DesignReport implements LabReport {
     const regions = Object.keys(this.rows()[0]?.latency ?? {});
     const columns = regions.flatMap((region) => [`${region}_p50_ms`, `${region}_p99_ms`]);
     const others = ['without_service_ms', 'messages_per_write', 'survives', 'failed', 'unclear', 'needless_elections'];
-    const head = ['design', 'seed', ...columns, ...others, 'profile', 'faults', 'faults_prevented'];
+    const head = [
+      'design',
+      'seed',
+      ...columns,
+      ...others,
+      'profile',
+      'faults',
+      'faults_prevented',
+      'lost_leases',
+      'not_ready_nodes',
+    ];
     const lines = this.runs.map((run) => {
       const { profile, latency, unclear, needlessElections } = rowOf(run.design, [run]);
       const times = regions.flatMap((region) => [latency[region]?.p50.median, latency[region]?.p99.median]);
       const { design, seed, withoutServiceMs, messagesPerWrite, survives, failed } = run;
       const counts = [messagesPerWrite, survives, failed, unclear.median, needlessElections.median];
       const faults = [run.faults.length, run.prevented?.length ?? 0];
-      return [csvQuoted(design), seed, ...times, withoutServiceMs, ...counts, profile, ...faults];
+      return [
+        csvQuoted(design),
+        seed,
+        ...times,
+        withoutServiceMs,
+        ...counts,
+        profile,
+        ...faults,
+        run.lostLeases,
+        run.notReadyNodes,
+      ];
     });
     return csvText([head, ...lines]);
   }

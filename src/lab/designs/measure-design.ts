@@ -7,6 +7,7 @@ import type { FaultPlan } from '../../cluster/faults/core/plan.ts';
 import type { FaultProgress, FaultReport } from '../../cluster/faults/core/report.ts';
 import { storePath } from '../../cluster/topology/names.ts';
 import { RunRecorder } from '../../dashboard/run-recorder.ts';
+import type { ReachedMark } from '../../runtime/host/host-world.ts';
 import { attempt, poll } from '../common/attempt.ts';
 import { handOver } from '../common/hand-over.ts';
 import { isStore } from '../replay/core/places.ts';
@@ -54,6 +55,8 @@ export async function measureDesign(cluster: Cluster, task: DesignTask): Promise
   const elections = followElections(cluster, leader, (atMs) => deposedMs.push(atMs));
   await placeMembers(cluster, task);
   const recorder = task.isDrawn ? new RunRecorder(cluster.inspection) : null;
+  const marks: ReachedMark[] = [];
+  const marking = cluster.inspection.marks$.subscribe((mark) => marks.push(mark));
   const over = new AbortController();
   const startMs = cluster.nowMs();
   const failing = runFaults(cluster, task, over.signal);
@@ -68,6 +71,8 @@ export async function measureDesign(cluster: Cluster, task: DesignTask): Promise
   const prevented = reports.flatMap((report, index) => preventedOf(report, task.faults[index]));
   // A design can be unable to keep a leader on its links. That is a result.
   const isUnusable = (await attempt(() => cluster.ready())).type !== 'done' && !(await canWrite(cluster));
+  marking.unsubscribe();
+  const damage = damageOf(marks, cluster.nodes().length > 0);
   // The masters that die could also be those with the API servers.
   const spareServers = (roster.withPart('apiserver').length || Infinity) - 1;
   const survives = isUnusable ? 0 : Math.min(await killOneByOne(cluster), spareServers);
@@ -75,8 +80,25 @@ export async function measureDesign(cluster: Cluster, task: DesignTask): Promise
   const load = { lastedMs, operations, failed: failures.length, failures, withoutServiceMs };
   const sinceStartMs = deposedMs.map((atMs) => atMs - startMs);
   const counts = { messagesPerWrite, survives, needlessElections: needlessElections(sinceStartMs, faults) };
-  const run = { design, seed, profile: options.profile, ...load, ...counts, isUnusable, sites, faults, prevented };
+  const run = {
+    design,
+    seed,
+    profile: options.profile,
+    ...load,
+    ...counts,
+    ...damage,
+    isUnusable,
+    sites,
+    faults,
+    prevented,
+  };
   return { run, recording: recorder?.recording() ?? null };
+}
+
+function damageOf(marks: readonly ReachedMark[], hasNodes: boolean): Pick<DesignRun, 'lostLeases' | 'notReadyNodes'> {
+  const lostLeases = marks.filter(({ name }) => name === 'roleLost').length;
+  const nodes = new Set(marks.flatMap(({ name, member }) => (name === 'nodeLost' ? member : [])));
+  return hasNodes ? { lostLeases, notReadyNodes: nodes.size } : { lostLeases };
 }
 
 /** Calls back after each election, with the time at which the former leader was first known to lead no more. */

@@ -57,6 +57,8 @@ test('a row has the median of all seeds, an interval, the worst outage and what 
       failed: { median: 0, interval: { low: 0, high: 0 }, margin: 0 },
       unclear: { median: 0, interval: { low: 0, high: 0 }, margin: 0 },
       needlessElections: { median: 0, interval: { low: 0, high: 0 }, margin: 0 },
+      lostLeases: { median: 0, interval: { low: 0, high: 0 }, margin: 0 },
+      notReadyNodes: null,
       unusableRuns: 0,
       sites: [],
     },
@@ -76,7 +78,7 @@ test('the page has a line for each seed and region with operations, and the tabl
   expect(page.title).toBe('How does “one <b>” cope with “kill”?');
   expect(page.warnings).toEqual([expect.stringContaining('“one <b>” is not ranked by latency in a & b')]);
   expect(report.toHtml()).not.toContain('one <b>');
-  expect(report.toCsv().split('\n')[1]).toBe('"one <b>",1,10,10,,,100,6,1,0,0,0,fast,1,0');
+  expect(report.toCsv().split('\n')[1]).toBe('"one <b>",1,10,10,,,100,6,1,0,0,0,fast,1,0,,');
 });
 
 test('an outage is a gap in the line with a bar below it, and failures have marks', () => {

@@ -45,6 +45,9 @@ export interface DesignRow {
   readonly failed: Figure;
   readonly unclear: Figure;
   readonly needlessElections: Figure;
+  readonly lostLeases: Figure;
+  /** Null if the design has no nodes. */
+  readonly notReadyNodes: Figure | null;
   /** The number of runs at the end of which no write succeeded, although all masters were running. */
   readonly unusableRuns: number;
   /** Empty without regions. */
@@ -63,6 +66,7 @@ export function figureOf(values: readonly number[]): Figure {
 export function rowOf(design: string, runs: readonly DesignRun[]): DesignRow {
   const regions = Object.keys(runs[0]?.operations ?? {});
   const gaps = runs.map(({ withoutServiceMs }) => withoutServiceMs);
+  const notReady = runs.flatMap(({ notReadyNodes }) => notReadyNodes ?? []);
   return {
     design,
     profile: runs[0]?.profile ?? 'fast',
@@ -73,6 +77,8 @@ export function rowOf(design: string, runs: readonly DesignRun[]): DesignRow {
     failed: figureOf(runs.map(({ failed }) => failed)),
     unclear: figureOf(runs.map(({ failures = [] }) => failures.filter(({ isUnclear }) => isUnclear).length)),
     needlessElections: figureOf(runs.map(({ needlessElections = 0 }) => needlessElections)),
+    lostLeases: figureOf(runs.map(({ lostLeases = 0 }) => lostLeases)),
+    notReadyNodes: notReady.length === 0 ? null : figureOf(notReady),
     unusableRuns: runs.filter(({ isUnusable }) => isUnusable === true).length,
     sites: runs[0]?.sites ?? [],
   };

@@ -42,6 +42,10 @@ export interface DesignRun {
   readonly failures?: readonly FailedOperation[];
   /** The number of spurious elections: those during the load that no fault explains. */
   readonly needlessElections?: number;
+  /** How often the controllers or the scheduler of a running master lost their Lease. */
+  readonly lostLeases?: number;
+  /** The number of nodes that became NotReady. Absent if the design has no nodes. */
+  readonly notReadyNodes?: number;
   /** True if no write succeeded at the end, although all masters were running. */
   readonly isUnusable?: boolean;
   readonly sites?: readonly MasterSite[];

@@ -18,6 +18,8 @@ const failures: Columns = [
   ['Tolerates', survivalText],
   ['Failed (indeterminate)', ({ failed, unclear }) => `${failed.median.toFixed(0)} (${unclear.median.toFixed(0)})`],
   ['Spurious elections', ({ needlessElections }) => figureText(needlessElections, 0)],
+  ['Lost Leases', ({ lostLeases }) => figureText(lostLeases, 0)],
+  ['NotReady nodes', ({ notReadyNodes }) => (notReadyNodes === null ? 'no nodes' : figureText(notReadyNodes, 0))],
 ];
 
 export function designsTable(rows: readonly DesignRow[]): Table {
