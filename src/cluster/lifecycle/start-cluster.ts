@@ -124,6 +124,10 @@ async function launch(cluster: RunningCluster, backend: Backend, sizing: Sizing)
   const { options, fabric, launcher } = cluster.parts;
   const { folder } = backend;
   const clock = new StarvationClock(fabric);
+  for (const warning of folder.warnings ?? []) {
+    options.progress(`warning: ${warning}`);
+    fabric.environment.warn(warning, 'DataDirectoryWarning');
+  }
   await fabric.startActors(ownThread, [{ path: bridgePath, role: 'bridge', args: null, incarnation: 1 }]);
   await cluster.refusals.failIfUnstartable(async () => {
     await fabric.drive(launcher.start(laterNodes(cluster.nodes.names())));

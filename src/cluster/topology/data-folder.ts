@@ -18,6 +18,8 @@ export interface DataFolder {
   readonly formerQuotaBytes?: number | undefined;
   /** Facts about the data that the user must hear of. */
   readonly notes?: readonly string[];
+  /** What this start has found to be lost. */
+  readonly warnings?: readonly string[];
   /**
    * Makes the logs of a new cluster and records that it is founded. The cluster must not serve before this resolves.
    */

@@ -15,8 +15,10 @@ import {
   nodesFolder,
   ownFile,
   ownFolders,
+  registryFolder,
   replicaFile,
   replicaFolder,
+  volumesFolder,
 } from '../../base/data-layout.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import type { DataFolder } from '../../cluster/topology/data-folder.ts';
@@ -49,7 +51,15 @@ interface ClusterFile {
   readonly inode?: number;
   /** The quota for entries that record none. Null: the logs never had such entries. Absent: not chosen yet. */
   readonly formerQuotaBytes?: number | null | undefined;
+  /** Each start creates `contentFolders`, so one that is missing was lost. Absent in files of earlier versions. */
+  readonly hasContentFolders?: true;
 }
+
+/** The folders with data that the store does not have, and the consequence of their loss. */
+const contentFolders = [
+  [volumesFolder, 'persistent volumes start empty'],
+  [registryFolder, 'images must be pushed again'],
+] as const;
 
 /** A founded cluster, as `cluster.json` describes it. */
 export interface StoredCluster extends Pick<ClusterFile, 'clusterId' | 'formerQuotaBytes'> {
@@ -136,8 +146,12 @@ export async function persistentFolder(path: string, options: FolderOptions = {}
     const { clusterId } = networks;
     const store = etcd === null ? {} : ({ store: 'etcd' } as const);
     const starts = isExisting ? (known.starts ?? 1) + 1 : 1;
-    const save = (masters: ClusterFile['masters']): Promise<void> =>
-      writeCluster(path, { clusterId, masters, isFounded: true, starts, ...store, inode, formerQuotaBytes });
+    const warnings = known?.hasContentFolders === true ? lostFolders(path) : [];
+    const facts = { starts, ...store, inode, formerQuotaBytes, hasContentFolders: true } as const;
+    const save = async (masters: ClusterFile['masters']): Promise<void> => {
+      for (const [name] of contentFolders) await mkdir(join(path, name), { recursive: true, mode: 0o700 });
+      await writeCluster(path, { clusterId, masters, isFounded: true, ...facts });
+    };
     if (known === null) await writeCluster(path, { clusterId, masters: 0, isFounded: false });
     else if (isExisting) await save(known.masters);
     return {
@@ -153,6 +167,7 @@ export async function persistentFolder(path: string, options: FolderOptions = {}
       keepReserve: () => writeReserve(join(path, reserveName)),
       formerQuotaBytes: verdict?.formerQuotaBytes,
       notes: verdict?.notes ?? [],
+      warnings,
       saveRoster: (masters) => save(masters).catch(explainFullDisk(path)),
       eraseReplica: async (master) => {
         for (const file of [join(path, master), watermarkPath(path, master)]) await removeTree(file);
@@ -163,6 +178,15 @@ export async function persistentFolder(path: string, options: FolderOptions = {}
     await cleanUp();
     return explainFullDisk(path)(error);
   }
+}
+
+function lostFolders(path: string): readonly string[] {
+  return contentFolders
+    .filter(([name]) => !existsSync(join(path, name)))
+    .map(
+      ([name, effect]) =>
+        `${join(path, name)} is missing, so ${effect}. If you have a copy, stop the cluster and put it back`,
+    );
 }
 
 /** Reads `cluster.json`. Throws ClusterOptionsError if the folder has only a part of a cluster. */
