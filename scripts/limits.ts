@@ -2,12 +2,14 @@
  * Writes docs/reference/limits.md with the values of the sources. A test checks that the page is up to date. `npm run
  * docs`.
  */
+
 import { writeFileSync } from 'node:fs';
 import * as faults from '../src/cluster/faults/core/limits.ts';
 import { faultPlanSchema } from '../src/cluster/faults/core/schema.ts';
 import { configSchemaText } from '../src/cluster/options/config-schema.ts';
 import { mastersMax } from '../src/cluster/options/core/control-plane.ts';
 import { nodesMax } from '../src/cluster/options/core/table.ts';
+import { documentCharactersMax, manifestCharactersMax } from '../src/cluster/options/yaml-file.ts';
 import * as api from '../src/control-plane/apiserver/objects/limits.ts';
 import { webhookResponseBytesMax } from '../src/control-plane/apiserver/objects/webhooks/limits.ts';
 import * as images from '../src/node/images/limits.ts';
@@ -56,6 +58,8 @@ const limits = [
   ['simulated disk space per node', size(shell.nodeMemoryBytesMax), 'disk full error'],
   ['concurrent commands per built-in shell', count(shell.tasksMax), "`can't fork`"],
   ['memory per built-in shell', size(shell.shellBytesMax), '`out of memory`'],
+  ['size of a config file or a fault plan', size(documentCharactersMax), 'rejected'],
+  ['size of a manifest', size(manifestCharactersMax), 'rejected'],
   ['faults per fault plan', count(faults.planFaultsMax), 'rejected'],
   ['repetitions of a fault plan step', count(faults.stepTimesMax), 'rejected'],
   ['calls to a simulated cluster', count(journalActsMax), 'the cluster can no longer be forked'],

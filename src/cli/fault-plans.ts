@@ -1,13 +1,12 @@
 /** `threemaster faults`: runs fault plans against a cluster in another process. */
 
 import { alignedColumns } from '../base/aligned-columns.ts';
-import { parseFaultPlan } from '../cluster/faults/core/parse-plan.ts';
 import type { FaultPlan } from '../cluster/faults/core/plan.ts';
 import { FaultPlanError } from '../cluster/faults/core/plan-error.ts';
 import { readyFaultPlans } from '../cluster/faults/core/ready-plans.ts';
 import { type FaultReport, faultProblem } from '../cluster/faults/core/report.ts';
 import { describeKinds } from '../cluster/faults/core/typed-fault.ts';
-import { readStrictYaml } from '../kubernetes/api/yaml/yaml-text.ts';
+import { readFaultPlan } from '../cluster/faults/plan-text.ts';
 import { readTextFile } from '../platform/io/text-file.ts';
 import { CommandError } from './command-error.ts';
 import { ask, type CommandContext } from './control.ts';
@@ -74,16 +73,11 @@ async function planIn(path: string): Promise<FaultPlan> {
     const ready = [...readyPlans.keys()].join(', ');
     throw new CommandError(`${path} is neither a built-in plan (${ready}) nor a readable file: ${error.message}`);
   });
-  const read = readStrictYaml(text);
-  if (read.type === 'malformed') throw new CommandError(`${path}: ${read.message}`);
   try {
-    parseFaultPlan(read.value);
+    return readFaultPlan(text);
   } catch (error) {
-    if (error instanceof FaultPlanError) throw new CommandError(`${path}: ${error.message}`);
-    throw error;
+    throw error instanceof FaultPlanError ? new CommandError(`${path}: ${error.message}`) : error;
   }
-  // The check above has accepted these fields.
-  return read.value as unknown as FaultPlan;
 }
 
 function reportText({ faults, fromMs, seed }: FaultReport): string {

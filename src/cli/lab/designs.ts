@@ -1,7 +1,7 @@
 /** `threemaster lab compare` with designs: runs them under the same load and faults, and prints a row for each. */
 
+import { SingleDocument } from '../../cluster/options/yaml-file.ts';
 import { masterName } from '../../cluster/topology/member-list.ts';
-import { readStrictYaml } from '../../kubernetes/api/yaml/yaml-text.ts';
 import { compare } from '../../lab/designs/compare.ts';
 import type { DesignRegions } from '../../lab/designs/core/regions.ts';
 import type { Design } from '../../lab/designs/options.ts';
@@ -9,7 +9,7 @@ import { readTextFile } from '../../platform/io/text-file.ts';
 import { CommandError } from '../command-error.ts';
 import type { DesignsRequest } from '../core/lab-commands.ts';
 import type { LabSetup } from '../core/lab-setup.ts';
-import { progressLine } from '../core/progress-line.ts';
+import { isMilestone, progressLine } from '../core/progress-line.ts';
 import { faultPlanNamed } from '../fault-plans.ts';
 import type { Terminal } from '../terminal.ts';
 import { printReport } from './reports.ts';
@@ -30,20 +30,21 @@ export async function runDesigns(request: DesignsRequest, terminal: Terminal): P
     firstSeed,
     seconds,
     signal: interrupt.signal,
-    onProgress: ({ done, runs }) => terminal.progress(progressLine(done, runs, performance.now() - startedMs)),
+    onProgress: ({ done, runs }) =>
+      terminal.progress(progressLine(done, runs, performance.now() - startedMs), isMilestone(done, runs)),
   });
   await printReport(report, terminal, reports);
   return 0;
 }
 
 function designOf(setup: LabSetup): Design {
-  const { name, masters, learners, profile, timing, raft, regions, roundTripMs } = setup;
+  const { name, masters, learners, nodes = 0, profile, timing, raft, regions, roundTripMs } = setup;
   if (Object.keys(roundTripMs).length > 0)
     throw new CommandError(
       `${name}: rtt cannot be set for one design; all designs share the round-trip times of --regions`,
     );
   const sites = regions.length === 0 ? {} : { sites: regions };
-  return { masters, learners, profile, timing, ...raft, ...sites, links: delayedLinks(setup) };
+  return { masters, learners, nodes, profile, timing, ...raft, ...sites, links: delayedLinks(setup) };
 }
 
 /** Returns the rules for the delay between the masters of a setup. */
@@ -57,7 +58,6 @@ async function regionsIn(path: string): Promise<DesignRegions> {
   const text = await readTextFile(path).catch((error: Error) => {
     throw new CommandError(`${path} cannot be read: ${error.message}`);
   });
-  const read = readStrictYaml(text);
-  if (read.type === 'malformed') throw new CommandError(`${path}: ${read.message}`);
-  return read.value as unknown as DesignRegions;
+  const document = new SingleDocument(text, (problem) => new CommandError(`${path}: ${problem}`));
+  return (document.assertUnambiguous('describe all sites in one').value ?? null) as unknown as DesignRegions;
 }

@@ -2,7 +2,6 @@
 
 import { filter, map, merge, NEVER, type Observable, Subject } from 'rxjs';
 import type { StringMap } from '../../kubernetes/api/object-meta.ts';
-import { readStrictYaml } from '../../kubernetes/api/yaml/yaml-text.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import { checkCalls } from '../../runtime/spawned/checked-calls.ts';
@@ -36,6 +35,7 @@ import {
   stateOccurrences$,
   type UserMessages,
 } from './occurrences.ts';
+import { readFaultPlan } from './plan-text.ts';
 
 /** How many members an error message lists. */
 const namesShown = 6;
@@ -61,6 +61,7 @@ export interface FaultPlanSources {
   readonly marks$: Observable<Occurrence>;
   readonly leadership$: Observable<Leadership>;
   readonly emit: (event: ClusterEvent) => void;
+  readonly warn: (message: string) => void;
   readonly assertNotStopped: (call: string) => void;
   readonly api: Pick<ApiClient, 'list' | 'delete' | 'watch'>;
   readonly store: Pick<StoreClient, 'revision' | 'request'>;
@@ -127,9 +128,13 @@ export class FaultPlans {
    */
   async run(plan: FaultPlan | string, options: FaultRunOptions = {}): Promise<FaultReport> {
     this.#sources.assertNotStopped('faults.run');
-    const planned = parseFaultPlan(typeof plan === 'string' ? planOf(plan) : plan);
+    const planned = parseFaultPlan(typeof plan === 'string' ? readFaultPlan(plan) : plan);
     this.#checkNames(planned);
     this.#checkMessages(planned);
+    for (const warning of planned.warnings) {
+      this.#sources.warn(warning);
+      this.#sources.fabric.environment.warn(warning, 'FaultPlanWarning');
+    }
     this.#calls += 1;
     try {
       return await this.#run(planned, options);
@@ -307,12 +312,6 @@ export class FaultPlans {
 
 function waitsForMessage({ anchor }: PlannedStep): boolean {
   return anchor.type === 'message' || (anchor.type === 'moment' && anchor.moment.type === 'request');
-}
-
-function planOf(text: string): unknown {
-  const read = readStrictYaml(text);
-  if (read.type === 'read') return read.value;
-  throw new FaultPlanError('', 'YAML', `a syntax error: ${read.message}`);
 }
 
 checkCalls(FaultPlans, (message) => new ClusterOptionsError(message), planCalls);

@@ -1,16 +1,14 @@
 /** Reads a config file: the options of a cluster as YAML or JSON. */
 import { complaint, type Schema } from '../../base/argument-checks.ts';
-import { isJsonObject, type JsonObject } from '../../kubernetes/api/json/json.ts';
+import { isJsonObject } from '../../kubernetes/api/json/json.ts';
 import { forPrograms } from '../../kubernetes/api/json/json-for-programs.ts';
-import { type Place, placesIn, withoutSeparators } from '../../kubernetes/api/yaml/places.ts';
-import { readDocument, YamlError } from '../../kubernetes/api/yaml/read-document.ts';
-import { readStream } from '../../kubernetes/api/yaml/read-stream.ts';
+import type { Place } from '../../kubernetes/api/yaml/places.ts';
 import { checkScheduler } from './check-scheduler.ts';
 import { configShape } from './config-schema.ts';
 import { type Environment, needed, type OperatingSystem } from './environment.ts';
 import { isFile } from './manifest.ts';
 import { type ClusterOptions, ClusterOptionsError, checkOptions } from './options.ts';
-import { foreignSpaceText, yamlErrorText } from './yaml-error-text.ts';
+import { keysNamedIn, SingleDocument } from './yaml-file.ts';
 
 type Values = Readonly<Record<string, unknown>>;
 
@@ -38,13 +36,15 @@ export async function readConfig(
 ): Promise<ClusterOptions> {
   const os = needed(environment.os, 'config');
   const path = os.pathOf(place);
-  const { tree, root } = parse(await readText(path, 'cannot read the config file', os), path);
-  const values = normalize(forPrograms(tree), configShape.schema ?? {}, root, '', { path, os }) as Values;
+  const document = parse(await readText(path, 'cannot read the config file', os), path);
+  const values = normalize(forPrograms(document.value ?? {}), configShape.schema ?? {}, document.root, '', {
+    path,
+    os,
+  }) as Values;
   const written = without(values, (name) => name === '$schema' || (values[name] === null && isOption(name)));
-  const where = (keys: readonly string[]): string =>
-    `${path}:${keys.reduce((found, key) => found.children.get(key) ?? found, root).line}`;
+  const where = (subject: string): string => `${path}:${document.lineOf(subject)}`;
   if (isFile(written['stages']))
-    written['stages'] = await readText(written['stages'], `${where(['stages'])}: cannot read the stages file`, os);
+    written['stages'] = await readText(written['stages'], `${where('stages')}: cannot read the stages file`, os);
   const check = async (some: Values): Promise<string | null> =>
     complaint('', configShape, some) ?? problemOf(await complete(some), environment);
   const problem = await check(written);
@@ -53,7 +53,7 @@ export async function readConfig(
   // Checks that compare options do not say which one is wrong. It is one without which the problem disappears.
   for (const name of [...named.slice(0, 1), ...Object.keys(written)]) {
     if ((await check(without(written, (each) => each === name))) === problem) continue;
-    throw new ClusterOptionsError(`${where(name === named[0] ? named : [name])}: ${problem}`);
+    throw new ClusterOptionsError(`${where(name === named[0] ? problem : name)}: ${problem}`);
   }
   throw new ClusterOptionsError(problem);
 }
@@ -64,24 +64,16 @@ function readText(path: string | URL, failure: string, os: OperatingSystem): Pro
   });
 }
 
-function parse(text: string, path: string): { readonly tree: JsonObject; readonly root: Place } {
-  const refuse = (problem: string): never => {
-    throw new ClusterOptionsError(`${path}: ${problem}`);
-  };
-  try {
-    const [tree, ...others] = readStream(text);
-    const expected = 'expected options such as `masters: 3`';
-    if (tree === undefined) return refuse(`the file is empty; ${expected}`);
-    if (!isJsonObject(tree)) return refuse(`the file is ${Array.isArray(tree) ? 'a list' : 'plain text'}; ${expected}`);
-    if ('apiVersion' in tree && 'kind' in tree)
-      return refuse(`this is a ${tree['kind']} of ${tree['apiVersion']}; ${expected}, with manifests under \`apply\``);
-    if (others.length > 0) return refuse('the file has several documents; list manifests under `apply`');
-    const problem = foreignSpaceText([tree], text) ?? readDocument(withoutSeparators(text)).repeated[0];
-    return problem === undefined ? { tree, root: placesIn(text) } : refuse(problem);
-  } catch (error) {
-    if (error instanceof YamlError) return refuse(yamlErrorText(error, text));
-    throw error;
-  }
+function parse(text: string, path: string): SingleDocument {
+  const refusal = (problem: string): Error => new ClusterOptionsError(`${path}: ${problem}`);
+  const document = new SingleDocument(text, refusal);
+  const { value } = document;
+  const expected = 'expected options such as `masters: 3`';
+  if (value === undefined) throw refusal(`the file is empty; ${expected}`);
+  if (!isJsonObject(value)) throw refusal(`the file is ${Array.isArray(value) ? 'a list' : 'plain text'}; ${expected}`);
+  if ('apiVersion' in value && 'kind' in value)
+    throw refusal(`this is a ${value['kind']} of ${value['apiVersion']}; ${expected}, with manifests under \`apply\``);
+  return document.assertUnambiguous('list manifests under `apply`');
 }
 
 /**
@@ -126,10 +118,4 @@ async function problemOf(options: ClusterOptions, environment: Environment): Pro
     if (error instanceof ClusterOptionsError) return error.message;
     throw error;
   }
-}
-
-/** Returns the keys of the option with which a message begins, such as `machines[0].labels["a"]`. */
-function keysNamedIn(message: string): readonly string[] {
-  const [, path = ''] = /^(?:unknown option )?((?:\["[^"]*"\]|[^\s:;])+)/.exec(message) ?? [];
-  return [...path.matchAll(/"([^"]*)"|[^.[\]"]+/g)].map(([word, quoted]) => quoted ?? word);
 }

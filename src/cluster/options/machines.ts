@@ -1,4 +1,5 @@
 /** Checks the option `machines`. */
+
 import {
   accepting,
   anything,
@@ -9,9 +10,10 @@ import {
   object,
   oneOf,
   recordOf,
-  text,
   trueOrFalse,
+  withSchema,
 } from '../../base/argument-checks.ts';
+import { checkLabelValue, checkQualifiedName } from '../../kubernetes/api/names.ts';
 import { parseQuantity } from '../../kubernetes/api/quantity.ts';
 import { type RuntimeHandler, runtimeHandlers } from '../../kubernetes/protocol/runtime-handlers.ts';
 import type { NodeDescription } from '../../node/kubelet/node/node-object.ts';
@@ -38,20 +40,46 @@ export const resourceList: Check = recordOf(
   ),
 );
 
-const taint = exactFields(
-  { key: word, effect: oneOf('NoSchedule', 'PreferNoSchedule', 'NoExecute') },
-  { value: text(), timeAdded: anything },
+/** Accepts the strings that a rule of the API accepts. Otherwise the node could not register. */
+function following(expected: string, rule: (value: string) => readonly string[]): Check {
+  return accepting(expected, (value) => typeof value === 'string' && rule(value).length === 0, { type: 'string' });
+}
+
+const syntax = "up to 63 letters, digits, '-', '_' and '.', with a letter or a digit at each end";
+export const labelValue: Check = following(`a label value (${syntax})`, checkLabelValue);
+const labelKey = following(`a key (an optional prefix such as example.com/, then ${syntax})`, checkQualifiedName);
+const labelValues = recordOf(labelValue);
+
+export const labelMap: Check = withSchema(labelValues.schema, (value) => {
+  const problem = labelValues(value);
+  const wrongKey = problem === null ? Object.keys(value as object).find((key) => labelKey(key) !== null) : undefined;
+  const keyProblem = wrongKey === undefined ? null : labelKey(wrongKey);
+  return keyProblem === null ? problem : { ...keyProblem, at: `[${JSON.stringify(wrongKey)}]` };
+});
+
+const taintList = listOf(
+  exactFields(
+    { key: labelKey, effect: oneOf('NoSchedule', 'PreferNoSchedule', 'NoExecute') },
+    { value: labelValue, timeAdded: anything },
+  ),
 );
+const distinctTaints = accepting('taints that differ in their key or effect', (value) => {
+  const list = value as readonly { readonly key: string; readonly effect: string }[];
+  return new Set(list.map(({ key, effect }) => `${key}:${effect}`)).size === list.length;
+});
+const taints = withSchema(taintList.schema, (value) => taintList(value) ?? distinctTaints(value));
+/** The value of a label that must not be empty. */
+const labelWord = withSchema(word.schema, (value) => word(value) ?? labelValue(value));
 
 const fields: Readonly<Record<keyof MachineProfile, Check>> = {
   capacity: resourceList,
   allocatable: resourceList,
-  labels: recordOf(text()),
-  taints: listOf(taint),
-  architecture: word,
+  labels: labelMap,
+  taints,
+  architecture: labelWord,
   kernelVersion: word,
   osImage: word,
-  zone: word,
+  zone: labelWord,
   isVirtual: trueOrFalse,
   staticPods: listOf(object('a Pod')),
   runtime: oneOf(...runtimeHandlers),

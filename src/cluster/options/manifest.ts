@@ -9,11 +9,9 @@ import type { NewObject, TypedObject } from '../../kubernetes/api/kubernetes-obj
 import type { AnyObject } from '../../kubernetes/api/object-meta.ts';
 import { objectOf } from '../../kubernetes/api/object-tree.ts';
 import { badRequest, isBadRequest } from '../../kubernetes/api/status-errors.ts';
-import { YamlError } from '../../kubernetes/api/yaml/read-document.ts';
-import { readStream } from '../../kubernetes/api/yaml/read-stream.ts';
 import type { OperatingSystem } from './environment.ts';
 import { needed } from './environment.ts';
-import { foreignSpaceText, yamlErrorText } from './yaml-error-text.ts';
+import { manifestCharactersMax, readDocuments } from './yaml-file.ts';
 
 /** A manifest: a YAML or JSON string, the path or URL of a file or a folder, bytes, or the objects themselves. */
 export type Manifest = string | URL | Uint8Array | ManifestObject | readonly ManifestObject[];
@@ -27,7 +25,10 @@ export async function readManifest(
   kinds: readonly string[] = [],
 ): Promise<AnyObject[]> {
   const text = await manifestText(manifest, os);
-  return isFile(manifest) ? parseManifestFile(text, String(manifest), kinds) : parseManifest(text, kinds);
+  if (isFile(manifest)) return parseManifestFile(text, String(manifest), kinds);
+  // Objects have become JSON, which is read quickly at any size.
+  const isText = typeof manifest === 'string' || manifest instanceof Uint8Array;
+  return parseManifest(text, kinds, isText ? manifestCharactersMax : Infinity);
 }
 
 /** Does the same as `parseManifest`, but an error begins with the path. */
@@ -73,20 +74,14 @@ function textOfObjects(objects: ManifestObject | readonly ManifestObject[]): str
  * Returns the objects of a manifest in order, as kubectl reads them. If `kinds` are given, returns only objects of
  * these kinds. Throws StatusError BadRequest with the position of the error if the text is malformed.
  */
-export function parseManifest(text: string, kinds: readonly string[] = []): AnyObject[] {
-  const documents = documentsIn(text);
-  const foreignSpace = foreignSpaceText(documents, text);
-  if (foreignSpace !== undefined) throw malformed(foreignSpace);
+export function parseManifest(
+  text: string,
+  kinds: readonly string[] = [],
+  charactersMax = manifestCharactersMax,
+): AnyObject[] {
+  const documents = readDocuments(text, malformed, charactersMax);
   const isWanted = ({ kind }: Partial<AnyObject>): boolean => kinds.length === 0 || kinds.includes(kind ?? '');
   return documents.flatMap((document) => unfold(document, isWanted));
-}
-
-function documentsIn(text: string): readonly Json[] {
-  try {
-    return readStream(text);
-  } catch (error: unknown) {
-    throw error instanceof YamlError ? malformed(yamlErrorText(error, text)) : error;
-  }
 }
 
 function malformed(problem: string): Error {

@@ -1,10 +1,10 @@
 /** Checks the option `nodeGroups` and fills in defaults. */
 
-import { type Check, complaint, exactFields, listOf, recordOf, text, wholeNumber } from '../../base/argument-checks.ts';
+import { type Check, complaint, exactFields, listOf, wholeNumber } from '../../base/argument-checks.ts';
 import { groupLabel, type NodeGroup } from '../../control-plane/controllers/nodeautoscaler/plan-nodes.ts';
 import { defaultNodeCapacity } from '../../node/kubelet/node/node-object.ts';
 import { clusterOptions } from './core/table.ts';
-import { resourceList } from './machines.ts';
+import { labelMap, labelValue, resourceList } from './machines.ts';
 
 /** A group of nodes. Nodes are added when pods cannot be scheduled, and removed when they are idle. */
 export interface NodeGroupOptions {
@@ -23,7 +23,7 @@ const size = wholeNumber(0, 1_000);
 export const nodeGroupsShape: Check = listOf(
   exactFields(
     { name: clusterOptions.name.check, min: size, max: size },
-    { capacity: resourceList, labels: recordOf(text()), zone: text() },
+    { capacity: resourceList, labels: labelMap, zone: labelValue },
   ),
 );
 

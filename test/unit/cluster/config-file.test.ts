@@ -27,7 +27,7 @@ const refusal = (content: string, overrides = {}) =>
     ({ name, message }) => `${name}: ${message.replace(path, 'FILE')}`,
   );
 
-const whole = `# a cluster
+const whole = `# a cluster in Zürich
 controlPlane:
   - { count: 3, parts: [store] }
   - { count: 2, parts: [apiserver, controllers, scheduler], emulatedVersion: 1.35 }
@@ -35,7 +35,7 @@ nodes: 4
 timing:
 dataDirectory: data
 machines:
-  - zone: zürich
+  - zone: zurich
     capacity: { cpu: 8, memory: 1.50 }
     taints: [{ key: gpu, effect: NoSchedule }]
 scheduler:
@@ -87,7 +87,7 @@ const malformed = [
   ['machines:\n- {}\n- zone: a\n  lables: {}', /^FILE:4: unknown option machines\[1\]\.lables; .*mean labels\?$/],
   [
     'machines:\n- labels:\n    a.b/c: x\n    a.b/d: true',
-    /^FILE:4: machines\[0\]\.labels\["a.b\/d"\] must be a string/,
+    /^FILE:4: machines\[0\]\.labels\["a.b\/d"\] must be a label value/,
   ],
   ['machines:\n- taints:\n  - effect: NoSchedule', /^FILE:3: machines\[0\]\.taints\[0\]\.key must be /],
   ['scheduler:\n  profiles:\n  - schedulerName: a\n    plugin: {}', /^FILE:4: unknown option .*mean plugins\?$/],

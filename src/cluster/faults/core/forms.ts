@@ -40,7 +40,7 @@ function form<Value, Given = Value>(check: Check, schema: object, convert?: (val
 }
 
 const daysMs = 30 * 86_400_000;
-const unitPattern = '\\d{1,7}(\\.\\d{1,3})?(ms|s|m|h)';
+const unitPattern = '(\\d{1,7}(\\.\\d{1,3})?(ms|s|m|h)){1,4}';
 const positiveForm = new RegExp(`^(?=.*[1-9])${unitPattern}$`);
 const anyForm = new RegExp(`^${unitPattern}$`);
 const signedForm = new RegExp(`^-?${unitPattern}$`);

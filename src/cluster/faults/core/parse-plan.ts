@@ -40,11 +40,13 @@ export interface PlannedFaults {
   readonly seed: number;
   readonly maxWaitMs: number;
   readonly steps: readonly PlannedStep[];
+  readonly warnings: readonly string[];
 }
 
 type Values = Readonly<Record<string, unknown>>;
 
 const timeoutMsDefault = 30_000;
+const likelySecondsMax = 60;
 
 /** Throws FaultPlanError for the first error. */
 export function parseFaultPlan(plan: unknown): PlannedFaults {
@@ -59,7 +61,20 @@ export function parseFaultPlan(plan: unknown): PlannedFaults {
     seed: (fields['seed'] as number | undefined) ?? 1,
     maxWaitMs: ((fields['timeout'] ?? fields['patience']) as number | undefined) ?? timeoutMsDefault,
     steps: planned,
+    warnings: unitWarnings(steps),
   };
+}
+
+/** Returns a warning for the first number that looks like seconds. */
+function unitWarnings(steps: readonly Values[]): readonly string[] {
+  for (const [index, step] of steps.entries()) {
+    for (const name of ['for', 'at', 'every', 'within']) {
+      const value = step[name];
+      if (typeof value !== 'number' || value === 0 || value > likelySecondsMax) continue;
+      return [`steps[${index}].${name} is ${value}, which means ${value} ms. Write ${value}s or ${value}ms`];
+    }
+  }
+  return [];
 }
 
 function objectAt(value: unknown, path: string): Values {
