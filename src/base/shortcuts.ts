@@ -65,8 +65,8 @@ export const shortcutTable = {
     real: 'They keep their connection until the API server ends, or has been silent for 45 s.',
   },
   lostRequests: {
-    taken: 'A request between components is lost in a partition, and is retried elsewhere after 5 s of silence.',
-    real: 'TCP delivers it, or its response, if the partition ends before the request times out.',
+    taken: 'Messages are lost in a partition or with `drop`. A request is retried elsewhere after 5 s of silence.',
+    real: 'TCP delivers a request if the partition ends in time. Between masters, each lost packet costs 200 ms.',
   },
   quickShutdown: {
     taken: 'A replica that is restarted gracefully returns at once.',

@@ -43,6 +43,7 @@ interface FaultSources extends PodFaultSources {
   /** True if the masters have a store of their own. */
   readonly hasReplicas: boolean;
   readonly clients: FaultyClients;
+  readonly tcpMembers: () => readonly string[];
   readonly roster: Pick<MemberList, 'isRetired'>;
   readonly assertNotStopped: (call: string) => void;
   /** The names of the controllers that a leading master runs. */

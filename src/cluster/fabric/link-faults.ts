@@ -13,6 +13,8 @@ interface LinkFaultSources {
   readonly emit: (event: ClusterEvent) => void;
   readonly warn: (message: string) => void;
   readonly clients: FaultyClients;
+  /** Returns the members between which packet loss is delay. */
+  readonly tcpMembers: () => readonly string[];
 }
 
 type Others = Pick<Faults, 'children' | 'pods' | 'reach' | 'assertEnd'>;
@@ -122,7 +124,9 @@ export class LinkFaults {
 
   /** Returns rules as hosts get them. */
   placed(rules: readonly FaultRule[]): readonly PlacedRule[] {
-    return withHomes(this.resolved(rules), this.#sources.launcher.topology);
+    const tcpMembers = this.#sources.tcpMembers();
+    const placed = withHomes(this.resolved(rules), this.#sources.launcher.topology);
+    return tcpMembers.length === 0 ? placed : placed.map((rule) => ({ tcpMembers, ...rule }));
   }
 
   /** Returns rules as the nodes and the balancer get them for the sockets of pods. */

@@ -5,6 +5,7 @@
  */
 
 import type { Random } from '../../base/random.ts';
+import { hasShortcut } from '../../base/shortcuts.ts';
 import { EventRecorder } from '../../kubernetes/kinds/event/event-recorder.ts';
 import type { ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
 import type { StoreRef } from '../../kubernetes/protocol/store.ts';
@@ -137,6 +138,7 @@ export class RunningCluster {
       assertNotStopped: (call) => this.assertNotStopped(call),
       hasReplicas: options.etcd === null,
       clients: this.#clients,
+      tcpMembers: () => (hasShortcut(options.timing, 'lostRequests') ? [] : parts.roster.members()),
       // A spawned actor can have the name `pod`, and its children keep their paths.
       isPod: (name) => readPodChoice(name) !== undefined && !isSpawned(memberOf(name)),
       findPods: (name) => findPodsNamed(this.api, name, () => random.fork('pod')),
@@ -262,6 +264,7 @@ export class RunningCluster {
       api: this.api,
       store: this.store,
       emit: (event) => this.reports.emit(event),
+      warn: (message) => this.reports.log('faults', 'warn', message, {}),
     });
   }
 

@@ -5,6 +5,7 @@
 
 import type { Random } from '../../base/random.ts';
 import { isWithin, memberOf } from '../actor/address.ts';
+import { retransmissionMs } from '../actor/limits.ts';
 import type { Refusal } from './host-faults.ts';
 import { StreamLags } from './stream-lags.ts';
 
@@ -28,6 +29,8 @@ export interface FaultRule {
 export interface PlacedRule extends FaultRule {
   /** The member of each spawned actor that lives on one. */
   readonly homes?: Readonly<Record<string, string>>;
+  /** Between the components of these members, a message that the rule drops by chance is sent again, as by TCP. */
+  readonly tcpMembers?: readonly string[];
 }
 
 export interface Disturbance {
@@ -76,7 +79,10 @@ export class FaultPlane {
     let reorder = false;
     for (const rule of this.#rules) {
       if (!applies(rule, from, to)) continue;
-      if (rule.drop !== undefined && this.#random.chance(rule.drop)) return dropped;
+      if (rule.drop !== undefined && this.#random.chance(rule.drop)) {
+        if (rule.drop === 1 || !usesTcp(rule, from, to)) return dropped;
+        delayMs += this.#retransmissions(rule.drop) * retransmissionMs;
+      }
       delayMs += this.#delay(rule);
       if (!datagram) continue;
       if (rule.duplicate !== undefined && this.#random.chance(rule.duplicate)) copies = 2;
@@ -102,6 +108,11 @@ export class FaultPlane {
     return isCut(this.#rules, from, to);
   }
 
+  /** Returns how often a packet that was lost has to be sent again. */
+  #retransmissions(drop: number): number {
+    return 1 + Math.floor(Math.log(1 - this.#random.fraction()) / Math.log(drop));
+  }
+
   #delay(rule: FaultRule): number {
     const minMs = rule.delayMinMs ?? 0;
     const maxMs = rule.delayMaxMs ?? minMs;
@@ -112,6 +123,10 @@ export class FaultPlane {
 /** Returns whether rules drop all messages from one end to the other. */
 export function isCut(rules: readonly FaultRule[], from: string, to: string): boolean {
   return rules.some((rule) => rule.drop === 1 && applies(rule, from, to));
+}
+
+function usesTcp({ tcpMembers }: PlacedRule, from: string, to: string): boolean {
+  return tcpMembers !== undefined && tcpMembers.includes(memberOf(from)) && tcpMembers.includes(memberOf(to));
 }
 
 function applies(rule: PlacedRule, from: string, to: string): boolean {

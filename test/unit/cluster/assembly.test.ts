@@ -202,6 +202,10 @@ test('what was paused is resumed by the same name, though actors have come or go
     hasReplicas: true,
     clients: new Map(),
     roster: { isRetired: () => false },
+    isPod: () => false,
+    masters: () => [],
+    nodes: () => [],
+    tcpMembers: () => [],
   });
   await faults.pause('store');
   await launcher.removeDesigns([design('apiserver')]);
