@@ -39,6 +39,8 @@ export class Keyspace {
   readonly #encoder = new DeltaEncoder();
   readonly #recent = new RingBuffer<readonly Event[]>(recentRevisions);
   readonly #index = new OrderedMap<KeyHistory>();
+  /** The keys that exist now, so that a read of the current state does not visit deleted ones. */
+  readonly #live = new OrderedMap<KeyHistory>();
   readonly #hash = new HistoryHash();
   #events: EventLog;
   #revision: Revision;
@@ -49,7 +51,6 @@ export class Keyspace {
   #openVersions: StoredVersion[] = [];
   #bytes = 0;
   #pins = 0;
-  #liveKeys = 0;
 
   /**
    * Creates an empty keyspace at revision 1. For a restore, pass the floor of a snapshot, and load its base afterwards.
@@ -84,7 +85,7 @@ export class Keyspace {
   }
 
   get liveKeys(): number {
-    return this.#liveKeys;
+    return this.#live.size;
   }
 
   /** The oldest revision whose events watchers can read. */
@@ -120,11 +121,8 @@ export class Keyspace {
 
   /** Like `scan`, for a caller that does not need all values. */
   scanStored(range: KeyRange, revision: Revision | null, visit: (stored: StoredVersion) => boolean): void {
-    if (revision === null) {
-      this.#index.scan(range.start, range.end, (history) => {
-        const found = liveVersion(history);
-        return found === null || visit(found);
-      });
+    if (revision === null || (revision === this.#revision && this.#open.length === 0)) {
+      this.#live.scan(range.start, range.end, (history) => visit(history[history.length - 1] as StoredVersion));
       return;
     }
     assert(revision >= this.#floor, 'a scan is not below the floor', { revision, floor: this.#floor });
@@ -265,11 +263,12 @@ export class Keyspace {
       checksum: checksumOf(keyValue),
       previous,
     };
-    if (history === undefined) this.#index.set(key, [stored]);
+    const versions = history ?? [stored];
+    if (history === undefined) this.#index.set(key, versions);
     else appendVersion(history, stored);
+    if (isTombstone(stored)) this.#live.delete(key);
+    else if (previous === null) this.#live.set(key, versions);
     this.#bytes += costBytes(stored);
-    this.#liveKeys += Number(!isTombstone(stored)) - Number(previous !== null);
-    assert(this.#liveKeys >= 0, 'a deleted key was live');
     return stored;
   }
 
