@@ -61,6 +61,7 @@ const asScript: BuildOptions = {
 const workerEntry = 'src/platform/threads/worker-entry.ts';
 const compilerLibraries = 'src/platform/io/user-modules/libraries-entry.ts';
 const containerEntry = 'src/programs/container-thread.ts';
+const labActor = 'src/lab/stress/workloads/holding-actor.ts';
 /** Marks a complete dist/. */
 const completeMark = 'dist/complete';
 /** Threads of pools. They share their code with the entry points of the package. */
@@ -115,6 +116,8 @@ await Promise.all([
     entryPoints: { container: containerEntry },
   }),
 ]);
+// The actor of the lab's workloads is loaded like one of a user.
+await build({ ...common, ...small, format: 'esm', alias: {}, external: ['rxjs'], entryPoints: [labActor] });
 // The programs that tests start again and again, and all that a command loads if a waiting process runs it.
 await build({
   ...asScript,

@@ -2,7 +2,7 @@
 export type {
   /** @deprecated Use `ActorLockHandle`. */
   ActorLockHandle as Hold,
-} from './cluster/actor-api/locks.ts';
+} from './cluster/actor-api/context-services.ts';
 export type {
   /** @deprecated Use `LockHandle`. */
   LockHandle as Held,

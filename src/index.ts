@@ -5,15 +5,7 @@ export type { BugName } from './base/bugs.ts';
 export type { Mark } from './base/marks.ts';
 export type { Random } from './base/random.ts';
 export type { Access, EtcdAccess, KubeConfigOptions } from './cluster/access.ts';
-export type { ContextServices } from './cluster/actor-api/context-services.ts';
-export type { ActorLockHandle } from './cluster/actor-api/locks.ts';
-export {
-  StoreClient,
-  type StoreReplyOf,
-  type StoreRequestOptions,
-  textOf,
-} from './cluster/actor-api/store/store-client.ts';
-export { StoreRequestError } from './cluster/actor-api/store/store-request-error.ts';
+export type { ActorLockHandle, ContextServices } from './cluster/actor-api/context-services.ts';
 export {
   type ApiClient,
   type ApiEvent,
@@ -223,6 +215,13 @@ export {
 } from './runtime/spawned/define-actor.ts';
 export { defineActor } from './runtime/spawned/definitions.ts';
 export type { ChildOptions, RestartOptions } from './runtime/spawned/spawn-options.ts';
+export {
+  StoreClient,
+  type StoreReplyOf,
+  type StoreRequestOptions,
+  textOf,
+} from './store/client/store-client.ts';
+export { StoreRequestError } from './store/client/store-request-error.ts';
 export type { Event as StoreEvent } from './store/mvcc/event.ts';
 export type { KeyRange } from './store/mvcc/key-range.ts';
 export type { KeyValue, LeaseId, Revision } from './store/mvcc/key-value.ts';

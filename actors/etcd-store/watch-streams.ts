@@ -3,12 +3,12 @@
  * is lost, a watch continues after the last event, at the member that then gets the calls.
  */
 import type { MonotonicMs } from '../../src/base/brand.ts';
-import type { WatchItem, WatchRequest } from '../../src/kubernetes/protocol/store.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { StreamId } from '../../src/runtime/actor/input.ts';
 import type { Incoming } from '../../src/store/etcd/client/incoming.ts';
 import type { KeySpace } from '../../src/store/etcd/client/key-space.ts';
 import { EtcdWatch } from '../../src/store/etcd/client/watch.ts';
+import type { WatchItem, WatchRequest } from '../../src/store/protocol/store.ts';
 import type { Members } from './members.ts';
 
 interface Stream {

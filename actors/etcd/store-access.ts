@@ -4,7 +4,6 @@
  */
 
 import type { EtcdArgs } from '../../src/kubernetes/protocol/args/etcd.ts';
-import type { StoreLeadership, StoreProtocol, StoreRef } from '../../src/kubernetes/protocol/store.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { Exchanges, type StreamReader, type SubscribeEffect } from '../../src/runtime/actor/exchanges.ts';
 import type { SendFailureCode } from '../../src/runtime/actor/failure.ts';
@@ -14,6 +13,7 @@ import { type EtcdFailure, failureOf, failures } from '../../src/store/etcd/fail
 import { headerOf, type Identity } from '../../src/store/etcd/header.ts';
 import type { StoreCall } from '../../src/store/etcd/store-call.ts';
 import { firstRevision, type Revision } from '../../src/store/mvcc/key-value.ts';
+import type { StoreLeadership, StoreProtocol, StoreRef } from '../../src/store/protocol/store.ts';
 import { noReplica } from '../../src/store/raft/message.ts';
 import type { StoreReply, StoreRequest } from '../../src/store/replica/store-request.ts';
 

@@ -1,4 +1,5 @@
 /** Calls that wait until a lock is free, or until their candidate leads. */
+import { must } from '../../src/base/assert.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { Contest } from '../../src/store/etcd/concurrency.ts';
 import { type EtcdFailure, failures } from '../../src/store/etcd/failure.ts';
@@ -6,8 +7,8 @@ import { headerOf } from '../../src/store/etcd/header.ts';
 import { isLeaseId } from '../../src/store/etcd/lease-id.ts';
 import { singleKey } from '../../src/store/mvcc/key-range.ts';
 import { type KeyValue, type LeaseId, noLease, type Revision } from '../../src/store/mvcc/key-value.ts';
-import type { Transaction } from '../../src/store/mvcc/transaction.ts';
-import { enqueue, readQueue, release } from '../../src/store/replica/recipes/lock.ts';
+import type { Fence } from '../../src/store/replica/recipes/election.ts';
+import { lookAhead, readAhead, readPlace, release } from '../../src/store/replica/recipes/lock.ts';
 import type { StoreReply } from '../../src/store/replica/store-request.ts';
 import { finish } from './grpc-effects.ts';
 import type { StoreAccess } from './store-access.ts';
@@ -35,14 +36,14 @@ export class Waiters {
     if (!isLeaseId(contest.lease)) return [finish(call, failures.leaseNotFound)];
     const contender: Contender = { call, contest, lease: contest.lease as LeaseId, subscription: null };
     this.#waiting.set(call, contender);
-    if (contender.lease !== noLease) return [this.#enter(contender, contest.join(contender.lease))];
+    if (contender.lease !== noLease) return [this.#enter(contender)];
     const grant = { type: 'leaseGrant', id: noLease, ttlSeconds: leaseSeconds } as const;
     return [
       this.#store.ask(grant, (reply) => {
         if (reply.type !== 'leaseGranted') return this.#end(contender, failureIn(reply));
         if (!this.#waiting.has(call)) return [];
         contender.lease = reply.id;
-        return [this.#enter(contender, contest.join(reply.id))];
+        return [this.#enter(contender)];
       }),
     ];
   }
@@ -62,30 +63,37 @@ export class Waiters {
     return [...this.#waiting.values()].flatMap((contender) => this.#end(contender, why));
   }
 
-  /** Joins the queue or reads it again. */
-  #enter(contender: Contender, transaction: Transaction): Effect {
-    const { contest, lease } = contender;
-    return this.#store.ask({ type: 'transaction', transaction }, (reply) => {
+  #enter(contender: Contender): Effect {
+    return this.#store.ask({ type: 'transaction', transaction: contender.contest.join(contender.lease) }, (reply) => {
       if (!this.#waiting.has(contender.call)) return [];
       if (reply.type !== 'transaction') return this.#end(contender, failureIn(reply));
-      const outcome = readQueue(contest.name, lease, reply.results);
-      if (outcome.type === 'lost') return this.#end(contender, contest.lost);
-      if (outcome.type === 'waiting') return [this.#watch(contender, outcome.behind, reply.revision)];
-      const header = headerOf(this.#store.identity, reply.revision);
-      return this.#end(contender, contest.won(outcome.fence, lease, header));
+      const { fence, isAlone } = must(readPlace(reply.results), 'a contender has joined the queue');
+      return isAlone ? this.#win(contender, fence, reply.revision) : [this.#look(contender, fence)];
     });
   }
 
-  /** Waits until the key before the contender's key is deleted, and then reads the queue again. */
-  #watch(contender: Contender, { key }: KeyValue, revision: Revision): Effect {
+  /** Finds the key ahead. The replica has applied the contender's key, because it has answered the request for it. */
+  #look(contender: Contender, own: Fence): Effect {
+    return this.#store.ask(lookAhead(contender.contest.name, own, true), (reply) => {
+      if (!this.#waiting.has(contender.call)) return [];
+      if (reply.type !== 'range') return this.#end(contender, failureIn(reply));
+      const outcome = readAhead(own, reply.keyValues);
+      if (outcome.type === 'waiting') return [this.#watch(contender, own, outcome.ahead, reply.revision)];
+      if (outcome.type === 'first') return this.#win(contender, own, reply.revision);
+      // A replica that has restarted since may be behind.
+      return this.#end(contender, reply.revision < own.createRevision ? failures.stopped : contender.contest.lost);
+    });
+  }
+
+  #win(contender: Contender, own: Fence, revision: Revision): readonly Effect[] {
+    return this.#end(contender, contender.contest.won(own, contender.lease, headerOf(this.#store.identity, revision)));
+  }
+
+  /** Waits until the key before the contender's key is deleted, and then looks again. */
+  #watch(contender: Contender, own: Fence, { key }: KeyValue, revision: Revision): Effect {
     const options = { range: singleKey(key), startRevision: (revision + 1) as Revision, noPut: true };
     const subscribe = this.#store.subscribe('watch', { options, progressMs: 0 }, 2, () => ({
-      item: (item) => {
-        if (item.type === 'watching') return [];
-        const [queue] = enqueue(contender.contest.name, contender.lease).failure;
-        const look = { compares: [], success: queue === undefined ? [] : [queue], failure: [] };
-        return [...this.#unwatch(contender), this.#enter(contender, look)];
-      },
+      item: (item) => (item.type === 'watching' ? [] : [...this.#unwatch(contender), this.#look(contender, own)]),
       ended: () => (this.#waiting.has(contender.call) ? this.#end(contender, failures.stopped) : []),
     }));
     contender.subscription = subscribe.id;

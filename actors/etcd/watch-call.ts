@@ -2,7 +2,7 @@
  * A stream with any number of watches. Each is a subscription at the replica of the store, and gets further items only
  * as fast as the client reads.
  */
-import type { WatchItem } from '../../src/kubernetes/protocol/store.ts';
+
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { reads } from '../../src/store/etcd/auth/permission.ts';
 import { type Draft, tryDecode } from '../../src/store/etcd/codec.ts';
@@ -17,6 +17,7 @@ import {
 } from '../../src/store/etcd/watch-messages.ts';
 import type { Revision } from '../../src/store/mvcc/key-value.ts';
 import type { WatchOptions } from '../../src/store/mvcc/watcher.ts';
+import type { WatchItem } from '../../src/store/protocol/store.ts';
 import { finish, grpc } from './grpc-effects.ts';
 import type { StoreAccess } from './store-access.ts';
 import type { StreamCall, StreamCheck } from './stream-call.ts';

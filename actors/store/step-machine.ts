@@ -8,6 +8,12 @@ import { assert, must } from '../../src/base/assert.ts';
 import type { MonotonicMs } from '../../src/base/brand.ts';
 import { ownBytes } from '../../src/base/bytes.ts';
 import type { StoreArgs } from '../../src/kubernetes/protocol/args/store.ts';
+import type { ActorContext, StepMachine } from '../../src/runtime/actor/actor.ts';
+import type { Effect } from '../../src/runtime/actor/effect.ts';
+import type { ActorStatus } from '../../src/runtime/actor/failure.ts';
+import type { ClockReading, Input } from '../../src/runtime/actor/input.ts';
+import { tell } from '../../src/runtime/actor/messages.ts';
+import type { DiskCommand, DiskEvent } from '../../src/runtime/ports/disk-port.ts';
 import {
   refusalMessage,
   replayingMessage,
@@ -16,13 +22,7 @@ import {
   type StoreRef,
   stopMessage,
   storeReport,
-} from '../../src/kubernetes/protocol/store.ts';
-import type { ActorContext, StepMachine } from '../../src/runtime/actor/actor.ts';
-import type { Effect } from '../../src/runtime/actor/effect.ts';
-import type { ActorStatus } from '../../src/runtime/actor/failure.ts';
-import type { ClockReading, Input } from '../../src/runtime/actor/input.ts';
-import { tell } from '../../src/runtime/actor/messages.ts';
-import type { DiskCommand, DiskEvent } from '../../src/runtime/ports/disk-port.ts';
+} from '../../src/store/protocol/store.ts';
 import { noReplica, type ReplicaId } from '../../src/store/raft/message.ts';
 import type { DiskWrite } from '../../src/store/replica/disk-plan.ts';
 import { leaderlessElections } from '../../src/store/replica/limits.ts';

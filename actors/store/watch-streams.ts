@@ -4,10 +4,10 @@
  */
 
 import type { MonotonicMs } from '../../src/base/brand.ts';
-import type { WatchItem, WatchRequest } from '../../src/kubernetes/protocol/store.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { StreamId } from '../../src/runtime/actor/input.ts';
 import type { WatcherId } from '../../src/store/mvcc/watcher.ts';
+import type { WatchItem, WatchRequest } from '../../src/store/protocol/store.ts';
 import type { Replica } from '../../src/store/replica/replica.ts';
 import { watchProblem } from '../../src/store/replica/request-shape.ts';
 

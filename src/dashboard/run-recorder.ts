@@ -11,7 +11,6 @@ import type { ClusterView } from '../cluster/inspection.ts';
 import { masterParts } from '../cluster/options/core/control-plane.ts';
 import { apiServerPath, balancerPath, storePath } from '../cluster/topology/names.ts';
 import { backendMessages } from '../kubernetes/protocol/balancer.ts';
-import type { StoreLeadership } from '../kubernetes/protocol/store.ts';
 import { raftMessageOf } from '../lab/engine/core/flood.ts';
 import { isStore, memberOf } from '../lab/replay/core/places.ts';
 import { operationOf } from '../lab/reports/core/picture/operations.ts';
@@ -19,6 +18,7 @@ import type { MasterState, Recording, StoreMessage } from '../lab/reports/core/p
 import { RecordingBuilder } from '../lab/reports/core/picture/recording-builder.ts';
 import type { SentMessage } from '../runtime/host/inspector.ts';
 import { Universe } from '../runtime/sim/universe.ts';
+import type { StoreLeadership } from '../store/protocol/store.ts';
 import type { Replica } from '../store/replica/replica.ts';
 import { MasterOutages } from './master-outages.ts';
 import { FactReader, type StoredFact, storedFacts$ } from './stored-facts.ts';

@@ -1,10 +1,10 @@
 /** What the picture of a run takes from the store: who holds the elected roles, and the status of workloads. */
 import { defer, filter, from, map, merge, mergeMap, type Observable, retry, startWith, switchMap } from 'rxjs';
-import { textOf } from '../cluster/actor-api/store/store-client.ts';
 import type { ClusterView } from '../cluster/inspection.ts';
 import { electionKeys } from '../cluster/topology/names.ts';
 import type { KubernetesObject } from '../kubernetes/api/kubernetes-object.ts';
 import { prefixOf } from '../lab/checks/core/view.ts';
+import { textOf } from '../store/client/store-client.ts';
 import { prefixRange, singleKey } from '../store/mvcc/key-range.ts';
 import type { KeyValue } from '../store/mvcc/key-value.ts';
 import type { Keyspace } from '../store/mvcc/keyspace.ts';

@@ -190,3 +190,50 @@ test('waiters keep their order through an outage that is longer than their lease
   await Promise.all(waiters);
   expect(order).toEqual([0, 1, 2, 3]);
 });
+
+test('candidates lead in the order of their calls, and other elections and keys are not affected', async () => {
+  await using cluster = await start(11);
+  const names = ['ann', 'bob', 'cy', 'di'];
+  const leaving = new AbortController();
+  const [ann, bob, cy, di] = names.map((name) =>
+    cluster.winElection('x/y', name, name === 'bob' ? { signal: leaving.signal } : {}),
+  );
+  await cluster.sleep(100);
+  await cluster.winElection('x', 'other', { timeoutMs: 100 });
+  const { keyValues } = await cluster.store.range({ start: 'election/', end: 'election0' });
+  expect(keyValues.map(({ key }) => key)).toEqual(['election/x', 'election/x/y']);
+  leaving.abort(new Error('left'));
+  await expect(bob).rejects.toThrow('left');
+  await (await ann).release();
+  await (await cy).release();
+  await di;
+  expect(await cluster.store.get('election/x/y')).toMatchObject({ value: utf8('di') });
+});
+
+test('a candidate waits for a leader that has not queued, as that of an earlier release', async () => {
+  await using cluster = await start(12);
+  const lease = await cluster.store.grantLease(60);
+  await cluster.store.put('election/x', 'former', { lease });
+  await expect(cluster.winElection('x', 'ann', { timeoutMs: 3_000 })).rejects.toThrow('Timed out');
+  const waiting = cluster.winElection('x', 'bob', { timeoutMs: 1_000 });
+  await cluster.sleep(500);
+  await cluster.store.revokeLease(lease);
+  expect((await waiting).fence.key).toBe('election/x');
+});
+
+test.each(['lock', 'election'] as const)(
+  'a waiter gets a %s although its watch has lost the deletion',
+  async (what) => {
+    await using cluster = await start(13);
+    const first = await contests[what](cluster, 'ann');
+    const waiting = contests[what](cluster, 'bob');
+    await cluster.sleep(20_000);
+    await cluster.disturb({ from: '*', to: 'main', drop: 1 });
+    const releasing = first.release();
+    await cluster.sleep(50);
+    await cluster.heal();
+    const healedMs = cluster.nowMs();
+    await Promise.all([waiting, releasing]);
+    expect(cluster.nowMs() - healedMs).toBeLessThan(5_500);
+  },
+);

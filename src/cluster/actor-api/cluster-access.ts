@@ -2,33 +2,24 @@
  * The Kubernetes API, the store and the locks of a spawned actor. Each connects at its first use, so an actor that only
  * exchanges messages takes little memory and no time while it is idle.
  */
-import { defer, filter, ignoreElements, map, merge, type Observable, of, Subject } from 'rxjs';
-import type { ActorApi } from '../../kubernetes/actor-api/actor-api.ts';
+import { defer, filter, finalize, map, type Observable } from 'rxjs';
+import { ActorApi } from '../../kubernetes/actor-api/actor-api.ts';
 import { ApiConnection } from '../../kubernetes/informers/api-connection.ts';
-import type { ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
-import type { StoreRef } from '../../kubernetes/protocol/store.ts';
+import type { ApiServerRef, Fence } from '../../kubernetes/protocol/apiserver.ts';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
-import { subscription } from '../../runtime/actor/messages.ts';
-import { askOutcome, sleep } from '../../runtime/spawned/actor-messenger.ts';
-import { markCallSite, traced } from '../../runtime/spawned/call-sites.ts';
+import { traced } from '../../runtime/spawned/call-sites.ts';
 import type { OpenServices, ServicesHost } from '../../runtime/spawned/services.ts';
 import type { SpawnedArgs } from '../../runtime/spawned/spawned-args.ts';
-import type { StoreReply } from '../../store/replica/store-request.ts';
+import type { ActorHold } from '../../store/client/actor-locks.ts';
+import { StoreAccess, type StoreAccessArgs } from '../../store/client/store-access.ts';
 import { builtInRequestProblem } from './built-in-requests.ts';
-import type { ContextServices } from './context-services.ts';
-import { ActorLocks } from './locks.ts';
-import { StoreClient } from './store/store-client.ts';
-import type { StoreClock, StoreConnection } from './store/store-connection.ts';
+import type { ActorLockHandle, ContextServices } from './context-services.ts';
 
 export const noApiServer = 'this cluster has no API server: add apiserver to the parts of a master';
 
-/** How many items of a store watch can be on their way. */
-const watchCredit = 256;
-
-export interface ClusterArgs extends SpawnedArgs {
+export interface ClusterArgs extends SpawnedArgs, StoreAccessArgs {
   /** Paths of API servers, the preferred ones first. */
   readonly apiServers: readonly ApiServerRef[];
-  readonly replicas: readonly StoreRef[];
 }
 
 export const openClusterAccess: OpenServices = (context, host) => {
@@ -38,55 +29,63 @@ export const openClusterAccess: OpenServices = (context, host) => {
       return access.api;
     },
     get store() {
-      return access.store;
+      return access.stored.store;
     },
-    leads$: (name) => traced(() => access.locks.leads$(name)),
-    leadership$: (name) => traced(() => access.locks.leadership$(name)),
-    lock$: (name) => traced(() => access.locks.lock$(name)),
+    leads$: (name) => traced(() => access.leads$(name)),
+    leadership$: (name) => traced(() => access.withApi$(access.stored.locks.leadership$(name))),
+    lock$: (name) => traced(() => access.withApi$(access.stored.locks.lock$(name))),
   };
-  return { members, requestProblem: builtInRequestProblem, release$: () => access.release$() };
+  return { members, requestProblem: builtInRequestProblem, release$: () => access.stored.release$() };
 };
 
 class ClusterAccess {
+  readonly stored: StoreAccess;
   readonly #context: StreamContext<ClusterArgs>;
   readonly #host: ServicesHost;
-  #stop$: Subject<void> | undefined;
+  /** The fences of the elections that `leads$` has won, the last one last. */
+  readonly #won = new Set<Fence>();
   #connection: ApiConnection | undefined;
-  #locks: ActorLocks | undefined;
   #api: ActorApi | undefined;
-  #store: StoreClient | undefined;
 
   constructor(context: StreamContext<ClusterArgs>, host: ServicesHost) {
     // The random numbers of the actor must not depend on when it first uses the cluster.
     this.#context = { ...context, random: context.random.fork('cluster') };
     this.#host = host;
+    this.stored = new StoreAccess(this.#context, host);
   }
 
-  get locks(): ActorLocks {
-    if (this.#locks !== undefined) return this.#locks;
-    this.#stop$ = new Subject();
-    this.#locks = new ActorLocks(() => this.#connected(), this.#context, this.#stop$);
-    this.#host.keep(this.#locks.upkeep$);
-    return this.#locks;
-  }
-
+  /** The API for all work of the actor. While `leads$` says that the actor leads, its writes depend on that. */
   get api(): ActorApi {
-    this.#api ??= this.locks.api();
+    this.#api ??= this.#fencedApi(() => [...this.#won].at(-1) ?? null);
     return this.#api;
   }
 
-  get store(): StoreClient {
-    if (this.#store !== undefined) return this.#store;
-    let replicas: readonly StoreRef[] = [];
-    this.#host.keep(this.#context.args$.pipe(map((args) => (replicas = args.replicas))));
-    this.#store = new StoreClient(storeConnection(this.#context), storeClock(this.#context), () => replicas);
-    return this.#store;
+  /** Emits whether this actor leads. */
+  leads$(name: string): Observable<boolean> {
+    return defer(() => {
+      let won: Fence | null = null;
+      const leave = (): void => {
+        if (won !== null) this.#won.delete(won);
+      };
+      return this.stored.locks.leadership$(name).pipe(
+        map((hold) => {
+          leave();
+          won = hold?.fence ?? null;
+          if (won !== null) this.#won.add(won);
+          return won !== null;
+        }),
+        finalize(leave),
+      );
+    });
   }
 
-  /** Gives up all locks and leaderships, so that others can take over at once. Emits when that is done. */
-  release$(): Observable<unknown> {
-    if (this.#locks === undefined) return of(null);
-    return merge(this.#locks.released$, defer(() => of(this.#stop$?.next())).pipe(ignoreElements()));
+  withApi$(holds$: Observable<ActorHold | null>): Observable<ActorLockHandle | null> {
+    return holds$.pipe(map((hold) => hold && { api: this.#fencedApi(() => hold.fence), ...hold }));
+  }
+
+  #fencedApi(fence: () => Fence | null): ActorApi {
+    const refused = (refusedFence: Fence): void => this.stored.locks.refuse(refusedFence);
+    return new ActorApi(() => this.#connected(), this.#context, { fence, refused });
   }
 
   #connected(): ApiConnection {
@@ -115,26 +114,4 @@ class ClusterAccess {
     this.#host.keep(connection.upkeep$);
     return connection;
   }
-}
-
-function storeConnection(context: StreamContext): StoreConnection {
-  return {
-    isClosed: false,
-    ask: (to, { type, request }, timeoutMs) =>
-      askOutcome<StoreReply>(context, { to, body: markCallSite({ type, request }), timeoutMs }),
-    stream: (to, { type, request }) => context.stream$(subscription(to, type, request, watchCredit)),
-  };
-}
-
-function storeClock({ scheduler }: StreamContext): StoreClock {
-  return {
-    monotonicMs: () => scheduler.now(),
-    sleep: (durationMs) => sleep(scheduler, durationMs),
-    after(delayMs, run) {
-      const action = scheduler.schedule(run, delayMs);
-      return () => action.unsubscribe();
-    },
-    drive: (promise) => promise,
-    observable: (source$) => source$,
-  };
 }

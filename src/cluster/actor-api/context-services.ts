@@ -1,8 +1,14 @@
 /** The members that a cluster adds to the context of a spawned actor. */
 import type { Observable } from 'rxjs';
 import type { ActorApi } from '../../kubernetes/actor-api/actor-api.ts';
-import type { ActorLockHandle } from './locks.ts';
-import type { StoreClient } from './store/store-client.ts';
+import type { ActorHold } from '../../store/client/actor-locks.ts';
+import type { StoreClient } from '../../store/client/store-client.ts';
+
+/** The handle of a lock or leadership that an actor holds. Its writes are fenced, so they fail once it is lost. */
+export interface ActorLockHandle extends ActorHold {
+  /** A fenced Kubernetes API client, whose writes fail with a Conflict once the lock or leadership is lost. */
+  readonly api: ActorApi;
+}
 
 /** The members of an actor's context that reach the store and the Kubernetes API. */
 export interface ContextServices {

@@ -5,6 +5,6 @@
 import { StatusError } from '../../kubernetes/api/status.ts';
 import { AskFailedError, StreamEndedError } from '../../runtime/actor/failure.ts';
 import { defineActor } from '../../runtime/spawned/definitions.ts';
-import { StoreRequestError } from './store/store-request-error.ts';
+import { StoreRequestError } from '../../store/client/store-request-error.ts';
 
 export const threadExports = { AskFailedError, StatusError, StoreRequestError, StreamEndedError, defineActor };

@@ -5,14 +5,14 @@
 import { defer, Observable, type SchedulerLike } from 'rxjs';
 import { assert } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
-import type { ContenderContext } from '../../kubernetes/election/contender.ts';
-import type { StoreRef } from '../../kubernetes/protocol/store.ts';
 import { ScheduledAction, type Timers } from '../../runtime/actor/actor-scheduler.ts';
 import type { AskOutcome, Flow, FlowStep } from '../../runtime/actor/flow.ts';
 import { type AnyProtocol, actorAt } from '../../runtime/actor/protocol.ts';
+import { invalidRequest, isPassing, StoreRequestError } from '../../store/client/store-request-error.ts';
+import type { ContenderContext } from '../../store/coordination/hedged-requests.ts';
+import type { StoreRef } from '../../store/protocol/store.ts';
 import { requestProblem } from '../../store/replica/request-shape.ts';
 import type { StoreReply, StoreRequest } from '../../store/replica/store-request.ts';
-import { invalidRequest, isPassing, StoreRequestError } from '../actor-api/store/store-request-error.ts';
 import type { ProgramClient } from './program-client.ts';
 
 /** The shortest time between two looks at a clock that stands still. */

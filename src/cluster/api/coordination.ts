@@ -14,7 +14,6 @@ import {
   NEVER,
   type Observable,
   ReplaySubject,
-  repeat,
   Subject,
   take,
   takeUntil,
@@ -22,16 +21,17 @@ import {
   throwError,
   timer,
 } from 'rxjs';
-import { utf8, utf8Text } from '../../base/bytes.ts';
+import { utf8Text } from '../../base/bytes.ts';
 import { majorityAdvice, timedOutText } from '../../base/wait-messages.ts';
-import { Contender, type ContenderContext, type HoldEvent } from '../../kubernetes/election/contender.ts';
-import { type Contest, electionKey } from '../../kubernetes/election/contest.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
+import { putTransaction, type StoreClient, type StoreReplyOf } from '../../store/client/store-client.ts';
+import { lockLost, StoreRequestError, storeCancelled } from '../../store/client/store-request-error.ts';
+import { Contender, type HoldEvent } from '../../store/coordination/contender.ts';
+import { type Contest, electionKey } from '../../store/coordination/contest.ts';
+import type { ContenderContext } from '../../store/coordination/hedged-requests.ts';
 import type { Revision } from '../../store/mvcc/key-value.ts';
-import { putOperation, type Transaction } from '../../store/mvcc/transaction.ts';
-import { type Fence, readWhileHeld, whileHeld } from '../../store/replica/recipes/election.ts';
-import type { StoreClient, StoreReplyOf } from '../actor-api/store/store-client.ts';
-import { StoreRequestError, storeCancelled } from '../actor-api/store/store-request-error.ts';
+import type { Transaction } from '../../store/mvcc/transaction.ts';
+import type { Fence } from '../../store/replica/recipes/election.ts';
 import { contenderContext } from './contender-context.ts';
 import type { ProgramClient } from './program-client.ts';
 import { valueOf$ } from './wait-for-keys.ts';
@@ -138,14 +138,14 @@ class ProgramHold {
   }
 
   /** A waiter whose lease has expired begins again with a new one. */
-  #events$(): Observable<HoldEvent> {
+  #events$(): Observable<Exclude<HoldEvent, { type: 'waiting' }>> {
     return this.#contender.compete$().pipe(
+      filter((event) => event.type !== 'waiting'),
       filter(({ type }) => type !== 'lost' || this.#held !== null),
-      repeat(),
     );
   }
 
-  #take(event: HoldEvent): LockHandle | null {
+  #take(event: Exclude<HoldEvent, { type: 'waiting' }>): LockHandle | null {
     if (event.type === 'taken') this.#leave();
     // The lease is left to expire, which gives the holder a little time to end its work.
     else if (event.type === 'lost') this.#end(event.reason, true);
@@ -196,7 +196,7 @@ class ProgramHold {
     if (this.#ending.signal.aborted) return;
     this.#isLost = isLost;
     this.#over$.next();
-    this.#ending.abort(this.#lockLost(reason));
+    this.#ending.abort(lockLost(this.#title, reason));
     if (isLost) this.#lost$.next();
     this.#lost$.complete();
     this.#validMs$.complete();
@@ -204,17 +204,11 @@ class ProgramHold {
 
   async #transaction(fence: Fence, wanted: Partial<Transaction>): Promise<StoreReplyOf<'transaction'>> {
     if (!this.#isLost) {
-      const reply = await this.#client.store.transaction(whileHeld(fence, wanted));
-      const result = readWhileHeld(reply);
-      if (result !== null) return { ...reply, ...result };
+      const reply = await this.#client.store.fencedTransaction(fence, wanted);
+      if (reply !== null) return reply;
       this.#end('the store has refused a write', true);
     }
-    throw this.#lockLost('nothing was written');
-  }
-
-  #lockLost(detail: string): StoreRequestError {
-    const message = `the ${this.#title} is not held any more: ${detail}`;
-    return new StoreRequestError({ code: 'lockLost', definite: true, message });
+    throw lockLost(this.#title);
   }
 
   #handle(fence: Fence): LockHandle {
@@ -224,10 +218,7 @@ class ProgramHold {
       lost$: this.#client.parts.fabric.observable(this.#lost$),
       signal: this.#ending.signal,
       validMs$: this.#validMs$,
-      put: async (key, value) => {
-        const bytes = typeof value === 'string' ? utf8(value) : value;
-        return (await this.#transaction(fence, { success: [putOperation(key, bytes)] })).revision;
-      },
+      put: async (key, value) => (await this.#transaction(fence, putTransaction(key, value))).revision,
       transaction: (wanted) => this.#transaction(fence, wanted),
       release,
       [Symbol.asyncDispose]: release,

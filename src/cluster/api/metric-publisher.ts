@@ -15,7 +15,7 @@ import { formatGroupResource } from '../../kubernetes/api/group-version.ts';
 import { canonicalQuantity } from '../../kubernetes/api/quantity.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import { checkCalls } from '../../runtime/spawned/checked-calls.ts';
-import type { StoreClient } from '../actor-api/store/store-client.ts';
+import type { StoreClient } from '../../store/client/store-client.ts';
 import { metricCalls } from '../cluster-calls.ts';
 import type { ApiClient } from './api-client.ts';
 

@@ -2,10 +2,10 @@
 
 import type { Random } from '../../base/random.ts';
 import type { ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
-import type { StoreRef } from '../../kubernetes/protocol/store.ts';
 import type { ClientLinks } from '../../runtime/fabric/client-links.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
-import { StoreClient } from '../actor-api/store/store-client.ts';
+import { StoreClient } from '../../store/client/store-client.ts';
+import type { StoreRef } from '../../store/protocol/store.ts';
 import type { Bridge } from '../fabric/bridge.ts';
 import type { ClientOptions } from '../fabric/client-bridge.ts';
 import { ClientBridge } from '../fabric/client-bridge.ts';

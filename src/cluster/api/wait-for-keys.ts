@@ -4,12 +4,12 @@
  */
 import { Observable } from 'rxjs';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
+import type { StoreClient } from '../../store/client/store-client.ts';
+import { isPassing, StoreRequestError } from '../../store/client/store-request-error.ts';
 import { singleKey } from '../../store/mvcc/key-range.ts';
 import type { Revision } from '../../store/mvcc/key-value.ts';
 import { Deadline } from '../../waiting/deadline.ts';
 import { retry } from '../../waiting/retry.ts';
-import type { StoreClient } from '../actor-api/store/store-client.ts';
-import { isPassing, StoreRequestError } from '../actor-api/store/store-request-error.ts';
 
 const retryMs = 20;
 /** The key is read again after this time, in case the watched replica is cut off from the others. */

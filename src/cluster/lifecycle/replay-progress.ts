@@ -2,10 +2,10 @@
  * Records the progress of stores that read their logs. With it, a slow start can be distinguished from one that hangs.
  */
 
-import { isStoreReport, replayingMessage } from '../../kubernetes/protocol/store.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { LogEntry } from '../../runtime/host/cell.ts';
+import { isStoreReport, replayingMessage } from '../../store/protocol/store.ts';
 
 /** How often the progress is reported to the user. */
 const tellEveryMs = 2_000;

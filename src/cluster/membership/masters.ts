@@ -14,6 +14,8 @@ import { timedOutText } from '../../base/wait-messages.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { Launcher } from '../../runtime/fabric/launcher.ts';
 import type { ThreadDesign } from '../../runtime/fabric/topology.ts';
+import { type StoreClient } from '../../store/client/store-client.ts';
+import { StoreRequestError } from '../../store/client/store-request-error.ts';
 import { membersOf } from '../../store/raft/membership.ts';
 import {
   forgetPlan,
@@ -28,8 +30,6 @@ import {
 import type { StoreReply, StoreStatus } from '../../store/replica/store-request.ts';
 import { Deadline } from '../../waiting/deadline.ts';
 import { waitUntil } from '../../waiting/wait-until.ts';
-import { type StoreClient } from '../actor-api/store/store-client.ts';
-import { StoreRequestError } from '../actor-api/store/store-request-error.ts';
 import type { ClusterEvent } from '../events.ts';
 import { hasPart, type MasterOptions, sizeProblem } from '../options/core/control-plane.ts';
 import { masterProblem, neededParts } from '../options/master-options.ts';

@@ -15,7 +15,7 @@ import { StatusError } from '../../kubernetes/api/status.ts';
 import type { Node } from '../../kubernetes/kinds/node/strategy.ts';
 import type { Pod } from '../../kubernetes/kinds/pod/types.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
-import { StoreRequestError } from '../actor-api/store/store-request-error.ts';
+import { StoreRequestError } from '../../store/client/store-request-error.ts';
 import type { ApiClient } from '../api/api-client.ts';
 
 export interface NodeGroupsOptions {

@@ -4,7 +4,7 @@ import { isNotFound } from '../../kubernetes/api/status-errors.ts';
 import { requestTimeoutMs } from '../../kubernetes/client/attempts.ts';
 import type { Launcher } from '../../runtime/fabric/launcher.ts';
 import type { ThreadDesign } from '../../runtime/fabric/topology.ts';
-import type { StoreClient } from '../actor-api/store/store-client.ts';
+import type { StoreClient } from '../../store/client/store-client.ts';
 import type { ApiClient } from '../api/api-client.ts';
 import { hasCondition } from '../api/waits.ts';
 import type { Faults } from '../fabric/faults.ts';

@@ -5,9 +5,9 @@
 
 import { firstValueFrom, Subject } from 'rxjs';
 import { inSequence, quoted, type Shell } from '../../base/shell-word.ts';
-import { isStoreReport, refusalMessage, type StoreRefusal, stopMessage } from '../../kubernetes/protocol/store.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
 import type { LogEntry } from '../../runtime/host/cell.ts';
+import { isStoreReport, refusalMessage, type StoreRefusal, stopMessage } from '../../store/protocol/store.ts';
 import { olderCopyReason, type Remains } from '../../store/replica/replica-start.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import type { MemberList } from '../topology/member-list.ts';

@@ -6,8 +6,8 @@ import { groupLabel } from '../../control-plane/controllers/nodeautoscaler/plan-
 import type { KubernetesObject } from '../../kubernetes/api/kubernetes-object.ts';
 import { labelsOf, nameOf } from '../../kubernetes/api/object-meta.ts';
 import { machineLabel } from '../../kubernetes/kinds/node/machine-label.ts';
-import { type StoreClient, type StoreRequestOptions, textOf } from '../actor-api/store/store-client.ts';
-import { StoreRequestError } from '../actor-api/store/store-request-error.ts';
+import { type StoreClient, type StoreRequestOptions, textOf } from '../../store/client/store-client.ts';
+import { StoreRequestError } from '../../store/client/store-request-error.ts';
 import type { ListedNode, NodeList, NodeNumbers } from '../topology/core/node-list.ts';
 import { nodeIndex, nodeName } from '../topology/names.ts';
 

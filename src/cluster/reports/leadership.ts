@@ -11,8 +11,8 @@ import {
   scan,
   switchMap,
 } from 'rxjs';
-import type { StoreLeadership } from '../../kubernetes/protocol/store.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
+import type { StoreLeadership } from '../../store/protocol/store.ts';
 import type { Leadership } from '../events.ts';
 import type { Bridge } from '../fabric/bridge.ts';
 import type { MemberList } from '../topology/member-list.ts';

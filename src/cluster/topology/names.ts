@@ -7,8 +7,8 @@ import type { EtcdProtocol } from '../../kubernetes/protocol/etcd.ts';
 import type { GatewayProtocol } from '../../kubernetes/protocol/gateway.ts';
 import type { MembershipProtocol } from '../../kubernetes/protocol/membership.ts';
 import type { RegistryProtocol } from '../../kubernetes/protocol/registry.ts';
-import type { StoreRef } from '../../kubernetes/protocol/store.ts';
 import { type ActorPath, actorAt } from '../../runtime/actor/protocol.ts';
+import type { StoreRef } from '../../store/protocol/store.ts';
 import type { ReplicaId } from '../../store/raft/message.ts';
 import type { NodeNumbers } from './core/node-list.ts';
 

@@ -1,19 +1,14 @@
 /**
- * Reports who leads, as a stream. A candidate campaigns. If it wins, it keeps the leadership as long as it can.
- * Otherwise it watches the leadership of the other candidate.
+ * Reports which master runs the controllers or the scheduler, as a stream. A `Contender` competes for the leadership.
+ * This file adds what only masters can do: they notice the death of a leader, and a leader probes its links.
  *
- *   campaign -- won --> elected, until the lease is lost, a write is refused, or the candidate resigns
- *       ^ \---- lost -> following, until the leadership is vacant
- *       |  \--- failed
- *       +------ again, for ever
- *
- * Controllers and scheduler use this. Models client-go tools/leaderelection and etcd client/v3/concurrency/election.go.
+ * Models client-go tools/leaderelection.
  */
 
 import {
-  catchError,
   concat,
   defer,
+  distinctUntilChanged,
   EMPTY,
   exhaustMap,
   filter,
@@ -23,26 +18,22 @@ import {
   mergeMap,
   type Observable,
   of,
-  repeat,
-  Subject,
   switchMap,
-  take,
   takeUntil,
   tap,
   timer,
 } from 'rxjs';
+import { utf8Text } from '../../base/bytes.ts';
+import { FailoverList } from '../../base/failover-list.ts';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
-import { beats$ } from '../../runtime/actor/beats.ts';
-import { StreamEndedError } from '../../runtime/actor/failure.ts';
-import { subscription } from '../../runtime/actor/messages.ts';
-import { singleKey } from '../../store/mvcc/key-range.ts';
-import type { LeaseId, Revision } from '../../store/mvcc/key-value.ts';
+import { Contender, type HoldEvent } from '../../store/coordination/contender.ts';
+import { raceContest } from '../../store/coordination/contest.ts';
+import { electionAskTimeoutMs, electionRetryMs } from '../../store/coordination/limits.ts';
+import type { KeyValue } from '../../store/mvcc/key-value.ts';
+import type { StoreRef } from '../../store/protocol/store.ts';
 import type { Fence } from '../protocol/apiserver.ts';
-import type { StoreRef } from '../protocol/store.ts';
-import { type Campaign, Candidate, type Lost, type Won } from './candidate.ts';
 import { type DeathWatchRef, death$ } from './death-watch.ts';
-import { renewUntilLost$ } from './lease-renewal.ts';
-import { electionRetryMs, lossyStepDownEveryMs, standbyPollMs, suspectRenewalMs } from './limits.ts';
+import { lossyStepDownEveryMs, suspectRenewalMs } from './limits.ts';
 import { areLinksLossy } from './link-probe.ts';
 
 export interface Candidacy {
@@ -87,72 +78,59 @@ export const resignedReason = 'resigned';
 
 /** Campaigns for the leadership while there is a subscription. */
 export function leadership$(candidacy: Candidacy, context: StreamContext): Observable<LeadershipEvent> {
-  return defer(() => new Standing(candidacy, context).events$);
+  return defer(() => new Candidate(candidacy, context).events$);
 }
 
-class Standing {
+class Candidate {
   readonly events$: Observable<LeadershipEvent>;
   readonly #candidacy: Candidacy;
   readonly #context: StreamContext;
-  readonly #candidate: Candidate;
-  /** Leases that were given up. They are revoked in the background. */
-  readonly #left$ = new Subject<LeaseId>();
+  readonly #replicas = new FailoverList<StoreRef>([]);
+  readonly #contender: Contender;
   #isLeading = false;
   /** Before this time, lossy links are no reason to step down. */
   #staysUntilMs = 0;
 
   constructor(candidacy: Candidacy, context: StreamContext) {
-    const { key, name, ttlSeconds, replicas$, resign$ } = candidacy;
-    const { run$, now } = context;
+    const { key, name, ttlSeconds, replicas$, refusals$, resign$ } = candidacy;
     this.#candidacy = candidacy;
     this.#context = context;
-    const candidate = new Candidate({ key, name, ttlSeconds, nowMs: () => now().monotonicMs });
-    this.#candidate = candidate;
-    const known$ = replicas$.pipe(tap((replicas) => candidate.replicas.replace(replicas)));
-    const revoked$ = this.#left$.pipe(mergeMap((lease) => run$(() => candidate.revoke(lease))));
-    const standing$ = run$(() => candidate.campaign()).pipe(
-      switchMap((campaign) => this.#follow$(campaign)),
-      repeat(),
+    const stepDown$ = (_fence: Fence, renewed$: Observable<number>) => merge(this.#lossy$(renewed$), refusals$);
+    const options = { ttlSeconds, isTtlFixed: false, replicas: this.#replicas, stepDown$ };
+    this.#contender = new Contender(raceContest(key, name), options, context);
+    const known$ = replicas$.pipe(tap((replicas) => this.#replicas.replace(replicas)));
+    const standing$ = this.#contender.compete$().pipe(
+      distinctUntilChanged((last, next) => last.type === 'held' && next.type === 'held'),
+      switchMap((event) => this.#report$(event)),
       takeUntil(resign$),
     );
-    this.events$ = merge(
-      known$.pipe(ignoreElements()),
-      revoked$.pipe(ignoreElements()),
-      concat(
-        standing$,
-        defer(() => this.#resign$()),
-      ),
-    );
+    const resigned$ = defer(() => this.#resign$());
+    this.events$ = merge(known$.pipe(ignoreElements()), concat(standing$, resigned$));
   }
 
-  /** Returns the events after a campaign. Completes when it is time for the next campaign. */
-  #follow$(campaign: Campaign): Observable<LeadershipEvent> {
-    if (campaign.type === 'won') return this.#lead$(campaign);
-    this.#leave();
-    if (campaign.type === 'failed') return this.#pause$();
-    const { isChosen } = this.#candidacy;
-    if (isChosen !== undefined) return concat(isChosen() ? this.#end$(campaign) : EMPTY, this.#pause$());
-    const { leader } = campaign;
+  #report$(event: HoldEvent): Observable<LeadershipEvent> {
+    const hasLed = this.#isLeading;
+    this.#isLeading = event.type === 'held';
+    if (event.type === 'held') return of({ type: 'elected', fence: event.fence });
+    if (event.type === 'waiting') return this.#follow$(event.ahead);
+    return event.type === 'lost' && hasLed ? of({ type: 'deposed', reason: event.reason }) : EMPTY;
+  }
+
+  /** Reports the leader, and ends its leadership if it has died or must give way. */
+  #follow$(holder: KeyValue): Observable<LeadershipEvent> {
+    const { name, pathOf, isChosen } = this.#candidacy;
+    const leader = utf8Text(holder.value);
+    const deposed$ = this.#contender.depose$(holder);
+    if (isChosen !== undefined) {
+      const chosen$ = timer(0, electionRetryMs, this.#context.scheduler).pipe(filter(isChosen));
+      return chosen$.pipe(exhaustMap(() => deposed$));
+    }
+    const following$ = of<LeadershipEvent>({ type: 'following', leader });
+    if (pathOf === undefined) return following$;
     // The key of an earlier incarnation of this actor.
-    if (this.#candidacy.pathOf !== undefined && leader === this.#candidacy.name) return this.#end$(campaign);
-    const following: LeadershipEvent = { type: 'following', leader };
-    return concat(of(following), this.#vacancy$(campaign).pipe(ignoreElements()));
-  }
-
-  #lead$(won: Won): Observable<LeadershipEvent> {
-    this.#isLeading = true;
-    const elected: LeadershipEvent = { type: 'elected', fence: won.fence };
-    const renewed$ = new Subject<number>();
-    const ended$ = renewUntilLost$(won, this.#candidate, this.#context, {
-      fence: () => won.fence,
-      onRenewed: (tookMs) => renewed$.next(tookMs),
-    });
-    const deposed$ = merge(this.#lossy$(renewed$), ended$, this.#candidacy.refusals$).pipe(
-      take(1),
-      tap(() => this.#leave()),
-      map((reason): LeadershipEvent => ({ type: 'deposed', reason })),
-    );
-    return concat(of(elected), deposed$, this.#pause$());
+    if (leader === name) return deposed$;
+    const ended$ = death$(pathOf(leader), holder.createRevision, this.#context);
+    return concat(following$, ended$.pipe(mergeMap(() => deposed$)));
   }
 
   /** Emits a reason to step down. `renewed$` emits the time that each renewal took. */
@@ -161,7 +139,7 @@ class Standing {
     if (this.#candidacy.needsSoundLinks !== true) return EMPTY;
     return renewed$.pipe(
       filter((tookMs) => tookMs >= suspectRenewalMs && now().monotonicMs >= this.#staysUntilMs),
-      exhaustMap(() => run$(() => areLinksLossy(self.path, this.#candidate.replicas.members))),
+      exhaustMap(() => run$(() => areLinksLossy(self.path, this.#replicas.members))),
       filter(Boolean),
       map(() => {
         this.#staysUntilMs = now().monotonicMs + lossyStepDownEveryMs;
@@ -170,59 +148,9 @@ class Standing {
     );
   }
 
-  /** Emits when the leadership may be vacant. */
-  #vacancy$(lost: Lost): Observable<unknown> {
-    const { leader, createRevision, revision: seen } = lost;
-    const { run$, stream$, scheduler } = this.#context;
-    const { pathOf } = this.#candidacy;
-    const { replicas } = this.#candidate;
-    const replica = replicas.current;
-    const options = { range: singleKey(this.#candidacy.key), startRevision: (seen + 1) as Revision, noPut: true };
-    const request = { options, progressMs: 0, requiresLeader: true };
-    const deleted$ = stream$(subscription(replica, 'watch', request, 16)).pipe(
-      filter((item) => item.type === 'compacted' || (item.type === 'events' && item.events.length > 0)),
-      catchError((error: unknown) => {
-        if (error instanceof StreamEndedError) return EMPTY;
-        throw error;
-      }),
-    );
-    const lostSight$ = defer(() => {
-      replicas.next(replica);
-      return timer(electionRetryMs, scheduler);
-    });
-    const unseen$ = beats$(standbyPollMs, scheduler).pipe(
-      exhaustMap(() => run$(() => this.#candidate.isLedBy(leader))),
-      filter((isLed) => !isLed),
-    );
-    const ended$ =
-      pathOf === undefined
-        ? EMPTY
-        : death$(pathOf(leader), createRevision, this.#context).pipe(
-            switchMap(() => concat(this.#end$(lost), of(null))),
-          );
-    return merge(concat(deleted$, lostSight$), unseen$, ended$).pipe(take(1));
-  }
-
-  /** Revokes the lease of a leader that has ended. Emits nothing. */
-  #end$(lost: Lost): Observable<never> {
-    return this.#context.run$(() => this.#candidate.depose(lost)).pipe(ignoreElements());
-  }
-
   #resign$(): Observable<LeadershipEvent> {
-    const { lease } = this.#candidate;
     const deposed$ = this.#isLeading ? of<LeadershipEvent>({ type: 'deposed', reason: resignedReason }) : EMPTY;
-    const revoked$ = lease === null ? EMPTY : this.#context.run$(() => this.#candidate.revoke(lease));
+    const revoked$ = this.#contender.release$(electionAskTimeoutMs);
     return concat(deposed$, revoked$.pipe(ignoreElements()), of<LeadershipEvent>({ type: 'resigned' }));
-  }
-
-  #leave(): void {
-    const { lease } = this.#candidate;
-    this.#candidate.lease = null;
-    this.#isLeading = false;
-    if (lease !== null) this.#left$.next(lease);
-  }
-
-  #pause$(): Observable<never> {
-    return timer(electionRetryMs, this.#context.scheduler).pipe(ignoreElements());
   }
 }

@@ -8,8 +8,9 @@
 import { memberOf } from '../../runtime/actor/address.ts';
 import { askAll, type Flow } from '../../runtime/actor/flow.ts';
 import { askRequest } from '../../runtime/actor/messages.ts';
-import type { StoreRef } from '../protocol/store.ts';
-import { electionAskTimeoutMs, linkProbes } from './limits.ts';
+import { electionAskTimeoutMs } from '../../store/coordination/limits.ts';
+import type { StoreRef } from '../../store/protocol/store.ts';
+import { linkProbes } from './limits.ts';
 
 /** Returns true if the links to at least two other masters lose messages, and no link to another one works well. */
 export function* areLinksLossy(self: string, replicas: readonly StoreRef[]): Flow<boolean> {

@@ -1,6 +1,5 @@
 /** Waits until a cluster has converged, and reports the work that is still pending after a long time. */
 
-import { StoreRequestError } from '../../cluster/actor-api/store/store-request-error.ts';
 import type { ApiClient } from '../../cluster/api/api-client.ts';
 import { buildRequest } from '../../cluster/api/build-request.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
@@ -12,6 +11,7 @@ import type { Pod } from '../../kubernetes/kinds/pod/types.ts';
 import { builtInRegistry, type ResourceInfo } from '../../kubernetes/kinds/registry.ts';
 import { runtimeOf } from '../../kubernetes/protocol/runtime.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
+import { StoreRequestError } from '../../store/client/store-request-error.ts';
 import { everyKey, type KeyRange, prefixRange, singleKey } from '../../store/mvcc/key-range.ts';
 import type { KeyValue, LeaseId, Revision } from '../../store/mvcc/key-value.ts';
 import { attempt } from '../common/attempt.ts';

@@ -9,7 +9,6 @@ import { registryPrefix } from '../../control-plane/apiserver/objects/storage/st
 import type { ExposedInformer } from '../../kubernetes/informers/exposed-informer.ts';
 import { parseWatchEvents } from '../../kubernetes/informers/watch-event.ts';
 import type { ApiResponse, ApiStreamItem } from '../../kubernetes/protocol/apiserver.ts';
-import type { WatchRequest } from '../../kubernetes/protocol/store.ts';
 import { sendFailures } from '../../runtime/actor/failure.ts';
 import type { Body } from '../../runtime/actor/protocol.ts';
 import { operation } from '../../runtime/host/envelope.ts';
@@ -18,6 +17,7 @@ import type { Universe } from '../../runtime/sim/universe.ts';
 import type { Event } from '../../store/mvcc/event.ts';
 import { containsKey, prefixRange } from '../../store/mvcc/key-range.ts';
 import { type Transaction } from '../../store/mvcc/transaction.ts';
+import type { WatchRequest } from '../../store/protocol/store.ts';
 import type { Replica } from '../../store/replica/replica.ts';
 import type { StoreReply, StoreRequest } from '../../store/replica/store-request.ts';
 import { raftMessageOf } from '../engine/core/flood.ts';

@@ -1,6 +1,5 @@
 /** The outcome of an operation, for the figures and for the checks. */
 
-import { StoreRequestError } from '../../cluster/actor-api/store/store-request-error.ts';
 import { StatusError } from '../../cluster/api/api-client.ts';
 import { WaitTimeoutError } from '../../cluster/api/wait-timeout-error.ts';
 import { Cluster } from '../../cluster/cluster.ts';
@@ -9,6 +8,7 @@ import { isNotFound } from '../../kubernetes/api/status-errors.ts';
 import { isOutcomeUnknown } from '../../kubernetes/api/store-failures.ts';
 import { AskFailedError, StreamEndedError } from '../../runtime/actor/failure.ts';
 import { withinTime } from '../../runtime/fabric/deadline.ts';
+import { StoreRequestError } from '../../store/client/store-request-error.ts';
 import { Deadline, type WaitClock } from '../../waiting/deadline.ts';
 import { waitUntil } from '../../waiting/wait-until.ts';
 import type { OutcomeKind } from '../stress/core/meter.ts';

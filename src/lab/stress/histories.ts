@@ -5,8 +5,8 @@
  */
 
 import { appendFileSync } from 'node:fs';
-import { textOf } from '../../cluster/actor-api/store/store-client.ts';
 import { WorkerPool } from '../../platform/io/worker-pool.ts';
+import { textOf } from '../../store/client/store-client.ts';
 import type { KeyValue } from '../../store/mvcc/key-value.ts';
 import type { HistoryRecord, HistoryVerdict } from '../checks/core/linearizability/history.ts';
 import { judgeHistory, judgeUsedKey } from '../checks/core/linearizability/windows.ts';

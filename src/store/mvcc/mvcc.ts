@@ -9,11 +9,11 @@ import { must } from '../../base/assert.ts';
 import { emptyBytes } from '../../base/bytes.ts';
 import { RunningHash } from '../../base/hash.ts';
 import type { MvccFailure } from './failure.ts';
-import { everyKey, isSingleKey } from './key-range.ts';
+import { everyKey, isSingleKey, type KeyRange } from './key-range.ts';
 import { type KeyValue, type LeaseId, noLease, noRevision, type Revision } from './key-value.ts';
 import { Keyspace } from './keyspace.ts';
 import { LeaseTable } from './lease-table.ts';
-import { keyValueOf } from './stored-version.ts';
+import { keyValueOf, type StoredVersion } from './stored-version.ts';
 import type {
   Operation,
   OperationResult,
@@ -61,6 +61,24 @@ export class Mvcc implements PlanContext {
   range(query: RangeQuery): ({ readonly type: 'range' } & RangeResult) | MvccFailure {
     const failure = checkRevision(this.#keyspace, query.revision);
     return failure ?? { type: 'range', ...this.#read(query) };
+  }
+
+  /** Returns the two keys of a range that were created last, up to `revision`: the newest first, without values. */
+  lastCreated(range: KeyRange, revision: Revision): { readonly type: 'range' } & RangeResult {
+    let last: StoredVersion | null = null;
+    let before: StoredVersion | null = null;
+    let count = 0;
+    this.#keyspace.scanStored(range, null, (stored) => {
+      const { createRevision } = stored;
+      count += 1;
+      if (createRevision > revision || createRevision <= (before?.createRevision ?? 0)) return true;
+      const isLast = createRevision > (last?.createRevision ?? 0);
+      before = isLast ? last : stored;
+      if (isLast) last = stored;
+      return true;
+    });
+    const keyValues = [last, before].flatMap((stored) => (stored === null ? [] : [keyValueOf(stored, emptyBytes)]));
+    return { type: 'range', keyValues, count, more: keyValues.length < count };
   }
 
   /**

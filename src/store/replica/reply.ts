@@ -43,7 +43,8 @@ export function readReply(mvcc: Mvcc, request: ReadRequest, isLeader: boolean): 
   const { revision } = mvcc;
   switch (request.type) {
     case 'range': {
-      const result = mvcc.range(request.query);
+      const { query, queuedAt } = request;
+      const result = queuedAt === undefined ? mvcc.range(query) : mvcc.lastCreated(query.range, queuedAt);
       return result.type === 'range' ? { ...result, revision } : failed(errorOf(result));
     }
     case 'transaction': {

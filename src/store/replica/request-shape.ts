@@ -22,7 +22,7 @@ export function requestProblem(request: StoreRequest): Problem {
   if (!isObject(request)) return expected('a request', 'an object with a type', request);
   switch (request.type) {
     case 'range':
-      return queryProblem(request.query);
+      return queryProblem(request.query) ?? numberProblem('a revision', request.queuedAt ?? 0);
     case 'transaction':
       return transactionProblem(request.transaction);
     case 'leaseGrant':

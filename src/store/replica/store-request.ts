@@ -24,7 +24,17 @@ export type StoreRequest =
   /**
    * Linearizable by default. With `serializable`, the reply comes from the state of this replica, which may be behind.
    */
-  | { readonly type: 'range'; readonly query: RangeQuery; readonly serializable: boolean }
+  | {
+      readonly type: 'range';
+      readonly query: RangeQuery;
+      readonly serializable: boolean;
+      /**
+       * For the waiter in a queue whose key has this create revision. The reply has only the two current keys of the
+       * range that were created last up to then. Transactions have no such option, because they are in the log.
+       * @internal
+       */
+      readonly queuedAt?: Revision;
+    }
   /**
    * A read-only transaction is not written to the log. A vital one is executed even if the store is almost out of
    * space, because the cluster needs it to continue or to free space.

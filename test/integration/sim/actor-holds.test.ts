@@ -80,13 +80,13 @@ test('an actor tells another one something', async () => {
   expect(await bob.ask('greetings')).toEqual(['alice']);
 });
 
-test('a write under a lock fails after 30 s without a majority, and may have had its effect', async () => {
+test('a write under a lock fails after 5 s without a majority, and may have had its effect', async () => {
   await using cluster = await Cluster.start({ masters: 3, nodes: 0, simulated: { seed: 6 } });
   const actor = await cluster.spawn('alice', new URL('./writing-actor.ts', import.meta.url));
   await cluster.sleep(1_000);
   for (const master of cluster.masters()) await cluster.pause(master);
   const startMs = cluster.nowMs();
   expect(await actor.ask('write', null, { timeoutMs: 300_000 })).toEqual({ name: 'HeldWriteError', definite: false });
-  expect(cluster.nowMs() - startMs).toBeGreaterThan(29_000);
-  expect(cluster.nowMs() - startMs).toBeLessThan(30_100);
+  expect(cluster.nowMs() - startMs).toBeGreaterThan(4_900);
+  expect(cluster.nowMs() - startMs).toBeLessThan(5_100);
 });

@@ -5,10 +5,10 @@
 import fc from 'fast-check';
 import { Observable } from 'rxjs';
 import { expect, test } from 'vitest';
-import { storeCalls } from '../../../src/cluster/actor-api/store/store-calls.ts';
 import { apiCalls } from '../../../src/cluster/api/api-calls.ts';
 import { clusterCalls, metricCalls } from '../../../src/cluster/cluster-calls.ts';
 import { Cluster } from '../../../src/index.ts';
+import { storeCalls } from '../../../src/store/client/store-calls.ts';
 
 /** Errors that say what is wrong, by name. */
 const described = ['StatusError', 'StoreRequestError', 'ClusterOptionsError', 'ArgumentError', 'AskFailedError'];

@@ -4,9 +4,9 @@
  * gives each lease its full time. So the responses themselves are checked.
  */
 
-import type { StoreProtocol } from '../../../src/kubernetes/protocol/store.ts';
 import type { Effect } from '../../../src/runtime/actor/effect.ts';
 import type { Input } from '../../../src/runtime/actor/input.ts';
+import type { StoreProtocol } from '../../../src/store/protocol/store.ts';
 import type { PeerMessage } from '../../../src/store/replica/peer-message.ts';
 import type { StoreReply, StoreStatus } from '../../../src/store/replica/store-request.ts';
 

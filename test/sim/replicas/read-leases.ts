@@ -4,9 +4,9 @@
  * reply only with several further faults at the right times, so the messages themselves are checked.
  */
 import type { StoreState } from '../../../actors/store/step-machine.ts';
-import type { StoreProtocol } from '../../../src/kubernetes/protocol/store.ts';
 import type { Effect } from '../../../src/runtime/actor/effect.ts';
 import type { Input } from '../../../src/runtime/actor/input.ts';
+import type { StoreProtocol } from '../../../src/store/protocol/store.ts';
 import { noRound } from '../../../src/store/raft/read-rounds.ts';
 import type { PeerMessage } from '../../../src/store/replica/peer-message.ts';
 import type { Evidence } from './evidence.ts';

@@ -6,12 +6,12 @@
 import { must } from '../../../src/base/assert.ts';
 import { Random } from '../../../src/base/random.ts';
 import type { StoreArgs } from '../../../src/kubernetes/protocol/args/store.ts';
-import { stopMessage } from '../../../src/kubernetes/protocol/store.ts';
 import { actorAt } from '../../../src/runtime/actor/protocol.ts';
 import { defineRole, type Role } from '../../../src/runtime/actor/role.ts';
 import type { FaultRule } from '../../../src/runtime/host/faults.ts';
 import type { HostEvent } from '../../../src/runtime/host/host-world.ts';
 import { Universe } from '../../../src/runtime/sim/universe.ts';
+import { stopMessage } from '../../../src/store/protocol/store.ts';
 import { membershipOf } from '../../../src/store/raft/membership.ts';
 import type { ReplicaId } from '../../../src/store/raft/message.ts';
 import { type InheritedState, restoredLog } from '../../../src/store/replica/bootstrap-log.ts';

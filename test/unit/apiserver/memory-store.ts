@@ -1,7 +1,6 @@
 /** A store with a single replica, as an actor without a log. It has the real keyspace and responds at once. */
 
 import { ownBytes } from '../../../src/base/bytes.ts';
-import type { StoreProtocol } from '../../../src/kubernetes/protocol/store.ts';
 import type { StepMachine } from '../../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../../src/runtime/actor/effect.ts';
 import type { Input, StreamId } from '../../../src/runtime/actor/input.ts';
@@ -10,6 +9,7 @@ import type { LeaseId } from '../../../src/store/mvcc/key-value.ts';
 import { Mvcc } from '../../../src/store/mvcc/mvcc.ts';
 import type { RangeQuery, Transaction } from '../../../src/store/mvcc/transaction.ts';
 import type { WatcherId } from '../../../src/store/mvcc/watcher.ts';
+import type { StoreProtocol } from '../../../src/store/protocol/store.ts';
 import { readReply } from '../../../src/store/replica/reply.ts';
 import { definiteError, indefiniteError } from '../../../src/store/replica/store-error.ts';
 import type { StoreReply, StoreRequest } from '../../../src/store/replica/store-request.ts';

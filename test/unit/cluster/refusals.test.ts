@@ -1,7 +1,7 @@
 /** The message when the only master of a cluster cannot start. */
 import { expect, test } from 'vitest';
 import { Refusals } from '../../../src/cluster/membership/refusals.ts';
-import { refusalMessage, stopMessage } from '../../../src/kubernetes/protocol/store.ts';
+import { refusalMessage, stopMessage } from '../../../src/store/protocol/store.ts';
 
 const refusal = { file: '/data/master-0/segment-0000000002.log', reason: 'the log is damaged at byte 812' };
 const remedy = `the store of master-0 does not start: ${refusal.file}: ${refusal.reason}. Nothing was changed. You can restore a backup with \`threemaster snapshot restore\`, or use a copy of the whole data directory. Both lack the later writes`;

@@ -2,9 +2,9 @@
 import { expect, test } from 'vitest';
 import { ReplayProgress } from '../../../src/cluster/lifecycle/replay-progress.ts';
 import { StatusReader, type StatusSources } from '../../../src/cluster/reports/status.ts';
-import { replayingMessage } from '../../../src/kubernetes/protocol/store.ts';
 import type { Fabric } from '../../../src/runtime/fabric/fabric.ts';
 import type { LogEntry } from '../../../src/runtime/host/cell.ts';
+import { replayingMessage } from '../../../src/store/protocol/store.ts';
 
 function entry(master: string, readBytes: number): LogEntry {
   return { actor: `${master}/store`, message: replayingMessage, fields: { readBytes } } as unknown as LogEntry;

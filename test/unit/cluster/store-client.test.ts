@@ -1,8 +1,8 @@
 /** The client of the store when its time runs out. */
 import { expect, test } from 'vitest';
-import { StoreClient } from '../../../src/cluster/actor-api/store/store-client.ts';
 import type { Bridge } from '../../../src/cluster/fabric/bridge.ts';
 import type { Fabric } from '../../../src/runtime/fabric/fabric.ts';
+import { StoreClient } from '../../../src/store/client/store-client.ts';
 import { definiteError } from '../../../src/store/replica/store-error.ts';
 
 test('a pause that takes too long is followed by no request after the deadline', async () => {

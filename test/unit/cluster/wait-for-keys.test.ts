@@ -1,8 +1,8 @@
 /** The Observable for a key of the store completes when the cluster stops. */
 import { lastValueFrom } from 'rxjs';
 import { expect, test } from 'vitest';
-import { StoreRequestError } from '../../../src/cluster/actor-api/store/store-request-error.ts';
 import { valueOf$ } from '../../../src/cluster/api/wait-for-keys.ts';
+import { StoreRequestError } from '../../../src/store/client/store-request-error.ts';
 
 const fabric = { observable: (source$: unknown) => source$, monotonicMs: () => 0 } as never;
 

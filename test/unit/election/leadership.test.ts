@@ -108,7 +108,7 @@ test('a leader keeps the leadership although each answer to a renewal is late', 
   universe.runFor(500);
   universe.setFaults([{ from: 's', to: '*', delayMinMs: 700, delayMaxMs: 1_000 }]);
   universe.runFor(60_000);
-  expect(log.filter((line) => line.includes('elected'))).toHaveLength(1);
+  expect(log.filter((line) => /elected|deposed/.test(line))).toHaveLength(1);
 });
 
 test('a leader keeps the leadership while the store becomes slower and slower', () => {
@@ -118,7 +118,7 @@ test('a leader keeps the leadership while the store becomes slower and slower', 
     universe.setFaults([{ from: 's', to: '*', delayMinMs: delayMs, delayMaxMs: delayMs }]);
     universe.runFor(20_000);
   }
-  expect(log.filter((line) => line.includes('elected'))).toHaveLength(1);
+  expect(log.filter((line) => /elected|deposed/.test(line))).toHaveLength(1);
 });
 
 test('when the store is fast again, a leader that is paused is replaced after the usual time', () => {
@@ -284,5 +284,20 @@ test('a leader that a busy machine holds up asks for longer leases, until it can
   expect(elections).toBeLessThan(5);
   stalls(10);
   expect(log.filter((line) => line.includes('elected'))).toHaveLength(elections);
+  expect(leaders()).toEqual(['m-0']);
+});
+
+test('a candidate pauses between its attempts while no replica runs, and is elected when one is back', () => {
+  const { universe, leaders } = startCandidates(1);
+  const host = must(universe.thread('s'), 'a store').host;
+  host.kill('s/store');
+  let messages = 0;
+  universe.messages.listeners.add(() => (messages += 1));
+  universe.runFor(10_000);
+  expect(messages).toBeGreaterThan(100);
+  expect(messages).toBeLessThan(300);
+  host.start({ path: 's/store', role: 'store', args: null, incarnation: 2 });
+  universe.thread('s')?.wake();
+  universe.runFor(200);
   expect(leaders()).toEqual(['m-0']);
 });

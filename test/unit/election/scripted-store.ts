@@ -3,13 +3,13 @@
  * and with leases in virtual time.
  */
 
-import type { WatchRequest } from '../../../src/kubernetes/protocol/store.ts';
 import type { StepMachine } from '../../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../../src/runtime/actor/effect.ts';
 import type { Input } from '../../../src/runtime/actor/input.ts';
 import { defineRole, type Role } from '../../../src/runtime/actor/role.ts';
 import type { LeaseId } from '../../../src/store/mvcc/key-value.ts';
 import { Mvcc } from '../../../src/store/mvcc/mvcc.ts';
+import type { WatchRequest } from '../../../src/store/protocol/store.ts';
 import { readReply } from '../../../src/store/replica/reply.ts';
 import { errorOf } from '../../../src/store/replica/store-error.ts';
 import type { StoreReply, StoreRequest } from '../../../src/store/replica/store-request.ts';

@@ -4,7 +4,6 @@ import { etcdStoreMachine } from '../../../actors/etcd-store/step-machine.ts';
 import type { MonotonicMs, WallMs } from '../../../src/base/brand.ts';
 import { utf8 } from '../../../src/base/bytes.ts';
 import { Random } from '../../../src/base/random.ts';
-import type { WatchItem } from '../../../src/kubernetes/protocol/store.ts';
 import type { ActorContext } from '../../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../../src/runtime/actor/effect.ts';
 import type { InputBody } from '../../../src/runtime/actor/input.ts';
@@ -15,6 +14,7 @@ import { watchRequest, watchResponse } from '../../../src/store/etcd/watch-messa
 import { everyKey } from '../../../src/store/mvcc/key-range.ts';
 import type { Revision } from '../../../src/store/mvcc/key-value.ts';
 import { putOperation } from '../../../src/store/mvcc/transaction.ts';
+import type { WatchItem } from '../../../src/store/protocol/store.ts';
 import type { ReplicaId } from '../../../src/store/raft/message.ts';
 import type { StoreReply, StoreRequest } from '../../../src/store/replica/store-request.ts';
 

@@ -2,7 +2,6 @@
 import { expect, test } from 'vitest';
 import { etcdMachine } from '../../../actors/etcd/step-machine.ts';
 import type { MonotonicMs, WallMs } from '../../../src/base/brand.ts';
-import type { StoreLeadership, WatchItem } from '../../../src/kubernetes/protocol/store.ts';
 import type { ActorContext } from '../../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../../src/runtime/actor/effect.ts';
 import type { InputBody } from '../../../src/runtime/actor/input.ts';
@@ -14,6 +13,7 @@ import { memberListResponse, memberRemoveRequest } from '../../../src/store/etcd
 import { putRequest } from '../../../src/store/etcd/messages.ts';
 import { watchRequest, watchResponse } from '../../../src/store/etcd/watch-messages.ts';
 import type { LeaseId, Revision } from '../../../src/store/mvcc/key-value.ts';
+import type { StoreLeadership, WatchItem } from '../../../src/store/protocol/store.ts';
 import type { ReplicaId } from '../../../src/store/raft/message.ts';
 import { enqueue, release } from '../../../src/store/replica/recipes/lock.ts';
 

@@ -1,19 +1,35 @@
 /** Elections and locks with a single replica: their holders, and the writes that a fence allows. */
 import { expect, test } from 'vitest';
 import { utf8 } from '../../../src/base/bytes.ts';
-import { prefixRange, singleKey } from '../../../src/store/mvcc/key-range.ts';
+import { singleKey } from '../../../src/store/mvcc/key-range.ts';
 import type { LeaseId } from '../../../src/store/mvcc/key-value.ts';
 import { Mvcc } from '../../../src/store/mvcc/mvcc.ts';
-import { putOperation, rangeQuery, type Transaction } from '../../../src/store/mvcc/transaction.ts';
-import { campaign, type Fence, fenced, readCampaign, resign } from '../../../src/store/replica/recipes/election.ts';
-import { enqueue, type LockOutcome, lockKey, readQueue, release } from '../../../src/store/replica/recipes/lock.ts';
+import { putOperation, type Transaction } from '../../../src/store/mvcc/transaction.ts';
+import {
+  attach,
+  campaign,
+  type Fence,
+  fenced,
+  isAttached,
+  readCampaign,
+  resign,
+} from '../../../src/store/replica/recipes/election.ts';
+import {
+  enqueue,
+  enqueueIfFree,
+  lockKey,
+  lookAhead,
+  readAhead,
+  readPlace,
+  release,
+} from '../../../src/store/replica/recipes/lock.ts';
+import {
+  campaignFromQueue,
+  campaignOrEnqueue,
+  readCandidatePlace,
+} from '../../../src/store/replica/recipes/queued-election.ts';
+import { readReply } from '../../../src/store/replica/reply.ts';
 
-/** Reads the queue of a lock without joining it. */
-const queue: Transaction = {
-  compares: [],
-  success: [{ type: 'range', query: rangeQuery(prefixRange('lock/'), { keysOnly: true }) }],
-  failure: [],
-};
 const one = 1 as LeaseId;
 const two = 2 as LeaseId;
 const three = 3 as LeaseId;
@@ -76,39 +92,77 @@ test('a late resignation of a deposed holder removes nobody', () => {
   expect(holds(mvcc, second.fence)).toBe(true);
 });
 
+function join(mvcc, lease) {
+  return readPlace(run(mvcc, enqueue('lock', lease)).results);
+}
+
+function look(mvcc, { fence }) {
+  return readAhead(fence, readReply(mvcc, lookAhead('lock', fence, true), true).keyValues);
+}
+
 test('a lock is handed on in the order of the queue, past a waiter who gave up', () => {
   const mvcc = store();
-  const join = (lease: LeaseId): LockOutcome => readQueue('lock', lease, run(mvcc, enqueue('lock', lease)).results);
-  const look = (lease: LeaseId): LockOutcome => readQueue('lock', lease, run(mvcc, queue).results);
-  expect(join(one).type).toBe('held');
-  expect(join(two)).toMatchObject({ type: 'waiting', behind: { key: lockKey('lock', one) } });
-  expect(join(three)).toMatchObject({ type: 'waiting', behind: { key: lockKey('lock', two) } });
-  run(mvcc, release('lock', two));
-  expect(look(three)).toMatchObject({ type: 'waiting', behind: { key: lockKey('lock', one) } });
+  const [first, second, third] = [three, one, two].map((lease) => join(mvcc, lease));
+  expect([first, second, third].map(({ isAlone }) => isAlone)).toEqual([true, false, false]);
+  expect(look(mvcc, first)).toEqual({ type: 'first' });
+  expect(look(mvcc, second)).toMatchObject({ type: 'waiting', ahead: { key: lockKey('lock', three) } });
+  expect(look(mvcc, third)).toMatchObject({ type: 'waiting', ahead: { key: lockKey('lock', one) } });
   run(mvcc, release('lock', one));
-  expect(look(three).type).toBe('held');
+  expect(look(mvcc, third)).toMatchObject({ type: 'waiting', ahead: { key: lockKey('lock', three) } });
+  run(mvcc, release('lock', three));
+  expect(look(mvcc, third)).toEqual({ type: 'first' });
 });
 
-test('joining twice keeps the place in the queue', () => {
+test('joining twice keeps the place in the queue, and writes nothing', () => {
   const mvcc = store();
-  const first = readQueue('lock', one, run(mvcc, enqueue('lock', one)).results);
-  run(mvcc, enqueue('lock', two));
-  expect(readQueue('lock', one, run(mvcc, enqueue('lock', one)).results)).toEqual(first);
+  const { fence } = join(mvcc, one);
+  join(mvcc, two);
+  const { revision } = mvcc;
+  expect(join(mvcc, one).fence).toEqual(fence);
+  expect(readPlace(run(mvcc, enqueueIfFree('lock', one)).results).fence).toEqual(fence);
+  expect(readPlace(run(mvcc, enqueueIfFree('lock', three)).results)).toBe(null);
+  expect(mvcc.revision).toBe(revision);
 });
 
-test('a waiter whose lease ended while he waited does not get the lock (etcd issue 11456)', () => {
+test.each([true, false])(
+  'a waiter whose lease has ended does not get the lock (etcd issue 11456); released: %s',
+  (isReleased) => {
+    const mvcc = store();
+    join(mvcc, one);
+    const waiter = join(mvcc, two);
+    mvcc.leaseRevoke(two);
+    if (isReleased) run(mvcc, release('lock', one));
+    expect(look(mvcc, waiter)).toEqual({ type: 'lost' });
+  },
+);
+
+test('a late repeat of a move to another lease does not undo the next move', () => {
   const mvcc = store();
-  run(mvcc, enqueue('lock', one));
-  run(mvcc, enqueue('lock', two));
+  const { fence } = campaignFor(mvcc, one);
+  const move = attach(fence, utf8('ann'), one, two);
+  expect([isAttached(two, run(mvcc, move)), isAttached(two, run(mvcc, move))]).toEqual([true, true]);
+  run(mvcc, attach(fence, utf8('ann'), two, three));
+  expect(isAttached(two, run(mvcc, move))).toBe(false);
   mvcc.leaseRevoke(two);
-  run(mvcc, release('lock', one));
-  expect(readQueue('lock', two, run(mvcc, queue).results)).toEqual({ type: 'lost' });
+  expect(holds(mvcc, fence)).toBe(true);
+});
+
+test('a candidate does not overtake the queue, and late repeats of its requests write nothing', () => {
+  const mvcc = store();
+  const enter = (lease) => readCandidatePlace(run(mvcc, campaignOrEnqueue('leader', 'queue', utf8(''), lease)));
+  const win = (lease) =>
+    readCampaign('leader', lease, run(mvcc, campaignFromQueue('leader', 'queue', utf8(''), lease))).type;
+  expect([enter(one), enter(two)?.isAlone, win(two)]).toEqual([null, true, 'occupied']);
+  mvcc.leaseRevoke(one);
+  expect([enter(three)?.isAlone, win(two)]).toEqual([false, 'held']);
+  const { revision } = mvcc;
+  expect([enter(two), win(two), enter(three)?.isAlone]).toEqual([null, 'held', true]);
+  expect(mvcc.revision).toBe(revision);
 });
 
 test('the fence of a lock is the key of its holder', () => {
   const mvcc = store();
-  const held = readQueue('lock', one, run(mvcc, enqueue('lock', one)).results);
-  if (held.type !== 'held') throw new Error(held.type);
+  const held = join(mvcc, one);
   expect(holds(mvcc, held.fence)).toBe(true);
   run(mvcc, {
     compares: [],

@@ -8,6 +8,8 @@ import { kubernetesKeys } from '../../../control-plane/apiserver/objects/storage
 import { writeDurably } from '../../../platform/io/disk/durable-file.ts';
 import { isNoSpace } from '../../../platform/io/disk/no-space.ts';
 import { prepareOutputFile } from '../../../platform/io/output-file.ts';
+import type { StoreClient } from '../../../store/client/store-client.ts';
+import type { StoreRequestError } from '../../../store/client/store-request-error.ts';
 import { defaultEtcdPrefix, KeySpace } from '../../../store/etcd/client/key-space.ts';
 import { ownerBytes, ownerKey } from '../../../store/etcd/client/suitability.ts';
 import { snapshotFile } from '../../../store/etcd/snapshot-file.ts';
@@ -17,8 +19,6 @@ import { type Backup, readBackup } from '../../../store/replica/backup.ts';
 import { leaseTtlSecondsMin } from '../../../store/replica/limits.ts';
 import { furthestAmong } from '../../../store/replica/member-plan.ts';
 import type { StoreReply, StoreStatus } from '../../../store/replica/store-request.ts';
-import type { StoreClient } from '../../actor-api/store/store-client.ts';
-import type { StoreRequestError } from '../../actor-api/store/store-request-error.ts';
 import { ClusterOptionsError } from '../../options/options.ts';
 import type { SavedSnapshot } from '../../reports/core/recovery-report.ts';
 import { storePath } from '../../topology/names.ts';

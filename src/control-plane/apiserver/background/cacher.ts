@@ -4,13 +4,13 @@
  */
 
 import { untilBeat } from '../../../base/beats.ts';
-import type { WatchItem } from '../../../kubernetes/protocol/store.ts';
 import type { Effect } from '../../../runtime/actor/effect.ts';
 import type { StreamReader } from '../../../runtime/actor/exchanges.ts';
 import type { StreamEndReason } from '../../../runtime/actor/failure.ts';
 import type { Flow } from '../../../runtime/actor/flow.ts';
 import type { FlowEnd, FlowRunner } from '../../../runtime/actor/flow-runner.ts';
 import { inSlices } from '../../../runtime/actor/sliced-work.ts';
+import type { WatchItem } from '../../../store/protocol/store.ts';
 import { readStore, type StoreFeed } from '../objects/cache/store-feed.ts';
 import { followRetryMs, requestTimeoutMs, storeLostMs, storeProbeMs, storeRetryMs } from '../objects/limits.ts';
 import { bootstrapSignal, permissionsSignal } from '../objects/storage/await-bootstrap.ts';

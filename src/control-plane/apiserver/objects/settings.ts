@@ -3,9 +3,9 @@
 import type { ShortcutSettings } from '../../../base/shortcuts.ts';
 import type { ApiServerRef } from '../../../kubernetes/protocol/apiserver.ts';
 import type { BalancerRef } from '../../../kubernetes/protocol/balancer.ts';
-import type { StoreRef } from '../../../kubernetes/protocol/store.ts';
 import type { CryptoArgs, TokenKey } from '../../../runtime/ports/crypto-port.ts';
 import type { ClientCertificate } from '../../../runtime/ports/extensions-port.ts';
+import type { StoreRef } from '../../../store/protocol/store.ts';
 import type { FlagSettings } from './flag-settings.ts';
 
 export interface ApiServerSettings extends CryptoArgs, ShortcutSettings {

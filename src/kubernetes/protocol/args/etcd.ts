@@ -2,9 +2,9 @@
 
 import type { ActorPath } from '../../../runtime/actor/protocol.ts';
 import type { EtcdMember } from '../../../store/etcd/header.ts';
+import type { StoreRef } from '../../../store/protocol/store.ts';
 import type { ReplicaId } from '../../../store/raft/message.ts';
 import type { MembershipProtocol } from '../membership.ts';
-import type { StoreRef } from '../store.ts';
 
 export interface EtcdArgs {
   readonly clusterId: string;

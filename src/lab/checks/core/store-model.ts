@@ -1,12 +1,12 @@
 /** Compares the replicas of the store, their replies and their watches with the committed log. */
 import { compareBytes, equalBytes } from '../../../base/bytes.ts';
-import type { WatchItem } from '../../../kubernetes/protocol/store.ts';
 import type { Event } from '../../../store/mvcc/event.ts';
 import { containsKey, everyKey } from '../../../store/mvcc/key-range.ts';
 import type { KeyValue, Revision } from '../../../store/mvcc/key-value.ts';
 import type { Keyspace } from '../../../store/mvcc/keyspace.ts';
 import type { Compare, RangeQuery, RangeResult, Transaction } from '../../../store/mvcc/transaction.ts';
 import type { WatchOptions } from '../../../store/mvcc/watcher.ts';
+import type { WatchItem } from '../../../store/protocol/store.ts';
 import type { StoreReply, StoreRequest } from '../../../store/replica/store-request.ts';
 import { type CommittedLog, WatchPosition } from './committed-log.ts';
 
@@ -77,7 +77,8 @@ export function storeReplyProblem(
     const key = request.type === 'range' ? `${request.query.range.start} at ` : '';
     return `shows ${key}revision ${revision}, although ${known} was committed before the request`;
   }
-  if (request.type === 'range' && reply.type === 'range') return rangeProblem(log, request.query, reply, revision);
+  if (request.type === 'range' && reply.type === 'range')
+    return rangeProblem(log, request.query, reply, revision, request.queuedAt);
   if (request.type !== 'transaction' || reply.type !== 'transaction' || revision <= log.base) return null;
   return transactionProblem(log, request.transaction, reply, known);
 }
@@ -118,15 +119,27 @@ export function storeWatchJudge(
   };
 }
 
-function rangeProblem(log: CommittedLog, query: RangeQuery, result: RangeResult, newest: number): string | null {
+function rangeProblem(
+  log: CommittedLog,
+  query: RangeQuery,
+  result: RangeResult,
+  newest: number,
+  queuedAt?: number,
+): string | null {
   const revision = query.revision || newest;
   if (revision < log.base) return null;
   const all = log.range(query.range, revision);
-  const wanted = query.countOnly ? [] : all.slice(0, query.limit || all.length);
+  const listed = query.countOnly ? [] : all.slice(0, query.limit || all.length);
+  const wanted = queuedAt === undefined ? listed : lastCreated(all, queuedAt);
   const problem = difference(result.keyValues, wanted, !query.keysOnly);
   if (problem !== null) return `${problem}, in a read at revision ${revision}`;
   const isCounted = result.count === all.length && (query.countOnly || result.more === wanted.length < all.length);
   return isCounted ? null : `miscounts the ${all.length} keys from ${query.range.start} on at revision ${revision}`;
+}
+
+function lastCreated(keyValues: readonly KeyValue[], upTo: number): readonly KeyValue[] {
+  const created = keyValues.filter(({ createRevision }) => createRevision <= upTo);
+  return created.toSorted((one, other) => other.createRevision - one.createRevision).slice(0, 2);
 }
 
 /** Runs the transaction on the state before it. Nested transactions are not judged. */

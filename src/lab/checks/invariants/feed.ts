@@ -6,14 +6,14 @@
 import { concat, defer, EMPTY, finalize, map, mergeMap, type Observable, repeat, retry, throwError, timer } from 'rxjs';
 import { text } from '../../../base/argument-checks.ts';
 import { utf8Text } from '../../../base/bytes.ts';
-import { StoreRequestError } from '../../../cluster/actor-api/store/store-request-error.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { storePath } from '../../../cluster/topology/names.ts';
-import type { WatchItem } from '../../../kubernetes/protocol/store.ts';
+import { StoreRequestError } from '../../../store/client/store-request-error.ts';
 import type { Event } from '../../../store/mvcc/event.ts';
 import type { KeyRange } from '../../../store/mvcc/key-range.ts';
 import { prefixRange } from '../../../store/mvcc/key-range.ts';
 import type { Revision } from '../../../store/mvcc/key-value.ts';
+import type { WatchItem } from '../../../store/protocol/store.ts';
 import { Deadline } from '../../../waiting/deadline.ts';
 import { waitUntil } from '../../../waiting/wait-until.ts';
 import { checkArguments, runningCluster } from '../../common/argument-checks.ts';

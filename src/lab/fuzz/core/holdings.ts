@@ -46,13 +46,17 @@ export class Holdings {
     if (request.type === 'leaseRevoke') this.#all.delete(request.id);
     const renewed = request.type === 'leaseKeepAlive' && reply.type === 'leaseKept' && this.#all.get(request.id);
     if (renewed) renewed.expiresMs = nowMs + renewed.ttlMs;
+    const entered = request.type === 'range' && request.queuedAt !== undefined && this.#entered.get(sender);
+    // The first in the queue of an election still has to campaign.
+    if (entered && reply.type === 'range' && reply.keyValues.length === 1)
+      entered.isWaiting = reply.keyValues[0]?.key.startsWith('lock/') !== true;
     if (request.type !== 'transaction' || reply.type !== 'transaction') return;
     const attached = leasesIn(executed(request.transaction, reply));
     for (const id of leasesIn(operationsOf(request.transaction))) {
       const holding = this.#all.get(id);
       if (holding === undefined) continue;
       if (attached.includes(id)) holding.owner = sender;
-      holding.isWaiting = false;
+      holding.isWaiting = isQueued(reply);
       this.#entered.set(sender, holding);
     }
   }
@@ -73,6 +77,13 @@ export class Holdings {
     const ttlMs = ttlSeconds * 1_000;
     this.#all.set(id, { ttlMs, expiresMs: nowMs + ttlMs, owner, isWaiting: false });
   }
+}
+
+/** The reply to a contender ends with the length of the lock's queue, or with its place in that of an election. */
+function isQueued({ succeeded, results }: Pick<TransactionResult, 'succeeded' | 'results'>): boolean {
+  const last = results.at(-1);
+  if (last?.type === 'transaction') return !succeeded && last.results.at(-1)?.type === 'range';
+  return last?.type === 'range' && last.range.keyValues.length === 0 && last.range.count > 1;
 }
 
 function leasesIn(operations: readonly Operation[]): readonly number[] {

@@ -3,10 +3,10 @@
 import type { Random } from '../../../base/random.ts';
 import { nameOfMessage, nameOfRequest } from '../../../cluster/faults/core/requests.ts';
 import type { ApiResponse, ResourceRequest } from '../../../kubernetes/protocol/apiserver.ts';
-import type { WatchRequest } from '../../../kubernetes/protocol/store.ts';
 import type { Body } from '../../../runtime/actor/protocol.ts';
 import { operation, sentBody } from '../../../runtime/host/envelope.ts';
 import type { SentMessage } from '../../../runtime/host/inspector.ts';
+import type { WatchRequest } from '../../../store/protocol/store.ts';
 import type { StoreReply, StoreRequest } from '../../../store/replica/store-request.ts';
 import { isApiServer, isSpawned, isStore } from '../../replay/core/places.ts';
 import { Holdings } from './holdings.ts';

@@ -15,9 +15,9 @@ import type { JsonObject } from '../../../kubernetes/api/json/json.ts';
 import { jsonText, readJson } from '../../../kubernetes/api/json/json-text.ts';
 import { notFound } from '../../../kubernetes/api/status-errors.ts';
 import type { ApiResponse, ResourceRequest } from '../../../kubernetes/protocol/apiserver.ts';
-import type { WatchItem } from '../../../kubernetes/protocol/store.ts';
 import { prefixRange } from '../../../store/mvcc/key-range.ts';
 import type { KeyValue, Revision } from '../../../store/mvcc/key-value.ts';
+import type { WatchItem } from '../../../store/protocol/store.ts';
 import { exactlyAt, oldestAllowed } from '../core/process/injection-point.ts';
 
 type Change = Pick<KeyValue, 'key' | 'modRevision'> & { readonly atMs: number };

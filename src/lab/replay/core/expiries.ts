@@ -65,7 +65,7 @@ class Leases {
     const asked = request?.parts.find((each) => each.name === name);
     const [lease = ''] = asked?.type === 'write' ? asked.holders : [];
     if (part.type === 'written') this.#written(name, lease, part.revision, asked?.text ?? '', message);
-    if (part.type === 'standing' && part.isHeld) this.#won(name, lease, message);
+    if (part.type === 'standing' && part.isHeld) this.#won(name, lease || (this.#keys.get(name)?.lease ?? ''), message);
     const isGone =
       part.type === 'event' ? part.action === 'deleted' : part.type === 'read' && part.text.includes('does not exist');
     // A watch can show a deletion after the reply to the write that has created the key again.

@@ -1,11 +1,11 @@
 /** The values that keys and objects have had, as far as the replies and watches of the stores show them. */
 
 import { utf8Text } from '../../../base/bytes.ts';
-import type { WatchItem } from '../../../kubernetes/protocol/store.ts';
 import type { Body } from '../../../runtime/actor/protocol.ts';
 import { type Envelope, operation } from '../../../runtime/host/envelope.ts';
 import { isSingleKey } from '../../../store/mvcc/key-range.ts';
 import type { RangeQuery, RangeResult, Transaction, TransactionResult } from '../../../store/mvcc/transaction.ts';
+import type { WatchItem } from '../../../store/protocol/store.ts';
 import type { StoreReply, StoreRequest } from '../../../store/replica/store-request.ts';
 import { documentOf } from './messages/api-messages.ts';
 import { nameOfKey } from './messages/store-messages.ts';

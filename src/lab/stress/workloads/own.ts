@@ -4,11 +4,11 @@
  */
 
 import type { Random } from '../../../base/random.ts';
-import { StoreRequestError } from '../../../cluster/actor-api/store/store-request-error.ts';
 import type { StatusError } from '../../../cluster/api/api-client.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import type { TimerOwner } from '../../../platform/io/scopes/timer-scope.ts';
 import { asTimerOwner } from '../../../platform/io/scopes/timer-scope.ts';
+import { StoreRequestError } from '../../../store/client/store-request-error.ts';
 import type { Attempt } from '../../common/attempt.ts';
 import { attempt } from '../../common/attempt.ts';
 import { sourceOf } from '../../user-code/user-lines.ts';

@@ -5,7 +5,7 @@
 
 import { utf8 } from '../../../base/bytes.ts';
 import { Random } from '../../../base/random.ts';
-import { textOf } from '../../../cluster/actor-api/store/store-client.ts';
+import { textOf } from '../../../store/client/store-client.ts';
 import { prefixRange, singleKey } from '../../../store/mvcc/key-range.ts';
 import type { KeyValue } from '../../../store/mvcc/key-value.ts';
 import { type Compare, putOperation, type Transaction } from '../../../store/mvcc/transaction.ts';

@@ -2,12 +2,12 @@
 
 import { defer, type Observable, repeat, retry, switchMap, tap } from 'rxjs';
 import { Random } from '../../../base/random.ts';
-import { StoreRequestError } from '../../../cluster/actor-api/store/store-request-error.ts';
 import type { ApiEvent } from '../../../cluster/api/retry-watcher.ts';
 import { storePath } from '../../../cluster/topology/names.ts';
 import { registryPrefix } from '../../../control-plane/apiserver/objects/storage/storage-prefix.ts';
 import type { KubernetesObject } from '../../../kubernetes/api/kubernetes-object.ts';
 import { nameOf } from '../../../kubernetes/api/object-meta.ts';
+import { StoreRequestError } from '../../../store/client/store-request-error.ts';
 import type { Event } from '../../../store/mvcc/event.ts';
 import { prefixRange } from '../../../store/mvcc/key-range.ts';
 import { Sightings } from '../core/sightings.ts';

@@ -28,7 +28,7 @@ import {
 } from '../messages.ts';
 import type { Incoming } from './incoming.ts';
 import type { KeySpace } from './key-space.ts';
-import { areRangesWhole, rangeMessage, transactionMessage } from './outgoing.ts';
+import { areRangesWhole, lastCreatedOptions, rangeMessage, transactionMessage } from './outgoing.ts';
 import { spaceTrouble } from './suitability.ts';
 
 export interface EtcdCall {
@@ -71,7 +71,8 @@ function translate(request: StoreRequest, context: CallContext): EtcdCall | Stor
   switch (request.type) {
     case 'range': {
       if (space.range(request.query.range) === null) return definiteError('unsupported', splitRange);
-      const message = { ...rangeMessage(space, request.query), serializable: request.serializable };
+      const { query, serializable, queuedAt } = request;
+      const message = { ...rangeMessage(space, query), serializable, ...(queuedAt && lastCreatedOptions(queuedAt)) };
       return repeatable('KV/Range', rangeRequest.encode(message), rangeResponse, (response, revision) => ({
         type: 'range',
         revision,

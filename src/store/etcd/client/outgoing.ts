@@ -5,7 +5,13 @@ import { assert } from '../../../base/assert.ts';
 import type { KeyRange } from '../../mvcc/key-range.ts';
 import type { Compare, CompareOperator, Operation, RangeQuery, Transaction } from '../../mvcc/transaction.ts';
 import type { Draft } from '../codec.ts';
-import type { RangeRequest, RequestOperation, TransactionRequest } from '../messages.ts';
+import {
+  type RangeRequest,
+  type RequestOperation,
+  sortOrders,
+  sortTargets,
+  type TransactionRequest,
+} from '../messages.ts';
 import type { EtcdRange, KeySpace } from './key-space.ts';
 
 /** The numbers of `result` and `target` in a compare. */
@@ -33,6 +39,16 @@ export function areRangesWhole(space: KeySpace, { compares, success, failure }: 
 export function rangeMessage(space: KeySpace, query: RangeQuery): Draft<RangeRequest> {
   const { revision, limit, keysOnly, countOnly } = query;
   return { ...rangeOf(space, query.range), revision, limit, keysOnly, countOnly };
+}
+
+/** Returns the options of a range that select the two keys that were created last up to a revision. */
+export function lastCreatedOptions(revision: number): Draft<RangeRequest> {
+  return {
+    maxCreateRevision: revision,
+    sortTarget: sortTargets.createRevision,
+    sortOrder: sortOrders.descending,
+    limit: 2,
+  };
 }
 
 /** Translates a transaction whose ranges have been checked. */

@@ -4,8 +4,8 @@
  * createRevision is the fencing token. Every write of the leader contains `heldCompare`, so the store refuses writes of
  * a former leader that does not know yet that it was replaced.
  *
- * This differs from etcd's client/v3/concurrency, in which each candidate queues with its own key. With one key per
- * election, no list is needed, and the other candidates watch that key. See lock.ts for a fair queue.
+ * In etcd's client/v3/concurrency, the oldest key of a queue leads. Here the leader always has the same key, so that
+ * others can read it. Many candidates wait for it in a queue (queued-election.ts), and a few simply watch the key.
  */
 
 import { assert } from '../../../base/assert.ts';
@@ -17,6 +17,7 @@ import {
   putOperation,
   rangeQuery,
   type Transaction,
+  type TransactionResult,
 } from '../../mvcc/transaction.ts';
 
 /** A fencing token for a lock or leadership. It is valid while the key has this createRevision. */
@@ -92,10 +93,23 @@ export function readWhileHeld({
   return result?.type === 'transaction' ? { succeeded: result.succeeded, results: result.results } : null;
 }
 
-/** Attaches the leader's key to another lease, without an interruption. The fence stays valid. */
-export function attach(fence: Fence, name: Uint8Array, lease: LeaseId): Transaction {
-  assert(lease !== noLease, 'leadership needs a lease', { key: fence.key });
-  return fenced(fence, { compares: [], success: [putOperation(fence.key, name, { lease })], failure: [] });
+/**
+ * Moves the holder's key from one lease to another, without an interruption. The fence stays valid. A late repeat has
+ * no effect, so it cannot take the key back from a later lease.
+ */
+export function attach(fence: Fence, name: Uint8Array, from: LeaseId, to: LeaseId): Transaction {
+  assert(to !== noLease, 'leadership needs a lease', { key: fence.key });
+  const range = singleKey(fence.key);
+  return fenced(fence, {
+    compares: [{ type: 'lease', range, operator: '=', operand: from }],
+    success: [putOperation(fence.key, name, { lease: to })],
+    failure: [{ type: 'range', query: rangeQuery(range, { keysOnly: true }) }],
+  });
+}
+
+/** Returns whether `attach` or an earlier attempt at it has moved the key to the lease `to`. */
+export function isAttached(to: LeaseId, { succeeded, results: [read] }: Omit<TransactionResult, 'type'>): boolean {
+  return succeeded || (read?.type === 'range' && read.range.keyValues[0]?.lease === to);
 }
 
 /** Gives up the leadership. Has no effect if it is already lost. */

@@ -3,25 +3,40 @@
  * its own lease. The key with the lowest createRevision holds the lock. A waiter watches only the key directly before
  * its own, so a release wakes only one waiter.
  *
- * When that key is deleted, the waiter reads the queue again. The key may have belonged to another waiter that gave up.
+ * When that key is deleted, the waiter looks ahead again. The key may have belonged to another waiter that gave up.
  * The waiter's own key may also be gone, if its lease expired while it waited (the flaw that Jepsen found in etcd 3.4).
  * The fence of the holder is its own key; see election.ts. Follows etcd client/v3/concurrency/mutex.go.
  */
 import { assert } from '../../../base/assert.ts';
 import { emptyBytes } from '../../../base/bytes.ts';
-import { prefixRange, singleKey } from '../../mvcc/key-range.ts';
+import { type KeyRange, prefixRange, singleKey } from '../../mvcc/key-range.ts';
 import { type KeyValue, type LeaseId, noLease } from '../../mvcc/key-value.ts';
-import { type OperationResult, putOperation, rangeQuery, type Transaction } from '../../mvcc/transaction.ts';
+import {
+  type Compare,
+  type Operation,
+  type OperationResult,
+  putOperation,
+  rangeQuery,
+  type Transaction,
+} from '../../mvcc/transaction.ts';
+import type { StoreRequest } from '../store-request.ts';
 import type { Fence } from './election.ts';
 
+/** The key of a contender in a queue. */
+export interface Place {
+  readonly fence: Fence;
+  /** True if the queue has no other key. Otherwise only `lookAhead` tells who is first. */
+  readonly isAlone: boolean;
+}
+
 /**
- * The result of a transaction.
- * - `waiting`: watch `behind` from the revision of the reply, and ask again when it is deleted.
+ * The result of `lookAhead`.
+ * - `waiting`: watch `ahead` from the revision of the reply, and look again when it is deleted.
  * - `lost`: the contender's own key is gone.
  */
-export type LockOutcome =
-  | { readonly type: 'held'; readonly fence: Fence }
-  | { readonly type: 'waiting'; readonly behind: KeyValue }
+export type QueueOutcome =
+  | { readonly type: 'first' }
+  | { readonly type: 'waiting'; readonly ahead: KeyValue }
   | { readonly type: 'lost' };
 
 /** Returns the key of a contender: the prefix and its lease, which no other contender has. */
@@ -30,37 +45,55 @@ export function lockKey(prefix: string, lease: LeaseId): string {
   return `${prefix}/${lease.toString(16)}`;
 }
 
-/** Joins the queue or finds the existing place in it, and reads the queue. */
+/** Joins the queue or finds the existing place in it. The size of the reply does not depend on the queue. */
 export function enqueue(prefix: string, lease: LeaseId): Transaction {
   const key = lockKey(prefix, lease);
-  const queue = { type: 'range', query: rangeQuery(prefixRange(`${prefix}/`), { keysOnly: true }) } as const;
+  const place: readonly Operation[] = [
+    { type: 'range', query: rangeQuery(singleKey(key), { keysOnly: true }) },
+    { type: 'range', query: rangeQuery(queueRange(prefix), { countOnly: true }) },
+  ];
   return {
-    compares: [{ type: 'createRevision', range: singleKey(key), operator: '=', operand: 0 }],
-    success: [putOperation(key, emptyBytes, { lease }), queue],
-    failure: [queue],
+    compares: [isEmpty(singleKey(key))],
+    success: [putOperation(key, emptyBytes, { lease }), ...place],
+    failure: place,
   };
 }
 
-/** Joins the queue only if it is empty, or finds the existing place in it, and reads the queue. */
+/** Joins the queue only if it is empty, or finds the existing place in it. */
 export function enqueueIfFree(prefix: string, lease: LeaseId): Transaction {
-  const { success, failure } = enqueue(prefix, lease);
-  const range = prefixRange(`${prefix}/`);
-  return { compares: [{ type: 'createRevision', range, operator: '=', operand: 0 }], success, failure };
+  return { ...enqueue(prefix, lease), compares: [isEmpty(queueRange(prefix))] };
 }
 
-/** Reads the result of `enqueue`. */
-export function readQueue(prefix: string, lease: LeaseId, results: readonly OperationResult[]): LockOutcome {
-  const last = results[results.length - 1];
-  assert(last?.type === 'range', 'the queue is read last', { prefix });
-  const own = last.range.keyValues.find((keyValue) => keyValue.key === lockKey(prefix, lease));
-  if (own === undefined) return { type: 'lost' };
-  let behind: KeyValue | null = null;
-  for (const other of last.range.keyValues) {
-    if (other.createRevision >= own.createRevision) continue;
-    if (behind === null || other.createRevision > behind.createRevision) behind = other;
-  }
-  if (behind !== null) return { type: 'waiting', behind };
-  return { type: 'held', fence: { key: own.key, createRevision: own.createRevision } };
+/** Reads the result of `enqueue`. Returns null if the contender has not joined. */
+export function readPlace(results: readonly OperationResult[]): Place | null {
+  const [own, queue] = results.slice(-2);
+  assert(own?.type === 'range' && queue?.type === 'range', 'the place is read last');
+  const [found] = own.range.keyValues;
+  if (found === undefined) return null;
+  return { fence: { key: found.key, createRevision: found.createRevision }, isAlone: queue.range.count === 1 };
+}
+
+/**
+ * Reads a contender's key and the one ahead of it. No key can get ahead of it later, so the read can be serializable if
+ * the replica has applied the contender's key.
+ */
+export function lookAhead(prefix: string, own: Fence, serializable: boolean): StoreRequest {
+  const query = rangeQuery(queueRange(prefix), { keysOnly: true });
+  return { type: 'range', query, serializable, queuedAt: own.createRevision };
+}
+
+/** Reads the result of `lookAhead`. */
+export function readAhead(own: Fence, [last, ahead]: readonly KeyValue[]): QueueOutcome {
+  if (last?.createRevision !== own.createRevision) return { type: 'lost' };
+  return ahead === undefined ? { type: 'first' } : { type: 'waiting', ahead };
+}
+
+export function queueRange(prefix: string): KeyRange {
+  return prefixRange(`${prefix}/`);
+}
+
+export function isEmpty(range: KeyRange): Compare {
+  return { type: 'createRevision', range, operator: '=', operand: 0 };
 }
 
 /** Leaves the queue, or releases the lock. */

@@ -2,6 +2,7 @@
  * Tests the verdict of `stress`: each cluster here gives one type of wrong response, through the public calls, and
  * exactly that error is reported.
  */
+
 import { filter, startWith } from 'rxjs';
 import { afterEach, expect, test, vi } from 'vitest';
 import { ApiClient } from '../../../../src/cluster/api/api-client.ts';
@@ -12,6 +13,7 @@ import { ServiceClient } from '../../../../src/lab/common/service-client.ts';
 import { stress as runStress, type WorkloadName } from '../../../../src/lab/index.ts';
 import { catalog, paced } from '../../../../src/lab/stress/catalog.ts';
 import { modestLabel } from '../../../../src/lab/stress/core/app-manifests.ts';
+import { StoreClient } from '../../../../src/store/client/store-client.ts';
 import { noLease } from '../../../../src/store/mvcc/key-value.ts';
 
 type Lie = (cluster: Cluster) => void;
@@ -294,6 +296,26 @@ const lostTransfer: Lie = ({ store }) =>
       request(sent.type === 'transferLeadership' ? { ...sent, to: 99 as never } : sent, expected, options),
   );
 
+const repeatedWrite: Lie = () => {
+  const { fencedTransaction } = StoreClient.prototype;
+  vi.spyOn(StoreClient.prototype, 'fencedTransaction').mockImplementation(async function lie(
+    this: StoreClient,
+    ...args
+  ) {
+    await fencedTransaction.apply(this, args);
+    return fencedTransaction.apply(this, args);
+  });
+};
+
+const deniedWrite: Lie = () => {
+  const { fencedTransaction } = StoreClient.prototype;
+  vi.spyOn(StoreClient.prototype, 'fencedTransaction').mockImplementation(function lie(this: StoreClient, ...args) {
+    return fencedTransaction.apply(this, args).then(() => null);
+  });
+};
+
+const fencedOnce = 'a fenced write is applied at most once, and as its reply says';
+
 const droppedFence: Lie = () => {
   const { request } = ApiClient.prototype;
   vi.spyOn(ApiClient.prototype, 'request').mockImplementation(function lie(this: ApiClient, sent) {
@@ -364,6 +386,8 @@ const brokenPromises: readonly (readonly [string, WorkloadName, Lie, string])[] 
   ['an early bookmark', 'watchers', earlyBookmark, 'each watcher sees every change once, in order'],
   ['an object that goes first', 'owners', collectedEarly, 'an object exists as long as its owner'],
   ['a leader that does not hand over', 'handovers', lostTransfer, 'the leader hands over to any voter'],
+  ['a fenced write that is sent twice', 'locks', repeatedWrite, fencedOnce],
+  ['a fenced write that is denied', 'elections', deniedWrite, fencedOnce],
   ['an API server that drops a fence', 'locks', droppedFence, 'nobody writes without the lock'],
   ['a page with newer objects', 'pages', newerPage, 'all pages of a list show one state'],
   ['an ignored finalizer', 'finalizers', ignoredFinalizer, 'an object exists as long as it has a finalizer'],

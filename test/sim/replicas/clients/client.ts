@@ -4,13 +4,13 @@
  */
 
 import type { Random } from '../../../../src/base/random.ts';
-import type { StoreProtocol } from '../../../../src/kubernetes/protocol/store.ts';
 import type { Effect } from '../../../../src/runtime/actor/effect.ts';
 import { ask, type Flow } from '../../../../src/runtime/actor/flow.ts';
 import { FlowRunner } from '../../../../src/runtime/actor/flow-runner.ts';
 import type { Input } from '../../../../src/runtime/actor/input.ts';
 import { actorAt } from '../../../../src/runtime/actor/protocol.ts';
 import { defineRole, type Role } from '../../../../src/runtime/actor/role.ts';
+import type { StoreProtocol } from '../../../../src/store/protocol/store.ts';
 import type { StoreReply, StoreRequest } from '../../../../src/store/replica/store-request.ts';
 import type { Evidence } from '../evidence.ts';
 import type { Swarm } from '../swarm.ts';

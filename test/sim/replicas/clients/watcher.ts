@@ -4,12 +4,12 @@
  * watch begins. All deliveries of a watch are recorded, including those after it was resumed.
  */
 
-import type { WatchItem, WatchRequest } from '../../../../src/kubernetes/protocol/store.ts';
 import type { Effect } from '../../../../src/runtime/actor/effect.ts';
 import type { Input } from '../../../../src/runtime/actor/input.ts';
 import { defineRole, type Role } from '../../../../src/runtime/actor/role.ts';
 import { everyKey, type KeyRange, prefixRange, singleKey } from '../../../../src/store/mvcc/key-range.ts';
 import type { Revision } from '../../../../src/store/mvcc/key-value.ts';
+import type { WatchItem, WatchRequest } from '../../../../src/store/protocol/store.ts';
 import type { WatchRecord } from '../evidence.ts';
 import { changeOf } from '../journal.ts';
 import type { ClientContext } from './client.ts';

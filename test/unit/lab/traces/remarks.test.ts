@@ -153,7 +153,8 @@ test('only the holder of a lock loses it, and a revoked lease has not expired', 
   const run = new Script();
   const queue = [1, 2].map((lease) => ({ key: `lock/door/${lease}`, value: utf8(''), lease, createRevision: lease }));
   for (const [index, client] of [ann, bob].entries()) {
-    const results = [{ type: 'put' }, { type: 'range', range: { keyValues: queue.slice(0, index + 1) } }];
+    const reads = [{ keyValues: [queue[index]] }, { keyValues: [], count: index + 1 }];
+    const results = [{ type: 'put' }, ...reads.map((range) => ({ type: 'range', range }))];
     run.grant(client, index + 1);
     const request = { type: 'transaction', transaction: enqueue('lock/door', index + 1) };
     run.request(client, request, { type: 'transaction', succeeded: true, results });

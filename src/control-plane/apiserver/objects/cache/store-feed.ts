@@ -6,7 +6,6 @@
 
 import { mark } from '../../../../base/marks.ts';
 import { isExpired } from '../../../../kubernetes/api/status-errors.ts';
-import type { WatchItem, WatchRequest } from '../../../../kubernetes/protocol/store.ts';
 import type { Effect } from '../../../../runtime/actor/effect.ts';
 import type { Exchanges, StreamReader } from '../../../../runtime/actor/exchanges.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
@@ -15,6 +14,7 @@ import type { Event } from '../../../../store/mvcc/event.ts';
 import { everyKey, prefixRange } from '../../../../store/mvcc/key-range.ts';
 import { firstRevision, type KeyValue, type Revision } from '../../../../store/mvcc/key-value.ts';
 import { rangeQuery } from '../../../../store/mvcc/transaction.ts';
+import type { WatchItem, WatchRequest } from '../../../../store/protocol/store.ts';
 import type { ObjectEnvironment } from '../environment.ts';
 import {
   historyRevisions,

@@ -8,8 +8,8 @@
 import { assert } from '../../../../base/assert.ts';
 import type { MonotonicMs } from '../../../../base/brand.ts';
 import { FailoverList } from '../../../../base/failover-list.ts';
-import type { StoreRef } from '../../../../kubernetes/protocol/store.ts';
 import type { ActorStatus } from '../../../../runtime/actor/failure.ts';
+import type { StoreRef } from '../../../../store/protocol/store.ts';
 import { replicaSuspicionMs } from '../limits.ts';
 
 interface Candidate {

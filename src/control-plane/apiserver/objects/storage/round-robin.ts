@@ -5,9 +5,9 @@
 
 import type { MonotonicMs } from '../../../../base/brand.ts';
 import type { Random } from '../../../../base/random.ts';
-import type { StoreRef } from '../../../../kubernetes/protocol/store.ts';
 import { type AskOutcome, ask, askAll, type Flow } from '../../../../runtime/actor/flow.ts';
 import { askRequest } from '../../../../runtime/actor/messages.ts';
+import type { StoreRef } from '../../../../store/protocol/store.ts';
 import type { StoreReply, StoreRequest } from '../../../../store/replica/store-request.ts';
 import { keepaliveMs, storeProbeMs, storeWriteTimeoutMs } from '../limits.ts';
 import type { ReplicaChoice } from './replica-choice.ts';

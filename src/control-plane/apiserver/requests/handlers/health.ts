@@ -9,8 +9,8 @@ import type { Query } from '../../../../kubernetes/api/request.ts';
 import { notServed } from '../../../../kubernetes/api/status-errors.ts';
 import { hasParameter, valuesOf } from '../../../../kubernetes/http/query.ts';
 import type { ApiResponse, ApiServerReadiness } from '../../../../kubernetes/protocol/apiserver.ts';
-import type { StoreRef } from '../../../../kubernetes/protocol/store.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
+import type { StoreRef } from '../../../../store/protocol/store.ts';
 import { isStoreHealthy } from '../../objects/storage/store-client.ts';
 import type { RequestEnvironment } from '../environment.ts';
 

@@ -1,7 +1,7 @@
 /** Turns the messages of a run into calls: each request of a client or an actor with its reply and its outcome. */
 
 import { addTo, groupBy } from '../../../common/core/collections.ts';
-import { contestOf } from '../contests.ts';
+import { checking, contestOf } from '../contests.ts';
 import { isInner, isSpawned, isStore, isUser, programPath } from '../places.ts';
 import type { Part, RunMessage, RunRecord } from '../run-message.ts';
 import { difference, idsIn } from './terms.ts';
@@ -174,6 +174,7 @@ function outcomeOf(
 function holdOf({ type, parts: [part] }: RunMessage, reply: RunMessage | undefined): string | undefined {
   if (type === granting) return reply?.parts[0]?.name ?? 'a lease';
   if (type === 'renew' || type === 'end') return part?.name;
+  if (type === checking) return contestOf(part?.name ?? '') ?? undefined;
   if (part?.type !== 'write') return undefined;
   if (leaseObject.test(part.name)) return part.name;
   return part.compared !== undefined && part.holders.length > 0 ? (contestOf(part.name) ?? part.name) : undefined;
@@ -199,7 +200,8 @@ export function isUpkeep({ message: { type } }: Call): boolean {
 /** Returns whether a call is a step in the protocol of a lock, an election or a lease, and no work of its own. */
 export function isCoordination(call: Call): boolean {
   const { name = '' } = call.writes[0] ?? {};
-  return isUpkeep(call) || (call.hold !== undefined && (contestOf(name) !== null || leaseObject.test(name)));
+  if (isUpkeep(call) || call.message.type === checking) return true;
+  return call.hold !== undefined && (contestOf(name) !== null || leaseObject.test(name));
 }
 
 /** Returns whether a call has made its party the holder of a lock, an election, a Lease or a key with a lease. */

@@ -1,9 +1,9 @@
 /** Says in a few words what a message is, and what it says about keys, objects and leases. */
 import type { ApiRequest, ApiResponse, ApiStreamItem } from '../../../../kubernetes/protocol/apiserver.ts';
-import type { WatchItem, WatchRequest } from '../../../../kubernetes/protocol/store.ts';
 import type { Body } from '../../../../runtime/actor/protocol.ts';
 import { operation } from '../../../../runtime/host/envelope.ts';
 import type { SentMessage } from '../../../../runtime/host/inspector.ts';
+import type { WatchItem, WatchRequest } from '../../../../store/protocol/store.ts';
 import type { PeerMessage } from '../../../../store/replica/peer-message.ts';
 import type { StoreReply, StoreRequest } from '../../../../store/replica/store-request.ts';
 import { isApiServer, isSpawned, isStore } from '../places.ts';

@@ -1,13 +1,13 @@
 /** Describes the requests to the store, its replies, and the items of its watches. */
 
 import { utf8Text } from '../../../../base/bytes.ts';
-import type { WatchItem, WatchRequest } from '../../../../kubernetes/protocol/store.ts';
 import { isSingleKey, type KeyRange } from '../../../../store/mvcc/key-range.ts';
 import type { KeyValue } from '../../../../store/mvcc/key-value.ts';
 import type { Compare, Operation, Transaction, TransactionResult } from '../../../../store/mvcc/transaction.ts';
+import type { WatchItem, WatchRequest } from '../../../../store/protocol/store.ts';
 import type { StoreReply, StoreRequest } from '../../../../store/replica/store-request.ts';
 import { nameOfValue } from '../../../stress/core/names.ts';
-import { contestOf } from '../contests.ts';
+import { checking, contestOf } from '../contests.ts';
 import {
   type Action,
   abridged,
@@ -18,6 +18,9 @@ import {
   type Part,
   withContent,
 } from '../run-message.ts';
+
+type RangeRequest = Extract<StoreRequest, { type: 'range' }>;
+type RangeReply = Extract<StoreReply, { type: 'range' }>;
 
 const objectsPrefix = '/registry/';
 const leaseDigits = 7;
@@ -32,6 +35,7 @@ export function ofStoreRequest(request: StoreRequest): Description {
     case 'range': {
       const { range, revision } = request.query;
       const name = nameOfRange(range);
+      if (isCheck(request)) return described(checking, [mention(name)]);
       const mode = revision > 0 ? ` at revision ${revision}` : request.serializable ? ' (serializable)' : '';
       return described('get', [mention(name, `${name}${mode}`)]);
     }
@@ -132,11 +136,12 @@ function branchText({ holding, failing }: Branch): string {
 
 export function ofStoreReply(reply: StoreReply, request: StoreRequest): Description {
   if (reply.type === 'failed') return described(`refusal (${reply.error.code})`);
-  if (reply.type === 'range' && request.type === 'range') return described('answer', partsOfRead(reply, request));
+  if (reply.type === 'range' && request.type === 'range')
+    return described('answer', request.queuedAt === undefined ? partsOfRead(reply, request) : placeOf(reply, request));
   if (reply.type === 'transaction' && request.type === 'transaction') {
     const parts = partsOfResult(request.transaction, reply, reply.revision);
-    const standing = standingOf(request.transaction, reply);
-    if (standing !== null) return described('answer', [...parts.filter(({ type }) => type === 'written'), standing]);
+    const entered = standingOf(request.transaction, reply);
+    if (entered !== null) return described('answer', [...parts.filter(({ type }) => type === 'written'), entered]);
     return described(hasSucceeded(reply) ? 'answer' : 'answer (the condition does not hold)', parts);
   }
   if (reply.type === 'leaseGranted') return described('answer', [renewal(reply.id, reply.ttlSeconds)]);
@@ -149,18 +154,35 @@ function hasSucceeded({ succeeded, results }: Omit<TransactionResult, 'type'>): 
   return succeeded && results.every((result) => result.type !== 'transaction' || hasSucceeded(result));
 }
 
-/** Returns null unless the transaction enters a lock or an election. The oldest key of either is that of its holder. */
-function standingOf({ success: [put], failure: [get] }: Transaction, { results }: TransactionResult): Part | null {
+function isCheck({ query }: RangeRequest): boolean {
+  return query.keysOnly && contestOf(nameOfRange(query.range)) !== null;
+}
+
+/** Returns null unless the transaction enters a lock or an election. */
+function standingOf({ success: [put], failure: [get] }: Transaction, result: TransactionResult): Part | null {
   if (put?.type !== 'put' || put.lease === 0 || get?.type !== 'range') return null;
   const contest = contestOf(put.key);
   if (contest === null) return null;
-  const last = results.at(-1);
-  const queue = last?.type === 'range' ? last.range.keyValues : [];
-  const [holder = put] = queue.toSorted((one, other) => one.createRevision - other.createRevision);
-  const isHeld = holder.lease === put.lease;
+  const [first] = result.results;
+  const last = result.results.at(-1);
+  const isAlone = last?.type === 'range' && last.range.count === 1;
+  const leads = result.succeeded || (first?.type === 'range' && first.range.keyValues[0]?.lease === put.lease);
+  return standing(put.key, contest, contest.startsWith('lock') ? leads && isAlone : leads);
+}
+
+/** The first in the queue of a lock holds it. The first in that of an election still has to win. */
+function placeOf({ keyValues: [own, ahead] }: RangeReply, { query, queuedAt }: RangeRequest): readonly Part[] {
+  const name = nameOfRange(query.range);
+  const contest = contestOf(name) ?? name;
+  if (own === undefined || own.createRevision !== queuedAt) return [mention(name, 'it has lost its place')];
+  if (contest.startsWith('lock')) return [standing(own.key, contest, ahead === undefined)];
+  return [mention(name, `${ahead === undefined ? 'it' : 'another client'} is next in the ${contest}`)];
+}
+
+function standing(key: string, contest: string, isHeld: boolean): Part {
   const verb = contest.startsWith('lock') ? 'holds' : 'has won';
   const text = `${isHeld ? 'it' : 'another client'} ${verb} the ${contest}`;
-  return { type: 'standing', isHeld, name: put.key, related: [], text };
+  return { type: 'standing', isHeld, name: key, related: [], text };
 }
 
 function renewal(id: number, ttlSeconds: number): Part {
@@ -168,10 +190,7 @@ function renewal(id: number, ttlSeconds: number): Part {
   return { type: 'renewal', ttlMs: ttlSeconds * 1_000, name, related: [], text: `${name} lasts ${ttlSeconds} s` };
 }
 
-function partsOfRead(
-  { keyValues, revision }: Extract<StoreReply, { type: 'range' }>,
-  { query, serializable }: Extract<StoreRequest, { type: 'range' }>,
-): readonly Part[] {
+function partsOfRead({ keyValues, revision }: RangeReply, { query, serializable }: RangeRequest): readonly Part[] {
   const type = !serializable && query.revision === 0 ? 'read' : 'mention';
   const name = nameOfRange(query.range);
   if (query.countOnly) return [];

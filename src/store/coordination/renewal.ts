@@ -21,8 +21,8 @@ import {
 } from 'rxjs';
 import { untilBeat } from '../../base/beats.ts';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
-import type { Fence } from '../../store/replica/recipes/election.ts';
 import type { StoreRef } from '../protocol/store.ts';
+import type { Fence } from '../replica/recipes/election.ts';
 import type { Granted, LeaseHolder } from './lease-holder.ts';
 import { electionRetryMs, renewalsPerLease, standDownShare } from './limits.ts';
 

@@ -9,8 +9,8 @@ import {
   object,
   optional,
   text,
-} from '../../../base/argument-checks.ts';
-import { emits, callOptions as options, rejects } from '../../../runtime/spawned/checked-calls.ts';
+} from '../../base/argument-checks.ts';
+import { emits, callOptions as options, rejects } from '../../runtime/spawned/checked-calls.ts';
 
 const requestFields = { timeoutMs: number, replica: text('the path of a replica such as "master-0/store"') };
 const requestOptions = options(requestFields);

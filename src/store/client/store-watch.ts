@@ -1,9 +1,9 @@
 /** A watch of the store that continues at another replica if its replica dies, is cut off, or falls silent. */
 import { Observable, Subscription } from 'rxjs';
-import type { WatchItem, WatchRequest } from '../../../kubernetes/protocol/store.ts';
-import { type StreamEndedError } from '../../../runtime/actor/failure.ts';
-import type { Revision } from '../../../store/mvcc/key-value.ts';
-import type { WatchOptions } from '../../../store/mvcc/watcher.ts';
+import { type StreamEndedError } from '../../runtime/actor/failure.ts';
+import type { Revision } from '../mvcc/key-value.ts';
+import type { WatchOptions } from '../mvcc/watcher.ts';
+import type { WatchItem, WatchRequest } from '../protocol/store.ts';
 import type { StoreClock } from './store-connection.ts';
 
 /** A stream from one replica. After `avoid`, the next stream comes from another one. */

@@ -1,7 +1,7 @@
 /** The errors of requests that programs send to the store. */
 
-import { stoppedText } from '../../../base/wait-messages.ts';
-import type { StoreError } from '../../../store/replica/store-error.ts';
+import { stoppedText } from '../../base/wait-messages.ts';
+import type { StoreError } from '../replica/store-error.ts';
 
 /** The store rejected a request, or no replica replied in time. */
 export class StoreRequestError extends Error {
@@ -19,6 +19,12 @@ export class StoreRequestError extends Error {
 
 export function invalidRequest(problem: string): StoreRequestError {
   return new StoreRequestError({ code: 'invalidRequest', definite: true, message: problem });
+}
+
+/** `title` names a lock or a leadership. */
+export function lockLost(title: string, detail = 'nothing was written'): StoreRequestError {
+  const message = `the ${title} is not held any more: ${detail}`;
+  return new StoreRequestError({ code: 'lockLost', definite: true, message });
 }
 
 /** `what` completes "waiting for". */

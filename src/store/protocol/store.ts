@@ -4,14 +4,14 @@
  */
 import type { Effect, LogLevel } from '../../runtime/actor/effect.ts';
 import type { ActorPath, Protocol } from '../../runtime/actor/protocol.ts';
-import type { Event } from '../../store/mvcc/event.ts';
-import type { Revision } from '../../store/mvcc/key-value.ts';
-import type { WatchOptions } from '../../store/mvcc/watcher.ts';
-import type { ReplicaId, Term } from '../../store/raft/message.ts';
-import type { Role } from '../../store/raft/ready.ts';
-import type { PeerMessage } from '../../store/replica/peer-message.ts';
-import type { Remains } from '../../store/replica/replica-start.ts';
-import type { StoreReply, StoreRequest } from '../../store/replica/store-request.ts';
+import type { Event } from '../mvcc/event.ts';
+import type { Revision } from '../mvcc/key-value.ts';
+import type { WatchOptions } from '../mvcc/watcher.ts';
+import type { ReplicaId, Term } from '../raft/message.ts';
+import type { Role } from '../raft/ready.ts';
+import type { PeerMessage } from '../replica/peer-message.ts';
+import type { Remains } from '../replica/replica-start.ts';
+import type { StoreReply, StoreRequest } from '../replica/store-request.ts';
 
 export interface WatchRequest {
   readonly options: WatchOptions;

@@ -1,9 +1,9 @@
 /** What a client of the store needs. The program's bridge and fabric provide it, and so does a spawned actor. */
 import type { Observable } from 'rxjs';
-import type { StoreRef, WatchItem, WatchRequest } from '../../../kubernetes/protocol/store.ts';
-import type { AskOutcome } from '../../../runtime/actor/flow.ts';
-import type { StoreReply, StoreRequest } from '../../../store/replica/store-request.ts';
-import type { WaitClock } from '../../../waiting/deadline.ts';
+import type { AskOutcome } from '../../runtime/actor/flow.ts';
+import type { WaitClock } from '../../waiting/deadline.ts';
+import type { StoreRef, WatchItem, WatchRequest } from '../protocol/store.ts';
+import type { StoreReply, StoreRequest } from '../replica/store-request.ts';
 
 export interface StoreConnection {
   /** True after the cluster has ended. */

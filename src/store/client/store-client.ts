@@ -5,23 +5,25 @@
  */
 
 import { concatMap, defer, EMPTY, from, merge, type Observable, tap, throwError } from 'rxjs';
-import { assert, must } from '../../../base/assert.ts';
-import { backoffMs } from '../../../base/backoff.ts';
-import { utf8, utf8Text } from '../../../base/bytes.ts';
-import { FailoverList } from '../../../base/failover-list.ts';
-import { majorityAdvice, timedOutText } from '../../../base/wait-messages.ts';
-import type { StoreRef, WatchItem } from '../../../kubernetes/protocol/store.ts';
-import type { AskOutcome } from '../../../runtime/actor/flow.ts';
-import { actorAt } from '../../../runtime/actor/protocol.ts';
-import { checkCalls } from '../../../runtime/spawned/checked-calls.ts';
-import type { Event } from '../../../store/mvcc/event.ts';
-import { type KeyRange, prefixRange, singleKey } from '../../../store/mvcc/key-range.ts';
-import { type KeyValue, type LeaseId, noLease, type Revision } from '../../../store/mvcc/key-value.ts';
-import { putOperation, rangeQuery, type Transaction } from '../../../store/mvcc/transaction.ts';
-import { requestProblem, watchProblem } from '../../../store/replica/request-shape.ts';
-import type { StoreReply, StoreRequest } from '../../../store/replica/store-request.ts';
-import { Deadline } from '../../../waiting/deadline.ts';
-import { retry } from '../../../waiting/retry.ts';
+import { assert, must } from '../../base/assert.ts';
+import { backoffMs } from '../../base/backoff.ts';
+import { utf8, utf8Text } from '../../base/bytes.ts';
+import { FailoverList } from '../../base/failover-list.ts';
+import { majorityAdvice, timedOutText } from '../../base/wait-messages.ts';
+import type { AskOutcome } from '../../runtime/actor/flow.ts';
+import { actorAt } from '../../runtime/actor/protocol.ts';
+import { traced } from '../../runtime/spawned/call-sites.ts';
+import { checkCalls } from '../../runtime/spawned/checked-calls.ts';
+import { Deadline } from '../../waiting/deadline.ts';
+import { retry } from '../../waiting/retry.ts';
+import type { Event } from '../mvcc/event.ts';
+import { type KeyRange, prefixRange, singleKey } from '../mvcc/key-range.ts';
+import { type KeyValue, type LeaseId, noLease, type Revision } from '../mvcc/key-value.ts';
+import { putOperation, rangeQuery, type Transaction } from '../mvcc/transaction.ts';
+import type { StoreRef, WatchItem } from '../protocol/store.ts';
+import { type Fence, readWhileHeld, whileHeld } from '../replica/recipes/election.ts';
+import { requestProblem, watchProblem } from '../replica/request-shape.ts';
+import type { StoreReply, StoreRequest } from '../replica/store-request.ts';
 import { storeCalls } from './store-calls.ts';
 import type { StoreClock, StoreConnection } from './store-connection.ts';
 import { invalidRequest, isPassing, StoreRequestError, storeCancelled } from './store-request-error.ts';
@@ -95,12 +97,9 @@ export class StoreClient {
   async put(
     key: string,
     value: string | Uint8Array,
-    { lease = noLease, ...options }: StoreRequestOptions & { lease?: LeaseId } = {},
+    { lease, ...options }: StoreRequestOptions & { lease?: LeaseId } = {},
   ): Promise<Revision> {
-    const bytes = typeof value === 'string' ? utf8(value) : value;
-    const operation = putOperation(key, bytes, { lease });
-    const { revision } = await this.transaction({ compares: [], success: [operation], failure: [] }, options);
-    return revision;
+    return (await this.transaction(putTransaction(key, value, lease), options)).revision;
   }
 
   /**
@@ -186,6 +185,25 @@ export class StoreClient {
     return (await this.#clock.drive(this.#persist(request, options))) as StoreReplyOf<typeof expected>;
   }
 
+  /**
+   * Runs a transaction only while a fence is valid, and resolves with null otherwise. No further attempt begins after
+   * `isWanted` has returned false.
+   * @internal
+   */
+  async fencedTransaction(
+    fence: Fence,
+    transaction: Partial<Transaction>,
+    isWanted?: () => boolean,
+  ): Promise<StoreReplyOf<'transaction'> | null> {
+    const request = { type: 'transaction', transaction: whileHeld(fence, transaction) } as const;
+    const problem = requestProblem(request);
+    if (problem !== null) throw invalidRequest(problem);
+    const sent = traced(() => this.#clock.drive(this.#persist(request, {}, isWanted)));
+    const reply = (await sent) as StoreReplyOf<'transaction'>;
+    const result = readWhileHeld(reply);
+    return result && { ...reply, ...result };
+  }
+
   #watchSources(range: KeyRange): WatchSources {
     const askAll = (request: StoreRequest): Observable<StoreReply> =>
       defer(() => merge(...this.#running().map((to) => this.#ask(to, request, attemptTimeoutMs)))).pipe(
@@ -208,11 +226,12 @@ export class StoreClient {
     };
   }
 
-  async #persist(request: StoreRequest, options: StoreRequestOptions): Promise<StoreReply> {
+  async #persist(request: StoreRequest, options: StoreRequestOptions, isWanted = () => true): Promise<StoreReply> {
     const { timeoutMs = requestTimeoutMs } = options;
     const deadline = new Deadline(this.#clock, timeoutMs);
     let silences = 0;
     const attempt = async (remainingMs: number): Promise<StoreReply> => {
+      if (!isWanted()) throw storeCancelled(awaitedBy(request));
       const to = this.#target(options);
       const maxWaitMs = backoffMs(silences, attemptTimeoutMs, Infinity);
       const outcome = await this.#ask(to, request, isRead(request) ? Math.min(remainingMs, maxWaitMs) : remainingMs);
@@ -256,6 +275,11 @@ export class StoreClient {
 /** Decodes a value as UTF-8 text. */
 export function textOf(keyValue: KeyValue): string {
   return utf8Text(keyValue.value);
+}
+
+export function putTransaction(key: string, value: string | Uint8Array, lease: LeaseId = noLease): Transaction {
+  const bytes = typeof value === 'string' ? utf8(value) : value;
+  return { compares: [], success: [putOperation(key, bytes, { lease })], failure: [] };
 }
 
 function errorOf(to: StoreRef, request: StoreRequest, outcome: AskOutcome<StoreReply>): StoreRequestError {

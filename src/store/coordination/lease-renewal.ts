@@ -36,7 +36,8 @@ export function renewUntilLost$(
       onRenewed(tookMs);
       const { lifetimeMs } = lease$.value;
       const isSlow = tookMs > lifetimeMs / renewalsPerLease;
-      quickReplies = isSlow ? 0 : quickReplies + 1;
+      // A reply must be quick enough for the usual lease, or the move back to it would fail.
+      quickReplies = tookMs > candidate.usualMs / renewalsPerLease ? 0 : quickReplies + 1;
       if (isSlow && lifetimeMs < candidate.longestMs) change$.next('lengthen');
       else if (quickReplies >= calmRenewals && lifetimeMs > candidate.usualMs) change$.next('shorten');
     };
@@ -48,7 +49,7 @@ export function renewUntilLost$(
         const held = fence();
         if (held === null) return EMPTY;
         candidate[change]();
-        return context.run$(() => candidate.moveLease(held));
+        return context.run$(() => candidate.moveLease(held, lease$.value.lease));
       }),
       mergeMap((moved) => {
         if (moved === 'unknown') return of('the store did not say which lease the leadership has');

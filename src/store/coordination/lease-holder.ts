@@ -1,23 +1,28 @@
-/** The leases of one candidate or contender. They get longer while the store is slow (lease-renewal.ts). */
+/** The leases of one contender. They get longer while the store is slow (lease-renewal.ts). */
 
 import type { MonotonicMs } from '../../base/brand.ts';
 import { utf8 } from '../../base/bytes.ts';
 import type { FailoverList } from '../../base/failover-list.ts';
-import type { Flow } from '../../runtime/actor/flow.ts';
-import { type LeaseId, noLease } from '../../store/mvcc/key-value.ts';
-import { attach, type Fence } from '../../store/replica/recipes/election.ts';
+import { ask, type Flow, sleep } from '../../runtime/actor/flow.ts';
+import { type LeaseId, noLease } from '../mvcc/key-value.ts';
 import type { StoreRef } from '../protocol/store.ts';
-import { renewalsPerLease, stretchedLeaseSecondsMax } from './limits.ts';
-import { StoreRequests } from './store-requests.ts';
+import { attach, type Fence, isAttached } from '../replica/recipes/election.ts';
+import type { StoreReply, StoreRequest } from '../replica/store-request.ts';
+import { electionAskTimeoutMs, electionRetryMs, renewalsPerLease, stretchedLeaseSecondsMax } from './limits.ts';
+
+export type StoreResponse =
+  | Exclude<StoreReply, { type: 'failed' }>
+  /** `definite`: the request had no effect. */
+  | { readonly type: 'failed'; readonly code: string; readonly definite: boolean };
 
 export interface LeaseHolderOptions {
   /** The value of the holder's key, which others can read. */
   readonly name: string;
   readonly ttlSeconds: number;
   /** With true, leases do not get longer. */
-  readonly isTtlFixed?: boolean;
-  /** A list that the caller keeps up to date. Default: an empty one. */
-  readonly replicas?: FailoverList<StoreRef>;
+  readonly isTtlFixed: boolean;
+  /** A list that the caller keeps up to date. */
+  readonly replicas: FailoverList<StoreRef>;
   readonly nowMs: () => MonotonicMs;
 }
 
@@ -28,9 +33,10 @@ export interface Granted {
   readonly lifetimeMs: number;
 }
 
-export class LeaseHolder extends StoreRequests {
-  /** The lease of the present or a possible leadership. It must be revoked to give up the leadership. */
-  lease: LeaseId | null = null;
+export class LeaseHolder {
+  readonly replicas: FailoverList<StoreRef>;
+  /** The leases to which the contender's key can be attached: one, and two during a move. */
+  leases: readonly LeaseId[] = [];
   /** Until this time, the lease certainly exists. renewal.ts sets it. */
   safeUntilMs = 0;
   readonly #options: LeaseHolderOptions;
@@ -39,14 +45,25 @@ export class LeaseHolder extends StoreRequests {
   #usualMs: number;
 
   constructor(options: LeaseHolderOptions) {
-    super(options.replicas);
+    this.replicas = options.replicas;
     this.#options = options;
     this.#usualMs = options.ttlSeconds * 1000;
     this.#ttlMs = this.#usualMs;
   }
 
+  /** Sends a request once. After a failure, the next request goes to another replica. */
+  *send(request: StoreRequest, timeoutMs: number = electionAskTimeoutMs): Flow<StoreResponse> {
+    const replica = this.replicas.current;
+    const outcome = yield* ask(replica, 'request', request, timeoutMs);
+    const reply = outcome.type === 'reply' ? outcome.reply : ({ type: 'failed', error: outcome.failure } as const);
+    if (reply.type !== 'failed') return reply;
+    const { code, definite } = reply.error;
+    if (code !== 'leaseNotFound') this.replicas.next(replica);
+    return { type: 'failed', code, definite };
+  }
+
   /** Takes a new lease. Returns null if there is no reply. */
-  *grant(timeoutMs?: number): Flow<Granted | null> {
+  *grant(timeoutMs: number): Flow<Granted | null> {
     const sinceMs = this.#options.nowMs();
     const granted = yield* this.send({ type: 'leaseGrant', id: noLease, ttlSeconds: this.#ttlMs / 1000 }, timeoutMs);
     if (granted.type !== 'leaseGranted') return null;
@@ -62,21 +79,23 @@ export class LeaseHolder extends StoreRequests {
    * the reply arrives. Returns null if the leadership stays with the former lease. `unknown`: the store has not said
    * which lease it is, so the candidate cannot rely on either.
    */
-  *moveLease(fence: Fence): Flow<Granted | 'unknown' | null> {
+  *moveLease(fence: Fence, from: LeaseId): Flow<Granted | 'unknown' | null> {
     const { name, nowMs } = this.#options;
-    const granted = yield* this.grant();
+    const granted = yield* this.grant(Math.max(electionAskTimeoutMs, this.#ttlMs / renewalsPerLease));
     if (granted === null) return null;
-    const transaction = attach(fence, utf8(name), granted.lease);
+    const transaction = attach(fence, utf8(name), from, granted.lease);
+    this.leases = [from, granted.lease];
     let isUnknown = false;
     while (nowMs() < granted.sinceMs + granted.lifetimeMs / 2) {
       const reply = yield* this.send({ type: 'transaction', transaction }, granted.lifetimeMs / renewalsPerLease);
       if (reply.type === 'transaction') {
-        if (!reply.succeeded) return null;
-        this.lease = granted.lease;
-        return granted;
+        const hasMoved = isAttached(granted.lease, reply);
+        this.leases = [hasMoved ? granted.lease : from];
+        return hasMoved ? granted : null;
       }
-      isUnknown ||= reply.type !== 'failed' || !reply.definite;
-      yield* this.pauseIfAllDown();
+      // A definite failure can come without any delay.
+      if (reply.type === 'failed' && reply.definite) yield* sleep(electionRetryMs);
+      else isUnknown = true;
     }
     return isUnknown ? 'unknown' : null;
   }
@@ -88,7 +107,7 @@ export class LeaseHolder extends StoreRequests {
 
   /** The lifetime of leases while the store answers slowly. */
   get longestMs(): number {
-    return this.#options.isTtlFixed === true ? this.#usualMs : stretchedLeaseSecondsMax * 1000;
+    return this.#options.isTtlFixed ? this.#usualMs : stretchedLeaseSecondsMax * 1000;
   }
 
   /** Makes the next lease longer, because the store answers slowly. */

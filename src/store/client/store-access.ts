@@ -1,0 +1,76 @@
+/** The store and the locks of a spawned actor. Each connects at its first use. */
+import { defer, ignoreElements, map, merge, type Observable, of, Subject } from 'rxjs';
+import type { StreamContext } from '../../runtime/actor/actor.ts';
+import { subscription } from '../../runtime/actor/messages.ts';
+import { askOutcome, sleep } from '../../runtime/spawned/actor-messenger.ts';
+import { markCallSite } from '../../runtime/spawned/call-sites.ts';
+import type { ServicesHost } from '../../runtime/spawned/services.ts';
+import type { StoreRef } from '../protocol/store.ts';
+import type { StoreReply } from '../replica/store-request.ts';
+import { ActorLocks } from './actor-locks.ts';
+import { StoreClient } from './store-client.ts';
+import type { StoreClock, StoreConnection } from './store-connection.ts';
+
+/** How many items of a store watch can be on their way. */
+const watchCredit = 256;
+
+export interface StoreAccessArgs {
+  readonly replicas: readonly StoreRef[];
+}
+
+export class StoreAccess {
+  readonly #context: StreamContext<StoreAccessArgs>;
+  readonly #host: Pick<ServicesHost, 'keep'>;
+  #stop$: Subject<void> | undefined;
+  #locks: ActorLocks | undefined;
+  #store: StoreClient | undefined;
+
+  constructor(context: StreamContext<StoreAccessArgs>, host: Pick<ServicesHost, 'keep'>) {
+    this.#context = context;
+    this.#host = host;
+  }
+
+  get locks(): ActorLocks {
+    if (this.#locks !== undefined) return this.#locks;
+    this.#stop$ = new Subject();
+    this.#locks = new ActorLocks(this.store, this.#context, this.#stop$);
+    this.#host.keep(this.#locks.upkeep$);
+    return this.#locks;
+  }
+
+  get store(): StoreClient {
+    if (this.#store !== undefined) return this.#store;
+    let replicas: readonly StoreRef[] = [];
+    this.#host.keep(this.#context.args$.pipe(map((args) => (replicas = args.replicas))));
+    this.#store = new StoreClient(storeConnection(this.#context), storeClock(this.#context), () => replicas);
+    return this.#store;
+  }
+
+  /** Gives up all locks and leaderships, so that others can take over at once. Emits when that is done. */
+  release$(): Observable<unknown> {
+    if (this.#locks === undefined) return of(null);
+    return merge(this.#locks.released$, defer(() => of(this.#stop$?.next())).pipe(ignoreElements()));
+  }
+}
+
+function storeConnection(context: StreamContext): StoreConnection {
+  return {
+    isClosed: false,
+    ask: (to, { type, request }, timeoutMs) =>
+      askOutcome<StoreReply>(context, { to, body: markCallSite({ type, request }), timeoutMs }),
+    stream: (to, { type, request }) => context.stream$(subscription(to, type, request, watchCredit)),
+  };
+}
+
+function storeClock({ scheduler }: StreamContext): StoreClock {
+  return {
+    monotonicMs: () => scheduler.now(),
+    sleep: (durationMs) => sleep(scheduler, durationMs),
+    after(delayMs, run) {
+      const action = scheduler.schedule(run, delayMs);
+      return () => action.unsubscribe();
+    },
+    drive: (promise) => promise,
+    observable: (source$) => source$,
+  };
+}

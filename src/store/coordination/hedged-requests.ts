@@ -1,0 +1,74 @@
+/**
+ * The requests of a contender. A silent replica may be dead or only slow, so the next one is asked while the earlier
+ * attempts stay open. Any number of them can take effect, at any time. So this is only for reads, for requests about
+ * leases, and for writes whose comparisons make a repeat harmless. All other writes use `StoreClient`.
+ */
+import { defer, EMPTY, merge, mergeMap, type Observable, of, Subject, switchMap, take, timer } from 'rxjs';
+import { backoffMs } from '../../base/backoff.ts';
+import type { FailoverList } from '../../base/failover-list.ts';
+import type { StreamContext } from '../../runtime/actor/actor.ts';
+import type { Flow } from '../../runtime/actor/flow.ts';
+import type { StoreRef } from '../protocol/store.ts';
+import type { StoreRequest } from '../replica/store-request.ts';
+import type { Granted, LeaseHolder, StoreResponse } from './lease-holder.ts';
+import { electionAskTimeoutMs, electionRetryMs, hedgedAskTimeoutMs, refusedRetryMs } from './limits.ts';
+
+/** An actor has all of this. A program builds it from its connection to the cluster. */
+export type ContenderContext = Pick<StreamContext, 'run$' | 'stream$' | 'scheduler' | 'now'>;
+
+export class HedgedRequests {
+  readonly context: ContenderContext;
+  readonly #holder: LeaseHolder;
+
+  constructor(holder: LeaseHolder, context: ContenderContext) {
+    this.#holder = holder;
+    this.context = context;
+  }
+
+  get replicas(): FailoverList<StoreRef> {
+    return this.#holder.replicas;
+  }
+
+  /** Emits a new lease. Those of other attempts have no keys, and expire. */
+  grant$(): Observable<Granted> {
+    return this.#first$(() => this.#holder.grant(hedgedAskTimeoutMs));
+  }
+
+  /** Emits the reply to a request, or the failure that says that its lease has ended. */
+  reply$(request: StoreRequest): Observable<StoreResponse> {
+    return this.#first$(() => conclusive(this.#holder.send(request, hedgedAskTimeoutMs)));
+  }
+
+  /** Emits the first result of `attempt` that is not null. */
+  #first$<Result>(attempt: () => Flow<Result | null>): Observable<Result> {
+    const { run$, scheduler } = this.context;
+    const { replicas } = this;
+    return defer(() => {
+      const pauseMs$ = new Subject<number>();
+      let asked: StoreRef | null = null;
+      let failures = 0;
+      const attempt$ = (): Observable<Result> => {
+        if (asked !== null) replicas.next(asked);
+        asked = replicas.current;
+        pauseMs$.next(electionAskTimeoutMs);
+        return run$(attempt).pipe(
+          mergeMap((result) => {
+            if (result !== null) return of(result);
+            asked = null;
+            pauseMs$.next(backoffMs(failures, refusedRetryMs, electionRetryMs));
+            failures += 1;
+            return EMPTY;
+          }),
+        );
+      };
+      const again$ = pauseMs$.pipe(switchMap((pauseMs) => timer(pauseMs, scheduler)));
+      return merge(again$, of(0)).pipe(mergeMap(attempt$), take(1));
+    });
+  }
+}
+
+/** Returns null for a failure that a retry can overcome. */
+function* conclusive(sending: Flow<StoreResponse>): Flow<StoreResponse | null> {
+  const reply = yield* sending;
+  return reply.type === 'failed' && reply.code !== 'leaseNotFound' ? null : reply;
+}

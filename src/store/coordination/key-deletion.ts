@@ -1,0 +1,73 @@
+/** Waits for the deletion of the key ahead of a contender, with one watch and a rare read. */
+import {
+  catchError,
+  concat,
+  defer,
+  EMPTY,
+  filter,
+  ignoreElements,
+  merge,
+  mergeMap,
+  type Observable,
+  repeat,
+  Subject,
+  take,
+  takeUntil,
+  timer,
+} from 'rxjs';
+import { backoffMs } from '../../base/backoff.ts';
+import { untilBeat } from '../../base/beats.ts';
+import { StreamEndedError } from '../../runtime/actor/failure.ts';
+import { subscription } from '../../runtime/actor/messages.ts';
+import { singleKey } from '../mvcc/key-range.ts';
+import type { Revision } from '../mvcc/key-value.ts';
+import { keyQuery, type Obstacle } from './contest.ts';
+import type { HedgedRequests } from './hedged-requests.ts';
+import { electionRetryMs, waiterPollMsMax, waiterPollMsMin } from './limits.ts';
+
+/**
+ * Emits a revision at which the key is gone, and completes. `renewed$` emits after each renewal of the waiter's lease.
+ * If another replica than the watched one has answered that, the watch follows.
+ */
+export function deletion$(
+  { ahead, revision }: Obstacle,
+  requests: HedgedRequests,
+  renewed$: Observable<unknown>,
+): Observable<Revision> {
+  const { replicas, context } = requests;
+  const { stream$, scheduler, now } = context;
+  const polled$ = new Subject<void>();
+  let existsAt = revision;
+  const read$ = requests.reply$({ type: 'range', query: keyQuery(ahead.key), serializable: false }).pipe(
+    mergeMap((reply) => {
+      if (reply.type !== 'range') return [];
+      if (reply.keyValues[0]?.createRevision !== ahead.createRevision) return [reply.revision];
+      existsAt = reply.revision;
+      polled$.next();
+      return [];
+    }),
+  );
+  const watch$ = defer(() => {
+    const replica = replicas.current;
+    const options = { range: singleKey(ahead.key), startRevision: (existsAt + 1) as Revision, noPut: true };
+    return stream$(subscription(replica, 'watch', { options, progressMs: 0, requiresLeader: true }, 16)).pipe(
+      mergeMap((item) => (item.type === 'events' ? item.events.map(({ keyValue }) => keyValue.modRevision) : [])),
+      takeUntil(merge(renewed$, polled$).pipe(filter(() => replicas.current !== replica))),
+      catchError((error: unknown) => {
+        if (!(error instanceof StreamEndedError)) throw error;
+        replicas.next(replica);
+        return EMPTY;
+      }),
+    );
+  });
+  const pause$ = (delayMs: number): Observable<never> => timer(delayMs, scheduler).pipe(ignoreElements());
+  let polls = 0;
+  const poll$ = defer(() => {
+    const delayMs = backoffMs(polls, waiterPollMsMin, waiterPollMsMax);
+    polls += 1;
+    return concat(pause$(untilBeat(delayMs, now().monotonicMs)), read$);
+  });
+  // A watch also ends after a compaction. The read then gives the next one a newer start.
+  const watched$ = concat(watch$, read$, pause$(electionRetryMs));
+  return merge(watched$.pipe(repeat()), poll$.pipe(repeat())).pipe(take(1));
+}
