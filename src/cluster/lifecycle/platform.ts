@@ -21,6 +21,8 @@ import type { RunningCluster } from './running-cluster.ts';
 export interface Platform extends Environment {
   /** Resolves with the code of simulated actors, in which these known bugs are switched on. */
   loadRoles(bugs: readonly BugName[]): Promise<SimulatedRoles>;
+  /** Is called when a simulated cluster has stopped. */
+  onSimulationEnd?(): void;
   /** Null in a browser. */
   readonly services: MachineServices | null;
 }

@@ -29,8 +29,10 @@ export function simulatedBackend(
     seed,
     machine: 0,
     isInvited: false,
-    openFabric: async (bridge, events) =>
-      simulatedFabric(platform, await platform.loadRoles(bugs), seed, bridge, events, inspector),
+    async openFabric(bridge, events) {
+      bridge.closed$.subscribe(() => platform.onSimulationEnd?.());
+      return simulatedFabric(platform, await platform.loadRoles(bugs), seed, bridge, events, inspector);
+    },
   };
 }
 

@@ -3,6 +3,7 @@
 import type { BugName, switchBugs } from '../../base/bugs.ts';
 import type { SimulatedRoles } from '../../runtime/sim/simulated-roles.ts';
 import { runBundle } from '../threads/bundle.ts';
+import { offerSimulationCache } from '../threads/code-cache.ts';
 
 interface SimulationBundle {
   readonly simulatedRoles: SimulatedRoles;
@@ -26,7 +27,7 @@ export function loadSimulatedRoles(bugs: readonly BugName[]): SimulatedRoles {
 }
 
 function rolesWith(bugs: readonly BugName[]): SimulatedRoles {
-  const bundle = runBundle('simulation', { isCached: false }) as SimulationBundle;
+  const bundle = runBundle('simulation', offerSimulationCache) as SimulationBundle;
   bundle.switchBugs(bugs);
   return bundle.simulatedRoles;
 }

@@ -8,7 +8,7 @@ import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Script } from 'node:vm';
-import { codeCachePath, offerCodeCache } from './code-cache.ts';
+import { codeCachePath, writeCodeCache } from './code-cache.ts';
 
 /** For `importModule` see src/platform/io/load-module.ts. */
 type Start = (
@@ -23,17 +23,17 @@ const head = Buffer.from("(function (__parts, require, bundleUrl, importModule) 
 const tail = Buffer.from('})');
 
 /**
- * Runs a bundle in `#workers/`, and returns its exports. Each call makes a new copy of its state. With `isCached`, it
- * uses the code cache, or offers to write it.
+ * Runs a bundle in `#workers/`, and returns its exports. Each call makes a new copy of its state. If there is no usable
+ * code cache, `onUncached` gets a function that writes one, with the code that has been compiled until its call.
  */
-export function runBundle(name: string, { isCached }: { readonly isCached: boolean }): unknown {
+export function runBundle(name: string, onUncached: (writeCache: () => void) => void): unknown {
   const require = createRequire(import.meta.url);
   const folder = dirname(require.resolve('#workers/worker-entry'));
   const filename = join(folder, name);
   const files = JSON.parse(readFileSync(`${filename}.json`, 'utf8')) as readonly string[];
   const bytes = Buffer.concat([head, ...files.map((file) => readFileSync(join(folder, 'parts', file))), tail]);
-  const cachePath = isCached ? codeCachePath(filename, bytes) : null;
-  const cachedData = cachePath === null ? undefined : contentOf(cachePath);
+  const cachePath = codeCachePath(filename, bytes);
+  const cachedData = contentOf(cachePath);
   // Decoding UTF-8 takes longer, and such a string is in the heap of each thread.
   const text = bytes.toString(isAscii(bytes) ? 'latin1' : 'utf8');
   const script = new Script(text, { filename, ...(cachedData === undefined ? {} : { cachedData }) });
@@ -45,9 +45,8 @@ export function runBundle(name: string, { isCached }: { readonly isCached: boole
     pathToFileURL(filename).href,
     (specifier) => import(/* @vite-ignore */ specifier),
   );
-  if (cachePath !== null && (cachedData === undefined || script.cachedDataRejected === true)) {
-    offerCodeCache(cachePath, script);
-  }
+  if (cachedData === undefined || script.cachedDataRejected === true)
+    onUncached(() => writeCodeCache(cachePath, script));
   return parts[`${name}.js`];
 }
 

@@ -1,7 +1,8 @@
 /**
- * The V8 code cache of the thread bundles. It is stored next to them. It cannot be made by the build, because other
+ * The V8 code cache of the bundles. It is stored next to them. It cannot be made by the build, because other
  * versions of Node.js could not read it. So the first start of an installation creates it. When the cluster is ready,
- * the threads write the code that they have compiled, which is the code that a start needs.
+ * the threads write the code that they have compiled, which is the code that a start needs. The cache of the
+ * simulation is written when the first simulated cluster stops.
  */
 import { renameSync, writeFileSync } from 'node:fs';
 import { cachedDataVersionTag } from 'node:v8';
@@ -20,12 +21,12 @@ export function codeCachePath(bundleFile: string, text: Uint8Array): string {
   return `${bundleFile}.${cachedDataVersionTag().toString(16)}-${crc32(text).toString(16)}.cache`;
 }
 
-/** Registers this thread. When `writeCodeCaches` is called, it writes the compiled code of `script`. */
-export function offerCodeCache(path: string, script: Script): void {
+/** Registers this thread. When `writeCodeCaches` is called, it calls `writeCache`. */
+export function offerCodeCache(writeCache: () => void): void {
   const channel = new BroadcastChannel(channelName);
   channel.onmessage = () => {
     channel.close();
-    write(path, script);
+    writeCache();
   };
 }
 
@@ -36,8 +37,21 @@ export function writeCodeCaches(): void {
   channel.close();
 }
 
+let writeOfSimulation: (() => void) | null = null;
+
+/** Keeps `writeCache` until `writeSimulationCache` is called. */
+export function offerSimulationCache(writeCache: () => void): void {
+  writeOfSimulation ??= writeCache;
+}
+
+/** Writes the cache of the simulation's bundle, if this thread has found none. */
+export function writeSimulationCache(): void {
+  writeOfSimulation?.();
+  writeOfSimulation = null;
+}
+
 /** Writes the file atomically, because other threads and processes can write the same file at the same time. */
-function write(path: string, script: Script): void {
+export function writeCodeCache(path: string, script: Script): void {
   const draft = `${path}.${process.pid}.${threadId}`;
   try {
     writeFileSync(draft, script.createCachedData());

@@ -5,6 +5,7 @@
 
 import { workerData } from 'node:worker_threads';
 import { runBundle } from './bundle.ts';
+import { offerCodeCache } from './code-cache.ts';
 import type { ThreadBirth } from './thread-control.ts';
 
-runBundle((workerData as ThreadBirth).bundle, { isCached: true });
+runBundle((workerData as ThreadBirth).bundle, offerCodeCache);
