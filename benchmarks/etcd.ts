@@ -1,172 +1,204 @@
 /**
- * Compares the store, through the API of etcd, with a real etcd of three members. Both use TLS and get the same load in
- * turns, once with logs on the disk and once in memory. `npm run bench -- etcd`; it needs the programs etcd and
- * etcdctl.
+ * Compares the store, through the API of etcd, with a real etcd. They get the same loads in turns. `npm run bench --
+ * etcd` has the logs on disk, and `etcd-memory` in memory. Both need Linux and the programs etcd and etcdctl.
  */
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { Client, credentials } from '@grpc/grpc-js';
-import { Cluster } from '../src/index.ts';
-import { putRequest, rangeRequest, transactionRequest } from '../src/store/etcd/messages.ts';
-import { type WatchResponse, watchRequest, watchResponse } from '../src/store/etcd/watch-messages.ts';
-import { EtcdServers, hasEtcd } from '../test/external/etcd/etcd-servers.ts';
-import type { Figure } from './statistics.ts';
+import { setTimeout as delay } from 'node:timers/promises';
+import { must } from '../src/base/assert.ts';
+import { putRequest, rangeRequest, rangeResponse } from '../src/store/etcd/messages.ts';
+import { Deadline, realTime } from '../src/waiting/deadline.ts';
+import { waitUntil } from '../src/waiting/wait-until.ts';
+import { hasEtcd } from '../test/external/etcd/etcd-servers.ts';
+import { events, handover, type Load, linearizableRead, put, serializableRead, transaction } from './etcd/loads.ts';
+import { members, type Store, type Subject, subjects } from './etcd/stores.ts';
+import { processorUsOf } from './h2load.ts';
+import { spreadOf, turnsOf } from './rounds.ts';
+import { type Figure, median } from './statistics.ts';
 
-interface Place {
-  readonly endpoints: readonly string[];
-  readonly ca: string;
-  readonly cert: string;
-  readonly key: string;
+interface Sample {
+  readonly subject: Subject['name'];
+  readonly value: number;
+  /** The CPU time of the servers for each operation. */
+  readonly cpuMs?: number;
 }
 
-interface Load {
-  readonly method: string;
-  readonly message: (index: number) => Uint8Array;
-}
-
-/** Debian's etcd always syncs, which costs nothing here. */
-const memoryFolder = '/dev/shm';
-const keys = 10_000;
-const connections = 4;
-const clientCounts = [1, 16, 64, 256];
-const watchers = 100;
+const rows: readonly (readonly [name: string, load: Load, clients: readonly number[]])[] = [
+  ['puts', put, [1, 64]],
+  ['transactions', transaction, [1, 64]],
+  ['linearizable reads', linearizableRead, [1, 64]],
+  ['serializable reads', serializableRead, [1, 64]],
+  ['handovers of one lock over gRPC', handover, [1, 10, 100]],
+  ['events to 100 watchers', events, [1, 64]],
+];
 /** The store compiles its code while it runs, so each load runs for a while before anything is measured. */
-const firstMs = 2_000;
-const firstClients = 16;
-const warmMs = 700;
-const measuredMs = 2_000;
-const value = new Uint8Array(256).fill(120);
+const warmUp = { clients: 32, forMs: 1_200 };
+const rampMs = 100;
+const measuredMs = 700;
+const crowd = { contenders: 1_000, joinMsMax: 5_000, rampMs: 1_000, measuredMs: 2_000 };
+const failover = { timing: { electionTimeoutMs: 100, heartbeatMs: 20 }, pauses: 3, retryMs: 10, restMs: 400 };
+/** A new cluster has longer election timeouts for this time. */
+const youthMs = 6_500;
 
-const keyOf = (index: number): string => `bench/${index % keys}`;
-const putLoad: Load = { method: 'Put', message: (index) => putRequest.encode({ key: keyOf(index), value }) };
-const loads: Readonly<Record<string, Load>> = {
-  put: putLoad,
-  'linearizable read': { method: 'Range', message: (index) => rangeRequest.encode({ key: keyOf(index % 200) }) },
-  'serializable read': {
-    method: 'Range',
-    message: (index) => rangeRequest.encode({ key: keyOf(index % 200), serializable: true }),
-  },
-  transaction: {
-    method: 'Txn',
-    message: (index) => {
-      const key = keyOf(index);
-      const compares = [{ key, target: 2, result: 3, modRevision: 1 }];
-      return transactionRequest.encode({ compares, success: [{ put: { key, value } }] });
-    },
-  },
-};
-
-export async function benchEtcd(): Promise<Figure[]> {
+export async function benchEtcd(isSynced: boolean): Promise<Figure[]> {
   if (!hasEtcd) throw new Error('etcd and etcdctl must be installed');
-  const figures: Figure[] = [];
-  for (const isSynced of [true, false]) {
-    const real = await measureEtcd(isSynced);
-    const own = await measureStore(isSynced);
-    for (const [name, rate] of own) {
-      const other = real.get(name) ?? 0;
-      const note = `etcd ${Math.round(other).toLocaleString('en')}/s, ratio ${(rate / other).toFixed(2)}`;
-      figures.push({ name: `${isSynced ? 'synced' : 'in memory'}, ${name}`, value: rate, unit: '/s', note });
-    }
-  }
-  return figures;
+  return [...(await throughputs(isSynced)), await crowdHandovers(isSynced), await pausedLeader(isSynced)];
 }
 
-async function measureStore(isSynced: boolean): Promise<ReadonlyMap<string, number>> {
-  const folder = await mkdtemp(join(tmpdir(), 'threemaster-bench-'));
+async function throughputs(isSynced: boolean): Promise<Figure[]> {
+  return withStores({ isSynced }, async (stores) => {
+    for (const { store } of stores)
+      for (const load of [put, ...rows.map((row) => row[1])])
+        await measure(store, load, warmUp.clients, 0, warmUp.forMs);
+    const figures: Figure[] = [];
+    for (const [name, load, counts] of rows) {
+      for (const clients of counts) {
+        const samples: Sample[] = [];
+        for (const { subject, store } of turnsOf(stores))
+          samples.push({ subject, ...(await measure(store, load, clients, rampMs, measuredMs)) });
+        figures.push(figureOf(`${name}, clients: ${clients}`, '/s', samples));
+      }
+    }
+    return figures;
+  });
+}
+
+/** Each round has a new store, because the contenders never stop. Those of etcd use gRPC, and renew no leases. */
+async function crowdHandovers(isSynced: boolean): Promise<Figure> {
+  const samples: Sample[] = [];
+  for (const { name: subject, start } of turnsOf(subjects())) {
+    await using store = await start({ isSynced });
+    const { count } = await (store.contend === null
+      ? begin(store, handover, crowd.contenders)
+      : store.contend(crowd.contenders).then((counted) => ({ count: counted })));
+    await untilQueued(store);
+    await delay(crowd.rampMs);
+    samples.push({ subject, ...(await rateOf(store, count, crowd.measuredMs)) });
+  }
+  return figureOf(`handovers of one lock by the library, contenders: ${crowd.contenders}`, '/s', samples);
+}
+
+/** Waits until nearly all contenders are in the queue. A store that cannot take them is measured as it is. */
+async function untilQueued(store: Store): Promise<void> {
+  const connection = store.connect(0);
+  const request = rangeRequest.encode({ key: 'lock/', rangeEnd: 'lock0', countOnly: true, serializable: true });
+  const queued = (): Promise<number> =>
+    connection.call('/etcdserverpb.KV/Range', request).then(
+      (reply) => rangeResponse.decode(reply).count,
+      () => 0,
+    );
+  const deadline = new Deadline(realTime, crowd.joinMsMax);
+  await waitUntil(
+    deadline,
+    async () => (await queued()) >= 0.95 * crowd.contenders,
+    () => 200,
+  );
+  connection.close();
+}
+
+/** Measures the time from the pause of the leader until another member acknowledges a put. */
+function pausedLeader(isSynced: boolean): Promise<Figure> {
+  return withStores({ isSynced, timing: failover.timing }, async (stores) => {
+    await delay(youthMs);
+    const samples: Sample[] = [];
+    for (const { subject, store } of turnsOf(stores))
+      for (let pause = 0; pause < failover.pauses; pause += 1)
+        samples.push({ subject, value: await failoverMs(store) });
+    return figureOf(
+      `leader paused to next put, election timeout: ${failover.timing.electionTimeoutMs} ms`,
+      'ms',
+      samples,
+    );
+  });
+}
+
+async function failoverMs(store: Store): Promise<number> {
+  const leader = await store.leader();
+  const connection = store.connect(leader + 1);
+  const send = (): Promise<unknown> => connection.call('/etcdserverpb.KV/Put', putRequest.encode({ key: 'failover' }));
+  await send();
+  await store.pause(leader);
+  const startMs = performance.now();
+  // A put that was forwarded to the paused leader may never be answered.
+  let retrying: NodeJS.Timeout | undefined;
+  await new Promise((resolve) => {
+    retrying = setInterval(() => send().then(resolve, () => {}), failover.retryMs);
+  });
+  const tookMs = performance.now() - startMs;
+  clearInterval(retrying);
+  connection.close();
+  await store.resume(leader);
+  await delay(failover.restMs);
+  return tookMs;
+}
+
+async function withStores<Result>(
+  settings: Parameters<Subject['start']>[0],
+  use: (stores: readonly { readonly subject: Subject['name']; readonly store: Store }[]) => Promise<Result>,
+): Promise<Result> {
+  const stores: { readonly subject: Subject['name']; readonly store: Store }[] = [];
   try {
-    const dataDirectory = isSynced ? { dataDirectory: folder } : {};
-    await using cluster = await Cluster.start({ masters: 3, nodes: 0, serveEtcd: true, ...dataDirectory });
-    const { etcd } = cluster.access;
-    if (etcd === null) throw new Error("etcd's API is not served");
-    const [ca, cert, key] = await Promise.all(
-      [etcd.caFile, etcd.certFile, etcd.keyFile].map((file) => readFile(file, 'utf8')),
-    );
-    return await measure({ endpoints: etcd.endpoints, ca: ca ?? '', cert: cert ?? '', key: key ?? '' });
+    for (const { name, start } of subjects()) stores.push({ subject: name, store: await start(settings) });
+    return await use(stores);
   } finally {
-    await rm(folder, { recursive: true, force: true });
+    for (const { store } of stores) await store[Symbol.asyncDispose]();
   }
 }
 
-async function measureEtcd(isSynced: boolean): Promise<ReadonlyMap<string, number>> {
-  await using servers = await EtcdServers.start(3, { hasTls: true, parent: isSynced ? tmpdir() : memoryFolder });
-  if (servers.tls === null) throw new Error('the etcd has no TLS');
-  return await measure({ endpoints: servers.endpoints, ...servers.tls });
-}
-
-/** Resolves with the requests or events a second of each load, by its name and the number of clients. */
-async function measure({ endpoints, ca, cert, key }: Place): Promise<ReadonlyMap<string, number>> {
-  const secure = credentials.createSsl(Buffer.from(ca), Buffer.from(key), Buffer.from(cert));
-  const clients = Array.from({ length: connections }, (_, index) => {
-    const { host } = new URL(endpoints[index % endpoints.length] ?? '');
-    const options = { 'grpc.ssl_target_name_override': 'localhost', 'grpc.use_local_subchannel_pool': 1 };
-    return new Client(host, secure, options);
-  });
-  for (const load of Object.values(loads)) await run(clients, load, firstClients, firstMs);
-  const rates = new Map<string, number>();
-  for (const [name, load] of Object.entries(loads)) {
-    for (const count of clientCounts) {
-      await run(clients, load, count, warmMs);
-      rates.set(`${name}, clients: ${count}`, (await run(clients, load, count, measuredMs)) / (measuredMs / 1_000));
-    }
-  }
-  const received = await watch(clients);
-  for (const count of clientCounts) {
-    await run(clients, putLoad, count, warmMs);
-    const before = received();
-    await run(clients, putLoad, count, measuredMs);
-    const rate = (received() - before) / (measuredMs / 1_000);
-    rates.set(`events of ${watchers} watchers, clients that put: ${count}`, rate);
-  }
-  for (const client of clients) client.close();
-  return rates;
-}
-
-/** Starts watches of all keys. Returns a function that returns how many events have arrived. */
-async function watch(clients: readonly Client[]): Promise<() => number> {
-  let events = 0;
-  const begun = Array.from({ length: watchers }, (_, index) => {
-    const client = clients[index % clients.length] as Client;
-    const path = '/etcdserverpb.Watch/Watch';
-    const stream = client.makeBidiStreamRequest<Buffer, WatchResponse>(path, asItIs, watchResponse.decode);
-    // The client closes the connections at the end.
-    stream.on('error', () => {});
-    stream.write(Buffer.from(watchRequest.encode({ create: { key: 'bench/', rangeEnd: 'bench0' } })));
-    return new Promise<void>((resolve) => {
-      stream.on('data', (response: WatchResponse) => {
-        events += response.events.length;
-        if (response.created) resolve();
-      });
-    });
-  });
-  await Promise.all(begun);
-  return () => events;
-}
-
-function asItIs(bytes: Buffer): Buffer {
-  return bytes;
-}
-
-/** Resolves with the number of replies. */
-async function run(clients: readonly Client[], load: Load, count: number, forMs: number): Promise<number> {
-  const endMs = performance.now() + forMs;
-  let replies = 0;
-  const work = async (_: unknown, worker: number): Promise<void> => {
-    const client = clients[worker % clients.length] as Client;
-    while (performance.now() < endMs) {
-      await call(client, load, replies + worker);
-      replies += 1;
-    }
+/** Starts clients, the first of them at the leader. `end` resolves when they have stopped, and rejects if one failed. */
+async function begin(store: Store, load: Load, clients: number): Promise<{ count(): number; end(): Promise<void> }> {
+  const leader = await store.leader();
+  const connections = Array.from({ length: members }, (_, index) => store.connect(leader + index));
+  const run = { connectionOf: (client: number) => must(connections[client % members], 'a connection'), count: 0 };
+  const operations = await Promise.all(Array.from({ length: clients }, (_, client) => load(run, client)));
+  let isOver = false;
+  const ended = Promise.all(
+    operations.map(async (operate) => {
+      while (!isOver) await operate();
+    }),
+  );
+  ended.catch(() => {});
+  return {
+    count: () => run.count,
+    async end() {
+      isOver = true;
+      await ended;
+      for (const connection of connections) connection.close();
+    },
   };
-  await Promise.all(Array.from({ length: count }, work));
-  return replies;
 }
 
-function call(client: Client, { method, message }: Load, index: number): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const path = `/etcdserverpb.KV/${method}`;
-    client.makeUnaryRequest(path, asItIs, asItIs, Buffer.from(message(index)), (error) =>
-      error === null ? resolve() : reject(error),
-    );
+async function measure(store: Store, load: Load, clients: number, afterMs: number, forMs: number): Promise<Rate> {
+  const { count, end } = await begin(store, load, clients);
+  await delay(afterMs);
+  const rate = await rateOf(store, count, forMs);
+  await end();
+  return rate;
+}
+
+type Rate = Required<Omit<Sample, 'subject'>>;
+
+async function rateOf(store: Store, count: () => number | Promise<number>, forMs: number): Promise<Rate> {
+  const before = { count: await count(), atMs: performance.now(), cpuUs: processorUsOf(store) };
+  await delay(forMs);
+  const done = (await count()) - before.count;
+  return {
+    value: (1_000 * done) / (performance.now() - before.atMs),
+    cpuMs: (processorUsOf(store) - before.cpuUs) / 1_000 / done,
+  };
+}
+
+/** The value is the median of this release. The note has each subject, with its ratio to etcd. */
+function figureOf(name: string, unit: string, samples: readonly Sample[]): Figure {
+  const of = (subject: Subject['name']): readonly Sample[] => samples.filter((each) => each.subject === subject);
+  const valuesOf = (subject: Subject['name']): number[] => of(subject).map(({ value }) => value);
+  const notes = subjects().map(({ name: subject }) => {
+    const value = median(valuesOf(subject));
+    const cpuMs = of(subject).flatMap((sample) => (Number.isFinite(sample.cpuMs) ? [sample.cpuMs ?? 0] : []));
+    return [
+      `${subject}: ${Math.round(value).toLocaleString('en')}`,
+      ...(subject === 'etcd' ? [] : [`ratio ${(value / median(valuesOf('etcd'))).toFixed(2)}`]),
+      ...(cpuMs.length === 0 ? [] : [`CPU ${median(cpuMs).toPrecision(2)} ms`]),
+      ...(value === 0 ? [] : [`spread ${spreadOf(valuesOf(subject))}`]),
+    ].join(', ');
   });
+  return { name, value: median(valuesOf('this')), unit, note: notes.join('; ') };
 }

@@ -118,7 +118,7 @@ async function runShares(shares: readonly Share[], flags: readonly string[], fol
 }
 
 /** Returns the sum of `utime` and `stime`, the fields 14 and 15 in proc_pid_stat(5), for all processes. */
-function processorUsOf({ pids }: Server): number {
+export function processorUsOf({ pids }: Pick<Server, 'pids'>): number {
   return pids.reduce((sum, pid) => {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
     const fromThirdField = stat.slice(stat.lastIndexOf(')') + 2).split(' ');

@@ -120,6 +120,10 @@ export class EtcdServers implements AsyncDisposable {
     await exited;
   }
 
+  get pids(): number[] {
+    return this.#members.flatMap((member) => member?.pid ?? []);
+  }
+
   pause(index: number): void {
     this.#members[index]?.kill('SIGSTOP');
   }
