@@ -1,36 +1,33 @@
-/** The Grpc port on @grpc/grpc-js. */
+/**
+ * The Grpc port on node:http2. The port passes only bytes, and the server of @grpc/grpc-js took more CPU time for a put
+ * than three replicas.
+ */
 
 import { createServer as createHttpServer, type IncomingMessage, type ServerResponse } from 'node:http';
-import { createServer as createTlsServer, type Server as TlsServer } from 'node:tls';
 import {
-  logVerbosity,
-  Server,
-  ServerCredentials,
-  type ServerDuplexStream,
-  type ServerUnaryCall,
-  type sendUnaryData,
-  setLogVerbosity,
-  status,
-} from '@grpc/grpc-js';
+  createServer as createHttp2Server,
+  type IncomingHttpHeaders,
+  type ServerHttp2Session,
+  type ServerHttp2Stream,
+} from 'node:http2';
+import { createServer as createTlsServer, type TLSSocket, type Server as TlsServer } from 'node:tls';
 import { unreachable } from '../../../base/assert.ts';
 import type { Port } from '../../../runtime/actor/port.ts';
-import type { GrpcCommand, GrpcCredentials, GrpcEvent } from '../../../runtime/ports/grpc-port.ts';
+import type { GrpcCommand, GrpcEvent } from '../../../runtime/ports/grpc-port.ts';
 import { listenAt, OpenSockets } from '../listening.ts';
 import { organizationsOf } from '../organizations.ts';
+import { GrpcCall, statusCodes } from './grpc-call.ts';
 
 type ListenCommand = Extract<GrpcCommand, { type: 'listen' }>;
 
-type Caller = Pick<ServerUnaryCall<Uint8Array, Uint8Array>, 'getAuthContext' | 'metadata'>;
+/** What the certificate of a connection says. */
+interface Peer {
+  readonly isAdmitted: boolean;
+  readonly commonName: string | null;
+}
 
-/** A call whose reply is not complete yet. */
-type OpenCall =
-  | { readonly type: 'call'; readonly answer: sendUnaryData<Uint8Array> }
-  | { readonly type: 'stream'; readonly stream: ServerDuplexStream<Uint8Array, Uint8Array> };
-
-const refusal = { code: status.PERMISSION_DENIED, details: 'etcdserver: permission denied' };
-
-// Otherwise the library would write to the output of the user's program.
-setLogVerbosity(logVerbosity.NONE);
+/** The memory of a session includes the replies that wait to be sent, and a range can have any size. */
+const sessionOptions = { maxSessionMemory: Number.MAX_SAFE_INTEGER };
 
 export function openGrpcServer(emit: (event: GrpcEvent) => void): Port<GrpcCommand> {
   const server = new GrpcServer(emit);
@@ -39,8 +36,8 @@ export function openGrpcServer(emit: (event: GrpcEvent) => void): Port<GrpcComma
 
 class GrpcServer {
   readonly #emit: (event: GrpcEvent) => void;
-  readonly #calls = new Map<number, OpenCall>();
-  #server: Server | undefined;
+  readonly #calls = new Map<number, GrpcCall>();
+  readonly #sessions = new Set<ServerHttp2Session>();
   #listener: TlsServer | undefined;
   #sockets: OpenSockets | undefined;
   readonly #responses = new Map<number, ServerResponse>();
@@ -56,11 +53,13 @@ class GrpcServer {
       case 'listen':
         return this.#listen(command);
       case 'write':
-        return this.#write(command.call, command.bytes);
+        return this.#calls
+          .get(command.call)
+          ?.write(command.bytes, () => this.#tell({ type: 'written', call: command.call }));
       case 'end':
-        return this.#end(command.call, command.bytes);
+        return this.#calls.get(command.call)?.succeed(command.bytes);
       case 'fail':
-        return this.#fail(command.call, { code: command.code, details: command.message });
+        return this.#calls.get(command.call)?.fail(command.code, command.message);
       case 'respond':
         this.#responses
           .get(command.request)
@@ -72,7 +71,8 @@ class GrpcServer {
       case 'drain':
         // Only the listener knows when the last reply has left its socket.
         this.#listener?.close(() => this.#tell({ type: 'drained' }));
-        return this.#server?.tryShutdown(() => {});
+        for (const session of this.#sessions) session.close();
+        return undefined;
       default:
         return unreachable(command);
     }
@@ -84,7 +84,7 @@ class GrpcServer {
   }
 
   #unlisten(): void {
-    this.#server?.forceShutdown();
+    for (const session of this.#sessions) session.destroy();
     this.#listener?.close();
     this.#sockets?.destroy();
     for (const call of this.#calls.keys()) this.#close(call);
@@ -94,41 +94,14 @@ class GrpcServer {
     if (!this.#isClosed) this.#emit(event);
   }
 
-  #listen(command: ListenCommand): void {
-    const { group, messageBytesMax } = command;
-    const server = new Server({
-      'grpc.max_receive_message_length': messageBytesMax,
-      'grpc.max_send_message_length': -1,
-    });
-    this.#server = server;
-    const isAdmitted = (call: Caller): boolean =>
-      organizationsOf(call.getAuthContext().sslPeerCertificate?.subject).includes(group);
-    for (const method of command.calls) {
-      const handler = (call: ServerUnaryCall<Uint8Array, Uint8Array>, answer: sendUnaryData<Uint8Array>): void => {
-        if (isAdmitted(call)) this.#called(method, call, answer);
-        else answer(refusal);
-      };
-      server.register(method, handler, toBuffer, asItIs, 'unary');
-    }
-    for (const method of command.streams) {
-      const handler = (stream: ServerDuplexStream<Uint8Array, Uint8Array>): void => {
-        if (isAdmitted(stream)) this.#opened(method, stream);
-        else stream.emit('error', refusal);
-      };
-      server.register(method, handler, toBuffer, asItIs, 'bidi');
-    }
-    this.#accept(server, command);
-  }
-
   /** Terminates TLS. Clients of gRPC offer only HTTP/2, so every client that can speak HTTP/1.1 wants a page. */
-  #accept(server: Server, command: ListenCommand): void {
+  #listen(command: ListenCommand): void {
     const { certificate: cert, key, authority: ca } = command;
-    const calls = server.createConnectionInjector(ServerCredentials.createInsecure());
     const pages = createHttpServer((request, response) => this.#requested(request, response));
     const options = { cert, key, ca, requestCert: true, rejectUnauthorized: true, ALPNProtocols: ['http/1.1', 'h2'] };
     this.#listener = createTlsServer(options, (socket) => {
       socket.on('error', () => {});
-      if (socket.alpnProtocol === 'h2') calls.injectConnection(socket);
+      if (socket.alpnProtocol === 'h2') this.#connected(socket, command);
       else pages.emit('connection', socket);
     });
     this.#sockets = new OpenSockets(this.#listener);
@@ -148,65 +121,60 @@ class GrpcServer {
     this.#tell({ type: 'requested', request, method, target });
   }
 
-  #called(method: string, call: ServerUnaryCall<Uint8Array, Uint8Array>, answer: sendUnaryData<Uint8Array>): void {
-    const number = this.#open({ type: 'call', answer });
-    call.on('cancelled', () => this.#close(number));
-    this.#tell({ type: 'called', call: number, method, credentials: credentialsOf(call), bytes: call.request });
+  #connected(socket: TLSSocket, command: ListenCommand): void {
+    const { subject } = socket.getPeerCertificate();
+    const name: unknown = subject?.CN;
+    const peer = {
+      isAdmitted: organizationsOf(subject).includes(command.group),
+      commonName: typeof name === 'string' ? name : null,
+    };
+    const server = createHttp2Server(sessionOptions).on('session', (session) => {
+      this.#sessions.add(session);
+      session.on('close', () => this.#sessions.delete(session));
+      session.on('stream', (stream, headers) => this.#serve(stream, headers, peer, command));
+      if (this.#listener?.listening !== true) session.close();
+    });
+    server.emit('connection', socket);
   }
 
-  #opened(method: string, stream: ServerDuplexStream<Uint8Array, Uint8Array>): void {
-    const call = this.#open({ type: 'stream', stream });
-    const metadata = Object.fromEntries(
-      Object.entries(stream.metadata.getMap()).map(([name, value]) => [name, String(value)]),
-    );
-    this.#tell({ type: 'opened', call, method, credentials: credentialsOf(stream), metadata });
-    stream.on('data', (bytes: Uint8Array) => this.#tell({ type: 'received', call, bytes }));
-    stream.on('end', () => this.#tell({ type: 'finished', call }));
-    stream.on('cancelled', () => this.#close(call));
-    stream.on('close', () => this.#close(call));
-  }
-
-  #open(call: OpenCall): number {
+  #serve(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, peer: Peer, command: ListenCommand): void {
+    // The event `close` follows.
+    stream.on('error', () => {});
+    if (headers['content-type']?.startsWith('application/grpc') !== true) {
+      if (!stream.closed) stream.respond({ ':status': 415 }, { endStream: true });
+      return;
+    }
+    const method = headers[':path'] ?? '';
     this.#lastCall += 1;
-    this.#calls.set(this.#lastCall, call);
-    return this.#lastCall;
+    const call = this.#lastCall;
+    const open = new GrpcCall(stream, headers, () => this.#close(call));
+    const isUnary = command.calls.includes(method);
+    if (!isUnary && !command.streams.includes(method))
+      return open.fail(statusCodes.unimplemented, `The server does not implement the method ${method}`);
+    if (!peer.isAdmitted) return open.fail(statusCodes.permissionDenied, 'etcdserver: permission denied');
+    const token = headers['token'] ?? headers.authorization;
+    const credentials = { token: token === undefined ? null : String(token), commonName: peer.commonName };
+    if (isUnary) {
+      return open.readOne(command.messageBytesMax, (bytes) => {
+        this.#calls.set(call, open);
+        this.#tell({ type: 'called', call, method, credentials, bytes });
+      });
+    }
+    this.#calls.set(call, open);
+    this.#tell({ type: 'opened', call, method, credentials, metadata: metadataOf(headers) });
+    open.read(
+      command.messageBytesMax,
+      (bytes) => this.#tell({ type: 'received', call, bytes }),
+      () => this.#tell({ type: 'finished', call }),
+    );
   }
 
   #close(call: number): void {
     if (this.#calls.delete(call)) this.#tell({ type: 'closed', call });
   }
-
-  #write(call: number, bytes: Uint8Array): void {
-    const open = this.#calls.get(call);
-    if (open?.type === 'stream') open.stream.write(bytes, () => this.#tell({ type: 'written', call }));
-  }
-
-  #end(call: number, bytes: Uint8Array | undefined): void {
-    const open = this.#calls.get(call);
-    this.#close(call);
-    if (open?.type === 'call') open.answer(null, bytes ?? new Uint8Array(0));
-    else open?.stream.end();
-  }
-
-  #fail(call: number, failure: { readonly code: number; readonly details: string }): void {
-    const open = this.#calls.get(call);
-    this.#close(call);
-    if (open?.type === 'call') open.answer(failure);
-    else open?.stream.emit('error', failure);
-  }
 }
 
-/** Returns the bytes as a Buffer, which the library needs. They are not copied. */
-function toBuffer(bytes: Uint8Array): Buffer {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-}
-
-function asItIs(bytes: Buffer): Uint8Array {
-  return bytes;
-}
-
-function credentialsOf(call: Caller): GrpcCredentials {
-  const [token = null] = [...call.metadata.get('token'), ...call.metadata.get('authorization')].map(String);
-  const name: string | readonly string[] | undefined = call.getAuthContext().sslPeerCertificate?.subject.CN;
-  return { token, commonName: typeof name === 'string' ? name : null };
+function metadataOf(headers: IncomingHttpHeaders): Record<string, string> {
+  const named = Object.entries(headers).filter(([name]) => !name.startsWith(':'));
+  return Object.fromEntries(named.map(([name, value]) => [name, String(value)]));
 }
