@@ -15,7 +15,7 @@ import {
   transactionRequest,
   transactionResponse,
 } from './messages.ts';
-import { checkRange, queryOf, rangeReply, revisionOf } from './range.ts';
+import { checkRange, queryOf, queueOption, rangeReply, revisionOf } from './range.ts';
 import { type CallReader, storeCall } from './store-call.ts';
 import {
   checkDeleteRange,
@@ -30,7 +30,12 @@ import {
 export const keyCalls: Readonly<Record<string, CallReader>> = {
   '/etcdserverpb.KV/Range': (bytes) => {
     const asked = rangeRequest.decode(bytes);
-    const request: StoreRequest = { type: 'range', query: queryOf(asked), serializable: asked.serializable };
+    const request: StoreRequest = {
+      type: 'range',
+      query: queryOf(asked),
+      serializable: asked.serializable,
+      ...queueOption(asked),
+    };
     const call = storeCall(request, 'range', rangeResponse, (reply, identity) => ({
       header: headerOf(identity, reply.revision),
       ...rangeReply(asked, reply),

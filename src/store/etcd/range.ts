@@ -49,6 +49,18 @@ export function queryOf(request: RangeRequest): RangeQuery {
   });
 }
 
+/**
+ * Recognizes the request with which a waiter of etcd's client/v3/concurrency finds the key ahead of it. Returns the
+ * option with which the store sends only the end of that queue.
+ */
+export function queueOption(request: RangeRequest): { readonly queuedAt?: Revision } {
+  const { sortTarget, sortOrder, limit, maxCreateRevision, revision, countOnly } = request;
+  const isLast = sortTarget === sortTargets.createRevision && sortOrder === sortOrders.descending && limit === 1;
+  const hasOthers = revision > 0 || countOnly || hasRevisionLimits({ ...request, maxCreateRevision: 0 });
+  const isRevision = maxCreateRevision > 0 && Number.isSafeInteger(maxCreateRevision);
+  return isLast && isRevision && !hasOthers ? { queuedAt: maxCreateRevision as Revision } : {};
+}
+
 /** Returns the reply without its header. `result` is the result of the query. */
 export function rangeReply(request: RangeRequest, { keyValues, count, more }: RangeResult): Draft<RangeResponse> {
   if (isStoresOrder(request) && !hasRevisionLimits(request)) return { keyValues, count, more };

@@ -9,7 +9,7 @@ import { must } from '../../base/assert.ts';
 import { emptyBytes } from '../../base/bytes.ts';
 import { RunningHash } from '../../base/hash.ts';
 import type { MvccFailure } from './failure.ts';
-import { everyKey, isSingleKey, type KeyRange } from './key-range.ts';
+import { everyKey, isSingleKey } from './key-range.ts';
 import { type KeyValue, type LeaseId, noLease, noRevision, type Revision } from './key-value.ts';
 import { Keyspace } from './keyspace.ts';
 import { LeaseTable } from './lease-table.ts';
@@ -63,8 +63,8 @@ export class Mvcc implements PlanContext {
     return failure ?? { type: 'range', ...this.#read(query) };
   }
 
-  /** Returns the two keys of a range that were created last, up to `revision`: the newest first, without values. */
-  lastCreated(range: KeyRange, revision: Revision): { readonly type: 'range' } & RangeResult {
+  /** Returns the two keys of a range that were created last, up to `revision`, the newest first. */
+  lastCreated({ range, keysOnly }: RangeQuery, revision: Revision): { readonly type: 'range' } & RangeResult {
     let last: StoredVersion | null = null;
     let before: StoredVersion | null = null;
     let count = 0;
@@ -77,7 +77,9 @@ export class Mvcc implements PlanContext {
       if (isLast) last = stored;
       return true;
     });
-    const keyValues = [last, before].flatMap((stored) => (stored === null ? [] : [keyValueOf(stored, emptyBytes)]));
+    const keyValues = [last, before].flatMap((stored) =>
+      stored === null ? [] : [keyValueOf(stored, keysOnly ? emptyBytes : undefined)],
+    );
     return { type: 'range', keyValues, count, more: keyValues.length < count };
   }
 

@@ -44,7 +44,7 @@ export function readReply(mvcc: Mvcc, request: ReadRequest, isLeader: boolean): 
   switch (request.type) {
     case 'range': {
       const { query, queuedAt } = request;
-      const result = queuedAt === undefined ? mvcc.range(query) : mvcc.lastCreated(query.range, queuedAt);
+      const result = queuedAt === undefined ? mvcc.range(query) : mvcc.lastCreated(query, queuedAt);
       return result.type === 'range' ? { ...result, revision } : failed(errorOf(result));
     }
     case 'transaction': {

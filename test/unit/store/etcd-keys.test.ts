@@ -70,6 +70,8 @@ function written(): Store {
 const all = { key: 'a', rangeEnd: 'z' };
 const { ascending, descending } = sortOrders;
 
+const lastCreated = { ...all, sortTarget: sortTargets.createRevision, sortOrder: descending, limit: 1 };
+
 test.each([
   ['a key', { key: 'a' }, 'a=9 of 1'],
   ['an absent key', { key: 'x' }, ' of 0'],
@@ -87,6 +89,10 @@ test.each([
   ['keys only by value', { ...all, keysOnly: true, sortTarget: sortTargets.value }, 'c= b= a= of 3'],
   ['least change', { ...all, minModRevision: 4 }, 'a=9 c=1 of 3'],
   ['latest creation', { ...all, maxCreateRevision: 3, minModRevision: 3 }, 'a=9 b=2 of 3'],
+  ['the last created up to a revision', { ...lastCreated, maxCreateRevision: 3 }, 'b=2 ... of 3'],
+  ['the only one created up to a revision', { ...lastCreated, maxCreateRevision: 2 }, 'a=9 of 3'],
+  ['the last created of those changed late', { ...lastCreated, maxCreateRevision: 9, minModRevision: 5 }, 'a=9 of 3'],
+  ['the last created at an earlier revision', { ...lastCreated, maxCreateRevision: 2, revision: 3 }, 'a=3 of 2'],
   ['no key', { key: '' }, 'etcdserver: key is not provided'],
   ['an unknown order', { ...all, sortOrder: 3 }, 'etcdserver: invalid sort option'],
   ['a future revision', { ...all, revision: 99 }, 'futureRevision'],

@@ -1,6 +1,7 @@
 /** Elections and locks with a single replica: their holders, and the writes that a fence allows. */
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { utf8 } from '../../../src/base/bytes.ts';
+import { OrderedMap } from '../../../src/base/ordered-map.ts';
 import { singleKey } from '../../../src/store/mvcc/key-range.ts';
 import type { LeaseId } from '../../../src/store/mvcc/key-value.ts';
 import { Mvcc } from '../../../src/store/mvcc/mvcc.ts';
@@ -170,4 +171,21 @@ test('the fence of a lock is the key of its holder', () => {
     failure: [],
   });
   expect(holds(mvcc, held.fence)).toBe(false);
+});
+
+test('joining a queue visits no keys of former holders', () => {
+  const mvcc = store();
+  for (let lease = 10; lease < 200; lease += 1) {
+    mvcc.leaseGrant(lease, 10);
+    join(mvcc, lease);
+    mvcc.leaseRevoke(lease);
+  }
+  const visited = new Set();
+  const { scan } = OrderedMap.prototype;
+  const spy = vi.spyOn(OrderedMap.prototype, 'scan').mockImplementation(function counting(start, end, visit) {
+    scan.call(this, start, end, (value, key) => visited.add(key) && visit(value, key));
+  });
+  const outcome = look(mvcc, join(mvcc, one));
+  spy.mockRestore();
+  expect([outcome, [...visited]]).toEqual([{ type: 'first' }, [lockKey('lock', one)]]);
 });
