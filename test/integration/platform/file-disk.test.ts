@@ -201,3 +201,12 @@ test('a file in parts appears with its last part, and never with a gap', async (
   expect([await write('cd', 2, true), await write('ef', 4, true)]).toEqual(['done', 'failed']);
   expect(await readFile(join(folder, 'state'), 'utf8')).toBe('abcd');
 });
+
+test.each(['abc', 'a', 'abcdef'])(
+  'an unsynced file that is created again has only the new content %s',
+  async (text) => {
+    const create = (id, content) => ({ ...append(id, content, false), type: 'create' });
+    await carryOut(true, [create(1, 'xyz'), create(2, text), append(3, '!')]);
+    expect(await readFile(join(folder, 'log'), 'utf8')).toBe(`${text}!`);
+  },
+);

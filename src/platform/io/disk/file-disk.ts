@@ -7,7 +7,7 @@
  * On a full disk, writes first use the reserve (disk-reserve.ts), and then wait.
  */
 
-import { closeSync, fdatasync, mkdirSync, openSync, readdirSync, rmSync, writeSync } from 'node:fs';
+import { closeSync, fdatasync, mkdirSync, openSync, readdirSync, rmSync, statSync, writeSync } from 'node:fs';
 import { open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -167,7 +167,10 @@ class FileDisk {
     this.#reserve.noteWrite();
     for (;;) {
       try {
-        if (type === 'create' && written === 0) this.#forget(file);
+        if (type === 'create' && written === 0) {
+          this.#forget(file);
+          if (!append.sync && overwrite(join(this.#folder, file), bytes)) return { type: 'done', id };
+        }
         const descriptor = this.#descriptor(file, type === 'create' && written === 0 ? 'w' : 'a');
         while (written < bytes.length) written += writeSync(descriptor, bytes, written);
         this.#begun.delete(append);
@@ -375,5 +378,19 @@ async function readIfPresent(path: string): Promise<Uint8Array | null> {
     return bytes.subarray(0, length);
   } finally {
     await file.close();
+  }
+}
+
+/**
+ * Writes over a file of the same length, and returns false for any other. On ext4, emptying a file first takes ten times
+ * as long, because that writes it to the disk. A replica rewrites two small files ten times a second.
+ */
+function overwrite(path: string, bytes: Uint8Array): boolean {
+  if (statSync(path, { throwIfNoEntry: false })?.size !== bytes.length) return false;
+  const descriptor = openSync(path, 'r+');
+  try {
+    return writeSync(descriptor, bytes, 0, bytes.length, 0) === bytes.length;
+  } finally {
+    closeSync(descriptor);
   }
 }
