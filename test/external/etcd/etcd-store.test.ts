@@ -111,6 +111,24 @@ describe.skipIf(!hasEtcd)('a cluster on an etcd of three members', () => {
     await leadership.release();
   });
 
+  test.each(['acquireLock', 'winElection'])('serves the waiters of %s in the order of their arrival', async (call) => {
+    const acquire = (name) => (call === 'winElection' ? cluster.winElection('row', name) : cluster.acquireLock('row'));
+    const queue = call === 'winElection' ? 'election-queue/row' : 'lock/row';
+    const length = async () => (await cluster.store.range({ start: `${queue}/`, end: `${queue}0` })).count;
+    const first = await acquire('first');
+    const order = [];
+    const waiters = [];
+    for (const name of ['ann', 'bob', 'cy', 'di']) {
+      const before = await length();
+      waiters.push(acquire(name).then((held) => (order.push(name), held.release())));
+      await expect.poll(length).toBe(before + 1);
+    }
+    expect(order).toEqual([]);
+    await first.release();
+    await Promise.all(waiters);
+    expect(order).toEqual(['ann', 'bob', 'cy', 'di']);
+  });
+
   test('has one process only', async () => {
     expect(await refusal({ etcd: { endpoints: etcd.endpoints } })).toMatch(/prefix \/registry runs in process \d+ on/);
   });

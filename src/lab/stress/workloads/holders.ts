@@ -30,7 +30,7 @@ const contendersPerLock = 4;
 const ttlSeconds = 2;
 const writesMax = 4;
 const workMs = 20;
-const lateWriteChance = 0.2;
+const lateWriteChance = 0.4;
 const actors = 2;
 const actorChance = 0.4;
 /** An actor waits for the lock and for a write that fails, each for a limited time. */
@@ -121,7 +121,7 @@ export class Locks extends Workload {
     }
     this.#believers.delete(believer);
     if ((await attempt(() => won.value.release())).type !== 'done' || !random.chance(lateWriteChance)) return won;
-    const late = await (random.chance(0.7)
+    const late = await (random.chance(0.6)
       ? this.#write(cluster, holding, won.value, random)
       : this.#request(cluster, fence, random));
     if (late !== null) this.#fenced.note(`${holder} wrote to ${lock} after it had released the lock`);

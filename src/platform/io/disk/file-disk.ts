@@ -382,8 +382,8 @@ async function readIfPresent(path: string): Promise<Uint8Array | null> {
 }
 
 /**
- * Writes over a file of the same length, and returns false for any other. On ext4, emptying a file first takes ten times
- * as long, because that writes it to the disk. A replica rewrites two small files ten times a second.
+ * Writes over a file of the same length, and returns false for any other. On ext4, emptying a file first takes ten
+ * times as long, because that writes it to the disk. A replica rewrites two small files ten times a second.
  */
 function overwrite(path: string, bytes: Uint8Array): boolean {
   if (statSync(path, { throwIfNoEntry: false })?.size !== bytes.length) return false;

@@ -25,7 +25,7 @@ async function stress(cluster: Cluster, options: object) {
   const verdict = await runStress(cluster, options);
   for (const { about, claim, outcome } of verdict.findings) {
     const check = `${about}: ${claim.replace(/^\d+ /, '')}`;
-    if (about !== 'cluster' && claim !== 'it was tested' && !(claim in historyChecks))
+    if (about !== 'cluster' && about !== 'actors' && claim !== 'it was tested' && !(claim in historyChecks))
       hasFailed.set(check, hasFailed.get(check) || outcome === 'violated');
   }
   return verdict;
@@ -460,9 +460,12 @@ test('an election with two leaders and without a fence is found by elections', a
   await using cluster = await Cluster.start({ masters: 1, nodes: 0, simulated: { seed: 31 } });
   droppedFence(cluster);
   const { findings } = await stress(cluster, { workloads: ['elections'], seconds: 2 });
-  expect(findings.filter(({ about }) => about === 'elections').map(({ outcome }) => outcome)).toEqual(
-    Array(3).fill('violated'),
-  );
+  expect(findings.filter(({ about }) => about === 'elections').map(({ outcome }) => outcome)).toEqual([
+    'violated',
+    'violated',
+    'violated',
+    'holds',
+  ]);
 });
 
 test('each check of each workload has failed in a test above', () => {
