@@ -149,17 +149,17 @@ async function begin(store: Store, load: Load, clients: number): Promise<{ count
   const connections = Array.from({ length: members }, (_, index) => store.connect(leader + index));
   const run = { connectionOf: (client: number) => must(connections[client % members], 'a connection'), count: 0 };
   const operations = await Promise.all(Array.from({ length: clients }, (_, client) => load(run, client)));
-  let isOver = false;
+  const ending = new AbortController();
   const ended = Promise.all(
     operations.map(async (operate) => {
-      while (!isOver) await operate();
+      while (!ending.signal.aborted) await operate();
     }),
   );
   ended.catch(() => {});
   return {
     count: () => run.count,
     async end() {
-      isOver = true;
+      ending.abort();
       await ended;
       for (const connection of connections) connection.close();
     },

@@ -18,7 +18,7 @@ export interface Obstacle {
   readonly revision: Revision;
 }
 
-export type ContestStep =
+type ContestStep =
   /** Resumes with the reply. */
   | { readonly type: 'request'; readonly request: StoreRequest }
   /** Resumes with a revision at which the key is gone. */
