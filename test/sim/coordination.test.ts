@@ -237,3 +237,18 @@ test.each(['lock', 'election'] as const)(
     expect(cluster.nowMs() - healedMs).toBeLessThan(5_500);
   },
 );
+
+test('a hundred callers at once get the lock in order, although every third one gives up before it has joined', async () => {
+  await using cluster = await start(14);
+  const leaving = new AbortController();
+  const order: number[] = [];
+  const numbers = Array.from({ length: 100 }, (_, number) => number);
+  const callers = numbers.map((number) =>
+    cluster
+      .acquireLock('x', number % 3 === 0 ? { signal: leaving.signal } : {})
+      .then((held) => (order.push(number), held.release())),
+  );
+  leaving.abort();
+  await Promise.allSettled(callers);
+  expect(order).toEqual(numbers.filter((number) => number % 3 !== 0));
+});

@@ -139,7 +139,7 @@ class ProgramHold {
 
   /** A waiter whose lease has expired begins again with a new one. */
   #events$(): Observable<Exclude<HoldEvent, { type: 'waiting' }>> {
-    return this.#contender.compete$().pipe(
+    return this.#client.joins.admit$(this.#contender.compete$()).pipe(
       filter((event) => event.type !== 'waiting'),
       filter(({ type }) => type !== 'lost' || this.#held !== null),
     );

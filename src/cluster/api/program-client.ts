@@ -14,6 +14,7 @@ import type { CheckedOptions } from '../options/options.ts';
 import { apiServerPath, storePath } from '../topology/names.ts';
 import { ApiClient, type ApiClientParts } from './api-client.ts';
 import { balancedAddress, balancedCalls } from './balanced-calls.ts';
+import { JoinQueue } from './join-queue.ts';
 import { KeptConnections } from './kept-connections.ts';
 
 export interface ProgramClientParts {
@@ -30,6 +31,7 @@ export interface ProgramClientParts {
 export class ProgramClient {
   readonly store: StoreClient;
   readonly api: ApiClient;
+  readonly joins = new JoinQueue();
   /** For further clients of the API that are paused together with this one. */
   readonly parts: ApiClientParts;
   readonly #bridge: ClientBridge;
