@@ -61,6 +61,8 @@ const asScript: BuildOptions = {
 const workerEntry = 'src/platform/threads/worker-entry.ts';
 const compilerLibraries = 'src/platform/io/user-modules/libraries-entry.ts';
 const containerEntry = 'src/programs/container-thread.ts';
+/** The module that the workload `actors` spawns. */
+const scriptedActor = 'src/lab/stress/workloads/actors/scripted-actor.ts';
 /** Marks a complete dist/. */
 const completeMark = 'dist/complete';
 /** Threads of pools. They share their code with the entry points of the package. */
@@ -106,6 +108,7 @@ await Promise.all([
     lineMax,
   ),
   build({ ...asModule, ...small, entryPoints: workers.filter(isModule) }),
+  build({ ...asModule, ...small, entryPoints: [scriptedActor] }),
   // Rarely used programs of containers are loaded when they are needed.
   build({
     ...asModule,

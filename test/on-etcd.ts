@@ -10,7 +10,12 @@ if (endpoint !== undefined) {
   const { Cluster } = await import('../src/index.ts');
   const start = Cluster.start.bind(Cluster);
   Cluster.start = (options = {}) => {
-    if (options.simulated !== undefined || options.serveEtcd === true || options.etcd !== undefined)
+    if (
+      options.simulated !== undefined ||
+      options.serveEtcd === true ||
+      options.kubernetes === false ||
+      options.etcd !== undefined
+    )
       return start(options);
     // A cluster that starts again in its data directory finds its data again.
     const prefix = `/test/${options.dataDirectory ?? randomUUID()}`;

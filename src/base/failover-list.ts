@@ -66,3 +66,9 @@ export class FailoverList<Member = string> {
     this.#position = current === undefined ? 0 : Math.max(0, members.indexOf(current));
   }
 }
+
+/** Returns the preferred paths, or all of them if none is preferred. */
+export function someOrAll<Path>(paths: readonly Path[], isPreferred: (path: Path) => boolean): readonly Path[] {
+  const preferred = paths.filter(isPreferred);
+  return preferred.length > 0 ? preferred : paths;
+}

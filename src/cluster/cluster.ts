@@ -535,7 +535,7 @@ export class Cluster implements AsyncDisposable {
     return this.#running.services('dashboard').dashboard(this.#running, options);
   }
 
-  // --- Custom actors, locks and elections ----------------------------------------------------------------------------
+  // --- Spawned actors, locks and elections ---------------------------------------------------------------------------
 
   /**
    * Starts an actor and resolves with its handle. Pass the result of `defineActor`, or the path or URL of a module

@@ -66,9 +66,14 @@ export class SpawnedActor extends Member {
     return this.#ref.stream$(type, request) as ActorStream<Item>;
   }
 
+  /** Restarts the actor, even if it has stopped itself or its supervision has left it down. */
+  override restart(): Promise<void> {
+    return this.#cluster.restart(this.name, {});
+  }
+
   /** Stops the actor and its children permanently. */
   stop(): Promise<void> {
-    return this.name.includes('/') ? this.#ref.stop() : this.#cluster.spawnedActors.remove(this.name);
+    return this.name.includes('/') ? this.#ref.stop() : this.#cluster.spawnedActors.stop(this.name);
   }
 }
 

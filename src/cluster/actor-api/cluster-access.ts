@@ -20,7 +20,8 @@ import { ActorLocks } from './locks.ts';
 import { StoreClient } from './store/store-client.ts';
 import type { StoreClock, StoreConnection } from './store/store-connection.ts';
 
-export const noApiServer = 'this cluster has no API server: add apiserver to the parts of a master';
+export const noApiServer =
+  'this cluster has no API server: start it without kubernetes: false, or add apiserver to the parts of a master';
 
 /** How many items of a store watch can be on their way. */
 const watchCredit = 256;

@@ -16,6 +16,8 @@ export function programMessenger(program: Bridge, client: ProgramClient, refTo: 
     downstream: () => null,
     drive: (promise) => fabric.drive(promise),
     observable: (source$) => fabric.observable(source$),
+    owns: () => true,
+    supervisor: program.path,
     refTo,
     wrongArgument: (message) => new ClusterOptionsError(message),
   };

@@ -1,30 +1,40 @@
-/** Actors of user code, on threads of their own or on shared ones. */
+/** The supervisor of the top-level spawned actors, which run on threads of their own or on shared ones. */
 
 import type { Observable } from 'rxjs';
 import { memberOf } from '../../runtime/actor/address.ts';
-import { crashesKept } from '../../runtime/actor/limits.ts';
+import { stopRequest } from '../../runtime/actor/control.ts';
+import { crashesKept, stopGraceMs } from '../../runtime/actor/limits.ts';
+import { type AnyProtocol, actorAt } from '../../runtime/actor/protocol.ts';
 import type { Supervision } from '../../runtime/actor/supervision.ts';
 import { reviveError } from '../../runtime/actor/thrown.ts';
-import { withinTime } from '../../runtime/fabric/deadline.ts';
+import { orAfter, withinTime } from '../../runtime/fabric/deadline.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { Launcher } from '../../runtime/fabric/launcher.ts';
+import { ThreadDrains } from '../../runtime/fabric/thread-drains.ts';
 import type { ThreadSupervisor } from '../../runtime/fabric/thread-supervisor.ts';
 import { spawnedEntry, type ThreadDesign } from '../../runtime/fabric/topology.ts';
+import type { ThreadEvent } from '../../runtime/host/thread-event.ts';
 import type { CompiledModule } from '../../runtime/ports/modules-port.ts';
-import { awaitStart, type Messenger } from '../../runtime/spawned/actor-ref.ts';
+import { askStart, type Messenger, startErrorOf } from '../../runtime/spawned/actor-ref.ts';
 import { type ActorDefinition, askTimeoutMs } from '../../runtime/spawned/define-actor.ts';
 import { addressOf, type DefinitionAddress } from '../../runtime/spawned/definitions.ts';
 import { encodePayload } from '../../runtime/spawned/payloads.ts';
-import { type ChildOptions, nameProblem, policyOf, sharedThreadName } from '../../runtime/spawned/spawn-options.ts';
+import {
+  type ChildOptions,
+  nameProblem,
+  sharedThreadName,
+  topLevelPolicyOf,
+} from '../../runtime/spawned/spawn-options.ts';
 import { spawnedRoleName } from '../../runtime/spawned/spawned-args.ts';
 import { notAnActor } from '../../runtime/spawned/spawned-code.ts';
 import type { ClusterArgs } from '../actor-api/cluster-access.ts';
 import type { ClusterEvent } from '../events.ts';
+import type { Bridge } from '../fabric/bridge.ts';
 import type { Faults } from '../fabric/faults.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import { compileModule } from '../options/user-module.ts';
 import type { MemberList } from '../topology/member-list.ts';
-import { apiServerPath, storePath } from '../topology/names.ts';
+import { apiServerPath, ownThread, storePath } from '../topology/names.ts';
 import { findTarget } from '../topology/targets.ts';
 
 export interface SpawnOptions<Args = unknown> extends ChildOptions<Args> {
@@ -37,18 +47,19 @@ export interface SpawnOptions<Args = unknown> extends ChildOptions<Args> {
 
 export interface SpawnedActorsParts {
   readonly fabric: Fabric;
+  readonly bridge: Bridge;
   readonly launcher: Launcher;
   readonly supervisor: Pick<ThreadSupervisor, 'forget'>;
   readonly roster: MemberList;
   readonly faults: Pick<Faults, 'isRunning' | 'rules' | 'links' | 'children'>;
   readonly events$: Observable<ClusterEvent>;
-  /** Stops the actors of these threads gracefully. */
-  readonly end: (threads: readonly ThreadDesign[]) => Promise<void>;
 }
 
 const machineForm = /^(master|node)-\d+$/;
 
 const crashesMax = 100;
+/** A host ends an actor after the grace period, unless its thread is blocked. */
+const stopTimeoutMs = stopGraceMs + 1_000;
 
 interface Spawned {
   readonly module: CompiledModule;
@@ -60,14 +71,26 @@ interface Spawned {
   readonly thread: string;
 }
 
+interface Crash {
+  readonly atMs: number;
+  readonly isOfThread: boolean;
+}
+
 export class SpawnedActors {
   readonly #parts: SpawnedActorsParts;
   readonly #spawned = new Map<string, Spawned>();
+  readonly #drains: ThreadDrains;
+  readonly #removals = new Map<string, Promise<void>>();
+  /** The last actors that actors have stopped. The program may not know that yet, so it can still get their handles. */
+  readonly #stopped = new Map<string, Spawned>();
+  /** The recent crashes of the actors whose limit is final. A host forgets them when its thread dies. */
+  readonly #recentCrashes = new Map<string, readonly Crash[]>();
   /** By the name of a spawned actor, and then by its path or that of a descendant. */
   readonly #crashes = new Map<string, Map<string, readonly Error[]>>();
 
   constructor(parts: SpawnedActorsParts) {
     this.#parts = parts;
+    this.#drains = new ThreadDrains(parts.fabric, parts.launcher, ownThread);
     parts.events$.subscribe((event) => this.#follow(event));
   }
 
@@ -79,31 +102,74 @@ export class SpawnedActors {
     messenger: Messenger,
   ): Promise<void> {
     const { supervision, member } = options;
-    const { fabric, launcher } = this.#parts;
+    const { fabric } = this.#parts;
     const args = asOptionsError(() => encodePayload(options.args, 'spawn: options.args'));
     const definition = typeof actor === 'string' ? null : asOptionsError(() => addressOf(actor));
     const module = await fabric.whileStill(() =>
       compileModule(fabric.environment, typeof actor === 'string' ? actor : actor.module),
     );
+    if (this.#spawned.has(name)) await this.#vacate(name, messenger);
     this.#checkName(name);
     if (member !== undefined) this.#checkMember(member);
     const thread = options.thread === undefined ? name : this.#checkedThread(options.thread, member);
-    const spawned = { module, definition, args, supervision: policyOf(supervision), member, thread };
-    this.#spawned.set(name, spawned);
+    const spawned = { module, definition, args, supervision: topLevelPolicyOf(supervision), member, thread };
     this.#crashes.delete(name);
-    await fabric.drive(Promise.all([launcher.add(this.#design(name, spawned)), this.#refreshHomes(spawned)]));
-    try {
-      // The deadlines of requests stand still while the whole cluster is paused.
-      await withinTime(fabric, awaitStart(messenger, name), askTimeoutMs, undefined);
-    } catch (error) {
-      await this.remove(name);
-      const { code, message } = error as Error & { readonly code?: unknown };
-      throw code === notAnActor ? new ClusterOptionsError(message) : error;
-    }
+    await this.#add(name, spawned);
+    // The deadlines of requests stand still while the whole cluster is paused.
+    const error = startErrorOf(await withinTime(fabric, askStart(messenger, name), askTimeoutMs, undefined));
+    if (error === null) return;
+    if (this.#spawned.get(name) === spawned) await this.stop(name);
+    throw 'code' in error && error.code === notAnActor ? new ClusterOptionsError(error.message) : error;
+  }
+
+  /** Stops an actor for the program, and resolves when its name is free. */
+  async stop(name: string): Promise<void> {
+    await this.#parts.fabric.drive(this.#remove(name));
+    if (!this.#spawned.has(name)) this.#stopped.delete(name);
+  }
+
+  /** Stops an actor for itself or for another one. Does not let simulated time pass. */
+  retire(name: string): Promise<void> {
+    const spawned = this.#spawned.get(name);
+    if (spawned !== undefined && !this.#removals.has(name)) this.#stopped.set(name, spawned);
+    const [oldest = ''] = this.#stopped.keys();
+    if (this.#stopped.size > crashesKept) this.#stopped.delete(oldest);
+    return this.#remove(name);
+  }
+
+  /** Prepares an explicit restart, also of an actor that has ended. Returns true if that has started it. */
+  async revive(name: string): Promise<boolean> {
+    const { fabric, launcher } = this.#parts;
+    const removal = this.#removals.get(name);
+    if (removal !== undefined) await fabric.drive(removal);
+    const stopped = this.#stopped.get(name);
+    launcher.retired.delete(name);
+    this.#recentCrashes.delete(name);
+    if (stopped !== undefined) await this.#add(name, stopped);
+    return stopped !== undefined;
+  }
+
+  take(thread: string, event: ThreadEvent): void {
+    const { launcher } = this.#parts;
+    if (event.type === 'drained') this.#drains.drained(thread);
+    // On threads, the report of a former actor with this name can come late.
+    if (
+      event.type !== 'retired' ||
+      !this.has(event.path) ||
+      event.incarnation < launcher.firstIncarnationAt(event.path)
+    )
+      return;
+    launcher.retired.add(event.path);
+    if (event.reason === 'stopped') void this.retire(event.path);
   }
 
   has(name: string): boolean {
     return this.#spawned.has(name);
+  }
+
+  /** Also includes the actors that actors have stopped. */
+  knows(name: string): boolean {
+    return this.#spawned.has(name) || this.#stopped.has(name);
   }
 
   names(): readonly string[] {
@@ -118,9 +184,9 @@ export class SpawnedActors {
   /** Counts the death of a thread, as by `process.exit`, as a crash of each spawned actor on it. */
   onThreadCrash(thread: string, reason: string): void {
     for (const [name, spawned] of this.#spawned) {
-      if (spawned.thread !== thread) continue;
+      if (spawned.thread !== thread || this.#parts.launcher.retired.has(name)) continue;
       this.#noteCrash(name, new Error(`the thread ${thread} has ended: ${reason}`));
-      if (spawned.supervision.type === 'stop') this.#parts.launcher.leaveDown(name);
+      this.#countCrash(name, spawned, true);
     }
   }
 
@@ -128,6 +194,9 @@ export class SpawnedActors {
   inherit(former: SpawnedActors): void {
     for (const [name, source] of former.#spawned) this.#spawned.set(name, source);
     for (const [name, crashes] of former.#crashes) this.#crashes.set(name, new Map(crashes));
+    for (const [name, spawned] of former.#stopped) this.#stopped.set(name, spawned);
+    for (const [name, crashes] of former.#recentCrashes) this.#recentCrashes.set(name, crashes);
+    for (const name of former.#removals.keys()) void this.#remove(name);
   }
 
   /** Returns the threads of all actors. */
@@ -137,27 +206,75 @@ export class SpawnedActors {
 
   /** Throws ClusterOptionsError if there is no spawned actor with this name, or with this descendant. */
   mustKnow(name: string): void {
-    if (this.#spawned.has(memberOf(name))) return;
+    if (this.knows(memberOf(name))) return;
     const names = this.names().join(', ');
     throw new ClusterOptionsError(
       `no actor ${name} was spawned; ${names === '' ? 'call cluster.spawn first' : `the actors are ${names}`}`,
     );
   }
 
-  /** Stops an actor and removes it from the list. */
-  async remove(name: string): Promise<void> {
-    const { fabric, launcher, supervisor, end } = this.#parts;
+  async #add(name: string, spawned: Spawned): Promise<void> {
+    const { fabric, launcher } = this.#parts;
+    this.#spawned.set(name, spawned);
+    this.#stopped.delete(name);
+    await fabric.drive(Promise.all([launcher.add(this.#design(name, spawned)), this.#refreshHomes(spawned)]));
+  }
+
+  /** Frees a name whose actor has ended or is stopping. */
+  async #vacate(name: string, messenger: Messenger): Promise<void> {
+    const { fabric, launcher } = this.#parts;
+    const holder = this.#spawned.get(name);
+    if (!launcher.retired.has(name) && this.#isReachable(name)) {
+      const outcome = await withinTime(fabric, askStart(messenger, name), stopTimeoutMs, undefined);
+      // The report of its thread has been sent by now, but on another port.
+      if (outcome?.type === 'failed') await fabric.whileStill(fabric.environment.nextTurn);
+    }
+    if (this.#spawned.get(name) === holder && launcher.retired.has(name)) await fabric.drive(this.#remove(name));
+  }
+
+  #remove(name: string): Promise<void> {
     const spawned = this.#spawned.get(name);
-    if (spawned === undefined) return;
-    const design = this.#design(name, spawned);
-    await end([design]);
-    // A second call can have removed the actor in the meantime, and its name can be in use again.
-    if (this.#spawned.get(name) === spawned) await fabric.drive(launcher.removeDesigns([design]));
-    if (this.#spawned.get(name) !== spawned) return;
-    this.#spawned.delete(name);
+    if (spawned === undefined) return Promise.resolve();
+    const removal = this.#removals.get(name) ?? this.#stopAndRemove(name, spawned);
+    this.#removals.set(name, removal);
+    return removal;
+  }
+
+  /** An actor that is killed or paused is not waited for. */
+  async #stopAndRemove(name: string, spawned: Spawned): Promise<void> {
+    const { fabric, bridge, launcher, supervisor, faults } = this.#parts;
+    // In simulation, this can be called in the turn of a host, or before a fork has its threads.
+    await Promise.resolve();
+    launcher.retired.add(name);
+    if (this.#isReachable(name)) {
+      const asked = bridge.ask(actorAt<AnyProtocol>(name), stopRequest(name, true), stopTimeoutMs);
+      await orAfter<unknown>(fabric, asked, stopTimeoutMs, null);
+    }
+    await launcher.whenSettled(spawned.thread);
+    if (!bridge.isClosed && launcher.holds(name)) await launcher.takeOut(spawned.thread, [name]);
+    if (!bridge.isClosed) await this.#drains.removeIfUnused(spawned.thread, [name]);
+    if (!bridge.isClosed) await faults.children.release([name]);
+    for (const table of [this.#spawned, this.#removals, this.#recentCrashes, launcher.retired]) table.delete(name);
     supervisor.forget(name);
-    await fabric.drive(this.#refreshHomes(spawned));
-    await this.#parts.faults.children.release([name]);
+    if (!bridge.isClosed) await this.#refreshHomes(spawned);
+  }
+
+  #isReachable(name: string): boolean {
+    return this.#parts.launcher.holds(name) && this.#parts.faults.isRunning(name);
+  }
+
+  /** Keeps an actor down if its crashes exceed a final limit, together with those of its thread. */
+  #countCrash(name: string, { supervision, thread }: Spawned, isOfThread: boolean): void {
+    const { fabric, launcher } = this.#parts;
+    if (supervision.type === 'stop' && isOfThread) launcher.retired.add(name);
+    if (supervision.type !== 'restart' || supervision.stopsAtLimit !== true) return;
+    const atMs = fabric.monotonicMs();
+    const earlier = (this.#recentCrashes.get(name) ?? []).filter((crash) => atMs - crash.atMs < supervision.windowMs);
+    const recent = [...earlier, { atMs, isOfThread }];
+    this.#recentCrashes.set(name, recent);
+    if (recent.length <= supervision.restartsMax || !recent.some((crash) => crash.isOfThread)) return;
+    launcher.retired.add(name);
+    if (!isOfThread) fabric.killActor(thread, name).catch(() => {});
   }
 
   /** Active link faults have to know the member of each actor. */
@@ -167,8 +284,11 @@ export class SpawnedActors {
   }
 
   #follow(event: ClusterEvent): void {
-    if (event.type === 'actorFailed' && this.#spawned.has(memberOf(event.fault.path)))
-      this.#noteCrash(event.fault.path, reviveError(event.fault.error));
+    if (event.type !== 'actorFailed') return;
+    const { path, error } = event.fault;
+    const spawned = this.#spawned.get(path);
+    if (this.#spawned.has(memberOf(path))) this.#noteCrash(path, reviveError(error));
+    if (spawned !== undefined) this.#countCrash(path, spawned, false);
   }
 
   #noteCrash(path: string, error: Error): void {
@@ -180,12 +300,13 @@ export class SpawnedActors {
   }
 
   #design(name: string, { module, definition, args, supervision, member, thread }: Spawned): ThreadDesign {
-    const { roster } = this.#parts;
+    const { roster, bridge } = this.#parts;
     const spawnedArgs = (): ClusterArgs => ({
       modules: [module],
       definition,
       args,
       member,
+      supervisor: bridge.path,
       apiServers: roster.withPart('apiserver').map(apiServerPath),
       replicas: roster.withPart('store').map(storePath),
     });

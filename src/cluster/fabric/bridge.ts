@@ -8,6 +8,7 @@ import { AsyncSubject, Observable } from 'rxjs';
 import { assert } from '../../base/assert.ts';
 import type { MemberChangeReply, MembershipProtocol } from '../../kubernetes/protocol/membership.ts';
 import type { StepMachine } from '../../runtime/actor/actor.ts';
+import { isStopRequest, type SpawnedBody } from '../../runtime/actor/control.ts';
 import type { Effect } from '../../runtime/actor/effect.ts';
 import { Exchanges, type StreamReader, type SubscribeEffect } from '../../runtime/actor/exchanges.ts';
 import { StreamEndedError, type StreamEndReason, sendFailures } from '../../runtime/actor/failure.ts';
@@ -46,6 +47,8 @@ export class Bridge {
   emit: (effects: readonly Effect[]) => void = (effects) => this.emitted(effects);
   /** Answers the requests that actors send to the program. */
   answer: (asked: Ask<MembershipProtocol>) => Promise<MemberChangeReply> = () => new Promise(() => {});
+  /** Removes a top-level actor, for another actor that stops it. */
+  removeActor: (name: string) => Promise<void> = () => new Promise(() => {});
   /** The name of the client that has sent each request, for the traces of simulated runs. */
   readonly senders = new WeakMap<object, string>();
   /** Is told of each request or reply that a fault of its client hits, for the traces of simulated runs. */
@@ -72,10 +75,14 @@ export class Bridge {
 
   role(): Role {
     const machine: StepMachine<null, null, MembershipProtocol, BridgeEvents> = {
-      init: () => null,
+      init: (_args, { self }) => {
+        // After a crash of this actor, no reply will come for the requests of its former incarnation.
+        if (self.incarnation > 1) this.#exchanges.endAll('peerFailed');
+        return null;
+      },
       step: (_state, input) => this.#step(input),
     };
-    return defineRole({
+    const role = defineRole({
       name: 'bridge',
       machine,
       ports: {
@@ -85,6 +92,9 @@ export class Bridge {
         },
       },
     });
+    // User code sees a reply only when its Promise settles, and must see it before the end of the actor that sent it.
+    const mustYield: Role['mustYield'] = (previous, next) => next === 'watched' && previous !== 'watched';
+    return { mustYield, ...role };
   }
 
   /** Sends an actor a request. Resolves with the reply or the failure, and never rejects. */
@@ -212,6 +222,13 @@ export class Bridge {
     assert(id === effect.id, 'the questions of a fork have the numbers that they had', { id, was: effect.id });
   }
 
+  #answer(request: number, asked: Ask<MembershipProtocol>): void {
+    const reply = (body: unknown): Effect[] => [{ type: 'reply', request, body }];
+    const body: SpawnedBody = asked;
+    if (isStopRequest(body)) void this.removeActor(body.request).then(() => this.emit(reply(null)));
+    else void this.answer(asked).then((answer) => this.emitted(reply(answer)));
+  }
+
   #delivered(): readonly Effect[] {
     this.onDelivery();
     return [];
@@ -243,7 +260,7 @@ export class Bridge {
       case 'io':
         return input.event;
       case 'ask':
-        void this.answer(input.body).then((body) => this.emitted([{ type: 'reply', request: input.request, body }]));
+        this.#answer(input.request, input.body);
         return [];
       case 'reply':
       case 'askFailed':

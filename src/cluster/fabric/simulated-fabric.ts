@@ -151,6 +151,16 @@ export class SimulatedFabric implements Fabric {
     this.#perform(({ universe }) => universe.directory.set(null, paths));
   }
 
+  drainThread(name: string, peers: readonly string[]): void {
+    this.#perform(({ universe }) => universe.thread(name)?.host.drain(peers));
+  }
+
+  unlinkThread(name: string): boolean {
+    if (this.universe.directory.hasChildrenOn(name)) return false;
+    this.#perform(({ universe }) => universe.unlink(name));
+    return true;
+  }
+
   transitMs(thread: string): number {
     return this.universe.transitMs(thread);
   }
@@ -366,8 +376,8 @@ export class SimulatedFabric implements Fabric {
 
   #tell(thread: string, event: ThreadEvent): void {
     this.#outside.called();
-    // A shutdown awaits this event. It must continue now, and not when some other call happens to let it.
-    if (event.type === 'ended') this.#mustDrain = true;
+    // A shutdown awaits these events. It must continue now, and not when some other call happens to let it.
+    if (event.type === 'ended' || event.type === 'retired' || event.type === 'drained') this.#mustDrain = true;
     if (!this.#isFollowing) this.#options.onEvent(thread, event);
   }
 

@@ -29,7 +29,8 @@ export interface Backend {
 
 /** The parts that only a cluster on threads has. */
 export interface MachineParts {
-  readonly identity: ClusterIdentity;
+  /** Null without Kubernetes, because nothing listens then. */
+  readonly identity: ClusterIdentity | null;
   /** Saves the identity with its current ports, if the cluster has a data directory. */
   readonly saveIdentity: () => Promise<void>;
   readonly replicaFiles: ReplicaFiles;

@@ -98,5 +98,6 @@ export function composeCluster(foundation: ClusterFoundation): RunningCluster {
   });
   const requests = new MemberRequests({ roster, fabric, launcher, masters: cluster.masters, status: cluster.status });
   bridge.answer = ({ request }) => requests.answer(request);
+  bridge.removeActor = (name) => cluster.spawnedActors.retire(name);
   return cluster;
 }

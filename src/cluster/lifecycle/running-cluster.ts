@@ -4,6 +4,7 @@
  * `startCluster` creates it. Users get it wrapped in a `Cluster`.
  */
 
+import { someOrAll } from '../../base/failover-list.ts';
 import type { Random } from '../../base/random.ts';
 import { hasShortcut } from '../../base/shortcuts.ts';
 import { EventRecorder } from '../../kubernetes/kinds/event/event-recorder.ts';
@@ -14,7 +15,7 @@ import { ChildThreads } from '../../runtime/fabric/child-threads.ts';
 import type { Fabric, ScheduledTask } from '../../runtime/fabric/fabric.ts';
 import type { Launcher } from '../../runtime/fabric/launcher.ts';
 import type { ThreadSupervisor } from '../../runtime/fabric/thread-supervisor.ts';
-import { isSharedThread, type ThreadDesign, type Topology } from '../../runtime/fabric/topology.ts';
+import { spawnedEntry, type ThreadDesign, type Topology } from '../../runtime/fabric/topology.ts';
 import type { ThreadEvent } from '../../runtime/host/thread-event.ts';
 import type { Access } from '../access.ts';
 import { StoreClient } from '../actor-api/store/store-client.ts';
@@ -39,6 +40,7 @@ import type { CheckedApiServer } from '../options/api-server-options.ts';
 import { needed } from '../options/environment.ts';
 import { type CheckedOptions, ClusterOptionsError } from '../options/options.ts';
 import { takeoverMsOf } from '../options/timing.ts';
+import { assertKubernetes } from '../options/without-kubernetes.ts';
 import type { ClusterStatus } from '../reports/core/cluster-status.ts';
 import type { SavedSnapshot } from '../reports/core/recovery-report.ts';
 import { CrashLoops } from '../reports/crash-loops.ts';
@@ -48,7 +50,7 @@ import { Reports } from '../reports/reports.ts';
 import { StatusReader } from '../reports/status.ts';
 import type { DataFolder, ReplicaFiles } from '../topology/data-folder.ts';
 import type { ClusterIdentity } from '../topology/identity.ts';
-import type { MasterDesign } from '../topology/masters.ts';
+import { apiServersOf, type MasterDesign } from '../topology/masters.ts';
 import type { MemberList } from '../topology/member-list.ts';
 import { apiServerPath, storePath } from '../topology/names.ts';
 import { GracefulStops, type MemberRestartOptions } from './graceful-stop.ts';
@@ -159,7 +161,6 @@ export class RunningCluster {
       ...parts,
       faults: this.faults,
       events$: this.reports.events$,
-      end: (threads) => this.#endThreads(threads),
     });
     this.graceful = new GracefulStops({
       ...parts,
@@ -215,7 +216,7 @@ export class RunningCluster {
     const { bridge, fabric, random, roster, launcher } = this.parts;
     const isListening = (path: string): boolean => launcher.isListening(path);
     const replicas = () => someOrAll(roster.withPart('store').map(storePath), isListening);
-    const apiServers = () => roster.withPart('apiserver').map(apiServerPath).filter(isListening);
+    const apiServers = () => apiServersOf(this.parts).filter(isListening);
     const { platform: environment, options: settings } = this.parts;
     return new ProgramClient({ bridge, fabric, environment, random, replicas, apiServers, settings }, options);
   }
@@ -345,7 +346,7 @@ export class RunningCluster {
 
   /** Returns the paths of the API servers that run. */
   apiServers(): readonly ApiServerRef[] {
-    const paths = this.parts.roster.withPart('apiserver').map(apiServerPath);
+    const paths = apiServersOf(this.parts);
     const running = this.status.runningServers();
     return this.faults.links.majorityOf(paths).filter((path) => running.includes(path));
   }
@@ -358,6 +359,7 @@ export class RunningCluster {
 
   /** See Cluster.apiOf. */
   apiOf(master: string, client: ProgramClient): ApiClient {
+    assertKubernetes(this.parts.options, 'apiOf');
     const server = apiServerPath(master);
     this.faults.target(server);
     return new ApiClient(client.parts, () => (this.parts.launcher.isListening(server) ? [server] : []));
@@ -366,6 +368,7 @@ export class RunningCluster {
   /** See Cluster.restart. */
   async restart(name: string, { emulatedVersion, graceful = false }: MemberRestartOptions): Promise<void> {
     if (emulatedVersion !== undefined) await this.masters.setVersion([name], emulatedVersion);
+    if (this.spawnedActors.knows(name) && (await this.spawnedActors.revive(name))) return;
     await (graceful ? this.graceful : this.faults).restart(name);
   }
 
@@ -380,6 +383,7 @@ export class RunningCluster {
 
   /** See Cluster.access. */
   mustHaveAccess(): Access {
+    assertKubernetes(this.parts.options, 'an address or a kubeconfig');
     if (this.access === null)
       throw new ClusterOptionsError(
         'a simulated cluster has no address or kubeconfig: use cluster.api, or start it without the option simulated',
@@ -390,12 +394,14 @@ export class RunningCluster {
   /** Returns the features that need threads, files or sockets. `use` is for the error if there are none. */
   services(use: string): MachineServices {
     this.assertNotStopped(use);
+    if (use !== 'saveSnapshot') assertKubernetes(this.parts.options, use);
     return needed(this.parts.platform.services, use);
   }
 
   /** See Cluster.publish. */
   async publish(service: string, options: PublishOptions): Promise<Published> {
     this.assertNotStopped('publish');
+    assertKubernetes(this.parts.options, 'publish');
     if (this.parts.options.simulatedSeed !== null)
       throw new ClusterOptionsError('a simulated cluster has no sockets: nothing can be published');
     return this.parts.published.publish(service, options, needed(this.parts.platform.os, 'publish'));
@@ -422,14 +428,14 @@ export class RunningCluster {
     if (event.type === 'log' && this.replayProgress.take(event.entry)) return;
     if (event.type === 'log' && this.refusals.take(event.entry)) launcher.leaveDown(event.entry.actor);
     this.reports.onThreadEvent(event);
+    this.spawnedActors.take(thread, event);
     if (event.type === 'ended') this.#ends.note(event.path);
     if (event.type === 'escalated') this.#onEscalation(thread, event.path);
   }
 
   #onEscalation(thread: string, path: string): void {
     const { launcher, fabric, supervisor } = this.parts;
-    const design = launcher.topology.threads.get(thread);
-    if (design !== undefined && isSharedThread(design)) supervisor.onEscalation(path);
+    if (launcher.topology.threads.get(thread)?.entry === spawnedEntry) supervisor.onEscalation(path);
     else void fabric.killThread(thread).then(() => this.#restartThread(thread, `${path} failed too often`));
   }
 
@@ -491,9 +497,4 @@ export class RunningCluster {
       },
     });
   }
-}
-
-function someOrAll<Path>(paths: readonly Path[], isPreferred: (path: Path) => boolean): readonly Path[] {
-  const preferred = paths.filter(isPreferred);
-  return preferred.length > 0 ? preferred : paths;
 }

@@ -71,6 +71,7 @@ export async function startCluster(
   }
   try {
     const roster = new MemberList(rosterOf(asked, options.masters, folder), folder.saveRoster);
+    if (folder.isExisting) checkKubernetes(asked, roster, folder);
     if (folder.isExisting && options.controlPlane) await adoptControlPlane(asked.controlPlane, roster, folder);
     if (asked.cutDamagedLog && roster.replicas().length > 1) throw new ClusterOptionsError(cutDamagedLogError);
     const machine = (await backend.claim?.(roster)) ?? null;
@@ -149,7 +150,7 @@ async function launch(cluster: RunningCluster, backend: Backend, sizing: Sizing)
   if (folder.isExisting) await cluster.masters.resume();
   if (options.serveFaultPlans) await cluster.planObjects.start();
   // What the API serves is decided by the first machine.
-  else if (folder.isExisting && !backend.isInvited) await cluster.planObjects.withdraw();
+  else if (options.kubernetes && folder.isExisting && !backend.isInvited) await cluster.planObjects.withdraw();
   await folder.keepReserve();
   backend.onReady?.();
 }
@@ -178,6 +179,13 @@ function rosterOf(
   throw new ClusterOptionsError(
     `${path} holds a cluster of ${held} masters, not ${asked}; omit masters, or set it to ${held}`,
   );
+}
+
+/** The parts of the masters are saved with the cluster, so it cannot gain or lose Kubernetes at a later start. */
+function checkKubernetes({ kubernetes }: CheckedOptions, roster: MemberList, { path }: DataFolder): void {
+  if (kubernetes === roster.withPart('apiserver').length > 0) return;
+  const advice = kubernetes ? 'without Kubernetes: start it with' : 'with Kubernetes: omit';
+  throw new ClusterOptionsError(`${path} holds a cluster ${advice} kubernetes: false, or use another directory`);
 }
 
 /** Gives the masters of an existing cluster the versions of the option. Throws if their parts differ from it. */

@@ -114,7 +114,8 @@ export class Masters {
   /**
    * Adds a master and resolves with its name when it serves. With `isLearner`, its replica has no vote until `promote`.
    */
-  add(master: NewMaster = {}): Promise<string> {
+  add(given: NewMaster = {}): Promise<string> {
+    const master: NewMaster = this.#sources.options.kubernetes ? given : { parts: ['store'], ...given };
     return this.inTurn(async () => {
       const { roster, emit, fabric } = this.#sources;
       this.#assertValid(master);

@@ -1,4 +1,5 @@
 /** Adds and removes worker nodes, and brings them back when a cluster whose data survive the process starts again. */
+
 import type { GroupMember } from '../../control-plane/controllers/nodeautoscaler/plan-nodes.ts';
 import { isNotFound } from '../../kubernetes/api/status-errors.ts';
 import { requestTimeoutMs } from '../../kubernetes/client/attempts.ts';
@@ -9,6 +10,7 @@ import type { ApiClient } from '../api/api-client.ts';
 import { hasCondition } from '../api/waits.ts';
 import type { Faults } from '../fabric/faults.ts';
 import { type CheckedOptions, ClusterOptionsError } from '../options/options.ts';
+import { assertKubernetes } from '../options/without-kubernetes.ts';
 import {
   type NodeList,
   type NodeNumbers,
@@ -120,6 +122,7 @@ export class Nodes {
   /** Adds a node, to `group` if it is not empty, and returns the name of the node. */
   async add(group = ''): Promise<string> {
     const { launcher, designNode, options } = this.#sources;
+    assertKubernetes(options, 'addNode');
     if (group !== '' && !options.nodeGroups.some(({ name }) => name === group)) {
       throw new ClusterOptionsError(`no node group ${group}`);
     }

@@ -2,11 +2,13 @@
 import { checkFeatureSettings } from '../../kubernetes/kinds/features/check-settings.ts';
 import { hasPart, type MasterOptions, type MasterPart, sizeProblem } from './core/control-plane.ts';
 import type { CheckedOptions } from './options.ts';
+import { needsKubernetes } from './without-kubernetes.ts';
 
 /** Returns what is wrong with one master, or null. */
 export function masterProblem(master: MasterOptions, options: CheckedOptions): string | null {
   const { apiServer, etcd } = options;
   const { parts, replicas, emulatedVersion } = master;
+  if (!options.kubernetes && parts?.join() !== 'store') return needsKubernetes('a master with other parts than store');
   if (etcd !== null && (parts !== undefined || replicas !== undefined))
     return 'with an external etcd, the masters have no store of their own: omit parts and replicas';
   if (!neededParts(options).some((part) => hasPart(master, part)))
@@ -25,9 +27,10 @@ export function neededParts(options: CheckedOptions): readonly MasterPart[] {
   return parts;
 }
 
-/** A simulated cluster can do without API servers if none of its parts is their client. */
+/** With Kubernetes, only a simulated cluster can do without API servers, if no part is their client. */
 function isStoreOnly(options: CheckedOptions): boolean {
   const { simulatedSeed, controlPlane, nodes, nodeGroups, controllers, scheduler, loadBalancer } = options;
+  if (!options.kubernetes) return true;
   const hasClients = nodes + nodeGroups.length + controllers.length > 0 || scheduler !== null || loadBalancer !== null;
   if (simulatedSeed === null || hasClients || options.serveFaultPlans) return false;
   return !controlPlane.some((master) => hasPart(master, 'apiserver'));

@@ -29,10 +29,17 @@ import { type CheckedScheduler, checkSchedulerOptions, type SchedulerOptions } f
 import { type CheckedStages, checkStages } from './stage-options.ts';
 import { startsAtOnceFor, threadCountsOf } from './thread-defaults.ts';
 import { type ProfileName, type TimingOptions, type TimingProfile, timingOf, withRaftSettings } from './timing.ts';
+import { storeOnly } from './without-kubernetes.ts';
 
 export { ClusterOptionsError, type LoadBalancerOptions };
 
 export interface ClusterOptions {
+  /**
+   * With `false`, each master runs only its store replica, so the cluster starts faster and takes less memory. Actors,
+   * the store, locks, elections and faults work, and a call that needs the Kubernetes API fails with
+   * ClusterOptionsError. Default: true.
+   */
+  readonly kubernetes?: boolean;
   /**
    * The number of masters, 1 to 7. Each has a store replica, an API server, controllers and a scheduler. Default: 1, or
    * the number in the data directory. With `controlPlane`, masters without a store can bring the total to 12.
@@ -311,7 +318,8 @@ type StoreOptions = Partial<ReplicaSettings> & {
 
 /** Fills in defaults. Throws ClusterOptionsError for anything that is not allowed. */
 export function checkOptions(options: ClusterOptions, os: OperatingSystem | null): CheckedOptions {
-  const given = checkAgainstTable(options);
+  const asked = checkAgainstTable(options);
+  const given = asked.kubernetes === false ? storeOnly(asked) : asked;
   const { simulated, ...all } = { ...defaults, ...given } as WithDefaults;
   const { nodes, scheduler, registry, cni, etcd } = all;
   const controlPlane = mastersOf(given);

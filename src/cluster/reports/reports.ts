@@ -73,6 +73,8 @@ export class Reports {
         this.#messages$.next(event);
         return;
       case 'escalated':
+      case 'retired':
+      case 'drained':
       case 'threadNeeded':
       case 'deadLetters':
     }

@@ -4,6 +4,7 @@
  * replaces the server.
  * Models controller-runtime pkg/envtest/webhook.go.
  */
+
 import { encodeBase64 } from '../../base/base64.ts';
 import { utf8 } from '../../base/bytes.ts';
 import { webhooksFolder } from '../../base/data-layout.ts';
@@ -20,6 +21,7 @@ import { SimulatedFabric } from '../fabric/simulated-fabric.ts';
 import type { RunningCluster } from '../lifecycle/running-cluster.ts';
 import type { InstalledServer, InstallFiles, InstallOptions } from '../options/install-options.ts';
 import { ClusterOptionsError } from '../options/options.ts';
+import { assertKubernetes } from '../options/without-kubernetes.ts';
 import { untilKnown } from './until-known.ts';
 
 export type {
@@ -55,6 +57,7 @@ export class ClusterWebhooks {
    */
   async install(files: InstallFiles, options: InstallOptions = {}): Promise<InstalledServer> {
     const { parts } = this.#running;
+    assertKubernetes(parts.options, 'webhooks.install');
     if (parts.identity === null) {
       throw new ClusterOptionsError(
         'a simulated cluster has no sockets: use webhooks.handle to replace the server with a function',

@@ -3,6 +3,7 @@
 import { hasShortcut } from '../../base/shortcuts.ts';
 import type { FlagSettings } from '../../control-plane/apiserver/objects/flag-settings.ts';
 import type { ApiServerSettings } from '../../control-plane/apiserver/objects/settings.ts';
+import type { ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
 import type { ControllersArgs } from '../../kubernetes/protocol/args/controllers.ts';
 import type { EtcdArgs } from '../../kubernetes/protocol/args/etcd.ts';
 import type { EtcdStoreArgs } from '../../kubernetes/protocol/args/etcd-store.ts';
@@ -17,6 +18,7 @@ import type { StartIntent } from '../../store/replica/replica-start.ts';
 import type { MasterPart } from '../options/core/control-plane.ts';
 import type { CheckedEtcd } from '../options/etcd-options.ts';
 import type { CheckedOptions } from '../options/options.ts';
+import { assertKubernetes } from '../options/without-kubernetes.ts';
 import { type BlueprintOptions, dataPath, networksOfCluster, processOf } from './blueprint.ts';
 import type { MemberList } from './member-list.ts';
 import {
@@ -64,6 +66,15 @@ export function designMaster(blueprint: BlueprintOptions, master: string): Maste
     control: threadsPerMaster === 2 ? control : together(control),
     others,
   };
+}
+
+/** Returns the paths of all API servers. Throws ClusterOptionsError for a cluster without Kubernetes. */
+export function apiServersOf({
+  options,
+  roster,
+}: Pick<BlueprintOptions, 'options' | 'roster'>): readonly ApiServerRef[] {
+  assertKubernetes(options, 'the API');
+  return roster.withPart('apiserver').map(apiServerPath);
 }
 
 function storeThread(blueprint: BlueprintOptions, master: string): ThreadDesign {

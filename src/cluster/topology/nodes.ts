@@ -23,8 +23,8 @@ const zoneLabel = 'topology.kubernetes.io/zone';
 const nobody: ResolverSettings = { servers: [], searches: [], options: [] };
 
 /** Returns whether the store keeps a list of the nodes. They are then planned when the store runs. */
-export function areNodesSaved({ dataDirectory, etcd }: CheckedOptions): boolean {
-  return dataDirectory !== null || etcd !== null;
+export function areNodesSaved({ kubernetes, dataDirectory, etcd }: CheckedOptions): boolean {
+  return kubernetes && (dataDirectory !== null || etcd !== null);
 }
 
 /** Returns the threads of the nodes that start together with the masters. */

@@ -70,6 +70,7 @@ const builtIn: readonly (TestOptions & Pick<Setup, 'share'>)[] = [
   { ...oneMaster, nodes: 5, seconds: 1.5, workloads: paced(['conformance']) },
   { ...clusterWithNodes, share: 0.3, seconds: 6, workloads: paced(['service']) },
   { ...bareCluster, threadsPerMaster: 1, share: 0.2, workloads: paced(['masters', 'registers']) },
+  { kubernetes: false, masters: 1, share: 0.3, seconds: 2, workloads: paced(['actors']) },
 ];
 
 const fuzzModule: ModuleForm = {
@@ -91,12 +92,16 @@ export async function generatorFor(
     return generatorOf(test, { module, options }, random);
   }
   const setups = builtIn.map(({ share = 1, ...options }) => {
+    const { without = [] } = sizeOf(options);
+    const hasApi = options.kubernetes !== false;
     return {
       module,
       options: { ...options, ...planted, ...searched },
       ...sizeOf(options),
       share,
-      ...(options.masters === 1 ? { hasApiFaults: true, without: ofReplication } : { masters: null }),
+      ...(options.masters === 1
+        ? { hasApiFaults: hasApi, without: [...ofReplication, ...without] }
+        : { masters: null }),
     };
   });
   return new WorkloadGenerator(setups, random);
@@ -132,6 +137,8 @@ function layered(whole: Setup): readonly Setup[] {
 
 function sizeOf(test: TestOptions): Omit<Setup, 'module' | 'options'> {
   const { nodes = 1, seconds = secondsUsual, controllers, scheduler = true } = test;
+  if (test.kubernetes === false)
+    return { masters: test.masters ?? 1, nodes: 0, parts: ['store'], seconds, without: ofKubernetes };
   const hasControllers = !Array.isArray(controllers) || controllers.length > 0;
   const roles = [...(hasControllers ? ['controllers'] : []), ...(scheduler === false ? [] : ['scheduler'])];
   const masters = mastersOf(test).length;

@@ -8,13 +8,12 @@ import { sourceOf } from '../user-code/user-lines.ts';
 import { namesInText } from './core/names.ts';
 import type { Finding } from './core/verdict.ts';
 import { WorkloadInvariant } from './core/workload-invariant.ts';
+import { scriptedCrash } from './workloads/actors/spawning.ts';
 
 export class ActorCrashes {
   readonly #view: ClusterView;
   readonly #invariant: WorkloadInvariant;
   readonly #excused = new Set<string>();
-  /** The actors whose thread ends because of a crash that is judged already. */
-  readonly #escalated = new Set<string>();
 
   constructor(view: ClusterView, onViolation: (finding: Finding) => void) {
     this.#view = view;
@@ -35,11 +34,11 @@ export class ActorCrashes {
 
   take(event: ClusterEvent): void {
     if (this.#ownerOf(event) !== 'user') return;
-    if (event.type === 'threadCrashed' && !this.#escalated.delete(event.thread))
+    if (event.type === 'threadCrashed')
       this.#invariant.note(`${event.thread} crashed: ${event.reason}`, { names: [event.thread] });
     if (event.type !== 'actorFailed') return;
-    const { path, error, decision } = event.fault;
-    if (decision === 'escalate') this.#escalated.add(path);
+    const { path, error } = event.fault;
+    if (error.name === scriptedCrash) return;
     const text = `${path} crashed with ${error.name}: ${error.message}`;
     if (isCausedByFault(error)) this.#excused.add(text);
     else this.#invariant.note(text, { names: [path, ...namesInText(error.message)], source: sourceOf(error) });

@@ -2,6 +2,7 @@
 
 import type { WorkloadContext } from './workload.ts';
 import { Workload } from './workload.ts';
+import { Actors } from './workloads/actors/actors.ts';
 import { Apps } from './workloads/apps.ts';
 import { Conformance } from './workloads/conformance.ts';
 import { Counters } from './workloads/counters.ts';
@@ -68,12 +69,21 @@ export const catalog = {
   ranges: row(Ranges, 2, 10, { rate: 6 }),
   masters: row(Masters, 3, 2, { rate: 2 }),
   handovers: row(Handovers, 1, 1, { rate: 0.7 }),
+  actors: row(Actors, 1, null, { rate: 2 }),
 };
 
 export type WorkloadName = keyof typeof catalog;
 
-/** These change the nodes or the masters under the other workloads, need a node without faults, or only read. */
-const apart: ReadonlySet<string> = new Set(['apps', 'conformance', 'service', 'ranges', 'masters', 'handovers']);
+/** These change nodes or masters under the other workloads, need a node without faults, only read, or inject faults. */
+const apart: ReadonlySet<string> = new Set([
+  'apps',
+  'conformance',
+  'service',
+  'ranges',
+  'masters',
+  'handovers',
+  'actors',
+]);
 const together = Object.keys(catalog).filter((name) => !apart.has(name)) as readonly WorkloadName[];
 
 /** With the defaults, a short run would never make a snapshot or send one. */

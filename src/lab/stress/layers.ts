@@ -28,6 +28,7 @@ const storeCalls: ReadonlySet<PropertyKey> = new Set<keyof Cluster>([
 
 /** A test with any other option is about the cluster that it describes. */
 const storeOptions: ReadonlySet<string> = new Set<keyof ClusterOptions>([
+  'kubernetes',
   'masters',
   'nodes',
   'controllers',
@@ -59,8 +60,7 @@ export function mayLeaveOutLayers(
 export function withLayers(cluster: ClusterOptions, layers: Layers): ClusterOptions {
   if (layers === 'all') return cluster;
   const masters = layers === 'store' ? (cluster.masters ?? 1) : 1;
-  const controlPlane = [{ count: masters, parts: ['store'] }] as const;
-  return { ...cluster, masters, controlPlane, nodes: 0, controllers: [], scheduler: false };
+  return { ...cluster, masters, kubernetes: false, nodes: 0, controllers: [], scheduler: false };
 }
 
 /**

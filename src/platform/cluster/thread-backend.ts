@@ -73,6 +73,13 @@ export async function openThreadBackend(options: CheckedOptions, given: MachineO
       return fabric;
     },
     async claim(roster) {
+      if (!options.kubernetes)
+        return {
+          identity: null,
+          saveIdentity: async () => {},
+          replicaFiles: replicaFilesIn(folder.path),
+          blueprint: {},
+        };
       hold = await openHold(options, roster);
       const owner = claim?.owner ?? null;
       if (invitation === undefined && hold !== null) {
@@ -84,7 +91,9 @@ export async function openThreadBackend(options: CheckedOptions, given: MachineO
       claim?.close();
       return machineParts(options, folder, identity, keptIn);
     },
-    serve: (cluster, clock) => serve(cluster, folder, clock),
+    ...(options.kubernetes && {
+      serve: (cluster: RunningCluster, clock: StarvationClock) => serve(cluster, folder, clock),
+    }),
     onReady() {
       writeCodeCaches();
       fabric?.watchForForgottenStop();

@@ -1,5 +1,6 @@
 /** The fabric of real threads. Each thread is a Worker, except for the main thread, which can run actors, too. */
 
+import { randomUUID } from 'node:crypto';
 import { defer, finalize, type Observable } from 'rxjs';
 import { must } from '../../base/assert.ts';
 import type { WallMs } from '../../base/brand.ts';
@@ -71,6 +72,7 @@ export class WorkerFabric implements Fabric {
   readonly #world: ThreadWorld;
   readonly #own: OwnThread;
   readonly #mesh: Mesh;
+  readonly #placements = { name: `threemaster-${randomUUID()}`, posted: new Int32Array(new SharedArrayBuffer(4)) };
   readonly #workers = new Map<string, WorkerThread>();
   readonly #clocks = new ThreadClocks();
   readonly #podPorts = new PortTable();
@@ -100,7 +102,9 @@ export class WorkerFabric implements Fabric {
       clock: this.#clocks.take(),
     });
     this.#own = new OwnThread(this.#world);
-    this.#mesh = new Mesh(this.#world.directory);
+    const placements = this.#world.followPlacements(this.#placements);
+    placements.open([]);
+    this.#mesh = new Mesh(this.#world.directory, placements);
   }
 
   /** From now until `close`, the program gets a hint if nothing but this fabric keeps it running. */
@@ -140,8 +144,10 @@ export class WorkerFabric implements Fabric {
     if (this.#hostFaults !== noHostFaults) await worker.call((control) => control.setHostFaults(this.#hostFaults));
     if (this.#podFaults !== noPodFaults) await worker.call((control) => control.setPodFaults(this.#podFaults));
     if (this.#isObserving) await worker.call((control) => control.observe(true));
-    // Children can start as soon as the thread has links, so it gets its faults first.
-    if (entry === spawnedEntry) await worker.joinMesh(this.#mesh.join(name));
+    if (entry !== spawnedEntry) return;
+    // Children can start as soon as the thread has links, so it gets its faults and the placements first.
+    await worker.call((control) => control.followPlacements(this.#placements));
+    await worker.joinMesh(this.#mesh.join(name));
   }
 
   async startActors(thread: string, specs: readonly ActorSpec[]): Promise<void> {
@@ -188,6 +194,14 @@ export class WorkerFabric implements Fabric {
 
   removeRoutes(paths: readonly string[]): void {
     this.#mesh.setRoutes(null, paths);
+  }
+
+  drainThread(name: string, peers: readonly string[]): void {
+    this.#mesh.command(name, { type: 'drain', peers });
+  }
+
+  unlinkThread(name: string): boolean {
+    return this.#mesh.unlink(name);
   }
 
   transitMs(): number {

@@ -5,7 +5,8 @@
  */
 import { MessageChannel, type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
 import type { ActorSpec } from '../../runtime/host/cell.ts';
-import type { Directory } from '../../runtime/host/directory.ts';
+import type { Directory, Placement } from '../../runtime/host/directory.ts';
+import type { PlacementChannel } from './placement-channel.ts';
 import { ScriptReceiver, ScriptSender } from './sent-scripts.ts';
 
 export type ActorCommand =
@@ -15,6 +16,9 @@ export type ActorCommand =
 
 export type MeshChange =
   | { readonly type: 'link'; readonly peer: string; readonly port: MessagePort }
+  | { readonly type: 'unlink'; readonly peer: string }
+  | { readonly type: 'placements'; readonly known: readonly (readonly [path: string, placement: Placement])[] }
+  | { readonly type: 'drain'; readonly peers: readonly string[] }
   | { readonly type: 'routes'; readonly thread: string | null; readonly paths: readonly string[] }
   | ActorCommand;
 
@@ -27,10 +31,12 @@ export interface MeshEnd {
 /** The end on the main thread. */
 export class Mesh {
   readonly #directory: Directory;
+  readonly #placements: PlacementChannel;
   readonly #members = new Map<string, MeshEnd & { readonly scripts: ScriptSender }>();
 
-  /** `directory` is that of the main thread. */
-  constructor(directory: Directory) {
+  /** Both arguments are those of the main thread. */
+  constructor(directory: Directory, placements: PlacementChannel) {
+    this.#placements = placements;
     this.#directory = directory;
   }
 
@@ -38,10 +44,12 @@ export class Mesh {
     return this.#members.has(thread);
   }
 
-  /** Links a new thread with all others. Returns the end for its `MeshMember`. */
+  /** Links a new thread, which must follow the placements, with all others. Returns the end for its `MeshMember`. */
   join(thread: string): MeshEnd {
     const { port1, port2 } = new MessageChannel();
     const own = { port: port1, posted: new Int32Array(new SharedArrayBuffer(4)), scripts: new ScriptSender() };
+    this.#placements.catchUp();
+    post(own, { type: 'placements', known: this.#directory.placements() });
     for (const [peer, other] of this.#members) {
       const link = new MessageChannel();
       post(own, { type: 'link', peer, port: link.port1 });
@@ -52,12 +60,23 @@ export class Mesh {
     return { port: port2, posted: own.posted };
   }
 
+  /** Must be called when a thread has ended, and before it starts again. */
   leave(thread: string): void {
-    this.#members.get(thread)?.port.close();
-    this.#members.delete(thread);
+    this.#close(thread);
+    this.#placements.catchUp();
+    for (const [path, change] of this.#directory.withdrawalsFor(thread)) this.#placements.place(path, change);
   }
 
-  command(thread: string, command: ActorCommand): void {
+  /** See Fabric.unlinkThread. */
+  unlink(thread: string): boolean {
+    this.#placements.catchUp();
+    if (this.#directory.hasChildrenOn(thread)) return false;
+    this.#close(thread);
+    for (const member of this.#members.values()) post(member, { type: 'unlink', peer: thread });
+    return true;
+  }
+
+  command(thread: string, command: ActorCommand | Extract<MeshChange, { type: 'drain' }>): void {
     const member = this.#members.get(thread);
     if (member !== undefined) post(member, withArgs(command, member.scripts));
   }
@@ -66,6 +85,11 @@ export class Mesh {
   setRoutes(thread: string | null, paths: readonly string[]): void {
     for (const member of this.#members.values()) post(member, { type: 'routes', thread, paths });
     this.#directory.set(thread, paths);
+  }
+
+  #close(thread: string): void {
+    this.#members.get(thread)?.port.close();
+    this.#members.delete(thread);
   }
 }
 

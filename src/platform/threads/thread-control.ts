@@ -12,6 +12,7 @@ import type { HostFaults } from '../../runtime/host/host-faults.ts';
 import type { HostReport } from '../../runtime/host/host-report.ts';
 import type { PodFaults, RealPod } from '../../runtime/ports/pod-faults.ts';
 import type { MeshEnd } from './mesh.ts';
+import type { PlacementAddress } from './placement-channel.ts';
 
 export interface ThreadControl {
   /**
@@ -29,6 +30,8 @@ export interface ThreadControl {
   resume(path: string): void | Promise<void>;
   /** Creates the direct link to another thread. `port` is one end of a channel, and that thread gets the other end. */
   connect(peer: string, paths: readonly string[], port: MessagePort): void | Promise<void>;
+  /** Must precede `joinMesh`; see placement-channel.ts. */
+  followPlacements(address: PlacementAddress): void | Promise<void>;
   /** Makes this a thread of spawned actors; see mesh.ts. */
   joinMesh(end: MeshEnd): void | Promise<void>;
   /** Applies all changes of the mesh that were posted before. */

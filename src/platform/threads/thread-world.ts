@@ -1,6 +1,6 @@
 /** Connects the host of a real thread with its environment: clocks, event loop, timers, and links to other threads. */
 
-import type { MessagePort } from 'node:worker_threads';
+import { type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
 import type { MonotonicMs, WallMs } from '../../base/brand.ts';
 import { timerDelayMs } from '../../base/timer-limit.ts';
 import type { ClockReading } from '../../runtime/actor/input.ts';
@@ -16,6 +16,7 @@ import { setPodFaults } from '../pod-fault-board.ts';
 import { clearImmediate, nextTick, setImmediate } from '../system/real-immediates.ts';
 import { batchOf, type PostedBatch, postBatch } from './batch-post.ts';
 import { type MeshChange, MeshMember } from './mesh.ts';
+import { type PlacementAddress, PlacementChannel } from './placement-channel.ts';
 import { type ClockShare, type ThreadControl, threadStates } from './thread-control.ts';
 
 export interface ThreadWorldOptions extends Omit<HostOptions, 'world'> {
@@ -51,6 +52,7 @@ export class ThreadWorld implements HostWorld {
   readonly host: Host;
   readonly sharesHeap = false;
   readonly directory = new Directory();
+  place: HostWorld['place'];
   readonly #report: (event: ThreadEvent) => void;
   readonly #state: Int32Array | undefined;
   readonly #share: ClockShare;
@@ -58,6 +60,7 @@ export class ThreadWorld implements HostWorld {
   readonly #ports = new Map<string, MessagePort>();
   readonly #peerClocks = new Map<string, ProcessClock>();
   #mesh: MeshMember | undefined;
+  #placements: PlacementChannel | undefined;
   #slowProcessors: readonly ProcessorFault[] = [];
   #immediate: NodeJS.Immediate | undefined;
   #timer: NodeJS.Timeout | undefined;
@@ -144,11 +147,17 @@ export class ThreadWorld implements HostWorld {
       else this.#peerClocks.set(peer, new ProcessClock(message.memory, message.thread));
     });
     port.on('close', () => {
-      if (this.#ports.get(peer) !== port) return;
-      this.#ports.delete(peer);
-      this.#peerClocks.delete(peer);
-      this.host.disconnected(peer);
+      this.#mesh?.catchUp();
+      if (this.#ports.get(peer) === port) this.#disconnect(peer);
     });
+  }
+
+  /** Begins to receive the placements of children. They apply when the result is opened. */
+  followPlacements(address: PlacementAddress): PlacementChannel {
+    const placements = new PlacementChannel(address, this.directory);
+    this.#placements = placements;
+    this.place = (path, change) => placements.place(path, change);
+    return placements;
   }
 
   /**
@@ -167,6 +176,7 @@ export class ThreadWorld implements HostWorld {
       suspend: (path) => host.suspend(path),
       resume: (path) => host.resume(path),
       connect: (peer, paths, port) => this.connect(peer, paths, port),
+      followPlacements: (address) => void this.followPlacements(address),
       joinMesh: (end) => {
         this.#mesh = new MeshMember(end, (change) => this.#apply(change));
       },
@@ -199,6 +209,7 @@ export class ThreadWorld implements HostWorld {
     for (const port of this.#ports.values()) port.close();
     this.#ports.clear();
     this.#mesh?.close();
+    this.#placements?.close();
     clearImmediate(this.#immediate);
     clearTimeout(this.#timer);
   }
@@ -218,6 +229,12 @@ export class ThreadWorld implements HostWorld {
     switch (change.type) {
       case 'link':
         return this.connect(change.peer, [], change.port);
+      case 'unlink':
+        return this.#unlink(change.peer);
+      case 'placements':
+        return this.#placements?.open(change.known);
+      case 'drain':
+        return host.drain(change.peers);
       case 'routes':
         return this.directory.set(change.thread, change.paths);
       case 'start':
@@ -228,6 +245,26 @@ export class ThreadWorld implements HostWorld {
       default:
         return host[change.type](change.path);
     }
+  }
+
+  /** Closes a link without losing the batches that have arrived on it. */
+  #unlink(peer: string): void {
+    const port = this.#ports.get(peer);
+    if (port === undefined) return;
+    for (let next = receiveMessageOnPort(port); next !== undefined; next = receiveMessageOnPort(port)) {
+      const message = next.message as PostedBatch | ClockShare;
+      if (typeof message === 'string' || ArrayBuffer.isView(message)) this.host.receive(peer, batchOf(message));
+    }
+    port.close();
+    this.#disconnect(peer);
+  }
+
+  #disconnect(peer: string): void {
+    this.#ports.delete(peer);
+    this.#peerClocks.delete(peer);
+    // The host dispatches what has arrived, which can refer to new children.
+    this.#placements?.catchUp();
+    this.host.disconnected(peer);
   }
 
   #mayHurry(): boolean {
@@ -256,6 +293,7 @@ export class ThreadWorld implements HostWorld {
     this.#standStill();
     this.#rest();
     this.#mesh?.catchUp();
+    this.#placements?.catchUp();
     this.#turnAtMs = trueMs();
     this.#clock.turnBegins(this.#turnAtMs);
     this.host.turn();

@@ -6,6 +6,7 @@
 import type { Observable, SchedulerLike } from 'rxjs';
 import { type MarkListener } from '../../base/marks.ts';
 import type { Random } from '../../base/random.ts';
+import type { RingBuffer } from '../../base/ring-buffer.ts';
 import type { Address } from './address.ts';
 import type { Effect } from './effect.ts';
 import type { AnyEvents, ClockReading, Input, InputBody, PortEvents } from './input.ts';
@@ -21,6 +22,8 @@ export interface ActorContext extends ClockReading {
   readonly memo: Memo;
   /** Gives the actor a step soon, for effects that it has emitted outside of one, as after an `await`. */
   readonly wake?: () => void;
+  /** The lane of its mailbox in which the actor can leave messages that it cannot handle yet. */
+  readonly stash?: RingBuffer<InputBody>;
   /** Gets the marks that the actor reaches in its steps. */
   readonly onMark?: MarkListener;
   /** Only in simulation: the state that the checks of the lab may read, each with the name of its type. */
@@ -76,8 +79,8 @@ export interface ActorIncarnation {
   readonly wantsTurnEnds: boolean;
   feed(input: Input): readonly Effect[];
   endTurn(stamp: ClockReading): readonly Effect[];
-  /** Messages that the actor has received and not handled yet. They count as part of its mailbox. */
-  readonly stash?: Iterable<InputBody> & { readonly length: number };
+  /** Returns the effects that were emitted since the last step, when the actor ends before its next one. */
+  takeEffects?(): readonly Effect[];
   /** Releases what the actor holds outside of its ports. Is called once, after its last step, and must not throw. */
   end?(isKilled: boolean): void;
 }

@@ -77,10 +77,15 @@ export type Effect =
   | { readonly type: 'reconfigure'; readonly path: string; readonly args: unknown }
   /** Ends this actor at once. With a path, asks a child or this actor to stop. */
   | { readonly type: 'stop'; readonly path?: string }
+  /** Asks all children to stop. The input `childrenEnded` follows. */
+  | { readonly type: 'stopChildren' }
   /** Ends this incarnation and starts the next one, like a process that exits under a service manager. */
   | { readonly type: 'exit' }
-  /** Fails this actor like an error of its step, but after the effects before this one. */
-  | { readonly type: 'crash'; readonly error: unknown }
+  /**
+   * Fails this actor like an error of its step, but after the effects before this one. `hasStarted`: a spawned actor
+   * had called its function, so this is no error of its `spawn`.
+   */
+  | { readonly type: 'crash'; readonly error: unknown; readonly hasStarted?: boolean }
   /** Reports a message that this actor has received and will not handle. */
   | {
       readonly type: 'deadLetter';

@@ -63,15 +63,15 @@ export class Exchanges {
     return this.#asks.delete(id) || this.#streams.delete(id);
   }
 
-  /** Ends all exchanges: asks fail as cancelled, and streams complete. Returns the resulting effects. */
-  endAll(): readonly Effect[] {
+  /** Ends all exchanges: asks fail as cancelled, and streams end for `reason`. Returns the resulting effects. */
+  endAll(reason: StreamEndReason = 'completed'): readonly Effect[] {
     const asks = [...this.#asks.values()];
     const streams = [...this.#streams.values()];
     this.#asks.clear();
     this.#streams.clear();
     return [
       ...asks.flatMap((onEnd) => onEnd({ type: 'failed', failure: sendFailures.cancelled })),
-      ...streams.flatMap((reader) => reader.ended('completed')),
+      ...streams.flatMap((reader) => reader.ended(reason)),
     ];
   }
 

@@ -51,8 +51,10 @@ export type InputBody<P extends Protocol = AnyProtocol, Events extends PortEvent
   | { readonly type: 'item'; readonly id: number; readonly body: unknown }
   | { readonly type: 'ended'; readonly id: number; readonly reason: StreamEndReason; readonly cause?: ThrownError }
   | { readonly type: 'watched'; readonly path: string; readonly incarnation: number; readonly status: ActorStatus }
-  /** A child has ended for good. Comes once for each `spawn`, and only to actors whose role holds messages. */
-  | { readonly type: 'childEnded'; readonly path: string }
+  /** Only for spawned actors: the result of each `spawn` effect, in their order. */
+  | { readonly type: 'spawned'; readonly isTaken: boolean }
+  /** The result of `stopChildren`. */
+  | { readonly type: 'childrenEnded' }
   /**
    * `lateMs`: how late the timer fired. `watchedLagMs`: how far the threads of watched actors are behind with their
    * work, at most; 0 unless the timer was set with `tellsLag`. Pauses of threads do not count.

@@ -73,6 +73,10 @@ export class Pipeline implements ActorIncarnation {
     return this.#leave();
   }
 
+  takeEffects(): readonly Effect[] {
+    return this.#emitted.splice(0);
+  }
+
   #surroundings(context: ActorContext): StreamContext {
     const { ask$, stream$, watch$, run$, child$, askPort$ } = this.#links;
     return {

@@ -1,5 +1,5 @@
 import type { Actor, ActorContext, ActorIncarnation, AnyActor, StepMachine } from './actor.ts';
-import type { AnyEvents, PortEvents } from './input.ts';
+import type { AnyEvents, InputBody, PortEvents } from './input.ts';
 import { Pipeline } from './pipeline.ts';
 import type { OpenPort } from './port.ts';
 import type { AnyProtocol, Protocol } from './protocol.ts';
@@ -12,10 +12,18 @@ export interface Role {
   readonly start: (args: unknown, context: ActorContext) => ActorIncarnation;
   readonly ports?: Readonly<Record<string, OpenPort>>;
   /**
-   * True if messages wait while an actor of this role restarts or is paused. Watchers then see `restarting`. Without
-   * it, senders get `noSuchActor` at once, so that they can fail over.
+   * True for the actors of users. Messages wait while one of them restarts or is paused, and watchers see `restarting`.
+   * The senders to a built-in actor get `noSuchActor` at once instead, so that they can fail over.
    */
-  readonly holdsMessages?: boolean;
+  readonly isSpawned?: boolean;
+  /**
+   * For code that takes some inputs through Promises, which only settle between turns. Returns whether the input
+   * `next` has to wait for the next turn after `previous`. Statuses and stops then also keep their place among the
+   * messages, instead of going first.
+   */
+  readonly mustYield?: (previous: InputBody['type'], next: InputBody['type']) => boolean;
+  /** Returns the arguments of a child, for actors whose children inherit some of theirs, and follow their changes. */
+  readonly childArgs?: (parentArgs: unknown, ownArgs: unknown) => unknown;
 }
 
 type RoleParts<Args, State, P extends Protocol, Events extends PortEvents> = {

@@ -21,6 +21,8 @@ export type Supervision =
       /** After more restarts than this within `windowMs`, the fault is escalated. */
       readonly restartsMax: number;
       readonly windowMs: number;
+      /** True if the actor stops instead, because nobody above it would keep to the limit. */
+      readonly stopsAtLimit?: boolean;
     };
 
 export const restartByDefault: Extract<Supervision, { type: 'restart' }> = {
@@ -70,7 +72,7 @@ export class FaultRecord {
     if (last === undefined || nowMs - last >= policy.resetAfterMs) this.#consecutive = 0;
     this.#times = [...this.#times.filter((atMs) => nowMs - atMs < policy.windowMs), nowMs];
     this.#consecutive += 1;
-    if (this.#times.length > policy.restartsMax) return { type: 'escalate' };
+    if (this.#times.length > policy.restartsMax) return { type: policy.stopsAtLimit === true ? 'stop' : 'escalate' };
     const fullMs = backoffMs(this.#consecutive - 1, policy.backoffMinMs, policy.backoffMaxMs);
     return { type: 'restart', afterMs: fullMs * (1 - policy.jitter * random.fraction()) };
   }

@@ -72,7 +72,9 @@ export class ChildThreads {
     for (const name of this.#askers.keys())
       if (removed.includes(name) || !topology.threads.has(name)) this.#askers.delete(name);
     for (const name of removed) this.#supervisor.forget(name);
-    if (!this.#isClosed) await Promise.all(removed.map((name) => this.#launcher.remove([name])));
+    // A child can be on its way to a thread that was unused a moment ago.
+    const isFree = (name: string): boolean => !this.#launcher.isUp(name) || this.#fabric.unlinkThread(name);
+    if (!this.#isClosed) await Promise.all(removed.filter(isFree).map((name) => this.#launcher.remove([name])));
   }
 
   close(): void {

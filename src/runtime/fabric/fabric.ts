@@ -36,7 +36,7 @@ export interface LinkEnd {
 /** A delayed task of a cluster, as data, so that forks of the cluster can do it; see RunningCluster.run. */
 export type ScheduledTask =
   | { readonly type: 'resume'; readonly member: string }
-  /** An actor of a shared thread has escalated a crash of this incarnation. */
+  /** A spawned actor has escalated a crash of this incarnation. */
   | { readonly type: 'startActor'; readonly path: string; readonly incarnation: number }
   /** A wait of a fault plan is over. */
   | { readonly type: 'faultPlan'; readonly plan: number; readonly wait: string }
@@ -77,6 +77,13 @@ export interface Fabric {
    */
   addRoutes(thread: string, paths: readonly string[]): void;
   removeRoutes(paths: readonly string[]): void;
+  /** Lets a thread of spawned actors report `drained` when its links with `peers` are empty. */
+  drainThread(name: string, peers: readonly string[]): void;
+  /**
+   * Closes the links of a thread of spawned actors that is about to be removed, so that further children wait for its
+   * successor. Returns false, and does nothing, if a child runs there or is on its way.
+   */
+  unlinkThread(name: string): boolean;
   /**
    * Returns a digest of all messages between threads. It is equal for equal simulated runs. Returns null for real
    * threads.

@@ -43,6 +43,8 @@ export class Launcher {
   readonly #removing = new Map<string, Promise<void>>();
   /** Actors that were killed or suspended while their thread continues. */
   readonly #actorsDown = new Map<string, 'killed' | 'suspended'>();
+  /** Spawned actors that have ended for good or are about to. They do not start again with their thread. */
+  readonly retired = new Set<string>();
   #table: ThreadTable;
 
   constructor(options: LauncherOptions) {
@@ -63,6 +65,7 @@ export class Launcher {
     for (const [path, state] of former.#actorsDown) this.#actorsDown.set(path, state);
     for (const [path, incarnation] of former.#firstIncarnations) this.#firstIncarnations.set(path, incarnation);
     this.children.inherit(former.children);
+    for (const path of former.retired) this.retired.add(path);
     for (const name of former.#up) this.#up.add(name);
     for (const name of former.#downOnPurpose) this.#downOnPurpose.add(name);
   }
@@ -314,6 +317,11 @@ export class Launcher {
     this.#downOnPurpose.add(design.name);
   }
 
+  /** Resolves when a thread is neither being started nor removed. */
+  async whenSettled(thread: string): Promise<void> {
+    while (this.#changeOf(thread) !== undefined) await this.#changeOf(thread)?.catch(() => {});
+  }
+
   #changeOf(thread: string): Promise<void> | undefined {
     return this.#launching.get(thread) ?? this.#removing.get(thread);
   }
@@ -385,16 +393,21 @@ export class Launcher {
     }
   }
 
-  /**
-   * Kills actors and removes them from the topology, with their thread if it has no others. On a paused thread they end
-   * when it resumes.
-   */
+  /** Kills actors and removes them from the topology, with their thread if it has no others. */
   async removeActors(thread: string, paths: readonly string[]): Promise<void> {
     const design = this.#table.thread(thread);
     const present = paths.filter((path) => this.#table.actorAt(path)?.thread === design);
-    this.forgetDown(paths);
     const isLast = present.length === this.#table.countOn(thread);
-    if (isLast && this.children.areAllWithin(thread, paths)) return this.remove([thread]);
+    if (!isLast || !this.children.areAllWithin(thread, paths)) return this.takeOut(thread, paths);
+    this.forgetDown(paths);
+    await this.remove([thread]);
+  }
+
+  /** Kills actors and removes them from the topology, but not their thread. If that is paused, they end later. */
+  async takeOut(thread: string, paths: readonly string[]): Promise<void> {
+    const design = this.#table.thread(thread);
+    const present = paths.filter((path) => this.#table.actorAt(path)?.thread === design);
+    this.forgetDown(paths);
     this.#table.removeActors(thread, present);
     this.#removeRoutes(design, present);
     const { fabric } = this.#options;
@@ -443,7 +456,7 @@ export class Launcher {
 
   /** Leaves out the actors that are to stay down. */
   #specs({ actors }: Pick<ThreadDesign, 'actors'>, start: 'first' | 'again'): ActorSpec[] {
-    const due = actors.filter(({ path }) => !this.#actorsDown.has(path));
+    const due = actors.filter(({ path }) => !this.#actorsDown.has(path) && !this.retired.has(path));
     return due.map(({ path, role, args, supervision, process: traits }) => ({
       path,
       role,

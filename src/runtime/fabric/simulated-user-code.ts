@@ -49,7 +49,7 @@ export class SimulatedUserCode {
         get wantsTurnEnds() {
           return incarnation.wantsTurnEnds;
         },
-        stash: incarnation.stash ?? [],
+        takeEffects: () => incarnation.takeEffects?.() ?? [],
         endTurn: (stamp) => incarnation.endTurn(stamp),
         feed: (input) => {
           this.#hasRun = true;

@@ -1,6 +1,6 @@
 /**
  * The top of the supervision tree. It restarts crashed threads with growing pauses, until they have crashed too often.
- * An actor that escalates on a shared thread is restarted in the same way, but without its thread.
+ * A spawned actor that escalates is restarted in the same way, but without its thread.
  */
 
 import type { MonotonicMs } from '../../base/brand.ts';
@@ -34,11 +34,12 @@ export class ThreadSupervisor {
     else this.#fabric.after(delayMs, () => this.startAgain(thread), { type: 'startThread', thread });
   }
 
-  /** Restarts an actor that has escalated a crash on a shared thread. */
+  /** Restarts a spawned actor that has escalated a crash. */
   onEscalation(path: string): void {
     const incarnation = this.#launcher.incarnationAt(path);
     const delayMs = this.#delayOf(path);
-    if (delayMs !== null)
+    if (delayMs === null) this.#launcher.retired.add(path);
+    else
       this.#fabric.after(delayMs, () => this.startActorAgain(path, incarnation), {
         type: 'startActor',
         path,

@@ -1,16 +1,16 @@
 /** Carries out the faults of single actors: pauses, slowdowns, and kills of children. */
 import type { ActorHold, ActorHolds } from './actor-holds.ts';
 import type { Cell } from './cell.ts';
+import type { HostedChildren } from './hosted-children.ts';
 import type { Kernel } from './kernel.ts';
 import type { Lifecycle } from './lifecycle.ts';
-import type { LocalChildren } from './local-children.ts';
 import type { RunQueue } from './run-queue.ts';
 
 export interface ActorHolderOptions {
   readonly kernel: Kernel;
   readonly lifecycle: Lifecycle;
   readonly holds: ActorHolds;
-  readonly children: LocalChildren;
+  readonly children: HostedChildren;
   readonly runnable: RunQueue;
 }
 
@@ -69,7 +69,7 @@ export class ActorHolder {
     const cell = this.#options.lifecycle.cellAt(path);
     if (cell === undefined) return;
     this.#setStatus(cell);
-    for (const child of cell.children) this.#update(child);
+    for (const child of cell.children.keys()) this.#update(child);
   }
 
   #setStatus(cell: Cell): void {

@@ -5,18 +5,19 @@
 
 import { assert } from '../../base/assert.ts';
 import type { CancelTimer } from '../../base/timer-queue.ts';
+import { isStart, isStopRequest } from '../actor/control.ts';
 import type { Effect } from '../actor/effect.ts';
 import { type SendFailureCode, sendFailures } from '../actor/failure.ts';
 import type { AnyProtocol, Ask } from '../actor/protocol.ts';
 import type { ThrownError } from '../actor/thrown.ts';
 import type { Cell } from './cell.ts';
-import { type Envelope, operation } from './envelope.ts';
+import { type AskEnvelope, type Envelope, operation } from './envelope.ts';
 import { FaultPlane } from './faults.ts';
 import type { Arrival, Kernel } from './kernel.ts';
+import type { Offer } from './outbound-link.ts';
 import { Retransmission } from './retransmission.ts';
 
 type AskEffect = Extract<Effect, { type: 'ask' }>;
-type AskEnvelope = Extract<Envelope, readonly [typeof operation.ask, ...unknown[]]>;
 
 interface Outstanding {
   readonly cell: Cell;
@@ -64,8 +65,7 @@ export class AskTable {
     const envelope: Envelope = retransmits ? [...parts, retransmits] : parts;
     if (this.#mustRetransmit(retransmits, path, effect.to))
       new Retransmission(this.#kernel, peer, path, effect.to, () => this.#outstanding.has(askId)).send(envelope);
-    else if (this.#kernel.send(peer, path, effect.to, envelope) === 'rejected')
-      return this.#refuse(cell, effect, 'mailboxFull');
+    else if (this.#send(peer, path, effect, envelope) === 'rejected') return this.#refuse(cell, effect, 'mailboxFull');
     const cancelDeadline = this.#kernel.after(effect.timeoutMs, () => {
       this.#cancel(askId);
       this.#fail(askId, 'deadlineExceeded');
@@ -88,7 +88,12 @@ export class AskTable {
     const cell = this.#kernel.cellAt(to);
     if (cell === undefined) {
       this.#kernel.addDeadLetter('noSuchActor', to, from, body.type);
-      this.#kernel.send(peer, to, from, [operation.askFailed, askId, 'noSuchActor', this.#kernel.crashOf(to)]);
+      this.#kernel.send(peer, to, from, [
+        operation.askFailed,
+        askId,
+        'noSuchActor',
+        this.#kernel.crashOf(to, isStart(body)),
+      ]);
       return false;
     }
     const refusal = this.#faults.refusalOf(to, body.request);
@@ -162,6 +167,11 @@ export class AskTable {
     }
     for (const request of cell.requests) this.failRequest(request, 'peerFailed', cause);
     assert(cell.asks.size === 0 && cell.requests.size === 0, 'an actor that is gone neither asks nor answers');
+  }
+
+  #send(peer: string, from: string, { to, body }: AskEffect, envelope: Envelope): Offer {
+    if (isStopRequest(body)) return this.#kernel.send(peer, from, to, envelope, 'queue', body.isFromOwner);
+    return this.#kernel.send(peer, from, to, envelope);
   }
 
   #respond({ cell, peer, from, retransmits, retransmitsUntilMs: untilMs }: Request, envelope: Envelope): void {

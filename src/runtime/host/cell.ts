@@ -5,11 +5,13 @@ import type { CancelTimer } from '../../base/timer-queue.ts';
 import type { ActorContext, ActorIncarnation } from '../actor/actor.ts';
 import type { Address } from '../actor/address.ts';
 import type { LogLevel } from '../actor/effect.ts';
+import type { InputBody } from '../actor/input.ts';
 import { logEntriesKept } from '../actor/limits.ts';
 import type { Port } from '../actor/port.ts';
 import type { Role } from '../actor/role.ts';
 import type { FaultRecord, Supervision } from '../actor/supervision.ts';
-import { Mailbox } from './mailbox.ts';
+import type { Lineage } from './directory.ts';
+import type { Mailbox } from './mailbox.ts';
 
 /** The data with which an actor is started and restarted. */
 export interface ActorSpec {
@@ -31,6 +33,23 @@ export interface ActorSpec {
   readonly parent?: string;
   /** Default: the seed of the cluster. A child has its own, because its incarnations begin at 1 with each spawn. */
   readonly seed?: number;
+  readonly lineage?: Lineage;
+}
+
+/** An entry in the table of an actor's children. */
+export interface Child {
+  /** See ChildOrder. It changes when the child starts again with its thread. */
+  id: string;
+  readonly parent: Cell;
+  readonly thread: string;
+  spec: ActorSpec;
+  /** True while its thread is down. */
+  isLost: boolean;
+  isStopping: boolean;
+  /** True after a fault has killed the child. It can come back, but its parent has seen it end and may replace it. */
+  wasKilled: boolean;
+  /** Are called when it has ended for good. */
+  readonly onGone: (() => void)[];
 }
 
 export interface LogEntry {
@@ -47,7 +66,7 @@ export class Cell {
   readonly role: Role;
   readonly self: Address;
   readonly context: ActorContext;
-  readonly mailbox = new Mailbox();
+  readonly mailbox: Mailbox;
   readonly faults: FaultRecord;
   readonly ports = new Map<string, Port>();
   /**
@@ -61,8 +80,8 @@ export class Cell {
   readonly requests = new Set<number>();
   readonly streams = new Set<number>();
   readonly watching = new Set<string>();
-  /** The paths of the children that run or wait for their restart. */
-  readonly children = new Set<string>();
+  /** The children that have not ended for good, by path. */
+  readonly children = new Map<string, Child>();
   readonly log = new RingBuffer<LogEntry>(logEntriesKept);
   /** The end of the start-up time, or 0. */
   readonly readyAtMs: number;
@@ -71,11 +90,17 @@ export class Cell {
   status: 'running' | 'suspended' | 'ended' = 'running';
   /** True after the actor was asked to stop. It is not restarted then. */
   isStopping = false;
+  /** See the effect `crash`. */
+  hasCrashedLate = false;
   isRunnable = false;
   isTouched = false;
   inputs = 0;
+  /** For Role.mustYield: the type of the last message or status that it has handled, and the number of that turn. */
+  lastArrival: InputBody['type'] = 'started';
+  lastArrivalTurn = 0;
 
-  constructor(spec: ActorSpec, role: Role, context: ActorContext, faults: FaultRecord) {
+  constructor(spec: ActorSpec, role: Role, context: ActorContext, faults: FaultRecord, mailbox: Mailbox) {
+    this.mailbox = mailbox;
     this.spec = spec;
     this.role = role;
     this.context = context;

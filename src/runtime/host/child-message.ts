@@ -1,25 +1,21 @@
-/** What the threads of a parent and of its child on another thread tell each other. Link faults do not affect it. */
-import type { ActorStatus } from '../actor/failure.ts';
+/**
+ * What the host of a parent and the host of its child tell each other. They can be the same host. Link faults do not
+ * affect it. `id` tells a child from the others that have had its path.
+ */
 import type { ThrownError } from '../actor/thrown.ts';
 import type { ActorSpec } from './cell.ts';
 
-/** From the thread of the parent. `id` tells a child from earlier ones at its path. */
-export type ChildOrder =
-  | { readonly type: 'spawn'; readonly id: number; readonly spec: ActorSpec }
+export type ChildOrder = { readonly id: string } & (
+  | { readonly type: 'spawn'; readonly spec: ActorSpec }
   | { readonly type: 'reconfigure'; readonly args: unknown }
   | { readonly type: 'stop' }
-  | { readonly type: 'end'; readonly isKilled: boolean };
+  | { readonly type: 'end'; readonly isKilled: boolean }
+);
 
-/** From the thread of the child. */
-export type ChildNews =
-  /** `of` is the child or one of its descendants. */
-  | {
-      readonly type: 'status';
-      readonly id: number;
-      readonly of: string;
-      readonly incarnation: number;
-      readonly status: ActorStatus;
-    }
-  /** The child has ended for good. */
-  | { readonly type: 'gone'; readonly id: number }
-  | { readonly type: 'escalate'; readonly id: number; readonly error: ThrownError };
+export type ChildChange =
+  | { readonly type: 'started'; readonly incarnation: number }
+  /** `killed`: a fault holds the child down. `gone`: it has ended for good. */
+  | { readonly type: 'killed' | 'gone' }
+  | { readonly type: 'escalate'; readonly error: ThrownError };
+
+export type ChildNews = { readonly id: string; readonly parent: string } & ChildChange;

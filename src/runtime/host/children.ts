@@ -1,128 +1,173 @@
-/** Carries out what parents ask for their children, on this thread and on others. */
+/**
+ * The parent's side of children: carries out what the actors of this host ask for the children in their tables. The
+ * other side is hosted-children.ts, on this thread or on another one. If the thread of a child dies, the child starts
+ * again with that thread.
+ */
 import { assert } from '../../base/assert.ts';
 import { assertPath, isWithin, parentOf } from '../actor/address.ts';
-import type { ActorHolds } from './actor-holds.ts';
-import type { ActorSpec, Cell } from './cell.ts';
+import { reviveError } from '../actor/thrown.ts';
+import type { ActorSpec, Cell, Child } from './cell.ts';
+import type { ChildNews, ChildOrder } from './child-message.ts';
+import { copyArgs } from './codec.ts';
+import { isCurrent } from './directory.ts';
 import { operation } from './envelope.ts';
-import type { HostEvent } from './host-world.ts';
+import type { HostWorld } from './host-world.ts';
+import { HostedChildren, type HostedChildrenOptions } from './hosted-children.ts';
 import type { Kernel } from './kernel.ts';
 import type { Lifecycle } from './lifecycle.ts';
-import { LocalChildren } from './local-children.ts';
-import { Relay } from './relay.ts';
-import { type Presence, type RemoteChild, RemoteChildren } from './remote-children.ts';
-import { RemoteParents } from './remote-parents.ts';
 import type { Transport } from './transport.ts';
-import type { WatcherTable } from './watcher-table.ts';
-
-export interface ChildrenOptions {
-  readonly kernel: Kernel;
-  readonly transport: Transport;
-  readonly lifecycle: Lifecycle;
-  readonly holds: ActorHolds;
-  readonly watchers: WatcherTable;
-  readonly report: (event: HostEvent) => void;
-}
+import type { WatchTable } from './watch-table.ts';
 
 export class Children {
-  readonly local: LocalChildren;
-  readonly remote: RemoteChildren;
-  readonly parents: RemoteParents;
-  readonly relay: Relay;
+  readonly hosted: HostedChildren;
+  /** The children of all tables that run on other threads. */
+  readonly remote = new Set<Child>();
   readonly #kernel: Kernel;
+  readonly #transport: Transport;
   readonly #lifecycle: Lifecycle;
+  readonly #world: HostWorld;
+  readonly #watches: WatchTable;
+  #lastId = 0;
 
-  constructor({ kernel, transport, lifecycle, holds, watchers, report }: ChildrenOptions) {
-    this.#kernel = kernel;
-    this.#lifecycle = lifecycle;
-    const failParent = (spec: ActorSpec, error: unknown): void => this.escalate(spec, error);
-    const onGone = (spec: ActorSpec): void => this.#gone(spec);
-    this.local = new LocalChildren({ lifecycle, holds, failParent, onGone });
-    this.remote = new RemoteChildren({ transport, watchers, report, failParent, onGone });
-    this.parents = new RemoteParents(transport, this.local);
-    this.relay = new Relay(transport, (path) => {
-      const child = this.#remoteAbove(path);
-      return child?.phase === 'lost' ? undefined : child?.thread;
-    });
-    watchers.onChange = (path, incarnation, status) => this.parents.statusChanged(path, incarnation, status);
+  constructor(options: HostedChildrenOptions & { readonly watches: WatchTable }) {
+    this.#watches = options.watches;
+    this.#kernel = options.kernel;
+    this.#transport = options.transport;
+    this.#lifecycle = options.lifecycle;
+    this.#world = options.world;
+    this.hosted = new HostedChildren(options, (path, news) => this.receive(path, news));
   }
 
-  /** Throws the error of the child's `init` if it runs on this thread, or InvariantError if its path is taken. */
-  spawn(parent: Cell, spec: ActorSpec, thread = this.#kernel.thread): void {
-    const { path } = spec;
-    // A paused child takes the whole grace period to stop.
-    if (parent.children.has(path) && this.#isReplaceable(path)) this.end(path, false);
-    assert(this.remote.at(path) === undefined, 'actor path is taken', { path });
-    if (thread === this.#kernel.thread) return this.local.start(spec);
-    assertPath(path);
-    assertPath(thread);
-    assert(this.#lifecycle.cellAt(path) === undefined, 'actor path is taken', { path });
-    assert(isWithin(path, parent.self.path), 'a child on another thread has a path below its parent', { path });
-    this.remote.spawn(spec, thread);
-    parent.children.add(path);
+  /**
+   * Throws the error of the child's `init` if it runs on this thread. A taken path is an InvariantError for a built-in
+   * actor. A spawned one gets the input `spawned`.
+   */
+  spawn(parent: Cell, given: ActorSpec, thread = this.#kernel.thread): void {
+    const { path } = given;
+    const { isSpawned = false, childArgs } = parent.role;
+    const former = parent.children.get(path);
+    // A built-in actor does not wait for a stop, for which a paused child would take the whole grace period.
+    const isTaken = former !== undefined && !former.wasKilled && (isSpawned || !former.isStopping);
+    if (isSpawned) this.#kernel.deliver(parent, { type: 'spawned', isTaken });
+    else assert(!isTaken, 'actor path is taken', { path });
+    if (isTaken || !isCurrent(this.#world.directory, parent.spec.lineage)) return;
+    if (thread !== this.#kernel.thread) {
+      assertPath(path);
+      assertPath(thread);
+      assert(isWithin(path, parent.self.path), 'a child on another thread has a path below its parent', { path });
+    }
+    if (former !== undefined) this.end(former, false);
+    const spec = { ...given, args: copyArgs(childArgs?.(parent.spec.args, given.args) ?? given.args) };
+    const flags = { isLost: false, isStopping: false, wasKilled: false };
+    const child: Child = { id: '', parent, thread, spec, onGone: [], ...flags };
+    parent.children.set(path, child);
+    this.#start(child);
+    if (isSpawned) this.#watches.childPlaced(path);
   }
 
-  reconfigure(path: string, args: unknown): void {
-    const remote = this.remote.at(path);
-    if (remote === undefined) this.local.reconfigure(path, args);
-    else this.remote.reconfigure(remote, args);
+  reconfigure(child: Child, args: unknown): void {
+    child.spec = { ...child.spec, args: copyArgs(args) };
+    this.#order(child, { type: 'reconfigure', id: child.id, args });
   }
 
-  stop(path: string): void {
-    const remote = this.remote.at(path);
-    if (remote === undefined) this.local.stop(path);
-    else this.remote.stop(remote);
+  /** Passes the new arguments of a parent on, if its children inherit them. */
+  inheritArgs({ role: { childArgs }, spec, children }: Cell): void {
+    if (childArgs === undefined) return;
+    for (const child of children.values()) this.reconfigure(child, childArgs(spec.args, child.spec.args));
+  }
+
+  stop(child: Child, onGone?: () => void): void {
+    child.isStopping = true;
+    if (onGone !== undefined) child.onGone.push(onGone);
+    if (child.isLost) this.#forget(child);
+    else this.#order(child, { type: 'stop', id: child.id });
+  }
+
+  /** Stops all children of an actor, which gets the input `childrenEnded` after the last one. */
+  stopAll(parent: Cell): void {
+    const report = (): void => {
+      if (parent.children.size === 0) this.#kernel.deliver(parent, { type: 'childrenEnded' });
+    };
+    report();
+    for (const child of parent.children.values()) this.stop(child, report);
   }
 
   /** Ends a child at once. */
-  end(path: string, isKilled: boolean): void {
-    const remote = this.remote.at(path);
-    if (remote === undefined) this.local.end(path, isKilled);
-    else this.remote.end(remote, isKilled);
+  end(child: Child, isKilled: boolean): void {
+    this.#order(child, { type: 'end', id: child.id, isKilled });
+    this.#forget(child);
   }
 
-  /** Must be called when the lifecycle is done with a child. */
-  ended(spec: ActorSpec): void {
-    this.local.ended(spec);
+  /** Returns the thread of an own child. Unlike its placement, this lasts until its end is known here. */
+  threadOf(path: string): string | undefined {
+    if (this.remote.size === 0) return undefined;
+    const child = this.#kernel.cellAt(parentOf(path) ?? '')?.children.get(path);
+    return child?.isLost === false ? child.thread : undefined;
   }
 
-  /** Fails the parent of a child. */
-  escalate({ path, parent = '' }: ActorSpec, error: unknown): void {
-    if (this.parents.has(path)) return this.parents.escalate(path, error);
-    const cell = this.#lifecycle.cellAt(parent);
-    if (cell !== undefined) this.#lifecycle.fail(cell, 'step', 'escalated', error);
+  receive(path: string, news: ChildNews): void {
+    const child = this.#kernel.cellAt(news.parent)?.children.get(path);
+    if (child?.id !== news.id) return;
+    if (news.type === 'started') child.spec = { ...child.spec, incarnation: news.incarnation };
+    else if (news.type === 'escalate') this.#lifecycle.fail(child.parent, 'step', 'escalated', reviveError(news.error));
+    else if (news.type === 'killed') child.wasKilled = true;
+    else this.#forget(child);
   }
 
-  /** Returns the state of an actor on another thread that descends from one of this thread. */
-  presenceOf(path: string): Presence | undefined {
-    return this.#remoteAbove(path)?.family.get(path);
+  peerConnected(peer: string): void {
+    for (const child of this.remote) {
+      if (child.thread !== peer || !child.isLost) continue;
+      child.isLost = false;
+      child.spec = { ...child.spec, incarnation: child.spec.incarnation + 1 };
+      this.#start(child);
+    }
   }
 
   peerGone(peer: string): void {
-    this.parents.peerGone(peer);
-    this.remote.peerGone(peer);
-    for (const envelope of this.relay.peerGone(peer))
-      if (envelope[0] === operation.tell)
-        this.#kernel.addDeadLetter('actorEnded', envelope[1], envelope[2], envelope[4].type);
-  }
-
-  #gone({ path, parent = '' }: ActorSpec): void {
-    const cell = this.#lifecycle.cellAt(parent);
-    if (cell?.children.delete(path) === true && cell.role.holdsMessages === true)
-      this.#kernel.deliver(cell, { type: 'childEnded', path });
-    this.parents.gone(path);
-  }
-
-  #isReplaceable(path: string): boolean {
-    return (this.remote.at(path) ?? this.#lifecycle.cellAt(path))?.isStopping ?? true;
-  }
-
-  /** Returns the child on another thread at `path` or above it, unless its descendants lead back to this thread. */
-  #remoteAbove(path: string): RemoteChild | undefined {
-    if (this.remote.isEmpty) return undefined;
-    for (let above: string | undefined = path; above !== undefined; above = parentOf(above)) {
-      const child = this.remote.at(above);
-      if (child !== undefined || this.parents.has(above)) return child;
+    this.hosted.peerGone(peer);
+    const lost = [...this.remote].filter(({ thread, isLost }) => thread === peer && !isLost);
+    for (const child of lost) {
+      child.isLost = true;
+      child.wasKilled = true;
+      this.#world.place?.(child.spec.path, { id: child.id });
+      if (child.isStopping) this.#forget(child);
     }
-    return undefined;
+    if (lost.some(({ isStopping }) => !isStopping)) this.#world.report({ type: 'threadNeeded', name: peer });
+  }
+
+  #start(child: Child): void {
+    const { thread, spec, parent } = child;
+    const { path } = spec;
+    const { lineage = [] } = parent.spec;
+    const owner = this.#kernel.thread;
+    this.#lastId += 1;
+    // The seed sets it apart from those of an earlier thread with this name.
+    const id = `${spec.seed}.${this.#lastId}`;
+    child.id = id;
+    if (thread === owner) {
+      const former = this.#world.directory.placementOf(path);
+      if (former !== undefined) this.#world.place?.(path, { id: former.id });
+      return this.hosted.start(owner, id, { ...spec, lineage });
+    }
+    this.remote.add(child);
+    if (!this.#transport.isConnected(thread)) {
+      this.#transport.expect(thread);
+      this.#world.report({ type: 'threadNeeded', name: thread });
+    }
+    this.#world.place?.(path, { id, thread, owner });
+    const own = this.#world.place === undefined ? [] : [[path, id] as const];
+    this.#order(child, { type: 'spawn', id, spec: { ...spec, lineage: [...lineage, ...own] } });
+  }
+
+  #order({ thread, isLost, spec }: Child, order: ChildOrder): void {
+    if (thread === this.#kernel.thread) this.hosted.receive(thread, spec.path, order);
+    else if (!isLost) this.#transport.pass(thread, [operation.childOrder, spec.path, order]);
+  }
+
+  #forget(child: Child): void {
+    const { parent, spec, onGone } = child;
+    if (parent.children.get(spec.path) === child) parent.children.delete(spec.path);
+    this.remote.delete(child);
+    for (const listener of onGone.splice(0)) listener();
   }
 }

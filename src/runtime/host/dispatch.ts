@@ -4,13 +4,16 @@
  */
 
 import { unreachable } from '../../base/assert.ts';
+import { isStopRequest } from '../actor/control.ts';
 import type { AnyProtocol, Tell } from '../actor/protocol.ts';
 import type { AskTable } from './ask-table.ts';
 import type { Children } from './children.ts';
+import type { Drain } from './drain.ts';
 import { type Envelope, operation } from './envelope.ts';
 import type { HeldMessages } from './held-messages.ts';
 import type { Arrival, Kernel } from './kernel.ts';
 import { type InboundLink, noteConsumed } from './mailbox.ts';
+import type { Stops } from './stops.ts';
 import type { StreamTable } from './stream-table.ts';
 import type { Transport } from './transport.ts';
 import type { WatchTable } from './watch-table.ts';
@@ -23,16 +26,16 @@ export interface Dispatch {
   readonly watches: WatchTable;
   readonly held: HeldMessages;
   readonly children: Children;
+  readonly stops: Stops;
+  readonly drain: Drain;
 }
 
 /** Dispatches one envelope from `link`. `bytes` is its size in the link's window. */
-export function dispatchEnvelope(tables: Dispatch, link: InboundLink, received: Envelope, bytes: number): void {
-  const { kernel, transport, asks, streams, watches, held, children } = tables;
+export function dispatchEnvelope(tables: Dispatch, link: InboundLink, envelope: Envelope, bytes: number): void {
+  const { kernel, transport, asks, streams, watches, children } = tables;
   const arrival: Arrival = { link, bytes };
   const { peer } = link;
-  const envelope = children.relay.take(received, arrival);
-  if (envelope === null) return;
-  if (held.take(peer, envelope)) return consume(arrival);
+  if (intercept(tables, peer, envelope)) return consume(arrival);
   switch (envelope[0]) {
     case operation.tell:
       return deliverTell(kernel, arrival, envelope);
@@ -64,17 +67,21 @@ export function dispatchEnvelope(tables: Dispatch, link: InboundLink, received: 
       consume(arrival);
       return asks.receiveCancel(peer, envelope[1]);
     case operation.watch:
-      return watches.watchers.receiveWatch(peer, envelope[1], envelope[2], children.presenceOf(envelope[1]));
+      return watches.watchers.receiveWatch(peer, envelope[1], envelope[2], children.hosted.isExpected(envelope[1]));
     case operation.unwatch:
       return watches.watchers.receiveUnwatch(peer, envelope[1], envelope[2]);
     case operation.watchedAck:
       return watches.watchers.receiveAck(peer, envelope[1], envelope[2]);
     case operation.watched:
+      if (envelope[4] === true) consume(arrival);
       return watches.receiveWatched(peer, envelope[1], envelope[2], envelope[3]);
     case operation.childOrder:
-      return children.parents.receive(peer, envelope[1], envelope[2]);
+      return children.hosted.receive(peer, envelope[1], envelope[2]);
     case operation.childNews:
-      return children.remote.receive(envelope[1], envelope[2]);
+      return children.receive(envelope[1], envelope[2]);
+    case operation.marker:
+      consume(arrival);
+      return envelope[1] ? tables.drain.answered(peer) : transport.pass(peer, [operation.marker, true]);
     case operation.ping:
       kernel.send(peer, kernel.thread, peer, [operation.pong]);
       return;
@@ -85,6 +92,21 @@ export function dispatchEnvelope(tables: Dispatch, link: InboundLink, received: 
     default:
       return unreachable(envelope);
   }
+}
+
+/** Returns whether the host keeps an envelope for a later incarnation, or answers it itself. */
+function intercept({ kernel, held, children, stops }: Dispatch, peer: string, envelope: Envelope): boolean {
+  const isAddressed =
+    envelope[0] === operation.tell || envelope[0] === operation.ask || envelope[0] === operation.subscribe;
+  if (isAddressed && children.hosted.isExpected(envelope[1])) children.hosted.holdMessages(envelope[1]);
+  else if (envelope[0] === operation.ask && isStopRequest(envelope[6])) {
+    // The supervisor of the top-level actors is no spawned actor, and answers for itself.
+    const role = kernel.cellAt(envelope[1])?.role;
+    if (role !== undefined && role.isSpawned !== true) return false;
+    stops.receive(peer, envelope, envelope[6]);
+    return true;
+  }
+  return held.take(peer, envelope);
 }
 
 /** Dispatches the messages that have waited for the actor at `path`. Their links have their credit back already. */

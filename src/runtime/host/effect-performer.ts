@@ -3,11 +3,12 @@
 import { assert, must, unreachable } from '../../base/assert.ts';
 import type { Effect } from '../actor/effect.ts';
 import type { AskTable } from './ask-table.ts';
-import type { ActorSpec, Cell, LogEntry } from './cell.ts';
+import type { ActorSpec, Cell, Child, LogEntry } from './cell.ts';
 import type { Children } from './children.ts';
 import { operation } from './envelope.ts';
 import type { EndReason } from './host-world.ts';
 import type { Kernel } from './kernel.ts';
+import type { Stops } from './stops.ts';
 import type { StreamTable } from './stream-table.ts';
 import type { WatchTable } from './watch-table.ts';
 
@@ -26,6 +27,7 @@ export interface EffectTables {
   readonly streams: StreamTable;
   readonly watches: WatchTable;
   readonly children: Children;
+  readonly stops: Stops;
   readonly host: EffectHost;
 }
 
@@ -70,12 +72,15 @@ export function perform(tables: EffectTables, cell: Cell, effect: Effect): void 
     case 'spawn':
       return children.spawn(cell, childSpec(cell, effect), effect.thread);
     case 'reconfigure':
-      return hasChild(host, cell, effect.path) ? children.reconfigure(effect.path, effect.args) : undefined;
+      return withChild(host, cell, effect.path, (child) => children.reconfigure(child, effect.args));
     case 'stop':
       return stopActor(tables, cell, effect.path);
+    case 'stopChildren':
+      return children.stopAll(cell);
     case 'exit':
       return host.exit(cell);
     case 'crash':
+      cell.hasCrashedLate = effect.hasStarted === true;
       throw effect.error;
     case 'deadLetter':
       return host.addDeadLetter(effect.reason, cell.self.path, effect.from, effect.body);
@@ -119,14 +124,15 @@ function childSpec(parent: Cell, { path, role, args, supervision }: Extract<Effe
   return { path, role, args, incarnation: 1, parent: parent.self.path, seed, ...optional };
 }
 
-function stopActor({ host, children }: EffectTables, cell: Cell, path: string | undefined): void {
-  if (path === undefined) return host.end(cell, 'stopped');
-  if (path === cell.self.path || hasChild(host, cell, path)) children.stop(path);
+function stopActor({ host, children, stops }: EffectTables, cell: Cell, path: string | undefined): void {
+  if (path === undefined) host.end(cell, 'stopped');
+  else if (path === cell.self.path) stops.stop(path);
+  else withChild(host, cell, path, (child) => children.stop(child));
 }
 
-/** Returns false if the child has ended already. */
-function hasChild(host: EffectHost, { children, self }: Cell, path: string): boolean {
-  if (children.has(path)) return true;
+/** Does nothing if the child has ended already. */
+function withChild(host: EffectHost, { children, self }: Cell, path: string, use: (child: Child) => void): void {
+  const child = children.get(path);
+  if (child !== undefined) return use(child);
   assert(host.cellAt(path) === undefined, 'an actor controls only itself and its children', { actor: self.path, path });
-  return false;
 }

@@ -34,6 +34,7 @@ export const operation = {
   watchedAck: 18,
   childOrder: 19,
   childNews: 20,
+  marker: 21,
 } as const;
 
 type Operation = typeof operation;
@@ -73,14 +74,19 @@ export type Envelope =
   | readonly [op: Operation['ended'], id: number, sequence: number, reason: StreamEndReason, cause?: ThrownError]
   | readonly [op: Operation['watch'], path: string, id: number]
   | readonly [op: Operation['unwatch'], path: string, id: number]
-  | readonly [op: Operation['watched'], path: string, id: number, report: StatusReport]
+  /** The status of a spawned actor is ordered: it stays behind the messages of that actor. */
+  | readonly [op: Operation['watched'], path: string, id: number, report: StatusReport, isOrdered?: true]
   | readonly [op: Operation['watchedAck'], path: string, version: number]
   | readonly [op: Operation['childOrder'], path: string, order: ChildOrder]
   | readonly [op: Operation['childNews'], path: string, news: ChildNews]
+  /** See drain.ts. */
+  | readonly [op: Operation['marker'], isReturned: boolean]
   | readonly [op: Operation['ping']]
   | readonly [op: Operation['pong']]
   /** Refills the window of the sender by the messages and bytes that were consumed. */
   | readonly [op: Operation['consumed'], messages: number, bytes: number];
+
+export type AskEnvelope = Extract<Envelope, readonly [Operation['ask'], ...unknown[]]>;
 
 /** An item with the same body as the item before it in the batch. The decoder replaces it by a complete item. */
 export type DuplicateItem = readonly [op: Operation['repeatedItem'], id: number, sequence: number];
@@ -106,7 +112,11 @@ export function bodyTypeOf(envelope: Envelope): string {
  * refill the window. A cancellation is none, because it must not overtake its ask.
  */
 export function isControl(envelope: Envelope): boolean {
-  return envelope[0] >= operation.watch;
+  return envelope[0] >= operation.watch && envelope[0] !== operation.marker && !isOrderedStatus(envelope);
+}
+
+export function isOrderedStatus(envelope: Envelope): boolean {
+  return envelope[0] === operation.watched && envelope[4] === true;
 }
 
 /** Returns the part of an envelope that is the same in each repetition of a run. A stack depends on the machine. */

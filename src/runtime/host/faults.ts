@@ -43,7 +43,7 @@ export interface Disturbance {
 /** The largest delay of a reordered message, during which others can overtake it. */
 const reorderDelayMaxMs = 10;
 
-const undisturbed: Disturbance = { copies: 1, delayMs: 0, reorder: false };
+export const undisturbed: Disturbance = { copies: 1, delayMs: 0, reorder: false };
 const dropped: Disturbance = { copies: 0, delayMs: 0, reorder: false };
 
 /** Decides what happens to each message that leaves a host. */

@@ -1,6 +1,7 @@
 /**
- * The messages that wait for the restart of a crashed actor, as with Akka's backoff supervision. They do not count in
- * the windows of their links, so they hold up no other actor of the thread.
+ * The messages to a path that is about to get an incarnation, and so has no mailbox yet: a crashed actor waits for its
+ * restart, as with Akka's backoff supervision, or a child for its spawn. They do not count in the windows of their
+ * links, so they hold up no other actor of the thread.
  */
 import { mailboxInputsMax } from '../actor/limits.ts';
 import { type Envelope, operation } from './envelope.ts';
@@ -22,9 +23,11 @@ const heldMax = mailboxInputsMax / 2;
 export class HeldMessages {
   readonly #queues = new Map<string, Queue>();
 
-  /** Holds the messages to `path` from now on. */
-  hold(path: string): void {
-    if (!this.#queues.has(path)) this.#queues.set(path, { messages: [], exchanges: new Set() });
+  /** Holds the messages to `path` from now on. Returns false if they are held already. */
+  hold(path: string): boolean {
+    if (this.#queues.has(path)) return false;
+    this.#queues.set(path, { messages: [], exchanges: new Set() });
+    return true;
   }
 
   /** Returns whether the message has to wait, and keeps it in that case. */

@@ -30,17 +30,17 @@ export function reportActors(
   children: Children,
   held: HeldMessages,
 ): Pick<HostReport, 'actors' | 'absent' | 'remote'> {
-  const actors = Array.from(lifecycle.cells(), ({ self, status, mailbox, incarnation, inputs }) => {
-    const waiting = mailbox.length + (incarnation?.stash?.length ?? 0);
+  const actors = Array.from(lifecycle.cells(), ({ self, status, mailbox, inputs }) => {
+    const waiting = mailbox.length + mailbox.stash.length;
     return { path: self.path, incarnation: self.incarnation, status, waiting, inputs };
   });
   const restarting = lifecycle.restarting().map(({ self: { path, incarnation } }) => {
     return { path, incarnation, state: 'restarting', waiting: held.countOf(path) } as const;
   });
-  const killed = Array.from(children.local.killed(), ({ path, incarnation }) => {
+  const killed = Array.from(children.hosted.killed(), ({ path, incarnation }) => {
     return { path, incarnation: incarnation - 1, state: 'killed', waiting: 0 } as const;
   });
-  const remote = Array.from(children.remote.all(), ({ spec: { path, incarnation }, thread }) => {
+  const remote = Array.from(children.remote, ({ spec: { path, incarnation }, thread }) => {
     return { path, incarnation, thread };
   });
   return { actors, absent: [...restarting, ...killed], remote };

@@ -6,7 +6,7 @@ import type { ClockReading } from '../actor/input.ts';
 import type { ThrownError } from '../actor/thrown.ts';
 import type { LogEntry } from './cell.ts';
 import type { CountedLetter } from './dead-letters.ts';
-import type { DirectoryView } from './directory.ts';
+import type { DirectoryView, PlacementChange } from './directory.ts';
 import type { Batch } from './packing.ts';
 
 /** The report of an actor crash: the actor, the phase, the input type, and the serialized error. */
@@ -33,6 +33,15 @@ export type HostEvent =
   | { readonly type: 'fault'; readonly fault: ActorFault }
   /** The actor has no parent that handles the fault. The cluster decides what happens to the thread. */
   | { readonly type: 'escalated'; readonly path: string }
+  /** A spawned top-level actor is stopping or has crashed, and must not be started again. */
+  | {
+      readonly type: 'retired';
+      readonly path: string;
+      readonly incarnation: number;
+      readonly reason: 'stopped' | 'crashed';
+    }
+  /** See drain.ts. */
+  | { readonly type: 'drained' }
   /** A child is to run on a thread to which this one has no link. */
   | { readonly type: 'threadNeeded'; readonly name: string }
   /** The dead letters of a turn. */
@@ -46,6 +55,8 @@ export interface HostWorld {
   /** Whether all threads are in one heap, so that messages to them are copied instead of encoded. */
   readonly sharesHeap: boolean;
   readonly directory: DirectoryView;
+  /** Changes the directory of all threads. Only the threads of spawned actors have it. */
+  readonly place?: ((path: string, change: PlacementChange) => void) | undefined;
   /** Reads the clocks. Monotonic time never goes back. */
   now(): ClockReading;
   /** Returns how long the current turn has lasted. */

@@ -5,13 +5,13 @@
  * outside. docs/reference/actors.md states its guarantees.
  */
 
-import { assert, must } from '../../base/assert.ts';
+import { assert } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import { Random } from '../../base/random.ts';
 import { type CancelTimer, TimerQueue } from '../../base/timer-queue.ts';
 import { parentOf } from '../actor/address.ts';
-import type { Effect, Overflow } from '../actor/effect.ts';
-import type { ClockReading, Input, InputBody } from '../actor/input.ts';
+import type { Overflow } from '../actor/effect.ts';
+import type { ClockReading, InputBody } from '../actor/input.ts';
 import { inputsPerTurn } from '../actor/limits.ts';
 import { Memo } from '../actor/memo.ts';
 import type { Role } from '../actor/role.ts';
@@ -24,7 +24,8 @@ import { Children } from './children.ts';
 import { decodeBatch } from './codec.ts';
 import { type DeadLetterReason, DeadLetters } from './dead-letters.ts';
 import { type Dispatch, dispatchEnvelope, dispatchHeld } from './dispatch.ts';
-import { type EffectTables, perform } from './effect-performer.ts';
+import { Drain } from './drain.ts';
+import type { EffectTables } from './effect-performer.ts';
 import type { Envelope } from './envelope.ts';
 import { FaultPlane, type FaultRule } from './faults.ts';
 import { FaultyDisks } from './faulty-disk.ts';
@@ -40,6 +41,8 @@ import { noteConsumed } from './mailbox.ts';
 import type { Offer } from './outbound-link.ts';
 import type { Batch } from './packing.ts';
 import { RunQueue } from './run-queue.ts';
+import { Steps } from './steps.ts';
+import { Stops } from './stops.ts';
 import { StreamTable } from './stream-table.ts';
 import { Transport } from './transport.ts';
 import { Waits } from './waits.ts';
@@ -77,18 +80,19 @@ export class Host implements Kernel {
   readonly #lifecycle: Lifecycle;
   readonly #children: Children;
   readonly #holder: ActorHolder;
+  readonly #hasSpawnedRole: boolean;
   readonly #tables: EffectTables;
+  readonly #steps: Steps;
   readonly #dispatch: Dispatch;
   readonly #timers = new TimerQueue<() => void>();
   readonly #waits = new Waits();
   readonly #withheldDeaths = new Set<string>();
   #received: Received[] = [];
   readonly #runnable = new RunQueue(
-    (cell, input) => this.#step(cell, input),
+    (cell, input) => this.#steps.step(cell, input),
     () => this.#world.turnMs(),
     (cell) => this.#holder.mustRest(cell),
   );
-  #touched: Cell[] = [];
   #stamp: ClockReading;
   /** The time at which the last pause of the thread ended. */
   #continuedAtMs = 0;
@@ -100,7 +104,8 @@ export class Host implements Kernel {
     this.#world = options.world;
     this.#clock = new HostClock(options.world);
     this.#faults = new FaultPlane(new Random(options.clusterSeed, options.thread, 'faults'));
-    this.transport = new Transport(options.thread, this.#faults, options.world);
+    this.transport = new Transport(this, this.#faults, options.world);
+    this.#hasSpawnedRole = options.roles.some(({ isSpawned }) => isSpawned === true);
     this.#inspector = options.inspector;
     this.transport.inspector = options.inspector ?? null;
     this.#stamp = this.#clock.now();
@@ -111,11 +116,11 @@ export class Host implements Kernel {
     });
     const asks = new AskTable(this, this.#faults);
     const streams = new StreamTable(this);
-    const watches = new WatchTable(this, (path, listener) => this.#followRoute(path, listener));
+    const watches = new WatchTable(this, this.#hasSpawnedRole);
     const held = new HeldMessages();
     const holds = new ActorHolds();
     const { clusterSeed, roles, world, memo = new Memo() } = options;
-    const report: HostWorld['report'] = (event) => world.report(event);
+    const releaseHeld = (path: string): void => dispatchHeld(this.#dispatch, path);
     this.#lifecycle = new Lifecycle({
       kernel: this,
       clusterSeed,
@@ -127,27 +132,21 @@ export class Host implements Kernel {
       held,
       holds,
       children: () => this.#children,
-      releaseHeld: (path) => dispatchHeld(this.#dispatch, path),
-      report,
+      onOver: (path) => this.#tables.stops.ended(path),
+      perform: (cell, effects) => this.#steps.perform(cell, effects),
+      releaseHeld,
+      report: (event) => world.report(event),
       wake: () => world.wake(),
       disks: this.#disks,
-      calls: {
-        plane: this.#faults,
-        nowMs: () => this.#stamp.monotonicMs,
-        // Answers also arrive between turns.
-        after: (delayMs, run) => {
-          this.#refreshStamp();
-          this.after(delayMs, run);
-          this.#world.wake();
-        },
-      },
+      calls: { plane: this.#faults, nowMs: () => this.#stamp.monotonicMs, after: (ms, run) => this.#later(ms, run) },
     });
-    const parts = { kernel: this, transport: this.transport, lifecycle: this.#lifecycle, holds };
-    const children = new Children({ watchers: watches.watchers, report, ...parts });
+    const parts = { kernel: this, transport: this.transport, lifecycle: this.#lifecycle, holds, held, world };
+    const children = new Children({ releaseHeld, watches, ...parts });
     this.#children = children;
-    this.#holder = new ActorHolder({ children: children.local, runnable: this.#runnable, ...parts });
-    this.#tables = { asks, streams, watches, children, host: this };
-    this.#dispatch = { kernel: this, transport: this.transport, asks, streams, watches, held, children };
+    this.#holder = new ActorHolder({ children: children.hosted, runnable: this.#runnable, ...parts });
+    this.#tables = { asks, streams, watches, children, stops: new Stops({ children, ...parts }), host: this };
+    this.#steps = new Steps(this.#tables, this.#lifecycle, this.transport);
+    this.#dispatch = { drain: new Drain(this.transport), ...parts, ...this.#tables };
   }
 
   get stamp(): ClockReading {
@@ -183,6 +182,12 @@ export class Host implements Kernel {
     this.#world.wake();
   }
 
+  /** Reports `drained` when the links with `peers` are empty; see drain.ts. */
+  drain(peers: readonly string[]): void {
+    this.#dispatch.drain.begin(peers);
+    this.#world.wake();
+  }
+
   /** Ends all actors at once. */
   endAll(): void {
     this.#refreshStamp();
@@ -215,7 +220,7 @@ export class Host implements Kernel {
     if (this.transport.isConnected(peer)) this.#peerLost(peer);
     this.transport.connect(peer, paths);
     this.#tables.watches.peerConnected(peer, paths);
-    this.#children.remote.peerConnected(peer);
+    this.#children.peerConnected(peer);
     this.#world.wake();
   }
 
@@ -266,6 +271,7 @@ export class Host implements Kernel {
   /** Handles waiting inputs, up to the limits of a turn, and sends the results. The rest gets another turn. */
   turn(): void {
     this.#stamp = this.#clock.now();
+    this.#runnable.beginTurn();
     let budget = inputsPerTurn;
     // Waiting messages are handled before due timers. So a follower that was stalled sees the leader's heartbeat before
     // it starts an election.
@@ -273,10 +279,12 @@ export class Host implements Kernel {
     this.#fireTimers();
     // Timers get at least one round. In the next turn, they would come before the messages that have arrived by then.
     this.#handleWaiting(Math.max(budget, 1));
-    this.#flushTouched();
+    this.#steps.flush();
+    const isDrained = this.#dispatch.drain.advance();
     this.transport.flush(this.#post);
     const letters = this.deadLetters.unreported.take();
     if (letters.length > 0) this.#world.report({ type: 'deadLetters', letters });
+    if (isDrained) this.#world.report({ type: 'drained' });
     this.#sleep();
   }
 
@@ -296,26 +304,26 @@ export class Host implements Kernel {
 
   restartingAt(path: string): Cell | undefined {
     const cell = this.#lifecycle.restartingAt(path);
-    return cell?.role.holdsMessages === true ? cell : undefined;
+    return cell?.role.isSpawned === true ? cell : undefined;
   }
 
-  crashOf(path: string): ThrownError | undefined {
-    return this.#lifecycle.crashOf(path);
+  crashOf(path: string, onlyOfStart = false): ThrownError | undefined {
+    return this.#lifecycle.crashOf(path, onlyOfStart);
   }
 
   /** A child is on the thread of its parent, unless it has a route of its own. */
   routeOf(path: string): string | undefined {
     if (this.cellAt(path) !== undefined) return this.thread;
-    const peer = this.transport.routeOf(path);
+    const peer = this.transport.routeOf(path) ?? this.#children.threadOf(path);
     if (peer !== undefined) return peer;
-    if (this.restartingAt(path) !== undefined || this.crashOf(path) !== undefined) return this.thread;
+    if (this.restartingAt(path) !== undefined) return this.thread;
     const parent = parentOf(path);
     return parent === undefined ? undefined : this.routeOf(parent);
   }
 
   deliver(cell: Cell, input: InputBody, arrival?: Arrival): void {
     // A paused actor must not use up the window that it shares with the other actors of its thread.
-    if (arrival !== undefined && cell.status === 'suspended' && cell.role.holdsMessages === true) {
+    if (arrival !== undefined && cell.status === 'suspended' && cell.role.isSpawned === true) {
       noteConsumed(arrival.link, arrival.bytes);
       return this.deliver(cell, input);
     }
@@ -330,8 +338,19 @@ export class Host implements Kernel {
     if (cell.status === 'running') this.#runnable.add(cell);
   }
 
-  send(peer: string, from: string, to: string, envelope: Envelope, overflow: Overflow = 'reject'): Offer {
-    return this.transport.send(peer, from, to, envelope, overflow, this.#stamp.monotonicMs);
+  send(
+    peer: string,
+    from: string,
+    to: string,
+    envelope: Envelope,
+    overflow: Overflow = 'reject',
+    isExempt = false,
+  ): Offer {
+    return this.transport.send(peer, from, to, envelope, overflow, this.#stamp.monotonicMs, isExempt);
+  }
+
+  followRoute(path: string, listener: () => void): () => void {
+    return this.#world.directory.follow(path, () => this.#later(0, listener));
   }
 
   after(delayMs: number, run: () => void): CancelTimer {
@@ -379,12 +398,11 @@ export class Host implements Kernel {
       this.#takeReceived();
       left = this.#runnable.drain(left);
       if (left > 0 && (this.#received.length > 0 || !this.#runnable.isEmpty)) continue;
-      this.#flushTouched();
+      this.#steps.flush();
       this.transport.release(this.#stamp.monotonicMs);
-      this.#children.relay.drain();
       const local = this.transport.takeLocal();
       if (local !== null) this.#dispatchAll(this.thread, local);
-      if (left === 0 || (this.#runnable.isEmpty && this.#touched.length === 0 && local === null)) return left;
+      if (left === 0 || (this.#runnable.isEmpty && this.#steps.isFlushed && local === null)) return left;
     }
   }
 
@@ -407,52 +425,14 @@ export class Host implements Kernel {
     for (const { envelope, length } of decoded) dispatchEnvelope(this.#dispatch, link, envelope, length);
   }
 
-  #step(cell: Cell, input: InputBody): void {
-    cell.inputs += 1;
-    this.#inspector?.handles?.(cell.self.path, input);
-    const incarnation = must(cell.incarnation, 'an actor that has started');
-    if (input.type === 'timer') {
-      if (cell.timers.get(input.key)?.hasFired !== true) return;
-      cell.timers.delete(input.key);
-    }
-    try {
-      // The host owns the input, so it sets the time in place. A copy for each input would cost as much as a small
-      // step.
-      const stamped = stampInPlace(input, this.#stamp);
-      this.#perform(cell, incarnation.feed(stamped));
-    } catch (error) {
-      this.#lifecycle.fail(cell, 'step', input.type, error);
-      return;
-    }
-    if (cell.isTouched || !incarnation.wantsTurnEnds) return;
-    cell.isTouched = true;
-    this.#touched.push(cell);
-  }
-
-  #flushTouched(): void {
-    const touched = this.#touched;
-    if (touched.length === 0) return;
-    this.#touched = [];
-    for (const cell of touched) {
-      cell.isTouched = false;
-      if (cell.status !== 'running') continue;
-      try {
-        this.#perform(cell, cell.incarnation?.endTurn(this.#stamp) ?? []);
-      } catch (error) {
-        this.#lifecycle.fail(cell, 'flush', 'flush', error);
-      }
-    }
-  }
-
-  #perform(cell: Cell, effects: readonly Effect[]): void {
-    this.transport.beginEffects();
-    for (const effect of effects) perform(this.#tables, cell, effect);
-  }
-
   #peerLost(peer: string): void {
     this.#withheldDeaths.delete(peer);
-    this.transport.disconnect(peer);
+    // A paused thread has not read the last messages of an actor that has stopped since.
+    const unread = this.#hasSpawnedRole ? this.#received.filter((received) => received.peer === peer) : [];
     this.#received = this.#received.filter((received) => received.peer !== peer);
+    for (const { batch } of unread) this.#dispatchAll(peer, batch);
+    this.transport.disconnect(peer);
+    this.#dispatch.drain.answered(peer);
     this.#dispatch.held.peerGone(peer);
     this.#tables.asks.peerGone(peer);
     this.#tables.streams.peerGone(peer);
@@ -460,12 +440,11 @@ export class Host implements Kernel {
     this.#children.peerGone(peer);
   }
 
-  #followRoute(path: string, listener: () => void): () => void {
-    return this.#world.directory.follow(path, () => {
-      this.#refreshStamp();
-      listener();
-      this.#world.wake();
-    });
+  /** Like `after`, for calls that can come between turns. */
+  #later(delayMs: number, run: () => void): void {
+    this.#refreshStamp();
+    this.after(delayMs, run);
+    this.#world.wake();
   }
 
   #fireTimers(): void {
@@ -476,8 +455,8 @@ export class Host implements Kernel {
   }
 
   #sleep(): void {
-    const isWaiting = this.#received.length > 0 || !this.#runnable.isEmpty || this.#touched.length > 0;
-    if (isWaiting || this.transport.hasLocal() || this.#children.relay.isDue) {
+    const isWaiting = this.#received.length > 0 || this.#runnable.needsNextTurn || !this.#steps.isFlushed;
+    if (isWaiting || this.transport.hasLocal()) {
       this.#world.wake();
       return;
     }
@@ -489,11 +468,4 @@ export class Host implements Kernel {
   #refreshStamp(): void {
     this.#stamp = this.#clock.now();
   }
-}
-
-function stampInPlace(input: InputBody, { monotonicMs, wallMs }: ClockReading): Input {
-  const stamped = input as InputBody & { -readonly [key in keyof ClockReading]: ClockReading[key] };
-  stamped.monotonicMs = monotonicMs;
-  stamped.wallMs = wallMs;
-  return stamped;
 }

@@ -20,6 +20,7 @@ export interface Kernel {
     /** Only in simulation. */
     readonly inspector: object | null;
     inbound(peer: string): InboundLink | undefined;
+    isConnected(peer: string): boolean;
     isCut(from: string, to: string): boolean;
   };
   readonly thread: string;
@@ -27,12 +28,15 @@ export interface Kernel {
   cellAt(path: string): Cell | undefined;
   /** Returns the crashed actor at `path` while messages wait for its restart. */
   restartingAt(path: string): Cell | undefined;
-  /** Returns the error with which the actor at `path` has ended for good, if its role holds messages. */
-  crashOf(path: string): ThrownError | undefined;
+  /** Returns the error with which the actor at `path` has ended for good, if it is a spawned one. */
+  crashOf(path: string, onlyOfStart?: boolean): ThrownError | undefined;
   /** Returns the thread of `path`, which can be this one, or undefined if the path is unknown. */
   routeOf(path: string): string | undefined;
   deliver(cell: Cell, input: InputBody, arrival?: Arrival): void;
-  send(peer: string, from: string, to: string, envelope: Envelope, overflow?: Overflow): Offer;
+  /** Calls `listener` soon after the route of `path` may have changed, until the result is called. */
+  followRoute(path: string, listener: () => void): () => void;
+  /** Link faults do not affect an exempt envelope, but it stays behind those that they delay. */
+  send(peer: string, from: string, to: string, envelope: Envelope, overflow?: Overflow, isExempt?: boolean): Offer;
   after(delayMs: number, run: () => void): CancelTimer;
   addDeadLetter(reason: DeadLetterReason, to: string, from: string, type: string): void;
 }

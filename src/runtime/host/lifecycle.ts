@@ -9,6 +9,8 @@ import { Random } from '../../base/random.ts';
 import type { CancelTimer } from '../../base/timer-queue.ts';
 import type { ActorContext } from '../actor/actor.ts';
 import { assertPath, memberOf } from '../actor/address.ts';
+import { isSend } from '../actor/control.ts';
+import type { Effect } from '../actor/effect.ts';
 import type { InputBody } from '../actor/input.ts';
 import { crashesKept, stopGraceMs } from '../actor/limits.ts';
 import type { Memo } from '../actor/memo.ts';
@@ -18,14 +20,14 @@ import { FaultRecord, restartByDefault, type SupervisionDecision } from '../acto
 import { describeError, type ThrownError } from '../actor/thrown.ts';
 import type { ActorHolds } from './actor-holds.ts';
 import type { AskTable } from './ask-table.ts';
-import { type ActorSpec, Cell } from './cell.ts';
+import { type ActorSpec, Cell, type Child } from './cell.ts';
 import { copyArgs } from './codec.ts';
 import { type FaultyCallsOptions, withFaultyCalls } from './faulty-calls.ts';
 import type { FaultyDisks } from './faulty-disk.ts';
 import type { HeldMessages } from './held-messages.ts';
 import type { ActorFault, EndReason, HostEvent } from './host-world.ts';
 import type { Kernel } from './kernel.ts';
-import { noteConsumed } from './mailbox.ts';
+import { Mailbox, noteConsumed } from './mailbox.ts';
 import type { StreamTable } from './stream-table.ts';
 import type { WatchTable } from './watch-table.ts';
 
@@ -46,6 +48,9 @@ export interface LifecycleOptions {
   readonly holds: ActorHolds;
   /** Looks after the relations of parents and children, which can be on different threads. */
   readonly children: () => ChildRelations;
+  /** Is called when an actor has ended and will not be restarted. */
+  readonly onOver: (path: string) => void;
+  readonly perform: (cell: Cell, effects: readonly Effect[]) => void;
   /** Dispatches the messages that have waited for a restart. */
   readonly releaseHeld: (path: string) => void;
   readonly report: (event: HostEvent) => void;
@@ -55,10 +60,17 @@ export interface LifecycleOptions {
 }
 
 interface ChildRelations {
-  end(path: string, isKilled: boolean): void;
-  ended(spec: ActorSpec): void;
-  escalate(spec: ActorSpec, error: unknown): void;
+  end(child: Child, isKilled: boolean): void;
+  inheritArgs(parent: Cell): void;
+  readonly hosted: {
+    started(spec: ActorSpec): void;
+    ended(spec: ActorSpec): void;
+    escalate(spec: ActorSpec, error: unknown): void;
+  };
 }
+
+/** The effects that carry what an actor has sent. */
+const sending: ReadonlySet<Effect['type']> = new Set(['send', 'reply', 'refuse', 'emit', 'end', 'log', 'deadLetter']);
 
 interface Ending {
   readonly isKilled: boolean;
@@ -78,7 +90,7 @@ export class Lifecycle {
   /** Actors that wait for their restart, by path. */
   readonly #restarting = new Map<string, { readonly cell: Cell; readonly cancelRestart: CancelTimer }>();
   /** See Kernel.crashOf. */
-  readonly #crashes = new Map<string, ThrownError>();
+  readonly #crashes = new Map<string, { readonly error: ThrownError; readonly isLate: boolean }>();
   #clusterSeed: number;
 
   constructor(options: LifecycleOptions) {
@@ -106,8 +118,9 @@ export class Lifecycle {
     return this.#options.holds.isPaused(path) || this.#cells.get(parent)?.status === 'suspended';
   }
 
-  crashOf(path: string): ThrownError | undefined {
-    return this.#crashes.get(path);
+  crashOf(path: string, onlyOfStart: boolean): ThrownError | undefined {
+    const crash = this.#crashes.get(path);
+    return onlyOfStart && crash?.isLate === true ? undefined : crash?.error;
   }
 
   /** Returns all running actors, in the order of their start. */
@@ -128,7 +141,6 @@ export class Lifecycle {
     this.#cancelRestart(spec.path);
     this.#crashes.delete(spec.path);
     this.#launch({ ...spec, args: copyArgs(spec.args) }, new FaultRecord(spec.supervision ?? restartByDefault));
-    if (spec.parent !== undefined) this.#cells.get(spec.parent)?.children.add(spec.path);
   }
 
   /** Replaces the arguments of an actor, for this incarnation and later ones. Ignores unknown paths. */
@@ -138,6 +150,7 @@ export class Lifecycle {
     assert(cell.spec.path === path, 'an actor is where its path says', { path });
     cell.spec = { ...cell.spec, args: copyArgs(args) };
     if (this.#cells.has(path)) this.#options.kernel.deliver(cell, { type: 'reconfigured', args: copyArgs(args) });
+    this.#options.children().inheritArgs(cell);
   }
 
   /** Asks an actor to stop. Ends it by force after a grace period. Ignores unknown paths. */
@@ -145,6 +158,7 @@ export class Lifecycle {
     const cell = this.#cells.get(path);
     if (cell === undefined) return this.#cancelRestart(path);
     const { kernel } = this.#options;
+    if (cell.isStopping && cell.role.isSpawned === true) return;
     cell.isStopping = true;
     kernel.deliver(cell, { type: 'stop' });
     kernel.after(stopGraceMs, () => {
@@ -177,7 +191,7 @@ export class Lifecycle {
   fail(cell: Cell, phase: ActorFault['phase'], inputType: string, error: unknown): void {
     if (cell.status === 'ended') return;
     const decision = this.#decide(cell);
-    const status = decision.type === 'restart' && cell.role.holdsMessages === true ? 'restarting' : 'terminated';
+    const status = decision.type === 'restart' && cell.role.isSpawned === true ? 'restarting' : 'terminated';
     this.#close(cell, 'failed', { isKilled: false, status, cause: describeError(error) });
     this.#supervise(cell, decision, { phase, inputType, error });
   }
@@ -185,9 +199,10 @@ export class Lifecycle {
   /** Ends an incarnation and its children. Informs its counterparts, and closes its ports. */
   #close(cell: Cell, reason: EndReason, { isKilled, status, cause }: Ending): void {
     const { asks, streams, watches, report } = this.#options;
+    if (!isKilled && cell.role.isSpawned === true) this.#options.perform(cell, lastWordsOf(cell));
     cell.status = 'ended';
     this.#cells.delete(cell.self.path);
-    for (const child of cell.children) this.#options.children().end(child, isKilled);
+    for (const child of cell.children.values()) this.#options.children().end(child, isKilled);
     cell.incarnation?.end?.(isKilled);
     for (const port of cell.ports.values()) port.close();
     for (const timer of cell.timers.values()) timer.cancel();
@@ -195,7 +210,7 @@ export class Lifecycle {
     streams.actorGone(cell, cause);
     watches.actorGone(cell);
     watches.watchers.statusChanged(cell.self.path, cell.self.incarnation, status);
-    for (const input of cell.incarnation?.stash ?? []) this.#discard(cell, input);
+    for (const input of cell.mailbox.stash) this.#discard(cell, input);
     for (let queued = cell.mailbox.shift(); queued !== undefined; queued = cell.mailbox.shift()) {
       if (queued.link !== null) noteConsumed(queued.link, queued.bytes);
       this.#discard(cell, queued.input);
@@ -203,14 +218,15 @@ export class Lifecycle {
     report({ type: 'ended', ...cell.self, reason });
   }
 
-  /** The senders of asks and subscriptions get a failure instead. */
+  /** The senders of asks and subscriptions get a failure instead. A `send` may have been confirmed already. */
   #discard({ self }: Cell, input: InputBody): void {
-    if (input.type === 'tell')
+    if (input.type === 'tell' || (input.type === 'ask' && isSend(input.body)))
       this.#options.kernel.addDeadLetter('actorEnded', self.path, input.from.path, input.body.type);
   }
 
   #leaveParent({ spec }: Cell): void {
-    if (spec.parent !== undefined) this.#options.children().ended(spec);
+    if (spec.parent !== undefined) this.#options.children().hosted.ended(spec);
+    this.#options.onOver(spec.path);
   }
 
   /** Tells the ports of an actor its current faults. */
@@ -238,6 +254,7 @@ export class Lifecycle {
     const { path, incarnation } = spec;
     assert(Number.isSafeInteger(incarnation) && incarnation > 0, 'lives are counted from 1', { path, incarnation });
     const role = must(this.#roles.get(spec.role), `unknown role ${spec.role}`);
+    const mailbox = new Mailbox(role.mustYield !== undefined);
     const context: ActorContext = {
       ...kernel.stamp,
       self: { path, incarnation },
@@ -247,10 +264,11 @@ export class Lifecycle {
         kernel.deliver(cell, { type: 'io', port: 'self', event: null });
         wake();
       },
+      stash: mailbox.stash,
       onMark: (name, member = memberOf(path)) => report({ type: 'mark', name, member }),
       exposed: kernel.transport.inspector !== null ? new Map() : undefined,
     };
-    const cell = new Cell(spec, role, context, faults);
+    const cell = new Cell(spec, role, context, faults, mailbox);
     if (this.isPaused(spec)) cell.status = 'suspended';
     cell.incarnation = role.start(spec.args, context);
     this.#cells.set(path, cell);
@@ -272,6 +290,7 @@ export class Lifecycle {
     this.tellPorts(cell);
     kernel.deliver(cell, { type: 'started' });
     watches.watchers.statusChanged(path, incarnation, 'running');
+    if (spec.parent !== undefined) this.#options.children().hosted.started(spec);
     report({ type: 'started', path, incarnation, ...(spec.parent !== undefined && { isChild: true }) });
   }
 
@@ -293,19 +312,20 @@ export class Lifecycle {
     report({ type: 'fault', fault });
     if (decision.type === 'restart') {
       this.#restartAfter(cell, decision.afterMs);
-      if (cell.role.holdsMessages === true) held.hold(path);
+      if (cell.role.isSpawned === true) held.hold(path);
       return;
     }
-    if (cell.role.holdsMessages === true) this.#keepCrash(path, fault.error);
+    if (cell.role.isSpawned === true) this.#keepCrash(cell, fault.error);
     if (decision.type === 'escalate') {
       if (cell.spec.parent === undefined) report({ type: 'escalated', path });
-      else this.#options.children().escalate(cell.spec, error);
-    }
+      else this.#options.children().hosted.escalate(cell.spec, error);
+    } else if (cell.role.isSpawned === true && cell.spec.parent === undefined && !cell.isStopping)
+      report({ type: 'retired', ...cell.self, reason: 'crashed' });
     this.#leaveParent(cell);
   }
 
-  #keepCrash(path: string, error: ThrownError): void {
-    this.#crashes.set(path, error);
+  #keepCrash({ self, hasCrashedLate }: Cell, error: ThrownError): void {
+    this.#crashes.set(self.path, { error, isLate: hasCrashedLate });
     const [oldest = ''] = this.#crashes.keys();
     if (this.#crashes.size > crashesKept) this.#crashes.delete(oldest);
   }
@@ -321,7 +341,7 @@ export class Lifecycle {
     const { cell, cancelRestart } = waiting;
     cancelRestart();
     this.#restarting.delete(path);
-    if (cell.role.holdsMessages === true)
+    if (cell.role.isSpawned === true)
       this.#options.watches.watchers.statusChanged(path, cell.self.incarnation, 'terminated');
     this.#leaveParent(cell);
     this.#options.releaseHeld(path);
@@ -336,9 +356,14 @@ export class Lifecycle {
       this.#launch(spec, cell.faults);
     } catch (error) {
       this.#cells.delete(path);
-      const failed = new Cell(spec, cell.role, cell.context, cell.faults);
+      const failed = new Cell(spec, cell.role, cell.context, cell.faults, cell.mailbox);
       this.#supervise(failed, this.#decide(failed), { phase: 'init', inputType: 'init', error });
     }
     if (!this.#restarting.has(path)) this.#options.releaseHeld(path);
   }
+}
+
+/** Returns what an actor has sent after its last step, as after an `await`. */
+function lastWordsOf({ incarnation }: Cell): readonly Effect[] {
+  return incarnation?.takeEffects?.().filter(({ type }) => sending.has(type)) ?? [];
 }

@@ -1,7 +1,8 @@
 /**
- * The bounded mailbox of an actor, with three lanes: stop, supervision and messages. Higher lanes go first, and each
- * lane keeps its order. The limit is only a safeguard, because the credit windows of the links keep a mailbox far below
- * it (docs/reference/actors.md, Mailboxes and back-pressure).
+ * The bounded mailbox of an actor. For a built-in actor, a stop goes first and statuses go next, so that it can fail
+ * over under load. A spawned actor gets everything in the order of its arrival, and stashes what it cannot handle yet.
+ * The limit is only a safeguard, because the credit windows of the links keep a mailbox far below it
+ * (docs/reference/actors.md, Mailboxes and back-pressure).
  */
 import { RingBuffer } from '../../base/ring-buffer.ts';
 import type { InputBody } from '../actor/input.ts';
@@ -40,38 +41,64 @@ export interface Queued {
 
 /** Holds the waiting inputs of one actor. */
 export class Mailbox {
+  /** Stashed messages do not count in the windows of their links, because replies must be able to pass them. */
+  readonly stash = new RingBuffer<InputBody>(mailboxInputsMax);
+  readonly #keepsOrder: boolean;
   readonly #messages = new RingBuffer<Queued>(mailboxInputsMax);
+  /** The statuses among the messages whose watches have not ended. */
+  #statuses: Set<Queued> | undefined;
   #supervision: Queued[] = [];
   #stop: Queued | null = null;
 
+  constructor(keepsOrder: boolean) {
+    this.#keepsOrder = keepsOrder;
+  }
+
+  /** The number of inputs that `shift` has not returned yet. */
   get length(): number {
     return this.#messages.length + this.#supervision.length + (this.#stop === null ? 0 : 1);
   }
 
   /** Adds an input to the lane for its type. Returns false if the lane is full. */
   push(queued: Queued): boolean {
-    if (queued.input.type === 'stop') {
-      this.#stop ??= queued;
-      return true;
-    }
     const { type } = queued.input;
-    if (type !== 'watched' && type !== 'reconfigured') return this.#messages.push(queued);
-    this.#supervision.push(queued);
+    if (type !== 'stop' && type !== 'watched' && type !== 'reconfigured') return this.#messages.push(queued);
+    if (this.#keepsOrder && type !== 'reconfigured' && this.#messages.push(queued)) {
+      if (type === 'watched') this.#statuses = (this.#statuses ?? new Set<Queued>()).add(queued);
+    } else if (type === 'stop') this.#stop ??= queued;
+    else this.#supervision.push(queued);
     return true;
   }
 
   /** Drops the waiting reports of a watch that has ended. A later watch of the path must not get them. */
   dropWatched(path: string): void {
-    this.#supervision = this.#supervision.filter(({ input }) => input.type !== 'watched' || input.path !== path);
+    const isOfWatch = ({ input }: Queued): boolean => input.type === 'watched' && input.path === path;
+    this.#supervision = this.#supervision.filter((queued) => !isOfWatch(queued));
+    for (const queued of this.#statuses ?? []) if (isOfWatch(queued)) this.#statuses?.delete(queued);
+  }
+
+  /** Returns the next input, or undefined if there is none. */
+  peek(): Queued | undefined {
+    if (this.#stop !== null || this.#supervision.length > 0) return this.#stop ?? this.#supervision[0];
+    for (let next = this.#messages.at(0); next !== undefined; next = this.#messages.at(0)) {
+      if (next.input.type !== 'watched' || this.#statuses?.has(next) === true) return next;
+      this.#messages.shift();
+    }
+    return undefined;
+  }
+
+  /** Removes the input that `peek` has returned. */
+  remove(next: Queued): void {
+    if (next === this.#stop) this.#stop = null;
+    else if (this.#supervision.length > 0) this.#supervision.shift();
+    else this.#messages.shift();
+    if (next.input.type === 'watched') this.#statuses?.delete(next);
   }
 
   /** Removes and returns the next input, or undefined if there is none. */
   shift(): Queued | undefined {
-    if (this.#stop !== null) {
-      const queued = this.#stop;
-      this.#stop = null;
-      return queued;
-    }
-    return this.#supervision.shift() ?? this.#messages.shift();
+    const next = this.peek();
+    if (next !== undefined) this.remove(next);
+    return next;
   }
 }

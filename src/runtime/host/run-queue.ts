@@ -9,6 +9,9 @@ export class RunQueue {
   readonly #turnMs: () => number;
   readonly #mustRest: (cell: Cell) => boolean;
   #cells: Cell[] = [];
+  /** The actors that wait for the next turn; see Role.mustYield. */
+  #yielding: Cell[] = [];
+  #turn = 1;
 
   /** `turnMs` returns how long the current turn has lasted. If `mustRest` returns true, it adds the actor later. */
   constructor(step: (cell: Cell, input: InputBody) => void, turnMs: () => number, mustRest: (cell: Cell) => boolean) {
@@ -19,6 +22,17 @@ export class RunQueue {
 
   get isEmpty(): boolean {
     return this.#cells.length === 0;
+  }
+
+  get needsNextTurn(): boolean {
+    return this.#cells.length > 0 || this.#yielding.length > 0;
+  }
+
+  beginTurn(): void {
+    this.#turn += 1;
+    if (this.#yielding.length === 0) return;
+    this.#cells = [...this.#yielding, ...this.#cells];
+    this.#yielding = [];
   }
 
   add(cell: Cell): void {
@@ -49,8 +63,9 @@ export class RunQueue {
     const endMs = cell.mailbox.length > 1 ? this.#turnMs() + sliceMs : Number.POSITIVE_INFINITY;
     let handled = 0;
     while (handled < inputsPerShare && cell.status === 'running') {
-      const queued = cell.mailbox.shift();
-      if (queued === undefined) return handled;
+      const queued = cell.mailbox.peek();
+      if (queued === undefined || this.#yields(cell, queued.input)) return handled;
+      cell.mailbox.remove(queued);
       handled += 1;
       if (queued.link !== null) noteConsumed(queued.link, queued.bytes);
       if (!isWithdrawn(cell, queued.input)) this.#step(cell, queued.input);
@@ -58,6 +73,20 @@ export class RunQueue {
     }
     if (cell.status === 'running' && cell.mailbox.length > 0) this.add(cell);
     return handled;
+  }
+
+  /** Returns whether an input has to wait for the next turn, and keeps its actor for that turn. */
+  #yields(cell: Cell, { type }: InputBody): boolean {
+    const { mustYield } = cell.role;
+    if (mustYield === undefined || type === 'io' || type === 'timer') return false;
+    if (cell.lastArrivalTurn === this.#turn && mustYield(cell.lastArrival, type)) {
+      if (!cell.isRunnable) this.#yielding.push(cell);
+      cell.isRunnable = true;
+      return true;
+    }
+    cell.lastArrival = type;
+    cell.lastArrivalTurn = this.#turn;
+    return false;
   }
 }
 

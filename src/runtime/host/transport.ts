@@ -7,11 +7,13 @@ import { must } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import { TimerQueue } from '../../base/timer-queue.ts';
 import type { Overflow } from '../actor/effect.ts';
+import type { DeadLetter } from './dead-letters.ts';
 import type { DirectoryView } from './directory.ts';
-import { type Envelope, isControl, operation } from './envelope.ts';
-import type { FaultPlane } from './faults.ts';
+import { type Envelope, isControl, isOrderedStatus, operation } from './envelope.ts';
+import { type FaultPlane, undisturbed } from './faults.ts';
 import type { HostWorld } from './host-world.ts';
 import type { HostInspector } from './inspector.ts';
+import type { Kernel } from './kernel.ts';
 import { type InboundLink, isRefillDue } from './mailbox.ts';
 import { type Offer, OutboundLink, type Parcel } from './outbound-link.ts';
 import { type Batch, copying, encoding, type Packing } from './packing.ts';
@@ -28,25 +30,32 @@ interface Delayed {
   readonly link: OutboundLink | null;
   readonly parcel: Parcel;
   readonly handling: Handling;
+  /** For a tell: what it is called as a dead letter. */
+  readonly letter: Omit<DeadLetter, 'reason'> | null;
 }
 
-/** Both halves of the open link to one thread. */
+/** Both halves of the link to one thread. */
 interface Link {
   readonly outbound: OutboundLink;
   readonly inbound: InboundLink;
   /** Counts the links of a host in the order of their opening. */
   readonly number: number;
   isMarked: boolean;
+  /** False while its thread is starting. Messages wait in the link until then. */
+  isOpen: boolean;
 }
 
 /** Is called with each message that is sent. */
 export type Observe = (from: string, to: string, envelope: Envelope, bytes: number) => void;
+
+type TransportHost = Pick<Kernel, 'thread' | 'routeOf' | 'addDeadLetter'>;
 
 export class Transport {
   readonly thread: string;
   observe: Observe | null = null;
   /** Only in simulation. */
   inspector: HostInspector | null = null;
+  readonly #host: TransportHost;
   readonly #faults: FaultPlane;
   readonly #ownPacking: Packing = copying();
   readonly #othersPacking: Packing;
@@ -64,11 +73,13 @@ export class Transport {
   readonly #releaseAtMs = new Map<string, MonotonicMs>();
 
   constructor(
-    thread: string,
+    host: TransportHost,
     faults: FaultPlane,
     { sharesHeap, directory }: Pick<HostWorld, 'sharesHeap' | 'directory'>,
   ) {
+    const { thread } = host;
     this.thread = thread;
+    this.#host = host;
     this.#faults = faults;
     this.#directory = directory;
     this.#othersPacking = sharesHeap ? this.#ownPacking : encoding;
@@ -76,13 +87,18 @@ export class Transport {
     this.#own = must(this.#links.get(thread), 'the own link');
   }
 
-  /** Opens the link to a thread with the actors at `paths`. Drops an earlier link and its waiting messages. */
+  /** Opens the link to a thread with the actors at `paths`. Drops an earlier open link and its waiting messages. */
   connect(peer: string, paths: readonly string[]): void {
-    this.#lastLink += 1;
-    const inbound = { peer, messages: 0, bytes: 0, onRefillDue: () => this.#markForFlush(link) };
-    const link: Link = { outbound: new OutboundLink(), inbound, number: this.#lastLink, isMarked: false };
-    this.#links.set(peer, link);
+    if (this.isConnected(peer)) this.disconnect(peer);
+    const link = this.#linkTo(peer);
+    link.isOpen = true;
+    if (link.outbound.hasBatch()) this.#markForFlush(link);
     for (const path of paths) this.#routes.set(path, peer);
+  }
+
+  /** Lets messages to a thread wait until it is connected. */
+  expect(peer: string): void {
+    this.#linkTo(peer);
   }
 
   disconnect(peer: string): void {
@@ -90,27 +106,35 @@ export class Transport {
   }
 
   isConnected(peer: string): boolean {
-    return this.#links.has(peer);
+    return this.#links.get(peer)?.isOpen === true;
   }
 
-  peers(): readonly string[] {
-    return [...this.#links.keys()].filter((peer) => peer !== this.thread);
-  }
-
-  /** Returns the thread of `path`, or undefined if no open link leads there. */
+  /** Returns the thread of `path`, or undefined if no open link leads there. That of a child can be starting. */
   routeOf(path: string): string | undefined {
     const peer = this.#routes.get(path) ?? this.#directory.threadOf(path);
-    return peer !== undefined && this.#links.has(peer) ? peer : undefined;
+    if (peer === undefined || this.isConnected(peer)) return peer;
+    if (this.#directory.placementOf(path) === undefined) return undefined;
+    this.expect(peer);
+    return peer;
   }
 
   /** Packs and sends one envelope. Fault rules refer to `from` and `to`, which are paths or threads. */
-  send(peer: string, from: string, to: string, envelope: Envelope, overflow: Overflow, nowMs: MonotonicMs): Offer {
-    const behindMs = this.#releaseAtMs.size === 0 ? 0 : (this.#releaseAtMs.get(pairOf(from, to)) ?? 0);
-    const onLink = this.#faults.judge(from, to, envelope[0] === operation.tell);
+  send(
+    peer: string,
+    from: string,
+    to: string,
+    envelope: Envelope,
+    overflow: Overflow,
+    nowMs: MonotonicMs,
+    isExempt = false,
+  ): Offer {
+    const behindMs =
+      this.#releaseAtMs.size === 0 ? 0 : this.#behindMs(pairOf(from, isOrderedStatus(envelope) ? anyOn(peer) : to));
+    const onLink = isExempt ? undisturbed : this.#faults.judge(from, to, envelope[0] === operation.tell);
     const lagMs = this.#faults.lags.delayMs(from, peer, envelope, nowMs, Math.max(onLink.delayMs, behindMs - nowMs));
     const planned = lagMs === null ? onLink : { copies: onLink.copies, delayMs: lagMs, reorder: true };
     const { copies, delayMs, reorder } = this.inspector?.sends(peer, from, to, envelope, planned) ?? planned;
-    const isLate = delayMs > 0 || behindMs > nowMs;
+    const isLate = delayMs > 0 || behindMs > 0;
     const packing = peer === this.thread ? this.#ownPacking : this.#othersPacking;
     const parcel = copies === 1 && !isLate ? this.#pack(packing, peer, envelope) : packing.packToKeep(envelope);
     this.observe?.(from, to, envelope, parcel.length);
@@ -119,17 +143,22 @@ export class Transport {
     const twin = copies === 2 ? packing.packToKeep(envelope) : null;
     if (isLate) {
       const atMs = (reorder ? nowMs + delayMs : Math.max(nowMs + delayMs, behindMs)) as MonotonicMs;
-      if (!reorder) this.#releaseAtMs.set(pairOf(from, to), atMs);
-      const link = envelope[0] === operation.tell ? null : (this.#links.get(peer)?.outbound ?? null);
-      if (twin !== null) this.#delayed.add(atMs, { peer, link, parcel: twin, handling });
-      this.#delayed.add(atMs, { peer, link, parcel, handling });
+      if (!reorder) {
+        this.#releaseAtMs.set(pairOf(from, to), atMs);
+        const toThread = pairOf(from, anyOn(peer));
+        if (atMs > this.#behindMs(toThread)) this.#releaseAtMs.set(toThread, atMs);
+      }
+      const letter = envelope[0] === operation.tell ? { from, to, type: envelope[4].type } : null;
+      const link = letter === null ? (this.#links.get(peer)?.outbound ?? null) : null;
+      if (twin !== null) this.#delayed.add(atMs, { peer, link, parcel: twin, handling, letter: null });
+      this.#delayed.add(atMs, { peer, link, parcel, handling, letter });
       return 'taken';
     }
     if (twin !== null) this.#hand(peer, twin, handling);
     return this.#hand(peer, parcel, handling);
   }
 
-  /** Sends an envelope that no fault affects and no observer sees, such as one that is passed on for another thread. */
+  /** Sends an envelope that no fault affects and no observer sees, for the hosts themselves. */
   pass(peer: string, envelope: Envelope): void {
     const packing = peer === this.thread ? this.#ownPacking : this.#othersPacking;
     this.#lastItem = null;
@@ -139,11 +168,6 @@ export class Transport {
   /** Returns whether a fault drops all messages from one end to the other. */
   isCut(from: string, to: string): boolean {
     return this.#faults.isCut(from, to);
-  }
-
-  /** Returns whether a message to `peer` would leave at once. */
-  hasRoom(peer: string): boolean {
-    return this.#links.get(peer)?.outbound.mayGo() === true;
   }
 
   /**
@@ -157,8 +181,12 @@ export class Transport {
   /** Sends the delayed messages that are due. */
   release(nowMs: MonotonicMs): void {
     for (let due = this.#delayed.takeDue(nowMs); due !== undefined; due = this.#delayed.takeDue(nowMs)) {
-      if (due.link === null || due.link === this.#links.get(due.peer)?.outbound)
-        this.#hand(due.peer, due.parcel, due.handling);
+      const { peer, link, parcel, handling, letter } = due;
+      // The thread of a stopped actor is removed, and would take the tell along.
+      if (letter !== null && this.#host.routeOf(letter.to) !== peer) this.#noteDead('noRoute', letter);
+      else if (link !== null && link !== this.#links.get(peer)?.outbound) continue;
+      else if (this.#hand(peer, parcel, handling) === 'rejected' && letter !== null)
+        this.#noteDead('mailboxFull', letter);
     }
     // Clearing a map allocates a new table, even if the map is empty.
     if (this.#releaseAtMs.size > 0 && this.#delayed.length === 0) this.#releaseAtMs.clear();
@@ -219,8 +247,34 @@ export class Transport {
     return parcel;
   }
 
+  /** Returns when the last delayed message of a pair is due, or 0 if it has been sent. It can be overdue. */
+  #behindMs(pair: string): number {
+    const atMs = this.#releaseAtMs.get(pair) ?? 0;
+    return atMs >= (this.#delayed.nextAtMs() ?? Infinity) ? atMs : 0;
+  }
+
+  #noteDead(reason: DeadLetter['reason'], { to, from, type }: Omit<DeadLetter, 'reason'>): void {
+    this.#host.addDeadLetter(reason, to, from, type);
+  }
+
+  #linkTo(peer: string): Link {
+    const known = this.#links.get(peer);
+    if (known !== undefined) return known;
+    this.#lastLink += 1;
+    const inbound = { peer, messages: 0, bytes: 0, onRefillDue: () => this.#markForFlush(link) };
+    const link: Link = {
+      outbound: new OutboundLink(),
+      inbound,
+      number: this.#lastLink,
+      isMarked: false,
+      isOpen: false,
+    };
+    this.#links.set(peer, link);
+    return link;
+  }
+
   #markForFlush(link: Link): void {
-    if (link.isMarked || link === this.#own) return;
+    if (link.isMarked || !link.isOpen || link === this.#own) return;
     link.isMarked = true;
     this.#marked.push(link);
   }
@@ -254,6 +308,11 @@ function takeBatch({ outbound, inbound }: Link, refillAlways: boolean, packing: 
 
 function pairOf(from: string, to: string): string {
   return `${from} ${to}`;
+}
+
+/** A status goes to a thread, so it stays behind the delayed messages to all actors there. */
+function anyOn(peer: string): string {
+  return `* ${peer}`;
 }
 
 function handlingOf(envelope: Envelope, overflow: Overflow): Handling {

@@ -13,7 +13,6 @@ import type { MonotonicMs } from '../../base/brand.ts';
 import type { ActorStatus } from '../actor/failure.ts';
 import { livenessPingMs, livenessTimeoutMs } from '../actor/limits.ts';
 import type { Cell } from './cell.ts';
-import type { DirectoryView } from './directory.ts';
 import { type Envelope, operation, type StatusReport } from './envelope.ts';
 import type { Kernel } from './kernel.ts';
 import { WatcherTable } from './watcher-table.ts';
@@ -29,6 +28,8 @@ interface Interest {
   /** False until the host of the path has answered. */
   isKnown: boolean;
   peer: string | null;
+  /** True if the path leads to another thread now, but `peer` has not reported the end of its actor yet. */
+  isMoving: boolean;
   /** When the status was last asked for. Null if the reply has come. */
   askedAtMs: MonotonicMs | null;
   incarnation: number;
@@ -45,15 +46,13 @@ export class WatchTable {
   readonly #interests = new Map<string, Interest>();
   /** The same by the thread that was asked. */
   readonly #interestsAt = new Map<string, Set<Interest>>();
-  readonly #followRoute: DirectoryView['follow'];
   readonly #heardAtMs = new Map<string, MonotonicMs>();
   #isPinging = false;
   #lastId = 0;
 
-  constructor(kernel: Kernel, followRoute: DirectoryView['follow']) {
-    this.#followRoute = followRoute;
+  constructor(kernel: Kernel, isOrdered: boolean) {
     this.#kernel = kernel;
-    this.watchers = new WatcherTable(kernel);
+    this.watchers = new WatcherTable(kernel, isOrdered);
   }
 
   watch(cell: Cell, path: string): void {
@@ -69,10 +68,11 @@ export class WatchTable {
       id: this.#lastId,
       path,
       watchers: new Set([cell]),
-      stopFollowing: this.#followRoute(path, () => this.#routeChanged(interest)),
+      stopFollowing: this.#kernel.followRoute(path, () => this.#routeChanged(interest)),
       version: 0,
       isKnown: false,
       peer: null,
+      isMoving: false,
       askedAtMs: null,
       incarnation: 0,
       status: 'terminated',
@@ -112,6 +112,13 @@ export class WatchTable {
     if (status === 'running' && seemedAlive && incarnation !== interest.incarnation)
       this.#change(path, interest, interest.incarnation, 'terminated');
     this.#change(path, interest, incarnation, status);
+    if (interest.isMoving && status === 'terminated') this.#moveSoon(interest);
+  }
+
+  /** Moves a watch of a child at once when its parent spawns it, so that the status comes before its first reply. */
+  childPlaced(path: string): void {
+    const interest = this.#interests.get(path);
+    if (interest !== undefined) this.#routeChanged(interest);
   }
 
   peerConnected(peer: string, paths: readonly string[]): void {
@@ -129,6 +136,7 @@ export class WatchTable {
       this.#setPeer(interest, null);
       interest.statusWhenHeard = 'terminated';
       this.#change(interest.path, interest, interest.incarnation, 'terminated');
+      if (interest.isMoving) this.#moveSoon(interest);
     }
   }
 
@@ -152,14 +160,21 @@ export class WatchTable {
     }
   }
 
-  /** Without a new route, the watch stays with the former thread, which reports the end of the actor. */
+  /** A watch stays with the former thread until that has reported the end, which follows the actor's last messages. */
   #routeChanged(interest: Interest): void {
     const { path, id } = interest;
-    const peer = this.#kernel.routeOf(path);
+    const peer = this.#interests.get(path) === interest ? this.#kernel.routeOf(path) : undefined;
     if (peer === undefined) return;
-    if (interest.peer !== null && interest.peer !== peer)
-      this.#send(interest.peer, path, [operation.unwatch, path, id]);
+    const former = interest.peer === peer ? null : interest.peer;
+    const hasEnded = interest.askedAtMs === null && interest.statusWhenHeard === 'terminated';
+    interest.isMoving = former !== null && !hasEnded && this.#kernel.transport.isConnected(former);
+    if (former !== null && interest.isMoving) return this.#askAfter(path, interest, former);
+    if (former !== null) this.#send(former, path, [operation.unwatch, path, id]);
     this.#askAfter(path, interest, peer);
+  }
+
+  #moveSoon(interest: Interest): void {
+    this.#kernel.after(0, () => this.#routeChanged(interest));
   }
 
   /** Returns the watches of actors on `peer`, the oldest first. */
@@ -215,8 +230,8 @@ export class WatchTable {
   #retryUnanswered(nowMs: MonotonicMs): void {
     for (const [path, interest] of this.#interests) {
       const { peer, askedAtMs } = interest;
-      if (peer !== null && askedAtMs !== null && nowMs - askedAtMs >= livenessPingMs)
-        this.#askAfter(path, interest, peer);
+      const isDue = askedAtMs !== null && nowMs - askedAtMs >= livenessPingMs;
+      if (peer !== null && isDue && this.#kernel.transport.isConnected(peer)) this.#askAfter(path, interest, peer);
     }
   }
 

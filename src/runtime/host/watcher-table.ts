@@ -7,7 +7,6 @@ import type { ActorStatus } from '../actor/failure.ts';
 import { livenessPingMs } from '../actor/limits.ts';
 import { operation, type StatusReport } from './envelope.ts';
 import type { Kernel } from './kernel.ts';
-import type { Presence } from './remote-children.ts';
 
 interface Watcher {
   readonly peer: string;
@@ -17,8 +16,7 @@ interface Watcher {
 }
 
 export class WatcherTable {
-  /** Gets each change, whether it is watched or not. */
-  onChange: (path: string, incarnation: number, status: ActorStatus) => void = () => {};
+  readonly #isOrdered: boolean;
   readonly #kernel: Kernel;
   /** By path, and then by peer. */
   readonly #watchers = new Map<string, Map<string, Watcher>>();
@@ -26,24 +24,26 @@ export class WatcherTable {
   #version = 0;
   #isResendDue = false;
 
-  constructor(kernel: Kernel) {
+  /** `isOrdered`: the host has spawned actors, whose statuses stay behind their messages. */
+  constructor(kernel: Kernel, isOrdered: boolean) {
+    this.#isOrdered = isOrdered;
     this.#kernel = kernel;
   }
 
   /**
-   * The reply needs no acknowledgement, because the peer repeats its watch until it has one. `remote` is the state of
-   * an actor on another thread for which this one stands in.
+   * The reply needs no acknowledgement, because the peer repeats its watch until it has one. The first status of an
+   * expected child is that of its start.
    */
-  receiveWatch(peer: string, path: string, id: number, remote?: Presence): void {
+  receiveWatch(peer: string, path: string, id: number, isExpected: boolean): void {
     const known = this.#watchers.get(path)?.get(peer);
     if (known !== undefined && known.id > id) return;
     const watcher = known?.id === id ? known : { peer, path, id };
     if (known !== undefined && known !== watcher) this.#remove(known);
     this.#watchers.set(path, (this.#watchers.get(path) ?? new Map<string, Watcher>()).set(peer, watcher));
+    if (isExpected) return;
     const cell = this.#kernel.cellAt(path);
     const crashed = this.#kernel.restartingAt(path);
     this.#version += 1;
-    if (remote !== undefined) return this.#send(watcher, [this.#version, remote.incarnation, remote.status, false]);
     const status = cell !== undefined ? 'running' : crashed !== undefined ? 'restarting' : 'terminated';
     this.#send(watcher, [this.#version, (cell ?? crashed)?.self.incarnation ?? 0, status, false]);
   }
@@ -61,7 +61,6 @@ export class WatcherTable {
 
   /** Reports the start or the end of an actor on this host to its watchers. */
   statusChanged(path: string, incarnation: number, status: ActorStatus): void {
-    this.onChange(path, incarnation, status);
     this.#version += 1;
     const report: StatusReport = [this.#version, incarnation, status, true];
     for (const watcher of this.#watchers.get(path)?.values() ?? []) {
@@ -93,6 +92,7 @@ export class WatcherTable {
   }
 
   #send({ peer, path, id }: Watcher, report: StatusReport): void {
-    this.#kernel.send(peer, path, peer, [operation.watched, path, id, report]);
+    const parts = [operation.watched, path, id, report] as const;
+    this.#kernel.send(peer, path, peer, this.#isOrdered ? [...parts, true] : parts);
   }
 }

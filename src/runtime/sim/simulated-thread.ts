@@ -7,7 +7,7 @@ import { assert, must } from '../../base/assert.ts';
 import type { MonotonicMs, WallMs } from '../../base/brand.ts';
 import { fnv1a, type RunningHash } from '../../base/hash.ts';
 import type { ClockReading } from '../actor/input.ts';
-import type { DirectoryView } from '../host/directory.ts';
+import type { Directory, DirectoryView } from '../host/directory.ts';
 import { repeatablePart } from '../host/envelope.ts';
 import type { Host } from '../host/host.ts';
 import type { HostEvent, HostWorld } from '../host/host-world.ts';
@@ -27,7 +27,7 @@ export interface ThreadEnvironment {
   readonly wallMs: WallMs;
   /** Records all events in order. */
   readonly trace: RunningHash;
-  readonly directory: DirectoryView;
+  readonly directory: Directory;
   connect(left: string, leftPaths: readonly string[], right: string, rightPaths: readonly string[]): void;
   /** Lets a thread of the mesh meet another one, now or when that one starts. */
   introduce(thread: SimulatedThread, name: string): void;
@@ -45,7 +45,7 @@ export interface ThreadEnvironment {
  */
 export type Reach = 'links' | 'directory' | 'mesh';
 
-const noDirectory: DirectoryView = { threadOf: () => undefined, follow: () => () => {} };
+const noDirectory: DirectoryView = { threadOf: () => undefined, placementOf: () => undefined, follow: () => () => {} };
 
 interface SimulatedLink {
   /** Different for each opening, so that the end of an earlier link does not close a later one. */
@@ -59,6 +59,7 @@ export class SimulatedThread implements HostWorld {
   readonly name: string;
   readonly sharesHeap = true;
   readonly directory: DirectoryView;
+  readonly place: HostWorld['place'];
   readonly reach: Reach;
   isPaused = false;
   readonly #universe: ThreadEnvironment;
@@ -82,7 +83,12 @@ export class SimulatedThread implements HostWorld {
     this.directory =
       reach === 'links'
         ? noDirectory
-        : { threadOf: (path) => this.#threadOf(path), follow: (path, listener) => this.#follow(path, listener) };
+        : {
+            threadOf: (path) => this.#threadOf(path),
+            placementOf: (path) => universe.directory.placementOf(path),
+            follow: (path, listener) => this.#follow(path, listener),
+          };
+    this.place = reach === 'mesh' ? (path, change) => universe.directory.place(path, change) : undefined;
     this.#universe = universe;
   }
 
@@ -187,8 +193,11 @@ export class SimulatedThread implements HostWorld {
   }
 
   #threadOf(path: string): string | undefined {
-    const name = this.#universe.directory.threadOf(path);
-    if (name !== undefined) this.meet(name);
+    const { directory } = this.#universe;
+    const name = directory.threadOf(path);
+    if (name === undefined || this.reach !== 'mesh') return name;
+    if (directory.placementOf(path) === undefined) this.meet(name);
+    else this.#universe.introduce(this, name);
     return name;
   }
 

@@ -166,10 +166,18 @@ export class Universe implements ThreadEnvironment {
     thread.die();
     for (const [path, disk] of this.#disks) if (thread.host.cellAt(path) !== undefined) disk.crash();
     thread.host.abandon();
+    for (const [path, change] of this.directory.withdrawalsFor(name)) this.directory.place(path, change);
     for (const peer of thread.linkedPeers()) {
       const link = thread.linkId(peer);
       this.schedule(this.random.fraction() * 3, () => this.#threads.get(peer)?.linkClosed(name, link));
     }
+  }
+
+  /** Closes the links to a thread at once, so that no more children are sent to it before it is killed. */
+  unlink(name: string): void {
+    const thread = this.#threads.get(name);
+    for (const peer of thread?.linkedPeers() ?? [])
+      this.#threads.get(peer)?.linkClosed(name, thread?.linkId(peer) ?? 0);
   }
 
   /** Returns the time until the last batch of a thread has arrived, and its receiver has had a turn. */
@@ -181,7 +189,7 @@ export class Universe implements ThreadEnvironment {
   /** Ends one actor at once. Its machine goes on, so unsynced data stays in the page cache until a later crash. */
   killActor(thread: string, path: string): void {
     const known = this.#threads.get(thread);
-    if (known?.host.cellAt(path) === undefined) return;
+    if (known === undefined || (known.host.cellAt(path) ?? known.host.restartingAt(path)) === undefined) return;
     this.#disks.get(path)?.abandon();
     known.host.kill(path);
   }

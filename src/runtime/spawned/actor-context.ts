@@ -7,7 +7,7 @@ import type { AskRequest } from '../actor/messages.ts';
 import { sleep } from './actor-messenger.ts';
 import { type Messenger, refTo } from './actor-ref.ts';
 import { callSiteOf, markCallSite, traced } from './call-sites.ts';
-import type { Children } from './children.ts';
+import type { ChildSpawner } from './child-spawner.ts';
 import type { CustomActorContext, CustomEffect } from './context-types.ts';
 import type { ActorDefinition, AskOptions } from './define-actor.ts';
 import { askTimeoutMs } from './define-actor.ts';
@@ -21,7 +21,8 @@ export interface ContextParts {
   readonly messenger: Messenger;
   readonly handlers: Handlers;
   readonly services: Services;
-  readonly children: Children;
+  readonly children: ChildSpawner;
+  readonly stop: () => void;
   readonly signal: () => AbortSignal;
   readonly emit: (effect: Effect) => void;
 }
@@ -30,7 +31,7 @@ const effectTypes: ReadonlySet<unknown> = new Set<CustomEffect['type']>(['log', 
 
 export function contextFor(context: StreamContext<SpawnedArgs>, parts: ContextParts): CustomActorContext {
   const { args, self, random, scheduler, now } = context;
-  const { messenger, handlers, services, children, signal, emit } = parts;
+  const { messenger, handlers, services, children, stop, signal, emit } = parts;
   const ask$ = <Reply>(query: AskRequest<Reply>): Observable<Reply> =>
     traced(() =>
       defer(() => {
@@ -45,10 +46,8 @@ export function contextFor(context: StreamContext<SpawnedArgs>, parts: ContextPa
       firstValueFrom(ask$({ to, body: { type, request }, timeoutMs }));
     return { ...refTo(messenger, to), ask };
   };
-  const spawn = async (name: string, definition: ActorDefinition, options?: object): Promise<object> => {
-    signal().throwIfAborted();
-    return children.spawn(name, definition, options);
-  };
+  const spawn = (name: string, definition: ActorDefinition, options?: object): Promise<object> =>
+    children.spawn(name, definition, options);
   const own: Omit<CustomActorContext, keyof ContextServices> = {
     name: self.path,
     args: decodePayload(args.args, messenger.refTo),
@@ -65,7 +64,7 @@ export function contextFor(context: StreamContext<SpawnedArgs>, parts: ContextPa
     log: (message, fields = {}) => emit(outgoing({ type: 'log', level: 'info', message, fields })),
     actor: actor as CustomActorContext['actor'],
     spawn: spawn as CustomActorContext['spawn'],
-    stop: () => emit({ type: 'stop', path: self.path }),
+    stop,
     ask$,
     tell: (to, type, message) => ({ type: 'send', to, body: traced(() => markCallSite({ type, message })) }),
     tells$: (type) => handlers.tells$(type) as Observable<never>,

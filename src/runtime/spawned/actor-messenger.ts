@@ -2,13 +2,15 @@
 import type { SchedulerLike } from 'rxjs';
 import { ArgumentError } from '../../base/argument-checks.ts';
 import type { StreamContext } from '../actor/actor.ts';
+import { parentOf } from '../actor/address.ts';
 import type { AskFailedError } from '../actor/failure.ts';
 import type { AskOutcome } from '../actor/flow.ts';
 import type { AskRequest } from '../actor/messages.ts';
 import { type Messenger, refTo } from './actor-ref.ts';
 import type { Publisher } from './publication.ts';
+import type { SpawnedArgs } from './spawned-args.ts';
 
-export function actorMessenger(context: StreamContext, publisher: Publisher): Messenger {
+export function actorMessenger(context: StreamContext<SpawnedArgs>, publisher: Publisher): Messenger {
   const messenger: Messenger = {
     tell: (to, body) => publisher.emit({ type: 'send', to, body, overflow: 'queue' }),
     ask: (to, body, timeoutMs) => askOutcome(context, { to, body, timeoutMs }),
@@ -17,6 +19,8 @@ export function actorMessenger(context: StreamContext, publisher: Publisher): Me
     downstream: () => publisher.downstream,
     drive: (promise) => promise,
     observable: (source$) => source$,
+    owns: (path) => parentOf(path) === context.self.path,
+    supervisor: context.args.supervisor,
     refTo: (path) => refTo(messenger, path),
     wrongArgument: (message) => new ArgumentError(message),
   };

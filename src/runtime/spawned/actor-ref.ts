@@ -2,6 +2,8 @@
 import { defer, distinctUntilChanged, map, type Observable } from 'rxjs';
 import { ArgumentError, number, requireArgument, text } from '../../base/argument-checks.ts';
 import { timedOutText } from '../../base/wait-messages.ts';
+import { parentOf } from '../actor/address.ts';
+import { type SpawnedBody, stopRequest } from '../actor/control.ts';
 import { AskFailedError, type SendFailure } from '../actor/failure.ts';
 import type { AskOutcome } from '../actor/flow.ts';
 import type { StreamSource, Watched } from '../actor/interactions.ts';
@@ -10,7 +12,7 @@ import { actorStream, type StreamEnd } from './actor-stream.ts';
 import { markCallSite, traced } from './call-sites.ts';
 import { callOptions } from './checked-calls.ts';
 import { type ActorRef, type AskOptions, askTimeoutMs } from './define-actor.ts';
-import { checkSpawned, type SpawnedBody } from './messages.ts';
+import { checkSpawned, isBuiltIn } from './messages.ts';
 import { actorPath, decodePayload, encodePayload } from './payloads.ts';
 
 /** How the holder of a reference reaches other actors. */
@@ -19,6 +21,10 @@ export interface Messenger extends Pick<StreamEnd, 'downstream' | 'drive' | 'obs
   ask(to: string, body: SpawnedBody, timeoutMs: number): Promise<AskOutcome<unknown>>;
   stream$(source: StreamSource<unknown>): Observable<unknown>;
   watch$(path: string): Observable<Watched>;
+  /** Returns whether the holder is the parent of an actor, or the program. */
+  readonly owns: (path: string) => boolean;
+  /** The path of the actor that supervises the top-level actors. */
+  readonly supervisor: string;
   /** Returns the reference that a received message gets. */
   readonly refTo: (path: string) => object;
   /** Returns the error for a wrong argument. */
@@ -30,9 +36,10 @@ const askOptions = callOptions({ timeoutMs: number });
 
 /** The methods need no `this`, so that they can be destructured. */
 export function refTo(messenger: Messenger, to: string): ActorRef {
+  const isSpawned = !isBuiltIn(to);
   const payload = (call: string, type: unknown, value: unknown, options?: unknown): unknown => {
     try {
-      checkSpawned(to, call);
+      if (!isSpawned) checkSpawned(to, call);
       requireArgument('type', messageType, type);
       requireArgument('options', askOptions, options);
       return encodePayload(value, call === 'tell' || call === 'send' ? 'message' : 'request');
@@ -73,22 +80,30 @@ export function refTo(messenger: Messenger, to: string): ActorRef {
   return ref;
 }
 
-/**
- * Resolves when an actor that was just spawned has called its function, and rejects with its error if that has failed.
- * An actor that does not reply in time counts as started, because it may be paused, cut off or busy.
- */
-export async function awaitStart(messenger: Messenger, to: string): Promise<void> {
-  const outcome = await messenger.ask(to, { type: 'start', control: 'start' }, askTimeoutMs);
-  if (outcome.type === 'failed' && outcome.failure.cause !== undefined) throw reviveError(outcome.failure.cause);
+/** Resolves when an actor has called its function. The request to one that is stopping fails with its end. */
+export function askStart(messenger: Messenger, to: string): Promise<AskOutcome<unknown>> {
+  return messenger.ask(to, { type: 'start', control: 'start' }, askTimeoutMs);
 }
 
-/** The end of the actor fails the request, so only a timeout is an error. */
-async function stopActor(messenger: Messenger, to: string): Promise<void> {
-  checkSpawned(to, 'stop');
-  const body = { type: 'stop', control: 'stop' } as const;
-  const outcome = await messenger.ask(to, body, askTimeoutMs);
-  if (outcome.type === 'failed' && outcome.failure.code !== 'peerFailed' && outcome.failure.code !== 'noSuchActor')
-    throw askError(to, body, outcome.failure, askTimeoutMs);
+/** An actor that does not reply in time counts as started, because it may be paused, cut off or busy. */
+export function startErrorOf(outcome: AskOutcome<unknown> | undefined): Error | null {
+  return outcome?.type === 'failed' && outcome.failure.cause !== undefined ? reviveError(outcome.failure.cause) : null;
+}
+
+/**
+ * The request follows the earlier messages to the actor's host. If that has no such actor, or dies, the supervisor of
+ * the actor may still be about to start it again, so the request goes there next.
+ */
+async function stopActor(messenger: Messenger, path: string): Promise<void> {
+  checkSpawned(path, 'stop');
+  const body = stopRequest(path, messenger.owns(path));
+  for (const to of [path, parentOf(path) ?? messenger.supervisor]) {
+    const outcome = await messenger.ask(to, body, askTimeoutMs);
+    if (outcome.type === 'reply') return;
+    const { failure } = outcome;
+    if (failure.code !== 'peerFailed' && failure.code !== 'noSuchActor')
+      throw askError(path, body, failure, askTimeoutMs);
+  }
 }
 
 function askError(to: string, { type, control }: SpawnedBody, failure: SendFailure, timeoutMs: number): AskFailedError {

@@ -1,12 +1,12 @@
 /** Calls the handlers of a spawned actor with its messages, and sends their replies and streams. */
 import { isObservable, Observable, Subscription, take, throwIfEmpty } from 'rxjs';
+import { isSend } from '../actor/control.ts';
 import type { Input, RequestId, StreamId } from '../actor/input.ts';
 import { Source } from '../actor/source.ts';
 import { describeError, type ThrownError } from '../actor/thrown.ts';
 import { isPromise, streamed } from './behaviour.ts';
 import type { CustomEffect } from './context-types.ts';
 import type { ActorBehaviour, MessageHandlers } from './define-actor.ts';
-import type { SpawnedBody } from './messages.ts';
 import { decodePayload, encodePayload } from './payloads.ts';
 import { Publication, type Publisher } from './publication.ts';
 
@@ -78,7 +78,7 @@ export class Handlers {
       this.#publish(message);
       finished();
     } else if (message.type === 'tell') this.#tell(message, message.body.message, finished);
-    else if ((message.body as SpawnedBody).control === 'send') this.#tell(message, message.body.request, finished);
+    else if (isSend(message.body)) this.#tell(message, message.body.request, finished);
     else this.#answer(message, finished);
   }
 

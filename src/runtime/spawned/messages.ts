@@ -12,18 +12,8 @@ import {
   text,
 } from '../../base/argument-checks.ts';
 import type { AskRequest } from '../actor/messages.ts';
-import type { Body } from '../actor/protocol.ts';
 import type { CustomEffect } from './context-types.ts';
 import type { Services } from './services.ts';
-
-/** A message to a spawned actor. */
-export interface SpawnedBody extends Body {
-  /**
-   * Marks an ask that the runtime answers. `send`: the message is a tell, and the reply comes when the mailbox has
-   * room. `start`: it comes when the actor's function has been called. `stop`: the actor stops instead.
-   */
-  readonly control?: 'send' | 'start' | 'stop';
-}
 
 const actorName = text('the name of an actor');
 const query = fields({

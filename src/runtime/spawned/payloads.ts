@@ -16,6 +16,8 @@ export const actorPath: unique symbol = Symbol.for('threemaster.actorPath');
 const tagKey = '$clone';
 /** The codec gives these keys a meaning, so an object that has one is sent as a list of entries. */
 const reservedKeys: ReadonlySet<string> = new Set([tagKey, '__proto__', 'constructor', 'hasOwnProperty', 'toJSON']);
+/** The codec counts the keys of an object in 16 bits. */
+const keysMax = 0xffff;
 const errorTypes = { Error, EvalError, RangeError, ReferenceError, SyntaxError, TypeError, URIError };
 /** The codec recurses, so it needs a limit. A tagged value has two levels. */
 const levelsMax = 1_000;
@@ -101,14 +103,13 @@ class Encoder {
 
   #object(object: object): unknown {
     if (actorPath in object) return tagged('actor', object[actorPath]);
-    const type = Object.prototype.toString.call(object).slice('[object '.length, -1);
-    if (type !== 'Object') return this.#builtIn(object, type);
-    return this.#fields(object);
+    const tag = Object.prototype.toString.call(object);
+    return tag === '[object Object]' ? this.#fields(object) : this.#builtIn(object, tag.slice('[object '.length, -1));
   }
 
   #fields(object: object): unknown {
     const keys = Object.keys(object);
-    if (keys.some((key) => reservedKeys.has(key) || !isPlainPrimitive(key)))
+    if (keys.length > keysMax || keys.some((key) => reservedKeys.has(key) || !isPlainPrimitive(key)))
       return tagged('Object', this.#entries(object, keys));
     const encoded: Record<string, unknown> = {};
     for (const key of keys) encoded[key] = this.#part(key, (object as Record<string, unknown>)[key], 1);

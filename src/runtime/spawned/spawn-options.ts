@@ -25,13 +25,16 @@ export interface RestartOptions {
   readonly jitter?: number;
   /** After this time without a crash, the delay is reset to its minimum. Default: 30,000. */
   readonly resetAfterMs?: number;
-  /** After more restarts than this within `windowMs`, the crash is escalated. Default: 10. */
+  /**
+   * After more restarts than this within `windowMs`, the crash of a child is escalated, and a top-level actor
+   * stays down. Default: 10.
+   */
   readonly restartsMax?: number;
   /** Default: 60,000. */
   readonly windowMs?: number;
 }
 
-const policy = oneOf('restart', 'stop', 'escalate');
+const policyName = oneOf('restart', 'stop', 'escalate');
 const atLeastZero = numberFrom(0);
 const restarts = exactFields(
   {},
@@ -44,7 +47,7 @@ const restarts = exactFields(
     windowMs: atLeastZero,
   },
 );
-export const supervisionCheck: Check = (value) => (typeof value === 'object' ? restarts : policy)(value);
+export const supervisionCheck: Check = (value) => (typeof value === 'object' ? restarts : policyName)(value);
 
 /** Returns why `name` cannot be the name of an actor or a thread, or null. */
 export function nameProblem(what: 'an actor' | 'a thread', name: string): string | null {
@@ -57,6 +60,13 @@ export function policyOf(supervision: ChildOptions['supervision'] = 'restart'): 
   if (typeof supervision === 'string') return { type: supervision };
   const given = Object.entries(supervision).filter(([, value]) => value !== undefined);
   return { ...restartByDefault, ...Object.fromEntries(given) };
+}
+
+/** The cluster restarts an actor that escalates, which must not override a limit that the user has set. */
+export function topLevelPolicyOf(supervision: ChildOptions['supervision']): Supervision {
+  const policy = policyOf(supervision);
+  const hasLimit = typeof supervision === 'object' && (supervision.restartsMax ?? supervision.windowMs) !== undefined;
+  return hasLimit && policy.type === 'restart' ? { stopsAtLimit: true, ...policy } : policy;
 }
 
 /**

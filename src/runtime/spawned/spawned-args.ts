@@ -14,4 +14,15 @@ export interface SpawnedArgs extends ModulesArgs {
   readonly args: unknown;
   /** The master or node on which the actor lives. */
   readonly member?: string | undefined;
+  /** The path of the actor that supervises the top-level actors. */
+  readonly supervisor: string;
+}
+
+/** The arguments that a child does not inherit. Its code is among the files of its parent's module. */
+export interface OwnArgs extends Pick<SpawnedArgs, 'definition' | 'args'> {
+  readonly modules: readonly [Pick<CompiledModule, 'url'>];
+}
+
+export function childArgs(parent: SpawnedArgs, { modules: [{ url }], definition, args }: OwnArgs): SpawnedArgs {
+  return { ...parent, modules: [{ ...parent.modules[0], url }], definition, args };
 }

@@ -7,20 +7,21 @@
  */
 import { concat, defer, EMPTY, from, map, type Observable, Subscription } from 'rxjs';
 import { must } from '../../base/assert.ts';
+import type { RingBuffer } from '../../base/ring-buffer.ts';
 import type { StreamContext } from '../actor/actor.ts';
+import type { SpawnedBody } from '../actor/control.ts';
 import type { Effect } from '../actor/effect.ts';
 import type { Input, RequestId } from '../actor/input.ts';
 import type { ModulesEvent } from '../ports/modules-port.ts';
 import { contextFor, outgoing } from './actor-context.ts';
 import { actorMessenger } from './actor-messenger.ts';
+import { Admission } from './admission.ts';
 import { checkBehaviour, isPromise, resultsOf$ } from './behaviour.ts';
-import { Children } from './children.ts';
+import { ChildSpawner } from './child-spawner.ts';
 import type { CustomActor, CustomActorContext } from './context-types.ts';
 import type { ActorDefinition } from './define-actor.ts';
 import { findDefinition } from './definitions.ts';
-import { type HandlerHost, Handlers } from './handlers.ts';
-import { Inbox } from './inbox.ts';
-import type { SpawnedBody } from './messages.ts';
+import { type HandlerHost, Handlers, type Message } from './handlers.ts';
 import type { OpenServices, Services } from './services.ts';
 import type { SpawnedArgs } from './spawned-args.ts';
 
@@ -28,12 +29,12 @@ import type { SpawnedArgs } from './spawned-args.ts';
 export const notAnActor = 'notAnActor';
 
 export class SpawnedCode {
-  readonly inbox: Inbox;
+  readonly #admission: Admission;
   readonly #context: StreamContext<SpawnedArgs>;
   readonly #emit: (effect: Effect) => void;
   readonly #handlers: Handlers;
   readonly #services: Services;
-  readonly #children: Children;
+  readonly #children: ChildSpawner;
   readonly #userContext: () => CustomActorContext;
   readonly #work = new Subscription();
   #abort: AbortController | undefined;
@@ -49,27 +50,38 @@ export class SpawnedCode {
     this.#context = context;
     this.#emit = emit;
     this.#handlers = new Handlers(host);
-    this.inbox = new Inbox(this.#handlers, emit);
+    this.#admission = new Admission(
+      must(context.stash, 'a host gives a stash') as RingBuffer<Message>,
+      this.#handlers,
+      emit,
+    );
     this.#services = openServices(context, { emit, keep: (work$) => this.#keep(work$) });
-    this.#children = new Children(context, messenger, emit);
+    const assertRunning = (): void => this.#signal().throwIfAborted();
+    const { self, args } = context;
+    this.#children = new ChildSpawner({ path: self.path, member: args.member, messenger, emit, assertRunning });
+    const stop = (): void => {
+      this.#admission.close();
+      emit({ type: 'stop', path: self.path });
+    };
     const parts = { messenger, handlers: this.#handlers, services: this.#services, children: this.#children, emit };
-    this.#userContext = () => contextFor(context, { signal: () => this.#signal(), ...parts });
+    this.#userContext = () => contextFor(context, { signal: () => this.#signal(), stop, ...parts });
   }
 
   /** Work that fails because the actor's signal has aborted it is no crash. */
   readonly crash = (error: unknown): void => {
     if (this.#state === 'stopping' && (error as Partial<Error> | null)?.name === 'AbortError') return;
-    this.inbox.close();
-    this.#emit({ type: 'crash', error });
+    this.#admission.close();
+    this.#emit({ type: 'crash', error, hasStarted: this.#starters === null });
     this.#state = 'ended';
   };
 
   take(input: Input): void {
     try {
       if (input.type === 'io' && input.port === 'modules') this.#start(input.event as ModulesEvent);
-      else if (input.type === 'childEnded') this.#children.ended(input.path);
+      else if (input.type === 'spawned') this.#children.confirm(input.isTaken);
+      else if (input.type === 'childrenEnded') this.#finishStop();
       else if (input.type === 'stop') this.#stop();
-      else if (input.type !== 'ask' || !this.#takeControl(input.request, input.body)) this.inbox.take(input);
+      else if (input.type !== 'ask' || !this.#takeControl(input.request, input.body)) this.#admission.take(input);
     } catch (error) {
       this.crash(error);
     }
@@ -78,7 +90,7 @@ export class SpawnedCode {
   /** Ends what is left of the code. It can no longer send anything, and its errors are ignored. */
   end(isKilled: boolean): void {
     this.#state = 'ended';
-    this.inbox.close();
+    this.#admission.close();
     const steps = [
       () => this.#abort?.abort(),
       () => isKilled || this.#keep(this.#hook$()),
@@ -88,11 +100,11 @@ export class SpawnedCode {
     for (const step of steps) resultsOf$(step).subscribe({ error: this.crash });
   }
 
-  /** Returns whether the ask is for the runtime alone. */
+  /** Returns whether the ask is about the start. If the actor is stopping, the ask fails with its end. */
   #takeControl(request: RequestId, { control }: SpawnedBody): boolean {
-    if (control === 'stop') this.#emit({ type: 'stop', path: this.#context.self.path });
-    else if (control !== 'start') return false;
-    else if (this.#starters === null) this.#emit({ type: 'reply', request, body: null });
+    if (control !== 'start') return false;
+    if (this.#admission.isClosed) return true;
+    if (this.#starters === null) this.#emit({ type: 'reply', request, body: null });
     else this.#starters.push(request);
     return true;
   }
@@ -104,7 +116,7 @@ export class SpawnedCode {
       const effects$ = from(actor(this.#userContext()));
       this.#started();
       this.#keep(effects$.pipe(map((effect) => this.#emit(outgoing(effect)))));
-      return this.#open(Infinity);
+      return this.#admission.open(Infinity);
     }
     const result = actor.start(this.#userContext());
     this.#keep(resultsOf$(() => result).pipe(map((behaviour) => this.#behave(behaviour))));
@@ -126,7 +138,7 @@ export class SpawnedCode {
     if (this.#state !== 'running') return;
     this.#handlers.use(behaviour);
     if (behaviour.run !== undefined) this.#keep(resultsOf$(() => behaviour.run?.()));
-    this.#open(behaviour.concurrency ?? Infinity);
+    this.#admission.open(behaviour.concurrency ?? Infinity);
   }
 
   #started(): void {
@@ -134,22 +146,22 @@ export class SpawnedCode {
     this.#starters = null;
   }
 
-  #open(concurrency: number): void {
-    if (this.#state === 'running') this.inbox.open(concurrency);
-  }
-
   #stop(): void {
     if (this.#state !== 'running') return;
     this.#state = 'stopping';
-    this.inbox.close();
+    this.#admission.close();
     this.#abort?.abort();
+    this.#emit({ type: 'stopChildren' });
+  }
+
+  #finishStop(): void {
+    if (this.#state !== 'stopping') return;
     const end$ = defer(() => {
       this.#emit({ type: 'stop' });
       return EMPTY;
     });
     this.#keep(
       concat(
-        this.#children.stopAll(),
         this.#hook$(),
         defer(() => this.#services.release$()),
         end$,

@@ -12,8 +12,15 @@ import type { ActorScope, ActorScopes } from '../ports/actor-scopes.ts';
 import type { ModulesArgs, ModulesEvent } from '../ports/modules-port.ts';
 import { tracedContext } from './call-sites.ts';
 import type { OpenServices } from './services.ts';
-import { type SpawnedArgs, spawnedRoleName } from './spawned-args.ts';
+import { childArgs, type OwnArgs, type SpawnedArgs, spawnedRoleName } from './spawned-args.ts';
 import { SpawnedCode } from './spawned-code.ts';
+
+const awaitedKinds: Readonly<Partial<Record<Input['type'], string>>> = {
+  reply: 'outcome',
+  askFailed: 'outcome',
+  item: 'stream',
+  ended: 'stream',
+};
 
 type OpenModules = OpenPort<ModulesEvent, ModulesArgs>;
 
@@ -29,7 +36,14 @@ export function spawnedRole(openModules: OpenModules, scopes: ActorScopes, openS
     incarnations.set(context.self, incarnation);
     return incarnation;
   };
-  return { name: spawnedRoleName, start, ports: { modules }, holdsMessages: true };
+  const inherit: Role['childArgs'] = (parent, own) => childArgs(parent as SpawnedArgs, own as OwnArgs);
+  return { name: spawnedRoleName, start, ports: { modules }, isSpawned: true, mustYield, childArgs: inherit };
+}
+
+/** Code sees a reply or an item only when its Promise settles, so an input of another kind would overtake it. */
+function mustYield(previous: Input['type'], next: Input['type']): boolean {
+  const kind = awaitedKinds[previous];
+  return kind !== undefined && kind !== awaitedKinds[next];
 }
 
 class ScopedIncarnation implements ActorIncarnation {
@@ -68,8 +82,8 @@ class ScopedIncarnation implements ActorIncarnation {
     return this.#pipeline.wantsTurnEnds;
   }
 
-  get stash(): SpawnedCode['inbox']['waiting'] {
-    return this.#code.inbox.waiting;
+  takeEffects(): readonly Effect[] {
+    return this.#pipeline.takeEffects();
   }
 
   /** The top-level code of a module belongs to the actor, too. */

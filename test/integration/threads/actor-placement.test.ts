@@ -70,7 +70,7 @@ describe.each([
     await expectUntouched(b);
   });
 
-  test.each(['restart', 'escalate', { restartsMax: 0 }] as const)(
+  test.each(['restart', 'escalate', { restartsMax: 1 }] as const)(
     'a crash with the supervision %o restarts only the actor',
     async (supervision) => {
       const [a, b] = await Promise.all([spawn('a', { supervision, ...pool }), spawn('b', pool)]);

@@ -105,7 +105,7 @@ describe.each([
     ['restart', 'restart'],
     ['stop', 'stop'],
     ['escalate', 'escalate'],
-    [{ restartsMax: 0 }, 'escalate'],
+    [{ restartsMax: 0 }, 'stop'],
   ] as const)('the supervision %o decides to %s', async (supervision, decision) => {
     const a = await spawn('a', { supervision });
     const decisions: string[] = [];

@@ -113,6 +113,18 @@ export const mastersScenario = trialScenario({
   faults: ['kill', 'pause', 'isolate'],
 });
 
+/** The workload draws the faults of its actors itself. These hit the store, which has their locks. */
+const actorsScenario = trialScenario({
+  name: 'actors',
+  searchSeeds: 60,
+  expectedMarks: ['leader killed'],
+  masters: [1, 1, 3],
+  nodes: [0],
+  workloads: ['actors'],
+  faults: ['kill', 'pause', 'isolate'],
+  cluster: () => ({ kubernetes: false }),
+});
+
 const replicasScenario: Scenario = {
   name: 'replicas',
   searchSeeds: 300,
@@ -121,7 +133,10 @@ const replicasScenario: Scenario = {
 };
 
 export const scenarios: ReadonlyMap<string, Scenario> = new Map(
-  [replicasScenario, storeScenario, clusterScenario, workloadsScenario, mastersScenario].map((one) => [one.name, one]),
+  [replicasScenario, storeScenario, clusterScenario, workloadsScenario, mastersScenario, actorsScenario].map((one) => [
+    one.name,
+    one,
+  ]),
 );
 
 function trialScenario(design: Design): TrialScenario {

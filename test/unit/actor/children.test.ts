@@ -34,15 +34,20 @@ function childScript(input: Input): readonly Effect[] {
 function startFamily(thread: string) {
   const orders = new Map<string, readonly Effect[]>();
   const obey = (path: string) => (input: Input) => (input.type === 'io' ? (orders.get(path) ?? []) : []);
-  const { universe, scripted } = startPair(obey(parent), obey(other));
+  const { universe, scripted } = startPair(nothing, nothing);
+  for (const name of ['a', 'b']) universe.killThread(name);
   scripted.scripts.set(child, { step: childScript });
   const events: HostEvent[] = [];
   const startThread = (name: string): void => {
-    if (universe.thread(name) !== undefined) return;
-    universe.startThread(name, [scripted.role()]);
-    universe.connect('a', [parent], name, []);
-    universe.connect('b', [other], name, []);
+    if (universe.thread(name) === undefined) universe.startThread(name, [scripted.role()], 'mesh');
   };
+  for (const path of [parent, other]) {
+    const name = path.slice(0, 1);
+    scripted.scripts.set(path, { step: obey(path) });
+    startThread(name);
+    universe.directory.set(name, [path]);
+    universe.thread(name)?.host.start({ path, role: 'scripted', args: null, incarnation: 1 });
+  }
   universe.onReport = (_, event) => {
     events.push(event);
     if (event.type === 'threadNeeded') universe.schedule(30, () => startThread(event.name));
@@ -211,7 +216,32 @@ describe('a child on another thread', () => {
     universe.runFor(100);
     expect(scripted.of(other, 'askFailed')).toMatchObject([{ failure: { code: 'peerFailed' } }]);
     expect(scripted.of(other, 'ended')).toMatchObject([{ reason: 'peerFailed' }]);
-    expect(statuses()).toEqual(['running 1', 'terminated 1', 'running 2']);
+    expect(statuses().filter((status) => status !== 'terminated 0')).toEqual([
+      'running 1',
+      'terminated 1',
+      'running 2',
+    ]);
+  });
+
+  test("is reached by a third thread while its parent's thread is paused, even before it has started", () => {
+    const { universe, scripted, act, spawn, told } = startFamily('c');
+    universe.startThread('c', [scripted.role()], 'mesh');
+    universe.pauseThread('c');
+    act(parent, spawn);
+    universe.pauseThread('a');
+    act(other, tell(child, 'note', 1), ask(1));
+    universe.resumeThread('c');
+    universe.runFor(100);
+    expect([told(), scripted.of(other, 'reply').length]).toEqual([[1], 1]);
+  });
+
+  test('gets a message that has overtaken the order to spawn it', () => {
+    const { universe, scripted, act, spawn, told } = startFamily('c');
+    universe.startThread('c', [scripted.role()], 'mesh');
+    universe.directory.place(child, { id: 'on its way', thread: 'c', owner: 'a' });
+    act(other, tell(child, 'note', 1));
+    act(parent, spawn);
+    expect(told()).toEqual([1]);
   });
 
   test('learns that the thread of a caller has died', () => {
@@ -228,11 +258,10 @@ describe('a child on another thread', () => {
     const path = `${child}/grandchild`;
     scripted.scripts.set(path, { step: childScript });
     act(parent, spawn, tell(child, 'do', { ...spawn, path, thread }));
-    if (thread === 'd') universe.connect('c', [], 'd', []);
     act(other, { ...ask(1), to: path } as Effect, { type: 'watch', path });
     act(parent, { type: 'stop', path: child });
     expect(scripted.of(other, 'reply')).toMatchObject([{ id: 1 }]);
-    expect(statuses().slice(-2)).toEqual(['running 1', 'terminated 1']);
+    expect(statuses().slice(0, 2)).toEqual(['running 1', 'terminated 1']);
     expect(universe.thread(thread)?.host.cellAt(path)).toBeUndefined();
   });
 
@@ -252,7 +281,7 @@ describe('a child on another thread', () => {
       other,
       ...Array.from({ length: count }, (_, n) => ({ ...tell(child, 'note', n), overflow: 'queue' }) as Effect),
     );
-    expect(universe.thread('b')?.host.transport.hasRoom('a')).toBe(false);
+    expect(got).toEqual([]);
     universe.resumeThread('c');
     universe.runFor(200);
     expect(got).toEqual(Array.from({ length: count }, (_, n) => n));

@@ -230,6 +230,13 @@ export const clusterOptions = {
     excludes: ownStore,
     flag: { usage: '--read-mode <mode>' },
   },
+  kubernetes: {
+    check: onOrOff.check,
+    default: true,
+    help: '`false` starts only the store replicas, for actors, locks and elections',
+    page: 'library.md#without-kubernetes',
+    isForPrograms: true,
+  },
   controllers: {
     ...commaList({ ...anyText, parse: (name) => (name === 'all' ? '*' : name) }),
     help: "the controllers that run, such as `['*', '-job-controller']` (default: all). With `[]` and `nodes: 0` only the API runs",

@@ -443,8 +443,9 @@ test('an election with two leaders and without a fence is found by elections', a
 
 test('each check of each workload has failed in a test above', () => {
   expect([...hasFailed].filter(([, failed]) => !failed)).toEqual([]);
-  // These have only specs, checks of histories, or the general checks, which other files test.
+  // These have only specs, checks of histories, checks of a journal, or the general checks, which other files test.
   const tested = new Set([
+    'actors',
     'conformance',
     'jobs',
     'ordinals',

@@ -25,7 +25,8 @@ export function describe({ from, to, envelope }: SentMessage, asked: Body | null
         : described(envelope[4].type);
     case operation.ask:
     case operation.subscribe:
-      if (isSpawned(to) && 'control' in envelope[6] && envelope[6].control === 'start') return described('ask start');
+      if (isSpawned(to) && 'control' in envelope[6] && envelope[6].control !== 'send')
+        return described(`ask ${envelope[6].type}`);
       if (isSpawned(to))
         return ofPayload(`${verbOf(envelope[0], envelope[6])} ${envelope[6].type}`, envelope[6].request);
       if (isStore(to) && envelope[6].type === 'watch') return ofStoreWatch(envelope[6].request as WatchRequest);

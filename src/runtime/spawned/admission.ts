@@ -1,20 +1,19 @@
 /**
- * Decides when a spawned actor handles each message. Messages wait in their order while its function has not returned,
- * while as many handlers are in progress as its behaviour allows, and after it has begun to stop.
+ * Decides when a spawned actor handles each message. Messages wait in the stash of its mailbox while its function has
+ * not returned, while as many handlers are in progress as its behaviour allows, and after it has begun to stop.
  */
 import { assert } from '../../base/assert.ts';
-import { RingBuffer } from '../../base/ring-buffer.ts';
+import type { RingBuffer } from '../../base/ring-buffer.ts';
+import { isSend } from '../actor/control.ts';
 import type { Effect } from '../actor/effect.ts';
 import type { Input, RequestId } from '../actor/input.ts';
-import { mailboxInputsMax } from '../actor/limits.ts';
 import type { Handlers, Message } from './handlers.ts';
-import type { SpawnedBody } from './messages.ts';
 
 /** `send` waits while more messages than this are waiting or in progress. */
 const roomMessages = 256;
 
-export class Inbox {
-  readonly waiting = new RingBuffer<Message>(mailboxInputsMax);
+export class Admission {
+  readonly #stash: RingBuffer<Message>;
   readonly #handlers: Handlers;
   readonly #emit: (effect: Effect) => void;
   /** The waiting asks that their senders still wait for. */
@@ -25,18 +24,28 @@ export class Inbox {
   #concurrency = 0;
   #inProgress = 0;
   #isDraining = false;
+  #isClosed = false;
 
-  constructor(handlers: Handlers, emit: (effect: Effect) => void) {
+  constructor(stash: RingBuffer<Message>, handlers: Handlers, emit: (effect: Effect) => void) {
+    this.#stash = stash;
     this.#handlers = handlers;
     this.#emit = emit;
   }
 
   open(concurrency: number): void {
+    if (this.#isClosed) return;
     this.#concurrency = concurrency;
     this.#drain();
   }
 
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
+  /** The calls of `send` that come later fail with the end of the actor. */
   close(): void {
+    if (!this.#isClosed) this.#admitSenders();
+    this.#isClosed = true;
     this.#concurrency = 0;
   }
 
@@ -59,10 +68,10 @@ export class Inbox {
   }
 
   #receive(message: Message): void {
-    if (this.waiting.isFull()) return this.#reject(message);
+    if (this.#stash.isFull()) return this.#reject(message);
     if (message.type === 'subscribed') this.#handlers.expect(message);
-    if (message.type === 'ask') (isSend(message) ? this.#senders : this.#wanted).add(message.request);
-    this.waiting.push(message);
+    if (message.type === 'ask') (isSend(message.body) ? this.#senders : this.#wanted).add(message.request);
+    this.#stash.push(message);
     this.#drain();
   }
 
@@ -76,14 +85,14 @@ export class Inbox {
     if (this.#isDraining) return;
     this.#isDraining = true;
     while (this.#inProgress < this.#concurrency) {
-      const message = this.waiting.shift();
+      const message = this.#stash.shift();
       if (message === undefined) break;
-      if (message.type === 'ask' && !isSend(message) && !this.#wanted.delete(message.request)) continue;
+      if (message.type === 'ask' && !isSend(message.body) && !this.#wanted.delete(message.request)) continue;
       this.#inProgress += 1;
       this.#handlers.handle(message, this.#finished);
     }
     this.#isDraining = false;
-    if (this.#senders.size > 0) this.#admitSenders();
+    if (this.#senders.size > 0 && !this.#isClosed) this.#admitSenders();
   }
 
   readonly #finished = (): void => {
@@ -95,13 +104,9 @@ export class Inbox {
   /** The message of a sender that still waits does not count, so that many senders cannot block each other. */
   #admitSenders(): void {
     for (const request of this.#senders) {
-      if (this.waiting.length + this.#inProgress - this.#senders.size >= roomMessages) return;
+      if (this.#stash.length + this.#inProgress - this.#senders.size >= roomMessages) return;
       this.#senders.delete(request);
       this.#emit({ type: 'reply', request, body: undefined });
     }
   }
-}
-
-function isSend({ body }: Message): boolean {
-  return (body as SpawnedBody).control === 'send';
 }

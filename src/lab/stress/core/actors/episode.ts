@@ -1,0 +1,190 @@
+/** An episode of the workload `actors`: a tree of actors, the scripts that the program runs against it, and faults. */
+import type { Random } from '../../../../base/random.ts';
+import type { FaultStep } from '../../../../cluster/faults/core/plan.ts';
+import { parentOf } from '../../../../runtime/actor/address.ts';
+
+export interface Limits {
+  readonly backoffMinMs: number;
+  readonly backoffMaxMs: number;
+  readonly jitter: number;
+  readonly resetAfterMs: number;
+  readonly restartsMax: number;
+  readonly windowMs: number;
+}
+
+export interface ActorSettings {
+  readonly path: string;
+  /** Null for the default placement. */
+  readonly thread: string | null;
+  readonly supervision: 'restart' | 'stop' | 'escalate' | Limits;
+  /** Null for no limit. */
+  readonly concurrency: number | null;
+  /** How long its factory and its `stop` hook take. */
+  readonly startMs: number;
+  readonly hookMs: number;
+  /** The actor that its `stop` hook sends a last tell to. */
+  readonly heir: string;
+}
+
+/** `to` is a path. The receiver of a message runs its `script`. */
+export type Step =
+  | { readonly type: 'tell' | 'send'; readonly to: string; readonly script: Script; readonly payload: number }
+  | { readonly type: 'ask'; readonly to: string; readonly script: Script; readonly handler: 'reply' | 'fail' | 'none' }
+  | { readonly type: 'flood' | 'stream'; readonly to: string; readonly count: number }
+  | { readonly type: 'watch' | 'stop'; readonly to: string }
+  | { readonly type: 'spawn'; readonly to: string; readonly thread: string | null }
+  | { readonly type: 'sleep'; readonly ms: number }
+  | { readonly type: 'timer'; readonly ms: number; readonly script: Script }
+  | { readonly type: 'quit' | 'crash' | 'write' };
+
+export type Script = readonly Step[];
+
+export interface Episode {
+  /** Parents come before their children, which they spawn in their factories. */
+  readonly actors: readonly ActorSettings[];
+  /** The program runs them concurrently. */
+  readonly scripts: readonly Script[];
+  readonly faults: readonly FaultStep[];
+}
+
+/** The sender of the scripts, in place of a path. */
+export const program = 'program';
+/** The payloads have the numbers below this one, and this one is an object with more keys than fit in 16 bits. */
+export const hugePayload = 6;
+
+const threads = [null, null, 'one', 'two'];
+const depthMax = 2;
+/** More than the window of a link. */
+const floodCount = 8_300;
+
+export function drawEpisode(name: string, random: Random): Episode {
+  const roots = ['a', 'b', 'c'].slice(0, random.integer(2, 3)).map((letter) => `${name}-${letter}`);
+  const paths = roots.flatMap((root) => drawFamily(root, 0, random));
+  const draw = new ScriptDraw(paths, random);
+  const race = drawRace(paths, random);
+  return {
+    actors: paths.map((path) => drawSettings(path, paths, random)),
+    scripts: [...Array.from({ length: 3 }, () => draw.script(program, 0)), race.script],
+    faults: [...drawFaults(paths, random), ...race.faults],
+  };
+}
+
+/** Returns a script and faults that meet at one actor. Independent draws would seldom do that. */
+function drawRace(paths: readonly string[], random: Random): { script: Script; faults: readonly FaultStep[] } {
+  const [one = '', other = ''] = random.shuffle(paths);
+  const target = `actor ${one}`;
+  const tell = (to: string, ...script: Script): Step => ({ type: 'tell', to, script, payload: 0 });
+  const sleep = (ms: number): Step => ({ type: 'sleep', ms });
+  if (random.chance(0.1))
+    return { script: [sleep(30), tell(other, { type: 'stop', to: one })], faults: [{ kill: target, at: 20, for: 50 }] };
+  // Its delayed tell is overdue when the actor goes on and sends the next one.
+  if (random.chance(0.1)) {
+    const faults = [
+      { delay: target, to: `actor ${other}`, by: 30, for: 15 },
+      { pause: target, at: 20, for: 30 },
+    ];
+    return { script: [sleep(5), tell(one, tell(other)), sleep(20), tell(one, tell(other))], faults };
+  }
+  const flood = tell(one, { type: 'flood', to: other, count: floodCount }, { type: 'quit' });
+  return { script: random.chance(0.01) ? [tell(other, { type: 'watch', to: one }, sleep(5), flood)] : [], faults: [] };
+}
+
+function drawFamily(path: string, depth: number, random: Random): readonly string[] {
+  const names = depth === depthMax ? [] : ['x', 'y'].filter(() => random.chance(0.4 / (1 + 2 * depth)));
+  return [path, ...names.flatMap((name) => drawFamily(`${path}/${name}`, depth + 1, random))];
+}
+
+function drawSettings(path: string, paths: readonly string[], random: Random): ActorSettings {
+  const limits: Limits = {
+    backoffMinMs: random.pick([0, 5, 20]),
+    backoffMaxMs: random.pick([20, 100]),
+    jitter: random.pick([0, 0.5]),
+    resetAfterMs: random.pick([40, 30_000]),
+    restartsMax: random.integer(0, 3),
+    windowMs: random.pick([60, 60_000, 60_000]),
+  };
+  return {
+    path,
+    thread: random.pick(threads),
+    supervision: random.pick(['restart', 'restart', 'stop', 'escalate', limits, limits, limits] as const),
+    concurrency: random.pick([null, null, null, 1, 2]),
+    startMs: random.pick([0, 0, 0, 10]),
+    hookMs: random.pick([0, 0, 15]),
+    heir: random.pick(paths),
+  };
+}
+
+/** Most episodes have no fault that loses messages or kills, so that all checks apply to them. */
+function drawFaults(paths: readonly string[], random: Random): readonly FaultStep[] {
+  const mild = ['delay', 'delay', 'pause'] as const;
+  const kinds = random.pick([[], mild, mild, [...mild, 'kill'], [...mild, 'kill', 'drop', 'isolate']] as const);
+  return Array.from({ length: kinds.length === 0 ? 0 : random.integer(1, 3) }, (): FaultStep => {
+    const target = `actor ${random.pick(paths)}`;
+    const timing = { at: random.pick([0, 0, 10, 40]), for: random.pick([20, 100, 300]) };
+    const kind = random.pick(kinds);
+    if (kind === 'delay') return { delay: target, by: [1, 30], ...timing };
+    if (kind === 'drop') return { drop: target, chance: 0.3, ...timing };
+    if (kind === 'isolate') return { isolate: target, ...timing };
+    return kind === 'kill' ? { kill: target, ...timing } : { pause: target, ...timing };
+  });
+}
+
+class ScriptDraw {
+  readonly #paths: readonly string[];
+  readonly #random: Random;
+
+  constructor(paths: readonly string[], random: Random) {
+    this.#paths = paths;
+    this.#random = random;
+  }
+
+  /** `sender` has sent the script to `self`. Races need several messages between the same two, so it is preferred. */
+  script(self: string, depth: number, sender = program): Script {
+    const random = this.#random;
+    const length = depth === 0 ? random.integer(4, 8) : depth > 3 ? 0 : random.integer(0, 5 - depth);
+    const steps = Array.from({ length }, () => {
+      const to = sender !== program && random.chance(0.6) ? sender : random.pick(this.#paths);
+      return this.#steps(self, to, depth);
+    }).flat();
+    const ends = self !== program && random.chance(0.15);
+    return ends ? [...steps, { type: random.pick(['quit', 'crash', 'crash'] as const) }] : steps;
+  }
+
+  #steps(self: string, to: string, depth: number): Script {
+    const random = this.#random;
+    const script = (): Script => this.script(to, depth + 1, self);
+    const payload = random.chance(0.0002) ? hugePayload : random.integer(0, hugePayload - 1);
+    const tell = (own = script()): Step => ({ type: 'tell', to, script: own, payload });
+    const ask = (): Step => {
+      return { type: 'ask', to, script: script(), handler: random.pick(['reply', 'reply', 'reply', 'fail', 'none']) };
+    };
+    const sleep = (): Step => ({ type: 'sleep', ms: random.pick([0, 3, 25]) });
+    const crash = tell([{ type: 'crash' }]);
+    const choices: readonly (readonly [weight: number, steps: () => Script])[] = [
+      [30, () => [tell()]],
+      [30, () => [ask()]],
+      [8, () => [{ type: 'send', to, script: script(), payload }]],
+      [8, () => [{ type: 'stream', to, count: random.pick([1, 5, 100]) }]],
+      [14, () => [{ type: 'watch', to }, sleep(), random.pick([tell, ask])()]],
+      [8, () => [sleep()]],
+      [2, () => [...(random.chance(0.5) ? [crash] : [tell(), tell([])]), { type: 'stop', to }]],
+      [2, () => [crash, sleep(), crash, sleep(), crash, sleep(), crash]],
+      [8, () => this.#respawn(self)],
+      [self === program ? 0 : 4, () => [{ type: 'timer', ms: 10, script: this.script(self, depth + 1, to) }]],
+      [self === program ? 0 : 1, () => [{ type: 'write' }]],
+    ];
+    let rest = random.fraction() * choices.reduce((sum, [weight]) => sum + weight, 0);
+    return choices.find(([weight]) => (rest -= weight) < 0)?.[1]() ?? [];
+  }
+
+  /** Spawns a child, or a top-level actor for the program, mostly after it has ended the one that had the name. */
+  #respawn(self: string): Script {
+    const random = this.#random;
+    const own = this.#paths.filter((path) => (parentOf(path) ?? program) === self);
+    if (own.length === 0) return [];
+    const to = random.pick(own);
+    const quit: Step = { type: 'ask', to, script: [{ type: 'quit' }], handler: 'reply' };
+    const before = random.pick<Script>([[], [quit], [{ type: 'stop', to }]]);
+    return [...before, { type: 'spawn', to, thread: random.pick(threads) }];
+  }
+}
