@@ -33,6 +33,7 @@ interface Request {
   readonly peer: string;
   readonly from: string;
   readonly askId: number;
+  readonly isStart: boolean;
   readonly retransmits: 'cuts' | 'losses' | false;
   /** Until when a reply is sent again if it is lost. */
   readonly retransmitsUntilMs: number;
@@ -104,7 +105,7 @@ export class AskTable {
     this.#lastRequest += 1;
     const request = this.#lastRequest;
     const retransmitsUntilMs = retransmits ? this.#kernel.stamp.monotonicMs + timeoutMs : 0;
-    this.#requests.set(request, { cell, peer, from, askId, retransmits, retransmitsUntilMs });
+    this.#requests.set(request, { cell, peer, from, askId, isStart: isStart(body), retransmits, retransmitsUntilMs });
     const known = this.#requestOf.get(peer) ?? new Map<number, number>();
     this.#requestOf.set(peer, known.set(askId, request));
     cell.requests.add(request);
@@ -165,7 +166,10 @@ export class AskTable {
       this.#cancel(askId);
       this.#forget(askId);
     }
-    for (const request of cell.requests) this.failRequest(request, 'peerFailed', cause);
+    for (const request of cell.requests) {
+      const isUnrelated = cell.hasCrashedLate && this.#requests.get(request)?.isStart === true;
+      this.failRequest(request, 'peerFailed', isUnrelated ? undefined : cause);
+    }
     assert(cell.asks.size === 0 && cell.requests.size === 0, 'an actor that is gone neither asks nor answers');
   }
 

@@ -8,33 +8,41 @@ import type { Transport } from './transport.ts';
 
 export class Drain {
   readonly #transport: Transport;
-  /** The peers that have no marker yet. */
-  #unsent: readonly string[] = [];
-  /** The peers that have not returned it. Null unless the thread is draining. */
-  #awaited: Set<string> | null = null;
+  readonly #childChanges: () => number;
+  /** The threads that can answer. Null unless the thread is draining. */
+  #peers: readonly string[] | null = null;
+  /** The peers that have not returned their marker. */
+  readonly #awaited = new Set<string>();
+  /** The value of `childChanges` when the markers were sent. */
+  #markedAt = -1;
 
-  constructor(transport: Transport) {
+  /** `childChanges` counts what happens to the children on this thread, which can still come and go. */
+  constructor(transport: Transport, childChanges: () => number) {
     this.#transport = transport;
+    this.#childChanges = childChanges;
   }
 
-  /** `peers` are the threads that can answer. */
   begin(peers: readonly string[]): void {
-    this.#unsent = peers.filter((peer) => peer !== this.#transport.thread && this.#transport.isConnected(peer));
-    this.#awaited = new Set(this.#unsent);
+    this.#peers = peers;
+    this.#markedAt = -1;
   }
 
   /** Takes a returned marker, or the loss of its link. */
   answered(peer: string): void {
-    this.#awaited?.delete(peer);
+    this.#awaited.delete(peer);
   }
 
   /** Must be called at the end of each turn. Returns true once, when the links are empty. */
   advance(): boolean {
-    if (this.#awaited === null || this.#transport.nextReleaseAtMs() !== undefined) return false;
-    for (const peer of this.#unsent) this.#transport.pass(peer, [operation.marker, false]);
-    this.#unsent = [];
-    if (this.#awaited.size > 0) return false;
-    this.#awaited = null;
-    return true;
+    const transport = this.#transport;
+    if (this.#peers === null || this.#awaited.size > 0 || transport.nextReleaseAtMs() !== undefined) return false;
+    if (this.#markedAt !== this.#childChanges()) {
+      this.#markedAt = this.#childChanges();
+      for (const peer of this.#peers)
+        if (peer !== transport.thread && transport.isConnected(peer)) this.#awaited.add(peer);
+      for (const peer of this.#awaited) transport.pass(peer, [operation.marker, false]);
+    }
+    if (this.#awaited.size === 0) this.#peers = null;
+    return this.#peers === null;
   }
 }

@@ -146,7 +146,7 @@ export class Host implements Kernel {
     this.#holder = new ActorHolder({ children: children.hosted, runnable: this.#runnable, ...parts });
     this.#tables = { asks, streams, watches, children, stops: new Stops({ children, ...parts }), host: this };
     this.#steps = new Steps(this.#tables, this.#lifecycle, this.transport);
-    this.#dispatch = { drain: new Drain(this.transport), ...parts, ...this.#tables };
+    this.#dispatch = { drain: new Drain(this.transport, () => children.hosted.changes), ...parts, ...this.#tables };
   }
 
   get stamp(): ClockReading {

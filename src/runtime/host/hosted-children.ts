@@ -36,6 +36,8 @@ interface Hosted {
 }
 
 export class HostedChildren {
+  /** Counts the news that parents have been told. */
+  changes = 0;
   readonly #options: HostedChildrenOptions;
   readonly #tellOwnHost: (path: string, news: ChildNews) => void;
   readonly #hosted = new Map<string, Hosted>();
@@ -178,6 +180,7 @@ export class HostedChildren {
   #tell(path: string, change: ChildChange, hosted = this.#hosted.get(path)): void {
     if (hosted === undefined) return;
     const { kernel, transport } = this.#options;
+    this.changes += 1;
     const news = { id: hosted.id, parent: hosted.parent, ...change };
     if (hosted.peer === kernel.thread) this.#tellOwnHost(path, news);
     else transport.pass(hosted.peer, [operation.childNews, path, news]);

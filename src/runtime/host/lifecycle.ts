@@ -199,7 +199,7 @@ export class Lifecycle {
   /** Ends an incarnation and its children. Informs its counterparts, and closes its ports. */
   #close(cell: Cell, reason: EndReason, { isKilled, status, cause }: Ending): void {
     const { asks, streams, watches, report } = this.#options;
-    if (!isKilled && cell.role.isSpawned === true) this.#options.perform(cell, lastWordsOf(cell));
+    if (cell.role.isSpawned === true) this.#options.perform(cell, lastWordsOf(cell));
     cell.status = 'ended';
     this.#cells.delete(cell.self.path);
     for (const child of cell.children.values()) this.#options.children().end(child, isKilled);

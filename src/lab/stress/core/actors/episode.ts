@@ -57,14 +57,17 @@ const depthMax = 2;
 /** More than the window of a link. */
 const floodCount = 8_300;
 
-export function drawEpisode(name: string, random: Random): Episode {
+export function drawEpisode(name: string, random: Random, hasHugePayload: boolean): Episode {
   const roots = ['a', 'b', 'c'].slice(0, random.integer(2, 3)).map((letter) => `${name}-${letter}`);
   const paths = roots.flatMap((root) => drawFamily(root, 0, random));
   const draw = new ScriptDraw(paths, random);
   const race = drawRace(paths, random);
+  const huge: Script = hasHugePayload
+    ? [{ type: 'tell', to: random.pick(roots), script: [], payload: hugePayload }]
+    : [];
   return {
     actors: paths.map((path) => drawSettings(path, paths, random)),
-    scripts: [...Array.from({ length: 3 }, () => draw.script(program, 0)), race.script],
+    scripts: [...Array.from({ length: 3 }, () => draw.script(program, 0)), race.script, huge],
     faults: [...drawFaults(paths, random), ...race.faults],
   };
 }
@@ -153,7 +156,7 @@ class ScriptDraw {
   #steps(self: string, to: string, depth: number): Script {
     const random = this.#random;
     const script = (): Script => this.script(to, depth + 1, self);
-    const payload = random.chance(0.0002) ? hugePayload : random.integer(0, hugePayload - 1);
+    const payload = random.integer(0, hugePayload - 1);
     const tell = (own = script()): Step => ({ type: 'tell', to, script: own, payload });
     const ask = (): Step => {
       return { type: 'ask', to, script: script(), handler: random.pick(['reply', 'reply', 'reply', 'fail', 'none']) };

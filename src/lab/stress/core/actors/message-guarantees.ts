@@ -61,7 +61,9 @@ function* terminatedLast(journal: Journal, facts: Facts): Iterable<string> {
     const watched = journal.incarnationsAt(path).findLast((started) => started.at < at);
     const end = seen.find(({ status }) => status === 'terminated');
     if (watched === undefined || end === undefined || seen[0]?.status !== 'running') continue;
-    if (journal.positionOf(watched.by, 'aborted') < at) continue;
+    // The statuses of a predecessor can still be on their way.
+    const hasPredecessor = journal.incarnationsAt(path)[0] !== watched;
+    if (journal.positionOf(watched.by, 'aborted') < at || (hasPredecessor && facts.delays)) continue;
     const late = journal.all('received').find((entry) => {
       const isAfterEnd = entry.at > end.at && entry.by === by && entry.sender === watched.by;
       return isAfterEnd && !mayHaveWaited(journal, entry) && !(facts.losses && mayBeLate(entry, facts));

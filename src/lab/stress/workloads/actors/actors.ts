@@ -34,7 +34,9 @@ export class Actors extends Workload {
   }
 
   async operate(_client: number, random: Random): Promise<Attempt<unknown>> {
-    const run = new EpisodeRun(this.cluster, drawEpisode(this.nextName(), random), this.prefix);
+    // Such a payload is costly, and only real threads encode their messages.
+    const hasHugePayload = !this.isSimulated && this.#runs.length === 0;
+    const run = new EpisodeRun(this.cluster, drawEpisode(this.nextName(), random, hasHugePayload), this.prefix);
     this.#runs.push(run);
     this.subscriptions.add(() => run.close());
     return this.request(this.#errors, async () => {

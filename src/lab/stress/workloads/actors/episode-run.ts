@@ -93,11 +93,13 @@ export class EpisodeRun {
     else if ('name' in event) this.#disturbed(event.type, [event.name]);
   }
 
-  /** A simulation reports a crash in the step in which the signal is aborted, unless a stop has aborted it before. */
+  /** A simulation reports a crash in the step in which the signal is aborted, unless the actor has seen it coming. */
   #failed(path: string): void {
     const { journal } = this;
     const aborted = journal.all('aborted').findLast(({ by }) => journal.pathOf(by) === path);
-    if (aborted?.atMs === this.#cluster.nowMs()) journal.add(aborted.by, { type: 'failed' }, aborted.atMs);
+    const atMs = this.#cluster.nowMs();
+    if (aborted !== undefined && (aborted.atMs === atMs || journal.first(aborted.by, 'crashing') !== undefined))
+      journal.add(aborted.by, { type: 'failed' }, atMs);
   }
 
   /** The faults of masters, nodes and other episodes do not count, but those of the program and of threads do. */
