@@ -15,7 +15,8 @@ import { StoreAccess, type StoreAccessArgs } from '../../store/client/store-acce
 import { builtInRequestProblem } from './built-in-requests.ts';
 import type { ActorLockHandle, ContextServices } from './context-services.ts';
 
-export const noApiServer = 'this cluster has no API server: add apiserver to the parts of a master';
+export const noApiServer =
+  'this cluster has no API server: start it without kubernetes: false, or add apiserver to the parts of a master';
 
 export interface ClusterArgs extends SpawnedArgs, StoreAccessArgs {
   /** Paths of API servers, the preferred ones first. */

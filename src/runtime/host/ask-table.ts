@@ -5,18 +5,19 @@
 
 import { assert } from '../../base/assert.ts';
 import type { CancelTimer } from '../../base/timer-queue.ts';
+import { isStart, isStopRequest } from '../actor/control.ts';
 import type { Effect } from '../actor/effect.ts';
 import { type SendFailureCode, sendFailures } from '../actor/failure.ts';
 import type { AnyProtocol, Ask } from '../actor/protocol.ts';
 import type { ThrownError } from '../actor/thrown.ts';
 import type { Cell } from './cell.ts';
-import { type Envelope, operation } from './envelope.ts';
+import { type AskEnvelope, type Envelope, operation } from './envelope.ts';
 import { FaultPlane } from './faults.ts';
 import type { Arrival, Kernel } from './kernel.ts';
+import type { Offer } from './outbound-link.ts';
 import { Retransmission } from './retransmission.ts';
 
 type AskEffect = Extract<Effect, { type: 'ask' }>;
-type AskEnvelope = Extract<Envelope, readonly [typeof operation.ask, ...unknown[]]>;
 
 interface Outstanding {
   readonly cell: Cell;
@@ -32,6 +33,7 @@ interface Request {
   readonly peer: string;
   readonly from: string;
   readonly askId: number;
+  readonly isStart: boolean;
   readonly retransmits: 'cuts' | 'losses' | false;
   /** Until when a reply is sent again if it is lost. */
   readonly retransmitsUntilMs: number;
@@ -64,8 +66,7 @@ export class AskTable {
     const envelope: Envelope = retransmits ? [...parts, retransmits] : parts;
     if (this.#mustRetransmit(retransmits, path, effect.to))
       new Retransmission(this.#kernel, peer, path, effect.to, () => this.#outstanding.has(askId)).send(envelope);
-    else if (this.#kernel.send(peer, path, effect.to, envelope) === 'rejected')
-      return this.#refuse(cell, effect, 'mailboxFull');
+    else if (this.#send(peer, path, effect, envelope) === 'rejected') return this.#refuse(cell, effect, 'mailboxFull');
     const cancelDeadline = this.#kernel.after(effect.timeoutMs, () => {
       this.#cancel(askId);
       this.#fail(askId, 'deadlineExceeded');
@@ -88,7 +89,12 @@ export class AskTable {
     const cell = this.#kernel.cellAt(to);
     if (cell === undefined) {
       this.#kernel.addDeadLetter('noSuchActor', to, from, body.type);
-      this.#kernel.send(peer, to, from, [operation.askFailed, askId, 'noSuchActor', this.#kernel.crashOf(to)]);
+      this.#kernel.send(peer, to, from, [
+        operation.askFailed,
+        askId,
+        'noSuchActor',
+        this.#kernel.crashOf(to, isStart(body)),
+      ]);
       return false;
     }
     const refusal = this.#faults.refusalOf(to, body.request);
@@ -99,7 +105,7 @@ export class AskTable {
     this.#lastRequest += 1;
     const request = this.#lastRequest;
     const retransmitsUntilMs = retransmits ? this.#kernel.stamp.monotonicMs + timeoutMs : 0;
-    this.#requests.set(request, { cell, peer, from, askId, retransmits, retransmitsUntilMs });
+    this.#requests.set(request, { cell, peer, from, askId, isStart: isStart(body), retransmits, retransmitsUntilMs });
     const known = this.#requestOf.get(peer) ?? new Map<number, number>();
     this.#requestOf.set(peer, known.set(askId, request));
     cell.requests.add(request);
@@ -160,8 +166,16 @@ export class AskTable {
       this.#cancel(askId);
       this.#forget(askId);
     }
-    for (const request of cell.requests) this.failRequest(request, 'peerFailed', cause);
+    for (const request of cell.requests) {
+      const isUnrelated = cell.hasCrashedLate && this.#requests.get(request)?.isStart === true;
+      this.failRequest(request, 'peerFailed', isUnrelated ? undefined : cause);
+    }
     assert(cell.asks.size === 0 && cell.requests.size === 0, 'an actor that is gone neither asks nor answers');
+  }
+
+  #send(peer: string, from: string, { to, body }: AskEffect, envelope: Envelope): Offer {
+    if (isStopRequest(body)) return this.#kernel.send(peer, from, to, envelope, 'queue', body.isFromOwner);
+    return this.#kernel.send(peer, from, to, envelope);
   }
 
   #respond({ cell, peer, from, retransmits, retransmitsUntilMs: untilMs }: Request, envelope: Envelope): void {
