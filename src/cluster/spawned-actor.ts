@@ -21,7 +21,7 @@ export class SpawnedActor extends Member {
   readonly #ref: ActorRef;
 
   constructor(cluster: RunningCluster, client: ProgramClient, name: string) {
-    super(cluster.faults, name);
+    super(faultsOf(cluster), name);
     this[actorPath] = name;
     this.#cluster = cluster;
     this.#ref = refTo(messengerOf(cluster, client), name);
@@ -66,15 +66,22 @@ export class SpawnedActor extends Member {
     return this.#ref.stream$(type, request) as ActorStream<Item>;
   }
 
-  /** Restarts the actor, even if it has stopped itself or its supervision has left it down. */
-  override restart(): Promise<void> {
-    return this.#cluster.restart(this.name, {});
-  }
-
   /** Stops the actor and its children permanently. */
   stop(): Promise<void> {
     return this.name.includes('/') ? this.#ref.stop() : this.#cluster.spawnedActors.stop(this.name);
   }
+}
+
+/** A restart also applies to an actor that has stopped itself, or that its supervision has left down. */
+function faultsOf(cluster: RunningCluster): ConstructorParameters<typeof Member>[0] {
+  const { faults } = cluster;
+  return {
+    kill: (name) => faults.kill(name),
+    pause: (name, options) => faults.pause(name, options),
+    slow: (name, options) => faults.slow(name, options),
+    resume: (name) => faults.resume(name),
+    restart: (name) => cluster.restart(name, {}),
+  };
 }
 
 const messengers = new WeakMap<ProgramClient, Messenger>();
