@@ -250,7 +250,9 @@ export class Launcher {
   }
 
   async resumeActors(thread: string, paths: readonly string[]): Promise<void> {
-    const suspended = paths.filter((path) => this.#actorsDown.get(path) === 'suspended');
+    // A later actor with the same name can be paused on another thread.
+    const present = paths.filter((path) => this.#table.actorAt(path)?.thread.name === thread);
+    const suspended = present.filter((path) => this.#actorsDown.get(path) === 'suspended');
     this.forgetDown(suspended);
     await this.#onThread(thread, suspended, (path) => this.#options.fabric.resumeActor(thread, path));
   }

@@ -79,12 +79,15 @@ function drawRace(paths: readonly string[], random: Random): { script: Script; f
   const tell = (to: string, ...script: Script): Step => ({ type: 'tell', to, script, payload: 0 });
   const sleep = (ms: number): Step => ({ type: 'sleep', ms });
   if (random.chance(0.1))
-    return { script: [sleep(30), tell(other, { type: 'stop', to: one })], faults: [{ kill: target, at: 20, for: 50 }] };
+    return {
+      script: [sleep(30), tell(other, { type: 'stop', to: one })],
+      faults: [{ kill: target, at: '20ms', for: '50ms' }],
+    };
   // Its delayed tell is overdue when the actor goes on and sends the next one.
   if (random.chance(0.1)) {
     const faults = [
-      { delay: target, to: `actor ${other}`, by: 30, for: 15 },
-      { pause: target, at: 20, for: 30 },
+      { delay: target, to: `actor ${other}`, by: '30ms', for: '15ms' },
+      { pause: target, at: '20ms', for: '30ms' },
     ];
     return { script: [sleep(5), tell(one, tell(other)), sleep(20), tell(one, tell(other))], faults };
   }
@@ -123,9 +126,9 @@ function drawFaults(paths: readonly string[], random: Random): readonly FaultSte
   const kinds = random.pick([[], mild, mild, [...mild, 'kill'], [...mild, 'kill', 'drop', 'isolate']] as const);
   return Array.from({ length: kinds.length === 0 ? 0 : random.integer(1, 3) }, (): FaultStep => {
     const target = `actor ${random.pick(paths)}`;
-    const timing = { at: random.pick([0, 0, 10, 40]), for: random.pick([20, 100, 300]) };
+    const timing = { at: `${random.pick([0, 0, 10, 40])}ms`, for: `${random.pick([20, 100, 300])}ms` };
     const kind = random.pick(kinds);
-    if (kind === 'delay') return { delay: target, by: [1, 30], ...timing };
+    if (kind === 'delay') return { delay: target, by: ['1ms', '30ms'], ...timing };
     if (kind === 'drop') return { drop: target, chance: 0.3, ...timing };
     if (kind === 'isolate') return { isolate: target, ...timing };
     return kind === 'kill' ? { kill: target, ...timing } : { pause: target, ...timing };
