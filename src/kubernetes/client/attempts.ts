@@ -44,7 +44,7 @@ export class Attempts {
    * `servers` belongs to the client. If a server cannot serve, the client's other requests also move to the next one.
    */
   constructor(request: ApiRequest, servers: FailoverList<ApiServerRef>, nowMs: number, timeoutMs = requestTimeoutMs) {
-    this.#request = request;
+    this.#request = request.type === 'resource' ? { patienceMs: 0, ...request } : request;
     this.#servers = servers;
     this.#timeoutMs = timeoutMs;
     const allottedMs = requestedTimeoutMs(request);
@@ -53,10 +53,15 @@ export class Attempts {
     this.#attemptTimeoutMs = attemptTimeoutOf(request);
   }
 
-  /** Returns the request for the next server. It is the given one until a creation has to be confirmed. */
+  /**
+   * Returns the request for the next server. It is one object until a creation has to be confirmed, by which a trace
+   * recognizes a retry.
+   */
   requestAt(nowMs: number): ApiRequest {
     const request = this.#request;
-    return request.type === 'resource' ? { ...request, patienceMs: Math.floor(this.#endMs - nowMs) } : request;
+    return request.type === 'resource'
+      ? Object.assign(request, { patienceMs: Math.floor(this.#endMs - nowMs) })
+      : request;
   }
 
   /** Returns how long the next server may be silent. An interim response begins this time anew. */
