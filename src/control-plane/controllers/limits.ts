@@ -77,6 +77,7 @@ export const causeRevisionsMax = 6;
 
 /** Keys that a controller reconciles at the same time, and nodes that get their ranges at once; the upstream values. */
 export const usualWorkers = 5;
+export const garbageWorkers = 20;
 export const nodeWorkers = 30;
 
 /**

@@ -21,7 +21,7 @@ import {
   extendedVersion,
   registrationCache,
 } from '../extended-resources.ts';
-import { extensionLookMs, extensionRetryMs } from '../limits.ts';
+import { extensionLookMs, extensionRetryMs, garbageWorkers } from '../limits.ts';
 import { plan } from '../plan.ts';
 import { deletableResources } from '../served-resources.ts';
 import { type GarbageKinds, Graph } from './graph.ts';
@@ -48,6 +48,7 @@ export function garbageCollectionController(
   const graph = new Graph(served);
   return {
     name: 'garbage-collector',
+    workers: garbageWorkers,
     watches: graph.watches,
     dynamic: {
       groupsOf: (cache, object) => graph.cachesToChoose(cache, object),
