@@ -40,7 +40,7 @@ test('without a fault, a known delay is the latency, and no downtime', async () 
     },
   ]);
   expect(report.runs[0]?.operations['here']).toHaveLength(30);
-  expect(report.text).toMatch(/far +3\d\d \/ 3\d\d +0\.1\d s +0\.1\d s +\S+ +1 master down +0 \(0\) +0$/);
+  expect(report.text).toMatch(/far +3\d\d \/ 3\d\d +0\.1\d s +0\.1\d s +\S+ +1 master down +0 \(0\) +0 +0 +no nodes$/);
 });
 
 test('a majority that is lost for four seconds costs that time, and the writes that cannot wait for it', async () => {
