@@ -137,6 +137,7 @@ export class Faults {
   async #killPods(name: string): Promise<void> {
     await this.pods.bind(name);
     await this.pods.kill(name);
+    this.#emit({ type: 'killed', wallMs: this.#fabric.wallMs(), name });
   }
 
   async pause(name: string, { forMs }: { readonly forMs?: number } = {}): Promise<void> {
@@ -152,6 +153,7 @@ export class Faults {
   async #pausePods(name: string): Promise<void> {
     await this.pods.bind(name);
     this.#podPauses.add(await this.pods.pause(name));
+    this.#emit({ type: 'paused', wallMs: this.#fabric.wallMs(), name });
   }
 
   async #resumePods(name: string): Promise<void> {
@@ -159,6 +161,7 @@ export class Faults {
     for (const pause of [...this.#podPauses].filter(isMeant)) {
       this.#podPauses.delete(pause);
       await this.pods.end(pause);
+      this.#emit({ type: 'resumed', wallMs: this.#fabric.wallMs(), name: pause.name });
     }
   }
 

@@ -90,6 +90,28 @@ browserTest('masters and their parts are killed, paused and cut off, and what is
   await look(page, 'dashboard-stale');
 });
 
+browserTest('a pod is paused, resumed and killed from its dialog', async () => {
+  const { cluster, page } = await start({ masters: 1, nodes: 1 });
+  await cluster.apply(deployment('web', 1));
+  await cluster.waitFor('deployment/web', 'Available');
+  const [{ metadata }] = await cluster.api.list('pods');
+  const pod = `pod/${metadata.name}`;
+  await card(page, 'node-0')
+    .getByRole('button', { name: /^default\/.*: ready$/ })
+    .click();
+  const dialog = page.getByRole('dialog');
+  for (const [button, event] of [
+    ['Pause', 'paused'],
+    ['Resume', 'resumed'],
+    ['Kill', 'killed'],
+  ]) {
+    await click(dialog, `${button} ${pod}`);
+    await textOf(page.locator('section', { hasText: 'What happens' })).toContain(`${pod} ${event}`);
+  }
+  await cluster.waitFor(pod, ({ status }) => status.containerStatuses[0].restartCount === 1);
+  await look(page, 'dashboard-pod');
+});
+
 browserTest('with seven masters, pods move between nodes, and tables follow objects with hostile text', async () => {
   const { cluster, page } = await start({ masters: 7, nodes: 3 });
   await cluster.apply([deployment('web', 6), deployment(longName, 2)]);
