@@ -86,9 +86,10 @@ describe.each(profiles)('with the profile %s', (profile) => {
     /** Runs a fault until its probe is true, and waits until the cluster works again. */
     async function expectEffect(step: object, probe: () => Promise<boolean>): Promise<void> {
       const over = new AbortController();
-      const begun = Promise.withResolvers<unknown>();
-      const plan = cluster.faults.run({ steps: [step as FaultStep] }, { signal: over.signal, onFault: begun.resolve });
-      await begun.promise;
+      let onFault;
+      const begun = new Promise((resolve) => (onFault = resolve));
+      const plan = cluster.faults.run({ steps: [step as FaultStep] }, { signal: over.signal, onFault });
+      await begun;
       await expect
         .poll(probe, { timeout: 100_000 })
         .toBe(true)
