@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import { MessageChannel } from 'node:worker_threads';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { readRelayedDatagram, relayHeader } from '../../../src/node/network/relayed-datagram.ts';
+import { tcpPrototype, udpPrototype } from '../../../src/platform/system/socket-handles.ts';
 import { ContainerFaults } from '../../../src/programs/container/container-faults.ts';
 import { leadToServices } from '../../../src/programs/container/service-connections.ts';
 import { ServiceRoutes } from '../../../src/programs/container/service-routes.ts';
@@ -20,6 +21,9 @@ async function bound(): Promise<Socket> {
   await new Promise<void>((resolve) => socket.bind(0, '127.0.0.1', resolve));
   return socket;
 }
+
+// Other test files run in this process afterwards, and need the sockets of Node.js as they were.
+const prototypes = [tcpPrototype(), udpPrototype()].map((each) => [each, Object.getOwnPropertyDescriptors(each)]);
 
 beforeAll(async () => {
   const relay = await bound();
@@ -41,6 +45,7 @@ beforeAll(async () => {
 
 afterAll(() => {
   for (const socket of open) socket.close();
+  for (const [prototype, members] of prototypes) Object.defineProperties(prototype, members);
 });
 
 /** Resolves with the next datagram, and its sender. */
