@@ -14,6 +14,8 @@ import { createServer as createTlsServer, type TLSSocket, type Server as TlsServ
 import { unreachable } from '../../../base/assert.ts';
 import type { Port } from '../../../runtime/actor/port.ts';
 import type { GrpcCommand, GrpcEvent } from '../../../runtime/ports/grpc-port.ts';
+import { readByStream } from '../http/http1-servers.ts';
+import { readInPieces } from '../http/http2-servers.ts';
 import { listenAt, OpenSockets } from '../listening.ts';
 import { organizationsOf } from '../organizations.ts';
 import { GrpcCall, statusCodes } from './grpc-call.ts';
@@ -101,8 +103,9 @@ class GrpcServer {
     const options = { cert, key, ca, requestCert: true, rejectUnauthorized: true, ALPNProtocols: ['http/1.1', 'h2'] };
     this.#listener = createTlsServer(options, (socket) => {
       socket.on('error', () => {});
-      if (socket.alpnProtocol === 'h2') this.#connected(socket, command);
-      else pages.emit('connection', socket);
+      if (socket.alpnProtocol === 'h2') return this.#connected(socket, command);
+      pages.emit('connection', socket);
+      return readByStream(socket);
     });
     this.#sockets = new OpenSockets(this.#listener);
     listenAt(
@@ -128,7 +131,7 @@ class GrpcServer {
       isAdmitted: organizationsOf(subject).includes(command.group),
       commonName: typeof name === 'string' ? name : null,
     };
-    const server = createHttp2Server(sessionOptions).on('session', (session) => {
+    const server = readInPieces(createHttp2Server(sessionOptions)).on('session', (session) => {
       this.#sessions.add(session);
       session.on('close', () => this.#sessions.delete(session));
       session.on('stream', (stream, headers) => this.#serve(stream, headers, peer, command));
