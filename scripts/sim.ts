@@ -48,7 +48,7 @@ program
   .command('search')
   .description('Runs all scenarios, and fails for a violation or for a mark that no seed reaches.')
   .option('--from <seed>', 'the first seed', wholeNumber, 1)
-  .option('--times <count>', 'multiplies the numbers of seeds', wholeNumber, 1)
+  .option('--times <factor>', 'multiplies the numbers of seeds', Number, 1)
   .action(search);
 program
   .command('checks')
@@ -64,7 +64,7 @@ program
 await program.parseAsync();
 
 async function search({ from, times }: { readonly from: number; readonly times: number }): Promise<void> {
-  for (const scenario of scenarios.values()) await runUntilMarks(scenario, from, scenario.searchSeeds * times);
+  for (const scenario of scenarios.values()) await runUntilMarks(scenario, from, Math.ceil(scenario.searchSeeds * times));
   if (process.exitCode === 1)
     console.error(`To repeat the search: npm run sim -- search --from ${from} --times ${times}`);
 }
