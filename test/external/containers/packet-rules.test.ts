@@ -24,7 +24,7 @@ test.skipIf(containerObstacle() !== null)(
   async () => {
     const namespaces = await NodeNamespaces.create();
     node = namespaces;
-    rules = new PacketRules('127.9.0.1');
+    rules = new PacketRules({ name: 'node-0', address: '127.9.0.1' });
     const links = ['a', 'b', 'c'].map((name) => `${namespaces.linkPrefix}${name}`);
     const loaded = async (): Promise<string> => {
       const [file = '', ...args] = namespaces.enter(['nft', 'list', 'ruleset']);
