@@ -64,7 +64,8 @@ program
 await program.parseAsync();
 
 async function search({ from, times }: { readonly from: number; readonly times: number }): Promise<void> {
-  for (const scenario of scenarios.values()) await runUntilMarks(scenario, from, Math.ceil(scenario.searchSeeds * times));
+  for (const scenario of scenarios.values())
+    await runUntilMarks(scenario, from, Math.ceil(scenario.searchSeeds * times));
   if (process.exitCode === 1)
     console.error(`To repeat the search: npm run sim -- search --from ${from} --times ${times}`);
 }
