@@ -9,8 +9,6 @@ import { Cluster } from 'threemaster';
 const clusters = 200;
 /** After these, the code is compiled, and V8 has its memory. */
 const first = 60;
-/** The memory rises and falls with each collection, so an early peak is compared with a late low. */
-const window = 30;
 /** The objects of the other clusters would need four times as much. Garbage and compiled code vary by half of it. */
 const growthMaxBytes = 100e6;
 
@@ -21,17 +19,18 @@ process.on('worker', () => {
   threads += 1;
 });
 let files = 0;
-const bytes: number[] = [];
+let bytes = 0;
 for (let number = 1; number <= clusters; number += 1) {
   await using cluster = await Cluster.start({ masters: 1, nodes: 1, log: () => {} });
   const found = await cluster.api.list('configmaps', { namespace: 'default' });
   ok(found.every(({ metadata }) => metadata.name === 'kube-root-ca.crt'));
   await cluster.api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: `made-${number}` } });
-  bytes.push(process.memoryUsage.rss());
-  if (number === first) files = openFiles();
+  if (number !== first) continue;
+  files = openFiles();
+  bytes = process.memoryUsage().rss;
 }
 // On a busy machine, a thread may end its work too late to be used again.
 ok(threads < clusters, `${threads} threads for ${clusters} clusters, which have at least three each`);
 ok(openFiles() <= files, `${openFiles()} open files instead of ${files}`);
-const grown = Math.min(...bytes.slice(-window)) - Math.max(...bytes.slice(first - window, first));
+const grown = process.memoryUsage().rss - bytes;
 ok(grown < growthMaxBytes, `the memory has grown by ${grown} bytes`);
