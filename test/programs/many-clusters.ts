@@ -4,6 +4,7 @@
  */
 import { ok } from 'node:assert/strict';
 import { existsSync, readdirSync } from 'node:fs';
+import { getHeapSpaceStatistics } from 'node:v8';
 import { Cluster } from 'threemaster';
 
 const clusters = 200;
@@ -13,6 +14,12 @@ const first = 60;
 const growthMaxBytes = 100e6;
 
 const openFiles = (): number => (existsSync('/proc/self/fd') ? readdirSync('/proc/self/fd').length : 0);
+
+/** V8 doubles the young generation of the main thread at moments of its own, last from 64 to 128 MB in Node.js 24. */
+function residentBytes(): number {
+  const young = getHeapSpaceStatistics().find((space) => space.space_name === 'new_space');
+  return process.memoryUsage().rss - (young?.physical_space_size ?? 0);
+}
 
 let threads = 0;
 process.on('worker', () => {
@@ -27,10 +34,10 @@ for (let number = 1; number <= clusters; number += 1) {
   await cluster.api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: `made-${number}` } });
   if (number !== first) continue;
   files = openFiles();
-  bytes = process.memoryUsage().rss;
+  bytes = residentBytes();
 }
 // On a busy machine, a thread may end its work too late to be used again.
 ok(threads < clusters, `${threads} threads for ${clusters} clusters, which have at least three each`);
 ok(openFiles() <= files, `${openFiles()} open files instead of ${files}`);
-const grown = process.memoryUsage().rss - bytes;
+const grown = residentBytes() - bytes;
 ok(grown < growthMaxBytes, `the memory has grown by ${grown} bytes`);
