@@ -45,6 +45,8 @@ interface Exchange {
   readonly judge: (body: never, serverThread: string) => string | null;
   /** Judges the news that the request has not arrived. */
   readonly judgeLoss?: () => string | null;
+  /** The sequence number of the last item that was judged. */
+  lastItem?: number;
 }
 
 type Claims = Readonly<Record<'agreement' | 'deletions' | 'changes', Pick<WorkloadInvariant, 'note' | 'skip'>>>;
@@ -176,8 +178,13 @@ export class ModelCheck {
         if (sendFailures[envelope[2]].definite)
           this.#note(from, this.#asks.get(`${peer} ${envelope[1]}`)?.judgeLoss?.() ?? null);
         return void this.#asks.delete(`${peer} ${envelope[1]}`);
-      case operation.item:
-        return this.#judge(this.#streams.get(`${peer} ${envelope[1]}`), thread, from, envelope[3]);
+      case operation.item: {
+        const stream = this.#streams.get(`${peer} ${envelope[1]}`);
+        // An item that a fault has dropped can be retransmitted.
+        if (stream === undefined || envelope[2] <= (stream.lastItem ?? -1)) return;
+        if (stream.server === from) stream.lastItem = envelope[2];
+        return this.#judge(stream, thread, from, envelope[3]);
+      }
       case operation.ended:
         return void this.#streams.delete(`${peer} ${envelope[1]}`);
     }

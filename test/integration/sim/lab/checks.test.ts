@@ -376,3 +376,9 @@ test('a key whose lease a replica does not know is found', async () => {
     { claim: convergenceClaims.leases, outcome: 'violated' },
   ]);
 });
+
+test('a watch event that is retransmitted after a partition is no violation', async () => {
+  const faults = { steps: [{ at: '200ms', partition: ['master-0/store', 'master-0/apiserver'], for: '100ms' }] };
+  const workloads = [{ run: 'registers', rate: 100 }] as const;
+  expect(await violations({ ...bare, profile: 'kubernetes', workloads, faults }, () => {})).toEqual({});
+});
