@@ -4,7 +4,7 @@ import type { Random } from '../../../base/random.ts';
 import { StatusError } from '../../../cluster/api/api-client.ts';
 import type { KubeObject, ObjectMeta } from '../../../kubernetes/api/object-meta.ts';
 import { builtInRegistry } from '../../../kubernetes/kinds/registry.ts';
-import { type Attempt, poll, unlessAbsent } from '../../common/attempt.ts';
+import { type Attempt, attempt, poll, unlessAbsent } from '../../common/attempt.ts';
 import { Expectations } from '../core/conformance/expectations.ts';
 import type { Pattern } from '../core/conformance/pattern.ts';
 import { type Kind, manifest } from '../core/manifests.ts';
@@ -24,6 +24,8 @@ export interface SpecSurroundings {
 
 /** Ends a spec that can neither hold nor fail any more. The message says why. */
 class Abandoned extends Error {}
+
+const eventWaitMs = 10_000;
 
 export class SpecRun implements Scene {
   readonly promise: string;
@@ -143,6 +145,16 @@ export class SpecRun implements Scene {
     const expectation = this.expectations.expect({ kind, name }, patterns);
     await this.#until(() => expectation.met !== null);
     return expectation.met as readonly T[];
+  }
+
+  async awaitEvent(reason: string): Promise<void> {
+    const isSeen = async (): Promise<boolean> => {
+      const events = await attempt(() => this.#api.list<{ readonly reason?: string }>('events', this.#place));
+      return events.type === 'done' && events.value.some((event) => event.reason === reason);
+    };
+    if (!(await poll(this.#around.workload.cluster, isSeen, Boolean, eventWaitMs)))
+      throw new Abandoned(`no Event with the reason ${reason} came`);
+    this.steps += 1;
   }
 
   forbid(kind: Kind, name: string, pattern: Pattern): () => void {

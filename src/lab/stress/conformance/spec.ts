@@ -34,6 +34,8 @@ export interface Scene {
   delete(kind: Kind, name: string, options?: object): Promise<void>;
   /** Waits until there is exactly one object for each pattern, and resolves with the objects. */
   expect<T = KubeObject>(kind: Kind, name: string, ...patterns: readonly Pattern[]): Promise<readonly T[]>;
+  /** Waits for an Event with this reason. Events can be lost, so the spec is not applied if none comes. */
+  awaitEvent(reason: string): Promise<void>;
   /** No object may match the pattern until the spec ends, or until the returned function is called. */
   forbid(kind: Kind, name: string, pattern: Pattern): () => void;
 }

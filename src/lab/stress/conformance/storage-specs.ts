@@ -55,8 +55,10 @@ export const storageSpecs: Specs = {
     await createNodes(it, { a: {}, b: { labels: { x: '' } } });
     const waiting = { provisioner: 'kubernetes.io/no-provisioner', volumeBindingMode: 'WaitForFirstConsumer' };
     await it.create('StorageClass', it.namespace, waiting);
-    await volume(it, 'a', '1Gi', pinned(it, 'a'));
     await claim(it, 'data', '1Gi');
+    // As in Kubernetes, a binder whose cache still lacks the class would bind the claim at once.
+    await it.awaitEvent('WaitForFirstConsumer');
+    await volume(it, 'a', '1Gi', pinned(it, 'a'));
     const pod = { ...mounts('data').pod, nodeSelector: { [it.namespace]: '', x: '' } };
     const add = () => it.create('PersistentVolume', it.id('b'), volumeFields(it, 'b', '1Gi', pinned(it, 'b')));
     await expectBoundAfter(it, 'pod', 'b', { pod }, add);
