@@ -4,7 +4,7 @@
  *   npm run sim -- --seeds 1000 [--from 1] [--scenario store] [--threads 2]
  *   npm run sim -- --scenario store --seed 42 --trace        repeats one seed and prints its events
  *   npm run sim -- search [--from 1] [--times 1]             runs all scenarios, and demands their marks
- *   npm run sim -- checks [--from 1] [--runs 200]            fuzzes the cluster, and demands that each check is applied
+ *   npm run sim -- checks [--from 1] [--runs 100]            fuzzes the cluster, and demands that each check is applied
  *   npm run sim -- corpus [--candidates 20]                  chooses the seeds of `npm test` again
  *
  * If an invariant is violated, exits with 1 and prints the command that reproduces the run.
@@ -29,7 +29,9 @@ interface Options {
   readonly threads: number;
 }
 
-const searchesMax = 4;
+/** Only a search on one thread is deterministic, so this many run side by side. */
+const searchesAtOnce = 2;
+const searchesMax = 8;
 
 const program = new Command('npm run sim --')
   .enablePositionalOptions()
@@ -54,7 +56,7 @@ program
   .command('checks')
   .description('Fuzzes the cluster, and fails for a violation or for a check that no run applies.')
   .option('--from <seed>', 'the seed of the first search', wholeNumber, 1)
-  .option('--runs <count>', 'the runs of each search', wholeNumber, 200)
+  .option('--runs <count>', 'the runs of each search', wholeNumber, 100)
   .action(applyChecks);
 program
   .command('corpus')
@@ -81,12 +83,16 @@ async function applyChecks({ from, runs }: { readonly from: number; readonly run
       (name) => ![...listed].some((claim) => claim.startsWith(`${name}: `)) && name !== 'ranges',
     ),
   ];
-  for (let seed = from; seed < from + searchesMax && missing().length > 0; seed += 1) {
-    const report = await fuzz(null, { seed, runs });
-    console.log(report.text);
-    if (!report.ok) process.exitCode = 1;
-    for (const check of report.checks) listed.add(check.claim);
-    for (const check of report.checks) if (check.applied > 0) applied.add(check.claim);
+  for (let first = from; first < from + searchesMax && missing().length > 0; first += searchesAtOnce) {
+    const searches = Array.from({ length: searchesAtOnce }, (_, index) =>
+      fuzz(null, { seed: first + index, runs, threads: 1, folder: `test-results/search-${first + index}` }),
+    );
+    for (const report of await Promise.all(searches)) {
+      console.log([report.text, ...report.failures.map(({ error }) => error)].join('\n'));
+      if (!report.ok) process.exitCode = 1;
+      for (const check of report.checks) listed.add(check.claim);
+      for (const check of report.checks) if (check.applied > 0) applied.add(check.claim);
+    }
   }
   for (const claim of missing()) console.error(`never applied: ${claim}`);
   if (missing().length > 0) process.exitCode = 1;
