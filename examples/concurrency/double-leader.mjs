@@ -56,7 +56,6 @@ export default {
   controllers: [],
   scheduler: false,
   seconds: 60,
-  fakeTimers: true,
   workloads: [{ run: candidate, clients: 2 }],
   invariants,
 };

@@ -37,6 +37,8 @@ export interface ClusterView {
   actorPaths(thread?: string): readonly string[];
   /** The threads, disks and messages of the simulation. Null on real threads. */
   readonly universe: Universe | null;
+  /** Until the result is called, passes the warnings about real I/O in simulated actors to `listener`. */
+  takeWarnings(listener: (warning: string) => void): () => void;
   /** Null for a simulated cluster. */
   readonly identity: ClusterIdentity | null;
   readonly roster: Pick<
@@ -102,6 +104,7 @@ export function viewCluster(running: RunningCluster): ClusterView {
         .filter(({ name }) => name === (thread ?? name))
         .flatMap(({ actors }) => actors.map(({ path }) => path)),
     universe: fabric instanceof SimulatedFabric ? fabric.universe : null,
+    takeWarnings: (listener) => (fabric instanceof SimulatedFabric ? fabric.userCode.takeWarnings(listener) : () => {}),
     identity,
     roster,
     faults,

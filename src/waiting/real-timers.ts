@@ -12,7 +12,10 @@ export const setTimeout = original(globalThis, 'setTimeout');
 export const clearTimeout = original(globalThis, 'clearTimeout');
 export const setInterval = original(globalThis, 'setInterval');
 export const clearInterval = original(globalThis, 'clearInterval');
-export const performance = original(globalThis, 'performance');
+
+const realPerformance = original(globalThis, 'performance');
+/** Keeps the real `now`, which a simulation replaces. */
+export const performance = { now: realPerformance.now.bind(realPerformance) };
 
 /** Returns the milliseconds since 1970. */
 export const wallClockMs: () => number = original(globalThis, 'Date').now;

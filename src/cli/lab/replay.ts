@@ -19,15 +19,17 @@ export async function runReplay(request: ReplayRequest, terminal: Terminal): Pro
   });
   const run = changes.length === 0 ? original : await original.change(...changes);
   terminal.progress('');
-  if (!original.isSame)
+  const isDeterministic = original.divergence.length === 0;
+  if (!original.isSame && isDeterministic)
     terminal.warn('This is not the run that failed: the test or the release has changed since the file was written.');
   if (original.search === null && !original.isSame) terminal.print('It still fails with the saved faults.');
   const isUsual = changes.length === 0 && about === null && until === null;
+  if (!isUsual && !isDeterministic) terminal.print(original.divergence.join('\n'));
   if (!isUsual && original.search !== null) terminal.print(original.search.text);
   if (changes.length > 0) terminal.print(`${original.compare(run).text}\n`);
   const report = isUsual ? run : { text: requestedTrace(run, request), toHtml: () => run.toHtml() };
   await printReport(report, terminal, html === null ? [] : [html]);
-  if (run.violation !== null && tries && isUsual) await tryChanges(run, terminal);
+  if (run.violation !== null && tries && isUsual && isDeterministic) await tryChanges(run, terminal);
   return run.outcome === 'ok' ? 0 : 1;
 }
 

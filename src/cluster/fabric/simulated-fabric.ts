@@ -68,6 +68,7 @@ export class SimulatedFabric implements Fabric {
   readonly environment: Environment;
   readonly universe: Universe;
   readonly servers: SimulatedServers;
+  readonly userCode: SimulatedUserCode;
   readonly simulatedRoles: SimulatedRoles;
   readonly #options: SimulatedFabricOptions;
   readonly #outside: Outside<SimulatedWorld, ScheduledTask>;
@@ -90,6 +91,7 @@ export class SimulatedFabric implements Fabric {
     this.#options = options;
     const { universe, bridge, servers, rolesOf, ownThread, ownRoles } = options;
     this.universe = universe;
+    this.userCode = options.userCode;
     this.environment = options.environment;
     this.#program = new IdleProgram({
       environment: options.environment,
@@ -304,7 +306,7 @@ export class SimulatedFabric implements Fabric {
    * called when a delayed task is due.
    */
   async follow(history: History<SimulatedWorld, ScheduledTask>, run: (task: ScheduledTask) => void): Promise<boolean> {
-    const { userCode } = this.#options;
+    const { userCode } = this;
     this.#isFollowing = true;
     const following = this.#outside.follow(history, (task) => {
       this.#mustDrain = true;
@@ -366,7 +368,7 @@ export class SimulatedFabric implements Fabric {
     this.#isClosed = true;
     this.#program.changed();
     for (const name of this.threads()) this.universe.killThread(name);
-    this.#options.userCode.close();
+    this.userCode.close();
     this.#outside.forget();
   }
 
@@ -398,7 +400,7 @@ export class SimulatedFabric implements Fabric {
   }
 
   async #pump(): Promise<void> {
-    const { userCode } = this.#options;
+    const { userCode } = this;
     this.#isPumping = true;
     for (;;) {
       while (this.#stillness !== null || userCode.isUnsettled) await (this.#stillness ?? userCode.settle());

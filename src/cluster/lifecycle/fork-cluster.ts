@@ -81,7 +81,7 @@ async function copy(
   if (!(await fabric.follow(history, (task) => cluster?.run(task)))) {
     throw new ForkError(
       'diverged',
-      'replaying the same seed and calls led to a different state, so something in the cluster is not deterministic: check your actors and scheduler plugins for Math.random, Date.now and real timers',
+      'replaying the same seed and calls led to a different state, so something in the cluster is not deterministic: check your actors for real I/O, and your scheduler plugins for Math.random and Date.now',
     );
   }
   // Subscribers of messages observe the original, not the fork.

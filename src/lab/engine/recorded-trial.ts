@@ -17,7 +17,7 @@ import type { StressVerdict } from '../stress/core/verdict.ts';
 import { withCallSites } from '../user-code/user-lines.ts';
 import type { RecordedDelays } from './core/recorded-delays.ts';
 import { clusterFaults, type Trial, withNeededLayers } from './core/trial.ts';
-import type { TrialResult } from './run-trial.ts';
+import type { TrialObserver, TrialResult } from './run-trial.ts';
 import { runTrial } from './run-trial.ts';
 
 export interface TrialTask {
@@ -50,17 +50,20 @@ export interface TrialRunner {
  * Runs a trial again on the whole cluster if its test misses a layer. `makeTest` returns further options for each run,
  * in place of a module.
  */
-export async function recordTrial(task: TrialTask, makeTest?: () => object | Promise<object>): Promise<RecordedTrial> {
-  const run = async (trial: Trial): Promise<RecordedTrial> => {
-    const complete = { ...task, trial: { ...trial, options: { ...(await makeTest?.()), ...trial.options } } };
-    return task.record === 'messages' ? withCallSites(() => runRecorded(complete)) : runRecorded(complete);
+export async function recordTrial(task: TrialTask, makeTest?: TrialObserver['makeTest']): Promise<RecordedTrial> {
+  const run = (trial: Trial): Promise<RecordedTrial> => {
+    const record = (): Promise<RecordedTrial> => runRecorded({ ...task, trial }, makeTest);
+    return task.record === 'messages' ? withCallSites(record) : record();
   };
   const result = await run(task.trial);
   const needed = withNeededLayers(task.trial, result);
   return needed === task.trial ? result : { ...(await run(needed)), needsAllLayers: true };
 }
 
-async function runRecorded({ trial, record, delays }: TrialTask): Promise<RecordedTrial> {
+async function runRecorded(
+  { trial, record, delays }: TrialTask,
+  makeTest: TrialObserver['makeTest'],
+): Promise<RecordedTrial> {
   const log = record === 'messages' ? new MessageLog(callSiteOf) : null;
   const coverage = record === 'coverage' ? new CoverageRecorder(new Random(trial.seed ?? 0, 'places')) : null;
   const recorder = log ?? coverage;
@@ -82,6 +85,7 @@ async function runRecorded({ trial, record, delays }: TrialTask): Promise<Record
     });
   };
   const result = await runTrial(trial, {
+    makeTest,
     delays: delays ?? null,
     inspect: (interceptor) => recorder?.around(interceptor) ?? interceptor,
     onCluster,

@@ -6,6 +6,7 @@ import type { Inspector } from '../../runtime/host/inspector.ts';
 import { controllerSubject } from '../operators/simulated/controller-subject.ts';
 import { bareVerdict, findingOf } from '../stress/core/verdict.ts';
 import { workloadsSubject } from '../stress/workloads-subject.ts';
+import { TestScope } from '../user-code/test-scope.ts';
 import { FloodMeter } from './core/flood.ts';
 import { MessageInterceptor } from './core/interceptor.ts';
 import type { RecordedDelays } from './core/recorded-delays.ts';
@@ -21,6 +22,8 @@ export interface TrialResult extends SubjectResult {
 export interface TrialObserver extends Pick<SubjectContext, 'onFaultTime'> {
   /** The delays of an earlier run, which are used again. Default: those of the seed. */
   readonly delays?: RecordedDelays | null;
+  /** Returns further options of the test, in place of a module. */
+  readonly makeTest?: (() => object | Promise<object>) | undefined;
   /** Returns an inspector that sees all messages, and passes them to the given one. */
   readonly inspect?: (interceptor: Inspector) => Inspector;
   /** Is called before the subject begins. */
@@ -30,8 +33,19 @@ export interface TrialObserver extends Pick<SubjectContext, 'onFaultTime'> {
 
 /** Rejects with ClusterOptionsError for invalid options, and with FaultPlanError for an invalid plan. */
 export async function runTrial(trial: Trial, observer: TrialObserver = {}): Promise<TrialResult> {
-  const subject = await (trial.subject === 'controller' ? controllerSubject : workloadsSubject)(trial);
-  return runSubject(subject, trial, observer);
+  const { makeTest } = observer;
+  const subjectOf = trial.subject === 'controller' ? controllerSubject : workloadsSubject;
+  const load = async (): Promise<TrialSubject> =>
+    subjectOf({ ...trial, options: { ...(await makeTest?.()), ...trial.options } });
+  if (trial.seed === null || (trial.module === null && makeTest === undefined))
+    return runSubject(await load(), trial, observer);
+  const scope = new TestScope(trial.seed);
+  const subject = await scope.load(load);
+  return runSubject(
+    { ...subject, run: (cluster, context) => subject.run(cluster, { ...context, scope }) },
+    trial,
+    observer,
+  );
 }
 
 /**

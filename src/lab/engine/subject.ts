@@ -6,6 +6,7 @@ import type { ClusterOptions } from '../../cluster/options/options.ts';
 import type { RecordedRequests } from '../operators/core/crash-point.ts';
 import type { CrashRun } from '../operators/core/crash-report.ts';
 import type { StressVerdict } from '../stress/core/verdict.ts';
+import type { TestScope } from '../user-code/test-scope.ts';
 
 export interface TrialSubject {
   readonly cluster: ClusterOptions;
@@ -20,6 +21,8 @@ export interface SubjectContext {
   readonly signal: AbortSignal;
   /** Takes what happens to the subject, for the trace of the run. */
   readonly tell: (about: string, text: string) => void;
+  /** The scope in which the test was loaded, if it was. */
+  readonly scope?: TestScope | undefined;
   /** Is notified when the time for faults begins, and when it is over. */
   readonly onFaultTime?: ((isOpen: boolean) => void) | undefined;
 }

@@ -6,6 +6,7 @@ import { kindOfFailure, undecidedOf, violationsOf } from '../engine/core/violati
 import { writeFailure } from '../engine/failure-file.ts';
 import type { RecordedTrial, TrialRunner } from '../engine/recorded-trial.ts';
 import { type FailedTrial, reduceTrial } from '../engine/reduce.ts';
+import { rerunFailure } from '../engine/rerun.ts';
 import { traceOf } from '../replay/core/trace.ts';
 import { anchoredSteps } from './core/anchors.ts';
 import type { Found } from './core/report.ts';
@@ -82,11 +83,11 @@ export class Findings {
   async #reduce(failed: FailedTrial): Promise<readonly [FailedTrial, story: readonly string[]]> {
     const runner = this.#runner;
     const reduced = await reduceTrial(failed, (trial) => runner.run({ trial, record: 'coverage' }), this.#signal);
-    const { source, stuck } = reduced.violation;
-    const isReported = (source ?? stuck) !== undefined && this.#signal?.aborted !== true;
-    const { log } = isReported ? await runner.run({ trial: reduced.trial, record: 'messages' }) : {};
-    if (log === undefined) return [reduced, []];
-    const { lines } = traceOf(log, reduced.violation);
-    return [reduced, stuck === undefined ? lines : [reduced.violation.text, ...lines]];
+    if (this.#signal?.aborted === true || reduced.trace === null) return [reduced, []];
+    const { failed: shown, recorded, notes } = await rerunFailure(reduced, runner);
+    const { source, stuck, text } = shown.violation;
+    if (recorded?.log === undefined || (source ?? stuck) === undefined) return [shown, notes];
+    const { lines } = traceOf(recorded.log, shown.violation);
+    return [shown, [...notes, ...(stuck === undefined ? [] : [text]), ...lines]];
   }
 }

@@ -1,11 +1,15 @@
 /** The search of a test whose functions are written in a test file. It runs on this thread. */
+
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { must } from '../../base/assert.ts';
 import { Random } from '../../base/random.ts';
+import { holdGlobals } from '../../platform/io/scopes/simulated-globals.ts';
 import { layersOf } from '../engine/core/trial.ts';
 import { violationsOf } from '../engine/core/violation.ts';
 import { readFailure } from '../engine/failure-file.ts';
 import { type RecordedTrial, recordTrial, type TrialRunner } from '../engine/recorded-trial.ts';
+import { rerunFailure } from '../engine/rerun.ts';
 import { traceOf } from '../replay/core/trace.ts';
 import { recordedView } from '../replay/recorded-view.ts';
 import { saveTracePage } from '../replay/trace-page.ts';
@@ -30,7 +34,12 @@ export interface InlineSearch {
 }
 
 /** Tries the saved failures, and then searches. Resolves with the report if the outcome is not `ok`, or with null. */
-export async function searchInline({
+export function searchInline(inline: InlineSearch): Promise<string | null> {
+  const release = holdGlobals();
+  return runSearch(inline).finally(release);
+}
+
+async function runSearch({
   name,
   makeTest,
   runs,
@@ -60,8 +69,9 @@ export async function searchInline({
   const report = await fuzzWith(generator, runner, place, { runs, failuresMax: 1 });
   const [failure] = [...report.failures, ...report.undecided];
   if (failure !== undefined) {
-    const recorded = await runner.run({ trial: await readFailure(failure.file), record: 'messages' });
-    return [report.text, ...pageLines(page, recorded)].join('\n');
+    const trial = await readFailure(failure.file);
+    const recorded = await runner.run({ trial, record: 'messages' });
+    return [report.text, ...(recorded.trace === trial.trace ? pageLines(page, recorded) : [])].join('\n');
   }
   if (!report.ok) return report.text;
   for (const note of clusterNote(report)) onNote?.(note);
@@ -71,16 +81,20 @@ export async function searchInline({
 /** Searches as `replay` does. That does not depend on `runs`, so that a short search keeps its old bugs. */
 async function trySaved(file: string, test: LabTest, runner: TrialRunner, page: string): Promise<string | null> {
   const failure = await readFailure(file);
-  const isViolated = (await runner.run({ trial: failure })).verdict.outcome === 'violated';
-  const again = isViolated ? null : await searchAgain(failure, test, runner, {});
+  const saved = await runner.run({ trial: failure });
+  const again = saved.verdict.outcome === 'violated' ? null : await searchAgain(failure, test, runner, {});
   if (again?.failing === null) return again.result.outcome === 'ok' ? null : `${file}: ${again.result.text}`;
   const trial = again?.failing ?? failure;
-  const recorded = await runner.run({ trial, record: 'messages' });
-  const { verdict, log, needsAllLayers } = recorded;
-  const [violation] = violationsOf(verdict);
-  const trace = violation && log ? traceOf(log, violation).text : 'A run failed, but passed when it was replayed.';
-  const layers = needsAllLayers === false ? layersNote(layersOf(trial)) : [];
-  return [trace, ...layers, `The saved failure ${file} still fails.`, ...pageLines(page, recorded)].join('\n');
+  const { verdict, trace, needsAllLayers } = again?.run ?? saved;
+  const violation = must(violationsOf(verdict)[0], 'a run that has failed has a violation');
+  const { failed, recorded, notes } = await rerunFailure({ trial, trace, violation }, runner);
+  return [
+    ...notes,
+    recorded?.log === undefined ? violation.text : traceOf(recorded.log, failed.violation).text,
+    ...(needsAllLayers === false ? layersNote(layersOf(trial)) : []),
+    `The saved failure ${file} still fails.`,
+    ...(recorded === null ? [] : pageLines(page, recorded)),
+  ].join('\n');
 }
 
 /** A run that did not end has no page. */

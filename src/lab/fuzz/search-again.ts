@@ -25,30 +25,38 @@ export interface ReplaySearch {
   readonly text: string;
 }
 
+interface SearchedAgain {
+  readonly result: ReplaySearch;
+  /** The trial that fails, and its run. Null if none does. */
+  readonly failing: Trial | null;
+  readonly run: RecordedTrial | null;
+}
+
 /** Fewer runs say too little about a failure that needs a certain moment. */
 const runsMin = 10;
 
-/** Resolves with the result, and with the trial that fails, or null. With `test`, half of the runs have any faults. */
+/** With `test`, half of the runs have any faults. */
 export async function searchAgain(
   saved: Trial,
   test: LabTest | null,
   runner: TrialRunner,
   { runs = 200, onProgress }: ReplayOptions,
-): Promise<{ readonly result: ReplaySearch; readonly failing: Trial | null }> {
+): Promise<SearchedAgain> {
   const random = new Random(saved.seed ?? 1, 'again');
   // A test that has failed under its own faults need not survive others.
   const wider = test === null || saved.steps.length === 0 ? null : generatorOf(test, saved, random);
   const fuzzer = new Fuzzer(new NearbyGenerator(saved, wider, random));
-  const failed: Trial[] = [];
+  const failed: (readonly [Trial, RecordedTrial])[] = [];
   const undecided = new Set<string>();
   let done = 0;
   await search<Trial, RecordedTrial>(fuzzer, (trial) => runner.run({ trial, record: 'coverage' }), {
     threads: runner.threads,
     runsMax: runs,
     isOver: () => failed.length > 0,
-    onResult: (trial, { verdict }) => {
+    onResult: (trial, run) => {
+      const { verdict } = run;
       done += 1;
-      if (verdict.outcome === 'violated') failed.push(trial);
+      if (verdict.outcome === 'violated') failed.push([trial, run]);
       for (const { claim } of undecidedOf(verdict)) undecided.add(`"${claim}" was not decided`);
       onProgress?.({ done, runs });
     },
@@ -62,5 +70,6 @@ export async function searchAgain(
     ok: `The failure was not found in ${counted} with variations of the saved faults.`,
     unknown: `UNKNOWN after ${counted} with variations of the saved faults: ${doubts.join('; ')}.`,
   }[outcome];
-  return { result: { outcome, runs: done, text }, failing: failed[0] ?? null };
+  const [failing = null, run = null] = failed[0] ?? [];
+  return { result: { outcome, runs: done, text }, failing, run };
 }

@@ -38,10 +38,7 @@ export interface CrashOptions {
   readonly scenario: (cluster: Cluster) => unknown;
   /** Throws if the final state of the cluster is wrong. */
   readonly check: (cluster: Cluster) => unknown;
-  /**
-   * Makes the controller's `setTimeout`, `setInterval`, `Date` and `performance.now` follow cluster time. A crash
-   * cancels its timers. Default: false.
-   */
+  /** With false, the controller has the real timers, clocks and random numbers. Default: true. */
   readonly fakeTimers?: boolean;
   /** Injects only these faults, written as in the report, such as `crash after request 3`. */
   readonly only?: string;

@@ -1,4 +1,5 @@
 /** Replays a failed simulated run from its file, with all messages, and runs it with changes. */
+
 import {
   accepting,
   type Check,
@@ -19,6 +20,7 @@ import { withNeededLayers } from '../engine/core/trial.ts';
 import { hasViolation, type RunViolation, violationsOf } from '../engine/core/violation.ts';
 import { readFailure } from '../engine/failure-file.ts';
 import type { RecordedTrial, RunLog, TrialTask } from '../engine/recorded-trial.ts';
+import { divergenceOf } from '../engine/rerun.ts';
 import { runEach } from '../engine/search.ts';
 import { TrialPool } from '../engine/trial-pool.ts';
 import { type ReplayOptions, type ReplaySearch, searchAgain } from '../fuzz/search-again.ts';
@@ -76,14 +78,18 @@ export async function replay(file: string, given: ReplayOptions = {}): Promise<R
   const pool = new TrialPool();
   const task: TrialTask = { trial: failure, record: 'messages' };
   const saved = await pool.run(task);
+  const second = [failure.trace, null].includes(saved.trace) ? saved : await pool.run(task);
+  const divergence = second.trace === saved.trace ? [] : divergenceOf([saved, second]);
+  const runOf = (ran: TrialTask, recorded: RecordedTrial, search?: ReplaySearch): Run =>
+    Object.assign(new Run(pool, ran, recorded, ran === task ? failure.trace : null, search), { divergence });
   // A run that was saved as undecided is there to be looked at.
   const isUndecidedAgain = saved.verdict.outcome === 'unknown' && [failure.trace, null].includes(saved.trace);
-  if (saved.verdict.outcome === 'violated' || isUndecidedAgain) return new Run(pool, task, saved, failure.trace);
+  if (saved.verdict.outcome === 'violated' || isUndecidedAgain) return runOf(task, saved);
   const test = failure.module === null ? null : await importTest(failure.module);
   const { result, failing } = await searchAgain(failure, test, pool, given);
-  if (failing === null) return new Run(pool, task, saved, failure.trace, result);
+  if (failing === null) return runOf(task, saved, result);
   const found = { ...task, trial: failing };
-  return new Run(pool, found, await pool.run(found), null, result);
+  return runOf(found, await pool.run(found), result);
 }
 
 /** @deprecated Use {@link replay}. */
@@ -104,6 +110,8 @@ export class Run implements LabReport, Disposable {
   /** The first violation, or null. */
   readonly violation: RunViolation | null;
   readonly violations: readonly RunViolation[];
+  /** The lines that say that the test is not deterministic. Empty if no reruns have differed. @internal */
+  readonly divergence: readonly string[] = [];
   readonly #pool: TrialPool;
   readonly #task: TrialTask;
   readonly #log: RunLog;
@@ -136,8 +144,8 @@ export class Run implements LabReport, Disposable {
   /** The result of the search, if there was one, and the trace that led to the first violation. */
   get text(): string {
     const { search, violation } = this;
-    if (search === null) return this.before(violation).text;
-    return violation === null ? search.text : `${search.text}\n${this.before(violation).text}`;
+    const trace = search !== null && violation === null ? [] : [this.before(violation).text];
+    return [...this.divergence, ...(search === null ? [] : [search.text]), ...trace].join('\n');
   }
 
   /** All messages, in the order in which they were sent. */

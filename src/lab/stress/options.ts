@@ -71,8 +71,8 @@ export interface StressOptions {
    */
   readonly outageMaxMs?: number;
   /**
-   * In simulation, makes `setTimeout`, `setInterval`, `Date` and `performance.now` in your workloads follow cluster
-   * time. Pausing a client also pauses its timers. Default: false.
+   * With false, the workloads of a simulated test have the real timers, clocks and random numbers, so its runs may not
+   * repeat. Default: true.
    */
   readonly fakeTimers?: boolean;
   /** The seed of the workloads' random choices. Default: the seed of a simulated cluster, or a random one. */

@@ -8,6 +8,7 @@ import type { FaultPlan } from '../../cluster/faults/core/plan.ts';
 import type { FaultReport } from '../../cluster/faults/core/report.ts';
 import { isOutageForced } from '../../cluster/faults/forced-outage.ts';
 import { prepareOutputFile } from '../../platform/io/output-file.ts';
+import { unscoped } from '../../platform/io/scopes/scope.ts';
 import { withinTime } from '../../runtime/fabric/deadline.ts';
 import { ConvergenceCheck } from '../checks/convergence-check.ts';
 import { Excuses, recoveryOf } from '../checks/core/excuses.ts';
@@ -301,7 +302,7 @@ export class StressRun {
       if (this.#isOutageForced()) for (const { gap } of this.#workloads) gap?.excuse(progressMs);
       // A search only asks whether a run fails.
       if (!this.#conduct.endsEarly) void this.#slowMasters.look().catch(() => {});
-      onProgress?.({ seconds: (this.#cluster.nowMs() - startMs) / 1_000, workloads });
+      unscoped(() => onProgress?.({ seconds: (this.#cluster.nowMs() - startMs) / 1_000, workloads }));
     });
   }
 

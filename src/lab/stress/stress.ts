@@ -19,7 +19,7 @@ import type { SubjectResult } from '../engine/subject.ts';
 import { withoutChecks } from '../reports/core/picture/recording.ts';
 import { runSection } from '../reports/core/report-page.ts';
 import { reportHtml } from '../reports/report-html.ts';
-import { type TestModule } from '../user-code/test-module.ts';
+import { pathOfModule, type TestModule } from '../user-code/test-module.ts';
 import { type StressVerdict, withAdvice } from './core/verdict.ts';
 import { type StressOptions, stressOptions, testOptions } from './options.ts';
 import { StressRun } from './run.ts';
@@ -62,7 +62,12 @@ export async function stress(
   if (failureFile !== undefined) checkSavable(failureFile, given);
   const complete = await completeTest(module, own);
   const seed = checkAgainstTable(clusterOptionsOf(complete)).simulated?.seed ?? null;
-  const trial: Trial = { seed, subject: 'workloads', module: null, options: { ...complete }, steps: [] };
+  // A simulated run loads its module again, so that the module and its packages begin in the simulation.
+  const test =
+    seed === null || module === null || complete.fakeTimers === false
+      ? { module: null, options: { ...complete } }
+      : { module: pathOfModule(module), options: own };
+  const trial: Trial = { seed, subject: 'workloads', ...test, steps: [] };
   const { verdict, trace } = await withReport(complete.reportFile, (onCluster) => runTrial(trial, { onCluster }));
   const [violation] = violationsOf(verdict);
   if (violation === undefined || trace === null) return verdict;

@@ -7,7 +7,7 @@ import type { Layers, Trial } from '../engine/core/trial.ts';
 import type { SubjectContext, SubjectResult, TrialSubject } from '../engine/subject.ts';
 import type { ModuleForm } from '../user-code/test-module.ts';
 import { withModule } from '../user-code/test-module.ts';
-import { withTimers } from '../user-code/with-timers.ts';
+import { runInScope, type TestScope } from '../user-code/test-scope.ts';
 import { bareVerdict } from './core/verdict.ts';
 import { mayLeaveOutLayers, noticingUse, withLayers } from './layers.ts';
 import type { StressOptions } from './options.ts';
@@ -44,11 +44,11 @@ export async function workloadsSubject(trial: Trial): Promise<TrialSubject> {
 function runTest(
   cluster: Cluster,
   test: TestOptions,
-  { faults, signal, onFaultTime }: SubjectContext,
+  { faults, signal, onFaultTime, scope }: SubjectContext,
 ): Promise<SubjectResult> {
   const run = new StressRun(cluster, test, { placed: faults, onFaultTime, endsEarly: test.endsEarly ?? false });
   signal.addEventListener('abort', () => run.end());
-  return runWorkloads(cluster, test, run);
+  return runWorkloads(cluster, test, run, scope);
 }
 
 /** Ends the run as soon as the test uses a layer that is missing. */
@@ -67,12 +67,18 @@ async function runInLayers(cluster: Cluster, test: TestOptions, context: Subject
   return { ...result, needsAllLayers };
 }
 
-export function runWorkloads(cluster: Cluster, options: StressOptions, run: StressRun): Promise<SubjectResult> {
+export function runWorkloads(
+  cluster: Cluster,
+  options: StressOptions,
+  run: StressRun,
+  scope?: TestScope,
+): Promise<SubjectResult> {
   const work = async (): Promise<SubjectResult> => ({ verdict: await run.run() });
   const hasOwnCode =
+    scope !== undefined ||
     options.setup !== undefined ||
     options.workloads.some((each) => typeof (typeof each === 'object' ? each.run : each) === 'function');
-  return hasOwnCode ? withTimers(cluster, options.fakeTimers ?? false, work) : work();
+  return hasOwnCode ? runInScope(cluster, { fakeTimers: options.fakeTimers, scope }, work) : work();
 }
 
 export function clusterOptionsOf(test: TestOptions): ClusterOptions {

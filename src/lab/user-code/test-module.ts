@@ -3,7 +3,8 @@
 import { resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
-import { patchClock } from '../../platform/io/scopes/patch-clock.ts';
+import { emptyScope, scopes } from '../../platform/io/scopes/scope.ts';
+import { enterSimulation } from '../../platform/io/scopes/simulated-globals.ts';
 import { compileModule } from '../../platform/io/user-modules/compile.ts';
 import { instantiateModule } from '../../platform/io/user-modules/instantiate.ts';
 
@@ -36,14 +37,15 @@ export async function withModule<Options>(
 export async function importOptions<Options>(module: string | URL, { needed, example }: ModuleForm): Promise<Options> {
   const path = pathOfModule(module);
   let exported: { readonly default?: unknown };
-  // Libraries keep what they find when they are loaded: V1MicroTime of @kubernetes/client-node extends Date.
-  const restoreClock = patchClock();
+  // Shared packages keep the globals that they find, so these must be ready for a later simulation.
+  const leave = enterSimulation();
   try {
-    exported = (await instantiateModule(await compileModule(pathToFileURL(path).href))).exports;
+    const compiled = await compileModule(pathToFileURL(path).href);
+    exported = (await scopes.run(scopes.getStore() ?? emptyScope, instantiateModule, compiled)).exports;
   } catch (cause) {
     throw new ClusterOptionsError(`${path} cannot be imported: ${(cause as Error).message}`);
   } finally {
-    restoreClock();
+    leave();
   }
   const { default: options } = exported;
   if (typeof options === 'object' && options !== null && needed.some((name) => name in options))

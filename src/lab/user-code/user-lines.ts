@@ -1,15 +1,10 @@
-/** Finds the lines of the user in stack traces. */
+/** Finds the lines of the user at which errors are thrown and requests are made. */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { existsSync, readFileSync } from 'node:fs';
-import { isAbsolute, relative } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { isLibraryFile } from '../../platform/io/user-modules/library-files.ts';
+import { userFrames } from '../../platform/io/user-modules/user-frames.ts';
 import { setCallTracer } from '../../runtime/spawned/call-sites.ts';
 import type { SourceLine } from '../stress/core/source-line.ts';
 
-type Frame = Omit<SourceLine, 'code'>;
-
-const frameForm = /^ +at (?:async )?(?:[^(/]*\()?(.+?)(?:\?.*)?:(\d+):\d+\)?$/gm;
 const callSites = new AsyncLocalStorage<string | undefined>();
 let recordings = 0;
 
@@ -50,11 +45,4 @@ function caller(): string | undefined {
   const [direct = ''] = String(new Error('call').stack).split('    at async ');
   const [frame] = userFrames(direct);
   return frame && `${frame.file}:${frame.line}`;
-}
-
-function userFrames(stack: string): readonly Frame[] {
-  return [...stack.matchAll(frameForm)].flatMap(([, place = '', line]) => {
-    const path = place.startsWith('file:') ? fileURLToPath(place) : place;
-    return isAbsolute(path) && !isLibraryFile(path) ? [{ file: relative('', path), line: Number(line) }] : [];
-  });
 }

@@ -12,9 +12,11 @@ import type { Environment, OperatingSystem } from '../../cluster/options/environ
 import { clearTimeout, setTimeout } from '../../waiting/real-timers.ts';
 import { readAcceptedKeys, readTokenKey } from '../data-directory/token-keys.ts';
 import { dataFileProblem } from '../io/output-file.ts';
-import { actorScopes } from '../io/scopes/actor-scopes.ts';
+import { currentLoading } from '../io/scopes/loading.ts';
+import { unscoped } from '../io/scopes/scope.ts';
+import { simulatedScopes } from '../io/scopes/simulated-scopes.ts';
 import { readTextFile } from '../io/text-file.ts';
-import { currentLoading } from '../io/user-modules/loading.ts';
+import { realIoWarning } from '../io/user-modules/user-frames.ts';
 import { setImmediate } from '../system/real-immediates.ts';
 import { system } from '../system/system.ts';
 import { userShell } from '../system/user-shell.ts';
@@ -65,7 +67,11 @@ export const nodeEnvironment: Environment = {
   },
   compileModule: async (specifier) => (await loader()).compileModule(specifier),
   importModules: async (modules) => (await loader()).importModules(modules),
-  actorScopes,
+  actorScopes: ({ after, warn }) =>
+    simulatedScopes(after, (call) => {
+      const warning = realIoWarning(call);
+      if (warning !== null) warn(warning);
+    }),
   warn: (text, type) => process.emitWarning(text, type),
   os: nodeSystem,
 };
@@ -74,7 +80,7 @@ let loading: Promise<typeof import('../io/modules.ts')> | undefined;
 
 /** Most clusters run no code of the user. */
 function loader(): Promise<typeof import('../io/modules.ts')> {
-  loading ??= import('../io/modules.ts');
+  loading ??= unscoped(() => import('../io/modules.ts'));
   return loading;
 }
 

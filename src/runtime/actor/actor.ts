@@ -26,8 +26,20 @@ export interface ActorContext extends ClockReading {
   readonly stash?: RingBuffer<InputBody>;
   /** Gets the marks that the actor reaches in its steps. */
   readonly onMark?: MarkListener;
+  /** Only for spawned actors. */
+  readonly host?: HostAccess | undefined;
   /** Only in simulation: the state that the checks of the lab may read, each with the name of its type. */
   readonly exposed?: Map<object, string> | undefined;
+}
+
+/** What code needs from its host when it runs between the steps of its actor, as after an `await`. */
+export interface HostAccess {
+  /** Reads the clock of the thread, with its faults. */
+  readonly now: () => ClockReading;
+  /** Returns whether a fault keeps the actor from running now. */
+  readonly isHeld: () => boolean;
+  /** Keeps a simulated thread busy for a time. */
+  readonly spend: (durationMs: number) => void;
 }
 
 /** The context of an actor that is written with streams. */

@@ -1,5 +1,5 @@
 /** What a fabric asks of the JavaScript runtime around it. */
-import type { ActorScopes } from '../ports/actor-scopes.ts';
+import type { ActorScopes, ScopeSimulation } from '../ports/actor-scopes.ts';
 import type { CompiledModule, ModulesEvent } from '../ports/modules-port.ts';
 
 export interface FabricEnvironment {
@@ -16,7 +16,7 @@ export interface FabricEnvironment {
   /** Makes new instances of modules, in order. Never rejects. */
   importModules(modules: readonly CompiledModule[]): Promise<ModulesEvent>;
   /** Returns the scopes for the spawned actors of one simulation. */
-  actorScopes(): ActorScopes;
+  actorScopes(simulation: ScopeSimulation): ActorScopes;
   /** Shows a warning to the author of the program. */
   warn(text: string, type: string): void;
 }

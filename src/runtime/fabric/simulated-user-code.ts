@@ -3,9 +3,10 @@
  * between two events of the simulation. Their results enter it just before the next event and in a fixed order, so
  * real time has no effect on a run.
  */
+
 import type { OpenPort } from '../actor/port.ts';
 import type { Role } from '../actor/role.ts';
-import type { ActorScopes } from '../ports/actor-scopes.ts';
+import type { ActorScopes, ScopeSimulation } from '../ports/actor-scopes.ts';
 import type { ModulesArgs, ModulesEvent } from '../ports/modules-port.ts';
 import type { OpenServices } from '../spawned/services.ts';
 import { spawnedRole } from '../spawned/spawned-role.ts';
@@ -16,11 +17,28 @@ export class SimulatedUserCode {
   readonly #scopes: ActorScopes;
   readonly #imports: (() => Promise<void>)[] = [];
   readonly #results: (() => void)[] = [];
+  readonly #warnings = new Set<string>();
+  #listener: ((warning: string) => void) | null = null;
   #hasRun = false;
 
-  constructor(environment: FabricEnvironment) {
+  constructor(environment: FabricEnvironment, schedule: (delayMs: number, run: () => void) => void) {
+    const after: ScopeSimulation['after'] = (delayMs, run) => {
+      let isCancelled = false;
+      schedule(delayMs, () => {
+        if (isCancelled) return;
+        this.#hasRun = true;
+        run();
+      });
+      return () => (isCancelled = true);
+    };
     this.#environment = environment;
-    this.#scopes = environment.actorScopes();
+    this.#scopes = environment.actorScopes({ after, warn: (text) => this.#warn(text) });
+  }
+
+  /** Until the result is called, passes warnings about real I/O to `listener` instead of showing them. */
+  takeWarnings(listener: (warning: string) => void): () => void {
+    this.#listener = listener;
+    return () => (this.#listener = null);
   }
 
   /** True if `settle` must be awaited before the next event. */
@@ -78,5 +96,11 @@ export class SimulatedUserCode {
   /** Must be called before each event. */
   deliver(): void {
     while (this.#results.length > 0) this.#results.shift()?.();
+  }
+
+  #warn(text: string): void {
+    if (this.#listener !== null) return this.#listener(text);
+    if (!this.#warnings.has(text)) this.#environment.warn(text, 'SimulationWarning');
+    this.#warnings.add(text);
   }
 }

@@ -59,6 +59,8 @@ export interface HostWorld {
   readonly place?: ((path: string, change: PlacementChange) => void) | undefined;
   /** Reads the clocks. Monotonic time never goes back. */
   now(): ClockReading;
+  /** Lets time pass within a turn. A real thread needs no such call. */
+  spend?(durationMs: number): void;
   /** Returns how long the current turn has lasted. */
   turnMs(): number;
   /** Returns how far another thread is behind with its work; see process-clock.ts. */

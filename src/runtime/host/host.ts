@@ -136,6 +136,12 @@ export class Host implements Kernel {
       perform: (cell, effects) => this.#steps.perform(cell, effects),
       releaseHeld,
       report: (event) => world.report(event),
+      hostAccess: (cellOf) => ({
+        now: () => this.#clock.now(),
+        isHeld: () =>
+          cellOf().status === 'suspended' || holds.restMs(cellOf().self.path, this.#clock.now().monotonicMs) > 0,
+        spend: (durationMs) => world.spend?.(durationMs),
+      }),
       wake: () => world.wake(),
       disks: this.#disks,
       calls: { plane: this.#faults, nowMs: () => this.#stamp.monotonicMs, after: (ms, run) => this.#later(ms, run) },

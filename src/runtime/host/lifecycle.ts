@@ -7,7 +7,7 @@
 import { assert, must } from '../../base/assert.ts';
 import { Random } from '../../base/random.ts';
 import type { CancelTimer } from '../../base/timer-queue.ts';
-import type { ActorContext } from '../actor/actor.ts';
+import type { ActorContext, HostAccess } from '../actor/actor.ts';
 import { assertPath, memberOf } from '../actor/address.ts';
 import { isSend } from '../actor/control.ts';
 import type { Effect } from '../actor/effect.ts';
@@ -55,6 +55,7 @@ export interface LifecycleOptions {
   readonly releaseHeld: (path: string) => void;
   readonly report: (event: HostEvent) => void;
   readonly wake: () => void;
+  readonly hostAccess: (cell: () => Cell) => HostAccess;
   readonly disks: FaultyDisks;
   readonly calls: FaultyCallsOptions;
 }
@@ -266,6 +267,7 @@ export class Lifecycle {
       },
       stash: mailbox.stash,
       onMark: (name, member = memberOf(path)) => report({ type: 'mark', name, member }),
+      host: role.isSpawned === true ? this.#options.hostAccess(() => cell) : undefined,
       exposed: kernel.transport.inspector !== null ? new Map() : undefined,
     };
     const cell = new Cell(spec, role, context, faults, mailbox);

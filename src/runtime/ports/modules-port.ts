@@ -1,7 +1,6 @@
 /**
  * The Modules port: imports modules of the user on the thread of the actor whose arguments name them. Its event
- * contains functions, so it never leaves the thread. This is the only port with such events. To make simulated runs
- * repeatable, the modules must not read the clock or use random numbers of their own.
+ * contains functions, so it never leaves the thread. This is the only port with such events.
  */
 
 /** A module of the user with all the user's modules that it imports, as plain data that any thread can run. */
@@ -26,6 +25,8 @@ export interface Link {
   readonly specifier: string;
   readonly loader: 'own' | 'import' | 'require';
   readonly url: string;
+  /** Set for a file of a package of which each simulation has its own instance. */
+  readonly isPerSimulation?: true;
 }
 
 /** One file of the user, as the source of a function that creates an instance of it. */
@@ -37,6 +38,7 @@ export interface CompiledFile {
   /** Whether TypeScript would turn its `import` statements into `require` calls. */
   readonly hasCommonJsImports: boolean;
   readonly code: string;
+  /** Empty if the code is the source, after one line. */
   readonly sourceMap: string;
   readonly imports: readonly StaticImport[];
   /** The `import()` calls with a literal that could be resolved. */

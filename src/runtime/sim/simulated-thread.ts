@@ -69,6 +69,8 @@ export class SimulatedThread implements HostWorld {
   #isAlive = true;
   #host: Host | undefined;
   #isAwake = false;
+  /** While code is in a busy loop, the clock of its thread runs ahead. Turns and batches wait for that time. */
+  #busyUntilMs = 0;
   readonly #takeTurn = (): void => this.#turn();
   #wakeAtMs = Number.POSITIVE_INFINITY;
   /**
@@ -107,7 +109,13 @@ export class SimulatedThread implements HostWorld {
   }
 
   now(): ClockReading {
-    return { monotonicMs: this.#universe.runningMs, wallMs: this.#universe.wallMs };
+    const { runningMs, wallMs } = this.#universe;
+    const busyMs = this.#busyMs();
+    return { monotonicMs: (runningMs + busyMs) as MonotonicMs, wallMs: (wallMs + busyMs) as WallMs };
+  }
+
+  spend(durationMs: number): void {
+    this.#busyUntilMs = this.now().monotonicMs + durationMs;
   }
 
   /** No virtual time passes within a turn. */
@@ -137,7 +145,10 @@ export class SimulatedThread implements HostWorld {
     if (link === undefined) return;
     const { nowMs, trace } = this.#universe;
     // A link keeps the order: a batch never arrives before an earlier one.
-    link.lastArrivalMs = Math.max(link.lastArrivalMs, nowMs + this.#universe.latencyMs(this.name, peer));
+    link.lastArrivalMs = Math.max(
+      link.lastArrivalMs,
+      nowMs + this.#busyMs() + this.#universe.latencyMs(this.name, peer),
+    );
     trace.addNumber(link.hash);
     trace.addNumber(nowMs);
     if (batch instanceof Uint8Array) trace.addBytes(batch);
@@ -210,6 +221,10 @@ export class SimulatedThread implements HostWorld {
     };
   }
 
+  #busyMs(): number {
+    return Math.max(0, this.#busyUntilMs - this.#universe.runningMs);
+  }
+
   #ring(atMs: MonotonicMs): void {
     // An earlier alarm has replaced this one.
     if (this.#alarmAtMs !== atMs || !this.#isAlive) return;
@@ -224,7 +239,9 @@ export class SimulatedThread implements HostWorld {
 
   #turn(): void {
     if (!this.#isAlive) return;
-    const restMs = this.#universe.restMs(this.name);
+    const busyMs = this.#busyMs();
+    // The extra nanosecond makes up for rounding.
+    const restMs = busyMs > 0 ? busyMs + 1e-6 : this.#universe.restMs(this.name);
     if (restMs > 0) return this.#universe.schedule(restMs, this.#takeTurn);
     this.#isAwake = false;
     if (this.#universe.isPaused(this.name)) return;

@@ -36,6 +36,9 @@ export interface UniverseOptions {
   readonly inspector?: Inspector;
 }
 
+/** The wall clock at the start of a simulation, unless its options say otherwise. */
+export const startWallMs = 1_700_000_000_000;
+
 export class Universe implements ThreadEnvironment {
   readonly random: Random;
   readonly trace = new RunningHash();
@@ -69,7 +72,7 @@ export class Universe implements ThreadEnvironment {
       latencyMinMs: 0.05,
       latencyMaxMs: 2,
       turnDelayMaxMs: 0.2,
-      startWallMs: 1_700_000_000_000,
+      startWallMs,
       ...options,
     };
     this.#inspector = options.inspector;

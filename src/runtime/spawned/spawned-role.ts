@@ -70,6 +70,8 @@ class ScopedIncarnation implements ActorIncarnation {
     } = must(made, 'a pipeline subscribes to its actor at once');
     this.#code = code;
     this.#scope = scopes.open({
+      host: must(context.host, 'a host gives access to spawned actors'),
+      random: context.random,
       after(delayMs, run) {
         const action = scheduler.schedule(run, delayMs);
         return () => action.unsubscribe();

@@ -4,8 +4,9 @@ import { expect, onTestFinished, test } from 'vitest';
 import { Cluster } from '../../../src/index.ts';
 import { linkPackages, temporaryProject } from '../platform/loading/projects.ts';
 
-test('an import() in an actor takes no virtual time, even if it compiles a file and loads a slow package', async () => {
+test('an import() in an actor takes no virtual time, even if it compiles a file and loads a slow shared package', async () => {
   const folder = temporaryProject({
+    'package.json': '{ "threemaster": { "sharedPackages": ["slow"] } }',
     'node_modules/slow/index.mjs': 'await new Promise((resolve) => setTimeout(resolve, 20)); export default 1;',
     'plugin.ts': `export { default } from 'slow/index.mjs';`,
     'actor.ts': `import { defineActor } from 'threemaster';

@@ -1,4 +1,5 @@
-/** With `fakeTimers`, the code of a test has the timers and dates of its simulated cluster. */
+/** The code of a test has the timers, clocks and random numbers of its simulated cluster. */
+import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { exploreCrashes, type OwnWorkload, stress } from '../../../src/lab/index.ts';
@@ -21,7 +22,7 @@ test('timers and dates follow the cluster, and the rest of the process keeps the
     seen['age'] = Math.floor((Date.now() - Date.parse(made.metadata.creationTimestamp ?? '')) / 2_000);
     await untilEnd(signal);
   };
-  const running = stress({ ...options, fakeTimers: true, workloads: [run] });
+  const running = stress({ ...options, workloads: [run] });
   await expect.poll(() => seen['timeout'], { timeout: 60_000 }).toBeDefined();
   expect(new Date().getFullYear()).toBeGreaterThan(2024);
   expect((await running).outcome).toBe('ok');
@@ -55,10 +56,33 @@ test('an error in a timer violates the workload', async () => {
   expect(findings).toContainEqual(expect.objectContaining({ outcome: 'violated', details: ['Error: too late'] }));
 });
 
-test('without the option, the verdict says where the test uses the real time', async () => {
-  const run: OwnWorkload = ({ cluster }) => cluster.store.put('now', String(Date.now()));
-  const { warning } = await stress({ ...options, seconds: 0.1, workloads: [run] });
-  expect(warning).toMatch(/^fake-timers\S+:\d+ uses a clock in real time.* fakeTimers: true/);
+test('with fakeTimers: false, a workload has the real clock', async () => {
+  const years = new Set<number>();
+  await stress({
+    ...options,
+    seconds: 0.1,
+    fakeTimers: false,
+    workloads: [{ run: async () => years.add(new Date().getFullYear()), rate: 10 }],
+  });
+  expect([...years]).toEqual([new Date().getFullYear()]);
+});
+
+test('a loop that waits for the clock ends in a workload', async () => {
+  const run: OwnWorkload = async () => {
+    const startMs = Date.now();
+    while (Date.now() < startMs + 50);
+    await sleep(10);
+    expect(Date.now() - startMs).toBeGreaterThanOrEqual(60);
+  };
+  expect((await stress({ ...options, seconds: 0.2, workloads: [run] })).outcome).toBe('ok');
+});
+
+test('the verdict names the line of a workload that does real I/O, but not that of its setup', async () => {
+  const read = () => readFile(import.meta.filename);
+  const short = { ...options, seconds: 0.1 };
+  expect((await stress({ ...short, setup: read, workloads: [] })).warning).toBeUndefined();
+  const { warning } = await stress({ ...short, workloads: [{ run: async () => void read(), rate: 10 }] });
+  expect(warning).toMatch(/fake-timers\S+:\d+ calls readFile, which is real I\/O/);
 });
 
 test('a crash ends the timers of a controller', async () => {

@@ -12,13 +12,13 @@ import type { Cluster } from '../../../cluster/cluster.ts';
 import { errorResponse } from '../../../control-plane/apiserver/objects/calls/handler-result.ts';
 import { conflict, internalError, timeout } from '../../../kubernetes/api/status-errors.ts';
 import type { ApiRequest, ApiResponse } from '../../../kubernetes/protocol/apiserver.ts';
-import { asTimerOwner } from '../../../platform/io/scopes/timer-scope.ts';
 import { currentCallSite } from '../../../runtime/spawned/call-sites.ts';
 import type { SubjectContext } from '../../engine/subject.ts';
 import { describeRequestTo } from '../../replay/core/messages/describe.ts';
 import { controllerPath } from '../../replay/core/places.ts';
 import { errorText } from '../../reports/core/format.ts';
 import { type ClientNodeConfig, clientNodeConfig } from '../../user-code/client-node/kube-config.ts';
+import { asClient } from '../../user-code/test-scope.ts';
 import { type CrashPoint, crashKinds, usualDownMs } from '../core/crash-point.ts';
 import { describeRequest, requestText } from '../core/process/injection-point.ts';
 import { StaleReads } from './stale-reads.ts';
@@ -130,7 +130,7 @@ export class ControllerRun {
     };
     const onError = (error: unknown): void => (incarnation.closed ? undefined : this.fail(error));
     const owner = { whenRunning: () => this.#client.inspection.whenRunning(), onError, signal };
-    asTimerOwner(owner, async () => this.#controller(context)).catch(onError);
+    asClient(owner, async () => this.#controller(context)).catch(onError);
   }
 
   /** Takes an error that the controller did not catch. The error would have ended its process. */

@@ -8,8 +8,8 @@ import { controllerPath } from '../../replay/core/places.ts';
 import { errorText } from '../../reports/core/format.ts';
 import { bareVerdict, type StressVerdict } from '../../stress/core/verdict.ts';
 import { WorkloadInvariant } from '../../stress/core/workload-invariant.ts';
+import { runInScope } from '../../user-code/test-scope.ts';
 import { sourceOf } from '../../user-code/user-lines.ts';
-import { withTimers } from '../../user-code/with-timers.ts';
 import { crashGrammar } from '../core/crash-point.ts';
 import type { CrashRun } from '../core/crash-report.ts';
 import { type CrashOptions, completeOptions } from '../options.ts';
@@ -47,7 +47,8 @@ export async function controllerSubject(trial: Trial): Promise<TrialSubject> {
   };
   return {
     cluster: { ...options.cluster, ...(options.bugs === undefined ? {} : { bugs: options.bugs }) },
-    run: (cluster, context) => withTimers(cluster, options.fakeTimers ?? false, () => explore(cluster, context)),
+    run: (cluster, context) =>
+      runInScope(cluster, { ...context, fakeTimers: options.fakeTimers }, () => explore(cluster, context)),
   };
 }
 

@@ -6,11 +6,10 @@
 import type { Random } from '../../../base/random.ts';
 import type { StatusError } from '../../../cluster/api/api-client.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
-import type { TimerOwner } from '../../../platform/io/scopes/timer-scope.ts';
-import { asTimerOwner } from '../../../platform/io/scopes/timer-scope.ts';
 import { StoreRequestError } from '../../../store/client/store-request-error.ts';
 import type { Attempt } from '../../common/attempt.ts';
 import { attempt } from '../../common/attempt.ts';
+import { asClient, type Client } from '../../user-code/test-scope.ts';
 import { sourceOf } from '../../user-code/user-lines.ts';
 import { comparedValues } from '../core/names.ts';
 import type { KeyAnswer, KeyCall } from '../histories.ts';
@@ -53,12 +52,12 @@ export class Own extends Workload {
     const { signal, histories, name } = this;
     const cluster = this.#clusters[client] as Cluster;
     const record: OwnWorkloadContext['record'] = (call, run) => histories.record(`${name}-${client}`, call, run);
-    const owner: TimerOwner = {
+    const owner: Client = {
       whenRunning: () => cluster.inspection.whenRunning(),
       onError: (error) => void attempt(() => Promise.reject(error)).then((outcome) => this.#take(outcome)),
     };
     const run = (): Promise<unknown> => this.#run({ cluster, client, random, signal, record });
-    return this.#take(await this.measure(() => asTimerOwner(owner, run)));
+    return this.#take(await this.measure(() => asClient(owner, run)));
   }
 
   /** The user's objects and keys stay. */

@@ -9,7 +9,7 @@ import type { ImportStatement } from './module-syntax.ts';
 import { pathOf, sourceOf } from './module-url.ts';
 import { isEsModule, settingsOf, versionOf } from './project.ts';
 import { type ImportKind, resolveLink } from './resolve.ts';
-import { type Transformed, transformFile } from './transform.ts';
+import { asPlainCommonJs, type Transformed, transformFile } from './transform.ts';
 
 /** The versions of files, by path. */
 export type Versions = ReadonlyMap<string, string>;
@@ -47,6 +47,15 @@ export function* compileFile(url: string): Transforming<FileCompilation> {
     requires: resolvable(syntax.requires, url, 'require'),
   };
   return { file, versions };
+}
+
+/** Most files of packages are CommonJS, and run as they are. */
+export function* compilePackageFile(url: string): Transforming<CompiledFile> {
+  const path = pathOf(url);
+  const code = /\.c?js$/.test(path) && !isEsModule(path) ? asPlainCommonJs(sourceOf(url)) : null;
+  if (code === null) return (yield* compileFile(url)).file;
+  const links = { imports: [], dynamicImports: [], requires: [] };
+  return { url, name: path, format: 'commonjs', hasCommonJsImports: true, code, sourceMap: '', ...links };
 }
 
 function* transformIfChanged(

@@ -1,13 +1,24 @@
 /** Runs work that needs esbuild, with or without blocking the thread. esbuild is loaded on first use. */
+
 import { createRequire } from 'node:module';
 import type { TransformOptions, TransformResult } from 'esbuild';
+import { unscoped } from '../scopes/scope.ts';
 
 /** Yields each code that it needs transformed. A failure of esbuild is thrown into it. */
 export type Transforming<Result> = Generator<readonly [string, TransformOptions], Result, TransformResult>;
 
 let loaded: typeof import('esbuild') | undefined;
 
-export async function transformAsync<Result>(work: Transforming<Result>): Promise<Result> {
+/** The process of esbuild outlives the simulation that happens to start it. */
+export function transformAsync<Result>(work: Transforming<Result>): Promise<Result> {
+  return unscoped(() => runAsync(work));
+}
+
+export function transformSync<Result>(work: Transforming<Result>): Result {
+  return unscoped(() => runSync(work));
+}
+
+async function runAsync<Result>(work: Transforming<Result>): Promise<Result> {
   let step = work.next();
   while (step.done !== true) {
     step = await esbuild()
@@ -20,7 +31,7 @@ export async function transformAsync<Result>(work: Transforming<Result>): Promis
   return step.value;
 }
 
-export function transformSync<Result>(work: Transforming<Result>): Result {
+function runSync<Result>(work: Transforming<Result>): Result {
   let step = work.next();
   while (step.done !== true) {
     let result: TransformResult;

@@ -3,7 +3,7 @@ import type { CompiledFile, Evaluation } from '../../../runtime/ports/modules-po
 import { evaluate, evaluateAsync } from './evaluation.ts';
 import { type FileScope, type Importer, scopeOf } from './file-scope.ts';
 import { asNamespace, asNodeNamespace, asRequired, type Exports, exportAll } from './interop.ts';
-import { functionOf } from './program.ts';
+import { type FileFunction, functionOf } from './program.ts';
 
 type Steps = Iterator<unknown> | AsyncIterator<unknown>;
 
@@ -54,9 +54,12 @@ export class FileInstance implements Evaluation {
   /** Runs the top-level code. Returns a Promise if that awaits. */
   run(): Promise<void> | undefined {
     if (this.file.format === 'async module') return evaluateAsync(this, () => this.#steps?.next());
-    const { module, values } = this.#scope;
+    const { host, module, values } = this.#scope;
     if (this.file.format === 'module') evaluate(this, () => this.#steps?.next());
-    else evaluate(this, () => functionOf(this.file).call(module.exports, ...values, module.exports));
+    else
+      evaluate(this, () =>
+        (functionOf(this.file)(host) as FileFunction).call(module.exports, ...values, module.exports),
+      );
     module.loaded = true;
     return undefined;
   }

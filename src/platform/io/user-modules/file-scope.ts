@@ -6,10 +6,14 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { CompiledFile } from '../../../runtime/ports/modules-port.ts';
 import { type Exports, exportAll } from './interop.ts';
 import { pathOf } from './module-url.ts';
+import type { TimerVariables } from './own-timers.ts';
 import type { Parent } from './program.ts';
 import { resolveLink } from './resolve.ts';
 
 export interface Importer {
+  readonly timers: TimerVariables;
+  /** Whether the files belong to packages. */
+  readonly isOfPackages: boolean;
   import(specifier: string, file: CompiledFile): Promise<Exports>;
   require(specifier: string, parent: Parent): unknown;
   /** Lets the next `require` of a file evaluate it again. */
@@ -19,6 +23,7 @@ export interface Importer {
 /** What a file knows as `__host`. */
 interface FileHost {
   readonly meta: object;
+  readonly timers: TimerVariables;
   /** The namespace of an ES module, which it publishes itself. */
   exports: Exports;
 }
@@ -37,14 +42,17 @@ interface Place {
 }
 
 const places = new WeakMap<CompiledFile, Place>();
+const nativeRequires = new WeakMap<Parent, NodeJS.Require>();
 
 export function scopeOf(file: CompiledFile, importer: Importer): FileScope {
   const { meta, mentionsRequire } = places.get(file) ?? placeOf(file);
-  const host = { meta: { ...meta }, exports: {} };
+  const host = { meta: { ...meta }, timers: importer.timers, exports: {} };
   const load = (specifier: unknown) => importer.import(String(specifier), file);
   const require = mentionsRequire ? requireIn(file, importer) : undefined;
   const { filename, dirname: path } = meta;
-  const module = { id: filename, filename, path, exports: {}, loaded: false, parent: null, children: [], require };
+  // A package without a parent can take itself for the main program.
+  const parent = importer.isOfPackages ? {} : null;
+  const module = { id: filename, filename, path, exports: {}, loaded: false, parent, children: [], require };
   const hasModule = file.hasCommonJsImports || file.format === 'commonjs';
   return { host, module, values: [host, load, require, hasModule ? module : undefined, path, filename] };
 }
@@ -84,7 +92,8 @@ function resolveUrl(specifier: string, url: string): string {
 }
 
 function requireIn(parent: Parent, importer: Importer): object {
-  const native = createRequire(pathOf(parent.url));
+  const native = nativeRequires.get(parent) ?? createRequire(pathOf(parent.url));
+  nativeRequires.set(parent, native);
   const resolve = (specifier: string, options?: { paths?: string[] }): string => {
     const found = options === undefined ? resolveLink(specifier, parent.url, 'require').url : '';
     return found.startsWith('file:') ? fileURLToPath(found) : native.resolve(specifier, options);

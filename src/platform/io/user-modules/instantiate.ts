@@ -1,18 +1,33 @@
 /** Runs a compiled module of the user. */
+
 import { must } from '../../../base/assert.ts';
 import type { CompiledModule, ImportedModule } from '../../../runtime/ports/modules-port.ts';
+import { currentSimulation, scopes } from '../scopes/scope.ts';
 import { ModuleGraph } from './module-graph.ts';
+import { OwnTimers } from './own-timers.ts';
 import { importPackage, loadedPackage } from './packages.ts';
-import { programOf } from './program.ts';
+import { packageFiles, programOf } from './program.ts';
+
+const packageGraphs = new WeakMap<object, ModuleGraph>();
 
 /**
  * Resolves with a new instance of the file at `url`, in which all the user's files that it imports have new variables.
- * A file of a package has one instance for the whole thread.
+ * A file of a package has one instance for each simulation, or else for the whole thread.
  */
 export async function instantiateModule({ url, script }: CompiledModule): Promise<ImportedModule> {
   const program = programOf(must(script, 'Node.js compiles all modules'));
   const entry = program.entryAt(url);
-  if (entry.loader !== 'own') return { url, exports: loadedPackage(entry) ?? (await importPackage(entry)) };
-  const instance = await new ModuleGraph(program).load(entry);
+  const start = scopes.getStore()?.startOwnTimer;
+  const graph = new ModuleGraph(program, packagesOfSimulation(), start && new OwnTimers(start)).graphOf(entry);
+  if (graph === undefined) return { url, exports: loadedPackage(entry) ?? (await importPackage(entry)) };
+  const instance = await graph.load(entry.url);
   return { url, exports: instance.namespace(true), definitions: instance.definitions };
+}
+
+function packagesOfSimulation(): ModuleGraph | undefined {
+  const realm = currentSimulation()?.realm;
+  if (realm === undefined) return undefined;
+  const graph = packageGraphs.get(realm) ?? new ModuleGraph(packageFiles);
+  packageGraphs.set(realm, graph);
+  return graph;
 }

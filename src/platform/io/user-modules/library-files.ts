@@ -10,8 +10,16 @@ export function packageFolder(): string {
   return root;
 }
 
-/** Returns whether a file belongs to an installed package, or to this one. Its examples count as the user's. */
+/** Returns whether a file is a part of this package. Its examples count as the user's. */
+export function isThreemasterFile(path: string): boolean {
+  return ['dist', 'src', 'actors'].includes(topFolderOf(path));
+}
+
+/** Returns whether a file belongs to an installed package, or to this one. */
 export function isLibraryFile(path: string): boolean {
-  const [top = ''] = relative(packageFolder(), path).split(sep);
-  return top !== 'examples' && (['dist', 'src', 'actors'].includes(top) || /[/\\]node_modules[/\\]/.test(path));
+  return isThreemasterFile(path) || (topFolderOf(path) !== 'examples' && /[/\\]node_modules[/\\]/.test(path));
+}
+
+function topFolderOf(path: string): string {
+  return relative(packageFolder(), path).split(sep)[0] ?? '';
 }

@@ -1,53 +1,85 @@
-/** One instance of a module of the user and of the files that it imports. Evaluates them in the order of Node.js. */
+/**
+ * One instance of a module of the user and of the files that it imports, or the packages of one simulation. Evaluates
+ * them in the order of Node.js.
+ */
 
 import { relative } from 'node:path';
 import type { CompiledFile, Link, StaticImport } from '../../../runtime/ports/modules-port.ts';
+import { whileLoading } from '../scopes/loading.ts';
 import { FileInstance } from './file-instance.ts';
 import { type Importer, withOwnRequire } from './file-scope.ts';
-import { asDynamicNamespace, type Exports } from './interop.ts';
-import { whileLoading } from './loading.ts';
+import { asDynamicNamespace, asNamespace, type Exports } from './interop.ts';
 import { pathOf } from './module-url.ts';
+import { giveRxjsOwnTimers, type OwnTimers, type TimerVariables } from './own-timers.ts';
 import { importPackage, loadedPackage, requiredNamespace, requirePackage } from './packages.ts';
-import type { Parent, Program } from './program.ts';
+import { type Files, type Parent, packageFiles } from './program.ts';
 
 /** Yields each package that the thread has not loaded yet, and is resumed with its exports. */
 type Visit = Generator<Link, void, Exports>;
 
 export class ModuleGraph implements Importer {
-  readonly #program: Program;
+  readonly timers: TimerVariables;
+  readonly isOfPackages: boolean;
+  readonly #files: Files;
+  readonly #packages: ModuleGraph | undefined;
+  readonly #ownTimers: OwnTimers | undefined;
   readonly #instances = new Map<string, FileInstance>();
   /** Visits take turns, because one would mistake the unfinished files of another for a cycle. */
   #lastVisit: Promise<unknown> = Promise.resolve();
 
-  constructor(program: Program) {
-    this.#program = program;
+  /** Without `packages`, Node.js loads them. Without `ownTimers`, the files have the global ones. */
+  constructor(files: Files, packages?: ModuleGraph, ownTimers?: OwnTimers) {
+    this.timers = ownTimers?.variables ?? globalThis;
+    this.isOfPackages = files === packageFiles;
+    this.#files = files;
+    this.#packages = this.isOfPackages ? this : packages;
+    this.#ownTimers = ownTimers;
   }
 
-  /** Resolves with the instance of one of the user's files when it has been evaluated. */
-  async load(link: Link): Promise<FileInstance> {
-    if (!this.#program.has(link)) await whileLoading(this.#program.add(link.url));
-    const visit = this.#lastVisit.then(() => this.#visitAsync(link.url));
-    this.#lastVisit = visit.catch(() => {});
+  /** Returns the graph with the file to which a link leads, or undefined if Node.js loads it. */
+  graphOf({ loader, isPerSimulation }: Link): ModuleGraph | undefined {
+    if (loader === 'own') return this;
+    return isPerSimulation === true ? this.#packages : undefined;
+  }
+
+  /** Resolves with the instance of a file when it has been evaluated. */
+  async load(url: string): Promise<FileInstance> {
+    const compiling = this.#files.prepare(url);
+    if (compiling !== undefined) await whileLoading(compiling);
+    const queue = this.#packages ?? this;
+    const visit = queue.#lastVisit.then(() => this.#visitAsync(url));
+    queue.#lastVisit = visit.catch(() => {});
     const instance = await visit;
     await instance.pending;
     return instance;
   }
 
   async import(specifier: string, file: CompiledFile): Promise<Exports> {
-    const link = this.#program.resolve(specifier, file, 'import');
-    if (link.loader === 'own') return asDynamicNamespace((await this.load(link)).namespace(false));
-    return asDynamicNamespace(loadedPackage(link) ?? (await whileLoading(importPackage(link))));
+    const link = this.#files.resolve(specifier, file, 'import');
+    const namespace =
+      (await this.graphOf(link)?.load(link.url))?.namespace(false) ??
+      this.#loaded(link) ??
+      (await whileLoading(importPackage(link)));
+    return this.isOfPackages ? namespace : asDynamicNamespace(namespace);
   }
 
   require(specifier: string, parent: Parent): unknown {
-    const link = this.#program.resolve(specifier, parent, 'require');
-    if (link.loader !== 'own') return requirePackage(link);
-    const instance = this.#instanceAt(link.url);
+    const link = this.#files.resolve(specifier, parent, 'require');
+    const graph = this.graphOf(link);
+    return graph === undefined ? (this.#withOwnTimers(link) ?? requirePackage(link)) : graph.#require(link);
+  }
+
+  forget(url: string): void {
+    this.#instances.delete(url);
+  }
+
+  #require({ specifier, url }: Link): unknown {
+    const instance = this.#instanceAt(url);
     const visit = this.#visit(instance);
     try {
       for (let step = visit.next(); step.done !== true; ) step = resume(visit, step.value);
     } catch (error) {
-      if (instance.file.format === 'commonjs') this.forget(link.url);
+      if (instance.file.format === 'commonjs') this.forget(url);
       throw error;
     }
     if (instance.pending === undefined) return instance.required;
@@ -55,18 +87,31 @@ export class ModuleGraph implements Importer {
     throw Object.assign(new Error(message), { code: 'ERR_REQUIRE_ASYNC_MODULE' });
   }
 
-  forget(url: string): void {
-    this.#instances.delete(url);
+  /** Returns what an `import` of a module of Node.js gives, or undefined if `importPackage` must be awaited first. */
+  #loaded(link: Link): Exports | undefined {
+    const timers = this.#withOwnTimers(link);
+    return timers === undefined ? loadedPackage(link) : asNamespace(timers);
+  }
+
+  /** Returns a built-in module with the timers of this instance, or undefined if the package itself will do. */
+  #withOwnTimers({ specifier, url }: Link): object | undefined {
+    if (this.#ownTimers !== undefined && specifier === 'rxjs') giveRxjsOwnTimers(url);
+    return this.#ownTimers?.moduleAt(url);
+  }
+
+  #instanceOf(link: Link): FileInstance | undefined {
+    const graph = this.graphOf(link);
+    return graph === undefined ? undefined : graph.#instanceAt(link.url);
   }
 
   /** Returns the instance of a file. A new one is connected to the ES modules that it imports, but has not run. */
   #instanceAt(url: string): FileInstance {
     const known = this.#instances.get(url);
     if (known !== undefined) return known;
-    const instance = new FileInstance(this.#program.file(url), this);
+    const instance = new FileInstance(this.#files.file(url), this);
     this.#instances.set(url, instance);
     for (const [index, link] of instance.file.imports.entries()) {
-      const imported = link.loader === 'own' ? this.#instanceAt(link.url) : undefined;
+      const imported = this.#instanceOf(link);
       if (imported && imported.file.format !== 'commonjs') instance.bind(index, imported.namespace(false));
     }
     return instance;
@@ -107,10 +152,10 @@ export class ModuleGraph implements Importer {
     const { file } = instance;
     const awaited = [];
     for (const [index, link] of file.imports.entries()) {
-      const own = link.loader === 'own' ? this.#instanceAt(link.url) : undefined;
-      if (own !== undefined) yield* this.#visit(own);
+      const own = this.#instanceOf(link);
+      if (own !== undefined) yield* (this.graphOf(link) as ModuleGraph).#visit(own);
       if (own?.pending !== undefined) awaited.push(own.pending);
-      const namespace = own?.namespace(file.hasCommonJsImports) ?? loadedPackage(link) ?? (yield link);
+      const namespace = own?.namespace(file.hasCommonJsImports) ?? this.#loaded(link) ?? (yield link);
       if (!file.hasCommonJsImports && (own?.state ?? 'finished') === 'finished') checkNames(file, link, namespace);
       instance.bind(index, link.url === 'node:module' ? withOwnRequire(namespace, file, this) : namespace);
     }

@@ -1,14 +1,15 @@
 /** Loads packages and built-in modules through Node.js, once for each thread. */
+
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import type { Link, StaticImport } from '../../../runtime/ports/modules-port.ts';
 import { loadModule } from '../load-module.ts';
+import { emptyScope, scopes } from '../scopes/scope.ts';
 import { asNamespace, type Exports } from './interop.ts';
 
 const library = 'threemaster';
-/** A package outlives the actor that happens to load it, so its timers and errors must not belong to that actor. */
-const outsideOfActors = AsyncLocalStorage.snapshot();
+const startContext = AsyncLocalStorage.snapshot();
 const nativeRequire = createRequire(import.meta.url);
 const imported = new Map<string, Exports>();
 const views = new Map<string, Exports>();
@@ -26,14 +27,14 @@ export function loadedPackage(link: Link | StaticImport): Exports | undefined {
 }
 
 export async function importPackage({ specifier, url }: Link): Promise<Exports> {
-  const loaded = (await outsideOfActors(loadModule, url)) as Exports;
+  const loaded = (await outsideOfActors(() => loadModule(url))) as Exports;
   const exports = specifier === library && provided !== undefined ? { ...loaded, ...provided } : loaded;
   imported.set(url, exports);
   return exports;
 }
 
 export function requirePackage({ url }: Link): unknown {
-  return outsideOfActors(nativeRequire, url.startsWith('file:') ? fileURLToPath(url) : url);
+  return outsideOfActors(() => nativeRequire(url.startsWith('file:') ? fileURLToPath(url) : url));
 }
 
 /** Returns what an `import` of a package gives where nothing can be awaited. */
@@ -41,6 +42,14 @@ export function requiredNamespace(link: Link): Exports {
   const view = views.get(link.url) ?? asNamespace(requirePackage(link));
   views.set(link.url, view);
   return view;
+}
+
+/**
+ * A package outlives the actor that happens to load it, so its timers and errors must not belong to that actor. But the
+ * globals that it keeps, as `V1MicroTime` of @kubernetes/client-node does with `Date`, must follow its later callers.
+ */
+function outsideOfActors<T>(load: () => T): T {
+  return scopes.getStore() === undefined ? startContext(load) : startContext(() => scopes.run(emptyScope, load));
 }
 
 function isProvided(link: Link | StaticImport): boolean {

@@ -2,7 +2,7 @@
 import { runInThisContext } from 'node:vm';
 import type { CompiledFile, Link, ModuleScript } from '../../../runtime/ports/modules-port.ts';
 import { resolveEntry } from './compile.ts';
-import { compileFile } from './compile-file.ts';
+import { compileFile, compilePackageFile } from './compile-file.ts';
 import { type Transforming, transformAsync, transformSync } from './esbuild.ts';
 import { resolveLink } from './resolve.ts';
 import { mapStackTraces } from './source-maps.ts';
@@ -12,7 +12,7 @@ import { startCounting } from './vitest/thread-counts.ts';
 /** A file from which specifiers are resolved. */
 export type Parent = Pick<CompiledFile, 'url'> & Partial<Pick<CompiledFile, 'dynamicImports' | 'requires'>>;
 
-type FileFunction = (...scope: readonly unknown[]) => unknown;
+export type FileFunction = (...scope: readonly unknown[]) => unknown;
 
 const programs = new Map<string, Program>();
 const functions = new WeakMap<CompiledFile, FileFunction>();
@@ -27,13 +27,46 @@ export function programOf(script: ModuleScript): Program {
 export function functionOf(file: CompiledFile): FileFunction {
   const known = functions.get(file);
   if (known !== undefined) return known;
-  const code = `${file.code}\n//# sourceMappingURL=${dataUrlOf(file.sourceMap)}`;
-  const created: FileFunction = runInThisContext(code, { filename: file.name });
+  const { code, sourceMap, name: filename } = file;
+  const created: FileFunction =
+    sourceMap === ''
+      ? runInThisContext(code, { filename, lineOffset: -1 })
+      : runInThisContext(`${code}\n//# sourceMappingURL=${dataUrlOf(sourceMap)}`, { filename });
   functions.set(file, created);
   return created;
 }
 
-export class Program {
+/** The files that a module graph instantiates. */
+export interface Files {
+  /** Resolves the argument of an `import()` or a `require` in a file. */
+  resolve(specifier: string, file: Parent, kind: 'import' | 'require'): Link;
+  /** Compiles a file and its static imports without blocking the thread. Returns undefined if that is done. */
+  prepare(url: string): Promise<void> | undefined;
+  /** Returns a file. Blocks the thread to compile it, if necessary. */
+  file(url: string): CompiledFile;
+}
+
+const packageCode = new Map<string, CompiledFile>();
+const packageLinks = new Map<string, Link>();
+
+/** As in Node.js, a thread reads each file of a package once, when it is first needed. */
+export const packageFiles: Files = {
+  resolve(specifier, { url }, kind) {
+    const key = `${kind} ${url} ${specifier}`;
+    const link = packageLinks.get(key) ?? resolveLink(specifier, url, kind);
+    packageLinks.set(key, link);
+    return link;
+  },
+  prepare: () => undefined,
+  file(url) {
+    const file = packageCode.get(url) ?? transformSync(compilePackageFile(url));
+    packageCode.set(url, file);
+    if (file.sourceMap !== '') mapStackTraces(file);
+    return file;
+  },
+};
+
+export class Program implements Files {
   readonly #files: Map<string, CompiledFile>;
   readonly #entries: Map<string, Link>;
 
@@ -51,23 +84,15 @@ export class Program {
     return entry;
   }
 
-  /** Resolves the argument of an `import()` or a `require` in a file. */
   resolve(specifier: string, file: Parent, kind: 'import' | 'require'): Link {
     const literals = kind === 'import' ? file.dynamicImports : file.requires;
     return literals?.find((link) => link.specifier === specifier) ?? resolveLink(specifier, file.url, kind);
   }
 
-  /** Returns whether a link can be followed without compiling. */
-  has({ loader, url }: Link): boolean {
-    return loader !== 'own' || this.#files.has(url);
+  prepare(url: string): Promise<void> | undefined {
+    return this.#files.has(url) ? undefined : transformAsync(this.#compile(url));
   }
 
-  /** Compiles a file whose name was computed, and its static imports. */
-  add(url: string): Promise<void> {
-    return transformAsync(this.#compile(url));
-  }
-
-  /** Returns a file. Blocks the thread to compile it, if necessary. */
   file(url: string): CompiledFile {
     if (!this.#files.has(url)) transformSync(this.#compile(url));
     const file = this.#files.get(url) as CompiledFile;
@@ -78,6 +103,7 @@ export class Program {
   *#compile(url: string): Transforming<void> {
     const { file } = yield* compileFile(url);
     this.#files.set(url, file);
-    for (const link of file.imports) if (!this.has(link)) yield* this.#compile(link.url);
+    for (const link of file.imports)
+      if (link.loader === 'own' && !this.#files.has(link.url)) yield* this.#compile(link.url);
   }
 }

@@ -10,7 +10,13 @@ interface Tsconfig {
   readonly aliasesOf: (specifier: string) => readonly string[];
 }
 
+interface Manifest {
+  readonly type?: unknown;
+  readonly threemaster?: { readonly sharedPackages?: unknown };
+}
+
 const tsconfigs = new Map<string, Tsconfig>();
+const manifests = new Map<string, { readonly version: string; readonly manifest: Manifest }>();
 
 /** Returns a string that changes whenever the file does. */
 export function versionOf(path: string): string {
@@ -23,6 +29,17 @@ export function isEsModule(path: string): boolean {
   if (/\.[cm][jt]s$/.test(path)) return /\.m[jt]s$/.test(path);
   const manifest = manifestOf(dirname(path));
   return manifest !== undefined && /\.[jt]sx?$/.test(path) && readManifest(manifest).type === 'module';
+}
+
+/** Returns the packages that the project of a file exempts from being loaded anew in each simulation. */
+export function sharedPackagesOf(path: string): readonly string[] {
+  const [project = ''] = dirname(path).split(/[/\\]node_modules(?![^/\\])/);
+  const manifest = manifestOf(project);
+  const names = (manifest === undefined ? undefined : readManifest(manifest).threemaster?.sharedPackages) ?? [];
+  if (Array.isArray(names) && names.every((name) => typeof name === 'string')) return names;
+  throw new TypeError(
+    `threemaster.sharedPackages in ${manifest} must be a list of package names, such as ["typescript"], but is ${JSON.stringify(names)}`,
+  );
 }
 
 /** Returns the first `tsconfig.json` that includes a file, with all that it extends. */
@@ -81,8 +98,13 @@ function manifestOf(folder: string): string | undefined {
   return dirname(folder) === folder ? undefined : manifestOf(dirname(folder));
 }
 
-function readManifest(path: string): { readonly type?: unknown } {
-  return JSON.parse(readText(path));
+function readManifest(path: string): Manifest {
+  const version = versionOf(path);
+  const known = manifests.get(path);
+  if (known?.version === version) return known.manifest;
+  const manifest: Manifest = JSON.parse(readText(path));
+  manifests.set(path, { version, manifest });
+  return manifest;
 }
 
 /** Reads a file without its byte order mark. */

@@ -6,9 +6,9 @@ import { dirname, extname, isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Link } from '../../../runtime/ports/modules-port.ts';
 import { libraries } from './libraries.ts';
-import { isLibraryFile } from './library-files.ts';
+import { isLibraryFile, isThreemasterFile } from './library-files.ts';
 import { isInline, pathOf } from './module-url.ts';
-import { aliasesOf, isEsModule } from './project.ts';
+import { aliasesOf, isEsModule, sharedPackagesOf } from './project.ts';
 
 /** `import as require` is an `import` statement that TypeScript would turn into a `require` call. */
 export type ImportKind = 'import' | 'require' | 'import as require';
@@ -18,6 +18,8 @@ interface Found {
   readonly isInPackage: boolean;
 }
 
+/** The library exchanges objects with these packages. */
+const alwaysShared = ['threemaster', 'rxjs', 'vitest', '@kubernetes/client-node'];
 const importConditions = new Set(['node', 'import', 'module-sync', 'node-addons']);
 const impliedExtensions = ['.ts', '.tsx', '.jsx', '.js', '.json'];
 const sourceExtensions: Readonly<Record<string, readonly string[]>> = {
@@ -43,16 +45,27 @@ export function resolveLink(specifier: string, parent: string, kind: ImportKind)
   const path = realpathSync(found.path);
   const url = pathToFileURL(path).href + query;
   if (path.endsWith('.node')) return { specifier, loader: 'require', url };
-  const isShared = /\.[cm]?js$/.test(path) && (found.isInPackage || isLibraryFile(path));
-  if (!isShared) return { specifier, loader: 'own', url };
+  const isPackage = /\.[cm]?js$/.test(path) && (found.isInPackage || isLibraryFile(path));
+  if (!isPackage) return { specifier, loader: 'own', url };
   const isImported = kind === 'import' || (kind === 'import as require' && isEsModule(path));
-  return { specifier, loader: isImported ? 'import' : 'require', url };
+  const link = { specifier, loader: isImported ? 'import' : 'require', url } as const;
+  return isSharedBySimulations(name, path, pathOf(parent)) ? link : { ...link, isPerSimulation: true };
+}
+
+function isSharedBySimulations(name: string, path: string, importer: string): boolean {
+  if (isThreemasterFile(path) || isThreemasterFile(importer)) return true;
+  const installed = path.replaceAll('\\', '/').split('/node_modules/').at(-1) ?? '';
+  return [...alwaysShared, ...sharedPackagesOf(importer)].some((shared) =>
+    [name, installed].some((each) => `${each}/`.startsWith(`${shared}/`)),
+  );
 }
 
 function find(name: string, importer: string, kind: ImportKind): Found | undefined {
   const ownFile = (path: string | undefined) => (path === undefined ? undefined : { path, isInPackage: false });
   if (name.startsWith('file:')) return ownFile(findFile(fileURLToPath(name), importer));
-  if (isAbsolute(name) || /^\.\.?([/\\]|$)/.test(name)) {
+  // The JavaScript of a package follows the rules of Node.js alone.
+  const isInPackage = /[/\\]node_modules[/\\].*\.[cm]?js$/.test(importer) && isLibraryFile(importer);
+  if (!isInPackage && (isAbsolute(name) || /^\.\.?([/\\]|$)/.test(name))) {
     const path = resolve(dirname(importer), name);
     if (/(^|\/)\.{0,2}$/.test(name)) return ownFile(findIndex(path));
     return ownFile(

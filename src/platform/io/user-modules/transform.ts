@@ -4,12 +4,14 @@
  * An ES module becomes a generator. Its first step publishes getters for its exports, so that hoisted functions work in
  * cycles, and its second step runs the code. Imported variables stay live as properties of `__imports`.
  */
+
 import { extname } from 'node:path';
 import { Script } from 'node:vm';
 import type { Loader, TransformOptions } from 'esbuild';
 import type { CompiledFile } from '../../../runtime/ports/modules-port.ts';
 import type { Transforming } from './esbuild.ts';
 import { type ModuleSyntax, readModuleSyntax } from './module-syntax.ts';
+import { timerNames } from './own-timers.ts';
 import { isEsModule, tsconfigFor } from './project.ts';
 
 export interface Transformed extends Pick<CompiledFile, 'format' | 'code' | 'sourceMap'> {
@@ -27,7 +29,12 @@ const loaders: Readonly<Record<string, Loader>> = {
 };
 const parameters = '__host, __load, require, module, __dirname, __filename';
 export const moduleHead = `(${parameters}, __imports) =>`;
-const meta = { 'import.meta': '__host.meta' };
+/** Declares the timers of a file, which hide the global ones. */
+export const timerVariables = `const { ${timerNames.join(', ')} } = __host.timers;`;
+const globalTimers = ['globalThis', 'global'].flatMap((holder) =>
+  timerNames.map((name) => [`${holder}.${name}`, `__host.timers.${name}`]),
+);
+const meta: Readonly<Record<string, string>> = { 'import.meta': '__host.meta', ...Object.fromEntries(globalTimers) };
 
 export function* transformFile(path: string, source: string): Transforming<Transformed> {
   const loader = loaders[extname(path)] ?? 'js';
@@ -60,8 +67,23 @@ export function* transformFile(path: string, source: string): Transforming<Trans
 function* asCommonJs(source: string, options: TransformOptions): Transforming<Transformed> {
   const { code, map } = yield [source, { ...options, format: 'cjs', define: meta }];
   const { body, ...syntax } = readModuleSyntax(code);
-  const wrapped = `(/* An instance of a CommonJS module. */ function (${parameters}, exports) {\n${body}})`;
-  return { format: 'commonjs', code: wrapped, sourceMap: map, syntax };
+  return { format: 'commonjs', code: commonJsFunction(body, timerVariables), sourceMap: map, syntax };
+}
+
+/** Returns the code of a CommonJS module that needs no compiler, or null if it may be an ES module. */
+export function asPlainCommonJs(source: string): string | null {
+  const script = source.replace(/^#!/, '//');
+  if (!/\b(import|export)\b/.test(script)) return commonJsFunction(script);
+  try {
+    const { body, hasStatements } = readModuleSyntax(script);
+    return hasStatements ? null : commonJsFunction(body);
+  } catch {
+    return null;
+  }
+}
+
+function commonJsFunction(body: string, variables = ''): string {
+  return `((__host) => { ${variables} return function (${parameters}, exports) {\n${body}\n}})`;
 }
 
 /** Returns null if the code turns out to be CommonJS. */
@@ -88,8 +110,8 @@ function* asModule(source: string, options: TransformOptions, isDeclared: boolea
     const variable = syntax.exports.get(name) ?? name;
     return `get ${JSON.stringify(name)}() { return ${Object.hasOwn(references, variable) ? references[variable] : variable} }`;
   });
-  const head = `(${moduleHead} ${isAsync ? 'async ' : ''}function* () { 'use strict';`;
-  const wrapped = `${head} __host.exports = { __proto__: null, ${getters.join(', ')} }; yield;\n${code}})`;
+  const head = `(${moduleHead} { ${timerVariables} return ${isAsync ? 'async ' : ''}function* () { 'use strict';`;
+  const wrapped = `${head} __host.exports = { __proto__: null, ${getters.join(', ')} }; yield;\n${code}}})`;
   return { format: isAsync ? 'async module' : 'module', code: withQuotedNames(wrapped), sourceMap: map, syntax };
 }
 

@@ -1,6 +1,8 @@
 /** Carries notes to the journal past the runtime: by a call in simulation, and over a BroadcastChannel from threads. */
+
 import { randomUUID } from 'node:crypto';
 import { BroadcastChannel, receiveMessageOnPort } from 'node:worker_threads';
+import { unscoped } from '../../../../platform/io/scopes/scope.ts';
 import type { Note } from '../../core/actors/journal.ts';
 
 /** `by` is the incarnation that writes. */
@@ -12,7 +14,7 @@ const shared = globalThis as { [readersKey]?: Map<string, Write> };
 const channels = new Map<string, BroadcastChannel>();
 
 export class JournalReader {
-  readonly name = `threemaster-journal-${randomUUID()}`;
+  readonly name = `threemaster-journal-${unscoped(() => randomUUID())}`;
   readonly #write: Write;
   readonly #channel: BroadcastChannel | null;
 

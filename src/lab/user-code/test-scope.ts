@@ -1,0 +1,155 @@
+/** Gives a simulated test its timers, clocks, random numbers and packages, from the loading of its module on. */
+
+import type { MonotonicMs, WallMs } from '../../base/brand.ts';
+import { Random } from '../../base/random.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { busyClock } from '../../platform/io/scopes/busy-clock.ts';
+import { Delays } from '../../platform/io/scopes/delays.ts';
+import { type Scope, scopes } from '../../platform/io/scopes/scope.ts';
+import { enterSimulation } from '../../platform/io/scopes/simulated-globals.ts';
+import { simulatedTimers } from '../../platform/io/scopes/simulated-timer.ts';
+import { realIoWarning } from '../../platform/io/user-modules/user-frames.ts';
+import type { ClockReading } from '../../runtime/actor/input.ts';
+import { startWallMs } from '../../runtime/sim/universe.ts';
+import { type StressVerdict, withWarning } from '../stress/core/verdict.ts';
+
+/** One client of a workload, or one incarnation of a controller. */
+export interface Client {
+  /** Resolves when the client is not paused. */
+  readonly whenRunning: () => Promise<void>;
+  /** Takes the errors of its timers. */
+  readonly onError: (error: unknown) => void;
+  /** Ends its timers. */
+  readonly signal?: AbortSignal;
+}
+
+interface ScopeInTest extends Scope {
+  readonly test: TestScope;
+}
+
+/** Runs the code of one client. Outside of a simulated test, it only runs the function. */
+export function asClient<T>(client: Client, run: () => T): T {
+  const { test } = (scopes.getStore() ?? {}) as Partial<ScopeInTest>;
+  return test === undefined ? run() : scopes.run(test.scopeOf(client), run);
+}
+
+export class TestScope {
+  readonly #realm = { isOver: false };
+  readonly #random: Random;
+  readonly #delays = new Delays(() => this.#read().monotonicMs, null);
+  readonly #now = busyClock(
+    () => this.#read(),
+    (durationMs) => (this.#busyUntilMs = this.#read().monotonicMs + durationMs),
+  );
+  readonly #errors: unknown[] = [];
+  /** The functions that end the waits of the test's own timeouts. */
+  readonly #waits = new Set<() => void>();
+  #cluster: Cluster | undefined;
+  #busyUntilMs = 0;
+  #warning: string | null = null;
+
+  constructor(seed: number) {
+    this.#random = new Random(seed, 'globals');
+  }
+
+  /** Runs the code that makes the options of the test. Its timers begin with the cluster. */
+  async load<T>(work: () => Promise<T>): Promise<T> {
+    const leave = enterSimulation();
+    try {
+      return await scopes.run(this.scopeOf(null), work);
+    } finally {
+      this.#delays.loaded();
+      leave();
+    }
+  }
+
+  /** Runs the test. Its verdict gets a warning if its clients or actors do real I/O. */
+  async run<Result extends { readonly verdict: StressVerdict }>(
+    cluster: Cluster,
+    work: () => Promise<Result>,
+  ): Promise<Result> {
+    const { inspection } = cluster;
+    this.#cluster = cluster;
+    // A second test on the same cluster must not repeat the UUIDs of the first.
+    this.#random.divert(Math.round(cluster.nowMs() * 1_000));
+    this.#delays.loaded();
+    this.#delays.moveTo((delayMs, run) => inspection.clock.after(delayMs, run));
+    const stopListening = inspection.takeWarnings((warning) => (this.#warning ??= warning));
+    const leave = enterSimulation();
+    try {
+      const result = await scopes.run(this.scopeOf(null), work);
+      if (this.#errors.length > 0) throw this.#errors[0];
+      return this.#warning === null ? result : { ...result, verdict: withWarning(result.verdict, this.#warning) };
+    } finally {
+      this.end();
+      stopListening();
+      leave();
+    }
+  }
+
+  /** Ends the timers of the test. Its code then has the real world. */
+  end(): void {
+    this.#realm.isOver = true;
+    this.#delays.close();
+    for (const endWait of this.#waits) endWait();
+  }
+
+  /** Returns the scope of a client, or with null that of the rest of the test. */
+  scopeOf(client: Client | null): ScopeInTest {
+    const { whenRunning, onError, signal } = client ?? this.#restOfTest();
+    const startTimer = simulatedTimers({
+      after: this.#delays.after,
+      dispatch: (fire) =>
+        void whenRunning()
+          .then(() => this.#realm.isOver || signal?.aborted || fire())
+          .catch(onError),
+      // While a test prepares or checks, nobody else may be waiting for the cluster.
+      ...(client === null && { letTimePass: () => this.#letTimePass() }),
+    });
+    // Time stands still while the rest of the test waits for a file.
+    const onRealIo = (call: string): void => void (this.#warning ??= client === null ? null : realIoWarning(call));
+    const simulated = { realm: this.#realm, now: this.#now, random: () => this.#random, startTimer, onRealIo };
+    return { test: this, simulated };
+  }
+
+  #restOfTest(): Client {
+    return {
+      whenRunning: async () => this.#cluster?.inspection.whenRunning(),
+      onError: (error) => this.#errors.push(error),
+    };
+  }
+
+  #read(): ClockReading {
+    const clock = this.#cluster?.inspection.clock;
+    const monotonicMs = clock?.monotonicMs() ?? 0;
+    const leadMs = Math.max(0, this.#busyUntilMs - monotonicMs);
+    const wallMs = clock?.wallMs() ?? startWallMs;
+    return { monotonicMs: (monotonicMs + leadMs) as MonotonicMs, wallMs: (wallMs + leadMs) as WallMs };
+  }
+
+  #letTimePass(): () => void {
+    let endWait = (): void => {};
+    const waiting = new Promise<void>((resolve) => (endWait = resolve));
+    this.#waits.add(endWait);
+    void this.#cluster?.inspection.clock.drive(waiting);
+    return () => {
+      this.#waits.delete(endWait);
+      endWait();
+    };
+  }
+}
+
+/**
+ * Runs a test in the scope in which it was loaded, or else in a new one. On real threads, and with `fakeTimers: false`,
+ * it has the real world.
+ */
+export function runInScope<Result extends { readonly verdict: StressVerdict }>(
+  cluster: Cluster,
+  { fakeTimers = true, scope }: { readonly fakeTimers?: boolean | undefined; readonly scope?: TestScope | undefined },
+  work: () => Promise<Result>,
+): Promise<Result> {
+  const seed = cluster.inspection.options.simulatedSeed;
+  if (seed !== null && fakeTimers) return (scope ?? new TestScope(seed)).run(cluster, work);
+  scope?.end();
+  return work();
+}

@@ -1,0 +1,22 @@
+/** Virtual time stands still while code runs, so a loop that waits for the clock would never end. */
+import type { ClockReading } from '../../../runtime/actor/input.ts';
+
+/** Ordinary code reads the clock less often at one moment, and sees exact times. */
+const freeReadings = 1_000;
+const readingMs = 0.001;
+
+/** Returns a function that reads a clock, and calls `spend` with the time that many readings in a row take. */
+export function busyClock(read: () => ClockReading, spend: (durationMs: number) => void): () => ClockReading {
+  let lastMs = Number.NaN;
+  let readings = 0;
+  return () => {
+    let now = read();
+    readings = now.monotonicMs === lastMs ? readings + 1 : 0;
+    if (readings > freeReadings) {
+      spend(readingMs);
+      now = read();
+    }
+    lastMs = now.monotonicMs;
+    return now;
+  };
+}

@@ -1,0 +1,120 @@
+/** A timeout, an interval or an immediate in virtual time, with the methods of those of Node.js. */
+import { AsyncResource } from 'node:async_hooks';
+import type { Callback, StartTimer, Timer, TimerKind } from './timer-functions.ts';
+
+/** The code of one actor, one client, or the rest of a test. */
+export interface TimerOwner {
+  /** Calls `run` after virtual time. Returns a function that cancels the call. */
+  readonly after: (delayMs: number, run: () => void) => () => void;
+  /** Runs the callback of a due timer as a task of its own, unless the owner has ended. */
+  readonly dispatch: (fire: () => unknown) => void;
+  /** Lets virtual time pass until the returned function is called. Absent if others see to that. */
+  readonly letTimePass?: () => () => void;
+}
+
+/** An immediate takes a little time, so that a loop of them does not stop the clock. */
+const immediateMs = 0.05;
+
+/** The timers that were converted to numbers. These are negative, to differ from the numbers of real timers. */
+const numbered = new Map<number, WeakRef<SimulatedTimer>>();
+let lastNumber = 0;
+
+export function simulatedTimers(owner: TimerOwner): StartTimer {
+  return (kind, callback, delayMs, args) => new SimulatedTimer(owner, kind, callback, delayMs, args);
+}
+
+export class SimulatedTimer implements Timer {
+  readonly #owner: TimerOwner;
+  readonly #run: () => unknown;
+  readonly #delayMs: number;
+  readonly #repeats: boolean;
+  /** Cancels the current delay. Null if there is none. */
+  #cancel: (() => void) | null = null;
+  #stopTime: (() => void) | undefined;
+  #hasRef = true;
+  #isCleared = false;
+  #number = 0;
+
+  /** Closes a timer that is given as itself or as its number. Returns false if it is not of this class. */
+  static clear(timer: unknown): boolean {
+    const own = typeof timer === 'object' ? timer : numbered.get(Number(timer))?.deref();
+    if (own instanceof SimulatedTimer) own.close();
+    return own instanceof SimulatedTimer;
+  }
+
+  constructor(owner: TimerOwner, kind: TimerKind, callback: Callback, delayMs: unknown, args: readonly unknown[]) {
+    const context = new AsyncResource('SimulatedTimer');
+    const wantedMs = Number(delayMs);
+    this.#owner = owner;
+    this.#run = () => context.runInAsyncScope(callback, this, ...args);
+    // The limits are those of Node.js.
+    if (kind === 'setImmediate') this.#delayMs = immediateMs;
+    else this.#delayMs = wantedMs >= 1 && wantedMs < 2 ** 31 ? Math.trunc(wantedMs) : 1;
+    this.#repeats = kind === 'setInterval';
+    this.refresh();
+  }
+
+  /** Begins the delay again, also after the timer has fired. */
+  refresh(): this {
+    if (this.#isCleared) return this;
+    this.#cancel?.();
+    const cancel = this.#owner.after(this.#delayMs, () =>
+      this.#owner.dispatch(() => (this.#cancel === cancel ? this.#fire() : undefined)),
+    );
+    this.#cancel = cancel;
+    return this.#updateWait();
+  }
+
+  close(): this {
+    this.#isCleared = true;
+    this.#cancel?.();
+    return this.#deactivate();
+  }
+
+  hasRef(): boolean {
+    return this.#hasRef;
+  }
+
+  ref(): this {
+    this.#hasRef = true;
+    return this.#updateWait();
+  }
+
+  unref(): this {
+    this.#hasRef = false;
+    return this.#updateWait();
+  }
+
+  [Symbol.toPrimitive](): number {
+    this.#number ||= lastNumber -= 1;
+    if (this.#cancel !== null) numbered.set(this.#number, new WeakRef(this));
+    return this.#number;
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
+  #fire(): unknown {
+    if (this.#repeats) this.refresh();
+    else this.#deactivate();
+    return this.#run();
+  }
+
+  #deactivate(): this {
+    this.#cancel = null;
+    numbered.delete(this.#number);
+    return this.#updateWait();
+  }
+
+  /** A timeout that would keep a process alive is awaited by somebody. */
+  #updateWait(): this {
+    if (this.#cancel !== null && this.#hasRef && !this.#repeats) {
+      this.#stopTime ??= this.#owner.letTimePass?.();
+    } else {
+      this.#stopTime?.();
+      this.#stopTime = undefined;
+    }
+    return this;
+  }
+}

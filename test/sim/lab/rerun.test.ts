@@ -1,0 +1,77 @@
+/** A report shows only the trace of a run that has failed, and says when a test is not deterministic. */
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { searchInline } from '../../../src/lab/fuzz/inline-search.ts';
+import { type OwnWorkload, replay, stress } from '../../../src/lab/index.ts';
+import { linkPackages, temporaryProject } from '../../integration/platform/loading/projects.ts';
+
+const bare = { kubernetes: false, masters: 1, seconds: 0.2 } as const;
+
+async function reportOf(makeRun: (run: number) => OwnWorkload): Promise<string> {
+  const folder = temporaryProject({});
+  let runs = 0;
+  const makeTest = () => ({ ...bare, workloads: [{ run: makeRun((runs += 1)), rate: 10 }] });
+  const { signal } = new AbortController();
+  return (
+    (await searchInline({ name: 'test', makeTest, runs: 1, seed: 1, folder, page: join(folder, 'page'), signal })) ?? ''
+  );
+}
+
+const failingWith =
+  (id: () => string): OwnWorkload =>
+  async ({ cluster }) => {
+    const key = `job/${id()}`;
+    await cluster.store.put(key, 'done');
+    throw new Error(`${key} is wrong`);
+  };
+
+function expectTraceOfError(report: string): void {
+  const [, key] = /^Error: (\S+) is wrong/.exec(report) ?? [];
+  expect(report).toContain(`put ${key} = done`);
+}
+
+test('the trace has the UUID of the run that failed', async () => {
+  const report = await reportOf(() => failingWith(() => crypto.randomUUID()));
+  expectTraceOfError(report);
+  expect(report).not.toContain('deterministic');
+});
+
+test('state that survives a run is reported with the first difference, and the error is that of the trace', async () => {
+  const report = await reportOf((run) => failingWith(() => `run-${run}`));
+  expectTraceOfError(report);
+  expect(report).toMatch(
+    /not deterministic.*\nTwo reruns first differ in message \d+:\n.*job\/run-.*\n.*job\/run-.*\nLikely cause: the code up to \S+rerun\.test\.ts:\d+ uses state/,
+  );
+});
+
+test('a failure that no rerun repeats has no trace, and real I/O is named as its cause', async () => {
+  let hasFailed = false;
+  const report = await reportOf(() => async ({ cluster }) => {
+    void readFile(import.meta.filename);
+    await cluster.store.put('job/1', 'done');
+    if (hasFailed) return;
+    hasFailed = true;
+    throw new Error('job/1 is wrong');
+  });
+  expect(report).toMatch(/Likely cause: \S+rerun\.test\.ts:\d+ calls readFile.*\nNone of 5 reruns failed/);
+  expect(report).not.toMatch(/put job\/1 = done|\.html/);
+});
+
+test('a replay says that its test is not deterministic', async () => {
+  const folder = temporaryProject({
+    'test.mjs': `import { appendFileSync, statSync } from 'node:fs';
+      const path = new URL('runs', import.meta.url);
+      async function run({ cluster }) {
+        appendFileSync(path, '.');
+        await cluster.store.put('runs', String(statSync(path).size));
+        throw new Error('wrong');
+      }
+      export default { ...${JSON.stringify(bare)}, workloads: [{ run, rate: 10 }] };`,
+  });
+  linkPackages(folder, 'threemaster');
+  const failureFile = join(folder, 'failure.json');
+  await stress({ module: join(folder, 'test.mjs'), simulated: { seed: 1 }, failureFile });
+  using run = await replay(failureFile);
+  expect(run.text).toMatch(/^This test is not deterministic.*\n.*first differ.*\n.*test\.mjs:5/);
+});
