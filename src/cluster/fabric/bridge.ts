@@ -56,6 +56,8 @@ export class Bridge {
   readonly #closed$ = new AsyncSubject<void>();
   readonly #exchanges = new Exchanges();
   readonly #watches = new Map<string, Set<(input: Extract<Input, { type: 'watched' }>) => void>>();
+  /** The watched paths whose last status was not `terminated`. */
+  readonly #livePaths = new Set<string>();
   #toActors: (effects: readonly Effect[]) => void = () => {};
   #state: 'open' | 'closing' | 'closed' = 'open';
 
@@ -180,13 +182,19 @@ export class Bridge {
       const watchers = this.#watches.get(path) ?? new Set();
       const next = (input: Extract<Input, { type: 'watched' }>): void => subscriber.next(input);
       this.#watches.set(path, watchers.add(next));
-      this.emit([
-        { type: 'unwatch', path },
-        { type: 'watch', path },
-      ]);
+      // A new watch of an actor that has just ended reports that at once, before its last messages have arrived. So
+      // later subscribers join the watch of a live actor.
+      if (this.#livePaths.has(path)) this.emit([{ type: 'watch', path }]);
+      else
+        this.emit([
+          { type: 'unwatch', path },
+          { type: 'watch', path },
+        ]);
       return () => {
         watchers.delete(next);
-        if (watchers.size === 0) this.emit([{ type: 'unwatch', path }]);
+        if (watchers.size > 0) return;
+        this.#livePaths.delete(path);
+        this.emit([{ type: 'unwatch', path }]);
       };
     });
   }
@@ -269,6 +277,8 @@ export class Bridge {
         return this.#exchanges.take(input);
       case 'watched':
         this.onDelivery();
+        if (input.status === 'terminated' || !this.#watches.get(input.path)?.size) this.#livePaths.delete(input.path);
+        else this.#livePaths.add(input.path);
         for (const next of this.#watches.get(input.path) ?? []) next(input);
         return [];
       default:
