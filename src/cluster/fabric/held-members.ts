@@ -14,6 +14,8 @@ export class HeldMembers {
   readonly #paused: string[] = [];
   /** The pauses that have ended, but are within one that has not. */
   readonly #ended = new Set<string>();
+  /** The pauses that are just ending. Other faults can end meanwhile. */
+  readonly #resuming = new Set<string>();
   /** The actors that may have ended by themselves. While they are paused, nobody can tell. */
   readonly #doubted = new Set<string>();
 
@@ -71,7 +73,8 @@ export class HeldMembers {
     for (const ended of this.#ended) {
       if (this.#paused.some((held) => this.#covers(held, ended))) continue;
       this.#ended.delete(ended);
-      await this.#faults.resume(ended);
+      this.#resuming.add(ended);
+      await this.#faults.resume(ended).finally(() => this.#resuming.delete(ended));
       await this.#pauseAgain(ended);
     }
     for (const path of this.#doubted) await this.revive(path);
@@ -79,7 +82,8 @@ export class HeldMembers {
 
   /** Restarts an actor if it has ended by itself. For a paused actor, this happens at the end of the pause. */
   async revive(path: string): Promise<void> {
-    if (this.#paused.some((held) => held === wholeCluster || isWithin(path, held))) return void this.#doubted.add(path);
+    const pauses = [...this.#paused, ...this.#ended, ...this.#resuming];
+    if (pauses.some((held) => held === wholeCluster || isWithin(path, held))) return void this.#doubted.add(path);
     this.#doubted.delete(path);
     if (await this.#faults.hasEnded(path)) await this.#faults.restart(path);
   }

@@ -1,4 +1,5 @@
 /** The effect of each type of fault on a simulated cluster, and the state after it has healed. */
+import fc from 'fast-check';
 import { filter, firstValueFrom } from 'rxjs';
 import { expect, test, vi } from 'vitest';
 import { FaultInjector } from '../../../../src/cluster/faults/fault-injector.ts';
@@ -104,6 +105,30 @@ test.each(['cluster', 'master-0', 'master-0/store'])('a failing disk can end dur
   await running;
   await cluster.ready();
   expect(await serving({ cluster, leader: '' })).toBe(3);
+});
+
+test('the store returns when a failing disk and other faults end at the same moment', async () => {
+  const targets = ['master-0', 'master-0/store'];
+  const other = fc.oneof(
+    fc.record({ pause: fc.constantFrom('cluster', ...targets) }),
+    fc.record({ kill: fc.constantFrom(...targets) }),
+  );
+  const timed = fc.tuple(other, fc.integer({ min: 0, max: 12 })).map(([fault, ms]) => ({ ...fault, at: `${ms}ms` }));
+  const property = fc.asyncProperty(fc.array(timed, { minLength: 1, maxLength: 2 }), fc.nat(), async (others, seed) => {
+    await using cluster = await Cluster.start({ simulated: { seed }, masters: 1, kubernetes: false });
+    const steps = [{ failingDisk: 'master-0', chance: 1 }, ...others].map((step) => ({ ...step, for: '5s' }));
+    const ending = new AbortController();
+    const running = cluster.faults.run({ steps }, { signal: ending.signal });
+    await cluster.sleep(1);
+    await cluster.store.put('key', 'lost', { timeoutMs: 100 }).catch(() => {});
+    await cluster.sleep(100);
+    ending.abort();
+    await running;
+    await cluster.ready();
+    await cluster.store.put('key', 'written');
+    expect(await cluster.store.get('key')).toMatchObject({ value: new TextEncoder().encode('written') });
+  });
+  await fc.assert(property, { numRuns: 100 });
 });
 
 test('a cluster that is paused as a whole goes on as if no time had passed', async () => {
