@@ -126,3 +126,21 @@ test('an operator that makes a new password at each start does not survive a cra
     expect.stringMatching(/^the random value in data.password of secret\/first was/),
   ]);
 });
+
+test("an operator fails if a stale cache of its members makes it delete a successor's volume", async () => {
+  // The second site removes the member, and the third one brings it back.
+  using project = new Project(`export async function reconcile({ call, create }) {
+    const isShrunk = (await call('GET', 'configmaps?labelSelector=type')).items.length === 2;
+    const cached = (await call('GET', 'serviceaccounts?resourceVersion=0&labelSelector=member')).items[0];
+    const member = isShrunk ? await call('DELETE', 'serviceaccounts/member') : cached;
+    const metadata = { name: 'member', labels: { member: 'yes' }, finalizers: ['example.com/volume'] };
+    if (!member?.metadata.deletionTimestamp) return [await call('POST', 'serviceaccounts', { metadata }), await create('volume')];
+    await call('DELETE', 'secrets');
+    await call('PUT', 'serviceaccounts/member', { ...member, metadata: { ...member.metadata, finalizers: [] } });
+  }`);
+  const scenario = ['a', 'b', 'c'].map((name) => ({ ...site, metadata: { ...site.metadata, name } }));
+  const only = 'old cache of serviceaccounts after step 3 as of deletecollection secrets default in step 2';
+  const report = await exploreCrashes({ ...project.options, scenario, only });
+  expect(report.text).toContain(`does not survive: ${only}`);
+  expect(report.text).toContain('secret/volume is missing');
+});

@@ -31,7 +31,10 @@ const fault: fc.Arbitrary<OperatorFault> = fc.oneof(
     type: fc.constantFrom(...(['crashBefore', 'lostAnswer', 'refusal', 'throttling', 'conflict'] as const)),
     point,
   }),
-  fc.record({ type: fc.constant('staleResource' as const), resource: fc.constant('sites'), after: step }),
+  fc.record(
+    { type: fc.constant('staleResource' as const), resource: fc.constant('sites'), after: step, deletion: point },
+    { requiredKeys: ['type', 'resource', 'after'] },
+  ),
   fc.record({ type: fc.constant('crashAfter' as const), point, downUntil: fc.option(step) }),
   fc.record({ type: fc.constant('droppedEvents' as const), resource: fc.constant('sites'), from: step, to: step }),
   fc.record({

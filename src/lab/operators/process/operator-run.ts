@@ -416,8 +416,12 @@ export class OperatorRun {
   /** Returns null if this run has not had the change that the fault names. */
   #staleCacheOf(fault: StaleFault): OperatorGate['stale'] {
     if (fault.type === 'staleResource') {
-      const { resource, after } = fault;
-      const first = this.#context.history.changes.find((each) => each.step === after && each.resource === resource);
+      const { resource, after, deletion } = fault;
+      const { history } = this.#context;
+      const first =
+        deletion === undefined
+          ? history.changes.find((each) => each.step === after && each.resource === resource)
+          : history.deletionBy(deletion);
       return first === undefined ? null : { revision: first.revision - 1, resource };
     }
     const change = this.#steps()[fault.step]?.changes[fault.change - 1];

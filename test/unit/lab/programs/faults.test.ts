@@ -76,6 +76,15 @@ test('a restart at an old cache that shows a deletion comes first, then crashes 
   ]);
 });
 
+test('tries the caches from the time of a deletion after each step that may bring the object back', () => {
+  const step = { ...created, resources: ['sites', 'pods', 'secrets', 'services'] };
+  const record = recordOf([asked(2, 'delete secrets default/a')], [nothing, step, step, nothing, step]);
+  const faults = chooseFaults({ ...record, watched: ['sites', 'pods'] });
+  expect(faults.filter((fault) => 'deletion' in fault).map(faultText)).toEqual([
+    'old cache of pods after step 4 as of delete secrets default/a in step 2',
+  ]);
+});
+
 test('a crash is tried before every write', () => {
   const requests = [asked(1, 'patch sites default/a'), asked(1, 'patch sites/status default/a')];
   const faults = chooseFaults(recordOf(requests, [nothing, nothing]));

@@ -45,7 +45,9 @@ const routine = 3;
 export function chooseFaults(record: OperatorRecord): readonly OperatorFault[] {
   if (record.replicas > 1) return byRank(ofFailovers(record));
   return byRank(
-    [ofWrites, ofRefusals, ofStaleCaches, ofStaleResources, ofDroppedEvents].flatMap((some) => some(record)),
+    [ofWrites, ofRefusals, ofStaleCaches, ofStaleResources, ofDeletions, ofDroppedEvents].flatMap((some) =>
+      some(record),
+    ),
   );
 }
 
@@ -141,6 +143,26 @@ function ofStaleResources({ watched, steps }: OperatorRecord): readonly Ranked[]
       .filter((resource) => after === 1 || !changes.some((change) => change.resource === resource))
       .map((resource): Ranked => [ranks.staleResource, { type: 'staleResource', after, resource }]),
   );
+}
+
+/**
+ * A restart after each step that may have brought a deleted object back, at a server that still shows what the operator
+ * saw when it deleted the object. Any watched resource that changed in that step can have been the reason.
+ */
+function ofDeletions({ watched, steps, writes }: OperatorRecord): readonly Ranked[] {
+  const deletions = writes.filter(({ verb, time }) => verb.startsWith('delete') && time === 1);
+  return deletions.flatMap((deletion) => {
+    const { resources = [], changes = [] } = steps[deletion.step] ?? {};
+    const reasons = resources
+      .filter((resource) => watched.includes(resource))
+      // `ofStaleCaches` has the states of the scenario's own objects.
+      .filter((resource) => !changes.some((change) => change.resource === resource));
+    return steps.flatMap((later, after) =>
+      after > deletion.step && later.resources.includes(deletion.resource)
+        ? reasons.map((resource): Ranked => [ranks.stale, { type: 'staleResource', after, resource, deletion }])
+        : [],
+    );
+  });
 }
 
 function ofDroppedEvents({ watched, steps }: OperatorRecord): readonly Ranked[] {

@@ -4,6 +4,7 @@ import { assert, must } from '../../../../base/assert.ts';
 import { equalJson } from '../../../../kubernetes/api/json/json.ts';
 import { type AnyObject, isBeingDeleted, uidOf } from '../../../../kubernetes/api/object-meta.ts';
 import { clusterValuesOf, type NamedValue } from './cluster-values.ts';
+import type { OperatorRequest } from './injection-point.ts';
 import { steadyName } from './random-names.ts';
 
 /** An object at one moment. */
@@ -109,6 +110,14 @@ export class ObjectHistory {
     this.changes.push(change);
     this.#latest.set(`${resource} ${path}`, change);
     return change;
+  }
+
+  /** Returns the first change that a `delete` or `deletecollection` request has caused. */
+  deletionBy({ step, verb, resource, object }: OperatorRequest): ObjectChange | undefined {
+    return this.changes
+      .filter((change) => change.step === step && change.resource === resource)
+      .filter((change) => change.isGone || isBeingDeleted(change.object))
+      .find((change) => verb === 'deletecollection' || [change.path, steadyPath(change)].includes(object));
   }
 
   /** Returns how a list of a resource at a revision differs from the current one, such as `still has secret/shop`. */

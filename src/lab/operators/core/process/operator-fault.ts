@@ -27,7 +27,8 @@ export type FailoverFault = { readonly type: 'failover'; readonly action: (typeo
  *   was after a change of one of the scenario's objects. Only the resource of this object is stale. Later the server
  *   catches up.
  * - `staleServer`: the same with all resources.
- * - `staleResource`: the same with any one resource, as it was before that step.
+ * - `staleResource`: the same with any one resource, as it was before that step. With `deletion`, as it was when the
+ *   operator sent that request.
  */
 export type OperatorFault =
   | {
@@ -42,7 +43,12 @@ export type OperatorFault =
       readonly step: number;
       readonly change: number;
     }
-  | { readonly type: 'staleResource'; readonly after: number; readonly resource: string }
+  | {
+      readonly type: 'staleResource';
+      readonly after: number;
+      readonly resource: string;
+      readonly deletion?: InjectionPoint;
+    }
   | FailoverFault;
 
 const step: Field = { pattern: '\\d+', example: '1', read: Number };
@@ -52,6 +58,7 @@ const point: Field = {
   read: parsePoint,
   write: pointText,
 };
+const deletion: Field = { ...point, example: 'delete secrets default/web in step 1' };
 const resource: Field = { pattern: '\\S+', example: 'secrets', read: String };
 const staleSince = 'after step {after} as of change {change} in step {step}';
 
@@ -69,6 +76,7 @@ export const operatorGrammar = new FaultGrammar<OperatorFault>(
     ['dropped watch events of {resource} from step {from} to {to}', { type: 'droppedEvents' }],
     ...['old', 'stale'].flatMap((word): Form[] => [
       [`${word} cache ${staleSince}`, { type: 'staleCache' }],
+      [`${word} cache of {resource} after step {after} as of {deletion}`, { type: 'staleResource' }],
       [`${word} cache of {resource} after step {after}`, { type: 'staleResource' }],
       [`${word} server ${staleSince}`, { type: 'staleServer' }],
     ]),
@@ -77,7 +85,7 @@ export const operatorGrammar = new FaultGrammar<OperatorFault>(
       [`${action} before step {before}`, { type: 'failover', action }],
     ]),
   ],
-  { point, resource, step, downUntil: step, from: step, to: step, after: step, before: step, change: step },
+  { point, deletion, resource, step, downUntil: step, from: step, to: step, after: step, before: step, change: step },
 );
 
 /** Returns the line of a trace for a fault at a request. `hasEffect`: the request has changed an object. */
