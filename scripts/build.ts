@@ -1,12 +1,13 @@
 /**
  * Builds dist/: a bundle for each type of worker thread, the entry points of the package, the command, and the type
- * declarations. Arguments: additional folders with thread entries, or `--unless-fresh`, which skips the build if dist/
- * is newer than its sources.
+ * declarations. Arguments: additional folders with thread entries, and `--unless-fresh`, which skips the build if dist/
+ * has the same entries and is newer than its sources.
  */
-import { existsSync, readdirSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { basename, join, resolve } from 'node:path';
+import { parseArgs } from 'node:util';
 import { type BuildOptions, build } from 'esbuild';
 import { writeBundles } from './bundle-parts.ts';
 import { compressedDescriptions } from './descriptions.ts';
@@ -64,7 +65,7 @@ const containerEntry = 'src/programs/container-thread.ts';
 const labActor = 'src/lab/stress/workloads/holding-actor.ts';
 /** The module that the workload `actors` spawns. */
 const scriptedActor = 'src/lab/stress/workloads/actors/scripted-actor.ts';
-/** Marks a complete dist/. */
+/** Marks a complete dist/, and names its additional folders. */
 const completeMark = 'dist/complete';
 /** Threads of pools. They share their code with the entry points of the package. */
 const poolEntries = {
@@ -77,10 +78,12 @@ const poolEntries = {
 /** Threads of tests and benchmarks without actors. They are started directly as modules. */
 const moduleWorkers: ReadonlySet<string> = new Set(['run-seed', 'slow-task', 'rival-counter']);
 
-const [first, ...others] = process.argv.slice(2);
-// npm prepares a package from a git URL twice.
-if (first === '--unless-fresh' && isFresh()) process.exit();
-const folders = first === undefined || first === '--unless-fresh' ? [] : [first, ...others];
+const { values, positionals: folders } = parseArgs({
+  options: { 'unless-fresh': { type: 'boolean' } },
+  allowPositionals: true,
+});
+// npm prepares a package from a git URL twice, and each run of Vitest asks for a build.
+if (values['unless-fresh'] && isFresh()) process.exit();
 await rm('dist', { recursive: true, force: true });
 await mkdir('dist');
 // A build with additional threads is for local use and needs no type declarations.
@@ -156,18 +159,19 @@ await build({
 await writeBrowserBundles();
 
 await types;
-if (folders.length === 0) await writeFile(completeMark, '');
+await writeFile(completeMark, folders.join());
 
 /** Returns whether dist/ is complete and newer than the last change or removal of its sources. */
 function isFresh(): boolean {
-  if (!existsSync(completeMark)) return false;
+  if (!existsSync(completeMark) || readFileSync(completeMark, 'utf8') !== folders.join()) return false;
   const builtMs = statSync(completeMark).mtimeMs;
-  const sources = ['src', 'actors', 'scripts'].flatMap((folder) => [
+  const roots = new Set(['src', 'actors', 'scripts', ...folders.map((folder) => folder.replace(/\/.*/, ''))]);
+  const sources = [...roots].flatMap((folder) => [
     folder,
     ...readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((file) => join(folder, file)),
   ]);
   return ['package.json', 'package-lock.json', 'tsconfig.json', 'tsconfig.build.json', ...sources].every(
-    (file) => statSync(file).mtimeMs < builtMs,
+    (file) => file.endsWith('.test.ts') || statSync(file).mtimeMs < builtMs,
   );
 }
 

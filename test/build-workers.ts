@@ -7,6 +7,8 @@ const builtVariable = 'THREEMASTER_WORKERS_BUILT';
 export default function setup(): void {
   if (process.env[builtVariable] !== undefined) return;
   const folders = ['test/integration/platform/workers', 'test/sim/workers'];
-  execFileSync(process.execPath, ['scripts/run.mjs', 'scripts/build.ts', ...folders], { stdio: 'inherit' });
+  execFileSync(process.execPath, ['scripts/run.mjs', 'scripts/build.ts', '--unless-fresh', ...folders], {
+    stdio: 'inherit',
+  });
   process.env[builtVariable] = 'yes';
 }
