@@ -22,6 +22,7 @@ import type { OutputFormat } from './core/invocation.ts';
 import { absenceReport, type ClusterSummary, isHealthy, listReport, statusReport } from './core/reports.ts';
 import { type ProcessEnd, ProcessEnder } from './end-process.ts';
 import type { ClusterRecord, Home } from './home.ts';
+import { keepsObjects } from './kept-options.ts';
 import { entryAbout } from './lifecycle-log.ts';
 import { printResult, type Terminal } from './terminal.ts';
 import { asTyped } from './typed-command.ts';
@@ -164,8 +165,7 @@ async function stopCluster(
   await noteEnd(home, name, owner, end);
   const text = running === null ? `the start of cluster ${name} was cancelled` : `cluster ${name} is stopped`;
   printResult(terminal, output, text, { name, ok: true, command: { type: 'stop' } });
-  const isKept = options.dataDirectory !== null || options.etcd !== undefined || options.joined !== undefined;
-  if (running !== null && !isKept) terminal.warn(lostNote);
+  if (running !== null && !keepsObjects(options)) terminal.warn(lostNote);
   return 0;
 }
 

@@ -76,3 +76,8 @@ function withAbsolutePaths(rows: Rows, values: Values): Values {
 function absolute(value: unknown): unknown {
   return typeof value === 'string' && !value.includes('\n') ? resolve(value) : value;
 }
+
+/** Returns whether the objects of a cluster outlive its process. */
+export function keepsObjects({ dataDirectory, etcd, joined }: KeptOptions): boolean {
+  return dataDirectory !== null || etcd !== undefined || joined !== undefined;
+}

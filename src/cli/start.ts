@@ -18,7 +18,7 @@ import { simulatedPodsText } from './core/reports.ts';
 import { EndSignals, exitCodeOf } from './end-signals.ts';
 import type { Home } from './home.ts';
 import { checkKeptDirectory } from './kept-directory.ts';
-import { type KeptOptions, keptOptions } from './kept-options.ts';
+import { type KeptOptions, keepsObjects, keptOptions } from './kept-options.ts';
 import { libraryOptions } from './library-options.ts';
 import { logLifecycle } from './lifecycle-log.ts';
 import { asItIs, type Registration, register } from './registration.ts';
@@ -44,6 +44,8 @@ export interface Started {
   readonly etcd: EtcdAccess | null;
   readonly kubeconfig: string;
   readonly dataDirectory: string | null;
+  /** False if a stop loses the objects. */
+  readonly keepsObjects: boolean;
 }
 
 /** The cluster to start. A detached process gets this as a message. */
@@ -152,6 +154,7 @@ export async function serve(
         etcd,
         kubeconfig: home.kubeconfigPath(name),
         dataDirectory,
+        keepsObjects: keepsObjects(options),
       });
     });
     return 0;
@@ -208,6 +211,9 @@ export function startedText(started: Started): string {
     `  ${exportLine({ KUBECONFIG: kubeconfig }, userShell())}`,
     '  kubectl get nodes',
     ...(started.simulatesPods ? [`Pods are ${simulatedPodsText}`] : []),
+    ...(started.keepsObjects
+      ? []
+      : ['Objects will not be kept after a stop; start with --data-dir FOLDER to keep them']),
     ...(registry === null ? [] : [`The image registry is at ${registry}`]),
     ...(etcd === null ? [] : etcdText(etcd)),
   ].join('\n');

@@ -10,7 +10,8 @@ interface Status {
 
 test('the command starts a cluster, which gets another leader after a kill, and deletes it', async () => {
   await using command = new CommandLine();
-  expect(await command.json('start --detach --masters 3 --nodes 1')).toMatchObject({ ready: true, masters: 3 });
+  const { stdout: started } = await command.run('start --detach --masters 3 --nodes 1');
+  expect(started).toMatch(/^cluster default is ready .*: 3 masters.*Objects will not be kept after a stop/s);
   const leader = async (): Promise<string | null> => {
     const { stdout } = await command.run('status --output json');
     return (JSON.parse(stdout) as Status).leader;

@@ -270,6 +270,7 @@ test('a cluster starts from its file, and again with the masters that it has gai
   writeFileSync(config, readFileSync(config, 'utf8').replace('dataDir', 'dataDirectory'));
   const { stdout, stderr } = await command.run(`start --detach --config ${config} --nodes 1`);
   expect(stdout).toMatch(/^cluster lab is ready .*: 2 masters, 1 node,.*Pods are simulated; .*--runtime worker/s);
+  expect(stdout).not.toContain('will not be kept');
   expect(stderr).toContain('applied 1 object of ');
   expect(existsSync(join(command.folder, 'd', 'cluster.json'))).toBe(true);
   expect((await command.run('why configmap/greeting --name lab')).code).toBe(0);
