@@ -7,6 +7,7 @@ touch "$scratch/steps"
 
 finish() {
   local code=$?
+  if [ -n "$(jobs -pr)" ]; then kill -- -$!; fi
   if grep --quiet FAILED "$scratch/steps"; then code=1; fi
   printf '\n%-12s %7s  %-6s  %-7s  %s\n' STAGE SECONDS RESULT NODE.JS STEP
   cat "$scratch/steps"
@@ -30,7 +31,7 @@ step_with_network() {
   local start=$SECONDS code=0 text="$*"
   text=${text#.ci/alone }
   echo "+ $text"
-  "$@" || code=$?
+  ${priority:-} "$@" || code=$?
   record "$stage" "$start" "$code" "$text"
 }
 
@@ -52,6 +53,25 @@ run_stages() {
     set -e
     [ "$code" = 0 ] || record "$stage" "$start" "$code" 'the installation of its programs'
   done
+}
+
+# start_in_background STAGE: runs a stage on the CPU time that the others leave, so it must not depend on real time. It
+# has its own copy of the checkout, because the others rebuild dist/.
+start_in_background() {
+  mkdir "$scratch/background"
+  git ls-files -z --cached --others --exclude-standard |
+    tar --create --null --ignore-failed-read --files-from - | tar --extract --directory "$scratch/background"
+  ln --symbolic "$PWD/node_modules" "$scratch/background/node_modules"
+  # With job control, it gets a process group, which an interrupted run can end.
+  set -m
+  (cd "$scratch/background"; priority=.ci/idle; run_stages "$1") < /dev/null &> "$scratch/background.log" &
+  set +m
+}
+
+finish_background() {
+  wait $!
+  cat "$scratch/background.log"
+  if [ -d "$scratch/background/test-results" ]; then cp --recursive "$scratch/background/test-results" .; fi
 }
 
 install_packages() {
