@@ -16,6 +16,7 @@ import type { HostReport } from '../../runtime/host/host-report.ts';
 import { noPodFaults, type PodFaults, type RealPod } from '../../runtime/ports/pod-faults.ts';
 import { clearTimeout, lateValue, performance, setTimeout, wallClockMs } from '../../waiting/real-timers.ts';
 import { PortTable } from '../system/port-table.ts';
+import { StarvationMeter } from '../system/starvation-meter.ts';
 import { Mesh } from '../threads/mesh.ts';
 import { linkThreads, OwnThread, type Thread, WorkerThread } from '../threads/thread.ts';
 import { ThreadClocks } from '../threads/thread-clocks.ts';
@@ -24,7 +25,6 @@ import { ThreadWorld } from '../threads/thread-world.ts';
 import { forgottenStop } from './forgotten-stop.ts';
 import { startLongTimer } from './long-timer.ts';
 import { nodeEnvironment } from './node-system.ts';
-import { StarvationMeter } from './starvation-meter.ts';
 
 export interface WorkerFabricOptions extends FabricEvents {
   readonly clusterSeed: number;

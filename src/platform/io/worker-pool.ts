@@ -5,11 +5,13 @@
 import { setMaxListeners } from 'node:events';
 import { createRequire } from 'node:module';
 import type { Piscina } from 'piscina';
-import { clearTimeout, setTimeout } from '../../waiting/real-timers.ts';
+import { clearInterval, performance, setInterval } from '../../waiting/real-timers.ts';
+import { StarvationMeter } from '../system/starvation-meter.ts';
 import { loadModule } from './load-module.ts';
 
 /** Idle threads end after this time. */
 const idleMs = 2_000;
+const checksPerLimit = 20;
 
 export class WorkerPool {
   readonly #entry: string;
@@ -30,7 +32,8 @@ export class WorkerPool {
 
   /**
    * Calls the function `name` on a thread. Rejects with its error, or if the pool is closed before it returns. If the
-   * function takes longer than `timeoutMs`, the thread is ended, and the call rejects with an AbortError.
+   * function takes longer than `timeoutMs`, the thread is ended, and the call rejects with an AbortError. Time
+   * that is spent waiting for a CPU does not count.
    */
   async run<Task, Result>(name: string, task: Task, timeoutMs?: number): Promise<Result> {
     this.#pool ??= this.#open();
@@ -41,13 +44,13 @@ export class WorkerPool {
     else await new Promise<void>((resolve) => this.#waiting.push(resolve));
     const limit = new AbortController();
     const abort = (): void => limit.abort();
-    const timer = setTimeout(abort, timeoutMs);
+    const cancel = afterRunning(timeoutMs, abort);
     signal.addEventListener('abort', abort);
     if (signal.aborted) abort();
     try {
       return (await pool.run(task, { name, signal: limit.signal })) as Result;
     } finally {
-      clearTimeout(timer);
+      cancel();
       signal.removeEventListener('abort', abort);
       const next = this.#waiting.shift();
       if (next === undefined) this.#limited -= 1;
@@ -66,4 +69,14 @@ export class WorkerPool {
     const filename = createRequire(import.meta.url).resolve(this.#entry);
     return new Piscina({ filename, minThreads: 0, maxThreads: this.#threadsMax, idleTimeout: idleMs });
   }
+}
+
+/** Calls `expire` after a time that excludes waits for a CPU, until the returned function is called. */
+function afterRunning(durationMs: number, expire: () => void): () => void {
+  const starvation = new StarvationMeter();
+  const beganMs = performance.now();
+  const timer = setInterval(() => {
+    if (performance.now() - beganMs - starvation.read() >= durationMs) expire();
+  }, durationMs / checksPerLimit);
+  return () => clearInterval(timer);
 }

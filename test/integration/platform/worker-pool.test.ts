@@ -1,6 +1,7 @@
 /** Time limits of the work on other threads. */
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { WorkerPool } from '../../../src/platform/io/worker-pool.ts';
+import { StarvationMeter } from '../../../src/platform/system/starvation-meter.ts';
 
 test('the time limit of a task begins when it has a thread', async () => {
   const pool = new WorkerPool('#workers/slow-task', 1);
@@ -13,4 +14,15 @@ test('the time limit of a task begins when it has a thread', async () => {
   } finally {
     pool.close();
   }
+});
+
+test('the time limit of a task excludes waits for a CPU', async () => {
+  const pool = new WorkerPool('#workers/slow-task', 1);
+  const beganMs = performance.now();
+  const starved = vi.spyOn(StarvationMeter.prototype, 'read').mockImplementation(() => performance.now() - beganMs);
+  onTestFinished(() => {
+    starved.mockRestore();
+    pool.close();
+  });
+  expect(await pool.run('take', 500, 100)).toBe(500);
 });

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
 import { performance } from '../../waiting/real-timers.ts';
-import { system } from '../system/system.ts';
+import { system } from './system.ts';
 
 /** How long each thread has been runnable without running, in milliseconds, by thread id. */
 type RunDelays = ReadonlyMap<string, number>;
