@@ -27,7 +27,7 @@ interface BalancerEvents {
 export const balancerActor: Actor<BalancerArgs, BalancerProtocol, BalancerEvents> = (inputs$, context) => {
   const { args, args$ } = context;
   const checked = args.checks && new CheckedMasters(args.checks, context);
-  const routed$ = checked?.answers$(inputs$) ?? EMPTY;
+  const routed$ = checked?.replies$(inputs$) ?? EMPTY;
   const relayEvents$ = eventsOf(inputs$, 'tcp');
   const loan = new PortLoan(context, relayEvents$);
   const readyMasters = checked ?? new ReadyMasters(args.probeMs, loan.settled$, context);
@@ -49,13 +49,13 @@ export const balancerActor: Actor<BalancerArgs, BalancerProtocol, BalancerEvents
     }),
   );
   const listening$ = relayEvents$.pipe(mergeMap(listeningOf), shareReplay(1));
-  const complaints$ = listening$.pipe(mergeMap((address) => ('failure' in address ? [complaint(address)] : [])));
+  const problems$ = listening$.pipe(mergeMap((address) => ('failure' in address ? [failureLog(address)] : [])));
   const whenReady$ = (address: GatewayAddress) =>
     combineLatest([readyMasters.names$, addresses.hosts$, loan.settled$]).pipe(
       filter(([ready]) => ready.length > 0),
       map(([ready, hosts]) => ({ ...address, ready, hosts })),
     );
-  const answered$ = replies(inputs$, 'address', () =>
+  const replied$ = replies(inputs$, 'address', () =>
     listening$.pipe(switchMap((address) => ('failure' in address ? of(address) : whenReady$(address)))),
   );
   // Gateways still answer open requests before they end. These replies pass through the balancer, so it waits for them.
@@ -71,8 +71,8 @@ export const balancerActor: Actor<BalancerArgs, BalancerProtocol, BalancerEvents
     ...(also === undefined ? {} : { also }),
     ...(waitsForPort && { waitsForPort }),
   });
-  const opened$ = merge(named$, complaints$, addresses.listen$(relayEvents$), loan.run$(readyMasters.names$, stop$));
-  return concat(of(listen), merge(opened$, answered$, routed$, joined$, chosen$, draining$, drained$));
+  const opened$ = merge(named$, problems$, addresses.listen$(relayEvents$), loan.run$(readyMasters.names$, stop$));
+  return concat(of(listen), merge(opened$, replied$, routed$, joined$, chosen$, draining$, drained$));
 };
 
 function listeningOf(event: RelayEvent): readonly (GatewayAddress | ListenFailure)[] {
@@ -80,6 +80,6 @@ function listeningOf(event: RelayEvent): readonly (GatewayAddress | ListenFailur
   return event.type === 'failed' ? [{ failure: event.message }] : [];
 }
 
-function complaint({ failure: error }: ListenFailure): Effect {
+function failureLog({ failure: error }: ListenFailure): Effect {
   return { type: 'log', level: 'error', message: 'the balancer cannot listen', fields: { error } };
 }

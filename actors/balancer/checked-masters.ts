@@ -5,7 +5,7 @@
 
 import { BehaviorSubject, defer, map, merge, mergeMap, type Observable, of, repeat, timer } from 'rxjs';
 import { parseQuery } from '../../src/kubernetes/http/query.ts';
-import { ifUnanswered } from '../../src/kubernetes/informers/operators.ts';
+import { onNoReply } from '../../src/kubernetes/informers/operators.ts';
 import type { NonResourceRequest } from '../../src/kubernetes/protocol/apiserver.ts';
 import type { Master, SimulatedBalancerArgs } from '../../src/kubernetes/protocol/args/balancer.ts';
 import { type BalancerProtocol, backendMessages } from '../../src/kubernetes/protocol/balancer.ts';
@@ -60,7 +60,7 @@ export class CheckedMasters {
   }
 
   /** Answers the library, whose requests need no socket. */
-  answers$(inputs$: Observable<Input<BalancerProtocol>>): Observable<Effect> {
+  replies$(inputs$: Observable<Input<BalancerProtocol>>): Observable<Effect> {
     return merge(
       replies(inputs$, 'route', () => of({ master: this.#backends.next() })),
       replies(inputs$, 'backends', () => of(this.#backends.up())),
@@ -72,7 +72,7 @@ export class CheckedMasters {
     const pause$ = () =>
       timer(this.#backends.isNew(name) ? startIntervalMs : this.#intervalMs, this.#context.scheduler);
     return defer(() => this.#check$(master)).pipe(
-      ifUnanswered(() => of(false)),
+      onNoReply(() => of(false)),
       mergeMap((hasPassed) => this.#note(name, hasPassed)),
       repeat({ delay: pause$ }),
     );

@@ -14,7 +14,7 @@ import {
   switchMap,
   take,
 } from 'rxjs';
-import { ifUnanswered } from '../../src/kubernetes/informers/operators.ts';
+import { onNoReply } from '../../src/kubernetes/informers/operators.ts';
 import type { BalancerArgs, Master } from '../../src/kubernetes/protocol/args/balancer.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
@@ -67,7 +67,7 @@ export class MasterAddresses {
     const join$ = ({ name: backend, gateway }: Master): Observable<Effect> =>
       this.#context.ask$(askRequest(gateway, 'address', null, joinTimeoutMs)).pipe(
         map((address) => ('failure' in address ? refusal : relay({ type: 'join', connection, backend, ...address }))),
-        ifUnanswered(() => of(refusal)),
+        onNoReply(() => of(refusal)),
       );
     const joined$ = this.#context.args$.pipe(
       map(({ masters }) => masters.find(({ address }) => address === host)),

@@ -26,7 +26,7 @@ import {
   tap,
   timer,
 } from 'rxjs';
-import { ifUnanswered } from '../../src/kubernetes/informers/operators.ts';
+import { onNoReply } from '../../src/kubernetes/informers/operators.ts';
 import type { BalancerArgs, Master } from '../../src/kubernetes/protocol/args/balancer.ts';
 import type { GatewayAddress } from '../../src/kubernetes/protocol/gateway.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
@@ -97,7 +97,7 @@ export class PortLoan {
     const loan = { host, port, lender: this.#context.self.path };
     return this.#context
       .ask$(askRequest(master.gateway, 'borrow', loan, borrowTimeoutMs))
-      .pipe(ifUnanswered(() => of(false)));
+      .pipe(onNoReply(() => of(false)));
   }
 
   /** Emits when the master can no longer serve all clients. */
@@ -130,7 +130,7 @@ export class PortLoan {
   #askBack$({ gateway }: Master): Observable<boolean> {
     return this.#context.ask$(askRequest(gateway, 'giveBack', null, returnRetryMs)).pipe(
       map(() => true),
-      ifUnanswered(() => of(false)),
+      onNoReply(() => of(false)),
     );
   }
 }

@@ -21,7 +21,7 @@ import {
   timer,
 } from 'rxjs';
 import { untilBeat } from '../../src/base/beats.ts';
-import { ifUnanswered } from '../../src/kubernetes/informers/operators.ts';
+import { onNoReply } from '../../src/kubernetes/informers/operators.ts';
 import type { Master } from '../../src/kubernetes/protocol/args/balancer.ts';
 import type { GatewayAddress } from '../../src/kubernetes/protocol/gateway.ts';
 import { type BackendState, Backends } from '../../src/node/network/backends.ts';
@@ -159,7 +159,7 @@ export class ReadyMasters {
 
   /** Emits null if there is no reply. */
   #reply$<Reply>(asked: AskRequest<Reply>): Observable<Reply | null> {
-    return this.#context.ask$(asked).pipe(ifUnanswered(() => of(null)));
+    return this.#context.ask$(asked).pipe(onNoReply(() => of(null)));
   }
 
   /** Resets the connections of a lost master. Completes when it is time for the next check. */

@@ -14,5 +14,5 @@ export const simulatedBalancerActor: Actor<SimulatedBalancerArgs, BalancerProtoc
     ofType('stop'),
     map((): Effect => ({ type: 'stop' })),
   );
-  return merge(checks$, checked.answers$(inputs$), stop$);
+  return merge(checks$, checked.replies$(inputs$), stop$);
 };

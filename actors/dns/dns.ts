@@ -42,20 +42,20 @@ export const dnsActor: Actor<DnsArgs, AnyProtocol, { readonly names: NameServerE
     delay(relistenMs, scheduler),
     map(() => listen(port)),
   );
-  const complaints$ = merge(failures$.pipe(take(1)), wellKnown$.pipe(filter(({ type }) => type === 'failed'))).pipe(
-    map((attempt) => complaint(attempt, args)),
+  const problems$ = merge(failures$.pipe(take(1)), wellKnown$.pipe(filter(({ type }) => type === 'failed'))).pipe(
+    map((attempt) => failureLog(attempt, args)),
   );
   const publishedPort$ = wellKnown$.pipe(map(({ type }) => (type === 'listening' ? wellKnownPort : port)));
   const reported$ = published$({ address: host, port$: publishedPort$, balancer: args.balancer }, api, context);
   const listens = (hasOwnAddress ? [wellKnownPort, port] : [port]).map(listen);
-  return merge(api.upkeep$, answered$, listensAgain$, complaints$, reported$, stopsAtOnce(inputs$), of(listens));
+  return merge(api.upkeep$, answered$, listensAgain$, problems$, reported$, stopsAtOnce(inputs$), of(listens));
 };
 
 function toPort(command: NameServerCommand): Effect {
   return { type: 'io', port: 'names', command };
 }
 
-function complaint(attempt: Attempt, { address, port }: DnsArgs): Effect {
+function failureLog(attempt: Attempt, { address, port }: DnsArgs): Effect {
   const error = 'message' in attempt ? attempt.message : '';
   if (attempt.port === port) {
     return {

@@ -40,12 +40,12 @@ export class Members {
     return this.#endpoints.current;
   }
 
-  /** Sends a call and passes the reply to `answered`. */
+  /** Sends a call and passes the reply to `onReply`. */
   ask(
     call: EtcdCall,
     endMs: number,
     nowMs: MonotonicMs,
-    answered: (reply: StoreReply) => readonly Effect[],
+    onReply: (reply: StoreReply) => readonly Effect[],
     triesLeft = this.#endpoints.members.length,
   ): readonly Effect[] {
     const { method, bytes, isRepeatable } = call;
@@ -54,11 +54,11 @@ export class Members {
     const timeoutMs = isRepeatable && triesLeft > 1 ? Math.min(memberTimeoutMs, leftMs / 2) : leftMs;
     const number = this.#begin((event, thenMs) => {
       this.#readers.delete(event.call);
-      if (event.type !== 'failed') return [...this.#note(endpoint, null), ...answered(call.read(event.bytes))];
+      if (event.type !== 'failed') return [...this.#note(endpoint, null), ...onReply(call.read(event.bytes))];
       const moved = this.#failed(endpoint, event);
       const mayRetry = triesLeft > 1 && isMemberSuspect(event) && (isRepeatable || !event.isSent);
-      if (mayRetry) return [...moved, ...this.ask(call, endMs, thenMs, answered, triesLeft - 1)];
-      return [...moved, ...answered({ type: 'failed', error: storeErrorOf(event) })];
+      if (mayRetry) return [...moved, ...this.ask(call, endMs, thenMs, onReply, triesLeft - 1)];
+      return [...moved, ...onReply({ type: 'failed', error: storeErrorOf(event) })];
     });
     return [grpc({ type: 'call', call: number, endpoint, method, bytes, timeoutMs })];
   }

@@ -182,7 +182,7 @@ function ask(
   request: StoreRequest,
   timeoutMs: number,
   nowMs: MonotonicMs,
-  answered: OnReply,
+  onReply: OnReply,
 ): readonly Effect[] {
   const { args, context, space, incoming, watches, members, peers } = state;
   const call = callOf(request, {
@@ -194,18 +194,18 @@ function ask(
     newLease: () => Math.max(1, Math.floor(context.random.fraction() * leaseMax)) as LeaseId,
     watchers: watches.size,
   });
-  if ('code' in call) return answered({ type: 'failed', error: call });
+  if ('code' in call) return onReply({ type: 'failed', error: call });
   const endMs = nowMs + Math.min(timeoutMs * replyShare, requestTimeoutMs);
   const known = state.revision;
   return members.ask(call, endMs, nowMs, (reply) => {
     if (reply.type === 'status') {
       const { relapse: trouble } = state;
       state.revision = Math.max(state.revision, reply.status.revision) as Revision;
-      return answered(trouble === null ? reply : { type: 'status', status: { ...reply.status, trouble } });
+      return onReply(trouble === null ? reply : { type: 'status', status: { ...reply.status, trouble } });
     }
     const revision = 'revision' in reply ? reply.revision : state.revision;
     if (revision > state.revision) state.revision = revision;
-    return [...(isLinearizable(request) ? findRelapse(state, known, revision) : []), ...answered(reply)];
+    return [...(isLinearizable(request) ? findRelapse(state, known, revision) : []), ...onReply(reply)];
   });
 }
 

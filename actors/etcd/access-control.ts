@@ -90,9 +90,9 @@ export class AccessControl {
   }
 
   passwordEvent(event: PasswordEvent): readonly Effect[] {
-    const answered = this.#passwords.get(event.id);
+    const onReply = this.#passwords.get(event.id);
     this.#passwords.delete(event.id);
-    return answered?.(event) ?? [];
+    return onReply?.(event) ?? [];
   }
 
   #judge(book: AuthStore, visitor: Visitor, needs: readonly Need[], then: Verdict): readonly Effect[] {
@@ -160,9 +160,9 @@ export class AccessControl {
     return this.#ask({ type: 'hash', password }, (event) => carryOut(event.type === 'hashed' ? event.hash : null));
   }
 
-  #ask(request: PasswordRequest, answered: (event: PasswordEvent) => readonly Effect[]): readonly Effect[] {
+  #ask(request: PasswordRequest, onReply: (event: PasswordEvent) => readonly Effect[]): readonly Effect[] {
     this.#lastPassword += 1;
-    this.#passwords.set(this.#lastPassword, answered);
+    this.#passwords.set(this.#lastPassword, onReply);
     return [{ type: 'io', port: 'passwords', command: { ...request, id: this.#lastPassword } }];
   }
 

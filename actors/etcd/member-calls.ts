@@ -5,7 +5,7 @@ import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { askRequest } from '../../src/runtime/actor/messages.ts';
 import type { ActorPath } from '../../src/runtime/actor/protocol.ts';
 import { failures } from '../../src/store/etcd/failure.ts';
-import { changeComplaint, changeReply, readMemberChange, refusalFailure } from '../../src/store/etcd/member-changes.ts';
+import { changeProblem, changeReply, readMemberChange, refusalFailure } from '../../src/store/etcd/member-changes.ts';
 import type { ReplicaId } from '../../src/store/raft/message.ts';
 import type { MemberChange } from '../../src/store/replica/member-change.ts';
 import type { StoreStatus } from '../../src/store/replica/store-request.ts';
@@ -36,8 +36,8 @@ export class MemberCalls {
     if ('code' in change) return [finish(call, change)];
     const asked = this.#store.ask({ type: 'status' }, (reply) => {
       if (reply.type !== 'status') return [finish(call, reply.type === 'failure' ? reply : failures.stopped)];
-      const complaint = changeComplaint(change, reply.status);
-      return complaint === null ? [this.#request(call, change, reply.status)] : [finish(call, complaint)];
+      const problem = changeProblem(change, reply.status);
+      return problem === null ? [this.#request(call, change, reply.status)] : [finish(call, problem)];
     });
     return [asked];
   }

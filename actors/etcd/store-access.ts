@@ -102,38 +102,38 @@ export class StoreAccess {
   }
 
   /**
-   * Sends a request; `answered` gets the reply, which is not `failed`, or the error for etcd's clients. A
+   * Sends a request; `onReply` gets the reply, which is not `failed`, or the error for etcd's clients. A
    * write that certainly got lost in an election is sent again.
    */
   ask(
     request: StoreRequest,
-    answered: (reply: StoreReply | EtcdFailure) => readonly Effect[],
+    onReply: (reply: StoreReply | EtcdFailure) => readonly Effect[],
     repeatsLeft = repeatsMax,
   ): Effect {
     return this.exchanges.ask(askRequest(this.#store, 'request', request, requestTimeoutMs), (outcome) => {
-      if (outcome.type === 'failed') return answered(unansweredFailure(outcome.failure.code));
+      if (outcome.type === 'failed') return onReply(noReplyFailure(outcome.failure.code));
       const { reply } = outcome;
       if ('revision' in reply) this.hearOf(reply.revision);
-      if (reply.type !== 'failed') return answered(reply);
+      if (reply.type !== 'failed') return onReply(reply);
       const isLost = reply.error.code === 'proposalDropped' && reply.error.definite;
-      if (isLost && repeatsLeft > 0) return [this.ask(request, answered, repeatsLeft - 1)];
-      return answered(failureOf(reply.error.code));
+      if (isLost && repeatsLeft > 0) return [this.ask(request, onReply, repeatsLeft - 1)];
+      return onReply(failureOf(reply.error.code));
     });
   }
 
-  /** Carries out a call. `answered` receives the bytes of the reply or an error. */
-  carryOut(call: StoreCall, answered: (response: Uint8Array | EtcdFailure) => readonly Effect[]): Effect {
+  /** Carries out a call. `onReply` receives the bytes of the reply or an error. */
+  carryOut(call: StoreCall, onReply: (response: Uint8Array | EtcdFailure) => readonly Effect[]): Effect {
     return this.ask(call.request, (reply) => {
       if (reply.type !== 'failure') {
-        const response = call.answer(reply, this.identity);
-        return 'request' in response ? [this.carryOut(response, answered)] : answered(response);
+        const response = call.toResponse(reply, this.identity);
+        return 'request' in response ? [this.carryOut(response, onReply)] : onReply(response);
       }
-      return answered(call.rescue?.(reply, headerOf(this.identity, this.#revision)) ?? reply);
+      return onReply(call.rescue?.(reply, headerOf(this.identity, this.#revision)) ?? reply);
     });
   }
 }
 
-function unansweredFailure(code: SendFailureCode): EtcdFailure {
+function noReplyFailure(code: SendFailureCode): EtcdFailure {
   if (code === 'mailboxFull') return failures.tooManyRequests;
   return code === 'deadlineExceeded' ? failures.timedOut : failures.stopped;
 }

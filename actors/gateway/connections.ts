@@ -192,7 +192,7 @@ export class Connections {
   }
 
   /** Handles the response to an input. `isTaken` is false if the session does not accept input any more. */
-  #answered(session: Session, isTaken: boolean): readonly Effect[] {
+  #onReply(session: Session, isTaken: boolean): readonly Effect[] {
     session.asking = 0;
     const { connection, number, inputs } = session;
     const taken = inputs.shift()?.bytes.length ?? 0;
@@ -299,7 +299,7 @@ export class Connections {
     const request = { sessionId: session.sessionId, ...next };
     const asking = this.#exchanges.ask(
       askRequest(this.#apiServer, 'sendInput', request, sessionInputTimeoutMs),
-      (outcome) => this.#answered(session, outcome.type === 'reply' && outcome.reply.type === 'done'),
+      (outcome) => this.#onReply(session, outcome.type === 'reply' && outcome.reply.type === 'done'),
     );
     session.asking = asking.id;
     return [asking];

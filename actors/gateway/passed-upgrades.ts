@@ -27,7 +27,7 @@ export class PassedUpgrades {
     const subscribing = this.#exchanges.subscribe(subscription(this.#apiServer, 'session', session, 1), {
       item: (item) => {
         this.#asked.delete(exchange);
-        return answered(exchange, item);
+        return onReply(exchange, item);
       },
       ended: () => {
         const isUnanswered = this.#asked.delete(exchange);
@@ -47,7 +47,7 @@ export class PassedUpgrades {
   }
 }
 
-function answered(exchange: number, item: ApiSessionItem): readonly Effect[] {
+function onReply(exchange: number, item: ApiSessionItem): readonly Effect[] {
   if (item.type === 'refused') return [respond(exchange, item.response)];
   return item.type === 'elsewhere' ? [http({ type: 'switch', exchange, to: 'server', order: item.order })] : [];
 }

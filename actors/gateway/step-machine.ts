@@ -75,7 +75,7 @@ function step(state: GatewayState, input: GatewayInput): readonly Effect[] {
     case 'io':
       return onListener(state, input.event);
     case 'ask':
-      return answer(state, input);
+      return onAsk(state, input);
     case 'reply':
     case 'askFailed':
     case 'item':
@@ -92,7 +92,7 @@ function step(state: GatewayState, input: GatewayInput): readonly Effect[] {
   }
 }
 
-function answer(state: GatewayState, { request, body }: GatewayInput & { readonly type: 'ask' }): readonly Effect[] {
+function onAsk(state: GatewayState, { request, body }: GatewayInput & { readonly type: 'ask' }): readonly Effect[] {
   switch (body.type) {
     case 'borrow':
       if (state.listener !== 'open') return [{ type: 'reply', request, body: false }];

@@ -27,9 +27,9 @@ export interface KubeletParts {
   readonly events: PodEvents;
   readonly stages: StagePlayer;
   readonly relays: Relays;
-  readonly answers: Replies;
+  readonly nodeReplies: Replies;
   /** Log lines about errors in the manifests of static pods. */
-  readonly complaints: readonly Effect[];
+  readonly problems: readonly Effect[];
 }
 
 export function makeParts(context: StreamContext<KubeletArgs>): KubeletParts {
@@ -38,7 +38,7 @@ export function makeParts(context: StreamContext<KubeletArgs>): KubeletParts {
   const description: NodeDescription = { capacity: defaultNodeCapacity, ...args.node };
   const { name, address, allocatable = description.capacity } = description;
   const labels = { ...description.labels, ...ownLabels(description) };
-  const { pods: staticPods, complaints } = staticPodsOf(description.staticPods ?? [], name);
+  const { pods: staticPods, problems } = staticPodsOf(description.staticPods ?? [], name);
   const names = args.resolver === undefined ? {} : { resolver: args.resolver };
   const kubelet = new Kubelet({ nodeName: name, hostIp: address, limits, allocatable, labels, staticPods, ...names });
   const api = connect(context, limits);
@@ -67,9 +67,9 @@ export function makeParts(context: StreamContext<KubeletArgs>): KubeletParts {
     events,
     stages,
     relays: new Relays(args.runtime, kubelet, stages.pods, context),
-    answers: new Replies(kubelet, node, context),
-    complaints: complaints.map((complaint) => {
-      return { type: 'log', level: 'warn', message: 'a static pod is left out', fields: { complaint } };
+    nodeReplies: new Replies(kubelet, node, context),
+    problems: problems.map((problem) => {
+      return { type: 'log', level: 'warn', message: 'a static pod is left out', fields: { complaint: problem } };
     }),
   };
 }

@@ -30,7 +30,7 @@ import { NodeRegistration } from './node-registration.ts';
 
 export const kubeletActor: Actor<KubeletArgs, KubeletProtocol> = (inputs$, context) => {
   const parts = makeParts(context);
-  const { api, kubelet, runtime, apiChanges, stages, events, complaints } = parts;
+  const { api, kubelet, runtime, apiChanges, stages, events, problems } = parts;
   const { now, turnEnds$, scheduler } = context;
   const alarm = new Alarm(scheduler);
   const registration = new NodeRegistration(parts, context);
@@ -54,7 +54,7 @@ export const kubeletActor: Actor<KubeletArgs, KubeletProtocol> = (inputs$, conte
   const asked$ = inputs$.pipe(onDemand(isRequest, (all$) => served$(all$, parts, context)));
   return merge(
     silently(api.upkeep$, learnt$, registration.kept$, stages.plays$, events.writes$),
-    complaints,
+    problems,
     work$,
     asked$,
     stopsAtOnce(inputs$),
@@ -89,7 +89,7 @@ function carryOut$(work: KubeletWork, { runtime, writes, events }: KubeletParts)
 /** Answers the requests of the API servers. */
 function served$(
   inputs$: Observable<Input<KubeletProtocol>>,
-  { kubelet, relays, answers: node }: KubeletParts,
+  { kubelet, relays, nodeReplies: node }: KubeletParts,
   { now }: StreamContext,
 ): Observable<Effect> {
   return merge(

@@ -5,7 +5,7 @@
 
 import { concat, finalize, map, type Observable, of, throwError } from 'rxjs';
 import { utf8 } from '../../src/base/bytes.ts';
-import { ifUnanswered } from '../../src/kubernetes/informers/operators.ts';
+import { onNoReply } from '../../src/kubernetes/informers/operators.ts';
 import type { KubeletLogsItem, KubeletLogsRequest } from '../../src/kubernetes/protocol/kubelet.ts';
 import type { RuntimeFailure, RuntimeRef } from '../../src/kubernetes/protocol/runtime.ts';
 import {
@@ -82,7 +82,7 @@ export class Relays {
     if (!this.#sessions.has(request.sessionId)) return of(noSession(request.sessionId));
     return this.#context
       .ask$(reliably(askRequest(this.#runtime, 'sendInput', request, sessionInputTimeoutMs)))
-      .pipe(ifUnanswered(() => of(unanswered)));
+      .pipe(onNoReply(() => of(unanswered)));
   }
 
   resize(size: SessionSize): readonly Effect[] {

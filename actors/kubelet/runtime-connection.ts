@@ -19,7 +19,7 @@ import {
   timer,
 } from 'rxjs';
 import { AutoResetEvent } from '../../src/kubernetes/informers/auto-reset-event.ts';
-import { ifUnanswered, retryAfter, silently } from '../../src/kubernetes/informers/operators.ts';
+import { onNoReply, retryAfter, silently } from '../../src/kubernetes/informers/operators.ts';
 import { type RuntimeRef, runtimeCallTimeoutMs } from '../../src/kubernetes/protocol/runtime.ts';
 import type { NumberedCall } from '../../src/node/kubelet/context/kubelet-work.ts';
 import type { Kubelet } from '../../src/node/kubelet/kubelet.ts';
@@ -81,7 +81,7 @@ export class RuntimeConnection {
   call$({ id, type, request, timeoutMs }: NumberedCall): Observable<unknown> {
     return this.#context.ask$(askRequest(this.path, type, request, timeoutMs)).pipe(
       tap((reply) => this.#kubelet.answered(id, reply, this.#context.now())),
-      ifUnanswered(() => {
+      onNoReply(() => {
         this.#kubelet.unanswered(id, this.#context.now());
         return EMPTY;
       }),

@@ -75,7 +75,7 @@ export const ingressActor: Actor<IngressArgs, AnyProtocol, { readonly ingress: I
     switchMap((isUsed) => (isUsed ? serve$(served$, events$, api, context) : of<IngressCommand>({ type: 'close' }))),
   );
   const effects$ = commands$.pipe(map((command) => ingress(command)));
-  return merge(api.upkeep$, effects$, complaints$(events$), stopsAtOnce(inputs$));
+  return merge(api.upkeep$, effects$, failureLogs$(events$), stopsAtOnce(inputs$));
 };
 
 function serve$(
@@ -191,7 +191,7 @@ function warnings$(
   );
 }
 
-function complaints$(events$: Observable<IngressEvent>): Observable<Effect> {
+function failureLogs$(events$: Observable<IngressEvent>): Observable<Effect> {
   return events$.pipe(
     mergeMap((event): readonly Effect[] => {
       switch (event.type) {

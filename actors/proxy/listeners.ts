@@ -48,12 +48,12 @@ export function listen$(options: ListenersOptions, api: Connect, context: Stream
   );
   return merge(
     commands$.pipe(map((command): Effect => ({ type: 'io', port: 'forward', command }))),
-    complaints$(merge(happened$, impossible$), options, api, context),
+    failureLogs$(merge(happened$, impossible$), options, api, context),
   );
 }
 
 /** Reports each failure once, until the address can be used again. */
-function complaints$(
+function failureLogs$(
   happened$: Observable<ForwardEvent>,
   { serviceAt, place }: ListenersOptions,
   api: Connect,
@@ -62,7 +62,7 @@ function complaints$(
   const recorder = new EventRecorder({ component: 'kube-proxy', host: place.nodeName }, random.fork('events'));
   /** The uid of the Service with the reported failure, by address. */
   const failing = new Map<string, string>();
-  const complaintsOf = (event: ForwardEvent): EventWrite[] => {
+  const problemsOf = (event: ForwardEvent): EventWrite[] => {
     const { address } = event;
     if (event.type === 'listening') failing.delete(address);
     const service = event.type === 'failed' ? serviceAt(address) : null;
@@ -72,7 +72,7 @@ function complaints$(
     return write === null ? [] : [write];
   };
   return happened$.pipe(
-    map(complaintsOf),
+    map(problemsOf),
     filter((writes) => writes.length > 0),
     mergeMap((writes) => run$(() => recordEvents(api().client, () => writes.shift(), eventRetryMs))),
     ignoreElements(),

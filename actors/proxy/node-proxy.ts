@@ -145,7 +145,7 @@ function asked$(
     switchMap(() => known$),
     ignoreElements(),
   );
-  const answered$ = replies(inputs$, 'connect', (request) =>
+  const replied$ = replies(inputs$, 'connect', (request) =>
     known$.pipe(
       map(([limits]) => {
         const choice = chooseConnection(request, table, (key) => watch.state(key), now().monotonicMs);
@@ -153,5 +153,5 @@ function asked$(
       }),
     ),
   );
-  return merge(kept$, answered$);
+  return merge(kept$, replied$);
 }

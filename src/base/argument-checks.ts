@@ -234,14 +234,14 @@ export function describeProblem(name: string, { at, expected, value, known, isSe
 }
 
 /** Returns the sentence about what is wrong with a value, or null. */
-export function complaint(name: string, check: Check, value: unknown): string | null {
+export function argumentProblem(name: string, check: Check, value: unknown): string | null {
   const problem = check(value);
   return problem === null ? null : describeProblem(name, problem);
 }
 
 /** Throws ArgumentError if a value fails its check. */
 export function requireArgument(name: string, check: Check, value: unknown): void {
-  const message = complaint(name, check, value);
+  const message = argumentProblem(name, check, value);
   if (message !== null) throw new ArgumentError(message);
 }
 

@@ -388,7 +388,7 @@ export class ApiClient {
   /** Sends any typed request and resolves with the response, even if it is an error. */
   async send(sent: ApiRequest, { timeoutMs }: CallOptions = {}): Promise<ApiResponse> {
     const request = completed(sent);
-    return this.#gate.call(request, () => this.#fabric.drive(this.#sendUntilAnswered(request, timeoutMs)));
+    return this.#gate.call(request, () => this.#fabric.drive(this.#sendWithRetries(request, timeoutMs)));
   }
 
   /** Does the same as `request`, as a client without retries does. @internal */
@@ -406,7 +406,7 @@ export class ApiClient {
     return this.request(request, remainderOf(deadline));
   }
 
-  async #sendUntilAnswered(request: ApiRequest, limitMs: number | undefined): Promise<ApiResponse> {
+  async #sendWithRetries(request: ApiRequest, limitMs: number | undefined): Promise<ApiResponse> {
     const attempts = new Attempts(request, this.#servers, this.#fabric.monotonicMs(), limitMs);
     for (;;) {
       if (this.#bridge.isClosed) return attempts.giveUp(stoppedText(awaitedBy(request)));

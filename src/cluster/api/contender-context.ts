@@ -8,7 +8,7 @@ import type { MonotonicMs } from '../../base/brand.ts';
 import { ScheduledAction, type Timers } from '../../runtime/actor/actor-scheduler.ts';
 import type { AskOutcome, Flow, FlowStep } from '../../runtime/actor/flow.ts';
 import { type AnyProtocol, actorAt } from '../../runtime/actor/protocol.ts';
-import { invalidRequest, isPassing, StoreRequestError } from '../../store/client/store-request-error.ts';
+import { invalidRequest, isTransient, StoreRequestError } from '../../store/client/store-request-error.ts';
 import type { ContenderContext } from '../../store/coordination/hedged-requests.ts';
 import type { StoreRef } from '../../store/protocol/store.ts';
 import { requestProblem } from '../../store/replica/request-shape.ts';
@@ -77,6 +77,6 @@ async function ask(client: ProgramClient, step: FlowStep): Promise<AskOutcome<St
   if (outcome.type === 'failed' || outcome.reply.type !== 'failed' || body.request.type === 'leaseKeepAlive')
     return outcome;
   const { error } = outcome.reply;
-  if (error.definite && !isPassing(error.code) && error.code !== 'leaseNotFound') throw new StoreRequestError(error);
+  if (error.definite && !isTransient(error.code) && error.code !== 'leaseNotFound') throw new StoreRequestError(error);
   return outcome;
 }

@@ -5,7 +5,7 @@
 import { Observable } from 'rxjs';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { StoreClient } from '../../store/client/store-client.ts';
-import { isPassing, StoreRequestError } from '../../store/client/store-request-error.ts';
+import { isTransient, StoreRequestError } from '../../store/client/store-request-error.ts';
 import { singleKey } from '../../store/mvcc/key-range.ts';
 import type { Revision } from '../../store/mvcc/key-value.ts';
 import { Deadline } from '../../waiting/deadline.ts';
@@ -52,7 +52,9 @@ export function valueOf$<Value>(
 }
 
 function isTemporary(error: unknown): boolean {
-  return error instanceof StoreRequestError && error.code !== 'cancelled' && (!error.definite || isPassing(error.code));
+  return (
+    error instanceof StoreRequestError && error.code !== 'cancelled' && (!error.definite || isTransient(error.code))
+  );
 }
 
 /** Calls `then` once, when a key may have changed after `revision`. The returned function cancels the call. */

@@ -23,7 +23,7 @@ import {
   joinStep,
   leaderAmong,
   leaveStep,
-  lossComplaint,
+  lossProblem,
   type MemberStep,
   strayStep,
 } from '../../store/replica/member-plan.ts';
@@ -268,7 +268,7 @@ export class Masters {
     const { status, hasReplicas } = this.#sources;
     if (!hasReplicas) return;
     await this.#until('noQuorum', `a majority without ${name}`, this.#deadline(quorumTimeoutMs), async () =>
-      lossComplaint(replicaIdOf(name), await status.storeStatuses()),
+      lossProblem(replicaIdOf(name), await status.storeStatuses()),
     );
   }
 

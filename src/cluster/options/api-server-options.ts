@@ -2,8 +2,8 @@
 
 import {
   accepting,
+  argumentProblem,
   type Check,
-  complaint,
   exactFields,
   listOf,
   numberWithin,
@@ -112,7 +112,7 @@ export function checkApiServerOptions(
   options: ApiServerOptions,
   os: OperatingSystem | null,
 ): CheckedApiServer | string {
-  const wrong = complaint('apiServer', apiServerShape, options);
+  const wrong = argumentProblem('apiServer', apiServerShape, options);
   if (wrong !== null) return wrong;
   const { host, certificate, key, clientAuthorities, tokenKey, acceptedTokenKeys, tokens, ...others } = options;
   const { serviceNetwork, certificateFolder, ...flags } = others;

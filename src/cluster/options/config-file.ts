@@ -1,5 +1,5 @@
 /** Reads a config file: the options of a cluster as YAML or JSON. */
-import { complaint, type Schema } from '../../base/argument-checks.ts';
+import { argumentProblem, type Schema } from '../../base/argument-checks.ts';
 import { isJsonObject } from '../../kubernetes/api/json/json.ts';
 import { forPrograms } from '../../kubernetes/api/json/json-for-programs.ts';
 import type { Place } from '../../kubernetes/api/yaml/places.ts';
@@ -46,7 +46,7 @@ export async function readConfig(
   if (isFile(written['stages']))
     written['stages'] = await readText(written['stages'], `${where('stages')}: cannot read the stages file`, os);
   const check = async (some: Values): Promise<string | null> =>
-    complaint('', configShape, some) ?? problemOf(await complete(some), environment);
+    argumentProblem('', configShape, some) ?? problemOf(await complete(some), environment);
   const problem = await check(written);
   if (problem === null) return written;
   const named = keysNamedIn(problem);

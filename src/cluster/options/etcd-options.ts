@@ -2,8 +2,8 @@
 
 import {
   anything,
+  argumentProblem,
   type Check,
-  complaint,
   exactFields,
   secret,
   text,
@@ -44,7 +44,7 @@ const schemePorts: Readonly<Record<string, string>> = { 'http:': '80', 'https:':
 
 /** Fills in defaults. Returns a string that says what is wrong if something is not allowed. */
 export function checkEtcdOptions(options: EtcdOptions, reader: PemReader): CheckedEtcd | string {
-  const malformed = complaint('etcd', etcdShape, options);
+  const malformed = argumentProblem('etcd', etcdShape, options);
   if (malformed !== null) return malformed;
   const { endpoints, ca = '', cert = '', key = '', prefix = defaultEtcdPrefix } = options;
   if (!Array.isArray(endpoints) || endpoints.length === 0) {

@@ -3,8 +3,8 @@
 import {
   accepting,
   anything,
+  argumentProblem,
   type Check,
-  complaint,
   exactFields,
   listOf,
   object,
@@ -89,7 +89,7 @@ export const machinesShape: Check = listOf(exactFields({}, fields));
 
 /** Returns the first error in the profiles as one line, or null if they are valid. */
 export function checkMachines(machines: readonly MachineProfile[]): string | null {
-  return complaint('machines', machinesShape, machines);
+  return argumentProblem('machines', machinesShape, machines);
 }
 
 /** Returns whether some nodes simulate the pods that have no RuntimeClass. */

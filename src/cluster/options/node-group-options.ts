@@ -1,6 +1,6 @@
 /** Checks the option `nodeGroups` and fills in defaults. */
 
-import { type Check, complaint, exactFields, listOf, wholeNumber } from '../../base/argument-checks.ts';
+import { argumentProblem, type Check, exactFields, listOf, wholeNumber } from '../../base/argument-checks.ts';
 import { groupLabel, type NodeGroup } from '../../control-plane/controllers/nodeautoscaler/plan-nodes.ts';
 import { defaultNodeCapacity } from '../../node/kubelet/node/node-object.ts';
 import { clusterOptions } from './core/table.ts';
@@ -29,7 +29,7 @@ export const nodeGroupsShape: Check = listOf(
 
 /** Returns the checked groups, or the first error as one line. */
 export function checkNodeGroups(groups: readonly NodeGroupOptions[]): readonly NodeGroup[] | string {
-  const wrong = complaint('nodeGroups', nodeGroupsShape, groups);
+  const wrong = argumentProblem('nodeGroups', nodeGroupsShape, groups);
   if (wrong !== null) return wrong;
   const checked: NodeGroup[] = [];
   for (const { name, min, max, capacity, labels, zone } of groups) {

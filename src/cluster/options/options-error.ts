@@ -1,5 +1,5 @@
 /** What all checks of options use. */
-import { type Check, complaint } from '../../base/argument-checks.ts';
+import { argumentProblem, type Check } from '../../base/argument-checks.ts';
 
 /** An invalid option. The message says in one line what is allowed. */
 export class ClusterOptionsError extends Error {
@@ -11,6 +11,6 @@ export class ClusterOptionsError extends Error {
 
 /** Throws ClusterOptionsError if the value of an option fails the check. */
 export function requireOption(name: string, check: Check, value: unknown): void {
-  const message = complaint(name, check, value);
+  const message = argumentProblem(name, check, value);
   if (message !== null) throw new ClusterOptionsError(message);
 }

@@ -3,7 +3,7 @@
  * no shortcuts. TimingOptions replaces the timings that decide how long a failover takes.
  */
 
-import { type Check, complaint, exactFields, number } from '../../base/argument-checks.ts';
+import { argumentProblem, type Check, exactFields, number } from '../../base/argument-checks.ts';
 import { allShortcuts, hasShortcut, type ShortcutSettings } from '../../base/shortcuts.ts';
 import { barrierTimeoutMs, storeWriteTimeoutMs } from '../../control-plane/apiserver/objects/limits.ts';
 import type { NodeGroupTiming } from '../../control-plane/controllers/nodeautoscaler/plan-nodes.ts';
@@ -152,7 +152,7 @@ export const timingShape: Check = exactFields({}, timingFields);
 
 /** Returns the timings of a profile, some of them replaced, or the first error as one line. */
 export function timingOf(name: ProfileName, options: TimingOptions): TimingProfile | string {
-  const malformed = complaint('timing', timingShape, options);
+  const malformed = argumentProblem('timing', timingShape, options);
   if (malformed !== null) return malformed;
   const profile = timingProfiles[name];
   const { tickMs, raft } = profile;

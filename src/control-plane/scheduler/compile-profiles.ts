@@ -4,7 +4,7 @@
  * Models kubernetes pkg/scheduler/apis/config/v1 default_plugins.go and pkg/scheduler/framework/runtime
  * expandMultiPointPlugins.
  */
-import { anything, complaint, describeProblem, exactFields } from '../../base/argument-checks.ts';
+import { anything, argumentProblem, describeProblem, exactFields } from '../../base/argument-checks.ts';
 import { argumentChecks } from './argument-checks.ts';
 import {
   type ConfigurablePoint,
@@ -200,7 +200,7 @@ function checkArguments(
   known: readonly string[],
 ): void {
   const names = Object.fromEntries(['apiVersion', 'kind', ...known].map((each) => [each, anything]));
-  const unknown = complaint(path, exactFields({}, names), args);
+  const unknown = argumentProblem(path, exactFields({}, names), args);
   if (unknown !== null) refuse(unknown);
   const problem = argumentChecks[name]?.(args) ?? null;
   if (problem !== null) refuse(`${path}: ${problem}`);

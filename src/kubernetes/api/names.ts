@@ -40,48 +40,48 @@ const generatedBaseBytesMax = labelBytesMax - generatedSuffixLength;
 /** Without vowels, and without 0, 1 and 3, so that suffixes do not form words. */
 const suffixAlphabet = 'bcdfghjklmnpqrstvwxz2456789';
 
-const labelComplaint = regexComplaint(
+const labelProblem = regexProblem(
   "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must start and end with an alphanumeric character",
   label,
   ['my-name', '123-abc'],
 );
-const subdomainComplaint = regexComplaint(
+const subdomainProblem = regexProblem(
   "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.', and must start and end with an alphanumeric character",
   subdomain,
   ['example.com'],
 );
-const searchDomainComplaint = regexComplaint(
+const searchDomainProblem = regexProblem(
   "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '_', '-' or '.', and must start and end with an alphanumeric character",
   searchDomain,
   ['example.com'],
 );
-const dns1035Complaint = regexComplaint(
+const dns1035Problem = regexProblem(
   "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with an alphabetic character, and end with an alphanumeric character",
   serviceLabel,
   ['my-name', 'abc-123'],
 );
-const qualifiedComplaint = regexComplaint(
+const qualifiedProblem = regexProblem(
   "must consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character",
   qualified,
   ['MyName', 'my.name', '123-abc'],
 );
-const labelValueComplaint = regexComplaint(
+const labelValueProblem = regexProblem(
   "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character",
   labelValue,
   ['MyValue', 'my_value', '12345'],
 );
-const wildcardComplaint = regexComplaint(
+const wildcardProblem = regexProblem(
   "a wildcard DNS-1123 subdomain must start with '*.', followed by a valid DNS subdomain, which must consist of lower case alphanumeric " +
     "characters, '-' or '.' and end with an alphanumeric character",
   wildcard,
   ['*.example.com'],
 );
-const configKeyComplaint = regexComplaint(
+const configKeyProblem = regexProblem(
   "a valid config key must consist of alphanumeric characters, '-', '_' or '.'",
   configKey,
   ['key.name', 'KEY_NAME', 'key-name'],
 );
-const headerNameComplaint = regexComplaint(
+const headerNameProblem = regexProblem(
   "a valid HTTP header must consist of alphanumeric characters or '-'",
   headerName,
   ['X-Header-Name'],
@@ -93,12 +93,12 @@ export type NameCheck = (text: string) => readonly string[];
 /** Checks an RFC 1123 label: the names of namespaces, containers and Service ports. */
 export function checkLabel(text: string): readonly string[] {
   const hasOnlyDots = text.includes('.') && subdomainPattern.test(text);
-  return checkPattern(text, labelBytesMax, labelPattern, hasOnlyDots ? 'must not contain dots' : labelComplaint);
+  return checkPattern(text, labelBytesMax, labelPattern, hasOnlyDots ? 'must not contain dots' : labelProblem);
 }
 
 /** Checks a domain of a DNS search list, whose labels can also have underscores. */
 export function checkSearchDomain(text: string): readonly string[] {
-  return checkPattern(text, subdomainBytesMax, searchDomainPattern, searchDomainComplaint);
+  return checkPattern(text, subdomainBytesMax, searchDomainPattern, searchDomainProblem);
 }
 
 /** Checks the start of a name. A final dash is valid there, because more characters follow it. */
@@ -108,17 +108,17 @@ export function checkPrefix(text: string, check: NameCheck): readonly string[] {
 
 /** Checks an RFC 1123 subdomain: the names of most objects. */
 export function checkSubdomain(text: string): readonly string[] {
-  return checkPattern(text, subdomainBytesMax, subdomainPattern, subdomainComplaint);
+  return checkPattern(text, subdomainBytesMax, subdomainPattern, subdomainProblem);
 }
 
 /** Checks a subdomain whose first label is a star. */
 export function checkWildcard(text: string): readonly string[] {
-  return checkPattern(text, subdomainBytesMax, wildcardPattern, wildcardComplaint);
+  return checkPattern(text, subdomainBytesMax, wildcardPattern, wildcardProblem);
 }
 
 /** Checks an RFC 1035 label, which begins with a letter. */
 export function checkDns1035Label(text: string): readonly string[] {
-  return checkPattern(text, labelBytesMax, dns1035Pattern, dns1035Complaint);
+  return checkPattern(text, labelBytesMax, dns1035Pattern, dns1035Problem);
 }
 
 /** Checks a name with an optional domain prefix: keys of labels and annotations, finalizers, resources. */
@@ -126,34 +126,34 @@ export function checkQualifiedName(text: string): readonly string[] {
   const parts = text.split('/');
   if (parts.length > 2) {
     return [
-      `a qualified name ${qualifiedComplaint} with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')`,
+      `a qualified name ${qualifiedProblem} with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')`,
     ];
   }
-  const complaints: string[] = [];
+  const problems: string[] = [];
   if (parts.length === 2) {
     const prefix = parts[0] as string;
     const found = prefix === '' ? ['must be non-empty'] : checkSubdomain(prefix);
-    complaints.push(...found.map((complaint) => `prefix part ${complaint}`));
+    problems.push(...found.map((problem) => `prefix part ${problem}`));
   }
   const name = parts.at(-1) as string;
-  if (name === '') complaints.push('name part must be non-empty');
-  else if (name.length > labelBytesMax) complaints.push(`name part ${tooLongComplaint(labelBytesMax)}`);
-  if (!qualifiedPattern.test(name)) complaints.push(`name part ${qualifiedComplaint}`);
-  return complaints;
+  if (name === '') problems.push('name part must be non-empty');
+  else if (name.length > labelBytesMax) problems.push(`name part ${tooLongProblem(labelBytesMax)}`);
+  if (!qualifiedPattern.test(name)) problems.push(`name part ${qualifiedProblem}`);
+  return problems;
 }
 
 /** Checks the value of a label, which can be empty. */
 export function checkLabelValue(text: string): readonly string[] {
-  return checkPattern(text, labelBytesMax, labelValuePattern, labelValueComplaint);
+  return checkPattern(text, labelBytesMax, labelValuePattern, labelValueProblem);
 }
 
 /** Checks a key of a ConfigMap or Secret. */
 export function checkConfigKey(text: string): readonly string[] {
-  const complaints = [...checkPattern(text, subdomainBytesMax, configKeyPattern, configKeyComplaint)];
-  if (text === '.') complaints.push("must not be '.'");
-  else if (text === '..') complaints.push("must not be '..'");
-  else if (text.startsWith('..')) complaints.push("must not start with '..'");
-  return complaints;
+  const problems = [...checkPattern(text, subdomainBytesMax, configKeyPattern, configKeyProblem)];
+  if (text === '.') problems.push("must not be '.'");
+  else if (text === '..') problems.push("must not be '..'");
+  else if (text.startsWith('..')) problems.push("must not start with '..'");
+  return problems;
 }
 
 /** Checks the name of an environment variable by the relaxed rules of Kubernetes 1.30 and later. */
@@ -165,7 +165,7 @@ export function checkEnvironmentName(text: string): readonly string[] {
 
 /** Checks the name of an HTTP header. */
 export function checkHeaderName(text: string): readonly string[] {
-  return checkPattern(text, Number.MAX_SAFE_INTEGER, headerNamePattern, headerNameComplaint);
+  return checkPattern(text, Number.MAX_SAFE_INTEGER, headerNamePattern, headerNameProblem);
 }
 
 /** Checks the name of a sysctl, with dots or slashes. */
@@ -182,15 +182,15 @@ export function checkIdentity(value: number): readonly string[] {
 
 /** Checks the name of a container port, which has the form of an IANA service name. */
 export function checkPortName(text: string): readonly string[] {
-  const complaints: string[] = [];
-  if (text.length > 15) complaints.push(tooLongComplaint(15));
+  const problems: string[] = [];
+  if (text.length > 15) problems.push(tooLongProblem(15));
   if (!/^[-a-z0-9]+$/.test(text)) {
-    complaints.push('must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)');
+    problems.push('must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)');
   }
-  if (!/[a-z]/.test(text)) complaints.push('must contain at least one letter (a-z)');
-  if (text.includes('--')) complaints.push('must not contain consecutive hyphens');
-  if (text.startsWith('-') || text.endsWith('-')) complaints.push('must not begin or end with a hyphen');
-  return complaints;
+  if (!/[a-z]/.test(text)) problems.push('must contain at least one letter (a-z)');
+  if (text.includes('--')) problems.push('must not contain consecutive hyphens');
+  if (text.startsWith('-') || text.endsWith('-')) problems.push('must not begin or end with a hyphen');
+  return problems;
 }
 
 export function checkPortNumber(port: number): readonly string[] {
@@ -225,18 +225,18 @@ export function generateName(base: string, random: Random): string {
   return base.slice(0, generatedBaseBytesMax) + random.text(generatedSuffixLength, suffixAlphabet);
 }
 
-function checkPattern(text: string, bytesMax: number, pattern: RegExp, complaint: string): readonly string[] {
-  const complaints: string[] = [];
-  if (text.length > bytesMax) complaints.push(tooLongComplaint(bytesMax));
-  if (!pattern.test(text)) complaints.push(complaint);
-  return complaints;
+function checkPattern(text: string, bytesMax: number, pattern: RegExp, problem: string): readonly string[] {
+  const problems: string[] = [];
+  if (text.length > bytesMax) problems.push(tooLongProblem(bytesMax));
+  if (!pattern.test(text)) problems.push(problem);
+  return problems;
 }
 
-function tooLongComplaint(bytesMax: number): string {
+function tooLongProblem(bytesMax: number): string {
   return `must be no more than ${bytesMax} bytes`;
 }
 
-function regexComplaint(message: string, pattern: string, examples: readonly string[]): string {
+function regexProblem(message: string, pattern: string, examples: readonly string[]): string {
   const shown = examples.map((example, index) => `${index > 0 ? ' or ' : ''}'${example}', `).join('');
   return `${message} (e.g. ${shown}regex used for validation is '${pattern}')`;
 }

@@ -14,7 +14,7 @@ export interface Quantity {
   readonly format: QuantityFormat;
 }
 
-export const quantityComplaint =
+export const quantityProblem =
   "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'";
 
 const nanosPerUnit = 1_000_000_000n;

@@ -66,7 +66,7 @@ export function onDemand<In, Out>(
 /**
  * Continues with the result of `other` if another actor has not answered. Other errors are faults and are passed on.
  */
-export function ifUnanswered<T, Other>(other: () => Observable<Other>): OperatorFunction<T, T | Other> {
+export function onNoReply<T, Other>(other: () => Observable<Other>): OperatorFunction<T, T | Other> {
   return catchError((error: unknown) => {
     if (error instanceof AskFailedError) return other();
     throw error;

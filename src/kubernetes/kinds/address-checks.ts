@@ -20,26 +20,26 @@ import type { Features } from './features/features.ts';
 
 /** Checks an address in a field that has accepted ambiguous forms before StrictIPCIDRValidation. */
 export function checkedLegacyAddress(path: string, text: string, features: Features): FieldError[] {
-  return asErrors(path, text, addressComplaint(text, features.isEnabled('StrictIPCIDRValidation')));
+  return asErrors(path, text, addressProblem(text, features.isEnabled('StrictIPCIDRValidation')));
 }
 
 /** Checks a network in a field that has accepted ambiguous forms before StrictIPCIDRValidation. */
 export function checkedLegacyCidr(path: string, text: string, features: Features): FieldError[] {
-  return asErrors(path, text, cidrComplaint(text, features.isEnabled('StrictIPCIDRValidation')));
+  return asErrors(path, text, cidrProblem(text, features.isEnabled('StrictIPCIDRValidation')));
 }
 
 /** Checks an address that must be in canonical form. */
 export function checkCanonicalAddress(text: string): readonly string[] {
   const address = parseIpAddress(text);
-  const complaint = addressComplaint(text, true) ?? (address && formComplaint(text, formatIpAddress(address)));
-  return complaint ? [complaint] : [];
+  const problem = addressProblem(text, true) ?? (address && formProblem(text, formatIpAddress(address)));
+  return problem ? [problem] : [];
 }
 
 /** Checks a network that must be in canonical form. */
 export function checkCanonicalCidr(text: string): readonly string[] {
   const cidr = parseCidr(text);
-  const complaint = cidrComplaint(text, true) ?? (cidr && formComplaint(text, formatNetwork(cidr)));
-  return complaint ? [complaint] : [];
+  const problem = cidrProblem(text, true) ?? (cidr && formProblem(text, formatNetwork(cidr)));
+  return problem ? [problem] : [];
 }
 
 /** Ranges that cannot be reached from other machines, with their names in messages. */
@@ -64,7 +64,7 @@ export function checkedEndpointAddress(path: string, text: string): FieldError[]
   return found === undefined ? [] : [invalid(path, text, `may not be in the ${found[0]}`)];
 }
 
-function addressComplaint(text: string, isStrict: boolean): string | null {
+function addressProblem(text: string, isStrict: boolean): string | null {
   if (parseSloppyAddress(text) === undefined) return 'must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)';
   if (!isStrict) return null;
   const address = parseIpAddress(text);
@@ -72,7 +72,7 @@ function addressComplaint(text: string, isStrict: boolean): string | null {
   return isMapped(address) ? 'must not be an IPv4-mapped IPv6 address' : null;
 }
 
-function cidrComplaint(text: string, isStrict: boolean): string | null {
+function cidrProblem(text: string, isStrict: boolean): string | null {
   if (parseSloppyCidr(text) === undefined) return 'must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)';
   if (!isStrict) return null;
   const cidr = parseCidr(text);
@@ -81,12 +81,12 @@ function cidrComplaint(text: string, isStrict: boolean): string | null {
   return hasHostBits(cidr) ? 'must not have bits set beyond the prefix length' : null;
 }
 
-function formComplaint(text: string, canonical: string): string | null {
+function formProblem(text: string, canonical: string): string | null {
   return text === canonical ? null : `must be in canonical form ("${canonical}")`;
 }
 
-function asErrors(path: string, text: string, complaint: string | null): FieldError[] {
-  return complaint === null ? [] : [invalid(path, text, complaint)];
+function asErrors(path: string, text: string, problem: string | null): FieldError[] {
+  return problem === null ? [] : [invalid(path, text, problem)];
 }
 
 function specialRange(name: string, ...ranges: readonly string[]): readonly [string, readonly Cidr[]] {

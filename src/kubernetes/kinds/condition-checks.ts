@@ -13,7 +13,7 @@ const reasonBytesMax = 1024;
 const messageBytesMax = 32 * 1024;
 const statuses = ['False', 'True', 'Unknown'];
 const reasonPattern = /^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$/;
-const reasonComplaint =
+const reasonProblem =
   "a condition reason must start with alphabetic character, optionally followed by a string of alphanumeric characters or '_,:', and must end with an " +
   "alphanumeric character or '_' (e.g. 'my_name',  or 'MY_NAME',  or 'MyName',  or 'ReasonA,ReasonB',  or 'ReasonA:ReasonB', regex used for validation is " +
   "'[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?')";
@@ -39,7 +39,7 @@ function checkedCondition(condition: Partial<Condition>, path: string): FieldErr
   if ((lastTransitionTime ?? '') === '') errors.push(required(child(path, 'lastTransitionTime')));
   const reasonPath = child(path, 'reason');
   if (reason === '') errors.push(required(reasonPath));
-  else if (!reasonPattern.test(reason)) errors.push(invalid(reasonPath, reason, reasonComplaint));
+  else if (!reasonPattern.test(reason)) errors.push(invalid(reasonPath, reason, reasonProblem));
   if (utf8(reason).length > reasonBytesMax) errors.push(tooLong(reasonPath, reasonBytesMax));
   if (utf8(message).length > messageBytesMax) errors.push(tooLong(child(path, 'message'), messageBytesMax));
   return errors;

@@ -5,17 +5,17 @@ import { isPercentage } from '../api/int-or-string.ts';
 import { equalSemantic } from '../api/json/json.ts';
 import { checkPortName, checkPortNumber, type NameCheck } from '../api/names.ts';
 
-export const negativeComplaint = 'must be greater than or equal to 0';
-const immutableComplaint = 'field is immutable';
+export const negativeProblem = 'must be greater than or equal to 0';
+const immutableProblem = 'field is immutable';
 
 /** Checks a name and reports each error at `path`. */
 export function checkedName(path: string, name: string, check: NameCheck): FieldError[] {
-  return check(name).map((complaint) => invalid(path, name, complaint));
+  return check(name).map((problem) => invalid(path, name, problem));
 }
 
 /** An absent number is valid. */
 export function checkedNonNegative(path: string, value: number | undefined): FieldError[] {
-  return value === undefined || value >= 0 ? [] : [invalid(path, value, negativeComplaint)];
+  return value === undefined || value >= 0 ? [] : [invalid(path, value, negativeProblem)];
 }
 
 /** An absent value is valid. */
@@ -58,12 +58,12 @@ export function checkedDescent(path: string, target: string): FieldError[] {
 }
 
 export function checkedImmutable(path: string, value: unknown, former: unknown): FieldError[] {
-  return equalSemantic(value, former) ? [] : [invalid(path, value, immutableComplaint)];
+  return equalSemantic(value, former) ? [] : [invalid(path, value, immutableProblem)];
 }
 
 /** Checks a port, which is a number or a name. */
 export function checkedPort(path: string, port: IntOrString): FieldError[] {
-  if (typeof port === 'number') return checkPortNumber(port).map((complaint) => invalid(path, port, complaint));
+  if (typeof port === 'number') return checkPortNumber(port).map((problem) => invalid(path, port, problem));
   return checkedName(path, port, checkPortName);
 }
 

@@ -179,7 +179,7 @@ export function validateAnnotations(annotations: StringMap, path: string): Field
   const errors: FieldError[] = [];
   let bytes = 0;
   for (const [key, value] of Object.entries(annotations)) {
-    errors.push(...checkQualifiedName(key.toLowerCase()).map((complaint) => invalid(path, key, complaint)));
+    errors.push(...checkQualifiedName(key.toLowerCase()).map((problem) => invalid(path, key, problem)));
     bytes += key.length + value.length;
   }
   // The number of characters is a lower limit for the number of bytes. So the exact size is computed only near the

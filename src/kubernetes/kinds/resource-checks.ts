@@ -3,7 +3,7 @@
 import { type FieldError, invalid } from '../api/field-error.ts';
 import { checkQualifiedName } from '../api/names.ts';
 import { formatQuantity, parseQuantity } from '../api/quantity.ts';
-import { checkedName, negativeComplaint } from './field-checks.ts';
+import { checkedName, negativeProblem } from './field-checks.ts';
 import type { ResourceList } from './resource-list.ts';
 
 export const hugePagePrefix = 'hugepages-';
@@ -65,7 +65,7 @@ export function checkedContainerResourceName(path: string, name: string): FieldE
 /** Checks that an amount is not negative, and that things are counted in whole numbers. */
 export function checkedResourceAmount(path: string, name: string, text: string): FieldError[] {
   const nanos = nanosIn(text);
-  const errors = nanos < 0n ? [invalid(path, text, negativeComplaint)] : [];
+  const errors = nanos < 0n ? [invalid(path, text, negativeProblem)] : [];
   if (nanos % nanosPerUnit !== 0n && (countedResources.has(name) || isExtendedResource(name))) {
     errors.push(invalid(path, text, 'must be an integer'));
   }

@@ -85,7 +85,7 @@ export interface RestStrategy<T extends KubeObject> {
    */
   readonly fieldAliases?: Readonly<Record<string, string>>;
   /** Returns the message for a field that selectors cannot use, if the kind has one of its own. */
-  complaintOfField?(label: string, apiVersion: string): string;
+  unsupportedFieldMessage?(label: string, apiVersion: string): string;
   /** The names that errors of this version give to fields of the storage version. */
   readonly errorAliases?: Readonly<Record<string, string>>;
   /** True if no manager owns the spec, because it never changes. */

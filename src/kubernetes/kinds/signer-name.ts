@@ -24,9 +24,7 @@ export function checkedSigner(path: string, name = ''): FieldError[] {
 function checkedParts(path: string, text: string, check: NameCheck): FieldError[] {
   const wrong = text.split('.').find((part) => check(part).length > 0);
   if (wrong === undefined) return [];
-  return check(wrong).map((complaint) =>
-    invalid(path, text, `validating label ${JSON.stringify(wrong)}: ${complaint}`),
-  );
+  return check(wrong).map((problem) => invalid(path, text, `validating label ${JSON.stringify(wrong)}: ${problem}`));
 }
 
 /** The name of a bundle begins with the name of its signer, if it has one, in which a colon replaces the slash. */

@@ -57,5 +57,5 @@ export function checkedParameters(parameters: StringMap): FieldError[] {
 
 export function checkedDriverName(path: string, name: string): FieldError[] {
   const errors = name.length > driverNameBytesMax ? [tooLong(path, driverNameBytesMax)] : requiredText(path, name);
-  return errors.concat(checkSubdomain(name.toLowerCase()).map((complaint) => invalid(path, name, complaint)));
+  return errors.concat(checkSubdomain(name.toLowerCase()).map((problem) => invalid(path, name, problem)));
 }

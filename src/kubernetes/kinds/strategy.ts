@@ -93,8 +93,8 @@ export class KindStrategy {
   }
 
   /** Returns the error message for a field that field selectors cannot use. */
-  complaintOfField(label: string): string {
-    const own = this.#behaviour.complaintOfField?.(label, apiVersionOf(this.info));
+  unsupportedFieldMessage(label: string): string {
+    const own = this.#behaviour.unsupportedFieldMessage?.(label, apiVersionOf(this.info));
     return (
       own ?? (this.#behaviour.fieldLabels === undefined ? unknownLabel(label) : `field label not supported: ${label}`)
     );

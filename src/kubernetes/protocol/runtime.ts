@@ -116,7 +116,7 @@ export interface ContainerConfig {
   /** Absent for 0. Only Linux containers use it. */
   readonly cpuRequestMillis?: number;
   /** Absent for the defaults. Only Linux containers use it. */
-  readonly rights?: ContainerPrivileges;
+  readonly privileges?: ContainerPrivileges;
   /**
    * The volumes of the pod that the container mounts. Each must exist before the container is created; see `setVolume`.
    * An image that is a volume must be on the node.

@@ -6,7 +6,7 @@
  */
 import { concatBytes, utf8 } from '../../base/bytes.ts';
 import { indexDepthMax } from './limits.ts';
-import { type Complaint, parseObject } from './manifest.ts';
+import { type InvalidInput, parseObject } from './manifest.ts';
 import { type Compression, configType, layerType, manifestType } from './media-types.ts';
 import { parseReference, withRegistry } from './reference.ts';
 
@@ -45,7 +45,7 @@ export interface ImageName {
 }
 
 type Json = Readonly<Record<string, unknown>>;
-type Images = readonly ArchivedImage[] | Complaint;
+type Images = readonly ArchivedImage[] | InvalidInput;
 
 const again = 'the archive is incomplete: save the image again';
 
@@ -53,14 +53,16 @@ const again = 'the archive is incomplete: save the image again';
 export function findImages(entries: ArchiveEntries): Images {
   const images = readImages(entries);
   if ('type' in images) return images;
-  if (images.length === 0) return complain('it contains no images: save one again');
+  if (images.length === 0) return invalidInput('it contains no images: save one again');
   const digests = new Map<string, string>();
   for (const { name, blobs } of images) {
     if (name === null) continue;
     const text = `${name.repository}:${name.tag}`;
     const content = blobs.join();
     if ((digests.get(text) ?? content) !== content) {
-      return complain(`two of its images would be called ${text} here: save them as separate archives, and use --as`);
+      return invalidInput(
+        `two of its images would be called ${text} here: save them as separate archives, and use --as`,
+      );
     }
     digests.set(text, content);
   }
@@ -82,7 +84,7 @@ function readImages(entries: ArchiveEntries): Images {
   if (list !== null) return findListed(entries, list);
   const index = fileAt(entries, 'index.json');
   if (index !== null) return findIndexed(entries, index);
-  return complain(
+  return invalidInput(
     'it has neither manifest.json nor index.json, so it is no archive of images: make one with `docker save` or `podman save`, not with `export`',
   );
 }
@@ -102,7 +104,7 @@ export function nameInRegistry(name: string): ImageName | null {
 
 function findListed(entries: ArchiveEntries, { text }: ArchivedFile): Images {
   const list = text === null ? null : parseList(text);
-  if (list === null) return complain('its manifest.json is no list of images');
+  if (list === null) return invalidInput('its manifest.json is no list of images');
   const images: ArchivedImage[] = [];
   for (const image of list) {
     const found = listedImage(entries, image);
@@ -123,12 +125,12 @@ function parseList(text: Uint8Array): readonly Json[] | null {
 function listedImage(entries: ArchiveEntries, image: Json): Images {
   const { Config: configPath, Layers: layerPaths, RepoTags: names } = image;
   if (typeof configPath !== 'string' || !Array.isArray(layerPaths)) {
-    return complain('its manifest.json names no configuration or no layers');
+    return invalidInput('its manifest.json names no configuration or no layers');
   }
   const files: ArchivedFile[] = [];
   for (const path of [configPath, ...(layerPaths as unknown[])]) {
     const file = fileAt(entries, String(path));
-    if (file === null) return complain(`its manifest.json names ${String(path)}, which is missing: ${again}`);
+    if (file === null) return invalidInput(`its manifest.json names ${String(path)}, which is missing: ${again}`);
     files.push(file);
   }
   const [config, ...layers] = files;
@@ -154,13 +156,13 @@ function describe(mediaType: string, { digest, sizeBytes }: ArchivedFile): objec
 
 function findIndexed(entries: ArchiveEntries, { text }: ArchivedFile): Images {
   const { manifests } = (text === null ? null : parseObject(text)) ?? {};
-  if (!Array.isArray(manifests)) return complain('its index.json names no manifests');
+  if (!Array.isArray(manifests)) return invalidInput('its index.json names no manifests');
   const byDigest = new Map<string, ArchivedFile>();
   for (const entry of entries.values()) if (entry.type === 'file') byDigest.set(entry.digest, entry);
   const images: ArchivedImage[] = [];
   for (const descriptor of manifests as (Json | null)[]) {
     const content = contentOf(byDigest, descriptor ?? {}, 0);
-    if (content === null) return complain(`${String(descriptor?.['digest'])} or a part of it is missing: ${again}`);
+    if (content === null) return invalidInput(`${String(descriptor?.['digest'])} or a part of it is missing: ${again}`);
     const manifests = content.manifests.map((each, at, all) =>
       at < all.length - 1 ? each : { ...each, digest: null },
     );
@@ -220,7 +222,8 @@ function named(names: readonly (string | null)[], content: Content): Images {
   const images: ArchivedImage[] = [];
   for (const text of names) {
     const name = text === null ? null : nameInRegistry(text);
-    if (text !== null && name === null) return complain(`${JSON.stringify(text)} is no name of an image with a tag`);
+    if (text !== null && name === null)
+      return invalidInput(`${JSON.stringify(text)} is no name of an image with a tag`);
     images.push({ name, ...content });
   }
   return images;
@@ -233,6 +236,6 @@ function fileAt(entries: ArchiveEntries, path: string): ArchivedFile | null {
   return entry?.type === 'file' ? entry : null;
 }
 
-function complain(message: string): Complaint {
-  return { type: 'complaint', message };
+function invalidInput(message: string): InvalidInput {
+  return { type: 'invalid', message };
 }

@@ -1,8 +1,8 @@
 /** Chooses the files that COPY and ADD put into an image, and their places. */
 import type { CopyStep } from './build-plan.ts';
-import { complainAt } from './dockerfile.ts';
+import { invalidAt } from './dockerfile.ts';
 import { cleanParts, type FileTree, partsOf, type TreeFile } from './file-tree.ts';
-import type { Complaint } from './manifest.ts';
+import type { InvalidInput } from './manifest.ts';
 
 /** A file that a source of COPY names. */
 export interface FoundFile<File extends TreeFile> {
@@ -47,11 +47,11 @@ export function ignoreRules(text: string): IgnoreRules {
   };
 }
 
-/** Returns the files of a step, or a complaint if a source does not exist. Folders stand for what is in them. */
+/** Returns the files of a step, or an error if a source does not exist. Folders stand for what is in them. */
 export function findSources<File extends TreeFile>(
   step: Pick<CopyStep, 'line' | 'from' | 'sources' | 'keepsParents'>,
   tree: FileTree<File>,
-): readonly FoundFile<File>[] | Complaint {
+): readonly FoundFile<File>[] | InvalidInput {
   const place = step.from === null ? 'the build folder' : 'the image of --from';
   const found: FoundFile<File>[] = [];
   for (const source of step.sources) {
@@ -60,7 +60,7 @@ export function findSources<File extends TreeFile>(
     const hint = step.from === null ? ', or .dockerignore leaves it out' : '';
     if (paths.length === 0) {
       const isOutside = partsOf(source)[0] === '..';
-      return complainAt(step, isOutside ? `${source} is outside of ${place}` : `${place} has no ${source}${hint}`);
+      return invalidAt(step, isOutside ? `${source} is outside of ${place}` : `${place} has no ${source}${hint}`);
     }
     const pivot = source.indexOf('/./');
     const left = pivot < 0 ? 0 : cleanParts(source.slice(0, pivot)).length;
@@ -69,7 +69,7 @@ export function findSources<File extends TreeFile>(
       const real = tree.resolve(path);
       const file = real === null ? undefined : tree.find(real);
       if (real === null || (file === undefined && real !== '')) {
-        return complainAt(step, `${path} is a link to a file that ${place} does not have`);
+        return invalidAt(step, `${path} is a link to a file that ${place} does not have`);
       }
       if (step.keepsParents === true) {
         const kept = cleanParts(path).slice(left).join('/');

@@ -4,11 +4,11 @@
  */
 import { type RunCommand, runCommandOf } from './build-run.ts';
 import { type BuildArguments, type BuildStage, type ImageOrigin, originOf, setArguments } from './build-stages.ts';
-import { complainAt, type Instruction } from './dockerfile.ts';
+import { type Instruction, invalidAt } from './dockerfile.ts';
 import { itemsOf, listOf, wordsOf } from './dockerfile-words.ts';
 import { cleanParts } from './file-tree.ts';
 import { healthcheckOf } from './healthcheck.ts';
-import type { Complaint, ImageConfig, ImageDescription } from './manifest.ts';
+import type { ImageConfig, ImageDescription, InvalidInput } from './manifest.ts';
 import { signalNumber, signalProblem } from './stop-signal.ts';
 import { expanded } from './substitution.ts';
 
@@ -74,11 +74,11 @@ export function planStage(
   { instructions }: BuildStage,
   context: StageContext,
   base: ImageConfig,
-): StagePlan | Complaint {
+): StagePlan | InvalidInput {
   const stage = new Stage(context, base);
   for (const instruction of instructions) {
     const problem = stage.apply(instruction);
-    if (problem !== null) return complainAt(instruction, problem);
+    if (problem !== null) return invalidAt(instruction, problem);
   }
   return stage.plan();
 }

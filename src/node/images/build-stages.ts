@@ -2,9 +2,9 @@
  * Splits a Dockerfile into its stages. Each one begins with FROM, and can use the files of those before it. Only the
  * stages that the result needs are built.
  */
-import { complainAt, type Instruction } from './dockerfile.ts';
+import { type Instruction, invalidAt } from './dockerfile.ts';
 import { wordsOf } from './dockerfile-words.ts';
-import type { Complaint } from './manifest.ts';
+import type { InvalidInput } from './manifest.ts';
 
 export type BuildArguments = Readonly<Record<string, string>>;
 
@@ -42,7 +42,7 @@ export function stagesOf(
   instructions: readonly Instruction[],
   given: BuildArguments,
   architecture: string,
-): BuildStages | Complaint {
+): BuildStages | InvalidInput {
   const globals = new Map<string, string>(platformArguments(architecture));
   const stages: (BuildStage & { readonly instructions: Instruction[] })[] = [];
   for (const instruction of instructions) {
@@ -53,9 +53,9 @@ export function stagesOf(
       stages.push({ ...started, instructions: [] });
     } else if (stage !== undefined) stage.instructions.push(instruction);
     else if (instruction.name === 'ARG') setArguments(globals, instruction, given, new Map());
-    else return complainAt(instruction, `${instruction.name} comes before FROM`);
+    else return invalidAt(instruction, `${instruction.name} comes before FROM`);
   }
-  if (stages.length === 0) return { type: 'complaint', message: 'the Dockerfile has no FROM' };
+  if (stages.length === 0) return { type: 'invalid', message: 'the Dockerfile has no FROM' };
   return { type: 'stages', stages, globals };
 }
 
@@ -82,12 +82,12 @@ export function originOf(name: string, before: readonly BuildStage[]): ImageOrig
 }
 
 /** Returns the number of the stage that is the result: the one that is asked for by name or number, or the last one. */
-export function targetStage(stages: readonly BuildStage[], target: string | null): number | Complaint {
+export function targetStage(stages: readonly BuildStage[], target: string | null): number | InvalidInput {
   if (target === null) return stages.length - 1;
   const origin = originOf(target, stages);
   if (origin.type === 'stage') return origin.stage;
   const names = stages.flatMap(({ name }) => name ?? []).join(', ');
-  return { type: 'complaint', message: `there is no stage ${target}${names === '' ? '' : `, only ${names}`}` };
+  return { type: 'invalid', message: `there is no stage ${target}${names === '' ? '' : `, only ${names}`}` };
 }
 
 function startOf(
@@ -95,23 +95,20 @@ function startOf(
   globals: ReadonlyMap<string, string>,
   before: readonly BuildStage[],
   architecture: string,
-): Pick<BuildStage, 'name' | 'base'> | Complaint {
+): Pick<BuildStage, 'name' | 'base'> | InvalidInput {
   const { flags, text, escape } = instruction;
   const problems: string[] = [];
   const lookup = (each: string): string | undefined => globals.get(each);
   const unknown = [...flags.keys()].find((flag) => flag !== 'platform');
-  if (unknown !== undefined) return complainAt(instruction, `FROM --${unknown} is not supported`);
+  if (unknown !== undefined) return invalidAt(instruction, `FROM --${unknown} is not supported`);
   const platform = wordsOf(flags.get('platform')?.at(-1) ?? '', lookup, escape, (problem) => problems.push(problem))[0];
   if (platform !== undefined && platform !== `linux/${architecture}`) {
-    return complainAt(
-      instruction,
-      `${platform} is not supported: this machine builds images for linux/${architecture}`,
-    );
+    return invalidAt(instruction, `${platform} is not supported: this machine builds images for linux/${architecture}`);
   }
   const [image = '', as, name, ...more] = wordsOf(text, lookup, escape, (problem) => problems.push(problem));
-  if (problems[0] !== undefined) return complainAt(instruction, problems[0]);
+  if (problems[0] !== undefined) return invalidAt(instruction, problems[0]);
   const isForm = as === undefined || (as.toUpperCase() === 'AS' && name !== undefined && more.length === 0);
-  if (!isForm || image === '') return complainAt(instruction, `expected FROM IMAGE [AS NAME], not FROM ${text}`);
+  if (!isForm || image === '') return invalidAt(instruction, `expected FROM IMAGE [AS NAME], not FROM ${text}`);
   const isNumber = /^\d+$/.test(image);
   const base: ImageOrigin =
     image === 'scratch' ? { type: 'scratch' } : isNumber ? { type: 'image', image } : originOf(image, before);

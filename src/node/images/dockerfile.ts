@@ -2,7 +2,7 @@
  * Parses a Dockerfile into its instructions, without carrying them out. Models the Dockerfile reference of Docker:
  * comments, continued lines, flags, and here-documents.
  */
-import type { Complaint } from './manifest.ts';
+import type { InvalidInput } from './manifest.ts';
 
 /** A here-document of RUN, COPY or ADD. */
 interface Heredoc {
@@ -26,12 +26,12 @@ export interface Instruction {
   readonly escape: string;
 }
 
-/** Returns a complaint with the number of the line. */
-export function complainAt({ line }: Pick<Instruction, 'line'>, message: string): Complaint {
-  return { type: 'complaint', message: `line ${line}: ${message}` };
+/** Returns an error with the line number. */
+export function invalidAt({ line }: Pick<Instruction, 'line'>, message: string): InvalidInput {
+  return { type: 'invalid', message: `line ${line}: ${message}` };
 }
 
-export function parseDockerfile(source: string): readonly Instruction[] | Complaint {
+export function parseDockerfile(source: string): readonly Instruction[] | InvalidInput {
   const lines = source.replace(/^\uFEFF/, '').split(/\r?\n/);
   const escape = escapeOf(lines);
   const continued = escape === '`' ? /`\s*$/ : /\\\s*$/;
@@ -50,14 +50,14 @@ export function parseDockerfile(source: string): readonly Instruction[] | Compla
     const heredocs: Heredoc[] = [];
     for (const start of heredocStarts(parsed)) {
       const end = lines.findIndex((each, index) => index > at && start.isEnd(each));
-      if (end < 0) return complainAt(parsed, `the here-document ${start.name} has no end: add a line ${start.name}`);
+      if (end < 0) return invalidAt(parsed, `the here-document ${start.name} has no end: add a line ${start.name}`);
       heredocs.push(start.read(lines.slice(at + 1, end)));
       at = end;
     }
     instructions.push({ ...parsed, heredocs });
     text = '';
   }
-  if (text !== '') return complainAt({ line: first }, 'the instruction is continued, but nothing follows');
+  if (text !== '') return invalidAt({ line: first }, 'the instruction is continued, but nothing follows');
   return instructions;
 }
 
@@ -71,9 +71,9 @@ function escapeOf(lines: readonly string[]): string {
   return '\\';
 }
 
-function instructionOf(source: string, line: number, escape: string): Instruction | Complaint {
+function instructionOf(source: string, line: number, escape: string): Instruction | InvalidInput {
   const [, name = '', rest = ''] = /^\s*([A-Za-z]+)(?:\s+(.*?))?\s*$/s.exec(source) ?? [];
-  if (name === '') return complainAt({ line }, `${JSON.stringify(source.trim())} is no instruction`);
+  if (name === '') return invalidAt({ line }, `${JSON.stringify(source.trim())} is no instruction`);
   const flags = new Map<string, readonly string[]>();
   let text = rest;
   for (;;) {
@@ -82,7 +82,7 @@ function instructionOf(source: string, line: number, escape: string): Instructio
     flags.set(flag, [...(flags.get(flag) ?? []), value]);
     text = text.slice(whole.length);
   }
-  if (text === '') return complainAt({ line }, `${name.toUpperCase()} needs an argument`);
+  if (text === '') return invalidAt({ line }, `${name.toUpperCase()} needs an argument`);
   return { name: name.toUpperCase(), line, flags, text, heredocs: [], escape };
 }
 

@@ -1,5 +1,5 @@
 /**
- * Parses manifests, indexes and configurations from untrusted bytes. Invalid ones give a complaint as the result, not
+ * Parses manifests, indexes and configurations from untrusted bytes. Invalid ones give an `InvalidInput` result, not
  * an exception.
  * Models opencontainers/image-spec manifest.md, image-index.md, config.md.
  */
@@ -38,8 +38,8 @@ export interface ImageIndex {
   readonly entries: readonly IndexEntry[];
 }
 
-export interface Complaint {
-  readonly type: 'complaint';
+export interface InvalidInput {
+  readonly type: 'invalid';
   readonly message: string;
 }
 
@@ -86,8 +86,8 @@ const ownPlatform = { os: 'javascript', architecture: 'any' } as const;
 
 type Json = Readonly<Record<string, unknown>>;
 
-function complain(message: string): Complaint {
-  return { type: 'complaint', message };
+function invalidInput(message: string): InvalidInput {
+  return { type: 'invalid', message };
 }
 
 /** Parses a JSON object. Returns null for anything else. */
@@ -108,40 +108,42 @@ function isObject(value: unknown): value is Json {
  * Parses a manifest or an index. Its own `mediaType` decides which it is. If it has none, the argument is used, which
  * comes from the header of the response.
  */
-export function parseManifest(bytes: Uint8Array, mediaType: string): ImageManifest | ImageIndex | Complaint {
+export function parseManifest(bytes: Uint8Array, mediaType: string): ImageManifest | ImageIndex | InvalidInput {
   const json = parseObject(bytes);
-  if (json === null) return complain('the manifest is no JSON object');
-  if (json['schemaVersion'] !== 2) return complain('the manifest is of schema version 1, which is not supported');
+  if (json === null) return invalidInput('the manifest is no JSON object');
+  if (json['schemaVersion'] !== 2) return invalidInput('the manifest is of schema version 1, which is not supported');
   const type = typeof json['mediaType'] === 'string' ? json['mediaType'] : mediaType;
   const isIndex = type === indexType || type === dockerListType || (!('config' in json) && 'manifests' in json);
   return isIndex ? parseIndex(json) : parseImage(json);
 }
 
-function parseImage(json: Json): ImageManifest | Complaint {
+function parseImage(json: Json): ImageManifest | InvalidInput {
   const config = descriptorOf(json['config']);
-  if (config === null) return complain('the manifest names no configuration');
+  if (config === null) return invalidInput('the manifest names no configuration');
   const layers = json['layers'];
-  if (!Array.isArray(layers)) return complain('the manifest names no layers');
-  if (layers.length > layersMax) return complain(`the image has ${layers.length} layers, more than ${layersMax}`);
+  if (!Array.isArray(layers)) return invalidInput('the manifest names no layers');
+  if (layers.length > layersMax) return invalidInput(`the image has ${layers.length} layers, more than ${layersMax}`);
   const read: LayerDescriptor[] = [];
   for (const layer of layers) {
     const descriptor = descriptorOf(layer);
-    if (descriptor === null) return complain('the manifest has a layer without a digest or a size');
+    if (descriptor === null) return invalidInput('the manifest has a layer without a digest or a size');
     const compression = compressionOf(descriptor.mediaType);
     if (compression === null) {
-      return complain(`layer ${descriptor.digest} is ${JSON.stringify(descriptor.mediaType)}, which holds no files`);
+      return invalidInput(
+        `layer ${descriptor.digest} is ${JSON.stringify(descriptor.mediaType)}, which holds no files`,
+      );
     }
     if (descriptor.sizeBytes > layerBytesMax) {
-      return complain(`layer ${descriptor.digest} has ${descriptor.sizeBytes} bytes, more than ${layerBytesMax}`);
+      return invalidInput(`layer ${descriptor.digest} has ${descriptor.sizeBytes} bytes, more than ${layerBytesMax}`);
     }
     read.push({ ...descriptor, compression });
   }
   return { type: 'image', config, layers: read };
 }
 
-function parseIndex(json: Json): ImageIndex | Complaint {
+function parseIndex(json: Json): ImageIndex | InvalidInput {
   const manifests = json['manifests'];
-  if (!Array.isArray(manifests)) return complain('the index names no manifests');
+  if (!Array.isArray(manifests)) return invalidInput('the index names no manifests');
   const entries = manifests.flatMap((each: unknown): IndexEntry[] => {
     const descriptor = descriptorOf(each);
     if (descriptor === null || !isObject(each)) return [];
@@ -205,9 +207,9 @@ export function isForLinux(config: Uint8Array, architecture: string): boolean {
 }
 
 /** Parses the configuration of an image. */
-export function parseConfig(bytes: Uint8Array): ImageConfig | Complaint {
+export function parseConfig(bytes: Uint8Array): ImageConfig | InvalidInput {
   const json = parseObject(bytes);
-  if (json === null) return complain('the configuration is no JSON object');
+  if (json === null) return invalidInput('the configuration is no JSON object');
   const config = isObject(json['config']) ? json['config'] : {};
   const rootfs = isObject(json['rootfs']) ? json['rootfs'] : {};
   const entrypoint = texts(config['Entrypoint']);
@@ -216,9 +218,9 @@ export function parseConfig(bytes: Uint8Array): ImageConfig | Complaint {
   const diffIds = texts(rootfs['diff_ids']);
   const folder = config['WorkingDir'] ?? '';
   if (entrypoint === null || command === null || env === null || typeof folder !== 'string') {
-    return complain('the configuration is malformed');
+    return invalidInput('the configuration is malformed');
   }
-  if (diffIds === null || !diffIds.every(isDigest)) return complain('the configuration names its layers wrongly');
+  if (diffIds === null || !diffIds.every(isDigest)) return invalidInput('the configuration names its layers wrongly');
   const { User: user, StopSignal: stopSignal } = config;
   const described = descriptionNames.filter((name) => typeof config[name] === 'object' && config[name] !== null);
   return {

@@ -16,12 +16,12 @@ import {
 } from './exchange.ts';
 import { indexDepthMax, indexEntriesMax, manifestBytesMax } from './limits.ts';
 import {
-  type Complaint,
   chooseManifest,
   hasPlatform,
   type ImageConfig,
   type ImageIndex,
   type ImageManifest,
+  type InvalidInput,
   isForLinux,
   type LayerDescriptor,
   linuxManifests,
@@ -119,7 +119,7 @@ function* findManifest(pull: Pull, name: string, depth: number): PullFlow<FoundM
     return failed(`the manifest of ${name} is ${response.digest}, which is not the digest ${expected}`);
   }
   const manifest = parseManifest(response.body, response.headers['content-type'] ?? '');
-  if (manifest.type === 'complaint') return complained(manifest);
+  if (manifest.type === 'invalid') return invalidImage(manifest);
   if (manifest.type === 'image') return { type: 'found', manifest, digest: response.digest };
   if (depth >= indexDepthMax) return failed('the index leads to more and more indexes');
   const inner = yield* findInIndex(pull, manifest, depth + 1);
@@ -162,7 +162,7 @@ function* fetchConfig(
     return failed(`the configuration is ${response.digest}, which is not the digest ${config.digest}`);
   }
   const parsed = parseConfig(response.body);
-  return 'type' in parsed ? complained(parsed) : { type: 'config', config: parsed };
+  return 'type' in parsed ? invalidImage(parsed) : { type: 'config', config: parsed };
 }
 
 function askForConfig(pull: Pull, { config }: Pick<ImageManifest, 'config'>): PullFlow<RegistryReply> {
@@ -187,7 +187,7 @@ function asStep(request: RegistryRequest): PullStep {
   return { type: 'request', request };
 }
 
-function complained({ message }: Complaint): NoResponse {
+function invalidImage({ message }: InvalidInput): NoResponse {
   return failed(message);
 }
 

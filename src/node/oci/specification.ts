@@ -14,7 +14,7 @@ export interface ProcessPlan {
   readonly workingDirectory: string;
   readonly user: ProcessUser;
   readonly tty: boolean;
-  readonly rights: ContainerPrivileges;
+  readonly privileges: ContainerPrivileges;
   /** The capabilities that the machine can give. */
   readonly capabilities: readonly string[];
 }
@@ -25,7 +25,7 @@ export interface BindMount {
   readonly source: string;
   readonly isReadOnly: boolean;
   /** True if the container also sees what the machine mounts in the volume later. Absent for false. */
-  readonly hasLaterMounts?: boolean;
+  readonly propagatesHostMounts?: boolean;
   /** True if mounts inside of a read-only volume are read-only, too. Absent for false. */
   readonly isReadOnlyBelow?: boolean;
   /** True if no file in it can be executed. Absent for false. */
@@ -132,8 +132,8 @@ const readOnlyPaths = ['/proc/bus', '/proc/fs', '/proc/irq', '/proc/sys', '/proc
 
 /** Returns the process of a container, or of an additional command in it. */
 export function processOf(plan: ProcessPlan): Process {
-  const { argv, env, workingDirectory, user, tty, rights, capabilities: available } = plan;
-  const { isPrivileged = false, addedCapabilities: added = [], droppedCapabilities: dropped = [] } = rights;
+  const { argv, env, workingDirectory, user, tty, privileges, capabilities: available } = plan;
+  const { isPrivileged = false, addedCapabilities: added = [], droppedCapabilities: dropped = [] } = privileges;
   const capabilities = capabilitiesOf({ isPrivileged, added, dropped, available });
   const variables = new Map(env.map(({ name, value }) => [name, value]));
   if (tty && !variables.has('TERM')) variables.set('TERM', 'xterm');
@@ -144,14 +144,14 @@ export function processOf(plan: ProcessPlan): Process {
     env: Array.from(variables, ([name, value]) => `${name}=${value}`),
     cwd: workingDirectory === '' ? '/' : workingDirectory,
     capabilities: { bounding: capabilities, effective: capabilities, permitted: capabilities },
-    noNewPrivileges: rights.mayGainRights === false,
+    noNewPrivileges: privileges.allowsPrivilegeEscalation === false,
     oomScoreAdj,
   };
 }
 
 export function specificationOf(plan: ContainerPlan): Specification {
   const { process: started, root, hostname, namespaces, cgroup, limits, devices, security } = plan;
-  const { isPrivileged = false, hasUnmaskedProc = false, isRootReadOnly = false } = started.rights;
+  const { isPrivileged = false, hasUnmaskedProc = false, isRootReadOnly = false } = started.privileges;
   const showsAll = isPrivileged || hasUnmaskedProc;
   const program = processOf(started);
   const { appArmor } = security;
@@ -173,7 +173,7 @@ export function specificationOf(plan: ContainerPlan): Specification {
       devices: isPrivileged ? devices : [],
       maskedPaths: showsAll ? [] : maskedPaths,
       readonlyPaths: showsAll ? [] : readOnlyPaths,
-      ...seccompOf(started.rights, security, program.capabilities.bounding),
+      ...seccompOf(started.privileges, security, program.capabilities.bounding),
     },
   };
 }
@@ -232,7 +232,7 @@ function depthOf({ containerPath }: BindMount): number {
 function bindOf(mount: BindMount): Mount {
   const { containerPath, source, isReadOnly, isReadOnlyBelow = false } = mount;
   const access = isReadOnly ? (isReadOnlyBelow ? 'rro' : 'ro') : 'rw';
-  const options = ['rbind', mount.hasLaterMounts === true ? 'rslave' : 'rprivate', access];
+  const options = ['rbind', mount.propagatesHostMounts === true ? 'rslave' : 'rprivate', access];
   if (mount.isData === true) options.push('noexec');
   return { destination: containerPath, type: 'bind', source, options };
 }

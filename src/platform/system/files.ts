@@ -35,9 +35,9 @@ export function removeTreeSync(path: string): void {
   }
 }
 
-function retried(change: () => Promise<void>, isPassing: (error: NodeJS.ErrnoException) => boolean): Promise<void> {
+function retried(change: () => Promise<void>, isTransient: (error: NodeJS.ErrnoException) => boolean): Promise<void> {
   return retry(new Deadline(realTime, Infinity), change, {
-    isRetryable: (error, attempts) => isPassing(error as NodeJS.ErrnoException) && attempts < attemptsMax,
+    isRetryable: (error, attempts) => isTransient(error as NodeJS.ErrnoException) && attempts < attemptsMax,
     minMs: retryMs,
   });
 }

@@ -1,5 +1,13 @@
 /** A run of the playground, and its form after the `#` of an address. */
-import { complaint, exactFields, listBetween, object, oneOf, text, wholeNumber } from '../../base/argument-checks.ts';
+import {
+  argumentProblem,
+  exactFields,
+  listBetween,
+  object,
+  oneOf,
+  text,
+  wholeNumber,
+} from '../../base/argument-checks.ts';
 import { type Action, callProblem } from './calls.ts';
 import { playgroundActionsMax, playgroundAddressMax, playgroundRunMsMax } from './limits.ts';
 import { type ScenarioName, scenarios } from './scenarios.ts';
@@ -69,12 +77,12 @@ function runOf({ scenario, step, atMs, hash, actions = [], ...chosen }: Record<s
   const guide = scenario === undefined ? undefined : { scenario, step: step ?? 0 };
   const end = atMs === undefined && hash === undefined ? undefined : { atMs, hash };
   const guideCheck = exactFields({ scenario: oneOf(...Object.keys(scenarios)), step: wholeNumber(0, 100) });
-  const guideProblem = guide && complaint('', guideCheck, guide);
+  const guideProblem = guide && argumentProblem('', guideCheck, guide);
   if (guideProblem) return malformed(guideProblem);
   const setup = { ...(guide ? runOfScenario(scenario as ScenarioName).setup : usualSetup), ...chosen };
   const problem =
-    complaint('', setupCheck, setup) ??
-    (end && complaint('', exactFields({ atMs: moment, hash: text() }), end)) ??
+    argumentProblem('', setupCheck, setup) ??
+    (end && argumentProblem('', exactFields({ atMs: moment, hash: text() }), end)) ??
     actionsProblem(actions, end?.atMs as number | undefined);
   if (problem) return malformed(problem);
   return { type: 'run', run: { setup, actions, ...(guide && { guide }), ...(end && { end }) } as Run };
@@ -82,12 +90,12 @@ function runOf({ scenario, step, atMs, hash, actions = [], ...chosen }: Record<s
 
 function actionsProblem(actions: unknown, endMs = playgroundRunMsMax): string | null {
   const expected = `a list of at most ${playgroundActionsMax} actions`;
-  const notListed = complaint('actions', listBetween(0, playgroundActionsMax, object(), expected), actions);
+  const notListed = argumentProblem('actions', listBetween(0, playgroundActionsMax, object(), expected), actions);
   if (notListed !== null) return notListed;
   let formerMs = 0;
   for (const [index, { atMs, ...call }] of (actions as readonly Action[]).entries()) {
     const name = `actions[${index}]`;
-    const problem = complaint(`${name}.atMs`, wholeNumber(formerMs + 1, endMs), atMs) ?? callProblem(name, call);
+    const problem = argumentProblem(`${name}.atMs`, wholeNumber(formerMs + 1, endMs), atMs) ?? callProblem(name, call);
     if (problem !== null) return problem;
     formerMs = atMs;
   }

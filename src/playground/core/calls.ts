@@ -4,8 +4,8 @@
  */
 import {
   accepting,
+  argumentProblem,
   type Check,
-  complaint,
   exactFields,
   listOf,
   object,
@@ -73,10 +73,10 @@ const fieldsOf: Readonly<Record<Call['type'], readonly [required: Fields, option
 /** Returns what is wrong with a value that should be a call, or null. `name` stands for the value. */
 export function callProblem(name: string, value: { readonly type?: unknown }): string | null {
   const type = oneOf(...Object.keys(fieldsOf));
-  const unknown = complaint(`${name}.type`, type, value.type);
+  const unknown = argumentProblem(`${name}.type`, type, value.type);
   if (unknown !== null) return unknown;
   const [required, optional] = fieldsOf[value.type as Call['type']];
-  return complaint(name, exactFields({ type, ...required }, optional), value);
+  return argumentProblem(name, exactFields({ type, ...required }, optional), value);
 }
 
 /** Returns the call for a button of the dashboard. Throws FaultPlanError. */

@@ -23,7 +23,7 @@ export class DatagramPeers {
   }
 
   /** Returns whether a datagram to `peer` is a reply. */
-  canAnswer(socket: object, peer: SocketAddress, nowMs: number): boolean {
+  canReply(socket: object, peer: SocketAddress, nowMs: number): boolean {
     const heardMs = this.#heard.get(socket)?.get(keyOf(peer));
     return heardMs !== undefined && nowMs - heardMs <= rememberedMs;
   }

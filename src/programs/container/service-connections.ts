@@ -231,7 +231,7 @@ function leadDatagrams(routes: ServiceRoutes, faults: ContainerFaults): void {
     // A forbidden datagram is dropped without an error. The return value is the number of sent bytes plus one, which
     // means that the operation is complete.
     const isDropped =
-      endpoint === null || (isForbidden(endpoint) && !peers.canAnswer(this, endpoint, performance.now()));
+      endpoint === null || (isForbidden(endpoint) && !peers.canReply(this, endpoint, performance.now()));
     if (isDropped) return bytesOf(list) + 1;
     return send.call(this, request, list, count, endpoint.port, endpoint.host, hasCallback);
   };

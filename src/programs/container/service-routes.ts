@@ -152,7 +152,7 @@ export class ServiceRoutes {
     this.#wait(id, (endpoints) => isCancelled || take(endpoints?.[0] ?? null), connectTimeoutMs);
     return () => {
       isCancelled = true;
-      this.#answered(id, undefined);
+      this.#onReply(id, undefined);
       this.#port.postMessage({ type: 'cancelDial', id } satisfies FromContainer);
     };
   }
@@ -166,7 +166,7 @@ export class ServiceRoutes {
    * Calls `go` with the reply, or with undefined after the time limit. The timer keeps the thread alive until then.
    */
   #wait(request: number, go: (endpoints: Endpoints | undefined) => void, waitMs = replyMs): void {
-    const timer = setTimeout(() => this.#answered(request, undefined), waitMs);
+    const timer = setTimeout(() => this.#onReply(request, undefined), waitMs);
     const waiting = this.#waiting.get(request) ?? [];
     this.#waiting.set(request, waiting);
     waiting.push((endpoints) => {
@@ -175,7 +175,7 @@ export class ServiceRoutes {
     });
   }
 
-  #answered(request: number, endpoints: Endpoints | undefined): void {
+  #onReply(request: number, endpoints: Endpoints | undefined): void {
     if (request === 0) {
       this.#areRoutesKnown = true;
       this.#areLimitsKnown = true;
@@ -198,9 +198,9 @@ export class ServiceRoutes {
   }
 
   #heard(message: ToContainer): void {
-    if (message.type === 'endpoints') this.#answered(message.id, message.endpoints);
+    if (message.type === 'endpoints') this.#onReply(message.id, message.endpoints);
     if (message.type !== 'routes') return;
     this.#apply(message.changes);
-    if (this.#isKnown) this.#answered(0, undefined);
+    if (this.#isKnown) this.#onReply(0, undefined);
   }
 }

@@ -75,7 +75,7 @@ export class Interpreter implements Expander, Shell {
     if (error instanceof Leave) return error.value;
     if (error instanceof BrokenPipe) return brokenPipeCode;
     if (passesThrough(error)) throw error;
-    yield* this.#complain(error);
+    yield* this.#reportError(error);
     return 2;
   }
 
@@ -314,7 +314,7 @@ export class Interpreter implements Expander, Shell {
       return yield* this.#redirected(redirects, () => ended(status));
     } catch (error) {
       if (error instanceof Leave || passesThrough(error)) throw error;
-      yield* this.#complain(error);
+      yield* this.#reportError(error);
       return 1;
     }
   }
@@ -362,9 +362,9 @@ export class Interpreter implements Expander, Shell {
       return yield* tool({ ...this.#streams, name, args, env, files: state.files, machine, memory, run, newShell });
     } catch (error) {
       if (error instanceof Leave || passesThrough(error)) throw error;
-      const complaint = `${name}: ${(error as Error).message}`;
-      if (error instanceof UnsupportedError) machine.unsupported(complaint);
-      yield* stderr.write(`${complaint}\n`);
+      const problem = `${name}: ${(error as Error).message}`;
+      if (error instanceof UnsupportedError) machine.unsupported(problem);
+      yield* stderr.write(`${problem}\n`);
       return error instanceof UsageError && troubledBy2.has(name) ? 2 : 1;
     }
   }
@@ -459,7 +459,7 @@ export class Interpreter implements Expander, Shell {
     yield* this.run(parseScript(trapped, this.state.isBash));
   }
 
-  *#complain(error: unknown): Task<void> {
+  *#reportError(error: unknown): Task<void> {
     yield* this.#streams.stderr.write(`${this.state.name}: ${(error as Error).message}\n`);
   }
 }

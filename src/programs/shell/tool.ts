@@ -38,7 +38,7 @@ export interface Machine {
   /** Finds a command that is not one of the standard tools. */
   tool(name: string): Tool | undefined;
   /** Called when a command needs a feature that the tools do not support. It can throw Interrupted. */
-  unsupported(complaint: string): void;
+  unsupported(problem: string): void;
   /** Sets the handler for the request to stop the container. With null, the container ends. */
   onTerminate(handler: (() => void) | null): void;
 }

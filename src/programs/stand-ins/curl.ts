@@ -52,8 +52,8 @@ async function transfer(call: AsyncCall, options: Options, address: string): Pro
   for (let tries = 0; ; tries += 1) {
     try {
       const response = await fetchUrl(call, asked);
-      const isPassing = [408, 429, 500, 502, 503, 504].includes(response.statusCode ?? 0);
-      if (tries >= retries || !isPassing) return await show(call, options, url, response);
+      const isTransient = [408, 429, 500, 502, 503, 504].includes(response.statusCode ?? 0);
+      if (tries >= retries || !isTransient) return await show(call, options, url, response);
       response.resume();
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;

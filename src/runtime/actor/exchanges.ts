@@ -86,13 +86,13 @@ export class Exchanges {
         return reader?.ended(input.reason, input.cause) ?? nothing;
       }
       case 'reply':
-        return this.#answered(input.id, { type: 'reply', reply: input.body });
+        return this.#onReply(input.id, { type: 'reply', reply: input.body });
       case 'askFailed':
-        return this.#answered(input.id, { type: 'failed', failure: input.failure });
+        return this.#onReply(input.id, { type: 'failed', failure: input.failure });
     }
   }
 
-  #answered(id: number, outcome: AskOutcome<unknown>): readonly Effect[] {
+  #onReply(id: number, outcome: AskOutcome<unknown>): readonly Effect[] {
     const onEnd = this.#asks.get(id);
     this.#asks.delete(id);
     return onEnd?.(outcome) ?? nothing;

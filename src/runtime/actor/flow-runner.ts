@@ -114,7 +114,7 @@ export class FlowRunner {
     return effects;
   }
 
-  #answered(running: Running, id: number, outcome: AskOutcome<unknown>): readonly Effect[] {
+  #onReply(running: Running, id: number, outcome: AskOutcome<unknown>): readonly Effect[] {
     const effects: Effect[] = [];
     const position = must(running.pending.get(id), 'a flow is answered what it asked');
     running.pending.delete(id);
@@ -154,7 +154,7 @@ export class FlowRunner {
     running.single = single;
     running.outcomes = asks.map(() => ({ type: 'failed', failure: sendFailures.cancelled }));
     for (const [position, { to, body, timeoutMs }] of asks.entries()) {
-      const id: number = this.#exchanges.openAsk((outcome) => this.#answered(running, id, outcome));
+      const id: number = this.#exchanges.openAsk((outcome) => this.#onReply(running, id, outcome));
       running.pending.set(id, position);
       effects.push({ type: 'ask', to, id, body, timeoutMs });
     }

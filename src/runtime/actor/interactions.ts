@@ -198,7 +198,7 @@ export class Interactions {
       case 'watched':
         return this.#incarnationChanged(input);
       case 'io':
-        return this.#portAnswered(input.port, input.event as Partial<Numbered> | null);
+        return this.#onPortReply(input.port, input.event as Partial<Numbered> | null);
       default:
         return false;
     }
@@ -227,7 +227,7 @@ export class Interactions {
     return true;
   }
 
-  #portAnswered(port: string, event: Partial<Numbered> | null): boolean {
+  #onPortReply(port: string, event: Partial<Numbered> | null): boolean {
     const key = `${port}:${event?.id}`;
     const subscriber = this.#portAsks.get(key);
     if (subscriber === undefined) return false;

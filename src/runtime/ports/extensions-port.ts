@@ -32,7 +32,7 @@ export interface ProxyRequest {
   /** The time limit for the whole response, or for the start of a streamed one. */
   readonly timeoutMs: number;
   /** A longer answer fails. Streamed responses have no limit. */
-  readonly answerBytesMax: number;
+  readonly responseBytesMax: number;
 }
 
 export interface ExtensionRequest extends ProxyRequest {

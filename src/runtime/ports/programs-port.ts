@@ -22,7 +22,7 @@ export interface ContainerPrivileges {
   readonly mustNotBeRoot?: boolean;
   readonly isPrivileged?: boolean;
   /** False: a program cannot get more privileges than it starts with, for example through set-user-id. */
-  readonly mayGainRights?: boolean;
+  readonly allowsPrivilegeEscalation?: boolean;
   readonly isRootReadOnly?: boolean;
   readonly hasUnmaskedProc?: boolean;
   readonly addedCapabilities?: readonly string[];
@@ -105,7 +105,7 @@ export interface ProgramLimits extends Partial<ProcessorLimits> {
 interface LinuxSpec extends ProcessorLimits {
   /** The sandbox that `makeSandbox` has created. */
   readonly sandbox: string;
-  readonly rights: ContainerPrivileges;
+  readonly privileges: ContainerPrivileges;
   /** The container whose process namespace it joins. `container` is null if none of that name is running. */
   readonly target?: { readonly name: string; readonly container: string | null };
 }
@@ -160,7 +160,7 @@ export interface MountedImage {
 /** What only Linux containers do with a mount. Other programs ignore it. */
 interface LinuxMountOptions {
   /** True if the container also sees what the machine mounts in the volume later. */
-  readonly hasLaterMounts?: boolean;
+  readonly propagatesHostMounts?: boolean;
   /**
    * Whether the mounts in a read-only volume are read-only, too: always, or if the machine can do that. Absent for no.
    */

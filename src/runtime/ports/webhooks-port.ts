@@ -22,7 +22,7 @@ export interface WebhookCommand {
   readonly body: Uint8Array;
   readonly timeoutMs: number;
   /** A longer answer fails. */
-  readonly answerBytesMax: number;
+  readonly responseBytesMax: number;
 }
 
 export type WebhookEvent =

@@ -79,7 +79,7 @@ export class Handlers {
       finished();
     } else if (message.type === 'tell') this.#tell(message, message.body.message, finished);
     else if (isSend(message.body)) this.#tell(message, message.body.request, finished);
-    else this.#answer(message, finished);
+    else this.#handleAsk(message, finished);
   }
 
   /** Keeps track of a subscriber's credit and its end while the subscription still waits. */
@@ -120,7 +120,7 @@ export class Handlers {
     else this.#follow(() => handle(decodePayload(encoded, refTo)), { onError: crash, finished });
   }
 
-  #answer({ request, body }: Ask, finished: () => void): void {
+  #handleAsk({ request, body }: Ask, finished: () => void): void {
     const responder = this.#asks.get(body.type)?.[0];
     if (responder === undefined) {
       const known = [...this.#asks].flatMap(([type, responders]) => (responders.length > 0 ? [type] : []));

@@ -26,7 +26,7 @@ import { requestProblem, watchProblem } from '../replica/request-shape.ts';
 import type { StoreReply, StoreRequest } from '../replica/store-request.ts';
 import { storeCalls } from './store-calls.ts';
 import type { StoreClock, StoreConnection } from './store-connection.ts';
-import { invalidRequest, isPassing, StoreRequestError, storeCancelled } from './store-request-error.ts';
+import { invalidRequest, isTransient, StoreRequestError, storeCancelled } from './store-request-error.ts';
 import { resumingWatch, type WatchSources } from './store-watch.ts';
 
 export interface StoreRequestOptions {
@@ -249,7 +249,7 @@ export class StoreClient {
       return await retry(deadline, attempt, { isRetryable, minMs: retryDelayMs });
     } catch (error) {
       if (!(error instanceof StoreRequestError)) throw error;
-      if (error.code !== 'deadlineExceeded' && !isPassing(error.code)) throw error;
+      if (error.code !== 'deadlineExceeded' && !isTransient(error.code)) throw error;
       const { code, definite } = error;
       const effect = definite || isRead(request) ? '' : ' The request may still take effect.';
       const why = `${error.message}.${effect} ${majorityAdvice}`;
@@ -294,7 +294,7 @@ function errorOf(to: StoreRef, request: StoreRequest, outcome: AskOutcome<StoreR
 
 /** Returns whether another replica may do better after this failure. */
 function isElsewhereBetter(request: StoreRequest, { code, definite }: StoreRequestError): boolean {
-  return code !== 'cancelled' && code !== 'compacted' && (isPassing(code) || !definite || isRead(request));
+  return code !== 'cancelled' && code !== 'compacted' && (isTransient(code) || !definite || isRead(request));
 }
 
 /** Completes "waiting for". */

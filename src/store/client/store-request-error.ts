@@ -33,6 +33,6 @@ export function storeCancelled(what: string): StoreRequestError {
 }
 
 /** Returns whether an error is temporary or limited to one replica, so that a retry can succeed. */
-export function isPassing(code: string): boolean {
+export function isTransient(code: string): boolean {
   return ['noLeader', 'proposalDropped', 'timeout', 'tooManyRequests', 'noSuchActor', 'mailboxFull'].includes(code);
 }

@@ -38,7 +38,7 @@ export const concurrencyCalls: Readonly<Record<string, CallReader>> = {
     const { name } = leaderRequest.decode(bytes);
     return {
       request: contendersQuery(name),
-      answer: (reply, identity) => {
+      toResponse: (reply, identity) => {
         const found = reply.type === 'range' ? oldestOf(reply.keyValues) : undefined;
         if (reply.type !== 'range' || found === undefined) return noLeader;
         return leaderResponse.encode({ header: headerOf(identity, reply.revision), keyValue: found });
@@ -63,9 +63,9 @@ function asLeader(
   const call = transactionCall([proof], [operation(leader)]);
   return {
     ...call,
-    answer: (reply, identity) => {
+    toResponse: (reply, identity) => {
       const isRefused = reply.type === 'transaction' && !reply.succeeded && refusal !== null;
-      return isRefused ? refusal : call.answer(reply, identity);
+      return isRefused ? refusal : call.toResponse(reply, identity);
     },
   };
 }

@@ -70,7 +70,7 @@ export const maintenanceCalls: Readonly<Record<string, CallReader>> = {
 };
 
 function afterStatus(next: (status: StoreStatus) => StoreCall): StoreCall {
-  return { request: status, answer: (reply) => (reply.type === 'status' ? next(reply.status) : failures.stopped) };
+  return { request: status, toResponse: (reply) => (reply.type === 'status' ? next(reply.status) : failures.stopped) };
 }
 
 /** Returns the alarm for missing space. It is active while the replica refuses new data. */

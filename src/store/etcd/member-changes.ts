@@ -44,7 +44,7 @@ export function readMemberChange(method: string, bytes: Uint8Array): MemberChang
 }
 
 /** Returns the error of etcd for a change that the member with this status refuses; null if it passes the change on. */
-export function changeComplaint(change: MemberChange, { leader, membership }: StoreStatus): EtcdFailure | null {
+export function changeProblem(change: MemberChange, { leader, membership }: StoreStatus): EtcdFailure | null {
   if (leader === noReplica) return failures.unhealthy;
   return change.type === 'promote' && membership.voters.includes(change.replica) ? failures.notLearner : null;
 }

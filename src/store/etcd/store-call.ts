@@ -8,7 +8,7 @@ import type { ResponseHeader } from './messages.ts';
 export interface StoreCall {
   readonly request: StoreRequest;
   /** Returns the bytes of the reply, or the next request to the store. `reply` is not `failed`. */
-  readonly answer: (reply: StoreReply, identity: Identity) => Uint8Array | EtcdFailure | StoreCall;
+  readonly toResponse: (reply: StoreReply, identity: Identity) => Uint8Array | EtcdFailure | StoreCall;
   /**
    * Returns a reply if etcd does not treat the failure as one; otherwise null. `header` has the last known revision.
    */
@@ -27,5 +27,5 @@ export function storeCall<Type extends StoreReply['type'], Reply>(
   type: MessageType<Reply>,
   respond: (reply: ReplyOf<Type>, identity: Identity) => Draft<Reply>,
 ): StoreCall {
-  return { request, answer: (reply, identity) => type.encode(respond(reply as ReplyOf<Type>, identity)) };
+  return { request, toResponse: (reply, identity) => type.encode(respond(reply as ReplyOf<Type>, identity)) };
 }

@@ -88,7 +88,7 @@ export function forgetPlan(replica: ReplicaId): (statuses: readonly StoreStatus[
     const others = [leader, ...followersOf(leader, statuses)];
     const areAll = others.length === leader.membership.voters.length;
     const isSafe = (status: StoreStatus): boolean => knows(status) && (areAll || status.lastIndex >= (knownAt ?? 0));
-    const isForgotten = others.every(isSafe) && lossComplaint(replica, statuses) === null;
+    const isForgotten = others.every(isSafe) && lossProblem(replica, statuses) === null;
     return isForgotten ? done : wait('the others still count on its vote, so its replica keeps running for now');
   };
 }
@@ -116,7 +116,7 @@ export function strayStep(known: readonly ReplicaId[], statuses: readonly StoreS
 }
 
 /** Returns the reason why the store needs `replica`, or null if the other running voters are a quorum. */
-export function lossComplaint(replica: ReplicaId, statuses: readonly StoreStatus[]): string | null {
+export function lossProblem(replica: ReplicaId, statuses: readonly StoreStatus[]): string | null {
   const leader = leaderAmong(statuses);
   if (leader === undefined) return 'the store has no leader: no majority of the masters runs';
   const voters = leader.membership.voters.filter((voter) => voter !== replica);
@@ -134,7 +134,7 @@ export function healthRefusal(change: MemberChange, statuses: readonly StoreStat
     const isInSync = learner?.leader === leader.id && hasCaughtUp(learner, leader);
     return isInSync ? null : { reason: 'learnerBehind', message: 'the learner has not caught up' };
   }
-  const message = change.type === 'remove' ? lossComplaint(change.replica, statuses) : null;
+  const message = change.type === 'remove' ? lossProblem(change.replica, statuses) : null;
   if (message === null) return null;
   return { reason: leader.membership.voters.length === 1 ? 'lastMaster' : 'noQuorum', message };
 }

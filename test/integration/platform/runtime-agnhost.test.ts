@@ -233,9 +233,12 @@ test('images that were one program each start it by whatever registry had them',
   });
   expect(await node.exited(mounted.containerId)).toMatchObject({ exitCode: 0 });
   expect(await node.logs(mounted.containerId)).toMatch(/^mount type of "\/tmp": (\d+|tmpfs)\n$/);
-  const rights = await node.run({ image: 'registry.k8s.io/e2e-test-images/nonewprivs:1.3', rights: { uid: 1_000 } });
-  await node.exited(rights.containerId);
-  expect(await node.logs(rights.containerId)).toBe('Effective uid: 1000\n');
+  const privileges = await node.run({
+    image: 'registry.k8s.io/e2e-test-images/nonewprivs:1.3',
+    privileges: { uid: 1_000 },
+  });
+  await node.exited(privileges.containerId);
+  expect(await node.logs(privileges.containerId)).toBe('Effective uid: 1000\n');
   const { containerId } = await node.run({ image: 'k8s.gcr.io/pause:3.9' });
   await node.ask('stopContainer', { containerId, graceMs: 10_000 });
   expect(await node.container(containerId)).toMatchObject({ exitCode: 0 });

@@ -123,7 +123,7 @@ test('a container sees its user and its interfaces, and a read-only root as such
       command: ['sh', '-c', script],
       env: [{ name: 'ADDRESS', value: sandbox.podIp ?? '' }],
       mounts: [{ volume: 'data', containerPath: '/data', subPath: '', isReadOnly: false }],
-      rights: { uid: 65_534, isRootReadOnly: true },
+      privileges: { uid: 65_534, isRootReadOnly: true },
     }),
   );
   await node.ask('startContainer', { containerId });

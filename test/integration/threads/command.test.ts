@@ -131,9 +131,9 @@ test('a command whose reader has gone ends without a word', async () => {
 
 /** Runs a command as a user without permissions, who still owns the files of the test. */
 const asNobody = ['unshare', '--user'];
-const canLoseRights = spawnSync(asNobody[0] ?? '', [...asNobody.slice(1), 'true']).status === 0;
+const canLosePermissions = spawnSync(asNobody[0] ?? '', [...asNobody.slice(1), 'true']).status === 0;
 
-test.skipIf(!canLoseRights)('without root, Linux containers are refused with the reason', async () => {
+test.skipIf(!canLosePermissions)('without root, Linux containers are refused with the reason', async () => {
   await using command = new CommandLine(asNobody);
   const reason = 'Linux containers need root: run this command as root';
   const demo = await command.run('demo --runtime containers');

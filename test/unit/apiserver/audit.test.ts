@@ -1,6 +1,6 @@
 /** The audit log: which requests and stages a policy records, and what an event says. */
 import { expect, test } from 'vitest';
-import { complaint } from '../../../src/base/argument-checks.ts';
+import { argumentProblem } from '../../../src/base/argument-checks.ts';
 import {
   type AuditPolicy,
   checkAuditPolicy,
@@ -101,7 +101,7 @@ test.each([
   [{ rules: [{ level: 'None', nonResourceURLs: ['/a'], namespaces: ['b'] }] }, 'not for both'],
   [{ rules: [{ level: 'None', resources: [{ resourceNames: ['a'] }] }] }, 'if it has resourceNames'],
 ])('the policy %j is refused', (policy, text) => {
-  expect(complaint('policy', checkAuditPolicy, { ...head, ...policy })).toContain(text);
+  expect(argumentProblem('policy', checkAuditPolicy, { ...head, ...policy })).toContain(text);
 });
 
 test('a rule for the group "*" matches every group, so it can keep Secrets out of the log', () => {

@@ -68,7 +68,7 @@ test('a write is validated by the version that it names', () => {
   const api = served();
   expect(api.create(late, cup('d', 'v1', { size: 'XXL' })).body.message).toContain('Unsupported value: "XXL"');
   expect(api.create(old, cup('d', 'v1beta1', { size: 'XXL' })).status).toBe(201);
-  // What was there before is not complained about.
+  // Unchanged values are not validated again.
   expect(api.patch(`${late}/d`, 'merge', { metadata: { labels: { a: 'b' } } }).status).toBe(200);
   expect(api.patch(`${late}/d`, 'merge', { spec: { size: 'XL' } }).status).toBe(422);
   expect(api.patch(`${old}/d`, 'merge', { spec: { size: 'XL' } }).status).toBe(200);

@@ -32,13 +32,13 @@ test('an event of one group is seen in the other, by its fields there', () => {
 test('the newer form has to say who acted and how', () => {
   const harness = new Harness();
   const { message } = harness.create(served, { metadata: { name: 'e' }, regarding, series: { count: 1 } }).body;
-  for (const complaint of [
+  for (const problem of [
     'eventTime: Required value',
     'type: Invalid value: "": has invalid value: ',
     'series.count: Invalid value: "": should be at least 2',
     'series.lastObservedTime: Required value',
   ]) {
-    expect(message).toContain(complaint);
+    expect(message).toContain(problem);
   }
   const silent = { metadata: { name: 'e' }, eventTime: event.eventTime, regarding, type: 'Normal' };
   const response = harness.create(served, { ...silent, deprecatedCount: 2 });

@@ -102,17 +102,17 @@ describe('a custom resource', () => {
 
   test('is validated by them', () => {
     const api = served();
-    const complaintOf = (spec: string): string => api.create(marks, mark(spec)).body.message;
-    expect(complaintOf('{"at":-9007199254740993}')).toContain(
+    const problemOf = (spec: string): string => api.create(marks, mark(spec)).body.message;
+    expect(problemOf('{"at":-9007199254740993}')).toContain(
       'Invalid value: -9007199254740993: spec.at in body should be greater than or equal to 0',
     );
-    expect(complaintOf('{"short":9007199254740993}')).toContain(
+    expect(problemOf('{"short":9007199254740993}')).toContain(
       'must be of type integer with format int32 in spec.short',
     );
-    expect(complaintOf('{"at":9223372036854775808}')).toContain('must be of type integer with format int64 in spec.at');
-    expect(complaintOf('{"at":1718000000123456780}')).toContain('not that one');
-    expect(complaintOf('{"at":9223372036854775807}')).toContain('integer overflow');
-    expect(complaintOf(`{"list":[${time},${time}]}`)).toContain(`Duplicate value: ${time}`);
+    expect(problemOf('{"at":9223372036854775808}')).toContain('must be of type integer with format int64 in spec.at');
+    expect(problemOf('{"at":1718000000123456780}')).toContain('not that one');
+    expect(problemOf('{"at":9223372036854775807}')).toContain('integer overflow');
+    expect(problemOf(`{"list":[${time},${time}]}`)).toContain(`Duplicate value: ${time}`);
     expect(api.create(marks, mark(`{"list":[${time},1718000000123456788]}`)).status).toBe(201);
     expect(api.create(marks, mark('{"free":{"a":1e999}}')).status).toBe(400);
   });

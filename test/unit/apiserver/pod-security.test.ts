@@ -80,9 +80,9 @@ test.each([
     {},
     'probe or lifecycle host (container "main" uses probe or lifecycle host "other")',
   ],
-])('`baseline` forbids %j %j', (container, spec, complaint) => {
+])('`baseline` forbids %j %j', (container, spec, problem) => {
   namespace({ enforce: 'baseline' });
-  expect(refusal(container, spec)).toBe(`pods "x" is forbidden: violates PodSecurity "baseline:latest": ${complaint}`);
+  expect(refusal(container, spec)).toBe(`pods "x" is forbidden: violates PodSecurity "baseline:latest": ${problem}`);
 });
 
 test.each(['baseline', 'restricted'])('beside Linux containers, `%s` forbids programs of the machine', (level) => {

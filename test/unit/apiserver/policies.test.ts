@@ -221,11 +221,11 @@ describe('a policy is refused', () => {
     ],
     [{ ...valid, matchConstraints: {} }, 'spec.matchConstraints.resourceRules: Required value'],
     [{ ...valid, failurePolicy: 'Maybe' }, 'Unsupported value: "Maybe": supported values: "Fail", "Ignore"'],
-  ])('%j', (spec, complaint) => {
+  ])('%j', (spec, problem) => {
     const policy = { metadata: { name: 'a' }, spec };
     const { status, body } = harness.create(`${registration}//validatingadmissionpolicies`, policy);
     expect(status).toBe(422);
-    expect(body.message).toContain(complaint);
+    expect(body.message).toContain(problem);
   });
 });
 

@@ -59,11 +59,11 @@ test.each([
   ['some, where the class has none', 'bare', { cpu: '500m' }, unfounded],
   ['some, without a class', undefined, { cpu: '500m' }, unfounded],
   ['none, without a class', undefined, {}, null],
-])('a pod that claims %s', (_title, runtimeClassName, overhead, complaint) => {
+])('a pod that claims %s', (_title, runtimeClassName, overhead, problem) => {
   const spec = { overhead, ...(runtimeClassName === undefined ? {} : { runtimeClassName }) };
   const made = harness.create(pods, { ...pod('', spec), metadata: { generateName: 'claims-' } });
-  expect(made.status).toBe(complaint === null ? 201 : 403);
-  if (complaint !== null) expect(made.body.message).toContain(complaint);
+  expect(made.status).toBe(problem === null ? 201 : 403);
+  if (problem !== null) expect(made.body.message).toContain(problem);
 });
 
 test('the places of a class are added to those of the pod', () => {
@@ -94,10 +94,10 @@ test.each([
   ['an unknown resource', { overhead: { podFixed: { nonsense: '1' } } }, 'must be a standard resource'],
   ['a selector that is no label', { scheduling: { nodeSelector: { 'a b': 'c' } } }, 'scheduling.nodeSelector'],
   ['a toleration of nothing', { scheduling: { tolerations: [{}] } }, 'tolerations[0].operator'],
-])('a class with %s is refused', (_title, more, complaint) => {
+])('a class with %s is refused', (_title, more, problem) => {
   const made = harness.create(classes, classOf('wrong', more));
   expect(made.status).toBe(422);
-  expect(made.body.message).toContain(complaint);
+  expect(made.body.message).toContain(problem);
 });
 
 test('the handler of a class stays what it is', () => {

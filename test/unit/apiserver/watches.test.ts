@@ -82,11 +82,11 @@ test.each([
     { sendInitialEvents: 'true', resourceVersionMatch: 'NotOlderThan', continue: 'x' },
     ['resourceVersionMatch is forbidden when continue is provided'],
   ],
-])('a watch with %j is refused', (parameters, complaints) => {
+])('a watch with %j is refused', (parameters, problems) => {
   const watch = new Harness().watch(maps, parameters);
   const [status] = watch.events;
   expect(status).toMatchObject({ kind: 'Status', code: 422, details: { kind: 'ListOptions' } });
-  expect(status.details.causes.map(({ message }: Tree) => message.replace(/^Forbidden: /, ''))).toEqual(complaints);
+  expect(status.details.causes.map(({ message }: Tree) => message.replace(/^Forbidden: /, ''))).toEqual(problems);
 });
 
 test('an idle watcher that wants bookmarks learns how far the world has come', () => {

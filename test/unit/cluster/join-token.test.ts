@@ -46,6 +46,6 @@ test.each([
   [{ token, certificateKey: digits }, 'the CA certificate hash must be sha256: and 64 hexadecimal digits'],
   [{ token, caCertHash: digits, certificateKey: digits }, 'the CA certificate hash must be sha256:'],
   [{ token, caCertHash: `sha256:${digits}` }, 'the certificate key must be 64 hexadecimal digits'],
-])('%j are not enough', (flags, complaint) => {
-  expect(() => tokenOfFlags(flags)).toThrow(complaint);
+])('%j are not enough', (flags, problem) => {
+  expect(() => tokenOfFlags(flags)).toThrow(problem);
 });

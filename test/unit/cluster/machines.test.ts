@@ -13,8 +13,8 @@ const wrong: readonly (readonly [unknown, string])[] = [
   [[{ runtime: 'docker' }], 'machines[0].runtime must be'],
   [[{}, { isVirtual: 'yes' }], 'machines[1].isVirtual must be'],
 ];
-test.each(wrong)('%j are no machines', (machines, complaint) => {
-  expect(() => checkOptions({ machines: machines as [] })).toThrow(complaint);
+test.each(wrong)('%j are no machines', (machines, problem) => {
+  expect(() => checkOptions({ machines: machines as [] })).toThrow(problem);
 });
 
 test('a Node tells what its machine is: capacity, kernel, zone, and whether it is virtual', () => {

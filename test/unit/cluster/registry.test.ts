@@ -18,8 +18,8 @@ test.each([
   [{ registry: { users: { 'a:b': 'c' } } }, 'registry.users must be an object with a password'],
   [{ registry: { users: { a: '' } } }, 'registry.users must be an object with a password'],
   [{ registry: true, simulated: { seed: 1 } }, 'registry and simulated are mutually exclusive'],
-])('%j is refused', (options, complaint) => {
-  expect(() => checkOptions(options)).toThrow(complaint);
+])('%j is refused', (options, problem) => {
+  expect(() => checkOptions(options)).toThrow(problem);
 });
 
 test('a name that tells no registry needs one of the cluster’s own', async () => {

@@ -21,9 +21,9 @@ test.each<[string, unknown, string]>([
     stage('bad', 'next: { statusTemplate: "phase: {{ nope }}" }'),
     'stages[0] (bad): spec.next.statusTemplate line 1: function "nope" not defined',
   ],
-])('%s is refused', (_name, stages, complaint) => {
+])('%s is refused', (_name, stages, problem) => {
   const start = (): unknown => checkOptions({ stages: stages as string });
-  expect(start).toThrow(complaint);
+  expect(start).toThrow(problem);
   expect(start).toThrow(/^[^\n]*$/);
 });
 

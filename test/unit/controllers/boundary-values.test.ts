@@ -7,7 +7,7 @@ import { indexOf } from '../../../src/control-plane/controllers/job/pods.ts';
 import type { Tally } from '../../../src/control-plane/controllers/job/tally.ts';
 import { nextStep, ranksOf } from '../../../src/control-plane/controllers/statefulset/order.ts';
 import { scaledValue } from '../../../src/kubernetes/api/int-or-string.ts';
-import { indexesComplaint, parseIndexes } from '../../../src/kubernetes/kinds/job/indexes.ts';
+import { indexesProblem, parseIndexes } from '../../../src/kubernetes/kinds/job/indexes.ts';
 import type { Job } from '../../../src/kubernetes/kinds/job/types.ts';
 import type { Pod } from '../../../src/kubernetes/kinds/pod/types.ts';
 import { deviceUsageOf } from '../../../src/kubernetes/kinds/resourcequota/device-usage.ts';
@@ -43,7 +43,7 @@ test.each([
 });
 
 test('indexes with a plus sign are read as validation accepts them', () => {
-  expect(indexesComplaint('+1-+3', 5)).toBeNull();
+  expect(indexesProblem('+1-+3', 5)).toBeNull();
   expect(parseIndexes('+1-+3', 5)).toEqual([{ first: 1, last: 3 }]);
 });
 

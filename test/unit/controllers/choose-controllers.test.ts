@@ -23,6 +23,6 @@ test.each<[asked: readonly string[], chosen: readonly string[]]>([
 });
 
 test.each(['jobs', '-jobs', '', '-', '-*', '**'])('%j is refused, and told what there is', (selector) => {
-  const complaint = chooseControllers(['*', selector]);
-  expect(complaint).toContain(`not ${JSON.stringify(selector)}; the controllers are replicaset-controller, `);
+  const problem = chooseControllers(['*', selector]);
+  expect(problem).toContain(`not ${JSON.stringify(selector)}; the controllers are replicaset-controller, `);
 });

@@ -37,9 +37,9 @@ function found(files: Files): readonly ArchivedImage[] {
   return images;
 }
 
-function complaint(files: Files): string {
+function problem(files: Files): string {
   const images = findImages(archive(files));
-  return 'type' in images ? images.message : 'no complaint';
+  return 'type' in images ? images.message : 'no problem';
 }
 
 const digest = (text: string): string => digestOf(utf8(text));
@@ -105,17 +105,17 @@ describe('the layout of Docker', () => {
   });
 
   test('is refused with the reason', () => {
-    expect(complaint({ 'etc/passwd': 'root' })).toMatch('neither manifest.json nor index.json');
-    expect(complaint({ 'manifest.json': '{}' })).toMatch('no list of images');
-    expect(complaint({ 'manifest.json': '[]' })).toMatch('no images');
-    expect(complaint({ 'manifest.json': '[{}]' })).toMatch('no configuration');
-    expect(complaint({ ...docker, 'd.tar': '->b/layer.tar' })).toMatch('b/layer.tar, which is missing');
+    expect(problem({ 'etc/passwd': 'root' })).toMatch('neither manifest.json nor index.json');
+    expect(problem({ 'manifest.json': '{}' })).toMatch('no list of images');
+    expect(problem({ 'manifest.json': '[]' })).toMatch('no images');
+    expect(problem({ 'manifest.json': '[{}]' })).toMatch('no configuration');
+    expect(problem({ ...docker, 'd.tar': '->b/layer.tar' })).toMatch('b/layer.tar, which is missing');
     const twice = ['quay.io/me/web:1', 'ghcr.io/me/web:1'].map((name, at) => ({
       Config: 'c.json',
       RepoTags: [name],
       Layers: at === 0 ? [] : ['a/layer.tar'],
     }));
-    expect(complaint({ ...docker, 'manifest.json': JSON.stringify(twice) })).toMatch('would be called me/web:1');
+    expect(problem({ ...docker, 'manifest.json': JSON.stringify(twice) })).toMatch('would be called me/web:1');
   });
 });
 
@@ -144,7 +144,7 @@ describe('the layout of OCI', () => {
     expect(utf8Text(half?.manifests[1]?.bytes ?? emptyBytes)).toBe(
       JSON.stringify({ manifests: [part(manifestType, arm.text)] }),
     );
-    expect(complaint(top)).toMatch('is missing');
+    expect(problem(top)).toMatch('is missing');
   });
 });
 

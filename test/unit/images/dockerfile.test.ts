@@ -6,7 +6,7 @@ import { type BuildStages, stagesOf, targetStage } from '../../../src/node/image
 import { parseDockerfile } from '../../../src/node/images/dockerfile.ts';
 import { FileTree, type TreeFile } from '../../../src/node/images/file-tree.ts';
 import { removedPaths, whiteoutOf } from '../../../src/node/images/layer-changes.ts';
-import type { Complaint, ImageConfig } from '../../../src/node/images/manifest.ts';
+import type { ImageConfig, InvalidInput } from '../../../src/node/images/manifest.ts';
 
 const base: ImageConfig = {
   entrypoint: ['/entry'],
@@ -18,15 +18,15 @@ const base: ImageConfig = {
 
 type Given = Readonly<Record<string, string>>;
 
-function staged(text: string, given: Given = {}): BuildStages | Complaint {
+function staged(text: string, given: Given = {}): BuildStages | InvalidInput {
   const instructions = parseDockerfile(text);
   return 'type' in instructions ? instructions : stagesOf(instructions, given, 'amd64');
 }
 
 /** Plans the last stage. */
-function built(text: string, given: Given = {}): StagePlan | Complaint {
+function built(text: string, given: Given = {}): StagePlan | InvalidInput {
   const found = staged(text, given);
-  if (found.type === 'complaint') return found;
+  if (found.type === 'invalid') return found;
   const { stages, globals } = found;
   const [last] = stages.slice(-1);
   return planStage(last as (typeof stages)[number], { given, globals, before: stages.slice(0, -1) }, base);
@@ -254,7 +254,7 @@ describe('mistakes are named with their line', () => {
     ],
     ['FROM a b', 'line 1: expected FROM IMAGE [AS NAME]'],
   ])('%j', (text, message) => {
-    expect(built(text)).toMatchObject({ type: 'complaint', message: expect.stringContaining(message) });
+    expect(built(text)).toMatchObject({ type: 'invalid', message: expect.stringContaining(message) });
   });
 });
 

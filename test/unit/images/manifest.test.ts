@@ -43,13 +43,13 @@ describe('a manifest', () => {
     ['layers that are none', 'x', 'names no layers'],
     ['null', [null], 'without a digest'],
   ])('with %s is refused', (_name, layers, message) => {
-    expect(manifest(layers)).toMatchObject({ type: 'complaint', message: expect.stringContaining(message) });
+    expect(manifest(layers)).toMatchObject({ type: 'invalid', message: expect.stringContaining(message) });
   });
 
   test.each(['', 'x', 'null', '[]', '{"schemaVersion":1}', '{"schemaVersion":2}', '\xff'])(
     'that is none is a complaint: %j',
     (text) => {
-      expect(parseManifest(utf8(text), '').type).toBe('complaint');
+      expect(parseManifest(utf8(text), '').type).toBe('invalid');
     },
   );
 });
@@ -101,6 +101,6 @@ describe('a configuration', () => {
     [{ rootfs: { diff_ids: ['x'] } }],
     ['text'],
   ])('that is malformed is refused: %j', (value) => {
-    expect(parseConfig(bytesOf(value))).toMatchObject({ type: 'complaint' });
+    expect(parseConfig(bytesOf(value))).toMatchObject({ type: 'invalid' });
   });
 });

@@ -60,7 +60,7 @@ class Client {
       headers: {},
       body: new Uint8Array(0),
       timeoutMs: 10_000,
-      answerBytesMax: 1_000,
+      responseBytesMax: 1_000,
       ...fields,
     };
     this.port.handle(command);

@@ -60,7 +60,7 @@ class Client {
       authorities: identity.cert,
       body: utf8('{"a":1}'),
       timeoutMs: 10_000,
-      answerBytesMax: 1_000,
+      responseBytesMax: 1_000,
       ...fields,
     };
     const event = await new Promise<WebhookEvent>((resolve) => {

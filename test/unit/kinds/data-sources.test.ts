@@ -33,6 +33,6 @@ test.each<[object, string]>([
   [{ dataSource: { kind: 'Secret', name: 's' } }, "must be 'PersistentVolumeClaim' when referencing the default"],
   [{ dataSource: { apiGroup: 'a', kind: 'B' } }, 'spec.dataSource.name: Required value'],
   [{ dataSource: snapshot, dataSourceRef: populator }, 'must match dataSourceRef'],
-])('%j is refused', (spec, complaint) => {
-  expect(formatFieldErrors(validateDataSources(spec, 'spec'))).toContain(complaint);
+])('%j is refused', (spec, problem) => {
+  expect(formatFieldErrors(validateDataSources(spec, 'spec'))).toContain(problem);
 });

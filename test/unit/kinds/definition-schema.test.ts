@@ -8,7 +8,7 @@ import type { CustomResourceDefinition } from '../../../src/kubernetes/kinds/cus
 import { validateDefinition } from '../../../src/kubernetes/kinds/customresourcedefinition/validate.ts';
 import { validateSchema } from '../../../src/kubernetes/kinds/customresourcedefinition/validate-schema.ts';
 
-function complaints(schema: JsonObject): readonly string[] {
+function problems(schema: JsonObject): readonly string[] {
   return atOnce(validateSchema(schema, 's')).map(formatFieldError);
 }
 
@@ -127,12 +127,12 @@ const table: readonly (readonly [name: string, schema: JsonObject, ...want: stri
 ];
 
 test.each(table)('%s', (_name, schema, ...want) => {
-  expect(complaints(schema as JsonObject)).toEqual(want);
+  expect(problems(schema as JsonObject)).toEqual(want);
 });
 
 test('everything that is wrong is told at once', () => {
   const schema = { type: 'object', properties: { a: {}, b: { type: 'list' }, c: { type: 'array' } } };
-  expect(complaints(schema)).toHaveLength(3);
+  expect(problems(schema)).toHaveLength(3);
 });
 
 test('a schema that was accepted once does not stand in the way of other changes', () => {

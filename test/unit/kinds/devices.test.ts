@@ -224,7 +224,7 @@ test.each<[string, KindBench, Json, readonly string[]]>([
     ],
   ],
 ])('%s', (_name, bench, tree, wanted) => {
-  expect(bench.complaints(tree)).toEqual(wanted);
+  expect(bench.problems(tree)).toEqual(wanted);
 });
 
 test('one device is asked for unless the claim says otherwise', () => {
@@ -248,10 +248,10 @@ test('a taint of a device has the time at which it came', () => {
 });
 
 test('what was asked for stays', () => {
-  expect(claims.updateComplaints(exactly({}), exactly({ count: 2 }))).toEqual([
+  expect(claims.updateProblems(exactly({}), exactly({ count: 2 }))).toEqual([
     expect.stringMatching(/^spec: Invalid value: .*: field is immutable$/),
   ]);
-  expect(slices.updateComplaints(device({}), slice({ driver: 'b.example.com' }))).toEqual([
+  expect(slices.updateProblems(device({}), slice({ driver: 'b.example.com' }))).toEqual([
     'spec.driver: Invalid value: "b.example.com": field is immutable',
   ]);
 });

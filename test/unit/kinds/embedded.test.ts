@@ -22,7 +22,7 @@ const schema = structuralSchema({
 });
 const pod = { apiVersion: 'v1', kind: 'Pod' };
 
-const complaints: readonly { readonly name: string; readonly input: Json; readonly want: readonly string[] }[] = [
+const problems: readonly { readonly name: string; readonly input: Json; readonly want: readonly string[] }[] = [
   { name: 'an object without metadata', input: { one: pod }, want: [] },
   { name: 'a template without a name', input: { one: { ...pod, metadata: { labels: { a: 'b' } } } }, want: [] },
   { name: 'one that is no embedded object', input: { free: { metadata: { name: 'a/b' } } }, want: [] },
@@ -59,7 +59,7 @@ const complaints: readonly { readonly name: string; readonly input: Json; readon
 ];
 
 describe('validation', () => {
-  test.each(complaints)('$name', ({ input, want }) => {
+  test.each(problems)('$name', ({ input, want }) => {
     expect(validateEmbedded(input, schema, '').map(formatFieldError)).toEqual(want);
   });
 

@@ -101,15 +101,15 @@ describe('the rules of pods', () => {
     [on('PodCertificateRequest'), projected({ podCertificate: certificate }), null],
     [on('PodCertificateRequest'), projected({ podCertificate: { ...certificate, keyPath: '' } }), 'at least one of'],
   ])('%j %j', (settings, tree, text) => {
-    const complaints = new KindBench('', 'Pod', settings).complaints(tree);
-    expect(complaints).toEqual(text === null ? [] : [expect.stringContaining(text)]);
+    const problems = new KindBench('', 'Pod', settings).problems(tree);
+    expect(problems).toEqual(text === null ? [] : [expect.stringContaining(text)]);
   });
 
   test('also hold for templates', () => {
     const template = pod({ restartPolicy: 'Never' }, { securityContext: { privileged: true } });
     const bench = new KindBench('batch', 'CronJob', { refusesPrivileged: true });
     const spec = { schedule: '@daily', jobTemplate: { spec: { template: { spec: template.spec } } } };
-    expect(bench.complaints({ metadata, spec })).toEqual([
+    expect(bench.problems({ metadata, spec })).toEqual([
       'spec.jobTemplate.spec.template.spec.containers[0].securityContext.privileged: Forbidden: disallowed by cluster policy',
     ]);
   });
@@ -132,6 +132,6 @@ describe('the kinds that are off by default', () => {
     [null, rules, { name: 'd' }, { taint: { key: 'k', effect: 'NoSchedule' } }],
     ['spec.taint.effect: Required value', rules, { name: 'd' }, { taint: { key: 'k' } }],
   ])('%#: %s', (text, bench, meta, spec) => {
-    expect(bench.complaints({ metadata: meta, spec })).toEqual(text === null ? [] : [expect.stringContaining(text)]);
+    expect(bench.problems({ metadata: meta, spec })).toEqual(text === null ? [] : [expect.stringContaining(text)]);
   });
 });

@@ -60,7 +60,7 @@ test.each<[string, KindBench, string, object, string]>([
     '',
   ],
 ])('%s', (_name, bench, name, spec, want) => {
-  const found = bench.complaints({ metadata: { name }, spec } as Json);
+  const found = bench.problems({ metadata: { name }, spec } as Json);
   expect(found).toEqual(want === '' ? [] : [expect.stringMatching(new RegExp(`^spec: Invalid value: .*: ${want}$`))]);
 });
 
@@ -71,7 +71,7 @@ test('every cluster has them, in a form that may be written', () => {
     const names = cluster.list(path).body.items.map(({ metadata }) => metadata.name);
     expect(names).toEqual(expect.arrayContaining(['catch-all', 'exempt', 'global-default']));
     const bench = resource === 'flowschemas' ? schemas : levels;
-    expect(objects.flatMap((object) => bench.complaints(object as Json))).toEqual([]);
+    expect(objects.flatMap((object) => bench.problems(object as Json))).toEqual([]);
     expect(cluster.update(`${path}/exempt`, cluster.get(`${path}/exempt`).body).status).toBe(200);
   }
 });

@@ -78,8 +78,8 @@ test.each<[string, object, string]>([
     { behavior: { scaleUp: { policies: [{ type: 'Pods', value: 1, periodSeconds: 3_600 }] } } },
     'must be less than or equal to 1800',
   ],
-])('%s is refused', (_name, spec, complaint) => {
-  expect(formatFieldErrors(behaviour.validate?.(autoscaler(spec), defaultFeatures) ?? [])).toContain(complaint);
+])('%s is refused', (_name, spec, problem) => {
+  expect(formatFieldErrors(behaviour.validate?.(autoscaler(spec), defaultFeatures) ?? [])).toContain(problem);
 });
 
 test('a ReplicationController needs no version, and neither does an object with a metric', () => {

@@ -9,8 +9,8 @@ const metadata = { name: 'x', namespace: 'default' };
 const cluster = { name: 'x' };
 const service = { name: 'web', port: { number: 80 } };
 
-function complaintsOf(group, kind, spec, meta = metadata) {
-  return new KindBench(group, kind).complaints({ metadata: meta, spec });
+function problemsOf(group, kind, spec, meta = metadata) {
+  return new KindBench(group, kind).problems({ metadata: meta, spec });
 }
 
 describe('an Ingress', () => {
@@ -48,7 +48,7 @@ describe('an Ingress', () => {
     ],
     [{ defaultBackend: { resource: { kind: 'Bucket' } } }, ['spec.defaultBackend.resource.name: Required value']],
   ])('%j', (spec, want) => {
-    expect(complaintsOf('networking.k8s.io', 'Ingress', spec)).toEqual(want);
+    expect(problemsOf('networking.k8s.io', 'Ingress', spec)).toEqual(want);
   });
 });
 
@@ -65,7 +65,7 @@ describe('an IngressClass', () => {
       ["spec.parameters.namespace: Required value: `parameters.scope` is set to 'Namespace'"],
     ],
   ])('%j', (spec, want) => {
-    expect(complaintsOf('networking.k8s.io', 'IngressClass', spec, cluster)).toEqual(want);
+    expect(problemsOf('networking.k8s.io', 'IngressClass', spec, cluster)).toEqual(want);
   });
 });
 
@@ -99,7 +99,7 @@ describe('a NetworkPolicy', () => {
       ['spec.policyTypes[0]: Unsupported value: "Both": supported values: "Ingress", "Egress"'],
     ],
   ])('%j', (spec, want) => {
-    expect(complaintsOf('networking.k8s.io', 'NetworkPolicy', { podSelector: {}, ...spec })).toEqual(want);
+    expect(problemsOf('networking.k8s.io', 'NetworkPolicy', { podSelector: {}, ...spec })).toEqual(want);
   });
 
   test('is for what it has rules for, and for TCP', () => {
@@ -130,7 +130,7 @@ test.each([
     ['spec.cidrs[0]: Invalid value: "10.0.0.1/16": must not have bits set beyond the prefix length'],
   ],
 ])('%s %s %j', (kind, name, spec, want) => {
-  expect(complaintsOf('networking.k8s.io', kind, spec, { name })).toEqual(want);
+  expect(problemsOf('networking.k8s.io', kind, spec, { name })).toEqual(want);
 });
 
 describe('a PriorityLevelConfiguration', () => {
@@ -148,7 +148,7 @@ describe('a PriorityLevelConfiguration', () => {
       ],
     ],
   ])('%j', (spec, want) => {
-    expect(complaintsOf('flowcontrol.apiserver.k8s.io', 'PriorityLevelConfiguration', spec, cluster)).toEqual(want);
+    expect(problemsOf('flowcontrol.apiserver.k8s.io', 'PriorityLevelConfiguration', spec, cluster)).toEqual(want);
   });
 });
 
@@ -183,6 +183,6 @@ describe('a FlowSchema', () => {
       [`${place}.nonResourceRules[0].nonResourceURLs[0]: Invalid value: "/a*": wildcard can only do suffix matching`],
     ],
   ])('%j', (spec, want) => {
-    expect(complaintsOf('flowcontrol.apiserver.k8s.io', 'FlowSchema', spec, cluster)).toEqual(want);
+    expect(problemsOf('flowcontrol.apiserver.k8s.io', 'FlowSchema', spec, cluster)).toEqual(want);
   });
 });

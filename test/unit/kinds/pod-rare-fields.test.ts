@@ -137,5 +137,5 @@ test.each<[string, Json, readonly string[]]>([
     ],
   ],
 ])('%s', (_what, tree, want) => {
-  expect(pods.complaints(tree)).toEqual(want);
+  expect(pods.problems(tree)).toEqual(want);
 });

@@ -114,7 +114,7 @@ const everything: Json = spec({
 });
 
 test('a pod that uses nearly everything as it should is fine', () => {
-  expect(pods.complaints(everything)).toEqual([]);
+  expect(pods.problems(everything)).toEqual([]);
 });
 
 test.each<[string, Json, readonly string[]]>([
@@ -440,7 +440,7 @@ test.each<[string, Json, readonly string[]]>([
     [`${v0}.image.reference: Required value`],
   ],
 ])('%s is reported', (_, tree, want) => {
-  expect(pods.complaints(tree)).toEqual(want);
+  expect(pods.problems(tree)).toEqual(want);
 });
 
 test.each<[object, readonly string[]]>([
@@ -452,7 +452,7 @@ test.each<[object, readonly string[]]>([
   ],
   [{ hostnameOverride: 'web', hostNetwork: true }, ['Forbidden: may not be specified when hostNetwork is true']],
 ])('of the host names %j, %j is reported', (names, want) => {
-  expect(pods.complaints(spec(names))).toEqual(want.map((each) => `spec.hostnameOverride: ${each}`));
+  expect(pods.problems(spec(names))).toEqual(want.map((each) => `spec.hostnameOverride: ${each}`));
 });
 
 const fileKey = `${c0}.env[0].valueFrom.fileKeyRef`;
@@ -483,11 +483,11 @@ test.each<[string, object, readonly string[]]>([
     { name: 'v', emptyDir: {} },
     { name: 'c', configMap: { name: 'c' } },
   ];
-  expect(pods.complaints(container({ env: [{ name: 'A', valueFrom: { fileKeyRef } }] }, { volumes }))).toEqual(want);
+  expect(pods.problems(container({ env: [{ name: 'A', valueFrom: { fileKeyRef } }] }, { volumes }))).toEqual(want);
 });
 
 test('a grace period below zero is taken, as one of a second', () => {
-  expect(pods.complaints(spec({ terminationGracePeriodSeconds: -1 }))).toEqual([]);
+  expect(pods.problems(spec({ terminationGracePeriodSeconds: -1 }))).toEqual([]);
 });
 
 test.each<[string, object, readonly string[]]>([
@@ -510,7 +510,7 @@ test.each<[string, object, readonly string[]]>([
   const template = { metadata: { labels: { app: 'x' } }, spec: podSpec };
   const deployments = new KindBench('apps', 'Deployment');
   const tree = { metadata, spec: { selector: { matchLabels: { app: 'x' } }, template } } as unknown as Json;
-  expect(deployments.complaints(tree)).toEqual(want);
+  expect(deployments.problems(tree)).toEqual(want);
 });
 
 test('a template cannot have ephemeral containers', () => {
@@ -519,7 +519,7 @@ test('a template cannot have ephemeral containers', () => {
     metadata: { labels: { app: 'x' }, annotations: { 'bad key': '' } },
     spec: { containers: [main], ephemeralContainers: [{ name: 'e', image: 'x' }] },
   };
-  expect(deployments.complaints({ metadata, spec: { selector: { matchLabels: { app: 'x' } }, template } })).toEqual([
+  expect(deployments.problems({ metadata, spec: { selector: { matchLabels: { app: 'x' } }, template } })).toEqual([
     `spec.template.annotations: Invalid value: "bad key": name part ${qualified}`,
     'spec.template.spec.ephemeralContainers: Forbidden: ephemeral containers not allowed in pod template',
   ]);
@@ -535,8 +535,6 @@ test('containers of a stateful set may mount its claims', () => {
     metadata,
     spec: { selector: { matchLabels: { app: 'x' } }, template, volumeClaimTemplates: claims },
   });
-  expect(sets.complaints(tree([{ metadata: { name: 'data' }, spec: claim }]))).toEqual([]);
-  expect(sets.complaints(tree([]))).toEqual([
-    'spec.template.spec.containers[0].volumeMounts[0].name: Not found: "data"',
-  ]);
+  expect(sets.problems(tree([{ metadata: { name: 'data' }, spec: claim }]))).toEqual([]);
+  expect(sets.problems(tree([]))).toEqual(['spec.template.spec.containers[0].volumeMounts[0].name: Not found: "data"']);
 });

@@ -74,37 +74,36 @@ describe('a definition', () => {
     ...schema,
     'x-kubernetes-validations': [{ rule, ...more }],
   });
-  const complaints = (schema: JsonObject): readonly string[] =>
-    atOnce(validateSchema(schema, 's')).map(formatFieldError);
+  const problems = (schema: JsonObject): readonly string[] => atOnce(validateSchema(schema, 's')).map(formatFieldError);
   const nested = listOf(listOf(text));
 
   test('with a rule over lists in lists that nothing bounds is refused', () => {
     const rule = 'self.all(x, x.all(y, y.startsWith("a")))';
     const place = 's.properties[lists].x-kubernetes-validations[0].rule';
-    expect(complaints(objectOf({ lists: withRule(nested, rule) }))).toEqual([
+    expect(problems(objectOf({ lists: withRule(nested, rule) }))).toEqual([
       `${place}: Forbidden: estimated rule cost exceeds budget by factor of more than 100x ${advice}`,
       `${place}: Forbidden: contributed to estimated rule cost total exceeding cost limit for entire OpenAPIv3 schema`,
       `s: Forbidden: x-kubernetes-validations estimated rule cost total for entire OpenAPIv3 schema exceeds budget by factor of more than 100x ${advice}`,
     ]);
     const bounded = listOf(listOf(text, { maxItems: 100 }), { maxItems: 100 });
-    expect(complaints(objectOf({ lists: withRule(bounded, rule) }))).toEqual([]);
+    expect(problems(objectOf({ lists: withRule(bounded, rule) }))).toEqual([]);
   });
 
   test('pays for a rule as often as the value can be there', () => {
     const item = withRule(short, 'self.matches("^[a-z]+$")');
     const cost = estimate(short, 'self.matches("^[a-z]+$")');
     const many = Math.ceil(10_000_000 / cost) + 1;
-    expect(complaints(objectOf({ list: listOf(item, { maxItems: many - 2 }) }))).toEqual([]);
-    expect(complaints(objectOf({ list: listOf(item, { maxItems: many }) }))).toEqual([
+    expect(problems(objectOf({ list: listOf(item, { maxItems: many - 2 }) }))).toEqual([]);
+    expect(problems(objectOf({ list: listOf(item, { maxItems: many }) }))).toEqual([
       expect.stringContaining('estimated rule cost exceeds budget by factor of 1.00000'),
     ]);
-    expect(complaints(objectOf({ list: listOf(item) }))).toEqual([expect.stringContaining(`budget by factor of 1.15`)]);
+    expect(problems(objectOf({ list: listOf(item) }))).toEqual([expect.stringContaining(`budget by factor of 1.15`)]);
   });
 
   test('with many rules, each of which would do, is refused with the most expensive ones', () => {
     const rule = 'self.all(x, x.startsWith("item"))';
     const properties = Array.from({ length: 20 }, (_, index) => [`f${index}`, withRule(listOf(text), rule)]);
-    const found = complaints(objectOf(Object.fromEntries(properties) as JsonObject));
+    const found = problems(objectOf(Object.fromEntries(properties) as JsonObject));
     expect(found).toHaveLength(5);
     expect(found.at(-1)).toContain('total for entire OpenAPIv3 schema exceeds budget by factor of 1.');
   });
@@ -127,11 +126,11 @@ describe('a definition', () => {
       's.x-kubernetes-validations[0].message: Invalid value: " ": must be non-empty if specified',
     ],
   ])('%s', (_name, more, want) => {
-    expect(complaints(withRule(objectOf({ a: text }), 'self.a != ""', more))).toEqual(want === undefined ? [] : [want]);
+    expect(problems(withRule(objectOf({ a: text }), 'self.a != ""', more))).toEqual(want === undefined ? [] : [want]);
   });
 
   test('a field path cannot name an additional property beside named ones', () => {
     const schema = withRule(objectOf({ a: text }, { additionalProperties: text }), 'true', { fieldPath: '.b' });
-    expect(complaints(schema)).toContainEqual(expect.stringContaining('must be a valid path'));
+    expect(problems(schema)).toContainEqual(expect.stringContaining('must be a valid path'));
   });
 });

@@ -30,7 +30,7 @@ function rule(expression: string, extra: object = {}): JsonObject {
   return { type: 'object', properties: fields, 'x-kubernetes-validations': [{ rule: expression, ...extra }] };
 }
 
-function complaints(schema: JsonObject, value: Json, old?: Json): readonly string[] {
+function problems(schema: JsonObject, value: Json, old?: Json): readonly string[] {
   return new RuleChecker().check(value, structuralSchema(schema), old).map(formatFieldError);
 }
 
@@ -67,7 +67,7 @@ describe('expressions that hold', () => {
     'size(self.list) == 2',
   ])('%s', (expression) => {
     expect(atOnce(validateSchema(rule(expression), ''))).toEqual([]);
-    expect(complaints(rule(expression), value)).toEqual([]);
+    expect(problems(rule(expression), value)).toEqual([]);
   });
 });
 
@@ -79,29 +79,29 @@ test.each([
   ['false', { reason: 'FieldValueRequired', message: 'give one' }, '<nil>: Required value: give one'],
   ['self.absent == "1"', { message: 'm' }, '<nil>: Invalid value: "object": no such key: absent evaluating rule: m'],
 ])('%s %j says: %s', (expression, extra, want) => {
-  expect(complaints(rule(expression, extra), value)).toEqual([want]);
+  expect(problems(rule(expression, extra), value)).toEqual([want]);
 });
 
 test('a rule stands where it stands in the object', () => {
   const item = { type: 'object', properties: fields, 'x-kubernetes-validations': [{ rule: 'self.replicas > 0' }] };
   const schema = { type: 'object', properties: { spec: { type: 'array', items: item } } };
-  expect(complaints(schema, { spec: [{ replicas: 1 }, { replicas: 0 }] })).toEqual([
+  expect(problems(schema, { spec: [{ replicas: 1 }, { replicas: 0 }] })).toEqual([
     'spec[1]: Invalid value: failed rule: self.replicas > 0',
   ]);
 });
 
 test('rules about the old object hold for updates alone, unless the old one is optional', () => {
   const immutable = rule('self.name == oldSelf.name', { message: 'immutable' });
-  expect(complaints(immutable, { name: 'a' })).toEqual([]);
-  expect(complaints(immutable, { name: 'a' }, { name: 'a', max: 1 })).toEqual([]);
-  expect(complaints(immutable, { name: 'b' }, { name: 'a' })).toHaveLength(1);
+  expect(problems(immutable, { name: 'a' })).toEqual([]);
+  expect(problems(immutable, { name: 'a' }, { name: 'a', max: 1 })).toEqual([]);
+  expect(problems(immutable, { name: 'b' }, { name: 'a' })).toHaveLength(1);
   const optional = rule('oldSelf.hasValue() || self.name == "first"', { optionalOldSelf: true });
-  expect(complaints(optional, { name: 'second' })).toHaveLength(1);
-  expect(complaints(optional, { name: 'second' }, { name: 'x' })).toEqual([]);
+  expect(problems(optional, { name: 'second' })).toHaveLength(1);
+  expect(problems(optional, { name: 'second' }, { name: 'x' })).toEqual([]);
 });
 
 test('what has not changed is not asked again', () => {
-  expect(complaints(rule('false'), { name: 'a' }, { name: 'a' })).toEqual([]);
+  expect(problems(rule('false'), { name: 'a' }, { name: 'a' })).toEqual([]);
 });
 
 test.each([
@@ -129,15 +129,15 @@ test('a rule about the old object is refused where there is no telling which it 
 test('a rule that takes too long is ended', () => {
   const list = Array.from({ length: 2_000 }, (_, index) => `item-${index}`);
   const cubic = rule('self.list.all(x, self.list.all(y, self.list.all(z, x != y || y != z || true)))');
-  expect(complaints(cubic, { list })).toEqual([
+  expect(problems(cubic, { list })).toEqual([
     expect.stringContaining('no further validation rules will be run due to call cost exceeds limit for rule'),
   ]);
-  expect(complaints(rule('self.list.all(x, x.startsWith("item"))'), { list })).toEqual([]);
+  expect(problems(rule('self.list.all(x, x.startsWith("item"))'), { list })).toEqual([]);
 });
 
 test('a pattern that would backtrack for ever takes no time', () => {
   const evil = rule('!self.name.matches("^(a+)+$")');
-  expect(complaints(evil, { name: `${'a'.repeat(10_000)}!` })).toEqual([]);
+  expect(problems(evil, { name: `${'a'.repeat(10_000)}!` })).toEqual([]);
 });
 
 test.each(['atomic', 'set'])('a rule for the items of an unchanged list of the type %s only warns', (type) => {

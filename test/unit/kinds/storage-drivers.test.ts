@@ -103,7 +103,7 @@ const rows: readonly {
 ];
 
 test.each(rows)('$name', ({ bench, input, want }) => {
-  expect(bench.complaints(input)).toEqual(want);
+  expect(bench.problems(input)).toEqual(want);
 });
 
 test.each<[string, KindBench, Json, Json, readonly string[]]>([
@@ -138,5 +138,5 @@ test.each<[string, KindBench, Json, Json, readonly string[]]>([
     ['storageClassName: Invalid value: "slow": field is immutable'],
   ],
 ])('%s', (_name, bench, before, after, want) => {
-  expect(bench.updateComplaints(before, after)).toEqual(want);
+  expect(bench.updateProblems(before, after)).toEqual(want);
 });

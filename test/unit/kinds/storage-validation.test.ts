@@ -137,8 +137,8 @@ test.each<[string, KindBench, Json, readonly string[]]>([
     attachment({ nodeName: '' }),
     [expect.stringContaining('spec.nodeName: Invalid value: "": a lowercase')],
   ],
-])('%s', (_name, bench, tree, complaints) => {
-  expect(bench.complaints(tree)).toEqual(complaints);
+])('%s', (_name, bench, tree, problems) => {
+  expect(bench.problems(tree)).toEqual(problems);
 });
 
 const fixed =
@@ -178,21 +178,21 @@ test.each<[string, KindBench, Json, Json, readonly string[]]>([
     ['provisioner: Forbidden: updates to provisioner are forbidden.'],
   ],
   ['a class begins to allow expansion', classes, storageClass(), storageClass({ allowVolumeExpansion: true }), []],
-])('when %s', (_name, bench, before, after, complaints) => {
-  expect(bench.updateComplaints(before, after)).toEqual(complaints);
+])('when %s', (_name, bench, before, after, problems) => {
+  expect(bench.updateProblems(before, after)).toEqual(problems);
 });
 
 test.each([
   ['4Gi', []],
   ['3Gi', []],
   ['2Gi', ['spec.resources.requests.storage: Forbidden: field can not be less than status.capacity']],
-])('a bound claim of 3 GiB that has 2 may ask for %s', (storage, complaints) => {
+])('a bound claim of 3 GiB that has 2 may ask for %s', (storage, problems) => {
   const old = claims.created(
     claim({ volumeName: 'v', resources: { requests: { storage: '3Gi' } } }),
   ) as Mutable<AnyObject>;
   old.status = { phase: 'Bound', capacity: { storage: '2Gi' } };
   const next = claims.updated(old, claim({ volumeName: 'v', resources: { requests: { storage } } }));
-  expect(claims.strategy.validateUpdate(next, old).map(formatFieldError)).toEqual(complaints);
+  expect(claims.strategy.validateUpdate(next, old).map(formatFieldError)).toEqual(problems);
 });
 
 test('what nobody says is filled in', () => {

@@ -41,7 +41,7 @@ function updated(strategy: KindStrategy, old: AnyObject, tree: Json): AnyObject 
   return object;
 }
 
-const complaints = (strategy: KindStrategy, tree: Json) =>
+const problems = (strategy: KindStrategy, tree: Json) =>
   strategy.validateCreate(created(strategy, tree)).map(formatFieldError);
 
 const pods = strategyOf('', 'Pod');
@@ -396,12 +396,12 @@ test.each<[string, KindStrategy, Json, readonly string[]]>([
     ['metadata.namespace: Forbidden: not allowed on this type'],
   ],
 ])('%s is reported', (_, strategy, tree, want) => {
-  expect(complaints(strategy, tree)).toEqual(want);
+  expect(problems(strategy, tree)).toEqual(want);
 });
 
 test('all faults are reported at once', () => {
   expect(
-    complaints(deployments, { metadata: { name: 'X', namespace: 'default' }, spec: { replicas: -1 } }).length,
+    problems(deployments, { metadata: { name: 'X', namespace: 'default' }, spec: { replicas: -1 } }).length,
   ).toBeGreaterThan(3);
 });
 

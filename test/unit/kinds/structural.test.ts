@@ -9,7 +9,7 @@ import { structuralSchema } from '../../../src/kubernetes/kinds/structural/schem
 import { validateValue } from '../../../src/kubernetes/kinds/structural/validate-value.ts';
 
 /** What is wrong with `value` in the field `f`. */
-function complaints(schema: JsonObject, value: Json, old?: Json): readonly string[] {
+function problems(schema: JsonObject, value: Json, old?: Json): readonly string[] {
   const root = structuralSchema({ type: 'object', properties: { f: schema } });
   const errors = validateValue({ f: value }, root, '', old === undefined ? undefined : { f: old });
   return [...errors, ...validateListTypes({ f: value }, root)].map(formatFieldError);
@@ -160,16 +160,16 @@ const table: readonly (readonly [name: string, schema: JsonObject, value: Json, 
 
 describe('validation', () => {
   test.each(table)('%s', (_name, schema, value, ...want) => {
-    expect(complaints(schema as JsonObject, value as Json)).toEqual(want);
+    expect(problems(schema as JsonObject, value as Json)).toEqual(want);
   });
 
   test('what was wrong before and has not changed is passed over in an update', () => {
     const strict = { type: 'object', properties: { a: { ...integer, maximum: 3 }, b: text } };
-    expect(complaints(strict, { a: 9, b: 'new' }, { a: 9, b: 'old' })).toEqual([]);
-    expect(complaints(strict, { a: 8 }, { a: 9 })).toHaveLength(1);
+    expect(problems(strict, { a: 9, b: 'new' }, { a: 9, b: 'old' })).toEqual([]);
+    expect(problems(strict, { a: 8 }, { a: 9 })).toHaveLength(1);
     const old = [{ name: 'a', size: 9 }];
-    expect(complaints(keyed, [{ name: 'new' }, { name: 'a', size: 9 }], old)).toEqual([]);
-    expect(complaints(keyed, [{ name: 'b', size: 9 }], old)).toHaveLength(1);
+    expect(problems(keyed, [{ name: 'new' }, { name: 'a', size: 9 }], old)).toEqual([]);
+    expect(problems(keyed, [{ name: 'b', size: 9 }], old)).toHaveLength(1);
   });
 });
 

@@ -41,12 +41,12 @@ export class KindBench {
   }
 
   /** What is wrong with a new object. */
-  complaints(tree: Json): readonly string[] {
+  problems(tree: Json): readonly string[] {
     return this.strategy.validateCreate(this.created(tree)).map(formatFieldError);
   }
 
   /** What is wrong with changing the first into the second. */
-  updateComplaints(before: Json, after: Json): readonly string[] {
+  updateProblems(before: Json, after: Json): readonly string[] {
     const old = this.created(before);
     return this.strategy.validateUpdate(this.updated(old, after), old).map(formatFieldError);
   }

@@ -255,7 +255,7 @@ test.each<[string, KindBench, Json, readonly string[]]>([
     ],
   ],
 ])('%s: %#', (_, kind, tree, want) => {
-  expect(kind.complaints(tree)).toEqual(want);
+  expect(kind.problems(tree)).toEqual(want);
 });
 
 test.each<[string, KindBench, Json, Json, readonly string[]]>([
@@ -291,7 +291,7 @@ test.each<[string, KindBench, Json, Json, readonly string[]]>([
     ['addressType: Invalid value: "FQDN": field is immutable'],
   ],
 ])('%s cannot change', (_, kind, before, after, want) => {
-  expect(kind.updateComplaints(before, after)).toEqual(want);
+  expect(kind.updateProblems(before, after)).toEqual(want);
 });
 
 test('a service that becomes an external name gives up what it was given', () => {

@@ -30,15 +30,10 @@ function created(strategy: KindStrategy, spec: object): AnyObject {
   return object;
 }
 
-const complaints = (strategy: KindStrategy, spec: object): readonly string[] =>
+const problems = (strategy: KindStrategy, spec: object): readonly string[] =>
   strategy.validateCreate(created(strategy, spec)).map(formatFieldError);
 
-function changeComplaints(
-  strategy: KindStrategy,
-  before: object,
-  after: object,
-  status: object = {},
-): readonly string[] {
+function changeProblems(strategy: KindStrategy, before: object, after: object, status: object = {}): readonly string[] {
   const old = { ...created(strategy, before), status };
   const next = decoded(strategy, after);
   strategy.prepareForUpdate(next, old, 0 as WallMs);
@@ -59,7 +54,7 @@ test('a daemon set gets the defaults of Kubernetes', () => {
     },
     status: { currentNumberScheduled: 0, numberMisscheduled: 0, desiredNumberScheduled: 0, numberReady: 0 },
   });
-  expect(complaints(daemonSets, webSpec)).toEqual([]);
+  expect(problems(daemonSets, webSpec)).toEqual([]);
 });
 
 const rolling = (rollingUpdate: object): object => ({
@@ -101,7 +96,7 @@ test.each<[object, readonly string[]]>([
     ],
   ],
 ])('of a wrong daemon set everything is told: %#', (spec, want) => {
-  expect(complaints(daemonSets, spec)).toEqual(want);
+  expect(problems(daemonSets, spec)).toEqual(want);
 });
 
 test('the selector of a daemon set stays', () => {
@@ -109,7 +104,7 @@ test('the selector of a daemon set stays', () => {
     selector: { matchLabels: { app: 'x' } },
     template: { ...template, metadata: { labels: { app: 'x' } } },
   };
-  expect(changeComplaints(daemonSets, webSpec, other)).toEqual([
+  expect(changeProblems(daemonSets, webSpec, other)).toEqual([
     'spec.selector: Invalid value: {"matchLabels":{"app":"x"}}: field is immutable',
   ]);
 });
@@ -193,22 +188,22 @@ test.each<[object, readonly string[]]>([
     ],
   ],
 ])('of a wrong stateful set everything is told: %#', (spec, want) => {
-  expect(complaints(statefulSets, spec)).toEqual(want);
+  expect(problems(statefulSets, spec)).toEqual(want);
 });
 
 test('claims that could not be made are told of when the set is, and never again', () => {
   const spec = { ...webSpec, volumeClaimTemplates: [emptyClaim] };
-  expect(complaints(statefulSets, spec)).toEqual([
+  expect(problems(statefulSets, spec)).toEqual([
     'spec.volumeClaimTemplates[0].spec.accessModes: Required value: at least 1 access mode is required',
     'spec.volumeClaimTemplates[0].spec.resources[storage]: Required value',
   ]);
-  expect(changeComplaints(statefulSets, spec, { ...spec, replicas: 2 })).toEqual([]);
+  expect(changeProblems(statefulSets, spec, { ...spec, replicas: 2 })).toEqual([]);
 });
 
 test('of a stateful set only what says how many pods there are and of what may change', () => {
   const after = { ...webSpec, replicas: 3, minReadySeconds: 1, ordinals: { start: 2 } };
-  expect(changeComplaints(statefulSets, webSpec, after)).toEqual([]);
-  expect(changeComplaints(statefulSets, webSpec, { ...webSpec, volumeClaimTemplates: [claimTemplate] })).toEqual([
+  expect(changeProblems(statefulSets, webSpec, after)).toEqual([]);
+  expect(changeProblems(statefulSets, webSpec, { ...webSpec, volumeClaimTemplates: [claimTemplate] })).toEqual([
     "spec: Forbidden: updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template', 'updateStrategy', 'revisionHistoryLimit', 'persistentVolumeClaimRetentionPolicy' and 'minReadySeconds' are forbidden",
   ]);
 });
@@ -279,7 +274,7 @@ test.each<[object, readonly string[]]>([
     ],
   ],
 ])('of a wrong job everything is told: %#', (spec, want) => {
-  expect(complaints(jobs, spec)).toEqual(want);
+  expect(problems(jobs, spec)).toEqual(want);
 });
 
 test('an indexed job grows and shrinks in pods and indexes at once; otherwise what it is to do stays', () => {
@@ -289,14 +284,14 @@ test('an indexed job grows and shrinks in pods and indexes at once; otherwise wh
     manualSelector: true,
     template: { ...jobTemplate, metadata: { labels } },
   });
-  expect(changeComplaints(jobs, owned(elastic), owned({ ...elastic, completions: 5, parallelism: 5 }))).toEqual([]);
-  expect(changeComplaints(jobs, owned(elastic), owned({ ...elastic, completions: 5 }))).toEqual([
+  expect(changeProblems(jobs, owned(elastic), owned({ ...elastic, completions: 5, parallelism: 5 }))).toEqual([]);
+  expect(changeProblems(jobs, owned(elastic), owned({ ...elastic, completions: 5 }))).toEqual([
     'spec.completions: Invalid value: 5: can only be modified in tandem with spec.parallelism',
   ]);
   const other = { ...jobTemplate, metadata: { labels }, spec: { ...jobTemplate.spec, nodeSelector: { a: 'b' } } };
   const moved = { ...owned({ ...jobSpec, suspend: true }), template: other };
-  expect(changeComplaints(jobs, owned({ ...jobSpec, suspend: true }), moved)).toEqual([]);
-  expect(changeComplaints(jobs, owned(jobSpec), { ...owned(jobSpec), template: other }).join()).toContain(
+  expect(changeProblems(jobs, owned({ ...jobSpec, suspend: true }), moved)).toEqual([]);
+  expect(changeProblems(jobs, owned(jobSpec), { ...owned(jobSpec), template: other }).join()).toContain(
     'spec.template: Invalid value',
   );
 });
@@ -321,9 +316,9 @@ test.each<[string, object, object, boolean]>([
       spec: { restartPolicy: 'Never', containers: [{ name: 'a', image: 'x', ...more }] },
     },
   });
-  const complaints = changeComplaints(jobs, spec({}), { ...spec(change), suspend: false }, status);
-  expect(complaints.length === 0).toBe(isAllowed);
-  if (!isAllowed) expect(complaints[0]).toMatch(/^spec\.template.*field is immutable$/);
+  const problems = changeProblems(jobs, spec({}), { ...spec(change), suspend: false }, status);
+  expect(problems.length === 0).toBe(isAllowed);
+  if (!isAllowed) expect(problems[0]).toMatch(/^spec\.template.*field is immutable$/);
 });
 
 const cronJobs = strategyOf('batch', 'CronJob');
@@ -362,7 +357,7 @@ test.each<[object, readonly string[]]>([
     ['spec.jobTemplate.spec.template.spec.restartPolicy: Required value: valid values: "OnFailure", "Never"'],
   ],
 ])('of a wrong cron job everything is told: %#', (spec, want) => {
-  expect(complaints(cronJobs, spec)).toEqual(want);
+  expect(problems(cronJobs, spec)).toEqual(want);
 });
 
 test('a disruption budget asks for one of two amounts', () => {
@@ -374,19 +369,17 @@ test('a disruption budget asks for one of two amounts', () => {
     desiredHealthy: 0,
     expectedPods: 0,
   });
-  expect(complaints(budgets, { minAvailable: '120%', maxUnavailable: 1, unhealthyPodEvictionPolicy: 'Never' })).toEqual(
-    [
-      'spec: Invalid value: {"minAvailable":"120%","maxUnavailable":1,"unhealthyPodEvictionPolicy":"Never"}: minAvailable and maxUnavailable cannot be both set',
-      'spec.minAvailable: Invalid value: "120%": must not be greater than 100%',
-      'spec.unhealthyPodEvictionPolicy: Unsupported value: "Never": supported values: "AlwaysAllow", "IfHealthyBudget"',
-    ],
-  );
+  expect(problems(budgets, { minAvailable: '120%', maxUnavailable: 1, unhealthyPodEvictionPolicy: 'Never' })).toEqual([
+    'spec: Invalid value: {"minAvailable":"120%","maxUnavailable":1,"unhealthyPodEvictionPolicy":"Never"}: minAvailable and maxUnavailable cannot be both set',
+    'spec.minAvailable: Invalid value: "120%": must not be greater than 100%',
+    'spec.unhealthyPodEvictionPolicy: Unsupported value: "Never": supported values: "AlwaysAllow", "IfHealthyBudget"',
+  ]);
 });
 
 test('a replication controller selects what its template says, unless it is told otherwise', () => {
   const controllers = strategyOf('', 'ReplicationController');
   expect(created(controllers, { template }).spec).toMatchObject({ replicas: 1, selector: labels });
-  expect(complaints(controllers, { selector: { app: 'other' }, template })).toEqual([
+  expect(problems(controllers, { selector: { app: 'other' }, template })).toEqual([
     'spec.template.metadata.labels: Invalid value: {"app":"web"}: `selector` does not match template `labels`',
   ]);
 });

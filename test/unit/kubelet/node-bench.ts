@@ -172,8 +172,8 @@ export class NodeBench {
   sandbox(name: string): SandboxStatus {
     const ask = { type: 'list', request: null } as const;
     this.#lastRequest += 1;
-    const { answers } = this.runtime.handle(this.#lastRequest, ask, this.#moment.monotonicMs, this.#moment.wallMs);
-    const { sandboxes } = must(answers[0], 'a list').body as { readonly sandboxes: readonly SandboxStatus[] };
+    const { replies } = this.runtime.handle(this.#lastRequest, ask, this.#moment.monotonicMs, this.#moment.wallMs);
+    const { sandboxes } = must(replies[0], 'a list').body as { readonly sandboxes: readonly SandboxStatus[] };
     return must(
       sandboxes.find(({ config }) => config.name === name),
       `no sandbox of ${name}`,
@@ -199,7 +199,7 @@ export class NodeBench {
     this.#lastRequest += 1;
     const step = this.runtime.handle(this.#lastRequest, request, this.#moment.monotonicMs, this.#moment.wallMs);
     this.#told(step);
-    return step.answers.find((reply) => reply.request === this.#lastRequest)?.body;
+    return step.replies.find((reply) => reply.request === this.#lastRequest)?.body;
   }
 
   // Time and faults ---------------------------------------------------------------------------------------------
@@ -311,13 +311,13 @@ export class NodeBench {
   #list(): void {
     this.#lastRequest += 1;
     const moment = this.#moment;
-    const { answers } = this.runtime.handle(
+    const { replies } = this.runtime.handle(
       this.#lastRequest,
       { type: 'list', request: null },
       moment.monotonicMs,
       moment.wallMs,
     );
-    const { sandboxes, containers } = must(answers[0], 'a list is answered at once').body as {
+    const { sandboxes, containers } = must(replies[0], 'a list is answered at once').body as {
       sandboxes: [];
       containers: [];
     };
@@ -331,9 +331,9 @@ export class NodeBench {
     this.#told(this.runtime.handle(this.#lastRequest, ask, this.#moment.monotonicMs, this.#moment.wallMs));
   }
 
-  #told({ changes, answers }: RuntimeStep): void {
+  #told({ changes, replies }: RuntimeStep): void {
     for (const change of changes) this.kubelet.containerChanged(change, this.#moment);
-    for (const { request, body } of answers) {
+    for (const { request, body } of replies) {
       const asker = this.#asked.get(request);
       this.#asked.delete(request);
       if (asker?.kubelet === this.kubelet) this.kubelet.answered(asker.id, body, this.#moment);

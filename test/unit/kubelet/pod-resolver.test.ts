@@ -40,7 +40,7 @@ test.each<[string, Partial<PodSpec>, object]>([
     { servers: ['10.96.0.10', '1.1.1.1'], searches: [...own, 'home.example', 'a'], options: ['ndots:2'] },
   ],
 ])('%s', (_, spec, expected) => {
-  expect(resolverOf(spec)).toEqual({ settings: expected, complaints: [] });
+  expect(resolverOf(spec)).toEqual({ settings: expected, problems: [] });
 });
 
 test('where the cluster has no name server the machine is asked', () => {
@@ -49,12 +49,12 @@ test('where the cluster has no name server the machine is asked', () => {
 
 test('what is too much is left out, and told', () => {
   const searches = Array.from({ length: 32 }, (_, index) => `${index}.${'a'.repeat(80)}`);
-  const { settings, complaints } = resolverOf({
+  const { settings, problems } = resolverOf({
     dnsConfig: { nameservers: ['1.1.1.1', '2.2.2.2', '3.3.3.3'], searches },
   });
   expect(settings.servers).toEqual(['10.96.0.10', '1.1.1.1', '2.2.2.2']);
   expect(settings.searches.join(' ').length).toBeLessThanOrEqual(2_048);
-  expect(complaints).toEqual([
+  expect(problems).toEqual([
     expect.stringMatching(
       /^Search Line limits were exceeded, some search paths have been omitted, the applied search line/,
     ),

@@ -589,7 +589,7 @@ test('a pod waits until its RuntimeClass is known, an event reports when there i
   bench.runFor(20_000);
   expect(bench.status('one').phase).toBe('Running');
   expect(
-    bench.runtime.handle(0, { type: 'list', request: null }, 0 as never, 0 as never).answers[0]?.body,
+    bench.runtime.handle(0, { type: 'list', request: null }, 0 as never, 0 as never).replies[0]?.body,
   ).toMatchObject({
     sandboxes: [{ config: { name: 'one', runtimeHandler: 'simulated' } }],
   });

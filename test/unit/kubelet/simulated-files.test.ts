@@ -19,7 +19,7 @@ class Bench {
   ask(type: string, request: object): Record<string, string> {
     this.#requests += 1;
     const step = this.runtime.handle(this.#requests, { type, request } as never, 1 as MonotonicMs, 1 as WallMs);
-    return step.answers[0]?.body as Record<string, string>;
+    return step.replies[0]?.body as Record<string, string>;
   }
 
   /** Makes a pod with these volumes. */

@@ -42,7 +42,7 @@ test('a runtime reports means over its window and sums since the start, and only
     request += 1;
     const ask = { type, request: body } as never;
     const step = runtime.handle(request, ask, nowMs as MonotonicMs, nowMs as WallMs);
-    return step.answers.find((reply) => reply.request === request)?.body as Record<string, unknown>;
+    return step.replies.find((reply) => reply.request === request)?.body as Record<string, unknown>;
   };
   const annotations = { 'threemaster.dev/cpu-millis': '0:100,10:300', 'threemaster.dev/memory-bytes': '5000' };
   const config = { namespace: 'default', name: 'web', uid: 'u', attempt: 0, hostname: '', nodeName: 'n', annotations };

@@ -114,7 +114,7 @@ test('a kubelet that is restarted before a pod has a sandbox creates one', () =>
   const handle = runtime.handle.bind(runtime);
   let isAway = true;
   runtime.handle = (request, ask, ...now) =>
-    isAway && ask.type === 'runPodSandbox' ? { answers: [], changes: [] } : handle(request, ask, ...now);
+    isAway && ask.type === 'runPodSandbox' ? { replies: [], changes: [] } : handle(request, ask, ...now);
   bench.add('web');
   isAway = false;
   bench.restartKubelet();

@@ -7,12 +7,12 @@ const client = { host: '127.16.0.2', port: 40_000 };
 test('an answer goes to the address and port that has sent something to the same socket a short time ago', () => {
   const peers = new DatagramPeers();
   const [socket, other] = [{}, {}];
-  expect(peers.canAnswer(socket, client, 0)).toBe(false);
+  expect(peers.canReply(socket, client, 0)).toBe(false);
   peers.note(socket, client, 0);
-  expect(peers.canAnswer(socket, client, 30_000)).toBe(true);
-  expect(peers.canAnswer(socket, client, 30_001)).toBe(false);
-  expect(peers.canAnswer(socket, { ...client, port: 40_001 }, 0)).toBe(false);
-  expect(peers.canAnswer(other, client, 0)).toBe(false);
+  expect(peers.canReply(socket, client, 30_000)).toBe(true);
+  expect(peers.canReply(socket, client, 30_001)).toBe(false);
+  expect(peers.canReply(socket, { ...client, port: 40_001 }, 0)).toBe(false);
+  expect(peers.canReply(other, client, 0)).toBe(false);
 });
 
 test('a socket remembers the last thousand peers', () => {
@@ -22,6 +22,6 @@ test('a socket remembers the last thousand peers', () => {
   peers.note(socket, { ...client, port: 1 }, 0);
   peers.note(socket, client, 1);
   for (let port = 2; port <= 1_000; port += 1) peers.note(socket, { ...client, port }, 2);
-  expect(peers.canAnswer(socket, client, 2)).toBe(true);
-  expect(peers.canAnswer(socket, { ...client, port: 1 }, 2)).toBe(false);
+  expect(peers.canReply(socket, client, 2)).toBe(true);
+  expect(peers.canReply(socket, { ...client, port: 1 }, 2)).toBe(false);
 });

@@ -8,7 +8,7 @@ import type { ContainerPrivileges } from '../../../src/runtime/ports/programs-po
 
 const capabilities = capabilitiesIn('CapInh:\t0000000000000000\nCapBnd:\t000001ffffffffff\n', 'CapBnd');
 
-function plan(rights: ContainerPrivileges = {}, rest: Partial<ContainerPlan> = {}): ContainerPlan {
+function plan(privileges: ContainerPrivileges = {}, rest: Partial<ContainerPlan> = {}): ContainerPlan {
   return {
     process: {
       argv: ['sh'],
@@ -19,7 +19,7 @@ function plan(rights: ContainerPrivileges = {}, rest: Partial<ContainerPlan> = {
       workingDirectory: '',
       user: { uid: 0, gid: 0, additionalGids: [] },
       tty: false,
-      rights,
+      privileges,
       capabilities,
     },
     root: '/root',
@@ -82,8 +82,8 @@ test.each([
 test.each([
   [false, 'rprivate'],
   [true, 'rslave'],
-])('later mounts of the machine are visible: %s', (hasLaterMounts, propagation) => {
-  const bind = { containerPath: '/data', source: '/volume', isReadOnly: false, hasLaterMounts };
+])('later mounts of the machine are visible: %s', (propagatesHostMounts, propagation) => {
+  const bind = { containerPath: '/data', source: '/volume', isReadOnly: false, propagatesHostMounts };
   expect(specificationOf(plan({}, { binds: [bind] })).mounts.at(-1)?.options).toEqual(['rbind', propagation, 'rw']);
 });
 
@@ -125,13 +125,13 @@ describe('rights', () => {
       ['CAP_KILL'],
     ],
     ['names can have a prefix', { droppedCapabilities: ['all'], addedCapabilities: ['CAP_KILL'] }, ['CAP_KILL']],
-  ])('%s', (_name, rights, expected) => {
-    expect(specificationOf(plan(rights)).process.capabilities.bounding).toEqual(expected);
+  ])('%s', (_name, privileges, expected) => {
+    expect(specificationOf(plan(privileges)).process.capabilities.bounding).toEqual(expected);
   });
 
   test('a container can have everything but one capability', () => {
-    const rights = { addedCapabilities: ['ALL'], droppedCapabilities: ['SYS_ADMIN'] };
-    const { bounding } = specificationOf(plan(rights)).process.capabilities;
+    const privileges = { addedCapabilities: ['ALL'], droppedCapabilities: ['SYS_ADMIN'] };
+    const { bounding } = specificationOf(plan(privileges)).process.capabilities;
     expect(bounding).toContain('CAP_NET_ADMIN');
     expect(bounding).not.toContain('CAP_SYS_ADMIN');
   });
@@ -144,15 +144,15 @@ describe('rights', () => {
   });
 
   test('the root can be read-only, and programs can be kept from getting more rights', () => {
-    const found = specificationOf(plan({ isRootReadOnly: true, mayGainRights: false }));
+    const found = specificationOf(plan({ isRootReadOnly: true, allowsPrivilegeEscalation: false }));
     expect(found).toMatchObject({ root: { readonly: true }, process: { noNewPrivileges: true } });
   });
 });
 
 describe('security profiles', () => {
-  const seccompOf = (rights: ContainerPrivileges, seccomp: Seccomp | null = null) => {
+  const seccompOf = (privileges: ContainerPrivileges, seccomp: Seccomp | null = null) => {
     const security = { seccomp, appArmor: null, architecture: 'amd64' };
-    return specificationOf(plan(rights, { security })).linux.seccomp as
+    return specificationOf(plan(privileges, { security })).linux.seccomp as
       | { readonly syscalls: readonly { readonly names: readonly string[] }[] }
       | undefined;
   };
@@ -164,7 +164,7 @@ describe('security profiles', () => {
   });
 
   test('the default profile refuses what the container has no capability for', () => {
-    const refused = (rights: ContainerPrivileges) => seccompOf(rights)?.syscalls.flatMap(({ names }) => names);
+    const refused = (privileges: ContainerPrivileges) => seccompOf(privileges)?.syscalls.flatMap(({ names }) => names);
     expect(refused(byDefault)).toEqual(expect.arrayContaining(['mount', 'unshare', 'clone3', 'reboot', 'keyctl']));
     const ofAdmin = refused({ ...byDefault, addedCapabilities: ['SYS_ADMIN'] });
     expect(ofAdmin).toEqual(expect.arrayContaining(['reboot', 'keyctl']));

@@ -41,7 +41,7 @@ function answerThroughEtcd(mvcc: Mvcc, request: StoreRequest): StoreReply {
   const read = readCall(call.method, call.bytes);
   if (!('request' in read)) throw new Error('message' in read ? read.message : 'it has to wait');
   const reply = respond(mvcc, read.request);
-  const bytes = read.answer(reply, { clusterId: 1, memberId: 1, raftTerm: 1, members: [] });
+  const bytes = read.toResponse(reply, { clusterId: 1, memberId: 1, raftTerm: 1, members: [] });
   if (!(bytes instanceof Uint8Array)) throw new Error('the etcd answers at once');
   // A clone has plain bytes where the codec returns Buffers.
   return structuredClone(call.read(bytes));

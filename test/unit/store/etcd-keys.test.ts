@@ -41,7 +41,7 @@ class Store {
         ? outcomeReply({ result: this.#mvcc.transact(call.request.transaction), revision: this.#mvcc.revision })
         : readReply(this.#mvcc, call.request as Parameters<typeof readReply>[1], true);
     if (reply.type === 'failed') return reply.error.code;
-    const response = call.answer(reply, identity);
+    const response = call.toResponse(reply, identity);
     if (response instanceof Uint8Array) return responseType.decode(response);
     return 'message' in response ? response.message : 'more is asked';
   }

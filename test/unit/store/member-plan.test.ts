@@ -6,7 +6,7 @@ import {
   forgetPlan,
   joinStep,
   leaveStep,
-  lossComplaint,
+  lossProblem,
   type MemberStep,
   strayStep,
 } from '../../../src/store/replica/member-plan.ts';
@@ -118,7 +118,7 @@ test.each([
   ['one when nobody leads', 2, statuses({ ...three, leader: 0 }, [1, 2, 3]), false],
   ['one when another is cut off', 2, statuses(three, [1, 2, 3], { 3: { leader: 0 as ReplicaId } }), false],
 ])('the store can do without %s: %i', (_what, replica, observed, isPossible) => {
-  expect(lossComplaint(replica as ReplicaId, observed) === null).toBe(isPossible);
+  expect(lossProblem(replica as ReplicaId, observed) === null).toBe(isPossible);
 });
 
 test('who is a member and unknown is removed', () => {

@@ -2,7 +2,7 @@
 
 import { readdir } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { complaint, numberFrom, options as optionsOf } from '../../../base/argument-checks.ts';
+import { argumentProblem, numberFrom, options as optionsOf } from '../../../base/argument-checks.ts';
 import { replicaFolder } from '../../../base/data-layout.ts';
 import { withStoppedCluster } from '../../../platform/data-directory/data-folder.ts';
 import { explainFullDisk } from '../../../platform/data-directory/full-disk.ts';
@@ -31,7 +31,7 @@ export async function recoverDataDirectory(
   dataDirectory: string,
   options: RecoveryOptions & { readonly formerQuotaBytes?: number } = {},
 ): Promise<RecoveryReport> {
-  const problem = complaint('options', optionsCheck, options);
+  const problem = argumentProblem('options', optionsCheck, options);
   if (problem !== null) throw new ClusterOptionsError(`recoverDataDirectory: ${problem}`);
   if (typeof dataDirectory !== 'string') {
     throw new ClusterOptionsError(`expected the path of a data directory, but got ${String(dataDirectory)}`);

@@ -15,7 +15,7 @@ const adminLabel = 'resource.kubernetes.io/admin-access';
 const namespaces = { group: '', version: 'v1', resource: 'namespaces' };
 
 /** Returns the errors of a new object that requests admin access in a namespace without the label. */
-export function* complaintsOfAdminAccess(
+export function* adminAccessProblems(
   environment: AdmissionEnvironment,
   { stored }: ServedResource,
   object: AnyObject,
@@ -31,7 +31,7 @@ export function* complaintsOfAdminAccess(
 }
 
 /** Returns the errors of a claim that gets devices with admin access in a namespace without the label. */
-export function* complaintsOfAdminDevices(
+export function* adminDevicesProblems(
   environment: AdmissionEnvironment,
   next: ResourceClaim,
   old: ResourceClaim,

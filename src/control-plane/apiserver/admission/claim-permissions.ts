@@ -16,14 +16,14 @@ import type { ResourceAttributes } from '../access/rbac/rule.ts';
 import type { Call } from '../objects/calls/call.ts';
 import type { User } from '../objects/calls/user.ts';
 import type { ServedResource } from '../objects/storage/stored-resource.ts';
-import { complaintsOfAdminDevices } from './admin-access.ts';
+import { adminDevicesProblems } from './admin-access.ts';
 import type { AdmissionEnvironment } from './environment.ts';
 
 /**
  * Returns the reasons why a user may not change the status of an object. `call` is absent for writes that the API
  * server makes itself.
  */
-export function* complaintsOfStatus(
+export function* statusProblems(
   environment: AdmissionEnvironment,
   { stored }: ServedResource,
   call: Call | undefined,
@@ -34,12 +34,12 @@ export function* complaintsOfStatus(
   if (group !== 'resource.k8s.io' || kind !== 'ResourceClaim') return [];
   const claim = next as ResourceClaim;
   const former = old as ResourceClaim;
-  const complaints = yield* complaintsOfAdminDevices(environment, claim, former);
-  if (call === undefined) return complaints;
+  const problems = yield* adminDevicesProblems(environment, claim, former);
+  if (call === undefined) return problems;
   const status = claim.status ?? {};
   const before = former.status ?? {};
   return [
-    ...complaints,
+    ...problems,
     ...(yield* checkedBinding(environment, call, status, before)),
     ...(yield* checkedDrivers(environment, call, status, before)),
   ];
@@ -69,15 +69,15 @@ function* checkedDrivers(
   if (next.allocation === undefined) return [];
   const isAtHome = nodeOfAccount(user) === nodeOfDevices(next.allocation);
   const verbs = [...(isAtHome ? ['associated-node'] : []), 'arbitrary-node'].map((mode) => `${mode}:${request.verb}`);
-  const complaints: FieldError[] = [];
+  const problems: FieldError[] = [];
   for (const driver of changedDrivers(next, old)) {
     const permissions = verbs.map((verb) => attributes('driver', verb, request.namespace, driver));
     const refused = yield* refusalOfAll(environment, user, permissions);
     if (refused === null) continue;
     const needed = `resource="resourceclaims/driver", verb="[${verbs.join(' ')}]" permission`;
-    complaints.push(forbiddenField('status.devices', `changing status.devices requires ${needed}: ${refused}`));
+    problems.push(forbiddenField('status.devices', `changing status.devices requires ${needed}: ${refused}`));
   }
-  return complaints;
+  return problems;
 }
 
 /** Returns the names of the drivers whose devices have a new or changed status, sorted. */

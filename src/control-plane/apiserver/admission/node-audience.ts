@@ -22,7 +22,7 @@ const core = (resource: string): GroupVersionResource => ({ group: '', version: 
 const drivers = { group: 'storage.k8s.io', version: 'v1', resource: 'csidrivers' };
 
 /** Returns the reason why a token is refused, or null. `pod`: the pod that the token is bound to. */
-export function* complaintOfAudience(
+export function* audienceProblem(
   environment: AdmissionEnvironment,
   { object, user, namespace, name }: AdmissionAttributes,
   pod: Pod,

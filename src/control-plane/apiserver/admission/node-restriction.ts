@@ -16,7 +16,7 @@ import { nodeLeaseNamespace } from '../access/node-authorizer.ts';
 import { readThrough } from '../objects/storage/read-through.ts';
 import type { AdmissionAttributes } from './attributes.ts';
 import type { AdmissionEnvironment } from './environment.ts';
-import { complaintOfAudience } from './node-audience.ts';
+import { audienceProblem } from './node-audience.ts';
 import { refusedName } from './refused-name.ts';
 
 const mirrorAnnotation = 'kubernetes.io/config.mirror';
@@ -39,14 +39,14 @@ export function* restrictNode(
   node: string,
 ): Flow<void> {
   const { info } = attributes.served;
-  const complaint =
+  const problem =
     node === ''
       ? `could not determine node from user ${quoted(attributes.user.name)}`
-      : yield* complaintOf(environment, attributes, node);
-  if (complaint !== null) throw forbidden(info, refusedName(attributes), complaint);
+      : yield* problemOf(environment, attributes, node);
+  if (problem !== null) throw forbidden(info, refusedName(attributes), problem);
 }
 
-function* complaintOf(
+function* problemOf(
   environment: AdmissionEnvironment,
   attributes: AdmissionAttributes,
   node: string,
@@ -54,13 +54,13 @@ function* complaintOf(
   const { served, subresource, namespace, name } = attributes;
   switch (`${served.info.group}/${served.info.resource}`) {
     case '/pods':
-      return yield* complaintOfPod(environment, attributes, node);
+      return yield* podProblem(environment, attributes, node);
     case '/nodes':
-      return complaintOfNode(attributes, node);
+      return nodeProblem(attributes, node);
     case '/persistentvolumeclaims':
-      return subresource === 'status' ? complaintOfClaim(attributes, node) : 'may only update PVC status';
+      return subresource === 'status' ? claimProblem(attributes, node) : 'may only update PVC status';
     case '/serviceaccounts':
-      return subresource === 'token' ? yield* complaintOfToken(environment, attributes, node) : null;
+      return subresource === 'token' ? yield* tokenProblem(environment, attributes, node) : null;
     case 'coordination.k8s.io/leases':
       if (namespace !== nodeLeaseNamespace) {
         return `can only access leases in the ${quoted(nodeLeaseNamespace)} system namespace`;
@@ -69,15 +69,15 @@ function* complaintOf(
     case 'storage.k8s.io/csinodes':
       return name === node ? null : 'can only access CSINode with the same name as the requesting node';
     case 'resource.k8s.io/resourceslices':
-      return complaintOfSlice(attributes, node);
+      return sliceProblem(attributes, node);
     case 'certificates.k8s.io/certificatesigningrequests':
-      return complaintOfRequest(attributes, node);
+      return requestProblem(attributes, node);
     default:
       return null;
   }
 }
 
-function complaintOfSlice({ operation, object, oldObject }: AdmissionAttributes, node: string): string | null {
+function sliceProblem({ operation, object, oldObject }: AdmissionAttributes, node: string): string | null {
   if (operation !== 'CREATE' && operation !== 'DELETE') return null;
   const slice = (operation === 'CREATE' ? object : oldObject) as ResourceSlice | null;
   const verb = operation.toLowerCase();
@@ -87,7 +87,7 @@ function complaintOfSlice({ operation, object, oldObject }: AdmissionAttributes,
 }
 
 /** Returns the error if a kubelet requests a client or serving certificate for another node. */
-function complaintOfRequest({ operation, object }: AdmissionAttributes, node: string): string | null {
+function requestProblem({ operation, object }: AdmissionAttributes, node: string): string | null {
   if (operation !== 'CREATE') return null;
   const { signerName = '', request = '' } = (object as CertificateSigningRequest).spec;
   if (!nodeSigners.has(signerName)) return null;
@@ -97,7 +97,7 @@ function complaintOfRequest({ operation, object }: AdmissionAttributes, node: st
   return subject.commonName === wanted ? null : `can only create a node CSR with CN=${wanted}`;
 }
 
-function complaintOfClaim({ object, oldObject }: AdmissionAttributes, node: string): string | null {
+function claimProblem({ object, oldObject }: AdmissionAttributes, node: string): string | null {
   if (equalSemantic(fixedPartOfClaim(object), fixedPartOfClaim(oldObject))) return null;
   return `node ${quoted(node)} is not allowed to update fields other than status.quantity and status.conditions`;
 }
@@ -113,7 +113,7 @@ function fixedPartOfClaim(claim: AnyObject | null): unknown {
   };
 }
 
-function* complaintOfPod(
+function* podProblem(
   environment: AdmissionEnvironment,
   { operation, subresource, object, oldObject, namespace, name }: AdmissionAttributes,
   node: string,
@@ -125,17 +125,17 @@ function* complaintOfPod(
   }
   if (subresource !== '' && subresource !== 'status') return `unexpected pod subresource ${quoted(subresource)}`;
   const only = 'pods with spec.nodeName set to itself';
-  if (operation === 'CREATE') return complaintOfNewPod(object as Pod, node);
+  if (operation === 'CREATE') return newPodProblem(object as Pod, node);
   if (nodeNameOf(oldObject) === node) {
     if (operation === 'DELETE') return null;
-    if (subresource === 'status') return complaintOfStatus(object, oldObject, node);
+    if (subresource === 'status') return statusProblem(object, oldObject, node);
   }
   if (operation === 'DELETE') return `node ${quoted(node)} can only delete ${only}`;
   if (subresource === 'status') return `node ${quoted(node)} can only update pod status for ${only}`;
   return `unexpected operation ${quoted(operation)}`;
 }
 
-function complaintOfStatus(next: AnyObject | null, old: AnyObject | null, node: string): string | null {
+function statusProblem(next: AnyObject | null, old: AnyObject | null, node: string): string | null {
   const [after, before] = [next, old].map((pod) => (pod?.status ?? {}) as PodClaimStatus) as [
     PodClaimStatus,
     PodClaimStatus,
@@ -155,7 +155,7 @@ function complaintOfStatus(next: AnyObject | null, old: AnyObject | null, node: 
  * Returns the error of a new pod. A kubelet may create only mirror pods of its static pods, and these must not refer to
  * other objects.
  */
-function complaintOfNewPod(pod: Pod, node: string): string | null {
+function newPodProblem(pod: Pod, node: string): string | null {
   const subject = `node ${quoted(node)}`;
   if (annotationsOf(pod)[mirrorAnnotation] === undefined) {
     return `pod does not have ${quoted(mirrorAnnotation)} annotation, ${subject} can only create mirror pods`;
@@ -173,7 +173,7 @@ function complaintOfNewPod(pod: Pod, node: string): string | null {
   return found === undefined ? null : `${subject} can not create pods that reference ${found}`;
 }
 
-function complaintOfNode({ operation, object, oldObject, name }: AdmissionAttributes, node: string): string | null {
+function nodeProblem({ operation, object, oldObject, name }: AdmissionAttributes, node: string): string | null {
   if (name !== node) return `node ${quoted(node)} is not allowed to modify node ${quoted(name)}`;
   if (object === null) return null;
   const labels = foreignLabels(labelsOf(object), oldObject === null ? {} : labelsOf(oldObject));
@@ -220,7 +220,7 @@ interface TokenSpec {
   };
 }
 
-function* complaintOfToken(
+function* tokenProblem(
   environment: AdmissionEnvironment,
   attributes: AdmissionAttributes,
   node: string,
@@ -240,7 +240,7 @@ function* complaintOfToken(
     return `the UID in the bound object reference (${uid}) does not match the UID in record. The object might have been deleted and then recreated`;
   }
   if (nodeNameOf(pod) !== node) return 'node requested token bound to a pod scheduled on a different node';
-  return yield* complaintOfAudience(environment, attributes, pod as Pod);
+  return yield* audienceProblem(environment, attributes, pod as Pod);
 }
 
 function nodeNameOf(pod: AnyObject | null): string {

@@ -33,7 +33,7 @@ interface Parameters {
  * Returns the reasons why the user may not write a new or changed object. `old` is null for a new object. `call` is
  * absent for writes that the API server makes itself.
  */
-export function* complaintsOfParameters(
+export function* parametersProblems(
   environment: AdmissionEnvironment,
   { stored }: ServedResource,
   call: Call | undefined,

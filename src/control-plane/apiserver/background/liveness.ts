@@ -22,11 +22,11 @@ export class Liveness {
 
   /** Must be called every `storeProbeMs`. Returns the effects that end the API server, or none. */
   check(nowMs: MonotonicMs): readonly Effect[] {
-    const { hasAnswered } = this.#contact;
-    this.#failedChecks = hasAnswered && !this.#contact.isSilent(nowMs) ? 0 : this.#failedChecks + 1;
-    const limitMs = hasAnswered ? livenessTimeoutMs - storeSilenceMs : startTimeoutMs;
+    const { hasReplied } = this.#contact;
+    this.#failedChecks = hasReplied && !this.#contact.isSilent(nowMs) ? 0 : this.#failedChecks + 1;
+    const limitMs = hasReplied ? livenessTimeoutMs - storeSilenceMs : startTimeoutMs;
     if (this.#failedChecks * storeProbeMs < limitMs) return [];
-    const message = hasAnswered ? 'the liveness probe has failed, exiting' : 'no store at the start, exiting';
+    const message = hasReplied ? 'the liveness probe has failed, exiting' : 'no store at the start, exiting';
     return [{ type: 'log', level: 'warn', message }, { type: 'exit' }];
   }
 }

@@ -99,7 +99,7 @@ export class SlowCalls {
   #mayBeStuck({ replica, waiter }: SlowCall): boolean {
     const { contact, replicas, stamp, webhookClient } = this.#environment;
     if (webhookClient.isWaiting) return false;
-    return !contact.hasAnsweredSince(waiter.sinceMs) || replicas.current(stamp.monotonicMs) !== replica;
+    return !contact.hasRepliedSince(waiter.sinceMs) || replicas.current(stamp.monotonicMs) !== replica;
   }
 
   #forget(id: RequestId): Effect {

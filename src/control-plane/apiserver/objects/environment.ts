@@ -50,7 +50,7 @@ export interface ObjectEnvironment {
   defaultsSince: number;
   /** True once the initial objects exist. */
   isBootstrapped: boolean;
-  /** True once the default roles exist. The cache contains them from `rightsRevision` on. */
+  /** True once the default roles exist. The cache contains them from `permissionsRevision` on. */
   hasPermissions: boolean;
   permissionsRevision: number;
   /** The time of the input that is being handled. The actor sets it with each input. */

@@ -12,7 +12,7 @@ import type { ApiOutcome, RequestSubject } from '../../../kubernetes/client/api-
 import type { CertificateSigningRequest } from '../../../kubernetes/kinds/certificatesigningrequest/types.ts';
 import type { CertificateOrder } from '../../../runtime/ports/certificate-port.ts';
 import { keyRetryMs, orderFor } from '../certificatesigning/reconcile.ts';
-import { complaintOf, machineSigner } from '../certificatesigning/signers.ts';
+import { machineSigner, problemOf } from '../certificatesigning/signers.ts';
 import { type Controller, type ReconcileContext, sidesOf } from '../controller.ts';
 import { nothingToDo, type Plan, plan, update } from '../plan.ts';
 import { signingRequestResource } from '../resources.ts';
@@ -96,7 +96,7 @@ function approve(request: CertificateSigningRequest, { certificate, responses, w
   const { spec, status } = request;
   if (certificate?.type === 'keyMissing') return plan([], { requeueAfterMs: keyRetryMs });
   if (certificate?.type !== 'issued') return nothingToDo;
-  if (complaintOf(spec.signerName, certificate.subject, spec.usages ?? []) !== null) return nothingToDo;
+  if (problemOf(spec.signerName, certificate.subject, spec.usages ?? []) !== null) return nothingToDo;
   const isOwn = certificate.subject.commonName === spec.username;
   const found = permissionsTo(spec).find(
     ({ isForSelf }, index) => (isOwn || !isForSelf) && isAllowed(responses[index]),

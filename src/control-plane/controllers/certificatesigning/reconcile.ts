@@ -11,7 +11,7 @@ import type { CertificateOrder } from '../../../runtime/ports/certificate-port.t
 import type { ReconcileContext } from '../controller.ts';
 import { nothingToDo, type Plan, plan, update } from '../plan.ts';
 import { signingRequestResource } from '../resources.ts';
-import { complaintOf, isOwnSigner, machineSigner } from './signers.ts';
+import { isOwnSigner, machineSigner, problemOf } from './signers.ts';
 import { extendedKeyUsageOf, keyUsageOf } from './usages.ts';
 
 /** The longest and default lifetime of a certificate. Machines do not renew theirs. */
@@ -60,16 +60,16 @@ export function reconcileSigning(request: CertificateSigningRequest, context: Re
   if (issued === null) return nothingToDo;
   if (issued.type === 'keyMissing') return plan([], { requeueAfterMs: keyRetryMs });
   const { spec, status } = request;
-  const complaint =
-    issued.type === 'issued' ? complaintOf(spec.signerName, issued.subject, spec.usages ?? []) : issued.message;
-  if (issued.type === 'issued' && complaint === null) {
+  const problem =
+    issued.type === 'issued' ? problemOf(spec.signerName, issued.subject, spec.usages ?? []) : issued.message;
+  if (issued.type === 'issued' && problem === null) {
     return written(request, { ...status, certificate: encodeBase64(utf8(issued.certificate)) });
   }
   const failed = {
     type: 'Failed',
     status: 'True',
     reason: 'SignerValidationFailure',
-    message: complaint ?? '',
+    message: problem ?? '',
     lastUpdateTime: timestampSeconds(wallMs),
   } as const;
   return written(request, { ...status, conditions: [...(status?.conditions ?? []), failed] });

@@ -32,7 +32,7 @@ const judges: Readonly<Record<string, Judge>> = {
     if (email.length > 0) return 'Email subjectAltNames are not allowed';
     if (ip.length > 0) return 'IP subjectAltNames are not allowed';
     if (uri.length > 0) return 'URI subjectAltNames are not allowed';
-    return nameComplaint(subject) ?? usageComplaint(usages, 'client auth');
+    return nameProblem(subject) ?? usageProblem(usages, 'client auth');
   },
   'kubernetes.io/kubelet-serving': (subject, usages) => {
     const { dns, email, ip, uri } = subject.names;
@@ -40,7 +40,7 @@ const judges: Readonly<Record<string, Judge>> = {
     if (dns.length + ip.length === 0) return 'DNS or IP subjectAltName is required';
     if (email.length > 0) return 'Email subjectAltNames are not allowed';
     if (uri.length > 0) return 'URI subjectAltNames are not allowed';
-    return usageComplaint(usages, 'server auth') ?? nameComplaint(subject);
+    return usageProblem(usages, 'server auth') ?? nameProblem(subject);
   },
   [machineSigner]: ({ commonName, organizations, names }, usages) => {
     if (organizations.length !== 1 || organizations[0] !== mastersGroup) {
@@ -48,7 +48,7 @@ const judges: Readonly<Record<string, Judge>> = {
     }
     if (!commonName.startsWith(machinePrefix)) return `subject common name does not begin with ${machinePrefix}`;
     if (names.ip.length === 0) return 'IP subjectAltName is required';
-    return usageComplaint(usages, 'client auth', 'server auth');
+    return usageProblem(usages, 'client auth', 'server auth');
   },
 };
 
@@ -58,7 +58,7 @@ export function isOwnSigner(signerName: string): boolean {
 }
 
 /** Returns why one of the cluster's signers refuses a request, or null. */
-export function complaintOf(signerName: string, subject: CertificateSubject, usages: readonly string[]): string | null {
+export function problemOf(signerName: string, subject: CertificateSubject, usages: readonly string[]): string | null {
   return judges[signerName]?.(subject, new Set(usages)) ?? null;
 }
 
@@ -66,12 +66,12 @@ function isOfNodes({ organizations }: CertificateSubject): boolean {
   return organizations.length === 1 && organizations[0] === nodesGroup;
 }
 
-function nameComplaint({ commonName }: CertificateSubject): string | null {
+function nameProblem({ commonName }: CertificateSubject): string | null {
   return commonName.startsWith(nodePrefix) ? null : 'subject common name does not begin with system:node:';
 }
 
 /** The usage `key encipherment` is optional, because only RSA keys have it. */
-function usageComplaint(usages: ReadonlySet<string>, ...purposes: readonly string[]): string | null {
+function usageProblem(usages: ReadonlySet<string>, ...purposes: readonly string[]): string | null {
   const wanted = ['digital signature', ...purposes];
   const others = [...usages].filter((usage) => !wanted.includes(usage) && usage !== 'key encipherment');
   if (others.length === 0 && wanted.every((usage) => usages.has(usage))) return null;

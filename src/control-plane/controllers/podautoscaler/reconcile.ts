@@ -244,7 +244,7 @@ function wantedReplicas(
   const pods = selectedPods(observed, scale, context, draft);
   if (pods === null) return null;
   const situation = situationOf(autoscaler, scale, pods, context, timing);
-  const responses = answersOf(observed, context.responses);
+  const responses = metricResponsesOf(observed, context.responses);
   const verdicts = (autoscaler.spec.metrics ?? []).map((metric, index) =>
     judgeMetric(metric, index, responses, situation),
   );
@@ -354,7 +354,7 @@ function toleranceOf(rules: ScalingRules | undefined): number {
   return quantity === undefined ? defaultTolerance : milliValueOf(quantity) / 1000;
 }
 
-function answersOf({ requests }: AutoscalerObserved, responses: readonly ApiOutcome[]): MetricResponses {
+function metricResponsesOf({ requests }: AutoscalerObserved, responses: readonly ApiOutcome[]): MetricResponses {
   let podMetrics: ApiOutcome | null = null;
   const values = new Map<number, ApiOutcome>();
   for (const [position, { purpose }] of requests.entries()) {

@@ -17,8 +17,8 @@ import type { Pod, PodResourceClaim } from '../../../kubernetes/kinds/pod/types.
 import {
   canBeUsedBy,
   claimReference,
-  complaintOfOwner,
   isReservedFor,
+  ownerProblem,
 } from '../../../kubernetes/kinds/resourceclaim/pod-claim.ts';
 import type { ResourceClaim, ResourceClaimTemplate } from '../../../kubernetes/kinds/resourceclaim/types.ts';
 import type { ReconcileContext } from '../controller.ts';
@@ -53,7 +53,7 @@ export function reconcilePod(observed: PodObserved, { random, failure }: Reconci
     else statuses.push({ name: entry.name, resourceClaimName: nameOf(claim) });
     if (claim !== undefined && claims.get(nameOf(claim)) === undefined) made.push(claim);
   }
-  if (missing.length > 0) return complain(pod, missing);
+  if (missing.length > 0) return reportMissing(pod, missing);
   const status = { resourceClaimStatuses: statuses };
   const reported = patch(
     podResource,
@@ -77,14 +77,14 @@ function hasClaim(pod: Pod, entry: PodResourceClaim, claims: PodObserved['claims
   const reference = claimReference(pod, entry);
   if (reference.type === 'unneeded') return true;
   const claim = reference.type === 'named' ? claims.get(reference.name) : undefined;
-  return claim !== undefined && complaintOfOwner(pod, claim) === null;
+  return claim !== undefined && ownerProblem(pod, claim) === null;
 }
 
 /** Returns a claim that was created for the entry but is not in the pod's status yet. */
 function orphanOf(pod: Pod, { name }: PodResourceClaim, claims: PodObserved['claims']): ResourceClaim | undefined {
   return [...claims.values()].find(
     (claim) =>
-      annotationsOf(claim)[entryAnnotation] === name && !isBeingDeleted(claim) && complaintOfOwner(pod, claim) === null,
+      annotationsOf(claim)[entryAnnotation] === name && !isBeingDeleted(claim) && ownerProblem(pod, claim) === null,
   );
 }
 
@@ -124,7 +124,7 @@ function baseOf(podName: string, entryName: string): string {
  * Reports missing templates. No claim is created before all templates exist. The caches may be outdated, so the API is
  * asked before an event is recorded.
  */
-function complain(pod: Pod, missing: readonly (readonly [PodResourceClaim, string])[]): Plan {
+function reportMissing(pod: Pod, missing: readonly (readonly [PodResourceClaim, string])[]): Plan {
   const absent = missing.map(([, name]) => mustBeAbsent(resourceClaimTemplateResource, namespaceOf(pod), name, ''));
   const events = missing.map(([{ name }, template]): EventRecord => {
     const cause = `resourceclaimtemplate.resource.k8s.io ${JSON.stringify(template)} not found`;
@@ -145,7 +145,7 @@ function reservations(pod: Pod, claims: PodObserved['claims']): readonly ApiCall
     const reference = claimReference(pod, entry);
     const claim = reference.type === 'named' ? claims.get(reference.name) : undefined;
     if (claim?.status?.allocation === undefined || isReservedFor(claim, uidOf(pod))) return [];
-    const isForeign = reference.type === 'named' && reference.isOwn && complaintOfOwner(pod, claim) !== null;
+    const isForeign = reference.type === 'named' && reference.isOwn && ownerProblem(pod, claim) !== null;
     if (isForeign || !canBeUsedBy(claim, uidOf(pod))) return [];
     const body = { metadata: { uid: uidOf(claim) }, status: { reservedFor: [consumer] } };
     return [patch(resourceClaimResource, claim, body, { type: 'strategic', subresource: 'status' })];

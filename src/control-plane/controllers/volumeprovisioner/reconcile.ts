@@ -45,8 +45,8 @@ function provision(observed: ClaimObserved): Plan {
   if (storageClass === undefined || (storageClass.volumeBindingMode === 'WaitForFirstConsumer' && !selected)) {
     return nothingToDo;
   }
-  const complaint = complaintAbout(claim, storageClass);
-  if (complaint !== null) return refuse(claim, complaint, false);
+  const problem = problemWith(claim, storageClass);
+  if (problem !== null) return refuse(claim, problem, false);
   const place = placeFor(claim, storageClass, selected, observed.nodes);
   if (place.type === 'none') return refuse(claim, place.message, selected !== undefined);
   return make(claim, storageClass, volumeName, place);
@@ -69,10 +69,7 @@ function make(
   });
 }
 
-function complaintAbout(
-  { spec }: PersistentVolumeClaim,
-  { provisioner, parameters = {} }: StorageClass,
-): string | null {
+function problemWith({ spec }: PersistentVolumeClaim, { provisioner, parameters = {} }: StorageClass): string | null {
   const mode = (spec.accessModes ?? []).find((each) => !accessModes.includes(each));
   if (mode !== undefined)
     return `access mode ${mode} is not supported: ${provisioner} supports ${accessModes.join(', ')}`;

@@ -96,9 +96,10 @@ function requestsFor({ spec }: Pod, { name, deviceClass }: ServedResource): Foun
     return count === 0 ? [] : [{ container, index, count, requestName: `container-${index}-request-${place}` }];
   });
   const initCount = spec.initContainers?.length ?? 0;
-  const isPassing = ({ container, index }: Want): boolean => index < initCount && container.restartPolicy !== 'Always';
-  const lasting = wants.filter((want) => !isPassing(want));
-  const extras = wants.filter(isPassing).map((want) => {
+  const isPlainInit = ({ container, index }: Want): boolean =>
+    index < initCount && container.restartPolicy !== 'Always';
+  const lasting = wants.filter((want) => !isPlainInit(want));
+  const extras = wants.filter(isPlainInit).map((want) => {
     const later: Want[] = [];
     let left = want.count;
     for (const each of lasting) {

@@ -106,7 +106,7 @@ export class DeviceSearch {
   #takeAll(demand: Demand, serveRest: () => boolean): boolean {
     const unusable = this.#offers.find(({ pool }) => pool.problem !== null)?.pool;
     if (unusable !== undefined) {
-      this.#failure = complaintAbout(unusable, demand);
+      this.#failure = problemWith(unusable, demand);
       return false;
     }
     const selected = this.#selectedBy(demand);
@@ -198,7 +198,7 @@ function countLeft(
   return count;
 }
 
-function complaintAbout({ key, problem }: DevicePool, { claim, name }: Demand): string {
+function problemWith({ key, problem }: DevicePool, { claim, name }: Demand): string {
   const state = problem === 'incomplete' ? 'being updated' : 'invalid';
   return `${claimWord(claim)}, request ${name}: asks for all devices, but resource pool ${key} is currently ${state}`;
 }

@@ -11,12 +11,12 @@ import {
   parseIpAddress,
 } from '../../../base/ip-address.ts';
 import type { FunctionTable } from './function-table.ts';
-import { EvaluationError, noOverload, Thing } from './values.ts';
+import { EvaluationError, noOverload, OpaqueValue } from './values.ts';
 
 const ipType = 'net.IP';
 const cidrType = 'net.CIDR';
 
-class Address extends Thing {
+class Address extends OpaqueValue {
   readonly type = ipType;
   /** The length of the address in bits: 32 or 128. */
   readonly bits: IpAddress['bits'];
@@ -31,7 +31,7 @@ class Address extends Thing {
   }
 }
 
-class Network extends Thing {
+class Network extends OpaqueValue {
   readonly type = cidrType;
   readonly address: Address;
   readonly length: number;
@@ -68,7 +68,7 @@ function parseNetwork(text: string): Network | string {
   return `network address parse error during conversion from string: ${problem}`;
 }
 
-function must<T extends Thing>(parsed: T | string): T {
+function must<T extends OpaqueValue>(parsed: T | string): T {
   if (typeof parsed === 'string') throw new EvaluationError(parsed);
   return parsed;
 }

@@ -6,7 +6,7 @@
 import { checkLabel, checkSubdomain } from '../names.ts';
 import type { FunctionTable } from './function-table.ts';
 import { objectOf, type StaticType, simpleType } from './types.ts';
-import { type CelValue, EvaluationError, Thing } from './values.ts';
+import { type CelValue, EvaluationError, OpaqueValue } from './values.ts';
 
 export interface AccessRequest {
   readonly verb: string;
@@ -53,7 +53,7 @@ const anything: AccessRequest = {
 };
 
 /** A partly specified request about permissions. `type` determines which methods can be called next. */
-class Check extends Thing {
+class Check extends OpaqueValue {
   readonly type: string;
   readonly judge: Judge;
   readonly request: AccessRequest;
@@ -87,7 +87,7 @@ class Authorizer extends Check {
   }
 }
 
-class Decision extends Thing {
+class Decision extends OpaqueValue {
   readonly type = decision;
   readonly decision: AccessDecision;
   constructor(decision: AccessDecision) {

@@ -3,7 +3,7 @@
  * Models stringFormatValidator of google/cel-go ext/formatting.go.
  */
 import { typeOfNode } from './check.ts';
-import { type ClauseLetter, clauseComplaint, clauseTakes, replaceClauses } from './format-text.ts';
+import { type ClauseLetter, clauseErrorMessage, clauseTakes, replaceClauses } from './format-text.ts';
 import { CompileError, childrenOf, invocationOf, type Node } from './syntax.ts';
 import { EvaluationError } from './values.ts';
 
@@ -19,7 +19,8 @@ function checkCall(call: Node): void {
   const given = args[0].args as readonly Node[];
   const check = (node: Node, letter: ClauseLetter): void => {
     const { name } = typeOfNode(node);
-    if (name !== 'dyn' && !clauseTakes(letter, name)) throw new CompileError(clauseComplaint(letter, name), node.pos);
+    if (name !== 'dyn' && !clauseTakes(letter, name))
+      throw new CompileError(clauseErrorMessage(letter, name), node.pos);
     if (node.op === 'list' || node.op === 'map') for (const inner of (node.args as Node[]).flat()) check(inner, letter);
   };
   let used = 0;

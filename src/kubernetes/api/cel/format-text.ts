@@ -14,21 +14,21 @@ const integers = ['int', 'uint'];
 const times = ['google.protobuf.Timestamp', 'google.protobuf.Duration'];
 const hex = {
   types: [...integers, 'string', 'bytes'],
-  complaint: 'only integers, byte buffers, and strings can be formatted as hex',
+  problem: 'only integers, byte buffers, and strings can be formatted as hex',
 };
 
 /** The types that each clause takes. Strings stand for the doubles that have no literal. */
 const clauses = {
   s: {
     types: [...integers, ...times, 'double', 'bool', 'string', 'bytes', 'list', 'map', 'type', 'null_type'],
-    complaint:
+    problem:
       'string clause can only be used on strings, bools, bytes, ints, doubles, maps, lists, types, durations, and timestamps',
   },
-  d: { types: integers, complaint: 'decimal clause can only be used on integers' },
-  f: { types: ['double', 'string'], complaint: 'fixed-point clause can only be used on doubles' },
-  e: { types: ['double', 'string'], complaint: 'scientific clause can only be used on doubles' },
-  b: { types: [...integers, 'bool'], complaint: 'only integers and bools can be formatted as binary' },
-  o: { types: integers, complaint: 'octal clause can only be used on integers' },
+  d: { types: integers, problem: 'decimal clause can only be used on integers' },
+  f: { types: ['double', 'string'], problem: 'fixed-point clause can only be used on doubles' },
+  e: { types: ['double', 'string'], problem: 'scientific clause can only be used on doubles' },
+  b: { types: [...integers, 'bool'], problem: 'only integers and bools can be formatted as binary' },
+  o: { types: integers, problem: 'octal clause can only be used on integers' },
   x: hex,
   X: hex,
 };
@@ -41,8 +41,8 @@ export function clauseTakes(letter: ClauseLetter, type: string): boolean {
 }
 
 /** Returns the error for a value that a clause does not take. */
-export function clauseComplaint(letter: ClauseLetter, type: string): string {
-  return `error during formatting: ${clauses[letter].complaint}, was given ${type}`;
+export function clauseErrorMessage(letter: ClauseLetter, type: string): string {
+  return `error during formatting: ${clauses[letter].problem}, was given ${type}`;
 }
 
 /** Replaces each clause with the text for its argument. Throws EvaluationError for a malformed or surplus clause. */
@@ -81,7 +81,7 @@ function formatted(value: CelValue, letter: ClauseLetter, precision: number): st
   const isDouble = letter === 'f' || letter === 'e';
   const isOtherText = isDouble && typeof value === 'string' && !/^(NaN|-?Infinity)$/.test(value);
   if (isOtherText || !clauseTakes(letter, typeName(readable(value)))) {
-    throw new EvaluationError(clauseComplaint(letter, typeName(value)));
+    throw new EvaluationError(clauseErrorMessage(letter, typeName(value)));
   }
   if (letter === 's') return shown(value);
   if (letter === 'f') return fixedText(Number(value), precision);

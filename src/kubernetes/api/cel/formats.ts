@@ -3,13 +3,13 @@ import { checkDns1035Label, checkLabel, checkLabelValue, checkQualifiedName, che
 import type { FunctionTable, Run } from './function-table.ts';
 import { parseTime } from './times.ts';
 import { urlFunctions } from './urls.ts';
-import { Optional, Thing } from './values.ts';
+import { OpaqueValue, Optional } from './values.ts';
 
 const type = 'kubernetes.NamedFormat';
 
 type Check = (text: string) => readonly string[];
 
-class Format extends Thing {
+class Format extends OpaqueValue {
   readonly type = type;
   readonly identity: string;
   readonly check: Check;
@@ -25,8 +25,8 @@ function prefix(check: Check): Check {
   return (text) => check(text.replace(/(?<=.)-$/, 'a'));
 }
 
-function unless(isGood: (text: string) => boolean, complaint: string): Check {
-  return (text) => (isGood(text) ? [] : [complaint]);
+function unless(isGood: (text: string) => boolean, problem: string): Check {
+  return (text) => (isGood(text) ? [] : [problem]);
 }
 
 const isUrl = urlFunctions['isURL']?.[0]?.[1] as (text: string) => boolean;
@@ -60,8 +60,8 @@ const formats: ReadonlyMap<string, Format> = new Map(
 );
 
 function validate({ check }: Format, text: string): Optional {
-  const complaints = check(text);
-  return new Optional(complaints.length === 0 ? undefined : complaints);
+  const problems = check(text);
+  return new Optional(problems.length === 0 ? undefined : problems);
 }
 
 export const formatFunctions: FunctionTable = {

@@ -14,14 +14,14 @@ import {
   EvaluationError,
   isMap,
   listItems,
+  OpaqueValue,
   Optional,
-  Thing,
   Timestamp,
   typeName,
   Uint,
 } from './values.ts';
 
-export class ObjectValue extends Thing {
+export class ObjectValue extends OpaqueValue {
   readonly type: string;
   readonly fields: ReadonlyMap<string, CelValue>;
 

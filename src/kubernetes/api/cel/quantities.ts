@@ -5,16 +5,16 @@ import {
   formatQuantity,
   parseQuantity,
   type Quantity,
-  quantityComplaint,
+  quantityProblem,
   subtractQuantities,
 } from '../quantity.ts';
 import type { FunctionTable } from './function-table.ts';
-import { type CelValue, EvaluationError, nanosPerSecond, Thing } from './values.ts';
+import { type CelValue, EvaluationError, nanosPerSecond, OpaqueValue } from './values.ts';
 
 /** Quantities are stored in billionths, like times. */
 const nanosPerUnit = nanosPerSecond;
 
-class Amount extends Thing {
+class Amount extends OpaqueValue {
   readonly type = 'kubernetes.Quantity';
   readonly quantity: Quantity;
   constructor(quantity: Quantity) {
@@ -28,7 +28,7 @@ class Amount extends Thing {
 
 function parsed(text: string): Amount {
   const quantity = parseQuantity(text);
-  if (quantity === undefined) throw new EvaluationError(quantityComplaint);
+  if (quantity === undefined) throw new EvaluationError(quantityProblem);
   return new Amount(quantity);
 }
 

@@ -1,7 +1,7 @@
 /** Functions for URLs: absolute URIs and absolute paths. Models apiserver pkg/cel/library/urls.go over Go's net/url. */
 import { utf8 } from '../../../base/bytes.ts';
 import type { FunctionTable } from './function-table.ts';
-import { type CelValue, EvaluationError, Thing } from './values.ts';
+import { type CelValue, EvaluationError, OpaqueValue } from './values.ts';
 
 const type = 'kubernetes.URL';
 
@@ -13,7 +13,7 @@ interface Parts {
   readonly query: string;
 }
 
-class Url extends Thing {
+class Url extends OpaqueValue {
   readonly type = type;
   readonly parts: Parts;
   readonly identity: string;

@@ -20,7 +20,7 @@ export type CelValue =
   | Timestamp
   | Optional
   | TypeValue
-  | Thing;
+  | OpaqueValue;
 
 /** A variable, with a link to the outer scope. */
 export interface Scope {
@@ -128,7 +128,7 @@ export class SchemaObject extends Map<CelValue, CelValue> {
 }
 
 /** Values of types that Kubernetes adds, such as addresses and quantities. */
-export abstract class Thing {
+export abstract class OpaqueValue {
   /** The name of its type. */
   abstract readonly type: string;
   /** Two values of the same type are equal if their identities are equal. */
@@ -140,7 +140,7 @@ export abstract class Thing {
 }
 
 /** A part of an object that does not have the type of its schema. Only an expression that reads it fails. */
-export class Unreadable extends Thing {
+export class Unreadable extends OpaqueValue {
   readonly type = 'error';
   /** The message of the error. */
   readonly identity: string;
@@ -194,7 +194,7 @@ export function typeName(value: CelValue): string {
   if (value instanceof Timestamp) return 'google.protobuf.Timestamp';
   if (value instanceof Optional) return 'optional_type';
   if (value instanceof TypeValue) return 'type';
-  if (value instanceof Thing) return value.type;
+  if (value instanceof OpaqueValue) return value.type;
   return isMap(value) ? 'map' : 'list';
 }
 
@@ -212,8 +212,8 @@ export function equalValues(left: CelValue, right: CelValue): boolean {
   if (left instanceof Duration) return right instanceof Duration && left.nanos === right.nanos;
   if (left instanceof Timestamp) return right instanceof Timestamp && left.nanos === right.nanos;
   if (left instanceof TypeValue) return right instanceof TypeValue && left.name === right.name;
-  if (left instanceof Thing)
-    return right instanceof Thing && left.type === right.type && left.identity === right.identity;
+  if (left instanceof OpaqueValue)
+    return right instanceof OpaqueValue && left.type === right.type && left.identity === right.identity;
   if (!(left instanceof Optional && right instanceof Optional)) return false;
   if (left.value === undefined || right.value === undefined) return left.value === right.value;
   return equalValues(left.value, right.value);
@@ -304,7 +304,7 @@ export function mapKey(value: CelValue): CelValue {
 /** Returns a field or an item, or undefined if it does not exist. */
 export function memberOf(target: CelValue, key: CelValue): CelValue | undefined {
   if (isMap(target)) return readable(target.get(mapKey(key)));
-  if (target instanceof Thing && typeof key === 'string') return target.member(key);
+  if (target instanceof OpaqueValue && typeof key === 'string') return target.member(key);
   const items = listItems(target);
   // A scalar has no members, so each one is missing.
   if (items === undefined) return undefined;

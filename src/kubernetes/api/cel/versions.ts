@@ -1,6 +1,6 @@
 /** Functions for semantic versions. Models apiserver pkg/cel/library/semverlib.go over github.com/blang/semver. */
 import type { FunctionTable } from './function-table.ts';
-import { type CelValue, EvaluationError, Thing } from './values.ts';
+import { type CelValue, EvaluationError, OpaqueValue } from './values.ts';
 
 const type = 'kubernetes.Semver';
 const lengthMax = 1_000;
@@ -9,7 +9,7 @@ const pattern = new RegExp(
   `^(0|[1-9]\\d*)\\.(0|[1-9]\\d*)\\.(0|[1-9]\\d*)(?:-(${identifier}(?:\\.${identifier})*))?(?:\\+([0-9a-zA-Z-]+(?:\\.[0-9a-zA-Z-]+)*))?$`,
 );
 
-class Version extends Thing {
+class Version extends OpaqueValue {
   readonly type = type;
   readonly numbers: readonly bigint[];
   /** The pre-release parts after the dash, such as `rc` and `1`. */

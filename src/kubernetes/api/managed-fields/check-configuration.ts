@@ -67,9 +67,9 @@ function checkScalar(kind: ScalarKind, value: Json, path: readonly string[], fin
 function checkItems(shape: ListShape, items: readonly Json[], path: readonly string[], findings: string[]): void {
   const seen = new Set<string>();
   for (const [index, item] of items.entries()) {
-    const complaint = shape.merge === 'atomic' ? undefined : itemComplaint(shape, item);
-    if (complaint !== undefined) {
-      report(path, `element ${index}: ${complaint}`, findings);
+    const problem = shape.merge === 'atomic' ? undefined : itemProblem(shape, item);
+    if (problem !== undefined) {
+      report(path, `element ${index}: ${problem}`, findings);
       continue;
     }
     const element = shape.merge === 'atomic' ? `i:${index}` : itemElement(shape, item);
@@ -79,7 +79,7 @@ function checkItems(shape: ListShape, items: readonly Json[], path: readonly str
   }
 }
 
-function itemComplaint(shape: ListShape, item: Json): string | undefined {
+function itemProblem(shape: ListShape, item: Json): string | undefined {
   if (shape.merge === 'set') {
     if (item === null) return "associative list without keys has an element that's a null element";
     return typeof item === 'object'

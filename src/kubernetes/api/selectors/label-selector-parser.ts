@@ -85,8 +85,8 @@ class Parser {
     if (isNegated) token = this.#take();
     if (token.type !== 'word') throw unparsable(`found '${token.text}', expected: identifier`);
     const key = token.text;
-    const complaints = checkQualifiedName(key);
-    if (complaints.length > 0) throw unparsable(formatFieldErrors([invalid('<nil>', key, complaints.join('; '))]));
+    const problems = checkQualifiedName(key);
+    if (problems.length > 0) throw unparsable(formatFieldErrors([invalid('<nil>', key, problems.join('; '))]));
     if (isNegated) return checked({ key, operator: '!', values: [] });
     const next = this.#peek();
     if (next.type === 'end' || next.type === ',') return checked({ key, operator: 'exists', values: [] });
@@ -147,8 +147,8 @@ function checked(requirement: LabelRequirement): LabelRequirement {
     if ((operator === 'gt' || operator === 'lt') && !isInteger(value)) {
       errors.push(invalid(`values[${index}]`, value, "for 'Gt', 'Lt' operators, the value must be an integer"));
     }
-    const complaints = checkLabelValue(value);
-    if (complaints.length > 0) errors.push(invalid(`values[${index}][${key}]`, value, complaints.join('; ')));
+    const problems = checkLabelValue(value);
+    if (problems.length > 0) errors.push(invalid(`values[${index}][${key}]`, value, problems.join('; ')));
   }
   if (errors.length > 0) throw unparsable(formatFieldErrors(errors));
   return requirement;

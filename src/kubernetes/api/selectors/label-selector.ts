@@ -149,8 +149,8 @@ export function validateLabelSelector(spec: LabelSelectorSpec, path: string): Fi
 export function validateLabels(labels: StringMap, path: string): FieldError[] {
   const errors: FieldError[] = [];
   for (const [key, value] of Object.entries(labels)) {
-    errors.push(...checkQualifiedName(key).map((complaint) => invalid(path, key, complaint)));
-    errors.push(...checkLabelValue(value).map((complaint) => invalid(path, value, complaint)));
+    errors.push(...checkQualifiedName(key).map((problem) => invalid(path, key, problem)));
+    errors.push(...checkLabelValue(value).map((problem) => invalid(path, value, problem)));
   }
   return errors;
 }
@@ -176,10 +176,10 @@ export function validateRequirement(expression: LabelSelectorExpression, path: s
       errors.push(invalid(child(path, 'operator'), expression.operator, 'not a valid selector operator'));
   }
   const key = expression.key ?? '';
-  errors.push(...checkQualifiedName(key).map((complaint) => invalid(child(path, 'key'), key, complaint)));
+  errors.push(...checkQualifiedName(key).map((problem) => invalid(child(path, 'key'), key, problem)));
   for (const [index, value] of values.entries()) {
     const place = at(child(path, 'values'), index);
-    errors.push(...checkLabelValue(value).map((complaint) => invalid(place, value, complaint)));
+    errors.push(...checkLabelValue(value).map((problem) => invalid(place, value, problem)));
   }
   return errors;
 }

@@ -54,7 +54,7 @@ export function checkTypes(
   for (const [index, { expression, messageExpression = '' }] of (policy.spec?.validations ?? []).entries()) {
     const place = at('spec.validations', index);
     for (const [name, text] of Object.entries({ expression, messageExpression })) {
-      const warning = text === '' ? '' : types.flatMap((type) => complaint(policy, type, params, text)).join('\n');
+      const warning = text === '' ? '' : types.flatMap((type) => problem(policy, type, params, text)).join('\n');
       if (warning !== '') warnings.push({ fieldRef: child(place, name), warning });
     }
   }
@@ -86,7 +86,7 @@ function typeOfParams({ spec }: ValidatingAdmissionPolicy): StaticType | undefin
   return version === undefined ? undefined : typeOfKind({ ...version, kind });
 }
 
-function complaint(
+function problem(
   { spec = {} }: ValidatingAdmissionPolicy,
   [kind, object]: TypedKind,
   params: StaticType | undefined,

@@ -128,9 +128,9 @@ export function validateExpression(
   path: string,
   known: Variables,
   wanted: readonly string[],
-  complaint = '',
+  problem = '',
 ): FieldError[] {
-  if (expression.trim() === '') return [required(path, complaint)];
+  if (expression.trim() === '') return [required(path, problem)];
   const compiled = compileAdmission(expression, known, wanted);
   return compiled.type === 'program' ? [] : [invalid(path, expression, compiled.message)];
 }

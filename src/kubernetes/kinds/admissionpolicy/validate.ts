@@ -179,17 +179,17 @@ function validateParamKind({ apiVersion = '', kind = '' }: ParamKind, path: stri
     else errors.push(...checkedName(place, version.version, checkDns1035Label));
   }
   if (kind === '') return [...errors, required(child(path, 'kind'))];
-  const complaints = checkDns1035Label(kind.toLowerCase());
-  if (complaints.length === 0) return errors;
-  const detail = `may have mixed case, but should otherwise match: ${complaints.join(',')}`;
+  const problems = checkDns1035Label(kind.toLowerCase());
+  if (problems.length === 0) return errors;
+  const detail = `may have mixed case, but should otherwise match: ${problems.join(',')}`;
   return [...errors, invalid(child(path, 'kind'), kind, detail)];
 }
 
 function validateValidation(validation: Validation, path: string, declared: Declared): FieldError[] {
   const { expression = '', message = '', messageExpression = '', reason } = validation;
   const known = admissionVariables(declared);
-  const complaint = 'expression is not specified';
-  const errors = validateExpression(expression, child(path, 'expression'), known, ['bool'], complaint);
+  const problem = 'expression is not specified';
+  const errors = validateExpression(expression, child(path, 'expression'), known, ['bool'], problem);
   const place = child(path, 'messageExpression');
   if (messageExpression !== '' && messageExpression.trim() === '') {
     errors.push(invalid(place, messageExpression, 'must be non-empty if specified'));
@@ -220,8 +220,8 @@ function validateAnnotation(
     return [...errors, required(place, `must not exceed ${annotationBytesMax} bytes in length`)];
   }
   const wanted = ['string', 'null_type'];
-  const complaint = 'valueExpression is not specified';
-  return [...errors, ...validateExpression(valueExpression, place, admissionVariables(declared), wanted, complaint)];
+  const problem = 'valueExpression is not specified';
+  return [...errors, ...validateExpression(valueExpression, place, admissionVariables(declared), wanted, problem)];
 }
 
 function validateMutation(mutation: Mutation, path: string, declared: Declared): FieldError[] {

@@ -102,9 +102,9 @@ function validateBackend(spec: NonNullable<ApiService['spec']>): FieldError[] {
   }
   if ((service.namespace ?? '') === '') errors.push(required('spec.service.namespace'));
   if ((service.name ?? '') === '') errors.push(required('spec.service.name'));
-  const complaints = checkPortNumber(service.port ?? 0);
-  if (complaints.length > 0) {
-    errors.push(invalid('spec.service.port', service.port ?? 0, `port is not valid: ${complaints.join(', ')}`));
+  const problems = checkPortNumber(service.port ?? 0);
+  if (problems.length > 0) {
+    errors.push(invalid('spec.service.port', service.port ?? 0, `port is not valid: ${problems.join(', ')}`));
   }
   if (isUnchecked && caBundle !== '') {
     errors.push(invalid('spec.insecureSkipTLSVerify', true, 'may not be true if caBundle is present'));

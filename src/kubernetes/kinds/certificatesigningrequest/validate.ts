@@ -98,7 +98,7 @@ function validateLabels(half: string, check: (label: string) => readonly string[
   const wrong = half.split('.').find((label) => check(label).length > 0);
   if (wrong === undefined) return [];
   const intro = `validating label ${JSON.stringify(wrong)}`;
-  return check(wrong).map((complaint) => invalid('spec.signerName', half, `${intro}: ${complaint}`));
+  return check(wrong).map((problem) => invalid('spec.signerName', half, `${intro}: ${problem}`));
 }
 
 function validateConditions(
@@ -152,11 +152,11 @@ export function validateStatusChange(
   else if (issued !== '') {
     errors.push(forbiddenField('status.certificate', 'updates may not modify existing certificate content'));
   }
-  const detail = certificate === '' ? null : complaintOfChain(utf8Text(decodeBase64(certificate)));
+  const detail = certificate === '' ? null : chainProblem(utf8Text(decodeBase64(certificate)));
   return detail === null ? errors : [...errors, invalid('status.certificate', '<certificate data>', detail)];
 }
 
-function complaintOfChain(text: string): string | null {
+function chainProblem(text: string): string | null {
   const other = otherBlock.exec(text)?.[1];
   if (other !== undefined) return `only CERTIFICATE PEM blocks are allowed, found "${other}"`;
   return certificateBlock.test(text) ? null : 'must contain at least one CERTIFICATE PEM block';

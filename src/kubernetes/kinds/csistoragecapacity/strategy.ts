@@ -8,7 +8,7 @@ import { checkSubdomain } from '../../api/names.ts';
 import type { KubeObject } from '../../api/object-meta.ts';
 import { parseQuantity } from '../../api/quantity.ts';
 import { type LabelSelectorSpec, validateLabelSelector } from '../../api/selectors/label-selector.ts';
-import { checkedImmutable, checkedName, negativeComplaint } from '../field-checks.ts';
+import { checkedImmutable, checkedName, negativeProblem } from '../field-checks.ts';
 import type { RestStrategy } from '../rest-strategy.ts';
 
 export interface CSIStorageCapacity extends KubeObject {
@@ -34,5 +34,5 @@ export const csiStorageCapacityStrategy: RestStrategy<CSIStorageCapacity> = {
 
 function checkedCapacity(capacity: string | undefined): FieldError[] {
   const quantity = capacity === undefined ? undefined : parseQuantity(capacity);
-  return quantity !== undefined && quantity.nanos < 0n ? [invalid('capacity', capacity, negativeComplaint)] : [];
+  return quantity !== undefined && quantity.nanos < 0n ? [invalid('capacity', capacity, negativeProblem)] : [];
 }

@@ -14,8 +14,8 @@ const reasons: readonly string[] = [
   'FieldValueRequired',
 ];
 const lineBreak = /[\r\n]/;
-const emptyComplaint = 'must be non-empty if specified';
-const breakComplaint = 'must not contain line breaks';
+const emptyProblem = 'must be non-empty if specified';
+const breakProblem = 'must not contain line breaks';
 
 /** Field paths are looked up only if the schema `isReadable` as a structural one. */
 export function validateRules(tree: JsonObject, path: string, isReadable: () => boolean): FieldError[] {
@@ -31,7 +31,7 @@ function validateRule(rule: JsonObject, path: string, isKnown: (field: string) =
   const errors = validateMessage(textOf(rule, 'rule').trim(), textOf(rule, 'message'), path);
   const messageExpression = textOf(rule, 'messageExpression');
   if (messageExpression !== '' && messageExpression.trim() === '') {
-    errors.push(required(child(path, 'messageExpression'), `messageExpression ${emptyComplaint}`));
+    errors.push(required(child(path, 'messageExpression'), `messageExpression ${emptyProblem}`));
   }
   const reason = textOf(rule, 'reason');
   if (fieldOf(rule, 'reason') !== undefined && !reasons.includes(reason)) {
@@ -40,8 +40,8 @@ function validateRule(rule: JsonObject, path: string, isKnown: (field: string) =
   const fieldPath = textOf(rule, 'fieldPath');
   if (fieldPath === '') return errors;
   const place = child(path, 'fieldPath');
-  if (fieldPath.trim() === '') errors.push(invalid(place, fieldPath, emptyComplaint));
-  if (lineBreak.test(fieldPath)) errors.push(invalid(place, fieldPath, breakComplaint));
+  if (fieldPath.trim() === '') errors.push(invalid(place, fieldPath, emptyProblem));
+  if (lineBreak.test(fieldPath)) errors.push(invalid(place, fieldPath, breakProblem));
   if (!isKnown(fieldPath)) errors.push(invalid(place, fieldPath, 'must be a valid path'));
   return errors;
 }
@@ -49,8 +49,8 @@ function validateRule(rule: JsonObject, path: string, isKnown: (field: string) =
 function validateMessage(rule: string, message: string, path: string): FieldError[] {
   const place = child(path, 'message');
   if (rule === '') return [required(child(path, 'rule'), 'rule is not specified')];
-  if (message !== '' && message.trim() === '') return [invalid(place, message, emptyComplaint)];
-  if (lineBreak.test(message.trim())) return [invalid(place, message, breakComplaint)];
+  if (message !== '' && message.trim() === '') return [invalid(place, message, emptyProblem)];
+  if (lineBreak.test(message.trim())) return [invalid(place, message, breakProblem)];
   if (!lineBreak.test(rule) || message !== '') return [];
   return [required(place, 'message must be specified if rule contains line breaks')];
 }

@@ -68,8 +68,8 @@ function* validateSchemas(versions: readonly DefinitionVersion[], old?: Definiti
 
 /** Checks a name of a definition. All its faults are one error. */
 export function validateLabel(path: string, name: string): FieldError[] {
-  const complaints = checkDns1035Label(name);
-  return complaints.length === 0 ? [] : [invalid(path, name, complaints.join(','))];
+  const problems = checkDns1035Label(name);
+  return problems.length === 0 ? [] : [invalid(path, name, problems.join(','))];
 }
 
 function validateVersion(
@@ -79,8 +79,8 @@ function validateVersion(
   const errors = validateLabel(child(path, 'name'), name);
   if (schema?.openAPIV3Schema === undefined) errors.push(required(child(path, 'schema.openAPIV3Schema')));
   if (warning === undefined) return errors;
-  const complaints = deprecated === true ? checkWarning(warning) : ['can only be set for deprecated versions'];
-  return errors.concat(complaints.map((detail) => invalid(child(path, 'deprecationWarning'), warning, detail)));
+  const problems = deprecated === true ? checkWarning(warning) : ['can only be set for deprecated versions'];
+  return errors.concat(problems.map((detail) => invalid(child(path, 'deprecationWarning'), warning, detail)));
 }
 
 function checkWarning(warning: string): readonly string[] {

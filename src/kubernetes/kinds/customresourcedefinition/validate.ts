@@ -120,10 +120,10 @@ function validateNames(names: DefinitionNames): FieldError[] {
     ['kind', kind],
     ['listKind', listKind],
   ] as const) {
-    const complaints = text === '' ? [] : checkDns1035Label(text.toLowerCase());
-    if (complaints.length > 0) {
+    const problems = text === '' ? [] : checkDns1035Label(text.toLowerCase());
+    if (problems.length > 0) {
       errors.push(
-        invalid(child(path, field), text, `may have mixed case, but should otherwise match: ${complaints.join(',')}`),
+        invalid(child(path, field), text, `may have mixed case, but should otherwise match: ${problems.join(',')}`),
       );
     }
   }

@@ -7,7 +7,7 @@ import { must } from '../../../base/assert.ts';
 import { encodeBase64 } from '../../../base/base64.ts';
 import { isPlainTimestamp, parseTimestamp, timestampMicros, timestampSeconds } from '../../../base/time.ts';
 import type { Json } from '../../api/json/json.ts';
-import { canonicalQuantity, quantityComplaint } from '../../api/quantity.ts';
+import { canonicalQuantity, quantityProblem } from '../../api/quantity.ts';
 import type { ScalarType } from './schema.ts';
 import { timeError } from './time-errors.ts';
 
@@ -60,9 +60,9 @@ function decodeBytes(raw: Json): DecodedScalar {
 
 function decodeQuantity(raw: Json): DecodedScalar {
   if (typeof raw !== 'string' && typeof raw !== 'number' && typeof raw !== 'bigint')
-    return { type: 'malformed', message: quantityComplaint };
+    return { type: 'malformed', message: quantityProblem };
   const canonical = canonicalQuantity(String(raw).trim());
-  return canonical === undefined ? { type: 'malformed', message: quantityComplaint } : value(canonical);
+  return canonical === undefined ? { type: 'malformed', message: quantityProblem } : value(canonical);
 }
 
 function decodeTime(raw: Json, type: 'time' | 'microTime'): DecodedScalar {

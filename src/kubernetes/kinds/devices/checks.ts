@@ -34,7 +34,7 @@ const conditionsMax = 4;
 const tolerationsMax = 16;
 
 export const taintEffects: readonly DeviceTaintEffect[] = ['NoExecute', 'NoSchedule', 'None'];
-const identifierComplaint =
+const identifierProblem =
   "a valid C identifier must start with alphabetic character or '_', followed by a string of alphanumeric characters or '_' " +
   "(e.g. 'my_name',  or 'MY_NAME',  or 'MyName', regex used for validation is '[A-Za-z_][A-Za-z0-9_]*')";
 
@@ -74,7 +74,7 @@ export function checkedSet<T>(
 export function checkedDriver(path: string, driver = ''): FieldError[] {
   if (driver === '') return [required(path)];
   const errors = utf8(driver).length > domainBytesMax ? [tooLong(path, domainBytesMax)] : [];
-  return errors.concat(checkSubdomain(driver.toLowerCase()).map((complaint) => invalid(path, driver, complaint)));
+  return errors.concat(checkSubdomain(driver.toLowerCase()).map((problem) => invalid(path, driver, problem)));
 }
 
 /** Checks the name of a pool. It consists of DNS subdomains, which are separated by slashes. */
@@ -107,7 +107,7 @@ export function checkedFullName(path: string, name: string): FieldError[] {
 
 function checkedIdentifier(path: string, name: string): FieldError[] {
   const errors = utf8(name).length > identifierBytesMax ? [tooLong(path, identifierBytesMax)] : [];
-  return /^[A-Za-z_]\w*$/.test(name) ? errors : [...errors, invalid(path, name, identifierComplaint)];
+  return /^[A-Za-z_]\w*$/.test(name) ? errors : [...errors, invalid(path, name, identifierProblem)];
 }
 
 /**

@@ -96,11 +96,11 @@ function validateDomainName(address: string, path: string): FieldError[] {
   if (address === '') return [required(path)];
   const name = address.replace(/\.$/, '');
   const labels = name.split('.');
-  const complaints = [
+  const problems = [
     checkSubdomain(name),
     labels.length < 2 ? ['should be a domain with at least two segments separated by dots'] : [],
   ].find((each) => each.length > 0);
-  if (complaints !== undefined) return [invalid(path, name, complaints.join(','))];
+  if (problems !== undefined) return [invalid(path, name, problems.join(','))];
   const wrong = labels.find((label) => checkLabel(label).length > 0);
   return wrong === undefined ? [] : [invalid(path, wrong, checkLabel(wrong).join(','))];
 }

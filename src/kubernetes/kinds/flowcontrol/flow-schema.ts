@@ -104,7 +104,7 @@ function validateResources(rule: ResourcePolicyRule, path: string): FieldError[]
   if (namespaces.includes('*')) return [...errors, ...validateList(namespaces, place, 'namespaces', '')];
   const intro = "each member of this list must be '*' or a DNS-1123 label; ";
   const own = namespaces.flatMap((name, index) =>
-    checkLabel(name).map((complaint) => invalid(at(place, index), name, intro + complaint)),
+    checkLabel(name).map((problem) => invalid(at(place, index), name, intro + problem)),
   );
   return [...errors, ...own];
 }
@@ -115,13 +115,13 @@ function validatePaths({ verbs: given, nonResourceURLs = [] }: NonResourcePolicy
   const errors = [...validateVerbs(given, path), ...validateList(nonResourceURLs, place, 'non-resource URLs', none)];
   if (nonResourceURLs.includes('*')) return errors;
   const own = nonResourceURLs.flatMap((url, index) => {
-    const complaint = complaintOfPath(url);
-    return complaint === null ? [] : [invalid(at(place, index), url, complaint)];
+    const problem = pathProblem(url);
+    return problem === null ? [] : [invalid(at(place, index), url, problem)];
   });
   return [...errors, ...own];
 }
 
-function complaintOfPath(path: string): string | null {
+function pathProblem(path: string): string | null {
   if (path === '') return 'must not be empty';
   if (path === '/') return null;
   if (!path.startsWith('/')) return 'must start with slash';

@@ -7,7 +7,7 @@ import { at, child, type FieldError, forbiddenField, invalid, notSupported, requ
 import { parseApiVersion } from '../../api/group-version.ts';
 import { checkLabel, checkPathSegment } from '../../api/names.ts';
 import { parseQuantity } from '../../api/quantity.ts';
-import { checkedChoice, checkedName, negativeComplaint } from '../field-checks.ts';
+import { checkedChoice, checkedName, negativeProblem } from '../field-checks.ts';
 import { checkedContainerResourceName } from '../resource-checks.ts';
 import type {
   CrossVersionObjectReference,
@@ -79,13 +79,13 @@ function validateReference(
   const { apiVersion = '' } = reference;
   const errors = (['kind', 'name'] as const).flatMap((field) => validateSegment(reference[field], child(path, field)));
   const version = apiVersion === '' ? { group: '' } : parseApiVersion(apiVersion);
-  const complaint =
+  const problem =
     version === undefined
       ? `unexpected GroupVersion string: ${apiVersion}`
       : version.group === '' && !isCoreAllowed
         ? 'apiVersion must specify API group'
         : undefined;
-  return complaint === undefined ? errors : [...errors, invalid(child(path, 'apiVersion'), apiVersion, complaint)];
+  return problem === undefined ? errors : [...errors, invalid(child(path, 'apiVersion'), apiVersion, problem)];
 }
 
 function validateSegment(name: string | undefined, path: string, detail = ''): FieldError[] {
@@ -217,7 +217,7 @@ function validateRules(rules: ScalingRules | undefined, path: string): FieldErro
     errors.push(...validatePolicy(policy, at(child(path, 'policies'), index)));
   }
   if (tolerance !== undefined && (parseQuantity(tolerance)?.nanos ?? -1n) < 0n) {
-    errors.push(invalid(child(path, 'tolerance'), tolerance, negativeComplaint));
+    errors.push(invalid(child(path, 'tolerance'), tolerance, negativeProblem));
   }
   return errors;
 }

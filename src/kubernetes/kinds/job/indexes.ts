@@ -13,7 +13,7 @@ interface IndexRange {
 /** Ranges in ascending order, with a gap between any two. */
 export type IndexSet = readonly IndexRange[];
 
-/** Parses all that `indexesComplaint` accepts. Ignores indexes from `end` on, and invalid ranges. */
+/** Parses all that `indexesProblem` accepts. Ignores indexes from `end` on, and invalid ranges. */
 export function parseIndexes(text: string, end: number): IndexSet {
   const indexes: IndexRange[] = [];
   for (const part of text.split(',')) {
@@ -27,7 +27,7 @@ export function parseIndexes(text: string, end: number): IndexSet {
 }
 
 /** Returns what is wrong with a string of indexes that must be in ascending order and below `end`, or null. */
-export function indexesComplaint(text: string, end: number): string | null {
+export function indexesProblem(text: string, end: number): string | null {
   let previous: number | undefined;
   for (const part of text === '' ? [] : text.split(',')) {
     const bounds = part.split('-');

@@ -11,7 +11,7 @@ import { validateJobStatusUpdate } from './validate-status.ts';
 export const jobStrategy: RestStrategy<Job> = {
   hasGeneration: true,
   fieldLabels: ['status.successful'],
-  complaintOfField: (label) => `field label ${quoted(label)} not supported for Job`,
+  unsupportedFieldMessage: (label) => `field label ${quoted(label)} not supported for Job`,
   selectableFields: ({ status }) => ({ 'status.successful': String(status?.succeeded ?? 0) }),
   setDefaults: setJobDefaults,
   prepareForCreate(job) {

@@ -16,7 +16,7 @@ import {
 } from '../../api/field-error.ts';
 import { checkQualifiedName } from '../../api/names.ts';
 import { checkedName, checkedNonNegative } from '../field-checks.ts';
-import { countIndexes, indexesComplaint, parseIndexes } from './indexes.ts';
+import { countIndexes, indexesProblem, parseIndexes } from './indexes.ts';
 import type { JobSpec, PodFailurePolicyRule } from './types.ts';
 
 const rulesMax = 20;
@@ -107,17 +107,15 @@ export function validateSuccessPolicy(spec: JobSpec, path: string): FieldError[]
     if (succeededIndexes === undefined && succeededCount === undefined) {
       errors.push(required(place, 'at least one of succeededCount or succeededIndexes must be specified'));
     }
-    const complaint = indexesComplaint(succeededIndexes ?? '', completions);
-    if (complaint !== null) {
-      errors.push(
-        invalid(`${place}.succeededIndexes`, succeededIndexes, `error parsing succeededIndexes: ${complaint}`),
-      );
+    const problem = indexesProblem(succeededIndexes ?? '', completions);
+    if (problem !== null) {
+      errors.push(invalid(`${place}.succeededIndexes`, succeededIndexes, `error parsing succeededIndexes: ${problem}`));
     }
     if (succeededCount === undefined) continue;
     errors.push(...checkedNonNegative(`${place}.succeededCount`, succeededCount));
     const limits: (readonly [number, string])[] = [[completions, 'specified completions']];
     if (succeededIndexes !== undefined) {
-      const count = complaint === null ? countIndexes(parseIndexes(succeededIndexes, completions)) : 0;
+      const count = problem === null ? countIndexes(parseIndexes(succeededIndexes, completions)) : 0;
       limits.push([count, 'indexes in the specified succeededIndexes field']);
     }
     for (const [max, what] of limits.filter(([each]) => succeededCount > each)) {

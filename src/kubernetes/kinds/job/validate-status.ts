@@ -6,7 +6,7 @@
 import { at, child, duplicate, type FieldError, invalid, invalidWhole, required } from '../../api/field-error.ts';
 import { findCondition } from '../condition.ts';
 import { checkedCounts, checkedImmutable } from '../field-checks.ts';
-import { firstCommon, indexesComplaint, parseIndexes } from './indexes.ts';
+import { firstCommon, indexesProblem, parseIndexes } from './indexes.ts';
 import type { Job, JobSpec, JobStatus } from './types.ts';
 
 const conditionsPath = 'status.conditions';
@@ -50,7 +50,7 @@ function validateUncounted({ uncountedTerminatedPods: uncounted = {} }: JobStatu
 
 function validateConditions({ successPolicy }: JobSpec, { conditions }: JobStatus): FieldError[] {
   const has = (type: string): boolean => holds(conditions, type);
-  const complaints = [
+  const problems = [
     ...contradictions
       .filter(([first, second]) => has(first) && has(second))
       .map(([first, second]) => `cannot set ${first}=True and ${second}=true conditions`),
@@ -59,9 +59,9 @@ function validateConditions({ successPolicy }: JobSpec, { conditions }: JobStatu
       .map(([end, before]) => `cannot set ${end}=True condition without the ${before}=true condition`),
   ];
   if (successPolicy !== undefined && has('Complete') && !has('SuccessCriteriaMet')) {
-    complaints.push('cannot set Complete=True for Job with SuccessPolicy unless SuccessCriteriaMet=True');
+    problems.push('cannot set Complete=True for Job with SuccessPolicy unless SuccessCriteriaMet=True');
   }
-  return complaints.map((complaint) => invalidWhole(conditionsPath, complaint));
+  return problems.map((problem) => invalidWhole(conditionsPath, problem));
 }
 
 /** Validates the times, and that a finished Job has no pods. */
@@ -110,8 +110,8 @@ function validateIndexes(spec: JobSpec, { completedIndexes = '', failedIndexes }
   if (completions === undefined) return errors;
   const texts = { completedIndexes, ...(backoffLimitPerIndex === undefined ? {} : { failedIndexes }) };
   for (const [name, text = ''] of Object.entries(texts)) {
-    const complaint = indexesComplaint(text, completions);
-    if (complaint !== null) add(name, text, `error parsing ${name}: ${complaint}`);
+    const problem = indexesProblem(text, completions);
+    if (problem !== null) add(name, text, `error parsing ${name}: ${problem}`);
   }
   const common = firstCommon(
     parseIndexes(completedIndexes, completions),

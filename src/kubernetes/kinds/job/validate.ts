@@ -131,7 +131,7 @@ function validateManager(managedBy: string | undefined, path: string): FieldErro
   if (domain === '' || rest.join('/') === '') {
     return [...errors, invalid(path, managedBy, 'must be a domain-prefixed path (such as "acme.io/foo")')];
   }
-  return errors.concat(checkSubdomain(domain).map((complaint) => invalid(path, domain, complaint)));
+  return errors.concat(checkSubdomain(domain).map((problem) => invalid(path, domain, problem)));
 }
 
 function validateReplacement({ podReplacementPolicy, podFailurePolicy }: JobSpec, path: string): FieldError[] {

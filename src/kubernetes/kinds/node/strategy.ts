@@ -163,8 +163,8 @@ function validateNode({ spec, status = {} }: Node, features: Features): FieldErr
   for (const [index, taint] of (spec?.taints ?? []).entries()) {
     const path = at('metadata.taints', index);
     errors.push(...checkedName(child(path, 'key'), taint.key ?? '', checkQualifiedName));
-    const complaints = checkLabelValue(taint.value ?? '');
-    if (complaints.length > 0) errors.push(invalid(child(path, 'value'), taint.value, complaints.join(';')));
+    const problems = checkLabelValue(taint.value ?? '');
+    if (problems.length > 0) errors.push(invalid(child(path, 'value'), taint.value, problems.join(';')));
     errors.push(
       ...requiredChoice(child(path, 'effect'), taint.effect, ['NoSchedule', 'PreferNoSchedule', 'NoExecute']),
     );

@@ -46,8 +46,8 @@ function validateChoice(bundle: TrustBundleProjection, path: string): FieldError
   if (name === undefined) return [required(path, 'either name or signerName must be specified')];
   const place = child(path, 'name');
   const errors = name === '' ? [required(place, 'must be a valid object name')] : [];
-  for (const complaint of checkBundleName(name, name.split(':').slice(0, -1).join('/'))) {
-    errors.push(invalid(place, name, `not a valid clustertrustbundlename: ${complaint}`));
+  for (const problem of checkBundleName(name, name.split(':').slice(0, -1).join('/'))) {
+    errors.push(invalid(place, name, `not a valid clustertrustbundlename: ${problem}`));
   }
   if (labelSelector === undefined) return errors;
   return [...errors, invalid(selectorPath, labelSelector, 'labelSelector must be unset if name is specified')];

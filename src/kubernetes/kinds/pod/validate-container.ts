@@ -74,9 +74,7 @@ function validatePorts(ports: readonly ContainerPort[], path: string): FieldErro
     else errors.push(...checkedPort(child(place, 'containerPort'), port.containerPort));
     const hostPort = port.hostPort ?? 0;
     if (hostPort !== 0) {
-      errors.push(
-        ...checkPortNumber(hostPort).map((complaint) => invalid(child(place, 'hostPort'), hostPort, complaint)),
-      );
+      errors.push(...checkPortNumber(hostPort).map((problem) => invalid(child(place, 'hostPort'), hostPort, problem)));
     }
 
     errors.push(...checkedChoice(child(place, 'protocol'), port.protocol, protocols));

@@ -65,8 +65,8 @@ function validateToleration(toleration: Toleration, path: string): FieldError[] 
   if (operator === 'Exists' && value !== '') {
     errors.push(invalid(child(path, 'operator'), value, "value must be empty when `operator` is 'Exists'"));
   } else if (operator === undefined || operator === 'Equal') {
-    const complaints = checkLabelValue(value);
-    if (complaints.length > 0) errors.push(invalid(child(path, 'operator'), value, complaints.join(';')));
+    const problems = checkLabelValue(value);
+    if (problems.length > 0) errors.push(invalid(child(path, 'operator'), value, problems.join(';')));
   }
   if (operator !== undefined && operator !== 'Equal' && operator !== 'Exists') {
     // The message also names the operators of a feature that is off by default.

@@ -155,5 +155,5 @@ function validateProfile(
 
 /** Validates a user id or group id. An absent one is valid. */
 export function checkedIdentity(path: string, value: number | undefined): FieldError[] {
-  return value === undefined ? [] : checkIdentity(value).map((complaint) => invalid(path, value, complaint));
+  return value === undefined ? [] : checkIdentity(value).map((problem) => invalid(path, value, problem));
 }

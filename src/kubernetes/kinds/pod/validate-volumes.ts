@@ -90,9 +90,9 @@ function validateSource(volume: Volume, path: string, podName: string | null): F
  */
 function validateEphemeral({ name = '', ephemeral }: Volume, path: string, podName: string): FieldError[] {
   const claimName = `${podName}-${name}`;
-  const complaints = podName === '' || name === '' ? [] : checkSubdomain(claimName);
-  const errors = complaints.map((complaint) =>
-    invalid(child(path, 'name'), name, `PVC name ${JSON.stringify(claimName)}: ${complaint}`),
+  const problems = podName === '' || name === '' ? [] : checkSubdomain(claimName);
+  const errors = problems.map((problem) =>
+    invalid(child(path, 'name'), name, `PVC name ${JSON.stringify(claimName)}: ${problem}`),
   );
   const template = ephemeral?.volumeClaimTemplate;
   const place = child(child(path, 'ephemeral'), 'volumeClaimTemplate');

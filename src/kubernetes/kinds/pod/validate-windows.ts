@@ -32,27 +32,27 @@ function checkUser(name: string): readonly string[] {
   const parts = name.split('\\');
   if (parts.length > 2) return ['runAsUserName cannot contain more than one backslash'];
   const user = parts.at(-1) as string;
-  const complaints = parts.length === 2 ? checkDomain(parts[0] as string) : [];
-  if (user === '') complaints.push("runAsUserName's User cannot be empty");
+  const problems = parts.length === 2 ? checkDomain(parts[0] as string) : [];
+  if (user === '') problems.push("runAsUserName's User cannot be empty");
   if (user.length > userLengthMax) {
-    complaints.push(`runAsUserName's User length must not be longer than ${userLengthMax} characters`);
+    problems.push(`runAsUserName's User length must not be longer than ${userLengthMax} characters`);
   }
-  if (/^[. ]+$/.test(user)) complaints.push("runAsUserName's User cannot contain only periods or spaces");
+  if (/^[. ]+$/.test(user)) problems.push("runAsUserName's User cannot contain only periods or spaces");
   if ([...forbiddenCharacters].some((character) => user.includes(character))) {
-    complaints.push(`runAsUserName's User cannot contain the following characters: ${forbiddenCharacters}`);
+    problems.push(`runAsUserName's User cannot contain the following characters: ${forbiddenCharacters}`);
   }
-  return complaints;
+  return problems;
 }
 
 function checkDomain(domain: string): string[] {
-  const complaints: string[] = [];
+  const problems: string[] = [];
   if (domain.length >= domainLengthLimit) {
-    complaints.push(`runAsUserName's Domain length must be under ${domainLengthLimit} characters`);
+    problems.push(`runAsUserName's Domain length must be under ${domainLengthLimit} characters`);
   }
   if (!netBiosName.test(domain) && !domainName.test(domain)) {
-    complaints.push("runAsUserName's Domain doesn't match the NetBios nor the DNS format");
+    problems.push("runAsUserName's Domain doesn't match the NetBios nor the DNS format");
   }
-  return complaints;
+  return problems;
 }
 
 /**

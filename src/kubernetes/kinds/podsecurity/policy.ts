@@ -36,10 +36,10 @@ export function securityPolicyOf(labels: StringMap): {
   const read = (mode: keyof SecurityPolicy, otherwise: SecurityLevel): SecurityStandard => {
     const level = labelOf(labels, securityPrefix + mode);
     const isLevel = level === undefined || securityLevels.includes(level as SecurityLevel);
-    if (!isLevel) errors.push(complaint(mode, level, `must be one of ${securityLevels.join(', ')}`));
+    if (!isLevel) errors.push(labelError(mode, level, `must be one of ${securityLevels.join(', ')}`));
     const text = labelOf(labels, `${securityPrefix}${mode}-version`);
     const version = versionOf(text);
-    if (version === undefined) errors.push(complaint(`${mode}-version`, text, 'must be "latest" or "v1.x"'));
+    if (version === undefined) errors.push(labelError(`${mode}-version`, text, 'must be "latest" or "v1.x"'));
     const own = isLevel ? ((level ?? privileged.level) as SecurityLevel) : otherwise;
     return { level: own, version: version ?? privileged.version };
   };
@@ -63,7 +63,7 @@ function versionOf(text = 'latest'): number | undefined {
   return /^v1\.(?:0|[1-9]\d*)$/.test(text) ? Number(text.slice('v1.'.length)) : undefined;
 }
 
-function complaint(name: string, value: unknown, detail: string): FieldError {
+function labelError(name: string, value: unknown, detail: string): FieldError {
   return invalid(at('metadata.labels', securityPrefix + name), value, detail);
 }
 

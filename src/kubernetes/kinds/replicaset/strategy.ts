@@ -29,7 +29,7 @@ export interface ReplicaSet extends KubeObject {
 export const replicaSetStrategy: RestStrategy<ReplicaSet> = {
   hasGeneration: true,
   fieldLabels: ['status.replicas'],
-  complaintOfField: unknownLabel,
+  unsupportedFieldMessage: unknownLabel,
   selectableFields: ({ status }) => ({ 'status.replicas': String(status?.replicas ?? 0) }),
   setDefaults({ spec }, features) {
     if (spec === undefined) return;

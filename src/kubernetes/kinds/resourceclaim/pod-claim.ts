@@ -39,7 +39,7 @@ export function claimNamesOf(pod: Pod): readonly string[] {
 }
 
 /** Returns an error message if a generated claim does not belong to the pod, otherwise null. */
-export function complaintOfOwner(pod: Pod, claim: ResourceClaim): string | null {
+export function ownerProblem(pod: Pod, claim: ResourceClaim): string | null {
   if (namespaceOf(claim) === namespaceOf(pod) && isControlledBy(claim, pod)) return null;
   const key = `${namespaceOf(claim)}/${nameOf(claim)}`;
   return `ResourceClaim ${key} was not created for pod ${objectKey(pod)} (pod is not owner)`;

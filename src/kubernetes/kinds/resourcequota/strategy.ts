@@ -61,7 +61,7 @@ function validateAmounts(amounts: ResourceList = {}, path: string): FieldError[]
 function validateScopes(spec: Spec): FieldError[] {
   const { scopes = [] } = spec;
   const unknown = scopes.some((scope) => !scopeResources.has(scope)) ? ['unsupported scope'] : [];
-  return [...unknown, ...checkCombination(scopes, spec)].map((complaint) => invalid('spec.scopes', scopes, complaint));
+  return [...unknown, ...checkCombination(scopes, spec)].map((problem) => invalid('spec.scopes', scopes, problem));
 }
 
 function validateSelector(spec: Spec): FieldError[] {
@@ -69,7 +69,7 @@ function validateSelector(spec: Spec): FieldError[] {
   const scopes = requirements.map(({ scopeName }) => scopeName);
   return [
     ...requirements.flatMap(validateRequirement),
-    ...checkCombination(scopes, spec).map((complaint) => invalid(selectorPath, spec.scopeSelector, complaint)),
+    ...checkCombination(scopes, spec).map((problem) => invalid(selectorPath, spec.scopeSelector, problem)),
   ];
 }
 

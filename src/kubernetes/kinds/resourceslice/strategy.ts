@@ -12,7 +12,8 @@ import { validateSlice } from './validate.ts';
 export const resourceSliceStrategy: RestStrategy<ResourceSlice> = {
   hasGeneration: true,
   fieldLabels: ['spec.nodeName', 'spec.driver'],
-  complaintOfField: (label, apiVersion) => `field label not supported for ${apiVersion}, Kind=ResourceSlice: ${label}`,
+  unsupportedFieldMessage: (label, apiVersion) =>
+    `field label not supported for ${apiVersion}, Kind=ResourceSlice: ${label}`,
   selectableFields: ({ spec }) => ({ 'spec.nodeName': spec?.nodeName ?? '', 'spec.driver': spec?.driver ?? '' }),
   prepareForCreate: ({ spec }, { wallMs }) => dateTaints(spec, wallMs),
   prepareForUpdate: ({ spec }, _old, wallMs) => dateTaints(spec, wallMs),

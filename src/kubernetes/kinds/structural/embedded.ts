@@ -152,9 +152,9 @@ function validateVersion(version: string, path: string): FieldError[] {
 }
 
 function validateKind(kind: string, path: string): FieldError[] {
-  const complaints = checkDns1035Label(kind.toLowerCase());
-  if (complaints.length === 0) return [];
-  return [invalid(path, kind, `may have mixed case, but should otherwise match: ${complaints.join(',')}`)];
+  const problems = checkDns1035Label(kind.toLowerCase());
+  if (problems.length === 0) return [];
+  return [invalid(path, kind, `may have mixed case, but should otherwise match: ${problems.join(',')}`)];
 }
 
 function mismatch(value: Json): string {

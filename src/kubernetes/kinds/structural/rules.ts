@@ -128,7 +128,7 @@ class Walk {
       const field = findField(rule.fieldPath, schema);
       const place = field.type === 'found' && field.path !== '' ? child(path, field.path) : path;
       const isWhole = type === 'object' || type === 'array';
-      const error = complaint(rule, place || '<nil>', isWhole ? undefined : value, this.#words(rule, known));
+      const error = ruleError(rule, place || '<nil>', isWhole ? undefined : value, this.#words(rule, known));
       if (isRatcheted) warnings?.add(formatFieldError(error));
       else this.errors.push(error);
       return;
@@ -166,7 +166,7 @@ function failure({ type, message }: Exclude<CelOutcome, { readonly type: 'value'
   return `'${message}': call arguments did not match a supported operator, function or macro signature for rule: ${words}`;
 }
 
-function complaint({ reason }: ValidationRule, path: string, value: Json | undefined, detail: string): FieldError {
+function ruleError({ reason }: ValidationRule, path: string, value: Json | undefined, detail: string): FieldError {
   const isWhole = value === undefined;
   switch (reason) {
     case 'FieldValueForbidden':

@@ -92,24 +92,24 @@ class Validation {
   #junctors(value: Json, { checks: { anyOf, oneOf, allOf, not } }: StructuralSchema, place: ValuePosition): void {
     if (anyOf.length + oneOf.length + allOf.length === 0 && not === undefined) return;
     const attempt = (schema: StructuralSchema): Validation => new Validation().visit(value, schema, place);
-    const complain = (detail: string): void => {
+    const addError = (detail: string): void => {
       this.errors.push(invalid(fieldPath({ ...place, name: '' }), '', `${JSON.stringify(place.name)} ${detail}`));
     };
     const any = anyOf.map(attempt);
-    if (any.length > 0 && !any.some(isValid)) complain('must validate at least one schema (anyOf)');
+    if (any.length > 0 && !any.some(isValid)) addError('must validate at least one schema (anyOf)');
     this.#merge(any.find(isValid) ?? closest(any));
     const one = oneOf.map(attempt);
     const valid = one.filter(isValid);
     if (one.length > 0 && valid.length !== 1) {
       const found = valid.length === 0 ? 'none valid' : `${valid.length} valid alternatives`;
-      complain(`must validate one and only one schema (oneOf). Found ${found}`);
+      addError(`must validate one and only one schema (oneOf). Found ${found}`);
     }
     if (valid.length < 2) this.#merge(valid[0] ?? closest(one));
     const all = allOf.map(attempt);
     for (const each of all) this.#merge(each);
     if (!all.every(isValid))
-      complain(`must validate all the schemas (allOf)${all.some(isValid) ? '' : '. None validated'}`);
-    if (not !== undefined && isValid(attempt(not))) complain('must not validate the schema (not)');
+      addError(`must validate all the schemas (allOf)${all.some(isValid) ? '' : '. None validated'}`);
+    if (not !== undefined && isValid(attempt(not))) addError('must not validate the schema (not)');
   }
 
   #merge(other: Validation | undefined): void {

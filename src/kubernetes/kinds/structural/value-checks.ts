@@ -97,7 +97,7 @@ export function checkNumber(
   errors: FieldError[],
 ): void {
   const { maximum, exclusiveMaximum, minimum, exclusiveMinimum, multipleOf } = schema.checks;
-  const complain = (detail: string): void => {
+  const addError = (detail: string): void => {
     errors.push(invalid(fieldPath(place), value, `${place.name} in body should be ${detail}`));
   };
   const fits = (number: number | bigint, what: string): boolean => {
@@ -115,14 +115,14 @@ export function checkNumber(
     errors.push(
       invalid(fieldPath(place), factor, `factor MultipleOf declared for ${place.name} must be positive: ${factor}`),
     );
-  } else if (factor !== undefined && !isMultiple(value, factor)) complain(`a multiple of ${factor}`);
+  } else if (factor !== undefined && !isMultiple(value, factor)) addError(`a multiple of ${factor}`);
   const least = minimum === undefined ? undefined : limit(minimum, 'Minimum boundary');
   if (least !== undefined && (exclusiveMinimum ? value <= least : value < least)) {
-    complain(`greater than ${exclusiveMinimum ? '' : 'or equal to '}${least}`);
+    addError(`greater than ${exclusiveMinimum ? '' : 'or equal to '}${least}`);
   }
   const most = maximum === undefined ? undefined : limit(maximum, 'Maximum boundary');
   if (most !== undefined && (exclusiveMaximum ? value >= most : value > most)) {
-    complain(`less than ${exclusiveMaximum ? '' : 'or equal to '}${most}`);
+    addError(`less than ${exclusiveMaximum ? '' : 'or equal to '}${most}`);
   }
 }
 

@@ -81,7 +81,7 @@ function nodeAffinityWarnings({ affinity }: PodSpec, path: string): readonly str
       ...labelWarnings(child(at(place, which), 'key'), key, `: ${key} is `),
       ...values.flatMap((value, number) =>
         checkLabelValue(value).map(
-          (complaint) => `${at(child(at(place, which), 'values'), number)}: ${value} is invalid, ${complaint}`,
+          (problem) => `${at(child(at(place, which), 'values'), number)}: ${value} is invalid, ${problem}`,
         ),
       ),
     ]);

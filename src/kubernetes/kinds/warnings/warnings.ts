@@ -115,9 +115,9 @@ function isChanged(object: KubeObject, old: KubeObject | null): boolean {
 }
 
 function nameWarnings(object: KubeObject, use: string): readonly string[] {
-  const complaints = checkLabel(nameOf(object));
-  if (complaints.length === 0) return [];
-  const advice = `which can result in surprising behavior; a DNS label is recommended: [${complaints.join(' ')}]`;
+  const problems = checkLabel(nameOf(object));
+  if (problems.length === 0) return [];
+  const advice = `which can result in surprising behavior; a DNS label is recommended: [${problems.join(' ')}]`;
   return [`metadata.name: ${use}, ${advice}`];
 }
 

@@ -37,20 +37,20 @@ function validateService(
   const errors: FieldError[] = [];
   if (name === '') errors.push(required(child(place, 'name')));
   if (namespace === '') errors.push(required(child(place, 'namespace')));
-  const complaints = checkPortNumber(port);
-  if (complaints.length > 0)
-    errors.push(invalid(child(place, 'port'), port, `port is not valid: ${complaints.join(', ')}`));
-  return [...errors, ...complaintsOfPath(path).map((complaint) => invalid(child(place, 'path'), path, complaint))];
+  const problems = checkPortNumber(port);
+  if (problems.length > 0)
+    errors.push(invalid(child(place, 'port'), port, `port is not valid: ${problems.join(', ')}`));
+  return [...errors, ...pathProblems(path).map((problem) => invalid(child(place, 'path'), path, problem))];
 }
 
-function complaintsOfPath(path: string): readonly string[] {
+function pathProblems(path: string): readonly string[] {
   if (path === '' || path === '/') return [];
   if (path === '//') return ['segment[0] may not be empty'];
   const segments = path.slice(1).replace(/\/$/, '').split('/');
-  const complaints = segments.flatMap((segment, index) =>
+  const problems = segments.flatMap((segment, index) =>
     segment === ''
       ? [`segment[${index}] may not be empty`]
-      : checkSubdomain(segment).map((complaint) => `segment[${index}]: ${complaint}`),
+      : checkSubdomain(segment).map((problem) => `segment[${index}]: ${problem}`),
   );
-  return path.startsWith('/') ? complaints : ["must start with a '/'", ...complaints];
+  return path.startsWith('/') ? problems : ["must start with a '/'", ...problems];
 }

@@ -86,8 +86,8 @@ function validateWebhook(webhook: AdmissionWebhook, sideEffectsAllowed: readonly
   if (sideEffects === undefined) errors.push(required(place, `must specify one of ${sideEffectsAllowed.join(', ')}`));
   else if (!sideEffectsAllowed.includes(sideEffects)) errors.push(notSupported(place, sideEffects, sideEffectsAllowed));
   if (timeoutSeconds < 1 || timeoutSeconds > timeoutSecondsMax) {
-    const complaint = `the timeout value must be between 1 and ${timeoutSecondsMax} seconds`;
-    errors.push(invalid(child(path, 'timeoutSeconds'), timeoutSeconds, complaint));
+    const problem = `the timeout value must be between 1 and ${timeoutSecondsMax} seconds`;
+    errors.push(invalid(child(path, 'timeoutSeconds'), timeoutSeconds, problem));
   }
   return [
     ...errors,
@@ -100,8 +100,8 @@ function validateWebhook(webhook: AdmissionWebhook, sideEffectsAllowed: readonly
 
 function validateName(name: string, path: string): FieldError[] {
   if (name === '') return [required(path)];
-  const complaints = checkSubdomain(name);
-  if (complaints.length > 0) return [invalid(path, name, complaints.join(','))];
+  const problems = checkSubdomain(name);
+  if (problems.length > 0) return [invalid(path, name, problems.join(','))];
   if (name.split('.').length >= 3) return [];
   return [invalid(path, name, 'should be a domain with at least three segments separated by dots')];
 }
@@ -120,7 +120,7 @@ function validateReviewVersions(
   const repeated = duplicatesIn(versions);
   const errors = versions.flatMap((version, index) => {
     if (repeated.has(index)) return [invalid(at(path, index), version, 'duplicate version')];
-    return checkDns1035Label(version).map((complaint) => invalid(at(path, index), version, complaint));
+    return checkDns1035Label(version).map((problem) => invalid(at(path, index), version, problem));
   });
   if (isAnyKnown(versions) || allowsUnknownReviews) return errors;
   return [...errors, invalid(path, versions, `must include at least one of ${known}`)];

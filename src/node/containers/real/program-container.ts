@@ -82,7 +82,14 @@ export class ProgramContainer {
    * arguments and a message file.
    */
   specOf(command: readonly string[], stdin: boolean, tty: boolean, sandbox: SandboxConfig | undefined): ProgramSpec {
-    const { env, workingDirectory, memoryLimitBytes, cpuLimitMillis, cpuRequestMillis = 0, rights = {} } = this.config;
+    const {
+      env,
+      workingDirectory,
+      memoryLimitBytes,
+      cpuLimitMillis,
+      cpuRequestMillis = 0,
+      privileges = {},
+    } = this.config;
     const shared = {
       container: this.id,
       podUid: this.podUid,
@@ -98,12 +105,12 @@ export class ProgramContainer {
       stdin,
       tty,
       messagePath: '',
-      user: userOf(rights),
-      isRootReadOnly: rights.isRootReadOnly === true,
+      user: userOf(privileges),
+      isRootReadOnly: privileges.isRootReadOnly === true,
     };
     const { type } = this;
     if (type !== 'containers') return { type, ...shared };
-    return { type, ...shared, linux: { sandbox: this.sandboxId, cpuLimitMillis, cpuRequestMillis, rights } };
+    return { type, ...shared, linux: { sandbox: this.sandboxId, cpuLimitMillis, cpuRequestMillis, privileges } };
   }
 
   started(wallMs: WallMs): void {

@@ -122,7 +122,7 @@ export function containerProfileOf(
   startMs?: WallMs,
 ): ContainerProfile {
   const folder = config.workingDirectory === '' ? '/' : config.workingDirectory;
-  const place = { hostname, folder, user: userOf(config.rights), ...(startMs === undefined ? {} : { startMs }) };
+  const place = { hostname, folder, user: userOf(config.privileges), ...(startMs === undefined ? {} : { startMs }) };
   const words = [...config.command, ...config.args];
   const { unknown, ...run } = dryRun(words, config.env, place);
   const given = { ...annotated(annotations, ''), ...annotated(annotations, `.${config.name}`) };

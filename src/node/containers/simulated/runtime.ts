@@ -47,7 +47,7 @@ export interface RuntimeReply {
 
 /** The results of a step. The changes must be sent first. */
 export interface RuntimeStep {
-  readonly answers: readonly RuntimeReply[];
+  readonly replies: readonly RuntimeReply[];
   /** The new states of changed containers. */
   readonly changes: readonly RuntimeContainer[];
 }
@@ -205,7 +205,7 @@ export class SimulatedRuntime {
   }
 
   #finish(): RuntimeStep {
-    const step = { answers: this.#replies, changes: this.#changes };
+    const step = { replies: this.#replies, changes: this.#changes };
     this.#replies = [];
     this.#changes = [];
     return step;
@@ -441,10 +441,10 @@ export class SimulatedRuntime {
       this.#fail(request, 'notFound', `container ${containerId} is not running`);
       return;
     }
-    const { env, workingDirectory, rights } = container.config;
+    const { env, workingDirectory, privileges } = container.config;
     const hostname = this.#sandboxes.get(container.sandboxId)?.config.hostname ?? '';
     const folder = workingDirectory === '' ? '/' : workingDirectory;
-    const output = outputOfCommand(command, env, { hostname, folder, user: userOf(rights), startMs: this.#wallMs });
+    const output = outputOfCommand(command, env, { hostname, folder, user: userOf(privileges), startMs: this.#wallMs });
     if (container.isPaused || (output !== null && output.durationMs > timeoutMs)) {
       this.#after(timeoutMs, () => this.#fail(request, 'timedOut', `command "${command.join(' ')}" timed out`));
       return;

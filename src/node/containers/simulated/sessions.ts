@@ -155,13 +155,13 @@ export class SimulatedSessions {
     streams: Pick<ExecRequest, 'tty' | 'stdin'>,
   ): Program {
     const sandbox = this.#runtime.sandbox(container.sandboxId);
-    const { env, command: own, args, rights } = container.config;
+    const { env, command: own, args, privileges } = container.config;
     return new SimulatedShell(command, streams, {
       hostname: sandbox?.config.hostname ?? '',
       address: sandbox?.config.podIp ?? '127.0.0.1',
       command: [...own, ...args],
       env,
-      user: userOf(rights),
+      user: userOf(privileges),
       files: this.#runtime.files(container),
     });
   }

@@ -135,10 +135,10 @@ export class SimulatedContainers implements ContainerRuntime {
     }
   }
 
-  #resultOf({ answers, changes }: RuntimeStep, stamp: ClockReading): RuntimeResult {
+  #resultOf({ replies, changes }: RuntimeStep, stamp: ClockReading): RuntimeResult {
     // A session ends when its container ends.
     const sessions = changes.length > 0 ? this.#sessions.advance(stamp) : [];
-    return { changes, effects: [...sessions, ...answers.map(({ request, body }) => reply(request, body))] };
+    return { changes, effects: [...sessions, ...replies.map(({ request, body }) => reply(request, body))] };
   }
 
   #viewOf(containerId: string): LogView | undefined {

@@ -78,7 +78,7 @@ export function containerConfigOf(
   const { values, mounts } = settings;
   const expanded = (parts: readonly string[] = []): string[] =>
     parts.map((part) => expand(part, (name) => values.get(name)));
-  const rights = privilegesOf(spec, scope.pod);
+  const privileges = privilegesOf(spec, scope.pod);
   const cpuRequestMillis = cpuRequestOf(spec.resources ?? {});
   const { targetContainerName = '' }: EphemeralContainer = spec;
   const config: ContainerConfig = {
@@ -93,7 +93,7 @@ export function containerConfigOf(
     env: [...values].map(([name, value]) => ({ name, value })),
     ...limitsOf(spec.resources ?? {}),
     ...(cpuRequestMillis === 0 ? {} : { cpuRequestMillis }),
-    ...(Object.keys(rights).length === 0 ? {} : { rights }),
+    ...(Object.keys(privileges).length === 0 ? {} : { privileges }),
     mounts: mounts.map((mount) => withImage(mount, mounted)),
     stdin: spec.stdin === true,
     stdinOnce: spec.stdinOnce === true,
@@ -141,7 +141,7 @@ function mountsOf({ volumeMounts = [], volumeDevices = [] }: Container, values: 
     if (subPath.startsWith('/')) return `error SubPath \`${subPath}\` must not be an absolute path`;
     if (subPath.split('/').includes('..')) return `unable to provision SubPath \`${subPath}\`: must not contain '..'`;
     const { name: volume, mountPath: containerPath, readOnly, mountPropagation = 'None' } = mount;
-    const propagation = mountPropagation === 'None' ? {} : { hasLaterMounts: true };
+    const propagation = mountPropagation === 'None' ? {} : { propagatesHostMounts: true };
     const isReadOnly = readOnly === true;
     mounts.push({ volume, containerPath, subPath, isReadOnly, ...propagation, ...(isReadOnly ? belowOf(mount) : {}) });
   }

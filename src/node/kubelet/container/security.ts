@@ -18,7 +18,7 @@ export function privilegesOf({ securityContext: own = {} }: Container, { spec }:
     hasOwnGroupsOnly: ofPod.supplementalGroupsPolicy === 'Strict' ? true : undefined,
     mustNotBeRoot: (own.runAsNonRoot ?? ofPod.runAsNonRoot) === true ? true : undefined,
     isPrivileged: own.privileged === true ? true : undefined,
-    mayGainRights: own.allowPrivilegeEscalation === false ? false : undefined,
+    allowsPrivilegeEscalation: own.allowPrivilegeEscalation === false ? false : undefined,
     isRootReadOnly: own.readOnlyRootFilesystem === true ? true : undefined,
     hasUnmaskedProc: own.procMount === 'Unmasked' ? true : undefined,
     addedCapabilities: add.length === 0 ? undefined : add,

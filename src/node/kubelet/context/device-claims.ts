@@ -9,9 +9,9 @@ import {
   type ClaimReference,
   claimNamesOf,
   claimReference,
-  complaintOfOwner,
   hasDeviceClaims,
   isReservedFor,
+  ownerProblem,
 } from '../../../kubernetes/kinds/resourceclaim/pod-claim.ts';
 import type { ResourceClaim } from '../../../kubernetes/kinds/resourceclaim/types.ts';
 import type { ObjectSource } from './object-cache.ts';
@@ -40,8 +40,8 @@ export function judgeDevices(pod: Pod, objects: ObjectSource): DeviceVerdict {
     if (claim === null) {
       return refused(`fetch ResourceClaim ${name}: resourceclaims.resource.k8s.io ${JSON.stringify(name)} not found`);
     }
-    const complaint = isOwn ? complaintOfOwner(pod, claim) : null;
-    if (complaint !== null) return refused(complaint);
+    const problem = isOwn ? ownerProblem(pod, claim) : null;
+    if (problem !== null) return refused(problem);
     if (!isReservedFor(claim, uidOf(pod))) {
       return refused(
         `pod ${nameOf(pod)} (${uidOf(pod)}) is not allowed to use ResourceClaim ${name} (${uidOf(claim)})`,

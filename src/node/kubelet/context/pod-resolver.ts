@@ -17,7 +17,7 @@ export interface NodeResolver {
 export interface PodResolver {
   readonly settings: ResolverSettings;
   /** Messages about omitted parts, for an event each. */
-  readonly complaints: readonly string[];
+  readonly problems: readonly string[];
 }
 
 const serversMax = 3;
@@ -61,16 +61,14 @@ function withinLimits(asked: ResolverSettings): PodResolver {
   const servers = asked.servers.slice(0, serversMax);
   let searches = asked.searches.slice(0, searchesMax);
   while (searches.join(' ').length > searchCharactersMax) searches = searches.slice(0, -1);
-  const complaints = [
-    ...(searches.length === asked.searches.length
-      ? []
-      : [complaint('Search Line', 'search paths', 'search', searches)]),
-    ...(servers.length === asked.servers.length ? [] : [complaint('Nameserver', 'nameservers', 'nameserver', servers)]),
+  const problems = [
+    ...(searches.length === asked.searches.length ? [] : [problem('Search Line', 'search paths', 'search', searches)]),
+    ...(servers.length === asked.servers.length ? [] : [problem('Nameserver', 'nameservers', 'nameserver', servers)]),
   ];
-  return { settings: { ...asked, servers, searches }, complaints };
+  return { settings: { ...asked, servers, searches }, problems };
 }
 
-function complaint(limits: string, omitted: string, line: string, applied: readonly string[]): string {
+function problem(limits: string, omitted: string, line: string, applied: readonly string[]): string {
   return `${limits} limits were exceeded, some ${omitted} have been omitted, the applied ${line} line is: ${applied.join(' ')}`;
 }
 

@@ -31,13 +31,13 @@ const pods = { group: '', version: 'v1', resource: 'pods' };
 export interface StaticPods {
   readonly pods: readonly Pod[];
   /** Why manifests were left out. */
-  readonly complaints: readonly string[];
+  readonly problems: readonly string[];
 }
 
 /** Makes pods of a node's manifests. They are named NAME-NODE, and their uids are hashes of the manifests. */
 export function staticPodsOf(manifests: readonly Pod[], nodeName: string): StaticPods {
   const made: Pod[] = [];
-  const complaints: string[] = [];
+  const problems: string[] = [];
   for (const manifest of manifests) {
     const pod = completed(manifest, nodeName);
     const errors = validatePod(pod).map(({ field, body }) => `${field}: ${body}`);
@@ -45,9 +45,9 @@ export function staticPodsOf(manifests: readonly Pod[], nodeName: string): Stati
     if (named.some(({ resource }) => resource !== 'services'))
       errors.push('a static pod may not name objects of the API');
     if (errors.length === 0) made.push(pod);
-    else complaints.push(`static pod ${nameOf(pod)}: ${errors.join(', ')}`);
+    else problems.push(`static pod ${nameOf(pod)}: ${errors.join(', ')}`);
   }
-  return { pods: made, complaints };
+  return { pods: made, problems };
 }
 
 function completed(manifest: Pod, nodeName: string): Pod {

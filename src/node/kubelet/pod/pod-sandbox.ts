@@ -105,7 +105,7 @@ export class PodSandbox {
     if (!isHostNetwork && this.#poolIp === null) return;
     const { nodeName, resolver } = this.#facts;
     const names = resolver === undefined ? null : podResolverOf(pod, resolver);
-    for (const complaint of names?.complaints ?? []) turn.event('Warning', 'DNSConfigForming', complaint);
+    for (const problem of names?.problems ?? []) turn.event('Warning', 'DNSConfigForming', problem);
     const place = {
       nodeName,
       podIp: isHostNetwork ? null : this.#poolIp,

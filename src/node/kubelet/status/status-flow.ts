@@ -44,7 +44,7 @@ export function* syncPodStatus(
       continue;
     }
     const reply: ApiOutcome = yield* isWritten ? api.call(removalOf(wanted.pod)) : writeStatus(api, wanted);
-    if (reply.type === 'unanswered' || (reply.type === 'refused' && isPassing(reply.status.code))) {
+    if (reply.type === 'unanswered' || (reply.type === 'refused' && isTransient(reply.status.code))) {
       mark('podStatusRetried');
       yield* sleep(retryMs);
       continue;
@@ -86,7 +86,7 @@ function statusPatchOf(status: PodStatus): unknown {
 /**
  * Errors of an API server that is overloaded or has no leader. They do not concern the pod, so the write is retried.
  */
-function isPassing(code: number): boolean {
+function isTransient(code: number): boolean {
   return code === 429 || code >= 500;
 }
 

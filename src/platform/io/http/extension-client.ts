@@ -79,12 +79,12 @@ class ExtensionExchange {
   }
 
   #read(response: IncomingMessage): void {
-    const { id, isStreamed, answerBytesMax } = this.#command;
+    const { id, isStreamed, responseBytesMax } = this.#command;
     const head = { id, status: response.statusCode ?? 0, headers: responseHeaders(response) };
     const failed = (message: string): void => this.#fail(message);
     if (isStreamed) return this.#stream(response, head);
     const whole = (bytes: Uint8Array): void => this.#complete({ type: 'answered', ...head, bytes });
-    return readWhole(response, answerBytesMax, whole, failed);
+    return readWhole(response, responseBytesMax, whole, failed);
   }
 
   #stream(response: IncomingMessage, head: Omit<Extract<ExtensionEvent, { readonly type: 'begun' }>, 'type'>): void {

@@ -26,7 +26,7 @@ export class ForwardedUpgrade {
     this.#method = request.method;
     this.#arrived = { request, socket, head };
     this.#passed = new PassedUpgrade(request, socket, head, (error) => this.#upstream.fail(error));
-    this.#upstream = new PortRequest(exchange, emit, () => this.#passed.isAnswered);
+    this.#upstream = new PortRequest(exchange, emit, () => this.#passed.hasResponded);
     socket.on('close', () => this.#upstream.close());
   }
 

@@ -86,7 +86,7 @@ export class PlainExchange implements IngressExchange {
   readonly #response: IngressResponse;
   readonly #isSecure: boolean;
   readonly #backend: Backend;
-  #isAnswered = false;
+  #hasResponded = false;
 
   constructor(
     request: IngressRequest,
@@ -130,7 +130,7 @@ export class PlainExchange implements IngressExchange {
       upstream.on('response', (respond) => this.#answered(respond));
       // After the response has begun, its own stream reports errors.
       upstream.on('error', () => {
-        if (!this.#isAnswered) this.#broken(502, 'the backend broke the connection off');
+        if (!this.#hasResponded) this.#broken(502, 'the backend broke the connection off');
       });
       upstream.setTimeout(responseTimeoutMs, () => {
         if (!this.#response.headersSent) this.#broken(504, 'the backend does not answer');
@@ -143,7 +143,7 @@ export class PlainExchange implements IngressExchange {
   }
 
   #answered(respond: IncomingMessage): void {
-    this.#isAnswered = true;
+    this.#hasResponded = true;
     const response = this.#response as ServerResponse;
     keepUntilSent(this.#request, response);
     try {

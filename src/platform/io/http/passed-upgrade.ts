@@ -17,7 +17,7 @@ export class PassedUpgrade {
   /** Called if the response of the server cannot be forwarded and the client has received no response yet. */
   readonly #failed: (error: Error) => void;
   #head: Buffer;
-  isAnswered = false;
+  hasResponded = false;
 
   constructor(request: IncomingMessage, socket: Socket, head: Buffer, failed: (error: Error) => void) {
     this.#request = request;
@@ -65,8 +65,8 @@ export class PassedUpgrade {
 
   /** Responds to the client without the server. */
   respond(status: number, headers: HttpHeaders, body: Uint8Array): void {
-    if (this.isAnswered) return;
-    this.isAnswered = true;
+    if (this.hasResponded) return;
+    this.hasResponded = true;
     writeRawResponse(this.#socket, status, headers, body);
     this.#socket.end();
     // The remaining data is ignored, but it must be read in order to notice the end.
@@ -79,13 +79,13 @@ export class PassedUpgrade {
       pass();
     } catch (error) {
       from.destroy();
-      if (this.isAnswered) this.#socket.destroy();
+      if (this.hasResponded) this.#socket.destroy();
       else this.#failed(error as Error);
     }
   }
 
   #refused(response: IncomingMessage, headers: HttpHeaders): void {
-    this.isAnswered = true;
+    this.hasResponded = true;
     writeRawHead(this.#socket, response.statusCode ?? 502, { ...headers, connection: 'close' });
     response.on('error', () => this.#socket.destroy());
     response.pipe(this.#socket);
@@ -93,7 +93,7 @@ export class PassedUpgrade {
 
   #switched({ rawHeaders }: IncomingMessage, port: Duplex, ahead: Buffer): void {
     const headers = switchedHeaders(rawHeaders);
-    this.isAnswered = true;
+    this.hasResponded = true;
     const socket = this.#socket;
     writeRawHead(socket, 101, headers);
     if (ahead.length > 0) socket.write(ahead);

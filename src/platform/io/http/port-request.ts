@@ -12,15 +12,15 @@ export class PortRequest {
   readonly socket: PortSocket;
   readonly #exchange: number;
   readonly #emit: (event: ListenerEvent) => void;
-  readonly #isAnswered: () => boolean;
+  readonly #hasResponded: () => boolean;
   #request: ClientRequest | null = null;
   #isFailed = false;
 
-  /** After `isAnswered` returns true, errors are reported by the response, not by the request. */
-  constructor(exchange: number, emit: (event: ListenerEvent) => void, isAnswered: () => boolean) {
+  /** After `hasResponded` returns true, errors are reported by the response, not by the request. */
+  constructor(exchange: number, emit: (event: ListenerEvent) => void, hasResponded: () => boolean) {
     this.#exchange = exchange;
     this.#emit = emit;
-    this.#isAnswered = isAnswered;
+    this.#hasResponded = hasResponded;
     this.socket = new PortSocket(exchange, emit);
   }
 
@@ -53,7 +53,7 @@ export class PortRequest {
   }
 
   fail(error: Error): void {
-    if (this.#isFailed || this.#isAnswered()) return;
+    if (this.#isFailed || this.#hasResponded()) return;
     this.#isFailed = true;
     this.#emit({ type: 'unreached', exchange: this.#exchange, message: error.message });
   }

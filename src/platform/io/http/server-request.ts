@@ -1,6 +1,6 @@
 /**
  * One request to a server of the user. The endpoints are tried in order until one accepts the connection. Either
- * `answered` or `failed` is called at the end. Errors have the texts of Go's HTTP client.
+ * `onResponse` or `failed` is called at the end. Errors have the texts of Go's HTTP client.
  */
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import { Agent, type RequestOptions, request } from 'node:https';
@@ -41,7 +41,7 @@ export type TakeOver = (request: ClientRequest) => void;
 export class ServerRequest {
   readonly #agent: Agent;
   readonly #order: ServerOrder;
-  readonly #answered: (response: IncomingMessage) => void;
+  readonly #onResponse: (response: IncomingMessage) => void;
   readonly #failed: (message: string) => void;
   readonly #takeOver: TakeOver | undefined;
   #request: ClientRequest | undefined;
@@ -51,13 +51,13 @@ export class ServerRequest {
   constructor(
     agent: Agent,
     order: ServerOrder,
-    answered: (response: IncomingMessage) => void,
+    onResponse: (response: IncomingMessage) => void,
     failed: (message: string) => void,
     takeOver?: TakeOver,
   ) {
     this.#agent = agent;
     this.#order = order;
-    this.#answered = answered;
+    this.#onResponse = onResponse;
     this.#failed = failed;
     this.#takeOver = takeOver;
     this.#ask(0);
@@ -74,7 +74,7 @@ export class ServerRequest {
     try {
       const options = optionsOf(this.#order, endpoints?.[index] ?? null);
       const asked = request({ ...options, agent: this.#agent }, (response) => {
-        if (!this.#isOver) this.#answered(response);
+        if (!this.#isOver) this.#onResponse(response);
       });
       this.#request = asked;
       asked.on('error', (error: NodeJS.ErrnoException) => {

@@ -55,7 +55,7 @@ export class ServerUpgrade {
   }
 
   #fail(message: string): void {
-    if (this.#isFailed || this.#passed.isAnswered) return;
+    if (this.#isFailed || this.#passed.hasResponded) return;
     this.#isFailed = true;
     this.#timer.cancel();
     this.#upstream.destroy();

@@ -58,11 +58,11 @@ class WebhookExchange {
   }
 
   #read(response: IncomingMessage): void {
-    const { id, answerBytesMax } = this.#command;
+    const { id, responseBytesMax } = this.#command;
     const { statusCode: status = 0, headers } = response;
     const contentType = headers['content-type'] ?? '';
     const whole = (bytes: Uint8Array): void => this.#complete({ type: 'answered', id, status, contentType, bytes });
-    readWhole(response, answerBytesMax, whole, (message) => this.#fail(message));
+    readWhole(response, responseBytesMax, whole, (message) => this.#fail(message));
   }
 
   #fail(message: string): void {

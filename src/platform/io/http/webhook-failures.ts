@@ -36,8 +36,8 @@ export function failureText(error: NodeJS.ErrnoException, { host, port }: Target
   if (refusal !== undefined) return `dial tcp ${place}: connect: ${refusal}`;
   if (code === 'ENOTFOUND') return `dial tcp: lookup ${host}: no such host`;
   if (code === 'EAI_AGAIN') return `dial tcp: lookup ${host}: temporary failure in name resolution`;
-  const complaint = certificateTexts[code];
-  if (complaint !== undefined) return certificateFailure(complaint);
+  const problem = certificateTexts[code];
+  if (problem !== undefined) return certificateFailure(problem);
   if (/wrong version number|packet length too long|http request/i.test(message))
     return 'http: server gave HTTP response to HTTPS client';
   if (code === 'ECONNRESET') return message === 'socket hang up' ? 'EOF' : 'read: connection reset by peer';
@@ -63,6 +63,6 @@ export function checkCertificate(host: string, certificate: PeerCertificate): Er
   );
 }
 
-function certificateFailure(complaint: string): string {
-  return `tls: failed to verify certificate: x509: ${complaint}`;
+function certificateFailure(problem: string): string {
+  return `tls: failed to verify certificate: x509: ${problem}`;
 }

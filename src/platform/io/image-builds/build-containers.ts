@@ -130,7 +130,7 @@ export class BuildContainers {
           messagePath: '',
           user: { uid: 0, gid: 0, groups: [] },
           isRootReadOnly: false,
-          linux: { sandbox: container, cpuLimitMillis: 0, cpuRequestMillis: cpuMillis, rights: {} },
+          linux: { sandbox: container, cpuLimitMillis: 0, cpuRequestMillis: cpuMillis, privileges: {} },
         },
         {
           started: () => {},

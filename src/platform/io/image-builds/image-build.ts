@@ -20,7 +20,7 @@ import {
 import type { Credential } from '../../../node/images/challenge.ts';
 import { parseDockerfile } from '../../../node/images/dockerfile.ts';
 import { layersMax } from '../../../node/images/limits.ts';
-import type { Complaint, ImageConfig } from '../../../node/images/manifest.ts';
+import type { ImageConfig, InvalidInput } from '../../../node/images/manifest.ts';
 import { configBytes } from '../../../node/images/push-flow.ts';
 import type { ImageReference } from '../../../node/images/reference.ts';
 import { ownArchitecture } from '../images/architecture.ts';
@@ -154,9 +154,9 @@ class Dockerfile {
     return this.#accept(planStage(stage, context, base));
   }
 
-  #accept<Result>(result: Result | Complaint): Result {
-    if ((result as Partial<Complaint> | null)?.type !== 'complaint') return result as Result;
-    throw this.#located(new Error((result as Complaint).message));
+  #accept<Result>(result: Result | InvalidInput): Result {
+    if ((result as Partial<InvalidInput> | null)?.type !== 'invalid') return result as Result;
+    throw this.#located(new Error((result as InvalidInput).message));
   }
 
   /** Adds the name of the Dockerfile to an error that tells a line of it. */

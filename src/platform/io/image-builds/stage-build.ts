@@ -8,7 +8,7 @@ import type { BuildStep, CopyStep, FolderStep, RunStep } from '../../../node/ima
 import type { RunNetwork } from '../../../node/images/build-run.ts';
 import type { ImageOrigin } from '../../../node/images/build-stages.ts';
 import type { FileTree } from '../../../node/images/file-tree.ts';
-import type { Complaint, ImageConfig } from '../../../node/images/manifest.ts';
+import type { ImageConfig, InvalidInput } from '../../../node/images/manifest.ts';
 import { findUser } from '../../../node/oci/users.ts';
 import { millisecondsPerSecond } from '../images/image-archive.ts';
 import { accountsBytesMax } from '../programs/limits.ts';
@@ -186,7 +186,7 @@ function tracesOf(found: Found): Promise<readonly (readonly unknown[])[]> {
   return Promise.all(traces);
 }
 
-function accepted<Result extends object>(result: Result | Complaint): Result {
-  if ((result as Partial<Complaint>).type !== 'complaint') return result as Result;
-  throw new Error((result as Complaint).message);
+function accepted<Result extends object>(result: Result | InvalidInput): Result {
+  if ((result as Partial<InvalidInput>).type !== 'invalid') return result as Result;
+  throw new Error((result as InvalidInput).message);
 }

@@ -198,7 +198,7 @@ export class LinuxContainers implements ProgramRuntime {
       throw new Error(`the container ${spec.container} has ended`);
     }
     const { config } = container.image;
-    const process = this.#processOf(spec, linux.rights, container.image);
+    const process = this.#processOf(spec, linux.privileges, container.image);
     const bundle = join(container.folder, 'bundle');
     const files = filesOf(bundle, program);
     const { stdin, tty } = spec;
@@ -218,8 +218,8 @@ export class LinuxContainers implements ProgramRuntime {
       cgroup: isInUserNamespace() ? null : `${this.#node.cgroup}/${spec.container}`,
       limits: { ...linux, memoryLimitBytes: spec.memoryLimitBytes },
       counted: countedBy(this.#node),
-      devices: linux.rights.isPrivileged === true ? machineDevices() : [],
-      security: securityOf(linux.rights),
+      devices: linux.privileges.isPrivileged === true ? machineDevices() : [],
+      security: securityOf(linux.privileges),
     });
     writeFileSync(join(bundle, 'config.json'), JSON.stringify(specification));
     const command = ['--root', this.#runcRoot(), 'run', '--keep', '--bundle', bundle];
@@ -270,7 +270,7 @@ export class LinuxContainers implements ProgramRuntime {
     return `/proc/${pid}/ns/pid`;
   }
 
-  #processOf(spec: ProgramSpec, rights: ContainerPrivileges, { config, root }: StoredImage): ProcessPlan {
+  #processOf(spec: ProgramSpec, privileges: ContainerPrivileges, { config, root }: StoredImage): ProcessPlan {
     const { command, args, env, hostname, workingDirectory, tty } = spec;
     const argv = spec.image === null ? command : commandLineOf(config, { command, args });
     if (argv.length === 0) throw new Error('no command specified: the image names no program, and the pod no command');
@@ -282,9 +282,9 @@ export class LinuxContainers implements ProgramRuntime {
       argv,
       env: [...own, ...config.env, ...env],
       workingDirectory: workingDirectory === '' ? config.workingDirectory : workingDirectory,
-      user: userOf(rights, config, root),
+      user: userOf(privileges, config, root),
       tty,
-      rights,
+      privileges,
       capabilities: capabilitiesIn(textOf('/proc/self/status'), 'CapBnd'),
     };
   }
@@ -374,8 +374,8 @@ function stopSignalOf({ stopSignal = 'SIGTERM' }: ImageConfig): number {
   return number;
 }
 
-function userOf(rights: ContainerPrivileges, { user: ofImage = '' }: ImageConfig, root: string): ProcessUser {
-  const { uid, gid, additionalGids = [], hasOwnGroupsOnly = false, mustNotBeRoot } = rights;
+function userOf(privileges: ContainerPrivileges, { user: ofImage = '' }: ImageConfig, root: string): ProcessUser {
+  const { uid, gid, additionalGids = [], hasOwnGroupsOnly = false, mustNotBeRoot } = privileges;
   const read = (path: string): string => {
     const file = readEndWithin(root, path, accountsBytesMax, { isRoot: true });
     if (file === null) return '';

@@ -28,7 +28,7 @@ export interface PlacedMount extends MountPoint {
   readonly isReadOnly: boolean;
   /** True for a volume that Kubernetes keeps in memory. Here it is a folder, too. */
   readonly isInMemory: boolean;
-  readonly hasLaterMounts?: boolean;
+  readonly propagatesHostMounts?: boolean;
   readonly readOnlyBelow?: NonNullable<Mount['readOnlyBelow']>;
   /** True if no file in it can be executed. Only for Linux containers. */
   readonly isData?: boolean;
@@ -170,7 +170,7 @@ export class ProgramFolders {
       subPath: mount.subPath,
       isReadOnly: mount.isReadOnly || volume.isReadOnly,
       isInMemory: content.type === 'files' || (content.type === 'empty' && content.isMemory),
-      ...(mount.hasLaterMounts === true ? { hasLaterMounts: true } : {}),
+      ...(mount.propagatesHostMounts === true ? { propagatesHostMounts: true } : {}),
       ...(mount.readOnlyBelow === undefined ? {} : { readOnlyBelow: mount.readOnlyBelow }),
     };
   }

@@ -16,7 +16,7 @@ export interface ImageStart {
   readonly start: ContainerBirth['start'];
   readonly argv: readonly string[];
   /** The error message if the shell has no such tool. */
-  readonly complaint: string;
+  readonly startError: string;
 }
 
 export interface ImageCommand {
@@ -67,14 +67,14 @@ export function startOfImage(root: string, config: ImageConfig, asked: ImageComm
   const launch = planned.type === 'command' ? scriptOf(root, planned.argv, asked) : planned;
   if (launch.type === 'refused') throw new Error(launch.message);
   if (launch.type === 'command') {
-    return { start: { type: 'tool' }, argv: launch.argv, complaint: noBinaries(launch.argv[0] ?? '') };
+    return { start: { type: 'tool' }, argv: launch.argv, startError: noBinaries(launch.argv[0] ?? '') };
   }
   const path = posix.resolve('/', asked.workingDirectory, launch.path);
   const host = machinePathOf(ContainerPath.of(path), root, asked.mounts ?? []);
   if (statSync(host, { throwIfNoEntry: false })?.isFile() !== true) {
     throw new Error(`exec: "node": cannot find module '${path}' in the container`);
   }
-  return { start: { type: 'module', url: pathToFileURL(host).href }, argv: launch.args, complaint: '' };
+  return { start: { type: 'module', url: pathToFileURL(host).href }, argv: launch.args, startError: '' };
 }
 
 /** Returns how to start a script: with the interpreter in its first line. */

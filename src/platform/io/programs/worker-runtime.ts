@@ -95,7 +95,7 @@ export class WorkerRuntime implements ProgramRuntime {
     const config = image?.config ?? this.#nodeImageOf(spec);
     const started =
       config === null
-        ? { start: this.#startOf(spec, root), argv: [...command, ...args], complaint: '' }
+        ? { start: this.#startOf(spec, root), argv: [...command, ...args], startError: '' }
         : startOfImage(root, config, {
             isExec,
             command,
@@ -104,7 +104,7 @@ export class WorkerRuntime implements ProgramRuntime {
             path,
             mounts: folders.mounts(container),
           });
-    const { start, argv, complaint } = started;
+    const { start, argv, startError } = started;
     if (!isExec && image === undefined) {
       // Tools in the same container find the command line of the program in this file.
       const line = start.type === 'tool' ? argv : [start.type === 'builtIn' ? start.name : 'node', ...argv];
@@ -136,7 +136,7 @@ export class WorkerRuntime implements ProgramRuntime {
       connections,
       podUid,
     };
-    const told = complaint === '' ? listener : { ...listener, startFailed: () => listener.startFailed(complaint) };
+    const told = startError === '' ? listener : { ...listener, startFailed: () => listener.startFailed(startError) };
     return startWithTerminal(tty, told, (own) => new WorkerProgram({ ...options, listener: own }));
   }
 

@@ -62,13 +62,13 @@ function addLabel({ object }: AdmissionRequest): AdmissionDecision {
 function admitPod({ object }: AdmissionRequest): AdmissionDecision {
   const label = object?.metadata?.labels?.[mark];
   if (label === 'wait-forever') return 'silence';
-  const complaints = [
+  const problems = [
     ...(label === unwanted ? ['the pod contains unwanted label;'] : []),
     ...(object?.spec?.containers ?? []).flatMap(({ name }) =>
       name.includes(unwanted) ? ['the pod contains unwanted container name;'] : [],
     ),
   ];
-  return complaints.length === 0 ? allowed : { isAllowed: false, message: complaints.join(' ') };
+  return problems.length === 0 ? allowed : { isAllowed: false, message: problems.join(' ') };
 }
 
 function admitAttachment({ name, subResource, object }: AdmissionRequest): AdmissionDecision {

@@ -187,11 +187,11 @@ async function exitLater({ log, exit }: Server, { searchParams }: URL, response:
     each === '' ? 0 : parseGoDuration(each),
   );
   const code = given('code') === '' ? 0 : parseInteger(given('code'));
-  const complain = (name: string, wanted: string): void =>
+  const rejectParameter = (name: string, wanted: string): void =>
     respond(response, 200, `argument '${name}' must be ${wanted} or empty, got ${quoted(given(name))}\n`);
-  if (typeof timeoutMs !== 'number') return complain('timeout', 'a valid golang duration');
-  if (typeof waitMs !== 'number') return complain('wait', 'a valid golang duration');
-  if (code === null) return complain('code', 'an integer [0-127]');
+  if (typeof timeoutMs !== 'number') return rejectParameter('timeout', 'a valid golang duration');
+  if (typeof waitMs !== 'number') return rejectParameter('wait', 'a valid golang duration');
+  if (code === null) return rejectParameter('code', 'an integer [0-127]');
   const wait = goDuration(waitMs);
   const timeout = goDuration(timeoutMs);
   log.print(

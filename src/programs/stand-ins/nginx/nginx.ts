@@ -147,10 +147,10 @@ async function identityOf({ fs }: AsyncCall, { certificate, key }: Server): Prom
   return { cert: await read(certificate), key: await read(key) };
 }
 
-async function reply(reported: Omit<Exchange, 'complain'>, path: string, log: ErrorLog, access: Log): Promise<void> {
+async function reply(reported: Omit<Exchange, 'logError'>, path: string, log: ErrorLog, access: Log): Promise<void> {
   const { server, request, response } = reported;
   const { isLogged } = findLocation(server.locations, path)?.scope ?? server.scope;
-  const complain = (message: string): void => {
+  const logError = (message: string): void => {
     const of = `client: ${clientOf(request)}, server: ${server.names[0] ?? ''}, request: "${requestLine(request)}", host: "${request.headers.host ?? ''}"`;
     log.tell('error', `*1 ${message}, ${of}`);
   };
@@ -162,10 +162,10 @@ async function reply(reported: Omit<Exchange, 'complain'>, path: string, log: Er
     if (isLogged) access.write(`${line} "${referer}" "${agent}" "${String(forwarded)}"\n`);
   });
   try {
-    await respond({ ...reported, complain }, path);
+    await respond({ ...reported, logError }, path);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ERR_STREAM_PREMATURE_CLOSE') return;
-    complain((error as Error).message);
+    logError((error as Error).message);
     if (response.headersSent) response.destroy();
     else response.writeHead(500, { 'Content-Type': 'text/html' }).end(pageOf(500));
   }

@@ -46,7 +46,7 @@ export async function proxy(
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     const reason = code === 'ECONNREFUSED' ? 'connect() failed (111: Connection refused)' : message;
-    exchange.complain(`${reason} while connecting to upstream, upstream: "${given}"`);
+    exchange.logError(`${reason} while connecting to upstream, upstream: "${given}"`);
     if (response.headersSent) response.destroy();
     else await fail(message === 'timed out' ? 504 : 502);
   }

@@ -13,7 +13,7 @@ export interface Exchange {
   readonly scheme: string;
   readonly port: number;
   /** Writes to the error log. */
-  complain(message: string): void;
+  logError(message: string): void;
 }
 
 /** Replaces the variables in a string. `path` is the current path, which a rewrite may have changed. */

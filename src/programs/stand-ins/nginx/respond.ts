@@ -20,7 +20,7 @@ export async function respond(exchange: Exchange, path: string): Promise<void> {
   const { server } = exchange;
   const first = rewritten(server.scope.rewrites, path);
   if (first.isFinal) return redirect(exchange, first.status, first.path);
-  if (server.scope.answer !== null) return say(exchange, server.scope, path, server.scope.answer);
+  if (server.scope.fixedResponse !== null) return say(exchange, server.scope, path, server.scope.fixedResponse);
   return follow(exchange, { path: first.path, hops: 0, status: null });
 }
 
@@ -28,17 +28,17 @@ async function follow(exchange: Exchange, step: Step): Promise<void> {
   const { server } = exchange;
   const { path, hops } = step;
   if (hops > hopsMax) {
-    exchange.complain(`rewrite or internal redirection cycle while processing "${path}"`);
+    exchange.logError(`rewrite or internal redirection cycle while processing "${path}"`);
     return end(exchange, server.scope, path, 500);
   }
   const location = path.startsWith('@')
     ? server.locations.find((each) => each.path === path)
     : findLocation(server.locations, path);
-  const scope = location?.scope ?? { ...server.scope, answer: null };
+  const scope = location?.scope ?? { ...server.scope, fixedResponse: null };
   const next = rewritten(scope.rewrites, path);
   if (next.isFinal) return redirect(exchange, next.status, next.path);
   if (next.path !== path && !next.stays) return follow(exchange, { ...step, path: next.path, hops: hops + 1 });
-  if (scope.answer !== null) return say(exchange, scope, path, scope.answer);
+  if (scope.fixedResponse !== null) return say(exchange, scope, path, scope.fixedResponse);
   if (scope.proxyPass !== null)
     return proxy(exchange, scope, location, next.path, (status) => fail(exchange, scope, step, status));
   return sendFiles(exchange, scope, location, { ...step, path: next.path });
@@ -139,13 +139,13 @@ async function sendFound(exchange: Exchange, scope: Scope, step: Step, found: Fo
   const { fs } = call.container;
   switch (found.type) {
     case 'missing':
-      exchange.complain(`open() "${found.path}" failed (2: No such file or directory)`);
+      exchange.logError(`open() "${found.path}" failed (2: No such file or directory)`);
       return fail(exchange, scope, step, 404);
     case 'unfinished':
       return redirect(exchange, 301, `${baseOf(exchange)}${step.path}/`);
     case 'folder': {
       if (scope.lists) return list(exchange, scope, step.path, await listFolder(fs, found.path));
-      exchange.complain(`directory index of "${found.path}" is forbidden`);
+      exchange.logError(`directory index of "${found.path}" is forbidden`);
       return fail(exchange, scope, step, 403);
     }
     case 'file': {

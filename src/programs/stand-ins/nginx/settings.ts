@@ -31,7 +31,7 @@ export interface Scope {
   readonly proxyHeaders: readonly (readonly [name: string, value: string])[];
   readonly proxyPass: string | null;
   /** The status, and a string or a URL. */
-  readonly answer: readonly [status: number, text: string] | null;
+  readonly fixedResponse: readonly [status: number, text: string] | null;
   readonly rewrites: readonly Rewrite[];
 }
 
@@ -77,7 +77,7 @@ const firstScope: Scope = {
   errorPages: new Map(),
   proxyHeaders: [],
   proxyPass: null,
-  answer: null,
+  fixedResponse: null,
   rewrites: [],
 };
 
@@ -160,7 +160,7 @@ function locationsOf(directive: Directive, outer: Scope, note: (directive: Direc
     throw new ConfigurationError(`invalid location modifier "${modifier}" in ${place}`);
   const inner: Directive[] = [];
   // Settings that replace the files of a location are not inherited.
-  const own = { ...outer, proxyPass: null, answer: null, alias: null, tryFiles: null, rewrites: [] };
+  const own = { ...outer, proxyPass: null, fixedResponse: null, alias: null, tryFiles: null, rewrites: [] };
   const scope = scopeOf(own, block ?? [], (each) => (each.name === 'location' ? inner.push(each) : note(each)));
   const isPattern = modifier.startsWith('~');
   const type = isPattern ? '~' : modifier === '' ? 'prefix' : (modifier as '=' | '^~');
@@ -204,11 +204,11 @@ function scopeOf(outer: Scope, directives: readonly Directive[], other: (directi
       scope.errorPages = new Map([...scope.errorPages, ...codes.map((code) => [Number(code), page] as const)]);
     },
     return: ([first = '', second], place) => {
-      if (scope.answer !== null) return;
+      if (scope.fixedResponse !== null) return;
       const isStatus = /^\d{3}$/.test(first);
       if (!isStatus && !/^(https?:|\$scheme)/.test(first))
         throw new ConfigurationError(`invalid return code "${first}" in ${place}`);
-      scope.answer = isStatus ? [Number(first), second ?? ''] : [302, first];
+      scope.fixedResponse = isStatus ? [Number(first), second ?? ''] : [302, first];
     },
     rewrite: ([pattern = '', replacement = '', flag = ''], place) =>
       rewrites.push({ pattern: patternOf(pattern, '', place), replacement, flag }),

@@ -221,8 +221,8 @@ function once<Reply extends { readonly header: ResponseHeader | null }>(
     method: `/etcdserverpb.${method}`,
     bytes,
     isRepeatable: false,
-    read: (answered) => {
-      const response = type.decode(answered);
+    read: (responseBytes) => {
+      const response = type.decode(responseBytes);
       return read(response, (response.header?.revision ?? 0) as Revision);
     },
   };

@@ -40,7 +40,7 @@ test('an approved request is signed, for as long and for what it was asked for',
   const order = JSON.parse(certificate.split('\n')[1] ?? '');
   expect(order).toMatchObject({ keyUsage: 0, extendedKeyUsage: ['1.3.6.1.5.5.7.3.2'] });
   expect(order.notAfterMs - order.notBeforeMs).toBe(86_400_000);
-  expect(cluster.complaints).toEqual([]);
+  expect(cluster.problems).toEqual([]);
 });
 
 test.each([

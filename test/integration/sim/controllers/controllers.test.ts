@@ -72,7 +72,7 @@ test('a deployment comes up, is scaled, rolled over and deleted with all it owns
 
   cluster.remove(deploymentResource, 'web');
   tendUntil(cluster, { nodes }, () => [...cluster.list(podResource), ...cluster.list(replicaSetResource)].length === 0);
-  expect(cluster.complaints).toEqual([]);
+  expect(cluster.problems).toEqual([]);
 });
 
 test('a service has slices and endpoints of the ready pods that it selects', () => {
@@ -97,7 +97,7 @@ test('a service has slices and endpoints of the ready pods that it selects', () 
   expect(slice?.ports).toEqual([{ name: 'http', protocol: 'TCP', port: 8080 }]);
   const endpoints = cluster.get(endpointsResource, 'web') as { subsets?: readonly { addresses?: unknown[] }[] } | null;
   expect(endpoints?.subsets?.[0]?.addresses).toHaveLength(2);
-  expect(cluster.complaints).toEqual([]);
+  expect(cluster.problems).toEqual([]);
 });
 
 test('a namespace gets its service account and certificate, and goes with all that is in it', () => {
@@ -110,7 +110,7 @@ test('a namespace gets its service account and certificate, and goes with all th
   cluster.universe.runFor(3_000);
   expect(cluster.get(namespaceResource, 'team', '')).toBeNull();
   expect(cluster.list(configMapResource, 'team')).toEqual([]);
-  expect(cluster.complaints).toEqual([]);
+  expect(cluster.problems).toEqual([]);
 });
 
 test('when the master that runs the controllers dies another one carries on', () => {

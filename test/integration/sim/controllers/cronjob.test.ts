@@ -30,5 +30,5 @@ test.each([1, 2])('seed %i: each minute has one job, whichever master leads', (s
   expect(cluster.list(podResource)).toHaveLength(minutes);
   const found = cluster.get(cronJobResource, 'tick') as CronJob;
   expect(found.status?.active).toHaveLength(minutes);
-  expect(cluster.complaints.filter((complaint) => complaint.includes('Error'))).toEqual([]);
+  expect(cluster.problems.filter((problem) => problem.includes('Error'))).toEqual([]);
 });

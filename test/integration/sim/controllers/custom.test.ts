@@ -60,7 +60,7 @@ test('what a custom resource owned goes with it', () => {
   cluster.remove(widgetResource, 'owner', 'default', { propagationPolicy: 'Background' });
   cluster.universe.runFor(3_000);
   expect(cluster.get(configMapResource, 'child')).toBeNull();
-  expect(cluster.complaints).toEqual([]);
+  expect(cluster.problems).toEqual([]);
 });
 
 test('a namespace waits for the finalizers of custom resources in it, and then goes', () => {

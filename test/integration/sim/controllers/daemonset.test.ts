@@ -70,6 +70,6 @@ test.each([1, 2, 3])(
     cluster.remove(nodeResource, 'node-1', '');
     tendUntil(cluster, { nodes }, () => isRolledOut(cluster, 3), 60_000);
     expect(nodesOfPods(cluster)).toEqual(['node-0', 'node-2', 'node-3']);
-    expect(cluster.complaints.filter((complaint) => complaint.includes('Error'))).toEqual([]);
+    expect(cluster.problems.filter((problem) => problem.includes('Error'))).toEqual([]);
   },
 );

@@ -37,5 +37,5 @@ test('a budget over the pods of a replication controller tells what may go, and 
   cluster.universe.runFor(3_000);
   expect(budget().metadata.resourceVersion).toBe(resourceVersion);
   expect(cluster.get(replicationControllerResource, 'web')?.status).toMatchObject({ replicas: 3, readyReplicas: 3 });
-  expect(cluster.complaints).toEqual([]);
+  expect(cluster.problems).toEqual([]);
 });

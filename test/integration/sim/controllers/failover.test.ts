@@ -82,7 +82,7 @@ test.each([1, 2, 3, 4])('seed %i: the deployment ends as it was last asked for',
   const sized = cluster.list(replicaSetResource).filter((set) => (set.spec as { replicas?: number }).replicas !== 0);
   expect(sized).toHaveLength(1);
   expect(cluster.activeMasters()).toHaveLength(1);
-  expect(cluster.complaints.filter((complaint) => complaint.includes('Error'))).toEqual([]);
+  expect(cluster.problems.filter((problem) => problem.includes('Error'))).toEqual([]);
 });
 
 test('the Lease in kube-system names who runs the controllers', () => {

@@ -43,7 +43,7 @@ test('what a deleted object owned goes in the background, to the last generation
   cluster.remove(configMapResource, 'grandmother', 'default', { propagationPolicy: 'Background' });
   cluster.universe.runFor(2_000);
   expect(names(cluster)).toEqual([]);
-  expect(cluster.complaints).toEqual([]);
+  expect(cluster.problems).toEqual([]);
 });
 
 test('an object with another living owner stays and forgets the dead one', () => {
@@ -70,7 +70,7 @@ test('an owner that is deleted in the foreground goes after all that blocks it',
   cluster.patch(configMapResource, 'child', { metadata: { finalizers: null } });
   cluster.universe.runFor(2_000);
   expect(names(cluster)).toEqual([]);
-  expect(cluster.complaints).toEqual([]);
+  expect(cluster.problems).toEqual([]);
 });
 
 test('orphans lose their owner and stay', () => {
@@ -128,7 +128,7 @@ test('a namespace waits for finalizers in it, says so, and then goes', () => {
   cluster.patch(configMapResource, 'held', { metadata: { finalizers: null } }, 'team');
   cluster.universe.runFor(3_000);
   expect(cluster.get(namespaceResource, 'team', '')).toBeNull();
-  expect(cluster.complaints).toEqual([]);
+  expect(cluster.problems).toEqual([]);
 });
 
 test('a namespace loses its pods first, and nothing else before they have ended', () => {
@@ -154,7 +154,7 @@ test('a namespace loses its pods first, and nothing else before they have ended'
   cluster.patch(podResource, 'held', { metadata: { finalizers: null } }, 'team');
   cluster.universe.runFor(3_000);
   expect(cluster.get(namespaceResource, 'team', '')).toBeNull();
-  expect(cluster.complaints).toEqual([]);
+  expect(cluster.problems).toEqual([]);
 });
 
 test('a namespace that stays for a finalizer of its own says that nothing is left in it', () => {

@@ -65,6 +65,6 @@ test.each([1, 2, 3, 4])(
     expect(cluster.list(podResource).flatMap(({ metadata }) => metadata.finalizers ?? [])).toEqual([]);
     cluster.remove(jobResource, 'work', 'default', { propagationPolicy: 'Background' });
     tendUntil(cluster, { nodes }, () => cluster.list(podResource).length === 0, 30_000);
-    expect(cluster.complaints.filter((complaint) => complaint.includes('Error'))).toEqual([]);
+    expect(cluster.problems.filter((problem) => problem.includes('Error'))).toEqual([]);
   },
 );

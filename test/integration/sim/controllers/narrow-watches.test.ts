@@ -65,7 +65,7 @@ test('an old object that gains an old owner goes with it, and one that has lost 
   cluster.universe.runFor(200);
   expect(cluster.get(configMapResource, 'adopted')).toBeNull();
   expect(cluster.get(configMapResource, 'freed')).not.toBeNull();
-  expect(cluster.complaints).toEqual([]);
+  expect(cluster.problems).toEqual([]);
 });
 
 test('an owner in foreground deletion goes when its last dependent drops the reference', () => {
@@ -132,5 +132,5 @@ test('one terminating namespace is watched alone, two make all watched, and none
   cluster.universe.runFor(500);
   expect(left()).toEqual([]);
   expect(isWatched(cluster, 'none')).toBe(false);
-  expect(cluster.complaints).toEqual([]);
+  expect(cluster.problems).toEqual([]);
 });

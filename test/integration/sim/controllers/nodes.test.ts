@@ -64,7 +64,7 @@ test('each node gets a range of its own for its pods', () => {
   cluster.universe.runFor(3_000);
   const ranges = ['node-0', 'node-1', 'node-2'].map((name) => node(cluster, name).spec.podCIDR);
   expect([...ranges].sort()).toEqual(['10.244.0.0/24', '10.244.1.0/24', '10.244.2.0/24']);
-  expect(cluster.complaints).toEqual([]);
+  expect(cluster.problems).toEqual([]);
 });
 
 test('a silent node is marked after its grace, its pods are not ready, and those that do not tolerate it go', () => {
@@ -91,7 +91,7 @@ test('a silent node is marked after its grace, its pods are not ready, and those
   expect(pod(cluster, 'patient')?.metadata.deletionTimestamp).toBeUndefined();
   expect(pod(cluster, 'other')?.metadata.deletionTimestamp).toBeUndefined();
   expect(readiness(node(cluster, 'node-1'))).toBe('True');
-  expect(cluster.complaints).toEqual([]);
+  expect(cluster.problems).toEqual([]);
 });
 
 test('nodes that were all unready at their start have one grace when they fall silent later, not two', () => {
@@ -145,7 +145,7 @@ test('nodes that all fall silent together are marked, but lose no pods; who is n
   expect(pod(cluster, 'on-node-1')?.metadata.deletionTimestamp).toBeUndefined();
   expect(taints(node(cluster, 'node-1'))).toEqual([]);
   expect(pod(cluster, 'on-node-2')?.metadata.deletionTimestamp).toBeDefined();
-  expect(cluster.complaints).toEqual([]);
+  expect(cluster.problems).toEqual([]);
 });
 
 test('the pods of a deleted node are deleted after a while', () => {
@@ -158,7 +158,7 @@ test('the pods of a deleted node are deleted after a while', () => {
   expect(pod(cluster, 'web')).not.toBeNull();
   cluster.universe.runFor(4_000);
   expect(pod(cluster, 'web')).toBeNull();
-  expect(cluster.complaints).toEqual([]);
+  expect(cluster.problems).toEqual([]);
 });
 
 test('an unschedulable node is tainted so', () => {

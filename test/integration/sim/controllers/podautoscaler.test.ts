@@ -127,7 +127,7 @@ test('a scripted load gives the expected sizes: up with it at once, down after t
     ({ reason }) => reason,
   );
   expect(reasons).toContain('SuccessfulRescale');
-  expect(cluster.complaints).toEqual([]);
+  expect(cluster.problems).toEqual([]);
 });
 
 test.each([1, 2, 3])(

@@ -26,5 +26,5 @@ test('a policy is looked at once for each of its versions', () => {
   expect(cluster.call({ verb: 'update', resource, namespace: '', name: 'rule', body }).status).toBe(200);
   cluster.universe.runFor(2_000);
   expect(statusOf()).toEqual({ observedGeneration: 2, typeChecking: {} });
-  expect(cluster.complaints).toEqual([]);
+  expect(cluster.problems).toEqual([]);
 });

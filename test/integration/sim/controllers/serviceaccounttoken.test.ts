@@ -42,7 +42,7 @@ test('a token that is taken from its secret comes back, and the secret goes with
   expect(secret()?.data?.['namespace']).toBe('ZGVmYXVsdA==');
   cluster.remove(serviceAccountResource, 'robot');
   until(cluster, () => secret() === null);
-  expect(cluster.complaints).toEqual([]);
+  expect(cluster.problems).toEqual([]);
 });
 
 test('a secret whose account never was goes', () => {

@@ -41,7 +41,7 @@ export class SimulatedCluster {
   readonly universe: Universe;
   readonly masters: readonly string[];
   /** What went wrong anywhere: faults of actors, warnings. */
-  readonly complaints: string[] = [];
+  readonly problems: string[] = [];
   readonly #responses = new Map<number, ApiResponse | string>();
   readonly #outbox: Effect[] = [];
   /** Actors that a test brings along, each on a thread of its own. */
@@ -270,10 +270,10 @@ export class SimulatedCluster {
   }
 
   #note(thread: string, event: HostEvent): void {
-    if (event.type === 'fault') this.complaints.push(`${thread} ${event.fault.path}: ${event.fault.error.stack}`);
+    if (event.type === 'fault') this.problems.push(`${thread} ${event.fault.path}: ${event.fault.error.stack}`);
     if (event.type === 'log' && event.entry.level !== 'debug' && event.entry.level !== 'info') {
       const { actor, message, fields } = event.entry;
-      this.complaints.push(`${actor}: ${message} ${JSON.stringify(fields)}`);
+      this.problems.push(`${actor}: ${message} ${JSON.stringify(fields)}`);
     }
   }
 }

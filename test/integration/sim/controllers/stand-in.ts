@@ -64,7 +64,7 @@ export function tendUntil(
   const endMs = cluster.universe.nowMs + limitMs;
   while (!condition()) {
     if (cluster.universe.nowMs > endMs) {
-      throw new Error(`not reached within ${limitMs} ms\n${cluster.complaints.slice(-5).join('\n')}`);
+      throw new Error(`not reached within ${limitMs} ms\n${cluster.problems.slice(-5).join('\n')}`);
     }
     tendPods(cluster, options);
     cluster.universe.runFor(50);

@@ -99,6 +99,6 @@ test.each([1, 2, 3])(
     expect(claims()).toEqual(['data-db-0', 'data-db-1', 'data-db-2']);
     cluster.remove(statefulSetResource, 'db');
     until(() => cluster.list(podResource).length === 0 && claims().length === 0);
-    expect(cluster.complaints.filter((complaint) => complaint.includes('Error'))).toEqual([]);
+    expect(cluster.problems.filter((problem) => problem.includes('Error'))).toEqual([]);
   },
 );

@@ -20,12 +20,12 @@ import type { BoundPolicy } from './policies.ts';
 type Bound = BoundPolicy<ValidatingAdmissionPolicy>;
 
 /** A failed validation. An empty reason means Invalid. */
-interface Complaint {
+interface Violation {
   readonly message: string;
   readonly reason: string;
 }
 
-interface Denial extends Complaint {
+interface Denial extends Violation {
   readonly policy: string;
   /** Empty if the error is in the policy itself. */
   readonly binding: string;
@@ -45,8 +45,8 @@ export function* validateByPolicies(environment: AdmissionEnvironment, attribute
       return { policy: nameOf(bound.policy), binding: binding === null ? '' : nameOf(binding), message, reason: '' };
     });
   for (const invocation of invocations) {
-    const complaints = yield* complaintsOf(environment, attributes, invocation);
-    denials.push(...actOn(environment, attributes, invocation, complaints));
+    const violations = yield* problemsOf(environment, attributes, invocation);
+    denials.push(...actOn(environment, attributes, invocation, violations));
   }
   const [first] = denials;
   if (first !== undefined) throw refusal(attributes, first);
@@ -57,12 +57,12 @@ function actOn(
   environment: AdmissionEnvironment,
   attributes: AdmissionAttributes,
   { bound, binding }: Invocation<Bound>,
-  complaints: readonly Complaint[],
+  violations: readonly Violation[],
 ): readonly Denial[] {
   const policy = nameOf(bound.policy);
   const by = nameOf(binding);
   const actions = binding.spec?.validationActions ?? [];
-  for (const { message } of complaints) {
+  for (const { message } of violations) {
     if (actions.includes('Warn')) {
       const words = `Validation failed for ValidatingAdmissionPolicy '${policy}' with binding '${by}': ${message}`;
       attributes.warnings?.add(words);
@@ -76,23 +76,23 @@ function actOn(
       });
     }
   }
-  return actions.includes('Deny') ? complaints.map((complaint) => ({ ...complaint, policy, binding: by })) : [];
+  return actions.includes('Deny') ? violations.map((violation) => ({ ...violation, policy, binding: by })) : [];
 }
 
-function* complaintsOf(
+function* problemsOf(
   environment: AdmissionEnvironment,
   attributes: AdmissionAttributes,
   invocation: Invocation<Bound>,
-): Flow<readonly Complaint[]> {
+): Flow<readonly Violation[]> {
   const { spec, compiled, policy } = invocation.bound;
   const known = yield* knownTo(environment, attributes, invocation);
-  const onError = (message: string): readonly Complaint[] =>
+  const onError = (message: string): readonly Violation[] =>
     spec.failurePolicy === 'Ignore' ? [] : [{ message, reason: '' }];
   const verdict = compiled.conditions.check(known);
   if (verdict.type === 'error') return onError(verdict.message);
   if (verdict.type === 'fails') return [];
   const evaluation = compiled.evaluation(known);
-  const complaints = (spec.validations ?? []).flatMap((validation) => {
+  const violations = (spec.validations ?? []).flatMap((validation) => {
     const outcome = evaluation.evaluate(validation.expression, ['bool']);
     if (outcome.type === 'error') return onError(outcome.message);
     if (outcome.value === true) return [];
@@ -100,11 +100,11 @@ function* complaintsOf(
   });
   for (const annotation of spec.auditAnnotations ?? []) {
     const noted = annotationOf(evaluation, annotation);
-    if (noted.type === 'error') complaints.push(...onError(noted.message));
+    if (noted.type === 'error') violations.push(...onError(noted.message));
     else if (noted.text !== '')
       environment.auditNotes.add(attributes, `${nameOf(policy)}/${annotation.key}`, noted.text);
   }
-  return complaints;
+  return violations;
 }
 
 /**

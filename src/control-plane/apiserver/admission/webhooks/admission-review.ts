@@ -71,14 +71,14 @@ export function verdictOf(reply: WebhookReply, uid: string, version: string, isM
   const { object, problem } = decodePart(reply.review, struct, '', builtInSchemas);
   if (problem !== undefined) return { type: 'failed', reason: `failed to call webhook: ${problem}` };
   const response = object['response'] as AdmissionResponse | undefined;
-  const complaint =
+  const reviewProblem =
     response === undefined
       ? 'webhook response was absent'
       : version === 'v1'
-        ? complaintOf(object, response, uid, isMutating)
+        ? problemOf(object, response, uid, isMutating)
         : undefined;
-  if (response === undefined || complaint !== undefined) {
-    return { type: 'failed', reason: `received invalid webhook response: ${complaint}` };
+  if (response === undefined || reviewProblem !== undefined) {
+    return { type: 'failed', reason: `received invalid webhook response: ${reviewProblem}` };
   }
   const { allowed: isAllowed, patch = '', patchType = jsonPatch, status: result = {}, warnings = [] } = response;
   const change = { patch: isMutating ? patch : '', patchType: version === 'v1' ? patchType : jsonPatch };
@@ -86,7 +86,7 @@ export function verdictOf(reply: WebhookReply, uid: string, version: string, isM
 }
 
 /** Returns the error in a response of version v1. As in Kubernetes, responses of version v1beta1 are not checked. */
-function complaintOf(
+function problemOf(
   review: JsonObject,
   { uid: actualUid, patch = '', patchType }: AdmissionResponse,
   uid: string,

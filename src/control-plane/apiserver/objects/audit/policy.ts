@@ -1,8 +1,8 @@
 /** The audit policy, which decides what is recorded about a request. Models apiserver pkg/audit/policy. */
 import {
   accepting,
+  argumentProblem,
   type Check,
-  complaint,
   fields,
   listOf,
   oneOf,
@@ -146,7 +146,7 @@ export function readAuditPolicy(yaml: string): AuditPolicy | string {
   if (read.type === 'malformed') return read.message;
   // A key without a value counts as absent.
   const policy: unknown = JSON.parse(jsonText(read.value), (_key, value) => value ?? undefined);
-  return complaint('policy', checkAuditPolicy, policy) ?? (policy as AuditPolicy);
+  return argumentProblem('policy', checkAuditPolicy, policy) ?? (policy as AuditPolicy);
 }
 
 /** Checks a policy. As in kube-apiserver, unknown fields are no error. */

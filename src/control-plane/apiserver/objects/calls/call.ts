@@ -186,7 +186,7 @@ export function callSelection(call: Call, options: ListOptions): Selection {
   const known = new Set(call.served.strategy.fieldLabels);
   if (hasNoNamespace) known.delete('metadata.namespace');
   const unknown = fields.requirements.find(({ field }) => !known.has(field));
-  if (unknown !== undefined) throw badRequest(call.served.strategy.complaintOfField(unknown.field));
+  if (unknown !== undefined) throw badRequest(call.served.strategy.unsupportedFieldMessage(unknown.field));
   const { strategy } = call.served;
   const requirements = fields.requirements.map((each) => ({ ...each, field: strategy.storedLabel(each.field) }));
   const selection = selectionOf(

@@ -161,7 +161,7 @@ function allocatePorts(environment: ObjectEnvironment, request: AllocationReques
   const own = new Set(nodePorts(spec));
   let highest = 0;
   const take = (asked: number | undefined, refused: (reason: string) => Error): number => {
-    const reason = asked ? complaintOfPort(environment, asked, added, isDryRun) : undefined;
+    const reason = asked ? portProblem(environment, asked, added, isDryRun) : undefined;
     if (reason !== undefined) throw refused(reason);
     // A dry run counts on from its highest port, or from the end of the usual range, as in Kubernetes.
     const nodePort = asked || (isDryRun ? 1 + (added.size === 0 ? 32_767 : highest) : freePort(environment, own));
@@ -199,7 +199,7 @@ function allocatePorts(environment: ObjectEnvironment, request: AllocationReques
 }
 
 /** Returns why a Service cannot get a port that it asks for. `added` are those that the same request has got. */
-function complaintOfPort(
+function portProblem(
   { settings, cache }: ObjectEnvironment,
   port: number,
   added: ReadonlySet<number>,

@@ -44,7 +44,7 @@ export function* askStore<Type extends StoreReply['type']>(
     }
     const outcome = yield* roundRobin?.ask(replica, request, isRead) ?? ask(replica, 'request', request, timeoutMs);
     if (outcome.type === 'reply' && outcome.reply.type === expected) {
-      contact.noteAnswer(environment.stamp.monotonicMs);
+      contact.recordReply(environment.stamp.monotonicMs);
       if (outcome.reply.type === 'revision') replicas.noteLeader(replica, outcome.reply.isLeader);
       return outcome.reply as ReplyOfType<Type>;
     }

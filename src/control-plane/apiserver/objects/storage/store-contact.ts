@@ -9,7 +9,7 @@ import { storeLostMs, storeSilenceMs } from '../limits.ts';
 export class StoreContact {
   readonly #hasPeers: () => boolean;
   /** Null before the first response. */
-  #answeredAtMs: MonotonicMs | null = null;
+  #repliedAtMs: MonotonicMs | null = null;
   /** The time since which no replica has served a watch; null if one does. */
   #unwatchedSinceMs: MonotonicMs | null = null;
   /** The time since which replicas refuse the watch, because they know no leader. */
@@ -20,17 +20,17 @@ export class StoreContact {
   }
 
   /** Records a response that only a store with a leader can give. An idle API server gets one each second. */
-  noteAnswer(nowMs: MonotonicMs): void {
-    this.#answeredAtMs = nowMs;
+  recordReply(nowMs: MonotonicMs): void {
+    this.#repliedAtMs = nowMs;
   }
 
   /** False until the first such response. */
-  get hasAnswered(): boolean {
-    return this.#answeredAtMs !== null;
+  get hasReplied(): boolean {
+    return this.#repliedAtMs !== null;
   }
 
-  hasAnsweredSince(sinceMs: number): boolean {
-    return this.#answeredAtMs !== null && this.#answeredAtMs > sinceMs;
+  hasRepliedSince(sinceMs: number): boolean {
+    return this.#repliedAtMs !== null && this.#repliedAtMs > sinceMs;
   }
 
   /** Records that the watch of the store has ended. Returns false if this was already known. */
@@ -62,7 +62,7 @@ export class StoreContact {
 
   /** Returns whether the store has not answered for a while. */
   isSilent(nowMs: MonotonicMs): boolean {
-    const isSilent = this.#answeredAtMs !== null && nowMs - this.#answeredAtMs >= storeSilenceMs;
+    const isSilent = this.#repliedAtMs !== null && nowMs - this.#repliedAtMs >= storeSilenceMs;
     const isUnwatched = this.#unwatchedSinceMs !== null && nowMs - this.#unwatchedSinceMs >= storeLostMs;
     return isSilent || isUnwatched;
   }

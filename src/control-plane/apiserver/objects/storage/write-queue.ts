@@ -124,7 +124,7 @@ export class WriteTurn {
       const known = entry();
       queue.latest = known === null ? null : { entry: known, draft: null };
     }
-    this.#answered();
+    this.#onReply();
   }
 
   /**
@@ -134,7 +134,7 @@ export class WriteTurn {
   failed(): void {
     const queue = this.#passed?.queue ?? this.#place?.queue;
     if (queue !== undefined) queue.latest = null;
-    this.#answered();
+    this.#onReply();
   }
 
   /** Ends the turn. `take` begins a new one. Has no effect if there is no turn. */
@@ -146,7 +146,7 @@ export class WriteTurn {
     this.#turns.leave(this.#key, signal);
   }
 
-  #answered(): void {
+  #onReply(): void {
     if (this.#passed === null) return;
     const { queue } = this.#passed;
     this.#passed = null;

@@ -53,5 +53,5 @@ function prepare(
     return { type: 'unusable', message };
   }
   const body = utf8(jsonText(review));
-  return { url, endpoints, authorities, body, timeoutMs, answerBytesMax: webhookResponseBytesMax };
+  return { url, endpoints, authorities, body, timeoutMs, responseBytesMax: webhookResponseBytesMax };
 }

@@ -114,8 +114,8 @@ function checked(original: JsonObject, converted: Json, apiVersion: string): Jso
   }
   for (const name of ['labels', 'annotations']) {
     const texts = metadata[name] ?? null;
-    const complaint = texts === null ? null : complaintOfTexts(texts, own[name], name);
-    if (complaint !== null) return complaint;
+    const problem = texts === null ? null : stringMapProblem(texts, own[name], name);
+    if (problem !== null) return problem;
     if (texts === null) delete own[name];
     else own[name] = texts;
   }
@@ -128,7 +128,7 @@ const identity = [
   ['uid', 'UID'],
 ] as const;
 
-function complaintOfTexts(texts: Json, before: Json | undefined, name: string): string | null {
+function stringMapProblem(texts: Json, before: Json | undefined, name: string): string | null {
   if (!isJsonObject(texts)) return `invalid metadata.${name} of type ${goType(texts)} in converted object`;
   const odd = Object.entries(texts).find(([, value]) => typeof value !== 'string');
   if (odd !== undefined) {

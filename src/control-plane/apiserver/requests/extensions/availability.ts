@@ -46,9 +46,11 @@ function hasEndpoint({ endpoints, ports }: EndpointSlice, portName: string): boo
 
 /** Decides by the response to a request for the discovery document at `url`. */
 export function availabilityOf(url: string, event: ExtensionResponse | ExtensionFailure): Availability {
-  const isAnswered = event.type === 'answered';
-  if (isAnswered && event.status >= 200 && event.status < 300) return passed;
-  const cause = isAnswered ? `bad status from ${url}: ${event.status}` : `Get ${JSON.stringify(url)}: ${event.message}`;
+  const hasResponded = event.type === 'answered';
+  if (hasResponded && event.status >= 200 && event.status < 300) return passed;
+  const cause = hasResponded
+    ? `bad status from ${url}: ${event.status}`
+    : `Get ${JSON.stringify(url)}: ${event.message}`;
   return unavailable('FailedDiscoveryCheck', `failing or missing response from ${url}: ${cause}`);
 }
 

@@ -25,7 +25,7 @@ export function* fetchSchemas(environment: RequestEnvironment, wanted: readonly 
     if (etag === null) continue;
     const order = orderOf(environment, extension, requestFor(etag), extensionProbeTimeoutMs);
     if (typeof order === 'string') continue;
-    asked.set(serviceOf(extension), { extension, order: { ...order, answerBytesMax: extensionSchemasBytesMax } });
+    asked.set(serviceOf(extension), { extension, order: { ...order, responseBytesMax: extensionSchemasBytesMax } });
   }
   if (asked.size === 0) return;
   const requests = [...asked.values()];

@@ -137,13 +137,13 @@ function* forward(environment: RequestEnvironment, order: ProxyRequest): Flow<Fo
 function* ask(environment: RequestEnvironment, order: ProxyRequest): Flow<ExtensionResponse | ExtensionFailure> {
   const { client, silences } = environment.extensions;
   silences.asked(order.origin, environment.stamp.monotonicMs);
-  let isAnswered = false;
+  let hasResponded = false;
   try {
     const reply = yield* client.ask(order);
-    isAnswered = true;
+    hasResponded = true;
     return reply;
   } finally {
-    if (isAnswered) silences.heard(order.origin);
+    if (hasResponded) silences.heard(order.origin);
     else silences.left(order.origin, environment.stamp.monotonicMs);
   }
 }

@@ -21,5 +21,5 @@ export function orderOf(
   }
   const { frontProxy = null } = environment.settings;
   const trust = { authorities, isUnverified, client: frontProxy };
-  return { origin, endpoints, ...trust, ...request, timeoutMs, answerBytesMax: extensionResponseBytesMax };
+  return { origin, endpoints, ...trust, ...request, timeoutMs, responseBytesMax: extensionResponseBytesMax };
 }

@@ -19,11 +19,11 @@ import { warningsOf } from '../../../../kubernetes/kinds/warnings/warnings.ts';
 import type { Fence } from '../../../../kubernetes/protocol/apiserver.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { inSlices } from '../../../../runtime/actor/sliced-work.ts';
-import { complaintsOfAdminAccess } from '../../admission/admin-access.ts';
+import { adminAccessProblems } from '../../admission/admin-access.ts';
 import { admitNew, checkNew, completeNew } from '../../admission/admit.ts';
 import { admitted, mutatedWithEntries } from '../../admission/dynamic-admission.ts';
 import { admitContent } from '../../admission/namespace-lifecycle.ts';
-import { complaintsOfParameters } from '../../admission/parameter-permissions.ts';
+import { parametersProblems } from '../../admission/parameter-permissions.ts';
 import { chargeQuotas } from '../../admission/quota.ts';
 import { withResourceVersion } from '../../objects/cache/splice.ts';
 import { bodyOf, type Call, callForm, decodeBody } from '../../objects/calls/call.ts';
@@ -190,11 +190,11 @@ function* prepared(
   const work = strategy.validateInSlices(object);
   const sliced = work === undefined ? [] : yield* inSlices(work);
   const errors = [
-    ...(yield* complaintsOfAdminAccess(environment, served, object)),
+    ...(yield* adminAccessProblems(environment, served, object)),
     ...strategy.validateCreate(object, sliced),
   ];
   if (served.isConverted) errors.push(...served.strategy.validateServed(object, null, errors.splice(0)));
-  if (errors.length === 0) errors.push(...(yield* complaintsOfParameters(environment, served, call, object, null)));
+  if (errors.length === 0) errors.push(...(yield* parametersProblems(environment, served, call, object, null)));
   if (errors.length > 0) throw invalidObject(info, object.metadata.name ?? '', errors);
   if (call?.warnings !== undefined) {
     const texts =

@@ -40,7 +40,7 @@ export function applyPatch(
   return { ...applyStrategicMergePatch(tree, patch, shape), apiVersion: apiVersionOf(kind), kind: kind.kind };
 }
 
-/** Calls `decode` for a patched tree. Its complaints become status 422, because the patch itself was well-formed. */
+/** Calls `decode` for a patched tree. Its problems become status 422, because the patch itself was well-formed. */
 export function decodePatched<T>(patched: Json, decode: () => T): T {
   try {
     return decode();

@@ -154,9 +154,8 @@ function bound(
 ): AnyObject {
   const { name = '', uid = '' } = reference;
   if (name === '') throw badRequest('Name parameter required.');
-  const complaints = checkPathSegment(name);
-  if (complaints.length > 0)
-    throw badRequest(`Name parameter invalid: ${JSON.stringify(name)}: ${complaints.join(';')}`);
+  const problems = checkPathSegment(name);
+  if (problems.length > 0) throw badRequest(`Name parameter invalid: ${JSON.stringify(name)}: ${problems.join(';')}`);
   const served = environment.catalog.mustServe({ group: '', version: 'v1', resource });
   const object = environment.cache.get(served.stored, namespace, name)?.object;
   if (object === undefined) throw notFound(served.info, name);

@@ -26,9 +26,9 @@ import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { inSlices } from '../../../../runtime/actor/sliced-work.ts';
 import { authorizeRequest } from '../../access/authorization.ts';
 import { checkChange, completeChange, keepFinalStatus } from '../../admission/admit.ts';
-import { complaintsOfStatus } from '../../admission/claim-permissions.ts';
+import { statusProblems } from '../../admission/claim-permissions.ts';
 import { admitted, mutatedWithEntries } from '../../admission/dynamic-admission.ts';
-import { complaintsOfParameters } from '../../admission/parameter-permissions.ts';
+import { parametersProblems } from '../../admission/parameter-permissions.ts';
 import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
 import {
   bodyOf,
@@ -198,14 +198,14 @@ export function* decideUpdate(
     const work = strategy.validateInSlices(next, old);
     const sliced = work === undefined ? [] : yield* inSlices(work);
     refuseInvalid(served, next, old, strategy.validateUpdate(next, old, warnings, sliced));
-    const complaints = yield* complaintsOfParameters(environment, served, call, next, old);
-    if (complaints.length > 0) refuseInvalid(served, next, old, complaints);
+    const problems = yield* parametersProblems(environment, served, call, next, old);
+    if (problems.length > 0) refuseInvalid(served, next, old, problems);
   } else {
     const write: StatusWrite = { part, wallMs, warnings };
     keepFinalStatus(served, call, next, old);
     strategy.prepareForStatusUpdate(next, old, write);
-    const complaints = yield* complaintsOfStatus(environment, served, call, next, old);
-    refuseInvalid(served, next, old, [...complaints, ...strategy.validateStatusUpdate(next, old, write)]);
+    const problems = yield* statusProblems(environment, served, call, next, old);
+    refuseInvalid(served, next, old, [...problems, ...strategy.validateStatusUpdate(next, old, write)]);
   }
   if (part === 'object' && warnings !== undefined) {
     const texts =

@@ -35,7 +35,7 @@ export function orderTo(
     isUnverified: false,
     client,
     timeoutMs,
-    answerBytesMax: extensionResponseBytesMax,
+    responseBytesMax: extensionResponseBytesMax,
   };
 }
 

@@ -10,9 +10,9 @@ import {
   canBeUsedBy,
   claimNamesOf,
   claimReference,
-  complaintOfOwner,
   hasDeviceClaims,
   isReservedFor,
+  ownerProblem,
 } from '../../../../kubernetes/kinds/resourceclaim/pod-claim.ts';
 import type { AllocatedDevice, ResourceClaim } from '../../../../kubernetes/kinds/resourceclaim/types.ts';
 import type { ResourceSlice } from '../../../../kubernetes/kinds/resourceslice/types.ts';
@@ -198,8 +198,8 @@ function claimsOf({ pod, namespace }: PodInfo, devices: Devices): readonly Resou
     const claim = devices.claim(namespace, name);
     if (claim === undefined) return `resourceclaim ${JSON.stringify(name)} not found`;
     if (isBeingDeleted(claim)) return `resourceclaim ${JSON.stringify(name)} is being deleted`;
-    const complaint = isOwn ? complaintOfOwner(pod, claim) : null;
-    if (complaint !== null) return complaint;
+    const problem = isOwn ? ownerProblem(pod, claim) : null;
+    if (problem !== null) return problem;
     if (!canBeUsedBy(claim, uidOf(pod))) return 'resourceclaim in use';
     claims.push(claim);
   }

@@ -53,8 +53,8 @@ export function volumeBindingWith({
 function prepare(pod: PodInfo, snapshot: Snapshot): Preparation {
   if (pod.claims.length === 0) return skip;
   const { storage } = snapshot.surroundings;
-  const complaint = complaintAbout(pod, storage);
-  if (complaint !== null) return { type: 'rejected', rejection: unresolvable(complaint) };
+  const problem = problemWith(pod, storage);
+  if (problem !== null) return { type: 'rejected', rejection: unresolvable(problem) };
   const claims = claimsOfPod(pod, storage);
   if (claims.immediate.length > 0) return { type: 'rejected', rejection: unbound };
   const volumes = claims.bound.map(({ spec }) => storage.volume(spec?.volumeName ?? ''));
@@ -89,7 +89,7 @@ function reserve(pod: PodInfo, nodeName: string, snapshot: Snapshot): PluginStat
 }
 
 /** Returns why one of its claims keeps the pod from running on any node; null if none does. */
-function complaintAbout({ claims, namespace, pod, key, uid }: PodInfo, storage: Storage): string | null {
+function problemWith({ claims, namespace, pod, key, uid }: PodInfo, storage: Storage): string | null {
   const ephemeral = new Set(
     (pod.spec.volumes ?? []).flatMap((volume) =>
       volume.ephemeral === undefined ? [] : [`${nameOf(pod)}-${volume.name}`],
