@@ -101,7 +101,7 @@ test('watch, reliable: there is no gap, whether events are read as they come or 
   expect(drain(mvcc, watch(mvcc)).flat().map(line)).toEqual(everything);
 });
 
-test('watch, resumable: a new watch from the revision after the last goes on exactly there', () => {
+test('watch, resumable: a new watch from the revision after the last continues exactly there', () => {
   const mvcc = example();
   for (let last = 1; last <= 7; last += 1) {
     const rest = drain(mvcc, watch(mvcc, { startRevision: (last + 1) as Revision })).flat();
@@ -121,7 +121,7 @@ test('watch, bookmarkable: a progress notification covers everything up to its r
   expect(next.type === 'events' ? next.events.map((event) => event.keyValue.modRevision) : []).toEqual([8]);
 });
 
-test('watch, filter: only what matches comes', () => {
+test('watch, filter: only matching events are delivered', () => {
   const mvcc = example();
   run(mvcc, put('ab', '1'));
   expect(
@@ -177,7 +177,7 @@ test('a watch of revision 0 begins with the next change', () => {
   expect(drain(mvcc, id).flat().map(line)).toEqual(['8 put n']);
 });
 
-test('etcd 15220: progress is not told ahead of events that still wait', () => {
+test('etcd 15220: progress notifications do not overtake pending events', () => {
   const mvcc = example();
   const id = watch(mvcc);
   const first = mvcc.watches.pull(id, 1, 1e9);

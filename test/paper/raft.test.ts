@@ -141,7 +141,7 @@ describe('§5.2 leader election', () => {
     },
   );
 
-  test('a server votes for at most one candidate in a term, first come, first served, also after a crash', () => {
+  test('a server votes for at most one candidate in a term, first come, first served, even after a crash', () => {
     const host = hostOf([], 1);
     const said = listen(host);
     host.node.step(vote(2, 5, 1, 1));
@@ -169,7 +169,7 @@ describe('§5.2 leader election', () => {
     },
   );
 
-  test('a candidate that neither wins nor loses starts anew after its timeout', () => {
+  test('a candidate that neither wins nor loses starts a new election after its timeout', () => {
     const group = new Group([1, 2, 3]);
     group.filter = (message) => message.type !== 'voteReply';
     group.elect(1);
@@ -179,7 +179,7 @@ describe('§5.2 leader election', () => {
     expect(group.status(1)).toMatchObject({ role: 'leader', term: 3 });
   });
 
-  test('election timeouts are drawn at random from [T, 2T), anew for each election', () => {
+  test('election timeouts are drawn at random from [T, 2T), separately for each election', () => {
     const seen = new Set<number>();
     const host = hostOf([]);
     for (let ticks = 0, last = -1; ticks < 4000; ticks += 1) {

@@ -87,7 +87,7 @@ test('reads never show what is not durable', () => {
   expect(early?.type === 'reply' ? valueOf(early.reply) : undefined).toBeUndefined();
 });
 
-test('no proposal leaves before the first write of this start is durable, or its numbers might be used twice', () => {
+test('no proposal is sent before the first write after a start is durable, so IDs are never reused', () => {
   const fresh = new Solitary();
   fresh.replica.campaign();
   fresh.replica.request(1 as RequestHandle, put('a', '1'));
@@ -95,7 +95,7 @@ test('no proposal leaves before the first write of this start is durable, or its
   expect(fresh.replica.status().lastIndex).toBe(1);
 });
 
-test('a turn of many reads costs one round of heartbeats', () => {
+test('a batch of reads costs one round of heartbeats', () => {
   const group = new StoreGroup({ seed: 21 });
   const leader = group.untilLeader();
   group.call(leader.id, put('a', '1'));
@@ -109,7 +109,7 @@ test('a turn of many reads costs one round of heartbeats', () => {
   expect(heartbeats).toHaveLength(2);
 });
 
-test('strict serializability, and etcd 20418: a leader that stood still does not answer with what it remembers', () => {
+test('strict serializability, and etcd 20418: a stalled leader serves no stale reads', () => {
   const group = new StoreGroup({ seed: 22 });
   const old = group.untilLeader();
   group.call(old.id, put('a', 'old'));
@@ -152,7 +152,7 @@ test('etcd 13766: entries applied again after a crash under load give the same r
   }
 });
 
-test('a batch that the network doubles is applied once', () => {
+test('a batch that the network duplicates is applied once', () => {
   const group = new StoreGroup({ seed: 24, doubleChance: 1 });
   const leader = group.untilLeader();
   const follower = [1, 2, 3].find((id) => id !== leader.id) as number;
@@ -187,7 +187,7 @@ test('a keep-alive is refused by a leader that was deposed without knowing it', 
   expect(reply).toMatchObject({ type: 'failed', error: { code: 'timeout' } });
 });
 
-test('requests that could never succeed are refused at once, for certain', () => {
+test('requests that can never succeed fail at once with a definite error', () => {
   const group = new StoreGroup({ seed: 27 });
   const refused = (request: StoreRequest): string => {
     const reply = group.call(1, request);
@@ -221,7 +221,7 @@ test('a compaction holds on every replica, and its error tells the revision', ()
   }
 });
 
-test('a renewed lease has its full time at the next leader, too, although a checkpoint said how little was left', () => {
+test('a renewed lease keeps its full TTL at the next leader, despite an older checkpoint', () => {
   const id = 7 as LeaseId;
   for (const pauseMs of [299_990, 300_000, 300_010, 300_100, 500_000]) {
     const group = new StoreGroup({ seed: 29, diskTicksMax: 3 });

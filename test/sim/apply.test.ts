@@ -36,7 +36,7 @@ test('manifests can follow a ResourceQuota that counts them', async () => {
   await cluster.apply([quota({ services: '3' }), service('b')]);
 });
 
-test('Events report the requests of a controller that succeed and those that fail, also after a deletion', async () => {
+test('Events report the requests of a controller that succeed and those that fail, even after a deletion', async () => {
   await using cluster = await Cluster.start({ nodes: 0, apply: quota({ pods: '30' }), simulated });
   const events = async () =>
     (await cluster.api.list('events', { namespace: 'default' })).filter(

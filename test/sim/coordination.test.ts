@@ -21,24 +21,21 @@ test.each([
   ['lock', 'isolate', 500],
   ['election', 'kill', 500],
   ['election', 'isolate', 0],
-] as const)(
-  'who waits for a %s when the store’s leader suffers a %s goes on elsewhere',
-  async (what, fault, pauseMs) => {
-    await using cluster = await start(2);
-    const first = await contests[what](cluster, 'ann');
-    let second: LockHandle | null = null;
-    const waiting = contests[what](cluster, 'bob').then((held) => (second = held));
-    await cluster.sleep(pauseMs);
-    const leader = await cluster.leader();
-    await cluster[fault](leader.name);
-    await cluster.waitForNewLeader(leader);
-    await cluster.sleep(3_000);
-    expect(second).toBeNull();
-    await first.release();
-    await waiting;
-    expect(second).not.toBeNull();
-  },
-);
+] as const)('a waiter for a %s fails over when the store leader suffers a %s', async (what, fault, pauseMs) => {
+  await using cluster = await start(2);
+  const first = await contests[what](cluster, 'ann');
+  let second: LockHandle | null = null;
+  const waiting = contests[what](cluster, 'bob').then((held) => (second = held));
+  await cluster.sleep(pauseMs);
+  const leader = await cluster.leader();
+  await cluster[fault](leader.name);
+  await cluster.waitForNewLeader(leader);
+  await cluster.sleep(3_000);
+  expect(second).toBeNull();
+  await first.release();
+  await waiting;
+  expect(second).not.toBeNull();
+});
 
 test('a lock is tried without waiting, and a wait can be given up', async () => {
   await using cluster = await start(3);
@@ -57,7 +54,7 @@ test('a lock is tried without waiting, and a wait can be given up', async () => 
   expect(await cluster.tryLock('x')).not.toBeNull();
 });
 
-test('what is written with a lock is refused once the lock is lost', async () => {
+test('a fenced write is rejected once the lock is lost', async () => {
   await using cluster = await start(4);
   const lock = await cluster.acquireLock('x', { ttlSeconds: 1 });
   const revision = await lock.put('key', 'mine');
@@ -75,7 +72,7 @@ test('what is written with a lock is refused once the lock is lost', async () =>
   expect(await cluster.store.get('key')).toMatchObject({ value: utf8('compared') });
 });
 
-test('the leader of an election is seen from outside, over the death of replicas', async () => {
+test("observers see an election's leader across replica failures", async () => {
   await using cluster = await start(5);
   const seen: (string | null)[] = [];
   const subscription = cluster.leaderOf$('boss').subscribe((name) => seen.push(name));
@@ -102,7 +99,7 @@ test('a wait ends with the cluster', async () => {
   await waiting;
 });
 
-test('a lock stays although the answers to its renewals are late', async () => {
+test('a lock is kept although renewal replies are late', async () => {
   await using cluster = await start(5);
   const lock = await cluster.acquireLock('x', { ttlSeconds: 4 });
   let isLost = false;
@@ -121,7 +118,7 @@ const holds = {
 };
 
 test.each(Object.keys(holds).flatMap((call) => [0, 700, 1_900, 4_100].map((afterMs) => [call, afterMs])))(
-  'the holder from %s is cut off after %i ms, and is told before the next one takes over',
+  'the holder from %s is cut off after %i ms, and is notified before the next one takes over',
   async (call, afterMs) => {
     await using cluster = await start(7);
     const { cluster: holder } = cluster.inspection.openClient({ name: 'client-0' });
@@ -140,7 +137,7 @@ test.each(Object.keys(holds).flatMap((call) => [0, 700, 1_900, 4_100].map((after
   },
 );
 
-test('a reply that comes after its lease has expired makes nobody a holder', async () => {
+test('a reply that arrives after its lease has expired grants nothing', async () => {
   await using cluster = await start(8);
   const { cluster: late } = cluster.inspection.openClient({ name: 'client-0' });
   const first = await cluster.acquireLock('x');

@@ -15,7 +15,7 @@ test('only the majority writes, and the old leader catches up', async () => {
   await expect.poll(() => cluster.store.get('accepted', minority)).toMatchObject({ key: 'accepted' });
 });
 
-test('the command compares designs', async () => {
+test('the CLI compares designs', async () => {
   await using command = new CommandLine();
   const outcome = await command.run('lab compare masters=1 masters=3 --seeds 1 --seconds 1 --clients here:1');
   expect(outcome).toMatchObject({

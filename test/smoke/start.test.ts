@@ -8,7 +8,7 @@ interface Status {
   readonly leader: string | null;
 }
 
-test('the command starts a cluster, which gets another leader after a kill, and deletes it', async () => {
+test('the CLI starts a cluster, which gets another leader after a kill, and deletes it', async () => {
   await using command = new CommandLine();
   expect(await command.json('start --detach --masters 3 --nodes 1')).toMatchObject({ ready: true, masters: 3 });
   const leader = async (): Promise<string | null> => {

@@ -24,7 +24,7 @@ test('registers stay linearizable, and locks exclusive, while the leader is kill
   expect(verdict.text).toMatch(/^OK/);
 });
 
-test('slow links show a race in a program, and its file repeats the failure', async () => {
+test('slow links show a race in a program, and its file reproduces the failure', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'smoke-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const failureFile = join(folder, 'failure.json');

@@ -225,7 +225,7 @@ describe.skipIf(skipped !== null)(`Linux containers ${skipped === null ? '' : `(
     await expect.poll(get, { timeout: 20_000 }).toBe(0);
   });
 
-  test('a host port leads to its pod, at the address that it names', async () => {
+  test('a host port forwards to its pod on the specified address', async () => {
     const image = await kubectl.ok('get pod box -o jsonpath={.spec.containers[0].image}');
     const node = await kubectl.ok('get pod box -o jsonpath={.status.hostIP}');
     const server = createServer().listen(8090, node);
@@ -244,7 +244,7 @@ describe.skipIf(skipped !== null)(`Linux containers ${skipped === null ? '' : `(
     await expect.poll(() => get('client', node), { timeout: 20_000 }).toMatchObject({ code: 1 });
   });
 
-  test('a container with too much memory is killed', async () => {
+  test('a container that exceeds its memory limit is killed', async () => {
     const pod = await cluster.waitFor('pod/greedy', (found) => found.status?.['phase'] === 'Failed');
     expect(pod).toMatchObject({
       status: { containerStatuses: [{ state: { terminated: { reason: 'OOMKilled', exitCode: 137 } } }] },
@@ -266,7 +266,7 @@ describe.skipIf(skipped !== null)(`Linux containers ${skipped === null ? '' : `(
     }
   });
 
-  test('a container has the user, the rights and the volumes of its pod', async () => {
+  test('a container has the user, the privileges and the volumes of its pod', async () => {
     const pod = await cluster.waitFor('pod/limited', (found) => found.status?.['phase'] === 'Failed');
     const terminated = { exitCode: 7, message: 'done\n' };
     expect(pod).toMatchObject({ status: { containerStatuses: [{ state: { terminated } }] } });
@@ -367,7 +367,7 @@ spec:
     },
   );
 
-  test('a container that handles SIGTERM ends in its own time', async () => {
+  test('a container that handles SIGTERM exits gracefully', async () => {
     const log = kubectl.start('logs -f box');
     let text = '';
     log.stdout?.on('data', (part: Buffer) => (text += part.toString()));

@@ -141,7 +141,7 @@ describe.skipIf(skipped !== null)(`Containment ${skipped === null ? '' : `(skipp
     expect(log).toBe('textrelease one');
   });
 
-  test('a variable is not read from a file of the machine', async () => {
+  test('an environment variable cannot be read from a host file', async () => {
     writeFileSync(join(secret, 'key'), text);
     const link = { name: 'link', image, command: ['ln', '-s', join(secret, 'key'), '/v/env'], ...mounted() };
     const fileKeyRef = { volumeName: 'v', path: 'env', key: 'A' };
@@ -154,7 +154,7 @@ describe.skipIf(skipped !== null)(`Containment ${skipped === null ? '' : `(skipp
     await expect.poll(() => kubectl.ok('events --for pod/variable')).toContain('volume "v" has no file "env"');
   });
 
-  test('the StopSignal of an image is no command', async () => {
+  test('the StopSignal of an image is never run as a command', async () => {
     const layer = await packLayer({ directory: root });
     const file = join(root, '../', `threemaster-layer-${process.pid}`);
     writeFileSync(file, layer.bytes);
@@ -177,7 +177,7 @@ describe.skipIf(skipped !== null)(`Containment ${skipped === null ? '' : `(skipp
     await kubectl.ok('delete pod evil');
   });
 
-  test('a pod only changes settings of the kernel that concern itself', async () => {
+  test('a pod can set only namespaced sysctls', async () => {
     // The setting belongs to a network, so the machine would be safe even if the pod started.
     const setting = '/proc/sys/net/core/somaxconn';
     const before = readFileSync(setting, 'utf8');
@@ -194,7 +194,7 @@ describe.skipIf(skipped !== null)(`Containment ${skipped === null ? '' : `(skipp
     expect(await run('own-kernel', { command }, { securityContext: { sysctls: own } })).toBe('33\n');
   });
 
-  test('a pod that must not have the root of the machine does not start with it', async () => {
+  test('a pod with hostUsers: false is refused without user namespace support', async () => {
     await apply('users', { command: ['ls'] }, { hostUsers: false });
     await expect
       .poll(() => kubectl.ok('events --for pod/users'))

@@ -20,7 +20,7 @@ afterEach(() => {
 });
 
 test.skipIf(containerObstacle() !== null)(
-  'a policy that nft refuses closes its own pod, and the others have theirs',
+  'a policy that nft rejects isolates only its own pod, and other policies still apply',
   async () => {
     const namespaces = await NodeNamespaces.create();
     node = namespaces;

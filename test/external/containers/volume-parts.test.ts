@@ -58,7 +58,7 @@ describe.skipIf(obstacleToContainers() !== null)('while a folder is replaced by 
     rmSync(folder, { recursive: true, force: true });
   });
 
-  test('no file of the machine is mounted', async () => {
+  test('no host file is mounted', async () => {
     const mount = {
       containerPath: ContainerPath.of('/m'),
       source: volume,
@@ -75,7 +75,7 @@ describe.skipIf(obstacleToContainers() !== null)('while a folder is replaced by 
     expect(program.exitCode).toBeNull();
   });
 
-  test('no file of the machine is given to a group', async () => {
+  test('no host file changes its group', async () => {
     for (let attempt = 0; attempt < 5_000; attempt += 1) await giveToGroup(volume, 4_321, false, '').catch(() => {});
     expect(statSync(secret)).toMatchObject({ gid: 0, mode: 0o40755 });
     expect(statSync(join(secret, 'machine'))).toMatchObject({ gid: 0, mode: 0o100600 });

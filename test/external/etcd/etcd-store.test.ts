@@ -129,7 +129,7 @@ describe.skipIf(!hasEtcd)('a cluster on an etcd of three members', () => {
     expect(order).toEqual(['ann', 'bob', 'cy', 'di']);
   });
 
-  test('has one process only', async () => {
+  test('refuses a second process on the same prefix', async () => {
     expect(await refusal({ etcd: { endpoints: etcd.endpoints } })).toMatch(/prefix \/registry runs in process \d+ on/);
   });
 
@@ -246,7 +246,7 @@ describe.skipIf(!hasEtcd)('an etcd with TLS', () => {
     expect(await etcd.ctl('get', '', '--prefix', '--write-out=json')).toBe(before);
   });
 
-  test('is refused if it lets the cluster do too little, or has no space', async () => {
+  test('is refused if it grants too few permissions or is out of space', async () => {
     const { endpoints } = etcd;
     for (const user of ['root', 'reader']) await etcd.ctl('user', 'add', user, '--no-password');
     for (const role of ['root', 'reader']) await etcd.ctl('role', 'add', role);

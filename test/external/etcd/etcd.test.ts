@@ -109,7 +109,7 @@ describe.skipIf(!hasEtcdctl)('etcdctl', () => {
     expect(await etcdctl('get', 'shop/a')).toBe('shop/a\n1');
   }, 60_000);
 
-  test('tells errors in the words of etcd', async () => {
+  test("reports errors with etcd's messages", async () => {
     await expect(etcdctl('get', 'a', '--rev=1000000')).rejects.toThrow('required revision is a future revision');
     await expect(etcdctl('lease', 'revoke', '123')).rejects.toThrow('requested lease not found');
   });
@@ -129,7 +129,7 @@ describe.skipIf(!hasEtcdctl)('etcdctl', () => {
     expect(new Set(hashes).size).toBe(1);
   });
 
-  test('adds a learner, gives it a vote, and removes it', async () => {
+  test('adds, promotes and removes a learner', async () => {
     // etcdctl chooses any of its endpoints, and a learner refuses these calls.
     const atVoters = environment();
     const change = async (...words: string[]): Promise<string> => {
@@ -186,7 +186,7 @@ describe.skipIf(!hasEtcdctl)('etcdctl', () => {
     await rm(folder, { recursive: true });
   });
 
-  test('watches on after the leader was killed, and misses nothing', async () => {
+  test('keeps watching without missing events after the leader is killed', async () => {
     const watch = follow('watch', '--prefix', 'w/');
     await expect
       .poll(async () => etcdctl('put', 'w/0', '0').then(() => watch.lines.length), { timeout: 10_000 })
@@ -216,7 +216,7 @@ describe('a gRPC client', () => {
   const put = (key: string, value: string, lease = 0): Promise<unknown> =>
     client.call('KV/Put', [putRequest, { key, value: utf8(value), lease }], putResponse);
 
-  test('is refused what is not served', async () => {
+  test('gets an error for unsupported calls', async () => {
     const call = client.call('Maintenance/Downgrade', [rangeRequest, {}], rangeResponse);
     await expect(call).rejects.toMatchObject({
       code: 12,
@@ -247,7 +247,7 @@ describe('a gRPC client', () => {
     stream.cancel();
   });
 
-  test('waits for a lock and for leadership until the one before it gives up', async () => {
+  test('waits for a lock and for leadership until the holder releases it', async () => {
     const other = new EtcdClient(access.endpoints[2] as string, access);
     const leaseOf = async (): Promise<number> =>
       (await client.call('Lease/LeaseGrant', [leaseGrantRequest, { ttlSeconds: 60 }], leaseGrantResponse)).id;
@@ -286,7 +286,7 @@ describe('a gRPC client', () => {
     other.close();
   });
 
-  test('keeps a lease alive, whose key goes when it no longer does', async () => {
+  test('keeps a lease alive, and its key expires when the keep-alives stop', async () => {
     const { id } = await client.call('Lease/LeaseGrant', [leaseGrantRequest, { ttlSeconds: 1 }], leaseGrantResponse);
     await put('c', 'leased', id);
     const isThere = async (key = 'c'): Promise<string | undefined> => {
@@ -307,7 +307,7 @@ describe('a gRPC client', () => {
   });
 });
 
-test('a user of Kubernetes who is no administrator is refused', async () => {
+test('a Kubernetes user who is not an administrator is refused', async () => {
   const { users } = parse(await cluster.kubeconfigFor('jane', ['dev']));
   const { 'client-key-data': key, 'client-certificate-data': certificate } = users[0].user;
   const own = { key: Buffer.from(key, 'base64'), certificate: Buffer.from(certificate, 'base64') };

@@ -88,7 +88,7 @@ describe.skipIf(!hasMachines)('machines that restart', () => {
     await expectWhole();
   });
 
-  test('the cluster goes on without the first one, which comes back by joining', async () => {
+  test('the cluster continues without the first one, which comes back by joining', async () => {
     await Promise.all([first.json('delete'), second.json('stop')]);
     // The server that this command names is gone.
     await second.json(joining);

@@ -316,7 +316,7 @@ describe.skipIf(!hasMachines)('a cluster of several machines', () => {
     await expect.poll(() => visit(`${ownNode}:${nodePort}`), patience).toBe('node-1000');
   });
 
-  test('goes on when a machine is cut off, and takes it back', async () => {
+  test('keeps working while a machine is partitioned, and readmits it', async () => {
     network.cutOff(1);
     await expect.poll(() => readyNodes(), patience).toEqual(['node-0']);
     await expect.poll(async () => (await places()).filter((node) => node === 'node-0').length, patience).toBe(4);

@@ -42,7 +42,7 @@ describe.skipIf(binary === undefined)(`kubectl ${(binary ?? none).version}`, () 
     await cluster?.stop();
   });
 
-  test('top tells what nodes, pods and containers use', async () => {
+  test('top shows the usage of nodes, pods and containers', async () => {
     await vi.waitFor(async () => {
       expect(await kubectl.ok('top nodes')).toMatch(/^node-0\s+90m\s+\d+%\s+10Mi\s+\d+%/m);
       expect(await kubectl.ok('top pods')).toMatch(/^web-\S+\s+90m\s+10Mi/m);
@@ -51,7 +51,7 @@ describe.skipIf(binary === undefined)(`kubectl ${(binary ?? none).version}`, () 
     expect(await kubectl.ok('get pods.metrics.k8s.io')).toMatch(/NAME\s+CPU\s+MEMORY\s+WINDOW/);
   });
 
-  test('autoscale makes an autoscaler that scales, and get and describe tell of it', async () => {
+  test('autoscale creates a working autoscaler that get and describe show', async () => {
     await kubectl.ok('autoscale deployment web --min=1 --max=4 --cpu-percent=30');
     await vi.waitFor(async () => {
       expect(await kubectl.ok('get hpa web')).toMatch(/^web\s+Deployment\/web\s+cpu: 90%\/30%\s+1\s+4\s+4/m);
@@ -67,7 +67,7 @@ describe.skipIf(binary === undefined)(`kubectl ${(binary ?? none).version}`, () 
     await kubectl.ok('delete hpa web');
   });
 
-  test('a quota says what it counts, and refuses what is too much', async () => {
+  test('a quota reports its usage and rejects requests that exceed it', async () => {
     await kubectl.ok('create namespace small');
     await kubectl.ok('create quota few -n small --hard=pods=1,count/configmaps=3,services=0');
     await vi.waitFor(async () => {
@@ -85,7 +85,7 @@ describe.skipIf(binary === undefined)(`kubectl ${(binary ?? none).version}`, () 
     await vi.waitFor(async () => kubectl.ok('run two -n small --image=web:1'), patienceMs);
   });
 
-  test('a limit range gives containers what they do not ask for', async () => {
+  test('a LimitRange gives containers default resources', async () => {
     await cluster.apply(`
 apiVersion: v1
 kind: LimitRange

@@ -29,7 +29,7 @@ describe
   .each(binaries.length === 0 ? [none] : [binaries[0] as Binary, binaries.at(-1) as Binary])(
   'kubectl $version',
   (binary) => {
-    test('makes, shows and deletes an object, and explains it by OpenAPI v3 that the server does not have; the oldest by v2, too', async () => {
+    test('creates, gets and deletes an object, and explains it from converted OpenAPI v3 (the oldest kubectl also from v2)', async () => {
       using kubectl = new Kubectl(binary, cluster.kubeconfigPath);
       await kubectl.ok('create -f -', JSON.stringify(flunder('one')));
       expect(await kubectl.ok('get flunders -o name')).toBe('flunder.wardle.example.com/one\n');

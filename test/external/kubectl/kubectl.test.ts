@@ -62,7 +62,7 @@ describe.skipIf(binaries.length === 0).each(binaries.length === 0 ? [none] : bin
     expect(await kubectl.ok('describe node node-0')).toContain('kubernetes.io/hostname=node-0');
   });
 
-  test('scale, a watch and delete go on while the leading master dies', async () => {
+  test('scale, a watch and delete continue while the leading master dies', async () => {
     const leader = await cluster.leader();
     const watching = kubectl.start(`-n ${namespace} get pods -l app=frontend -w`);
     await printed(watching, 'Running');
@@ -83,7 +83,7 @@ describe.skipIf(binaries.length === 0).each(binaries.length === 0 ? [none] : bin
     expect(await kubectl.ok(`-n ${namespace} get deployments -o name`)).not.toContain('catalog');
   });
 
-  test('what is wrong is said as Kubernetes says it', async () => {
+  test('error messages match those of Kubernetes', async () => {
     const missing = await kubectl.run('get deployment nothing');
     expect([missing.code, missing.stderr.trim()]).toEqual([
       1,
@@ -149,7 +149,7 @@ describe.skipIf(binaries.length === 0).each(binaries.length === 0 ? [none] : bin
     expect(await kubectl.ok('explain deployment.spec.strategy')).toContain('rollingUpdate');
   });
 
-  test('what kubectl makes itself, in protobuf from 1.32 on, can be created, changed and rolled out', async () => {
+  test('objects that kubectl generates (as protobuf since 1.32) can be created, changed and rolled out', async () => {
     const own = `own-${namespace}`;
     const inOwn = (command: string, input?: string): Promise<string> => kubectl.ok(`-n ${own} ${command}`, input);
     expect(await kubectl.ok(`create namespace ${own}`)).toBe(`namespace/${own} created\n`);

@@ -55,7 +55,7 @@ describe.skipIf(binaries.length === 0).each(binaries.length === 0 ? [none] : bin
 
   afterAll(() => admin?.[Symbol.dispose]());
 
-  test('a role that is granted to a user holds when acting as that user', async () => {
+  test('a role that is bound to a user applies when impersonating that user', async () => {
     await admin.ok(`-n ${namespace} create role reader --verb=get,list --resource=pods`);
     await admin.ok(`-n ${namespace} create rolebinding jane --role=reader --user=jane`);
     expect(await admin.ok(`-n ${namespace} get pods --as=jane`)).toBe('');
@@ -70,7 +70,7 @@ describe.skipIf(binaries.length === 0).each(binaries.length === 0 ? [none] : bin
     expect(await admin.ok('auth whoami --as=jane --as-group=dev')).toMatch(/Groups +\[dev system:authenticated\]/);
   });
 
-  test('the token of a service account carries its rights and nothing more', async () => {
+  test("a service account token grants only the account's permissions", async () => {
     await admin.ok(`-n ${namespace} create serviceaccount robot`);
     await admin.ok(`create clusterrole ${namespace}-nodes --verb=get --resource=nodes`);
     await admin.ok(
@@ -98,7 +98,7 @@ describe.skipIf(binaries.length === 0).each(binaries.length === 0 ? [none] : bin
     expect((await robot.run('get node node-0')).stderr).toContain('Unauthorized');
   });
 
-  test('a client certificate names its user and his groups', async () => {
+  test('a client certificate identifies the user and groups', async () => {
     const path = join(folder, `${namespace}-certificate.yaml`);
     writeFileSync(path, await cluster.kubeconfigFor('olga', ['dev', 'ops, night']));
     using olga = new Kubectl(binary, path);

@@ -87,7 +87,7 @@ describe.skipIf(newest === undefined)(`kubectl ${newest?.version ?? '(skipped: t
     expect(await kubectl.ok('get pod web --no-headers')).toMatch(/^web\s+1\/1\s+Running\s+0 /);
   });
 
-  test('what a container or a volume lacks is told, and the pod starts when it comes', async () => {
+  test('a missing dependency of a container or volume is reported, and the pod starts once it exists', async () => {
     await kubectl.ok('apply -f -', incomplete);
     const reason = '{.status.containerStatuses[0].state.waiting.reason}';
     await kubectl.ok(`wait --for=jsonpath=${reason}=CreateContainerConfigError pod/unset --timeout=30s`);
@@ -103,7 +103,7 @@ describe.skipIf(newest === undefined)(`kubectl ${newest?.version ?? '(skipped: t
     await kubectl.ok('wait --for=condition=Ready pod/unset pod/unmounted --timeout=30s');
   });
 
-  test('a pod that its node refuses has failed, and says why', async () => {
+  test('a pod that its node rejects fails with a reason', async () => {
     await kubectl.ok('apply -f -', unfit);
     await kubectl.ok('wait --for=jsonpath={.status.phase}=Failed pod/unfit --timeout=30s');
     expect(await kubectl.ok('get pod unfit --no-headers')).toMatch(/^unfit\s+0\/1\s+NodeAffinity\s+0 /);

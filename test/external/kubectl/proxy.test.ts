@@ -136,7 +136,7 @@ describe.skipIf(binaries.length === 0).each(binaries.length === 0 ? [none] : bin
     );
   });
 
-  test('what cannot be reached is said as Kubernetes says it', async () => {
+  test('unreachable targets give the same errors as in Kubernetes', async () => {
     for (const [path, message] of [
       [`${pods}/web:9/proxy/`, 'error trying to reach service: connect ECONNREFUSED'],
       [`${pods}/web:http/proxy/`, 'error trying to reach service: address tcp/http: unknown port'],
@@ -184,14 +184,14 @@ describe.skipIf(binaries.length === 0).each(binaries.length === 0 ? [none] : bin
     }
   });
 
-  test('many requests at once get each their own answer', async () => {
+  test('concurrent requests each get their own response', async () => {
     const numbers = Array.from({ length: 50 }, (_, index) => index);
     const responses = await Promise.all(numbers.map((number) => fetch(`${base}${services}/web:80/proxy/${number}`)));
     const urls = await Promise.all(responses.map(async (response) => ((await response.json()) as { url: string }).url));
     expect(urls).toEqual(numbers.map((number) => `/${number}`));
   });
 
-  test('an answer whose pod is killed breaks off', async () => {
+  test('a response is aborted when its pod is killed', async () => {
     await cluster.apply(podNamed('victim'));
     await cluster.waitFor('pod/victim', 'Ready');
     const ended = new Promise<string>((resolve) => {
@@ -210,7 +210,7 @@ describe.skipIf(binaries.length === 0).each(binaries.length === 0 ? [none] : bin
     expect((await fetch(`${base}${pods}/web/proxy/after`)).status).toBe(200);
   });
 
-  test('a reader who waits makes the pod wait, and his leaving ends the request', async () => {
+  test('a slow client applies backpressure to the pod, and disconnecting ends the request', async () => {
     const written = async (): Promise<number> =>
       (await (await fetch(`${base}${pods}/web/proxy/written`)).json()) as number;
     const asked = request(`${base}${pods}/web/proxy/forever`).end();
@@ -230,7 +230,7 @@ describe.skipIf(binaries.length === 0).each(binaries.length === 0 ? [none] : bin
     await expect.poll(written, { timeout: 20_000 }).toBe(-1);
   });
 
-  test('a connection that the pod upgrades carries whatever both sides say', async () => {
+  test('an upgraded connection carries data in both directions', async () => {
     const headers = { connection: 'Upgrade', upgrade: 'echo' };
     const asked = request(`${base}${pods}/web/proxy/echo`, { headers }).end();
     const [response, socket] = await new Promise<[IncomingMessage, Duplex]>((resolve, reject) => {
@@ -252,7 +252,7 @@ describe.skipIf(binaries.length === 0).each(binaries.length === 0 ? [none] : bin
     expect(status).toBe(426);
   });
 
-  test('a node tells of its kubelet', async () => {
+  test('the node proxy reaches the kubelet', async () => {
     const page = (path: string): Promise<string> => kubectl.ok(`get --raw /api/v1/nodes/node-0/proxy${path}`);
     expect(await page('/healthz')).toBe('ok');
     const names = JSON.parse(await page('/pods')).items.map((pod: { metadata: { name: string } }) => pod.metadata.name);

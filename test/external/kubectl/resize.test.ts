@@ -76,7 +76,7 @@ describe.skipIf(binaries.length === 0).each(binaries.length === 0 ? [none] : bin
     });
   });
 
-  test('edit does the same', async () => {
+  test('edit resizes a running container', async () => {
     const former = process.env['KUBE_EDITOR'];
     process.env['KUBE_EDITOR'] = 'sed -i s/cpu:.100m/cpu:\\ 150m/';
     const edited = await kubectl.ok('edit pod simulated --subresource=resize');
@@ -88,7 +88,7 @@ describe.skipIf(binaries.length === 0).each(binaries.length === 0 ? [none] : bin
     });
   });
 
-  test('a worker thread keeps its memory limit: that is said, and its other resources change', async () => {
+  test('a resize reports that a worker thread keeps its memory limit, and changes the other resources', async () => {
     await resize('worker', { limits: { memory: '256Mi' } });
     await cluster.waitFor('pod/worker', (pod) => pendingOf(pod).reason === 'Infeasible');
     const pod = await cluster.api.get('pod/worker');
@@ -106,7 +106,7 @@ describe.skipIf(binaries.length === 0).each(binaries.length === 0 ? [none] : bin
     await cluster.waitFor('pod/restarted', (pod) => given(pod).restarts === 1 && given(pod).memory === '256Mi');
   });
 
-  test('what may not change is refused in the words of Kubernetes', async () => {
+  test('forbidden changes are rejected with the Kubernetes messages', async () => {
     const patch = JSON.stringify({ spec: { containers: [{ name: 'main', resources: { limits: { memory: null } } }] } });
     const { stderr } = await kubectl.run(`patch pod simulated --subresource resize --patch ${patch}`);
     expect(stderr).toContain('resource limits cannot be removed');

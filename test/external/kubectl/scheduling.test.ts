@@ -53,7 +53,7 @@ describe.skipIf(binary === undefined)(`kubectl ${(binary ?? none).version}`, () 
     expect(await kubectl.ok('get pod gated')).toMatch(/gated\s+0\/1\s+SchedulingGated/);
   });
 
-  test('events tell of a displaced pod', async () => {
+  test('events report a preempted pod', async () => {
     await kubectl.ok('create priorityclass vital --value=1000');
     await cluster.apply(pod('modest', '3'));
     await cluster.waitFor('pod/modest', 'Ready');

@@ -79,7 +79,7 @@ describe.skipIf(binaries.length === 0).each(binaries.length === 0 ? [none] : bin
     await kubectl.ok(`delete deployment ${name}`);
   });
 
-  test('what was applied by the client is taken over by the server, and owners stay out of sight', async () => {
+  test('server-side apply takes over client-side applied fields, and managed fields stay hidden', async () => {
     await kubectl.ok('apply -f -', settings('red'));
     expect(await kubectl.ok('apply --server-side -f -', settings('blue'))).toContain('serverside-applied');
     const managers = await kubectl.ok(

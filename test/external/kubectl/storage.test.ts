@@ -97,7 +97,7 @@ describe.skipIf(newest === undefined)(`kubectl ${newest?.version ?? '(skipped: t
     );
   });
 
-  test('a claim of the default class is bound on the node of its first pod, outlives the pod and takes its volume along', async () => {
+  test('a claim of the default class is bound on the node of its first pod, outlives the pod and is deleted with its volume', async () => {
     await kubectl.ok('create -f -', claim('files', null));
     await kubectl.ok('wait --for=jsonpath={.spec.storageClassName}=local-path pvc/files --timeout=20s');
     expect(await kubectl.ok('get pvc files')).toMatch(/\nfiles +Pending +local-path +<unset> +\d+s/);
@@ -125,7 +125,7 @@ describe.skipIf(newest === undefined)(`kubectl ${newest?.version ?? '(skipped: t
     await kubectl.ok(`wait --for=delete pv/${volume} --timeout=20s`);
   });
 
-  test('an ephemeral volume is made for its pod and goes with it', async () => {
+  test('an ephemeral volume is created and deleted with its pod', async () => {
     const template = 'spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}';
     const source = `ephemeral: {volumeClaimTemplate: {${template}}}`;
     await kubectl.ok('create -f -', podWith('scratch', 'none').replace(/persistentVolumeClaim: \{.*?\}/, source));
@@ -135,7 +135,7 @@ describe.skipIf(newest === undefined)(`kubectl ${newest?.version ?? '(skipped: t
     await kubectl.ok('wait --for=delete pvc/scratch-data --timeout=30s');
   });
 
-  test('a volume of a class that retains is released, and kept until somebody deletes it', async () => {
+  test('a volume with the Retain policy is released and kept until it is deleted', async () => {
     await kubectl.ok('create -f -', `${keeping}${claim('kept', 'keeping', '2Gi')}`);
     await kubectl.ok('wait --for=jsonpath={.status.phase}=Bound pvc/kept --timeout=20s');
     const volume = await volumeOf('kept');
@@ -175,7 +175,7 @@ describe.skipIf(newest === undefined)(`kubectl ${newest?.version ?? '(skipped: t
     await kubectl.ok(`wait --for=delete pv/${volume} --timeout=30s`);
   });
 
-  test('a volume by hand is bound to a claim without class; a class of a foreign provisioner is left to it', async () => {
+  test('a static volume binds to a claim without a class, and classes of external provisioners are ignored', async () => {
     await kubectl.ok('create -f -', `${byHand}${claim('plain', '""')}${claim('elsewhere', 'foreign')}`);
     await kubectl.ok('wait --for=jsonpath={.status.phase}=Bound pvc/plain --timeout=20s');
     expect(await kubectl.ok('get pvc plain')).toMatch(/\nplain +Bound +by-hand +5Gi +RWO,ROX +<unset>/);
@@ -189,7 +189,7 @@ describe.skipIf(newest === undefined)(`kubectl ${newest?.version ?? '(skipped: t
     expect(wrong.stderr).toContain('spec.resources[storage]: Invalid value: "0": must be greater than zero');
   });
 
-  test('claims of a stateful set outlive being scaled away, serve the same ordinal again, and go with the set if it says so', async () => {
+  test('StatefulSet claims survive a scale-down, are reused by the same ordinal, and follow the retention policy', async () => {
     await kubectl.ok('create -f -', databases);
     await kubectl.ok('rollout status statefulset/db --timeout=60s');
     const volume = await volumeOf('data-db-1');

@@ -97,7 +97,7 @@ describe.skipIf(binaries.length === 0).each(binaries.length === 0 ? [none] : bin
     expect((await kubectl.run('exec web -c main -- nonsense')).code).toBe(127);
   });
 
-  test('exec carries much both ways, byte for byte', async () => {
+  test('exec streams large data unchanged in both directions', async () => {
     const text = Array.from({ length: 100_000 }, (_, index) => `${index}\n`).join('');
     expect((await kubectl.ok('exec -i web -c main -- cat', text)) === text).toBe(true);
   });
@@ -177,14 +177,14 @@ describe.skipIf(binaries.length === 0).each(binaries.length === 0 ? [none] : bin
     await shell('rm /shared/list');
   });
 
-  test('what cannot be is said as Kubernetes says it', async () => {
+  test('invalid requests give the same errors as in Kubernetes', async () => {
     expect((await kubectl.run('exec web -c other -- true')).stderr).toContain(
       'container other is not valid for pod web',
     );
     expect((await kubectl.run('exec nothing -- true')).stderr).toContain('pods "nothing" not found');
   });
 
-  test('attach shows what a container says from now on', async () => {
+  test('attach streams new container output', async () => {
     const child = kubectl.start('attach web -c main');
     expect(await printed(child, 'line ')).toMatch(/line \d+\n/);
     child.kill();
@@ -269,7 +269,7 @@ describe.each([
     return { stream, text: () => text };
   }
 
-  test('Exec carries input and output and tells the status', async () => {
+  test('Exec streams input and output and reports the status', async () => {
     const [out, err] = [collector(), collector()];
     const input = new PassThrough();
     const status = await new Promise<clientNode2.V1Status>((resolve, reject) => {
@@ -301,7 +301,7 @@ describe.each([
   });
 });
 
-test('script, which the terminal test needs, is there', () => {
+test('the script program, which the terminal test needs, is installed', () => {
   expect(execFileSync('script', ['--version'], { encoding: 'utf8' })).toContain('script');
 });
 

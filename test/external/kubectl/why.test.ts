@@ -33,7 +33,7 @@ describe.skipIf(binary === undefined)(`kubectl ${(binary ?? none).version}`, () 
     expect(why).toMatchObject({ object: 'pod/web', cause: null });
   });
 
-  test('it needs the rights to read the object and to list the events of its namespace', async () => {
+  test('why requires permissions to read the object and list the events of its namespace', async () => {
     await kubectl.ok('create role pods --verb=get --resource=pods');
     await kubectl.ok('create rolebinding pods --role=pods --user=ann');
     expect((await kubectl.run(`get --raw ${path} --as=ann`)).stderr).toContain('cannot list resource "events"');

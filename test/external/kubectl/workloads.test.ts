@@ -83,7 +83,7 @@ describe.skipIf(newest === undefined)(`kubectl ${newest?.version ?? '(skipped: t
     await cluster?.stop();
   });
 
-  test('a daemon set is rolled out, has a history and goes back', async () => {
+  test('a DaemonSet rolls out, keeps a history and rolls back', async () => {
     await kubectl.ok('create -f -', agents);
     expect(await kubectl.ok('rollout status daemonset/agent --timeout=60s')).toContain('successfully rolled out');
     expect(await kubectl.ok('get daemonsets')).toMatch(/\nagent +3 +3 +3 +3 +3 +<none> +\d+s/);
@@ -99,7 +99,7 @@ describe.skipIf(newest === undefined)(`kubectl ${newest?.version ?? '(skipped: t
     expect(await kubectl.ok('describe daemonset agent')).toContain('SuccessfulCreate');
   });
 
-  test('a stateful set is rolled out in order, has claims and a history, goes back and is scaled', async () => {
+  test('a StatefulSet rolls out in order, has claims and a history, rolls back and scales', async () => {
     await kubectl.ok('create -f -', databases);
     expect(await kubectl.ok('rollout status statefulset/db --timeout=60s')).toMatch(/rolling update complete|complete/);
     expect(await kubectl.ok('get statefulsets')).toMatch(/\ndb +3\/3 +\d+s/);
@@ -122,7 +122,7 @@ describe.skipIf(newest === undefined)(`kubectl ${newest?.version ?? '(skipped: t
     expect(await kubectl.ok('get pods -l app=db -o name')).toBe('pod/db-0\n');
   });
 
-  test('jobs complete or fail, and say so', async () => {
+  test('Jobs report completion and failure', async () => {
     await kubectl.ok('create job hello --image=busybox -- echo hello');
     await kubectl.ok('wait --for=condition=complete job/hello --timeout=60s');
     expect(await kubectl.ok('get jobs')).toMatch(/\nhello +Complete +1\/1 +\d+s +\d+s/);
@@ -136,7 +136,7 @@ describe.skipIf(newest === undefined)(`kubectl ${newest?.version ?? '(skipped: t
     await kubectl.ok('wait --for=delete pod -l job-name=shards --timeout=60s');
   });
 
-  test('a cron job is made, started by hand and suspended', async () => {
+  test('a CronJob is created, triggered manually and suspended', async () => {
     await kubectl.ok('create cronjob tick --image=busybox --schedule=@hourly -- true');
     expect(await kubectl.ok('get cronjobs')).toMatch(/\ntick +@hourly +<none> +False +0 +<none> +\d+s/);
     await kubectl.ok('create job by-hand --from=cronjob/tick');

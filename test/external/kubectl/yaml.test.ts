@@ -59,7 +59,7 @@ const { map } = fc.letrec<{ map: string; value: string }>((tie) => ({
 const object = (name: string, data: string): string =>
   `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\ndata:\n  ${data.replaceAll('\n', '\n  ')}\n`;
 
-test.skipIf(chosenBinaries().length === 0)('seeded files mean the same to kubectl', async () => {
+test.skipIf(chosenBinaries().length === 0)('kubectl parses generated YAML files the same way', async () => {
   using kubectl = new Kubectl(chosenBinaries()[0] as never, '/dev/null');
   const samples = fc.sample(map, { seed: 1, numRuns: documents });
   const file = samples.map((data, index) => object(`c-${index}`, data)).join('---\n');

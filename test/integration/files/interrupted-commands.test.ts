@@ -138,7 +138,7 @@ test.for(scenarios.filter(({ isNightly }) => isFullSweep || !isNightly))(
   },
 );
 
-test('the copy from before an upgrade is whole if it exists', { timeout }, async () => {
+test('the pre-upgrade backup is complete if it exists', { timeout }, async () => {
   await using command = new CommandLine();
   const folder = join(command.folder, 'data');
   const sample = await earlierSample(folder, 'full');

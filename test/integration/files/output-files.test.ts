@@ -18,7 +18,7 @@ async function stoppedCluster({ folder }: CommandLine): Promise<string> {
   return dataDirectory;
 }
 
-test('every file that a cluster writes is protected, also if it is missing, and no other file', async () => {
+test('every file that a cluster writes is protected, even if it is missing, and no other file', async () => {
   await using command = new CommandLine();
   const data = await stoppedCluster(command);
   const image = readImage(data);
@@ -36,7 +36,7 @@ test('every file that a cluster writes is protected, also if it is missing, and 
   for (const name of files) expect(() => prepareOutputFile(join(data, name)), name).toThrow(refusal);
 });
 
-test.runIf(has('symbolicLinks'))('symbolic links do not lead around the protection', async () => {
+test.runIf(has('symbolicLinks'))('symbolic links cannot bypass the protection', async () => {
   await using command = new CommandLine();
   const data = await stoppedCluster(command);
   const links = join(command.folder, 'links');

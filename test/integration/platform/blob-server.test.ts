@@ -56,7 +56,7 @@ function openFiles(): number {
   }).length;
 }
 
-test('a head that cannot be written ends its exchange, and nothing else', async () => {
+test('invalid response headers end only their own exchange', async () => {
   perform({ type: 'putBlob', id: 1, hex, bytes: utf8('hello') });
   await next('done');
   const headers = { 'content-type': 'a\nb' };
@@ -77,7 +77,7 @@ test('a head that cannot be written ends its exchange, and nothing else', async 
 test.each([
   ['before its body came', '9', false],
   ['after its body came', '3', true],
-])('the upload of a client that goes at once, %s, is told', async (_name, length, isWhole) => {
+])('reports the upload of a client that disconnects at once, %s', async (_name, length, isWhole) => {
   const client = httpRequest(url, { method: 'PATCH', headers: { 'content-length': length } });
   client.on('error', () => {});
   if (isWhole) client.end('abc');

@@ -88,11 +88,11 @@ const cases: readonly (readonly [DiskCommand, readonly string[]])[] = [
   [{ type: 'delete', id: 1, file: 'log' }, ['synced the folder', 'done']],
 ];
 
-test.runIf(has('linux')).each(cases)('%j is done when it is durable', async (command, expected) => {
+test.runIf(has('linux')).each(cases)('%j completes only once it is durable', async (command, expected) => {
   await writeFile(join(folder, 'log'), 'before');
   expect(await carryOut(command)).toEqual(expected);
 });
 
-test.runIf(has('linux'))('a folder that ends with its process is never synced', async () => {
+test.runIf(has('linux'))('a temporary folder is never synced', async () => {
   for (const [command] of cases.slice(0, 5)) expect(await carryOut(command, false)).toEqual(['done']);
 });

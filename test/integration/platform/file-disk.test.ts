@@ -48,16 +48,13 @@ const append = (id: number, text: string, sync = true): DiskCommand => ({
   sync,
 });
 
-test.each([true, false])(
-  'appends complete in order and stand in the file in order (durable: %s)',
-  async (isDurable) => {
-    const events = await carryOut(isDurable, [append(1, 'a'), append(2, 'b'), append(3, 'c', false), append(4, 'd')]);
-    expect(events).toEqual([1, 2, 3, 4].map((id) => ({ type: 'done', id })));
-    expect(await readFile(join(folder, 'log'), 'utf8')).toBe('abcd');
-  },
-);
+test.each([true, false])('appends complete and are stored in order (durable: %s)', async (isDurable) => {
+  const events = await carryOut(isDurable, [append(1, 'a'), append(2, 'b'), append(3, 'c', false), append(4, 'd')]);
+  expect(events).toEqual([1, 2, 3, 4].map((id) => ({ type: 'done', id })));
+  expect(await readFile(join(folder, 'log'), 'utf8')).toBe('abcd');
+});
 
-test.each([true, false])('a created file starts anew, and later appends follow it (durable: %s)', async (isDurable) => {
+test.each([true, false])('creating a file truncates it, and later appends follow (durable: %s)', async (isDurable) => {
   await writeFile(join(folder, 'log'), 'leftover');
   await carryOut(isDurable, [
     { type: 'create', id: 1, file: 'log', bytes: utf8('new '), sync: true },
@@ -66,7 +63,7 @@ test.each([true, false])('a created file starts anew, and later appends follow i
   expect(await readFile(join(folder, 'log'), 'utf8')).toBe('new tail');
 });
 
-test('a replaced file is whole, and drafts of a crash are not listed', async () => {
+test('a file is replaced atomically, and temporary files left by a crash are not listed', async () => {
   await writeFile(join(folder, 'old.draft'), 'half');
   const events = await carryOut(true, [
     append(1, 'before'),
@@ -82,7 +79,7 @@ test('a replaced file is whole, and drafts of a crash are not listed', async () 
   expect(absent).toEqual({ type: 'read', id: 6, bytes: null });
 });
 
-test('a write that cannot be done is an event, not a throw', async () => {
+test('a failed write emits an event instead of throwing', async () => {
   const [event] = await carryOut(true, [
     { type: 'append', id: 1, file: 'no/such/folder', bytes: utf8('x'), sync: true },
   ]);
@@ -92,7 +89,7 @@ test('a write that cannot be done is an event, not a throw', async () => {
 test.each([
   [true, 'done'],
   [false, 'failed'],
-])('what follows a failed replacement is carried out only if that was optional (%s)', async (isOptional, outcome) => {
+])('commands after a failed replacement run only if it was optional (%s)', async (isOptional, outcome) => {
   const events = await carryOut(true, [
     { type: 'replace', id: 1, file: 'no/such/folder', chunks: [utf8('x')], isOptional },
     append(2, 'behind'),
@@ -135,7 +132,7 @@ function openDisk() {
 /** Writing to this file finds no space. */
 const fullFile = '/dev/full';
 
-test.runIf(has('linux'))('on a full disk the log waits, says so, and goes on when there is space', async () => {
+test.runIf(has('linux'))('the log reports a full disk and resumes when there is space', async () => {
   await symlink(fullFile, join(folder, 'log'));
   const { port, next } = openDisk();
   port.handle(append(1, 'one '));
@@ -167,7 +164,7 @@ test.runIf(has('removalOfOpenFiles'))('nothing more is written when somebody has
   await mkdir(folder);
 });
 
-test.runIf(has('linux'))('a snapshot that does not fit leaves nothing behind, and the log goes on', async () => {
+test.runIf(has('linux'))('a snapshot that does not fit leaves nothing behind, and the log continues', async () => {
   await symlink(fullFile, join(folder, 'snapshot.draft'));
   const { port, next } = openDisk();
   port.handle({ type: 'replace', id: 1, file: 'snapshot', chunks: [utf8('x')], isOptional: true });

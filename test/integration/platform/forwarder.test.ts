@@ -71,7 +71,7 @@ function open({ port }: SocketAddress): Socket {
   return socket;
 }
 
-test('a client may end first and read slowly: it gets everything', async () => {
+test('a client that half-closes and reads slowly receives all data', async () => {
   const bytes = 8 * 1024 * 1024;
   const answering = await backend((socket) => {
     socket.resume();
@@ -89,7 +89,7 @@ test('a client may end first and read slowly: it gets everything', async () => {
   expect(read).toBe(bytes);
 });
 
-test('whoever ends first, both sides see an end and no reset', async () => {
+test('both sides see a clean close, regardless of which closes first', async () => {
   const ended: Promise<unknown>[] = [];
   const first = await backend((socket) => {
     ended.push(once(socket, 'close'));
@@ -113,7 +113,7 @@ test('whoever ends first, both sides see an end and no reset', async () => {
   expect(await Promise.all(ended)).toEqual([[false], [false]]);
 });
 
-test('an endpoint that refuses costs nobody a connection, and a reset goes through', async () => {
+test('skips an endpoint that refuses connections, and propagates resets', async () => {
   const greeting = await backend((socket) => socket.end('hello'));
   const resetting = await backend((socket) => socket.once('data', () => socket.resetAndDestroy()));
   const gone = { host, port: await freePort() };
@@ -127,7 +127,7 @@ test('an endpoint that refuses costs nobody a connection, and a reset goes throu
   expect(error.code).toBe('ECONNRESET');
 });
 
-test('it listens only while there is an endpoint, and what is open goes on', async () => {
+test('listens only while there is an endpoint, and keeps open connections', async () => {
   const echo = await backend((socket) => socket.pipe(socket));
   const { address, until, set } = await forwarding([echo]);
   await until('listening');
@@ -141,7 +141,7 @@ test('it listens only while there is an endpoint, and what is open goes on', asy
   expect(await text(client)).toBe('two');
 });
 
-test('a port that is taken is told of, and listened at once it is free', async () => {
+test('reports a port in use and listens once it is free', async () => {
   const greeting = await backend((socket) => socket.end('hello'));
   const other = await backend((socket) => socket.end('other'));
   const { until, events, port } = await forwarding([greeting], { port: other.port });
@@ -154,7 +154,7 @@ test('a port that is taken is told of, and listened at once it is free', async (
   expect(await text(open(other))).toBe('hello');
 });
 
-test('thousands of connections that nobody answers hold up no other address, and end with the port', async () => {
+test('thousands of stalled connections block no other address, and close with the port', async () => {
   const silent = await backend(() => {});
   const greeting = await backend((socket) => socket.end('hello'));
   const { address, until, port } = await forwarding([silent]);
@@ -170,7 +170,7 @@ test('thousands of connections that nobody answers hold up no other address, and
   expect((await ends).filter((end) => !resets.includes(end))).toEqual([]);
 });
 
-test('datagrams find their endpoint and their answers the client, and a refusal leads to the next one', async () => {
+test('forwards datagrams and their replies, and tries the next endpoint after a refusal', async () => {
   const echo = createSocket('udp4').on('message', (bytes, { port, address }) => echo.send(bytes, port, address));
   echo.bind(0, host);
   await once(echo, 'listening');
@@ -187,7 +187,7 @@ test('datagrams find their endpoint and their answers the client, and a refusal 
   }
 });
 
-test('who is outside of the sources is reset, and its datagrams lead nowhere', async () => {
+test('resets connections and drops datagrams from outside the source ranges', async () => {
   const greeting = await backend((socket) => socket.end('hello'));
   const { address, until, set } = await forwarding([greeting], { sources: ['10.0.0.0/8'] });
   await until('listening');
@@ -196,7 +196,7 @@ test('who is outside of the sources is reset, and its datagrams lead nowhere', a
   expect(await text(open(address))).toBe('hello');
 });
 
-test('the port of a health check that is taken is told of, and answers once it is free', async () => {
+test('reports a health check port in use and serves it once it is free', async () => {
   const other = await backend((socket) => socket.end('other'));
   const { port, until, events } = await forwarding([]);
   const check = { host, port: other.port, namespace: 'default', name: 'web', localEndpoints: 1 };

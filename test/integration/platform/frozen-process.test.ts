@@ -44,7 +44,7 @@ function identityOf({ pid = 0 }: ChildProcess): ProcessIdentity {
 }
 
 describe.runIf(has('linux'))('a frozen process', () => {
-  test('is named as suspended, with the ways out, and gets no command', async () => {
+  test('is reported as suspended, with remedies, and gets no command', async () => {
     const { child, running, notices, warn } = await serve({ onCommand: 'process.exit(7);' });
     child.kill('SIGSTOP');
     const client = new ControlClient('lab', running, warn, limits);

@@ -116,7 +116,7 @@ test.each([
   expect(events).toHaveLength(before);
 });
 
-test('messages are read whole, wherever their data are cut', () => {
+test('messages are reassembled wherever the stream is split', () => {
   const texts = ['', 'a', 'bcdefgh', '', 'ij'];
   const data = Buffer.concat(texts.map((text) => framed(Buffer.from(text))));
   for (let size = 1; size <= data.length; size += 1) {

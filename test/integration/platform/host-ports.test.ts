@@ -33,7 +33,7 @@ function greetingAt(port: number): Promise<string> {
   return text(connect({ port, host }));
 }
 
-test('connections lead to the pod until it ends', async () => {
+test('connections are forwarded to the pod until it ends', async () => {
   const port = await freePort();
   await ports.open('pod', [place(port, await greeter('hello'))]);
   expect(await greetingAt(port)).toBe('hello');
@@ -41,7 +41,7 @@ test('connections lead to the pod until it ends', async () => {
   await expect(greetingAt(port)).rejects.toThrow('ECONNREFUSED');
 });
 
-test('datagrams lead to the pod, and answers to the client', async () => {
+test('datagrams are forwarded to the pod, and replies to the client', async () => {
   const echo = createSocket('udp4').on('message', (bytes, { port, address }) => echo.send(bytes, port, address));
   const client = createSocket('udp4');
   closing.push(
@@ -60,7 +60,7 @@ test('datagrams lead to the pod, and answers to the client', async () => {
   expect(await greetingAt(port)).toBe('hello');
 });
 
-test('without a required port, the pod gets none', async () => {
+test('a pod gets no host ports if a required one is in use', async () => {
   const [endpoint, free, taken] = [await greeter('hello'), await freePort(), await greeter('other')];
   await expect(ports.open('pod', [place(free, endpoint), place(taken, endpoint)])).rejects.toThrow(
     `the hostPort ${taken} (tcp) is not available at ${host}: another program has that port`,

@@ -9,7 +9,7 @@ import { startOfImage, withImageVolumes } from '../../../src/platform/io/program
 import { ContainerPath } from '../../../src/platform/system/container-path.ts';
 import { has } from '../../needs.ts';
 
-test('a working directory that is relative begins at the image', () => {
+test('a relative working directory is resolved against the image', () => {
   const root = mkdtempSync(join(tmpdir(), 'threemaster-launch-'));
   mkdirSync(join(root, 'app'));
   writeFileSync(join(root, 'app/main.mjs'), '');

@@ -62,7 +62,7 @@ async function registry(
   return parseReference(`127.0.0.1:${(server.address() as AddressInfo).port}/app:v1`) as ImageReference;
 }
 
-test('a layer that one registry refuses is asked of the other one, and no password goes astray', async () => {
+test('a layer that one registry refuses is pulled from the other, without leaking credentials', async () => {
   const layer = await packLayer({ files: { a: '1' } });
   const shown: (string | undefined)[] = [];
   const held: ServerResponse[] = [];
@@ -122,7 +122,7 @@ test('the credentials of `docker login` are used if the pod has none', async () 
   expect(shown).toEqual([undefined, `Basic ${auth}`]);
 });
 
-test('a request has the longer to be answered the more it brings', () => {
+test('the request timeout grows with the body size', () => {
   const none = timeoutMsOf(undefined);
   expect(timeoutMsOf(new Uint8Array(0))).toBe(none);
   // A layer of 100 MB over a line of 8 Mbit/s takes 100 s.

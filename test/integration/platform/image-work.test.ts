@@ -88,7 +88,7 @@ function archive(...entries: readonly ObjectEvent[]): Buffer {
 }
 
 test.runIf(has('symbolicLinks', 'fileModes'))(
-  'a folder of the machine comes out as it went in: contents, modes, links, long names',
+  'packing and unpacking a folder preserves contents, modes, links and long names',
   async () => {
     const source = join(folder, 'source');
     const long = `${'long-name/'.repeat(20)}end`;
@@ -109,26 +109,26 @@ test.runIf(has('symbolicLinks', 'fileModes'))(
   },
 );
 
-test('the same files make the same layer, whenever they are packed', async () => {
+test('packing the same files always gives the same layer', async () => {
   const one = await packLayer({ files: { a: '1' }, removed: ['b'] });
   expect((await packLayer({ files: { a: '1' }, removed: ['/b/'] })).digest).toBe(one.digest);
 });
 
-test('a layer that changes nothing is one', async () => {
+test('an empty layer is valid', async () => {
   const root = await laidOut({ files: { a: '1' } }, {});
   expect(readdirSync(root)).toEqual(['a']);
   const none = await unpackBytes('none', Buffer.alloc(0));
   expect(readFileSync(join(none, 'index.json'), 'utf8')).toBe('[]');
 });
 
-test('a container may change its files, and those of the layer stay', async () => {
+test('a container can change its files without changing the layer', async () => {
   const root = await laidOut({ files: { a: 'as built' } });
   writeFileSync(join(root, 'a'), 'changed');
   layOut({ tree: join(folder, 'tree.json'), root: join(folder, 'other') });
   expect(readFileSync(join(folder, 'other/a'), 'utf8')).toBe('as built');
 });
 
-describe('what would lead out is refused, and leaves nothing', () => {
+describe('entries that escape the root are rejected and leave nothing behind', () => {
   test.each<[string, ObjectEvent]>([
     ['a path that goes up', { path: '../escaped', body: 'x' }],
     ['a path through the root', { path: 'a/../../escaped', body: 'x' }],
@@ -156,7 +156,7 @@ describe('what would lead out is refused, and leaves nothing', () => {
     },
   );
 
-  test('an absolute path begins at the image', async () => {
+  test('an absolute path is resolved against the image root', async () => {
     const layer = await unpackBytes('absolute', archive({ path: '/etc/passwd', body: 'ours' }));
     merge({ layers: [layer], file: join(folder, 'tree.json') });
     layOut({ tree: join(folder, 'tree.json'), root: join(folder, 'root') });
@@ -180,7 +180,7 @@ test('an archive that does not fill its last block is complete', async () => {
 });
 
 test.skipIf(process.getuid?.() !== 0)(
-  'Linux containers get the owners, rights, times and links of the layers',
+  'Linux containers get the owners, permissions, times and links of the layers',
   async () => {
     const mtime = new Date(1_000_000_000_000);
     const layer = archive(
@@ -226,7 +226,7 @@ test('the paths of a layer are limited together, because they are read into memo
   await expect(unpackBytes('long', bytes)).rejects.toThrow('the names of the layer have more than');
 });
 
-test.skipIf(process.getuid?.() !== 0)('a built layer has one file for all names of a file', async () => {
+test.skipIf(process.getuid?.() !== 0)('a built layer stores hard-linked files once', async () => {
   const source = join(folder, 'source');
   mkdirSync(source);
   for (const name of ['a', 'other']) writeFileSync(join(source, name), 'text');
@@ -243,7 +243,7 @@ test.skipIf(process.getuid?.() !== 0)('a built layer has one file for all names 
   expect(a?.mtimeMs).toBe(-1_000_000);
 });
 
-test.skipIf(process.getuid?.() !== 0)('files of images have no other names, also if images share a layer', async () => {
+test.skipIf(process.getuid?.() !== 0)('image files are not hard-linked, even if images share a layer', async () => {
   const shared = await unpackBytes('shared', archive({ path: 'file', body: 'text', mode: 0o600, uid: 5 }));
   const roots = ['one', 'two', 'three'].map((name) => {
     merge({ layers: [shared], file: join(folder, `${name}.json`) });
@@ -257,7 +257,7 @@ test.skipIf(process.getuid?.() !== 0)('files of images have no other names, also
   }
 });
 
-test('a layer gets no more room than its image has left', async () => {
+test('a layer is limited to the remaining size budget of its image', async () => {
   const bytes = archive({ path: 'a', body: 'x'.repeat(10_000) });
   const task = { file: join(folder, 'fetched'), folder: join(folder, 'layer'), compression: 'none' } as const;
   writeFileSync(task.file, bytes);
@@ -267,7 +267,7 @@ test('a layer gets no more room than its image has left', async () => {
   expect(await unpack({ ...task, ...digests, bytesMax: bytes.length })).toBe(bytes.length);
 });
 
-describe('what is broken is refused, and leaves nothing', () => {
+describe('corrupt layers are rejected and leave nothing behind', () => {
   const good = archive({ path: 'a', body: 'x'.repeat(10_000) });
   const spoilt = Buffer.from(good);
   spoilt[3] = 0xff;
@@ -289,13 +289,13 @@ describe('what is broken is refused, and leaves nothing', () => {
       ['x', gzipSync(good).subarray(0, 40), digestOf(gzipSync(good).subarray(0, 40)), digestOf(good), 'gzip'],
       /unexpected end/,
     ],
-    ['gzip that its manifest does not tell', ['x', gzipSync(good)], /the layer is compressed/],
+    ['gzip that its manifest does not declare', ['x', gzipSync(good)], /the layer is compressed/],
     [
       'gzip within gzip',
       ['x', gzipSync(gzipSync(good)), digestOf(gzipSync(gzipSync(good))), digestOf(gzipSync(good)), 'gzip'],
       /the layer is compressed/,
     ],
-    ['zstd that its manifest does not tell', ['x', Buffer.concat([zstdMagic, good])], /the layer is compressed/],
+    ['zstd that its manifest does not declare', ['x', Buffer.concat([zstdMagic, good])], /the layer is compressed/],
     ['more than a layer may have', ['x', endless], /unpacks to more than/],
   ])('%s', async (_name, args, message) => {
     await expect(unpackBytes(...args)).rejects.toThrow(message);

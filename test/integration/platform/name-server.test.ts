@@ -101,7 +101,7 @@ async function answersOf(socket: Socket): Promise<readonly DecodedPacket[]> {
   return answers;
 }
 
-test('a question comes back with its answer, number and letters', async () => {
+test('a response has the answer, and the ID and letter case of the query', async () => {
   const port = await serve(addresses(1));
   const answer = await ask(port, question('Web.Shop'));
   expect(answer).toMatchObject({
@@ -116,7 +116,7 @@ test('a question comes back with its answer, number and letters', async () => {
   expect(answer.answers).toMatchObject([{ name: 'Web.Shop', type: 'A', ttl: 5, data: '10.0.0.0' }]);
 });
 
-test('an answer that is too long for a datagram is cut, and whole over TCP', async () => {
+test('an oversized response is truncated over UDP and complete over TCP', async () => {
   const port = await serve(addresses(200));
   const plain = await ask(port, question('many'));
   expect(plain.flag_tc).toBe(true);
@@ -143,14 +143,14 @@ test('an answer that is too long for a datagram is cut, and whole over TCP', asy
   ]);
 });
 
-test('Node comes back over TCP for what was cut', async () => {
+test('Node.js retries a truncated response over TCP', async () => {
   const port = await serve(addresses(200));
   const resolver = new Resolver({ timeout: 2_000 });
   resolver.setServers([`${host}:${port}`]);
   expect(await resolver.resolve4('many.example')).toHaveLength(200);
 });
 
-test('additional records go first when there is no room, and nobody has to ask again', async () => {
+test('additional records are dropped first, without forcing a retry', async () => {
   const additionals = Array.from(
     { length: 40 },
     (_, index): NameRecord => ({ name: `target-${index}.shop`, ttl: 5, type: 'A', data: '10.0.0.1' }),
@@ -190,7 +190,7 @@ test.each<[string, Buffer, string | null]>([
   expect((await ask(port, question('web'))).answers).toHaveLength(1);
 });
 
-test('a client of a later version of EDNS is told ours', async () => {
+test('a client with a newer EDNS version gets the supported version', async () => {
   const port = await serve(addresses(1));
   const answer = await ask(
     port,
@@ -199,7 +199,7 @@ test('a client of a later version of EDNS is told ours', async () => {
   expect(answer.additionals).toMatchObject([{ type: 'OPT', extendedRcode: 1, ednsVersion: 0 }]);
 });
 
-test('who holds connections, or sends 64 KiB of nonsense, keeps nobody else out', async () => {
+test('idle connections and 64 KiB of garbage do not block other clients', async () => {
   const port = await serve(addresses(1));
   const idle = await Promise.all(Array.from({ length: connectionsMax }, () => connected(port)));
   idle[0]?.write(Buffer.from([0xff]));
@@ -211,7 +211,7 @@ test('who holds connections, or sends 64 KiB of nonsense, keeps nobody else out'
   await expect.poll(() => idle.filter(({ destroyed, readableEnded }) => destroyed || readableEnded).length).toBe(1);
 });
 
-test('a question that nobody answers yet holds up no other one', async () => {
+test('a pending query does not block others', async () => {
   const port = await serve((asked) =>
     asked.name === 'slow' ? 'silence' : (addresses(1)(asked) as Partial<NameAnswer>),
   );
@@ -221,7 +221,7 @@ test('a question that nobody answers yet holds up no other one', async () => {
   expect(decode(chunk.subarray(2)).questions?.[0]?.name).toBe('web');
 });
 
-test('what is not its own comes from the hosts file, or from the name servers of the machine', async () => {
+test('external names are resolved from the hosts file or upstream servers', async () => {
   const asked: string[] = [];
   const outside = await serve(({ name, type }) => {
     asked.push(`${name} ${type}`);
@@ -253,7 +253,7 @@ test('what is not its own comes from the hosts file, or from the name servers of
   expect(await told('known.example', 'TLSA')).toEqual(['NOTIMP']);
 });
 
-test('it never asks itself', async () => {
+test('never forwards a query to itself', async () => {
   const ports: number[] = [];
   const servers: string[] = [];
   ports.push(await serve(() => 'forward', servers));
@@ -262,7 +262,7 @@ test('it never asks itself', async () => {
   expect(answer).toMatchObject({ rcode: 'SERVFAIL' });
 });
 
-test('a port that is taken is told', async () => {
+test('reports a port in use', async () => {
   const port = await serve(addresses(1));
   const taken = new Promise<NameServerEvent>((resolve) => {
     const second = nameServerWith({ hostsFile: '' }, (event) => resolve(event as NameServerEvent));

@@ -65,7 +65,7 @@ test('a process that is stopped ends with its children', async () => {
   await expect.poll(() => pids.filter(isAlive)).toEqual([]);
 });
 
-test.runIf(!has('loopbackNetwork'))('a process that cannot listen is told what to do', async () => {
+test.runIf(!has('loopbackNetwork'))('a process that cannot listen gets an error with a remedy', async () => {
   await using node = await new RuntimeHarness('process').start();
   const port = await portFreeEverywhere();
   const command = ['node', '-e', `net.createServer().listen(${port}, '127.0.0.1', () => console.log('on'))`];

@@ -33,7 +33,7 @@ async function hanging(): Promise<{ child: ChildProcess; identity: ProcessIdenti
   return { child, identity: JSON.parse(String(await once(child.stdout, 'data'))) as ProcessIdentity };
 }
 
-test('a process that hangs is proved, killed and awaited', async () => {
+test('a hung process is identified, killed and awaited', async () => {
   const { identity } = await hanging();
   expect(await waitForEnd(identity, 50)).toBe(false);
   expect(signalProcess(identity, 'SIGKILL')).toBe(true);
@@ -41,7 +41,7 @@ test('a process that hangs is proved, killed and awaited', async () => {
   expect(signalProcess(identity, 'SIGKILL')).toBe(false);
 });
 
-test('another program with the id is left alone', async () => {
+test('another process with the same PID is left alone', async () => {
   const { identity } = await hanging();
   for (const started of [null, 'Thu Jan 1 00:00:00 1970']) {
     expect(signalProcess({ pid: identity.pid, started }, 'SIGKILL')).toBe(false);
@@ -50,7 +50,7 @@ test('another program with the id is left alone', async () => {
   expect(isProcessRunning({ ...identity, started: 'earlier' })).toBe(false);
 });
 
-test('this process can prove who it is', () => {
+test('the identity of the current process can be verified', () => {
   expect(ownProcess().started).not.toBeNull();
   expect(isProcessRunning(ownProcess())).toBe(true);
 });

@@ -73,7 +73,7 @@ test('a socket exchanges datagrams with several pods, and sees their addresses',
   }
 });
 
-test('a connected socket hears only its pod', async () => {
+test('a connected socket receives only from its pod', async () => {
   const socket = await bound();
   socket.connect(pod.port, pod.host);
   await once(socket, 'connect');
@@ -87,7 +87,7 @@ test('a connected socket hears only its pod', async () => {
   expect(await later).toBe(`${other.host}:${other.port} intruder`);
 });
 
-test('datagrams within the machine take no relay', async () => {
+test('local datagrams bypass the relay', async () => {
   const [socket, neighbour] = [await bound(), await bound()];
   const { port } = neighbour.address();
   const heard = next(neighbour);

@@ -36,7 +36,7 @@ async function serve(config: Parameters<typeof containerConfig>[0], sign: string
   return { containerId, address: sandbox.podIp ?? '', hostname: sandbox.hostname };
 }
 
-test('commands that look and leave', async () => {
+test('one-shot commands print their result and exit', async () => {
   await expect.poll(() => node.logs(client), patience).toBe('Paused\n');
   const script = `
     printf 'nameserver 10.96.0.10\\nsearch default.svc.cluster.local svc.cluster.local\\noptions ndots:5\\n' > /etc/resolv.conf
@@ -66,7 +66,7 @@ error reading file content for "/none": /none: No such file or directory
     expect(line).toMatch(new RegExp(`^I.* ${index} (GET|POST|PUT) /api/v1/namespaces/[\\w-]+/pods/\\w+ \\d{3}$`));
 });
 
-test('a command that is called wrongly says so and ends with 1', async () => {
+test('a command with wrong arguments prints an error and exits with 1', async () => {
   const calls = ['nosuch', 'netexec --http-port=x', 'netexec --sctp-port=1', 'stress', 'netexec --nosuch', 'help'];
   const said = (await sh(calls.map((each) => `agnhost ${each} 2>&1; echo "[$?]"`).join('\n'))).split(/(?<=\[\d\]\n)/);
   expect(said[0]).toBe('Error: unknown command "nosuch" for "app"\nRun \'app --help\' for usage.\n[1]\n');
@@ -88,7 +88,7 @@ test('test-webserver serves the certificate that probes request', async () => {
 });
 
 describe('netexec', () => {
-  test('answers over HTTP and UDP, asks others, and ends as it is told', async () => {
+  test('serves HTTP and UDP, dials other servers, and exits on request', async () => {
     const env = [{ name: 'NAME', value: 'x' }];
     const { containerId, address, hostname } = await serve({ args: ['netexec'], env }, 'Started UDP server');
     const url = `http://${address}:8080`;
@@ -127,7 +127,7 @@ describe('netexec', () => {
     expect(await node.exited(containerId)).toMatchObject({ exitCode: 7 });
   });
 
-  test('stays ready for others while it is asked to end, and answers what it was told to', async () => {
+  test('keeps serving its --http-override response during the shutdown delay', async () => {
     const args = ['netexec', '--http-override=/echo?msg=same', '--delay-shutdown', '1'];
     const { containerId, address } = await serve({ args }, 'Started UDP server');
     const ended = node.ask('stopContainer', { containerId, graceMs: 10_000 });
@@ -138,7 +138,7 @@ describe('netexec', () => {
   });
 });
 
-test('connect says in a word why there is no connection', async () => {
+test('connect prints the reason for a failed connection', async () => {
   const { address } = await serve(
     { args: ['serve-hostname', '--http=false', '--tcp', '--udp'] },
     'Serving on port 9376',
@@ -226,7 +226,7 @@ test('a container reads the files of another image, and cannot change them', asy
   });
 });
 
-test('images that were one program each start it by whatever registry had them', async () => {
+test('legacy single-program images start their program under any registry name', async () => {
   const mounted = await node.run({
     image: 'gcr.io/kubernetes-e2e-test-images/mounttest-amd64:1.0',
     args: ['--fs_type=/tmp'],
@@ -244,7 +244,7 @@ test('images that were one program each start it by whatever registry had them',
   expect(await node.container(containerId)).toMatchObject({ exitCode: 0 });
 });
 
-test('servers that parts of a cluster ask: webhooks over HTTPS, health over gRPC, metrics', async () => {
+test('serves webhooks over HTTPS, health checks over gRPC, and metrics', async () => {
   const config = node.sandboxConfig();
   const identity = selfSigned({ hostname: 'hook', address: config.podIp ?? '' });
   const files = Object.entries(identity).map(([path, text]) => ({ path, bytes: utf8(text), mode: 0o600 }));
@@ -311,7 +311,7 @@ test('servers that parts of a cluster ask: webhooks over HTTPS, health over gRPC
   expect(said).not.toContain('status=failed');
 });
 
-test('programs that talk to each other: a guestbook with its replica, pieces of data, half a connection', async () => {
+test('client and server programs work together: a replicated guestbook, chunked data, half-closed connections', async () => {
   const { address: primary } = await serve({ args: ['guestbook', '--http-port=6379'] }, '');
   const { address: replica } = await serve(
     { args: ['guestbook', '--http-port=6379', '--replicaof', primary] },

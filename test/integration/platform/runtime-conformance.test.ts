@@ -22,7 +22,7 @@ describe.each(handlers)('the runtime %s', (handler) => {
   });
   afterEach(() => node[Symbol.asyncDispose]());
 
-  test('a sandbox that is run twice is one, and one that is stopped or removed twice is gone', async () => {
+  test('running, stopping and removing a sandbox are idempotent', async () => {
     const { sandboxId, config } = await node.sandbox();
     expect(await node.ask('runPodSandbox', { config })).toEqual({ type: 'done', sandboxId });
     for (const type of ['stopPodSandbox', 'stopPodSandbox', 'removePodSandbox', 'removePodSandbox'] as const) {
@@ -31,7 +31,7 @@ describe.each(handlers)('the runtime %s', (handler) => {
     expect(await node.ask('list', null)).toEqual({ sandboxes: [], containers: [] });
   });
 
-  test('an image is there once it was pulled', async () => {
+  test('an image is present after a pull', async () => {
     const { config: sandbox } = await node.sandbox();
     const status = (): Promise<unknown> => node.ask('imageStatus', { image: 'busybox', runtimeHandler: '' });
     expect(await status()).toMatchObject({ imageId: null });
@@ -40,7 +40,7 @@ describe.each(handlers)('the runtime %s', (handler) => {
     expect(await status()).toMatchObject({ imageId: (pulled as { imageId: string }).imageId });
   });
 
-  test('a container runs, speaks, and leaves its code', async () => {
+  test('a container runs, writes output and reports its exit code', async () => {
     const { sandboxId } = await node.sandbox();
     const config = containerConfig({ command: speaks });
     const containerId = await node.create(sandboxId, config);
@@ -55,7 +55,7 @@ describe.each(handlers)('the runtime %s', (handler) => {
     expect(await node.ask('createContainer', { sandboxId, config })).toMatchObject({ code: 'wrongState' });
   });
 
-  test('a container that is asked to stop ends as by SIGTERM, however often it is asked', async () => {
+  test('stopping a container acts like SIGTERM and is idempotent', async () => {
     const { containerId } = await node.run({ command: sleeps });
     const stop = (): Promise<unknown> => node.ask('stopContainer', { containerId, graceMs: 10_000 });
     expect(await Promise.all([stop(), stop()])).toEqual([{ type: 'done' }, { type: 'done' }]);
@@ -75,7 +75,7 @@ describe.each(handlers)('the runtime %s', (handler) => {
     expect(await node.subscribe('logs', { containerId, options }).ended()).toBe('rejected');
   });
 
-  test('what runs in a sandbox that is stopped is killed', async () => {
+  test('stopping a sandbox kills its containers', async () => {
     const { sandboxId, containerId } = await node.run({ command: sleeps });
     expect(await node.ask('stopPodSandbox', { sandboxId })).toEqual({ type: 'done' });
     expect(await node.container(containerId)).toMatchObject({ state: 'exited', exitCode: 137 });
@@ -98,7 +98,7 @@ describe.each(handlers)('the runtime %s', (handler) => {
     expect(await node.ask('probe', { containerId, action, timeoutMs: 100 })).toMatchObject({ code: 'notFound' });
   });
 
-  test('what a container uses is measured while it runs', async () => {
+  test('the resource usage of a running container is measured', async () => {
     const { sandboxId, containerId } = await node.run({ command: sleeps });
     let usage = await node.ask('stats', null);
     await expect

@@ -31,7 +31,7 @@ test('a container without a command cannot be started, since an image is a name 
   await expect(node.run({ image: 'nginx' })).rejects.toThrow('name one as command');
 });
 
-test('a process is not told of Services at addresses that this machine does not have', async () => {
+test('a process gets no variables for Services at addresses that the host lacks', async () => {
   const variables = {
     KUBERNETES_SERVICE_HOST: '10.96.0.1',
     KUBERNETES_PORT: 'tcp://10.96.0.1:443',
@@ -51,7 +51,7 @@ test('a process is not told of Services at addresses that this machine does not 
   expect(await node.logs(containerId)).toBe('GREETING_ADDR=hi\nWEB_SERVICE_HOST=127.200.0.9\n');
 });
 
-test.runIf(has('signals'))('a process that a signal ends leaves 128 and the number of the signal', async () => {
+test.runIf(has('signals'))('a process killed by a signal exits with 128 plus the signal number', async () => {
   const { containerId } = await node.run({ command: ['sh', '-c', 'kill -SEGV $$'] });
   expect(await node.exited(containerId)).toMatchObject({ exitCode: 139, reason: 'Error' });
 });
@@ -59,7 +59,7 @@ test.runIf(has('signals'))('a process that a signal ends leaves 128 and the numb
 /** Only Linux finds a process that has left its group. */
 const leaving = has('linux') ? 'setsid' : '';
 
-test.runIf(has('shell'))('what a program leaves behind ends with it, even in another session', async () => {
+test.runIf(has('shell'))('child processes end with their program, even in another session', async () => {
   const script = `sleep 1000 & echo $!; ${leaving} sleep 1000 & echo $!; sleep 0.2`;
   const { containerId } = await node.run({ command: ['sh', '-c', script] });
   const pids = await numbersOf(containerId, 2);
@@ -67,20 +67,20 @@ test.runIf(has('shell'))('what a program leaves behind ends with it, even in ano
   await expect.poll(() => pids.filter(isAlive)).toEqual([]);
 });
 
-test.runIf(has('linux'))('one that takes more memory than it may is killed as OOMKilled', async () => {
+test.runIf(has('linux'))('a process that exceeds its memory limit is OOMKilled', async () => {
   const command = ['node', '-e', 'const all = []; setInterval(() => all.push(Buffer.alloc(8 << 20, 1)), 5)'];
   const { containerId } = await node.run({ command, memoryLimitBytes: 96 * 1024 * 1024 });
   expect(await node.exited(containerId)).toMatchObject({ exitCode: 137, reason: 'OOMKilled' });
 });
 
-test.runIf(has('linux'))('one that has too many processes is killed', async () => {
+test.runIf(has('linux'))('a container with too many processes is killed', async () => {
   const script = 'i=0; while [ $i -lt 300 ]; do sleep 1000 & i=$((i + 1)); done; wait';
   const { containerId } = await node.run({ command: ['sh', '-c', script] });
   expect(await node.exited(containerId)).toMatchObject({ exitCode: 137, reason: 'Error' });
   expect(await node.logs(containerId)).toContain('killed: too many processes');
 });
 
-test('with the runtime end all processes and all folders but persistent volumes', async () => {
+test('stopping the runtime ends all processes and removes all folders except persistent volumes', async () => {
   const script = `const options = { detached: ${has('linux')} };
     const child = child_process.spawn(process.execPath, ['-e', 'setTimeout(() => {}, 999999)'], options);
     console.log(process.pid + '\\n' + child.pid)`;
@@ -93,7 +93,7 @@ test('with the runtime end all processes and all folders but persistent volumes'
   await expect.poll(() => existsSync(nodes)).toBe(false);
 });
 
-test.runIf(has('linux'))('what a busy process and its children use is measured', async () => {
+test.runIf(has('linux'))('measures the usage of a busy process and its children', async () => {
   const { containerId } = await node.run({ command: ['sh', '-c', '(while :; do :; done) & sleep 1000'] });
   await expect
     .poll(async () => {

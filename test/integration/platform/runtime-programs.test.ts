@@ -57,7 +57,7 @@ describe.each(has('shell') ? (['worker', 'process'] as const) : (['worker'] as c
     expect(await output(other.containerId, 'cat mine || echo none')).toContain('none');
   });
 
-  test('a program that is not there cannot be started', async () => {
+  test('a missing program fails to start', async () => {
     const { sandboxId } = await node.sandbox();
     const containerId = await node.create(sandboxId, containerConfig({ command: ['no-such-program'] }));
     const reply = await node.ask('startContainer', { containerId });
@@ -131,7 +131,7 @@ describe.each(has('shell') ? (['worker', 'process'] as const) : (['worker'] as c
     expect(await node.ask('sendInput', input)).toMatchObject({ code: 'notFound' });
   });
 
-  test('a session whose reader goes is killed; an attached one leaves the container running', async () => {
+  test('a disconnect kills an exec session, but leaves an attached container running', async () => {
     const { containerId } = await node.run({
       command: sh('while read line; do echo got $line; done; echo end'),
       stdin: true,
@@ -165,7 +165,7 @@ describe.each(has('shell') ? (['worker', 'process'] as const) : (['worker'] as c
     expect(await node.container(containerId)).toMatchObject({ state: 'running' });
   });
 
-  test('a program that ignores SIGTERM is killed when its grace is over', async () => {
+  test('a program that ignores SIGTERM is killed after its grace period', async () => {
     const { containerId } = await node.run({ command: sh("trap '' TERM; echo deaf; while true; do sleep 0.01; done") });
     await expect.poll(() => node.logs(containerId)).toBe('deaf\n');
     const stop = node.ask('stopContainer', { containerId, graceMs: 300 });
@@ -174,7 +174,7 @@ describe.each(has('shell') ? (['worker', 'process'] as const) : (['worker'] as c
     expect(await node.container(containerId)).toMatchObject({ exitCode: 137, reason: 'Error' });
   });
 
-  test('a program that handles SIGTERM ends as it likes', async () => {
+  test('a program that handles SIGTERM controls its own exit', async () => {
     const { containerId } = await node.run({
       command: sh("trap 'echo bye; exit 7' TERM; echo up; while true; do sleep 0.01; done"),
     });
@@ -185,7 +185,7 @@ describe.each(has('shell') ? (['worker', 'process'] as const) : (['worker'] as c
     expect((await node.logs(containerId)).replace('Terminated\n', '')).toBe('up\nbye\n');
   });
 
-  test('a program that writes without end costs the node no memory, and goes on', async () => {
+  test("a program with endless output keeps running without growing the node's memory", async () => {
     const { containerId } = await node.run({ command: ['yes', 'a line of some length that goes on and on'] });
     await expect
       .poll(async () => (await node.logs(containerId)).split('\n').length, { timeout: 10_000 })

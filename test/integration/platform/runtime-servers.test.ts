@@ -41,7 +41,7 @@ async function serve(
   return { containerId, address: sandbox.podIp ?? '' };
 }
 
-test('nginx has a first page, which the container can change, and says what is missing', async () => {
+test('nginx serves a default page that the container can change, and reports missing files', async () => {
   const script = 'sed -i s/80/8080/ /etc/nginx/conf.d/default.conf && exec nginx -g "daemon off;"';
   const { containerId, address } = await serve({ image: 'nginx:1.29', command: ['sh', '-c', script] }, 'start worker');
   const url = `http://${address}:8080`;
@@ -61,7 +61,7 @@ test('nginx has a first page, which the container can change, and says what is m
   expect(await node.container(containerId)).toMatchObject({ exitCode: 0 });
 });
 
-test('nginx takes port and folder as threemaster/web does, which it stood for once', async () => {
+test('nginx accepts the port and folder settings of threemaster/web for compatibility', async () => {
   const files = { '/site/index.html': 'home\n' };
   const options = { image: 'nginx', args: ['--port=8080', '--root=/site'] };
   const { address } = await serve(options, 'listening on', files);
@@ -70,7 +70,7 @@ test('nginx takes port and folder as threemaster/web does, which it stood for on
   expect((await fetch(`http://${byVariable.address}:8081/`)).status).toBe(200);
 });
 
-test('nginx reads the usual configuration, and tells what it does not know', async () => {
+test('nginx reads common configuration and reports unsupported directives', async () => {
   const conf = `
     upstream pages { server 127.0.0.1:8081; }
     server {
@@ -108,7 +108,7 @@ test('nginx reads the usual configuration, and tells what it does not know', asy
   );
 });
 
-test('httpd says that it works, and lists folders', async () => {
+test('httpd serves its default page and directory listings', async () => {
   const files = { '/usr/local/apache2/htdocs/sub/a.txt': 'a' };
   const command = [
     'sh',
@@ -123,7 +123,7 @@ test('httpd says that it works, and lists folders', async () => {
   );
 });
 
-test('redis keeps what it is given, tells others, and wants its password', async () => {
+test('redis stores values, publishes messages and requires its password', async () => {
   const { address, containerId } = await serve(
     { image: 'redis:7', args: ['--requirepass', 'secret'] },
     'Ready to accept',
@@ -169,7 +169,7 @@ test('redis with an append-only file has its data again after a restart', async 
   expect(found).toMatch(/^2\n(9\d\d|1000)\na\nl\nOK\n1\n$/);
 });
 
-test('redis tells its settings, from its file, its command and as they were changed', async () => {
+test('redis reports settings from its file, its arguments and runtime changes', async () => {
   const conf = 'maxmemory 3mb\n# a remark\nmaxmemory-policy volatile-ttl\nsave 60 1\nunknown-setting 5\n';
   const command = ['redis-server', '/conf/redis.conf', '--timeout', '7', '--save', '60', '2'];
   const { address } = await serve({ image: 'redis', command }, 'Ready to accept', { '/conf/redis.conf': conf });
@@ -203,7 +203,7 @@ test('the servers of tutorials answer as those pages show', async () => {
   expect(await asked('registry.k8s.io/hpa-example', 80)).toBe('OK!');
 });
 
-test('a request whose address is none ends neither nginx nor its answers to others', async () => {
+test('nginx keeps serving after a request with a malformed URL', async () => {
   const { containerId, address } = await serve(
     {
       image: 'nginx',
@@ -217,7 +217,7 @@ test('a request whose address is none ends neither nginx nor its answers to othe
   expect(await node.container(containerId)).toMatchObject({ state: 'running' });
 });
 
-test('threemaster/web says that its texts are UTF-8, and gives the page of a folder by its name', async () => {
+test("threemaster/web declares UTF-8 and serves a folder's index page", async () => {
   const files = { '/site/index.html': 'Grüße\n', '/site/docs/index.html': 'docs\n', '/site/data/a.json': '{}\n' };
   const options = { image: 'threemaster/web', args: ['--port=8080', '--root=/site'] };
   const { address } = await serve(options, 'listening on', files);

@@ -35,7 +35,7 @@ async function start(script: string, config: Parameters<typeof containerConfig>[
   return { containerId, address: sandbox.podIp ?? '' };
 }
 
-test('a page out of echo and nc in a loop is served again and again', async () => {
+test('a loop of echo and nc serves a page repeatedly', async () => {
   const { containerId, address } = await start(
     'while true; do echo -e "HTTP/1.1 200 OK\\n\\nhello" | nc -l -p 8080; done',
   );
@@ -51,7 +51,7 @@ test('a page out of echo and nc in a loop is served again and again', async () =
   expect(await node.container(containerId)).toMatchObject({ exitCode: 143 });
 });
 
-test('nc serves a command to each who connects, takes what it is sent, and looks at ports', async () => {
+test('nc runs a command per connection, receives data and scans ports', async () => {
   const script = `nc -lk -p 8080 -e sh -c 'read line; echo "got $line"' &
     nc -lup 8081 > datagrams &
     timeout 1000 nc -l 8082 > file; cat file; nc -l 8083; echo over`;
@@ -138,7 +138,7 @@ test.each(['kitten', 'nautilus'])('the image %s serves the file that names it', 
   await expect.poll(() => sh(`wget -qO- http://${address}/data.json`), patience).toBe(`{"image":"${name}.jpg"}\n`);
 });
 
-test('host ports lead to a pod until it ends, and one that is taken does not hold it up', async () => {
+test('host ports forward to a pod until it ends, and a port in use does not block it', async () => {
   const [free, other] = [await freePort(), await freePort()];
   const taken = createServer().listen(other, '127.0.0.1');
   await once(taken, 'listening');

@@ -58,7 +58,7 @@ async function pair(one: Parameters<typeof containerConfig>[0], two: typeof one)
   return [ids[0] ?? '', ids[1] ?? ''];
 }
 
-test('every image of ours has a program', () => {
+test('every built-in image has a program', () => {
   expect(Object.keys(builtIns).toSorted()).toEqual([...builtInImages].toSorted());
 });
 
@@ -81,7 +81,7 @@ describe('images', () => {
     expect(await node.logs(mapped.containerId)).toBe('by name\n');
   });
 
-  test('a well-known name stands for a program of ours, and says so', async () => {
+  test('a well-known image name maps to a built-in program, which is reported', async () => {
     const { config: sandbox } = await node.sandbox();
     const note = 'Under the runtime "worker" it stands for the built-in program threemaster/nginx.';
     expect(await node.ask('pullImage', { image: 'docker.io/library/nginx:1.27', sandbox })).toMatchObject({ note });
@@ -102,14 +102,14 @@ describe('images', () => {
 });
 
 describe('failures of a program', () => {
-  test('an error that nobody handles ends it with 1, and its stack is in the log', async () => {
+  test('an uncaught error exits with 1 and logs its stack', async () => {
     const image = module('throws', 'setTimeout(() => { throw new Error("lost"); }, 1)');
     const { containerId } = await node.run({ image });
     expect(await node.exited(containerId)).toMatchObject({ exitCode: 1, reason: 'Error' });
     expect(await node.logs(containerId)).toMatch(/Error: lost\n {4}at .*throws\.mjs/);
   });
 
-  test('one that takes more memory than it may is killed as OOMKilled', async () => {
+  test('a program that exceeds its memory limit is OOMKilled', async () => {
     const image = module(
       'grows',
       'const all = []; for (;;) all.push(Array.from({ length: 1000 }, (_, n) => ({ n })));',
@@ -118,7 +118,7 @@ describe('failures of a program', () => {
     expect(await node.exited(containerId)).toMatchObject({ exitCode: 137, reason: 'OOMKilled' });
   });
 
-  test('one that blocks its thread harms nobody, and can be killed', async () => {
+  test('a program that blocks its thread affects no others and can be killed', async () => {
     const image = module('blocks', 'console.log("in"); for (;;);');
     const { containerId } = await node.run({ image });
     await expect.poll(() => node.logs(containerId)).toBe('in\n');
@@ -128,7 +128,7 @@ describe('failures of a program', () => {
     expect(await node.container(containerId)).toMatchObject({ exitCode: 137, reason: 'Error' });
   });
 
-  test('one that ends while it reads requests over TLS harms nobody', async () => {
+  test('a program that exits while reading TLS requests affects no others', async () => {
     const { cert, key } = selfSigned({ hostname: 'server', address: '127.0.0.1' });
     const text = `import { createServer } from 'node:https';
       let requests = 0;
@@ -150,7 +150,7 @@ describe('failures of a program', () => {
     socket.destroy();
   });
 
-  test('one that resets a connection while its data end can be killed', async () => {
+  test('a program that resets a closing connection can be killed', async () => {
     const text = `import { connect, createServer } from 'node:net';
       const server = createServer({ allowHalfOpen: true }, (socket) => {
         socket.end();
@@ -164,7 +164,7 @@ describe('failures of a program', () => {
     expect(await node.container(containerId)).toMatchObject({ exitCode: 137, reason: 'Error' });
   });
 
-  test('one that compresses all the time can be killed', async () => {
+  test('a program that compresses continuously can be killed', async () => {
     const text = `import { createGzip } from 'node:zlib';
       const compress = () => {
         for (let times = 0; times < 20; times += 1) createGzip().close();
@@ -181,7 +181,7 @@ describe('failures of a program', () => {
     }
   });
 
-  test('what one that blocks its thread uses is measured all the same', async () => {
+  test('usage is measured even if the program blocks its thread', async () => {
     const { containerId } = await node.run({ image: module('busy', 'setTimeout(() => { for (;;); }, 50)') });
     await expect
       .poll(async () => {
@@ -194,7 +194,7 @@ describe('failures of a program', () => {
       .toBe(true);
   });
 
-  test('one that writes without a pause is slowed down, not stopped', async () => {
+  test('a program that writes continuously is throttled, not stopped', async () => {
     const image = module('floods', 'for (;;) process.stdout.write("x".repeat(100) + "\\n");');
     const { containerId } = await node.run({ image });
     await expect.poll(async () => (await node.logs(containerId)).length, { timeout: 10_000 }).toBeGreaterThan(100_000);
@@ -257,7 +257,7 @@ describe('a pod', () => {
     expect(await output(client, 'wget -qO- http://localhost:8080/')).toContain('Connection refused');
   });
 
-  describe('is reached at its own address alone', () => {
+  describe('is reachable only at its own address', () => {
     const serves = `import { createServer } from 'node:http';
       export default (container) => new Promise((resolve, reject) => {
         const server = createServer((request, response) => response.end(container.hostname));
@@ -319,7 +319,7 @@ describe('a pod', () => {
       machine.close();
     });
 
-    test('so is one that speaks UDP', async () => {
+    test("a UDP server is reachable only at its pod's address", async () => {
       const text = `import { createSocket } from 'node:dgram';
         export default (container) => {
           const socket = createSocket('udp4');
@@ -338,7 +338,7 @@ describe('a pod', () => {
       expect(await node.logs(containerId)).toMatch(`at ${address}, to localhost`);
     });
 
-    test('a pod of the host’s network listens where it says', async () => {
+    test('a hostNetwork pod listens on the address that it specifies', async () => {
       const { sandboxId } = await node.sandbox({ podIp: null });
       const port = await portFreeEverywhere();
       const image = module('host', serves.replace('LISTEN', "port, '0.0.0.0'"));
@@ -349,7 +349,7 @@ describe('a pod', () => {
     });
   });
 
-  test('a key-value store keeps what it was given in its volume', async () => {
+  test('a key-value store persists its data in its volume', async () => {
     const config = node.sandboxConfig();
     await node.ask('setVolume', {
       podUid: config.uid,
@@ -375,7 +375,7 @@ describe('a pod', () => {
   });
 });
 
-test('a path leads out of a container neither by dots nor by links', async () => {
+test('a path cannot escape a container through .. or links', async () => {
   const { containerId } = await node.run({ command: ['sleep', '1000'] });
   expect(
     await output(
@@ -420,7 +420,7 @@ test.each([
   expect(await output(containerId, script)).toBe(expected);
 });
 
-test('a container has started only when its module has had its first turn', async () => {
+test("a container counts as started only after its module's entry point has run", async () => {
   const text = `await new Promise((loaded) => setTimeout(loaded, 100));
     export default () => { console.log('first turn'); setInterval(() => {}, 1000); };`;
   const { containerId } = await node.run({ image: module('slow', text) });

@@ -65,7 +65,7 @@ test('a thread that blocks is unresponsive to its watcher', async () => {
   expect(harness.exits).toEqual([]);
 });
 
-test('a paused thread stands still and goes on where it was', async () => {
+test('a paused thread makes no progress until it is resumed', async () => {
   await using harness = await startHarness();
   harness.probe.perform(watchWorker);
   await harness.probe.waitFor('watched', ({ status }) => status === 'running');
@@ -77,7 +77,7 @@ test('a paused thread stands still and goes on where it was', async () => {
   expect((await harness.probe.waitFor('reply')).body).toBe('late');
 });
 
-test('a call to a thread that has ended is rejected instead of waiting for ever', async () => {
+test('a call to a thread that has ended is rejected instead of waiting forever', async () => {
   await using harness = await startHarness();
   const { probe, worker } = harness;
   probe.perform(watchWorker);
@@ -90,7 +90,7 @@ test('a call to a thread that has ended is rejected instead of waiting for ever'
   await expect(worker.call((control) => control.inspect())).rejects.toBeInstanceOf(ThreadEndedError);
 });
 
-test('a timer tells that a watched thread is behind if it is blocked, but not if it is paused', async () => {
+test('a timer reports a watched thread as lagging if it is blocked, but not if it is paused', async () => {
   await using harness = await startHarness();
   const { probe, worker } = harness;
   let timers = 0;

@@ -109,7 +109,7 @@ async function echoAt(podHost: string): Promise<SocketAddress> {
   return { host: podHost, port: pod.address().port };
 }
 
-test('a pod of another machine is reached, whoever speaks first', async () => {
+test('reaches a pod on another machine, regardless of which side sends first', async () => {
   const client = await reach((socket) => {
     socket.write('hello ');
     socket.pipe(socket);
@@ -118,7 +118,7 @@ test('a pod of another machine is reached, whoever speaks first', async () => {
   expect(await text(client)).toBe('hello world');
 });
 
-test('a client that may end first gets everything', async () => {
+test('a client that half-closes receives all data', async () => {
   const client = await reach((socket) => {
     socket.resume();
     socket.on('end', () => socket.end(Buffer.alloc(4_000_000, 'x')));
@@ -137,7 +137,7 @@ test.each([
   await expect(text(client)).rejects.toThrow('ECONNRESET');
 });
 
-test('an address for one connection leads to a pod, and serves no second client', async () => {
+test('a single-use address forwards to a pod and accepts no second client', async () => {
   const port = await listenAsPod((socket) => socket.end('hello'));
   const address = await localEndOf(port);
   expect(await text(connect({ port: 0, ...address }))).toBe('hello');
@@ -158,7 +158,7 @@ test('an address that is given up is closed, and the pod is disconnected', async
   await expect(text(connect({ port: 0, ...address }))).rejects.toThrow('ECONNREFUSED');
 });
 
-test('datagrams reach a pod of another machine, and its answers come back', async () => {
+test('datagrams reach a pod of another machine, and its replies come back', async () => {
   const pod = createSocket('udp4', (bytes, { port, address }) => pod.send(`${bytes.length}`, port, address));
   await new Promise<void>((resolve) => pod.bind(0, host, resolve));
   const client = createSocket('udp4');
@@ -172,7 +172,7 @@ test('datagrams reach a pod of another machine, and its answers come back', asyn
 });
 
 test.runIf(has('loopbackNetwork'))(
-  'a relay passes datagrams on to the pods that they name, and the answers back',
+  'a relay passes datagrams on to the pods that they name, and the replies back',
   async () => {
     const own = await makeClientCertificate(certificates, 'machine', [group]);
     const credentials = { ...own, authority: certificates.authority };

@@ -33,7 +33,7 @@ test.each([
 });
 
 test.each(['lock$', 'leadership$'])(
-  '%s: an actor that is cut off is told before another one takes over',
+  '%s: a partitioned actor is notified before another one takes over',
   async (args) => {
     const holder = new URL('./holding-actor.ts', import.meta.url);
     await using cluster = await Cluster.start({ masters: 3, nodes: 0, simulated: { seed: 5 } });
@@ -70,7 +70,7 @@ test('programs and actors wait for the same lock, and an actor releases it when 
   expect(cluster.nowMs() - stoppedMs).toBeLessThan(1_000);
 });
 
-test('an actor tells another one something', async () => {
+test('an actor sends a tell to another actor', async () => {
   const holder = new URL('./holding-actor.ts', import.meta.url);
   await using cluster = await Cluster.start({ masters: 1, nodes: 0, simulated: { seed: 4 } });
   const options = { args: 'lock$' };

@@ -7,7 +7,7 @@ import { conditions, violations, violationsOfSignals } from '../../deadlines/run
 /** A look at paused masters takes 300 ms. */
 const setting = { options: { simulated: { seed: 1 } }, toleranceMs: 350 };
 
-test.each(conditions)('%s: each call ends as its row says', async (condition) => {
+test.each(conditions)('%s: each call ends as the deadline table specifies', async (condition) => {
   expect(await violations(rows, condition, setting)).toEqual([]);
 });
 

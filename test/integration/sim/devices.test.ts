@@ -49,7 +49,7 @@ async function until(cluster: Cluster, condition: () => Promise<boolean>): Promi
   }
 }
 
-test.each([1, 2])('seed %i: pods share out the devices that there are, though masters die', async (seed) => {
+test.each([1, 2])('seed %i: available devices are allocated to pods despite master failures', async (seed) => {
   await using cluster = await Cluster.start({ simulated: { seed }, masters: 3, nodes: 2 });
   const both = ['gpu.example.com/node-0/gpu-1 1', 'gpu.example.com/node-1/gpu-0 1'];
   const isShared = async (): Promise<boolean> => (await podsOf(cluster, 'Running')).length === 2;
@@ -89,32 +89,29 @@ test.each([
   [5, 'claims', many],
   [6, 'claims', many],
   [8, 'resources', byNumber],
-])(
-  'seed %i: no device is given twice for %s while schedulers take over from each other',
-  async (seed, _name, manifest) => {
-    await using cluster = await Cluster.start({ simulated: { seed }, masters: 3, nodes: 2 });
-    await cluster.apply(manifest);
-    const lookFor = async (ms: number): Promise<void> => {
-      for (const endMs = cluster.nowMs() + ms; cluster.nowMs() < endMs; ) {
-        const given = (await devicesOf(cluster)).map((line) => line.replace(/ .*/, ''));
-        expect(new Set(given).size, given.join()).toBe(given.length);
-        expect(await strayPodsOf(cluster)).toEqual([]);
-        await cluster.sleep(20);
-      }
-    };
-    await until(cluster, async () => (await podsOf(cluster, 'Running')).length === 4);
-    for (const master of ['master-0', 'master-1', 'master-2']) {
-      for (const { metadata } of await podsOf(cluster, 'Running')) await cluster.api.delete(`pod/${metadata.name}`);
-      await lookFor(100);
-      await cluster.member(master).kill();
-      await lookFor(3_000);
-      await cluster.member(master).restart();
-      await until(cluster, async () => (await podsOf(cluster, 'Running')).length === 4);
+])('seed %i: no device is allocated twice for %s during scheduler failovers', async (seed, _name, manifest) => {
+  await using cluster = await Cluster.start({ simulated: { seed }, masters: 3, nodes: 2 });
+  await cluster.apply(manifest);
+  const lookFor = async (ms: number): Promise<void> => {
+    for (const endMs = cluster.nowMs() + ms; cluster.nowMs() < endMs; ) {
+      const given = (await devicesOf(cluster)).map((line) => line.replace(/ .*/, ''));
+      expect(new Set(given).size, given.join()).toBe(given.length);
+      expect(await strayPodsOf(cluster)).toEqual([]);
+      await cluster.sleep(20);
     }
-  },
-);
+  };
+  await until(cluster, async () => (await podsOf(cluster, 'Running')).length === 4);
+  for (const master of ['master-0', 'master-1', 'master-2']) {
+    for (const { metadata } of await podsOf(cluster, 'Running')) await cluster.api.delete(`pod/${metadata.name}`);
+    await lookFor(100);
+    await cluster.member(master).kill();
+    await lookFor(3_000);
+    await cluster.member(master).restart();
+    await until(cluster, async () => (await podsOf(cluster, 'Running')).length === 4);
+  }
+});
 
-test('seed 7: devices serve a resource that pods ask for by name and number', async () => {
+test('seed 7: devices back an extended resource that pods request', async () => {
   await using cluster = await Cluster.start({ simulated: { seed: 7 }, masters: 3, nodes: 2 });
   const slices = example.split('---').slice(0, 2).join('---');
   const spec = { selectors: [{ cel: { expression: 'true' } }], extendedResourceName: 'example.com/gpu' };

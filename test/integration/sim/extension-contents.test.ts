@@ -40,7 +40,7 @@ const configMap = (name: string, metadata: object = {}): Tree => ({
   metadata: { name, namespace: 'default', ...metadata },
 });
 
-test('objects of an extension server go with their owners, and take with them what they own, whichever master leads', async () => {
+test('objects of an extension server are garbage collected as dependents and as owners, across failovers', async () => {
   const store = new FlunderStore();
   const { cluster } = await started(store, 3);
   const { api } = cluster;
@@ -75,38 +75,35 @@ test('a foreground deletion waits for the objects of an extension server', async
 test.each([
   ['is gone', undefined],
   ['hangs', () => null],
-])(
-  'while a server %s the garbage collector goes on with everything else, and then with what it has',
-  async (_how, none) => {
-    const store = new FlunderStore();
-    const { cluster, end } = await started(store);
-    const { api } = cluster;
-    const owner = await api.create(configMap('owner'));
-    // As in Kubernetes, each deletion that hangs occupies one of 20 workers.
-    for (let index = 0; index < 15; index += 1) await api.create(flunder(`owned-${index}`, ownedBy(owner)));
-    await api.create(configMap('child', ownedBy(owner)));
-    const lasting = await api.create(flunder('lasting'));
-    await api.create(configMap('of-lasting', ownedBy(lasting)));
-    await cluster.sleep(2_000);
-    end();
-    if (none !== undefined) cluster.extensions.handle(flunderOrigin, none);
-    await api.delete('configmap/owner');
-    await cluster.waitForDeleted('configmap/child', { timeoutMs: 6_000 });
-    const later = await api.create(configMap('later'));
-    await api.create(configMap('of-later', ownedBy(later)));
-    await api.delete('configmap/later');
-    await cluster.waitForDeleted('configmap/of-later', { timeoutMs: 2_000 });
-    await cluster.sleep(60_000);
-    expect(store.names).toHaveLength(16);
-    await api.get('configmap/of-lasting');
-    cluster.extensions.handle(flunderOrigin, (request) => store.answer(request));
-    await cluster.sleep(120_000);
-    expect(store.names).toEqual(['lasting']);
-    await api.get('configmap/of-lasting');
-  },
-);
+])('while a server %s, the garbage collector handles other objects, and catches up afterwards', async (_how, none) => {
+  const store = new FlunderStore();
+  const { cluster, end } = await started(store);
+  const { api } = cluster;
+  const owner = await api.create(configMap('owner'));
+  // As in Kubernetes, each deletion that hangs occupies one of 20 workers.
+  for (let index = 0; index < 15; index += 1) await api.create(flunder(`owned-${index}`, ownedBy(owner)));
+  await api.create(configMap('child', ownedBy(owner)));
+  const lasting = await api.create(flunder('lasting'));
+  await api.create(configMap('of-lasting', ownedBy(lasting)));
+  await cluster.sleep(2_000);
+  end();
+  if (none !== undefined) cluster.extensions.handle(flunderOrigin, none);
+  await api.delete('configmap/owner');
+  await cluster.waitForDeleted('configmap/child', { timeoutMs: 6_000 });
+  const later = await api.create(configMap('later'));
+  await api.create(configMap('of-later', ownedBy(later)));
+  await api.delete('configmap/later');
+  await cluster.waitForDeleted('configmap/of-later', { timeoutMs: 2_000 });
+  await cluster.sleep(60_000);
+  expect(store.names).toHaveLength(16);
+  await api.get('configmap/of-lasting');
+  cluster.extensions.handle(flunderOrigin, (request) => store.answer(request));
+  await cluster.sleep(120_000);
+  expect(store.names).toEqual(['lasting']);
+  await api.get('configmap/of-lasting');
+});
 
-test('an owner of a kind that cannot be watched is asked for', async () => {
+test('an owner whose kind cannot be watched is fetched directly', async () => {
   const store = new FlunderStore({ verbs: ['get', 'list', 'create', 'delete'] });
   const { cluster } = await started(store);
   const { api } = cluster;
@@ -124,7 +121,7 @@ function conditionsOf({ status }: Tree): Tree {
   return Object.fromEntries(status.conditions.map((each: Tree) => [each.type, `${each.reason}: ${each.message}`]));
 }
 
-test('a namespace waits for a server that is away, says so, and goes when the server is back or unregistered', async () => {
+test('namespace deletion reports an unavailable server and completes when it returns or is unregistered', async () => {
   const store = new FlunderStore();
   const { cluster, end } = await started(store);
   const { api } = cluster;
@@ -184,7 +181,7 @@ test.each<[string, Tree]>([
     },
   ],
   ['a server error', null],
-])('a server that answers %s disturbs nobody', async (_what, body) => {
+])('a server that responds with %s does not disrupt the cluster', async (_what, body) => {
   const store = new FlunderStore();
   let asked = 0;
   const answer = (request: ForwardedRequest): ForwardedAnswer | null => {

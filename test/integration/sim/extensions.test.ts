@@ -67,11 +67,11 @@ async function run(seed: number): Promise<string | null> {
   return hash;
 }
 
-test('an extension API server is asked by whichever master is there, until it goes', async () => {
+test('any available master proxies to an extension API server until it is removed', async () => {
   expect(await run(5)).toBe(await run(5));
 });
 
-test('a fork repeats what an extension API server answered and sent to watches, and then asks it itself', async () => {
+test("a fork replays an extension server's responses and watch events, and then sends live requests", async () => {
   cluster = await Cluster.start({ simulated: { seed: 6 }, nodes: 0 });
   const server = new FlunderStore();
   cluster.extensions.handle(flunderOrigin, (request) => server.answer(request));

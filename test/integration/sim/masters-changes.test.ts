@@ -18,7 +18,7 @@ async function until(cluster: Cluster, limitMs: number, condition: () => Promise
   }
 }
 
-test('a master that cannot catch up is taken back, and nothing of it is left', async () => {
+test('the join of a master that cannot catch up is rolled back completely', async () => {
   await using cluster = await Cluster.start({ simulated: { seed: 1 }, masters: 1, nodes: 0 });
   const cut = { drop: 1 };
   await cluster.disturb({ from: 'master-0', to: 'master-1', ...cut }, { from: 'master-1', to: 'master-0', ...cut });
@@ -31,7 +31,7 @@ test('a master that cannot catch up is taken back, and nothing of it is left', a
   expect(await membersOf(cluster)).toBe('1,3 + ');
 });
 
-test('a learner serves without a vote, so that the others do without it, until it is promoted', async () => {
+test('a learner serves requests but does not count towards the quorum until it is promoted', async () => {
   await using cluster = await Cluster.start({ simulated: { seed: 4 }, masters: 2, nodes: 0 });
   const { name } = await cluster.addMaster({ learner: true });
   expect(await membersOf(cluster)).toBe('1,2 + 3');
@@ -49,7 +49,7 @@ test('a learner serves without a vote, so that the others do without it, until i
   expect(await membersOf(cluster)).toBe('1,2,3 + ');
 });
 
-test('a join amid which the majority dies is taken back as soon as there is one again', async () => {
+test('a join interrupted by quorum loss is rolled back once the quorum returns', async () => {
   await using cluster = await Cluster.start({ simulated: { seed: 2 }, masters: 3, nodes: 0 });
   // It hears nothing of the others, so a learner is what it stays.
   await cluster.disturb(...cluster.masters().map((from) => ({ from, to: 'master-3', drop: 1 })));
@@ -64,7 +64,7 @@ test('a join amid which the majority dies is taken back as soon as there is one 
   await cluster.ready();
 });
 
-test('a leave amid which the majority dies goes on by itself', async () => {
+test('a removal interrupted by quorum loss resumes automatically', async () => {
   await using cluster = await Cluster.start({ simulated: { seed: 3 }, masters: 3, nodes: 1 });
   const gone: string[] = [];
   cluster.events$.subscribe((event) => event.type === 'masterRemoved' && gone.push(event.name));
@@ -131,7 +131,7 @@ test('a removed replica keeps running for as long as the others count on its vot
   expect((await cluster.storeStatuses()).map(({ name }) => name)).toEqual(staying);
 });
 
-test('changes that are asked for at once are made one after the other', async () => {
+test('concurrent membership changes are serialized', async () => {
   await using cluster = await Cluster.start({ simulated: { seed: 4 }, masters: 2, nodes: 0 });
   const [one, two] = await Promise.all([
     cluster.addMaster(),
@@ -152,7 +152,7 @@ test('changes that are asked for at once are made one after the other', async ()
   await cluster.ready();
 });
 
-test.each([5, 6, 7])('seed %i: nobody who was told of the founders at the start needs any of them', async (seed) => {
+test.each([5, 6, 7])('seed %i: no component depends on the initial masters', async (seed) => {
   await using cluster = await Cluster.start({ simulated: { seed }, masters: 1, nodes: 2 });
   const founders = cluster.masters();
   const leaders: string[] = [];
@@ -182,7 +182,7 @@ test.each([5, 6, 7])('seed %i: nobody who was told of the founders at the start 
   await lock.release();
 });
 
-test('while masters come and go no write fails for certain reasons of theirs', async () => {
+test('adding and removing masters fails at most two writes', async () => {
   await using cluster = await Cluster.start({ simulated: { seed: 8 }, masters: 1, nodes: 0 });
   const last = { isOver: false };
   let written = 0;
@@ -217,7 +217,7 @@ test.each([1, 2, 3, 4, 5, 6])(
   },
 );
 
-test('a cluster that is stopped amid a join or a leave ends at once, and says so to whoever waits', async () => {
+test('stopping a cluster during a membership change is immediate and rejects pending calls', async () => {
   const cluster = await Cluster.start({ simulated: { seed: 9 }, masters: 2, nodes: 0 });
   const changes = [cluster.addMaster(), cluster.removeMaster('master-0'), cluster.addMaster()];
   const outcomes = Promise.all(changes.map((change) => change.catch((error: Error) => error.message)));

@@ -53,7 +53,7 @@ test.each<[string, Tree]>([
   ['items that are none', { items: 7 }],
   ['items of other types', { items: [null, {}, nameless, named] }],
   ['an error that is no Status', null],
-])('an autoscaler outlives an adapter that answers %s', async (_what, body) => {
+])('an autoscaler survives an adapter that responds with %s', async (_what, body) => {
   const faults: LogEntry[] = [];
   const log = (entry: LogEntry): void => void (entry.level === 'error' && faults.push(entry));
   await using cluster = await Cluster.start({ simulated: { seed: 3 }, masters: 1, nodes: 1, log });

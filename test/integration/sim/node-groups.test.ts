@@ -47,7 +47,7 @@ async function until(cluster: Cluster, condition: () => Promise<boolean>, limitM
   }
 }
 
-test.each([1, 2])('seed %i: nodes follow the pods up and down while masters die', async (seed) => {
+test.each([1, 2])('seed %i: nodes scale up and down with the pods despite master failures', async (seed) => {
   await using cluster = await Cluster.start({
     simulated: { seed },
     masters: 3,
@@ -86,7 +86,7 @@ test.each([1, 2])('seed %i: nodes follow the pods up and down while masters die'
   expect((await cluster.api.list('nodes')).map(({ metadata }) => metadata.name)).toEqual(['node-0']);
 });
 
-test('a group is kept at its least, and what its options say wrong is refused', async () => {
+test('a node group keeps its minimum size, and invalid options are rejected', async () => {
   await using cluster = await Cluster.start({
     simulated: { seed: 5 },
     nodes: 0,

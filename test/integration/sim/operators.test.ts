@@ -26,7 +26,10 @@ async function run(operator: Operator, seed: number): Promise<string | null> {
   return cluster.traceHash();
 }
 
-test.each([sites, backups, flunderNotes])('an operator $name outlives the master that leads', async (operator) => {
-  expect(await run(operator, 21)).toBe(await run(operator, 21));
-  await run(operator, 22);
-});
+test.each([sites, backups, flunderNotes])(
+  'an operator $name survives the death of the leading master',
+  async (operator) => {
+    expect(await run(operator, 21)).toBe(await run(operator, 21));
+    await run(operator, 22);
+  },
+);

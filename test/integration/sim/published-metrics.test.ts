@@ -64,7 +64,7 @@ async function sizeReaches(cluster: Cluster, replicas: number): Promise<void> {
   });
 }
 
-test('an autoscaler follows published values, whoever dies', async () => {
+test('an autoscaler follows published metrics despite failures', async () => {
   await using cluster = await Cluster.start({ simulated: { seed: 1 }, masters: 3 });
   await cluster.metrics.publish({ name: 'queue', value: '50', labels: { of: 'web' } });
   await cluster.metrics.publish({ name: 'queue', value: '500', labels: { of: 'other' } });

@@ -24,7 +24,7 @@ test.for([2_700, 3_000, 3_300])(
   },
 );
 
-test('a master that hears nobody keeps causing elections only without pre-vote and check-quorum', async () => {
+test('a master that receives no messages keeps causing elections only without pre-vote and check-quorum', async () => {
   const steps = [{ partition: [['master-0', 'master-1'], 'master-2'], oneWay: true, for: '5s' }];
   expect(await newTerms({}, steps)).toBe(0);
   expect(await newTerms({ preVote: false, checkQuorum: false }, steps)).toBeGreaterThan(8);

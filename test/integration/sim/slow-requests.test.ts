@@ -122,7 +122,7 @@ test.each([
   ['pause', ''],
   ['isolate', ''],
 ] as const)(
-  'a controller repeats a slow creation elsewhere within 6 s after the fault %s of its master%s',
+  'a controller retries a slow creation elsewhere within 6 s after the fault %s of its master%s',
   async (fault, part) => {
     const cluster = await start({ masters: 3 });
     const seen = await delay(cluster, 'CREATE', 'pods', [20]);

@@ -35,7 +35,7 @@ async function until(cluster: Cluster, condition: () => Promise<boolean>, limitM
 }
 
 test.each([1, 2, 3, 4, 5, 6])(
-  'seed %i: a deployment comes up, breaks and goes by stages, though masters die',
+  "seed %i: stages start, fail and delete a Deployment's pods despite master failures",
   async (seed) => {
     await using cluster = await Cluster.start({ simulated: { seed }, masters: 3, nodes: 3, stages: example });
     const startMs = cluster.nowMs();
@@ -55,7 +55,7 @@ test.each([1, 2, 3, 4, 5, 6])(
   },
 );
 
-test('what cannot be carried out is said at the start', async () => {
+test('unsupported stages are reported at startup', async () => {
   const told: string[] = [];
   const stages = [
     {

@@ -62,7 +62,7 @@ async function run(seed: number): Promise<string | null> {
   return hash;
 }
 
-test('a webhook behind a Service is asked while a pod of it is ready', async () => {
+test('a webhook behind a Service is called while one of its pods is ready', async () => {
   expect(await run(3)).toBe(await run(3));
 });
 

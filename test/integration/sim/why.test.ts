@@ -92,7 +92,7 @@ test('the chain leads from the edit of the user to the pod, over all API servers
   expect(noNode?.ms).toBeCloseTo((chosen?.afterMs ?? 0) - (created?.afterMs ?? 0), 3);
 });
 
-test('the time of a pod begins with the pod, also if its node has the cause', async () => {
+test("a pod's elapsed time starts at its creation, even if its node is the cause", async () => {
   const started = await start();
   await started.sleep(10_000);
   const createdMs = started.nowMs();

@@ -129,7 +129,7 @@ describe.each([
     test.each([
       [{}, [true, true]],
       [{ concurrency: 1 }, [true, false]],
-    ])('with %o, two withdrawals of everything give %o', async (args, results) => {
+    ])('with %o, two withdrawals of the full balance give %o', async (args, results) => {
       const a = await spawn('a', actors.account, { args });
       expect(await Promise.all([a.ask('withdraw', 100), a.ask('withdraw', 100)])).toEqual(results);
     });
@@ -259,7 +259,7 @@ describe.each([
   });
 });
 
-test('timers, streams and children repeat themselves in a simulation, also in a fork', async () => {
+test('timers, streams and children are deterministic in a simulation and in a fork', async () => {
   const hashes = [];
   for (let run = 0; run < 2; run += 1) {
     await using cluster = await Cluster.start({ nodes: 0, simulated: { seed: 1 } });

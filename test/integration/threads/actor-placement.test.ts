@@ -82,7 +82,7 @@ describe.each([
     },
   );
 
-  test('all actors reach a new one at once, also if its name was on another thread before', async () => {
+  test('all actors reach a new one at once, even if its name was on another thread before', async () => {
     const askers = await Promise.all([spawn('near', pool), spawn('far', { thread: 'other' }), spawn('alone')]);
     for (const [round, settings] of [pool, { thread: 'other' }, {}, pool].entries()) {
       const moving = await cluster.spawn('moving', probe, { args: round, ...settings });
@@ -137,7 +137,7 @@ test('a program that retries a request without a pause does not starve its own t
 describe('only in simulation', () => {
   const start = () => Cluster.start({ masters: 1, nodes: 1, simulated: { seed: 1 } });
 
-  test('an actor that escalates again and again is given up, and its neighbour goes on', async () => {
+  test('an actor that escalates repeatedly is given up, and its neighbour continues', async () => {
     await using cluster = await start();
     const a = await cluster.spawn('a', probe, { supervision: 'escalate', ...pool });
     const b = await cluster.spawn('b', probe, pool);

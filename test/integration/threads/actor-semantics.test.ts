@@ -35,7 +35,7 @@ describe.each([
 
   const untilAlive = (actor: SpawnedActor) => until(() => actor.ask('value', true).catch(() => false));
 
-  test('an answer is a value, a Promise or an Observable, and data arrive as they were sent', async () => {
+  test('a reply is a value, a Promise or an Observable, and data arrive as they were sent', async () => {
     const nested = new Map([[1, { members: new Set(['a']) }]]);
     const a = await spawn('a', { args: nested });
     expect(await a.ask('args')).toEqual(nested);
@@ -67,14 +67,14 @@ describe.each([
     expect(await b.ask('heard')).toEqual([...words, { is: 'sent' }]);
   });
 
-  test('a rule duplicates tells, but no questions', async () => {
+  test('a rule duplicates tells, but not asks', async () => {
     const [a, b] = [await spawn('a'), await spawn('b')];
     await cluster.disturb({ from: 'a', to: 'b', duplicate: 1 });
     expect(await a.ask('pass', ['b', ['x']])).toEqual(['x', 'x']);
     expect([await a.ask('relay', ['b', 'count']), await b.ask('count')]).toEqual([1, 2]);
   });
 
-  test('each question has one outcome, and an error arrives with its stack', async () => {
+  test('each ask has one outcome, and an error arrives with its stack', async () => {
     const [a, b] = [await spawn('a'), await spawn('b')];
     const cause = { name: 'RangeError', message: 'no money left', stack: expect.stringMatching(/probe-actor\.ts:\d+/) };
     await expect(a.ask('fail')).rejects.toMatchObject({ ...failure('answerFailed', false), cause });
@@ -90,7 +90,7 @@ describe.each([
     expect(await open).toMatchObject(failure('peerFailed', false));
   });
 
-  test('each life has new variables, and a crash is visible and ends no other actor', async () => {
+  test('a restart resets module state, and a crash is visible and affects no other actor', async () => {
     const [a, b] = [await spawn('a'), await spawn('b')];
     expect([await a.ask('count'), await b.ask('count')]).toEqual([1, 1]);
     await a.restart();
@@ -141,7 +141,7 @@ describe.each([
   });
 });
 
-test('a simulation with Promises and errors repeats itself, also in a fork', async () => {
+test('a simulation with Promises and errors is deterministic, also in a fork', async () => {
   const hashes = [];
   for (let run = 0; run < 2; run += 1) {
     await using cluster = await Cluster.start({ nodes: 0, simulated: { seed: 1 } });
@@ -154,7 +154,7 @@ test('a simulation with Promises and errors repeats itself, also in a fork', asy
   expect(new Set(hashes).size).toBe(1);
 });
 
-test('an actor that escalates again and again is given up', async () => {
+test('an actor that escalates repeatedly is given up', async () => {
   await using cluster = await Cluster.start({ nodes: 0, simulated: { seed: 1 } });
   const module = 'data:text/javascript,export default () => Promise.reject(new Error("at once"))';
   const actor = await cluster.spawn('a', module, { supervision: 'escalate' });

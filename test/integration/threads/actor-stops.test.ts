@@ -47,12 +47,12 @@ describe.each([
       await job.stop();
     });
 
-    test('has its tells before its reply, and more than a window of them before terminated', async () => {
+    test('delivers its tells before its reply, and more than a window of them before terminated', async () => {
       expect(await boss.ask('resultsBeforeReply', job.name, patient)).toBe(3);
       expect(await boss.ask('resultsBeforeEnd', [job.name, 20_000], patient)).toBe(20_000);
     });
 
-    test('has its delayed tells before terminated', async () => {
+    test('delivers its delayed tells before terminated', async () => {
       await cluster.disturb({ from: job.name, to: 'boss', delayMinMs: 20, delayMaxMs: 60 });
       expect(await boss.ask('resultsBeforeEnd', [job.name, 5], patient)).toBe(5);
     });
@@ -78,13 +78,13 @@ describe.each([
       if (job.name.includes('/')) await job.resume();
     });
 
-    test('stays away if it is stopped while it crashes', async () => {
+    test('is not restarted if it is stopped while it crashes', async () => {
       await boss.ask('crashAndStop', job.name, patient);
       expect(await isAlive(job)).toBe(false);
       expect(await isAlive(await spawn())).toBe(true);
     });
 
-    test('stays away if another actor stops it while a fault holds it down', async () => {
+    test('is not restarted if another actor stops it while a fault holds it down', async () => {
       await cluster.faults.run(
         { steps: [{ kill: `actor ${job.name}`, for: '1h', until: 'healed' }] },
         { onFault: ({ untilMs }) => untilMs === null && void boss.ask('stop', job.name).then(() => cluster.heal()) },

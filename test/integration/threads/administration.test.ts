@@ -55,7 +55,7 @@ async function expectWhole({ api, store }: Cluster): Promise<void> {
   ]);
 }
 
-test('a larger quota brings no refused write back', async () => {
+test('raising the quota does not resurrect rejected writes', async () => {
   await using command = new CommandLine();
   const fill = async ({ store }: Cluster) => {
     await expect(store.put('large', 'x'.repeat(900_000))).rejects.toMatchObject({ code: 'noSpace' });

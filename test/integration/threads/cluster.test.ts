@@ -81,7 +81,7 @@ test('a start that fails leaves nothing behind either', async () => {
   await rm(folder, { recursive: true });
 });
 
-test('with a data directory, what was written, the address and the token survive the end of the cluster', async () => {
+test('a data directory preserves objects, address and token across a restart', async () => {
   const dataDirectory = await mkdtemp(join(tmpdir(), 'threemaster-test-'));
   cluster = await Cluster.start({ masters: 1, nodes: 0, dataDirectory });
   await cluster.apply('apiVersion: v1\nkind: ConfigMap\nmetadata: { name: kept }\n');
@@ -94,7 +94,7 @@ test('with a data directory, what was written, the address and the token survive
   await rm(dataDirectory, { recursive: true });
 });
 
-test('a start whose port is taken says so', async () => {
+test('a start reports a port in use', async () => {
   const dataDirectory = await mkdtemp(join(tmpdir(), 'threemaster-test-'));
   cluster = await Cluster.start({ masters: 1, nodes: 0, dataDirectory });
   const { port } = new URL(cluster.access.url);
@@ -108,7 +108,7 @@ test('a start whose port is taken says so', async () => {
   await rm(dataDirectory, { recursive: true });
 });
 
-test('at its end a cluster resigns its leaderships, in the order that lets the store hear it', async () => {
+test('a stopping cluster resigns its leaderships before the store stops', async () => {
   const dataDirectory = await mkdtemp(join(tmpdir(), 'threemaster-test-'));
   cluster = await Cluster.start({ masters: 1, nodes: 1, dataDirectory });
   const vacated: string[] = [];
@@ -183,7 +183,7 @@ function podsOf(of: Cluster): Observable<ReadonlyMap<string, PodSeen>> {
   );
 }
 
-test('nodes come and go', async () => {
+test('nodes can be added and removed', async () => {
   cluster = await Cluster.start({ masters: 1, nodes: 1 });
   const added = await cluster.addNode();
   await cluster.waitFor(`node/${added.name}`, 'Ready');
@@ -193,7 +193,7 @@ test('nodes come and go', async () => {
   await expect(cluster.fork()).rejects.toMatchObject({ code: 'notSimulated' });
 });
 
-test('what happens is told: events, leadership and messages', async () => {
+test('events, leadership changes and messages are observable', async () => {
   cluster = await Cluster.start({ masters: 3, nodes: 0 });
   const told: ClusterEvent[] = [];
   cluster.events$.subscribe((event) => told.push(event));
@@ -241,7 +241,7 @@ test('@kubernetes/client-node works over HTTPS, through the death of the leading
   abort.abort();
 });
 
-test('new connections go around a leading master that is cut off', async () => {
+test('new connections avoid a partitioned leader', async () => {
   const started = await Cluster.start({ masters: 3, nodes: 0 });
   cluster = started;
   const leader = (await started.leader()).name;
@@ -290,7 +290,7 @@ async function createThrough(core: CoreV1Api, name: string): Promise<string | un
   }
 }
 
-test('masters on one thread die and pause alone', async () => {
+test('masters that share a thread are killed and paused independently', async () => {
   cluster = await Cluster.start({ masters: 3, nodes: 1, mastersPerThread: 3 });
   const started = cluster;
   const { masters } = await started.status();

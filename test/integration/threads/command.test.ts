@@ -27,7 +27,7 @@ async function statusOf(command: CommandLine): Promise<ClusterStatus> {
 
 const folders = (): readonly string[] => readdirSync(tmpdir()).filter((name) => name.startsWith('threemaster-lab-'));
 
-test('a detached cluster answers its user from anywhere, and leaves nothing when it is deleted', async () => {
+test('a detached cluster can be controlled from anywhere, and leaves nothing behind when deleted', async () => {
   await using command = new CommandLine();
   const before = folders();
   const started = await command.json<Started>('start --detach --name lab --masters 3 --nodes 1');
@@ -123,7 +123,7 @@ test('messages name the option that helps, and a dead master shows in the exit c
   expect((await command.run('stop --name first')).stderr).toContain('its objects are lost');
 });
 
-test('a command whose reader has gone ends without a word', async () => {
+test('the CLI exits silently when its output pipe is closed', async () => {
   await using command = new CommandLine();
   const { stderr } = await command.type(`${process.execPath} dist/command.js faults list | true`);
   expect(stderr).toBe('');
@@ -181,7 +181,7 @@ test('a cluster whose process was killed is found dead, and cleared by delete', 
   expect(folders()).toEqual(before);
 });
 
-test('two clusters side by side share a kubeconfig file; one data directory is for one of them', async () => {
+test('two clusters can share a kubeconfig file, but not a data directory', async () => {
   await using command = new CommandLine();
   const file = join(command.folder, 'config');
   const data = join(command.folder, 'data');
@@ -208,7 +208,7 @@ test('two clusters side by side share a kubeconfig file; one data directory is f
   expect(parse(readFileSync(file, 'utf8')).contexts).toHaveLength(1);
 });
 
-test('a kubeconfig file may be the first in its folder; one that cannot take the cluster is refused before anything starts', async () => {
+test('a kubeconfig can be created in a new folder, and an unusable one is rejected before startup', async () => {
   await using command = new CommandLine();
   const file = join(command.folder, 'fresh', '.kube', 'config');
   await command.json(`start --detach --masters 1 --nodes 0 --kubeconfig ${file}`);
@@ -230,7 +230,7 @@ test('a kubeconfig file may be the first in its folder; one that cannot take the
   expect(await command.json('list')).toEqual({ clusters: [] });
 });
 
-test('the cluster of a demo is one like any other, beside one that has its name already', async () => {
+test('the demo starts an ordinary cluster, even if its name is already in use', async () => {
   await using commands = new CommandLine();
   await commands.start('--name demo --masters 1 --nodes 0');
   const demo = commands.run('demo --once --nodes 1');

@@ -81,7 +81,7 @@ test('messages that are sent before the module of an actor is loaded wait in ord
   );
 });
 
-test('messages reach an actor, what it throws begins it anew, and a stopped one is gone', async () => {
+test('an actor receives messages, restarts after an exception and is gone once stopped', async () => {
   await using cluster = await Cluster.start({ nodes: 0, simulated: { seed: 1 } });
   const actor = await cluster.spawn('echo', echo, { args: { first: 'nothing' } });
   expect(await actor.ask('heard')).toBe('nothing');
@@ -96,7 +96,7 @@ test('messages reach an actor, what it throws begins it anew, and a stopped one 
   await expect(cluster.spawn('echo', echo, { args: { first: 'again' } })).resolves.toBeDefined();
 });
 
-test('what cannot be an actor is refused in one line', async () => {
+test('an invalid actor is rejected with a one-line error', async () => {
   await using cluster = await Cluster.start({ nodes: 1, simulated: { seed: 1 } });
   const spawn = (name: string, module: string | URL, args?: unknown) => cluster.spawn(name, module, { args });
   await expect(spawn('One', census)).rejects.toThrow(
@@ -112,7 +112,7 @@ test('what cannot be an actor is refused in one line', async () => {
   );
 });
 
-test('an actor that never yields keeps no master from starting, and no fault from the others', async () => {
+test('an actor that never yields blocks neither master startup nor faults on other actors', async () => {
   await using cluster = await Cluster.start({ masters: 3, nodes: 0 });
   await cluster.spawn('busy', moduleOf('busy.mjs', 'export default () => { for (;;); };'));
   await cluster.kill('master-1');

@@ -21,7 +21,7 @@ interface Identity {
 const directories = ['one', 'three', 'quota', 'nodes'] as const;
 const nodesOf = { one: [], three: ['node-0'], quota: ['node-0'], nodes: ['node-1', 'node-2'] };
 
-test.for(directories)('directory %s of an earlier version is a cluster that goes on', async (name) => {
+test.for(directories)('a cluster resumes from data directory %s of an earlier version', async (name) => {
   const folder = await unpack(name);
   const identity = JSON.parse(readFileSync(join(folder, 'identity.json'), 'utf8')) as Identity;
   const { revision, keys } = contentsOf(name);
@@ -78,7 +78,7 @@ async function damage(command: CommandLine, data: string, masters: readonly stri
   });
 }
 
-test('a damaged log of an only master is refused by name, and cut if its user says so', async () => {
+test("a single master's corrupt log is refused by name, and truncated on request", async () => {
   await using command = new CommandLine();
   const data = join(command.folder, 'data');
   await command.json(`start --detach --name lab --masters 1 --nodes 0 --data-dir ${data}`);
@@ -96,7 +96,7 @@ test('a damaged log of an only master is refused by name, and cut if its user sa
   expect((await command.run('start --detach --name lab')).code).toBe(0);
 });
 
-test('a copy that was made while a single master wrote is a cluster with everything from before', async () => {
+test('a copy taken while a single master writes contains all earlier writes', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'copied-'));
   const [data, copy] = [join(folder, 'data'), join(folder, 'copy')];
   const cluster = await Cluster.start({ dataDirectory: data, masters: 1, nodes: 0 });

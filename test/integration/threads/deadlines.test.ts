@@ -6,10 +6,13 @@ import { test } from 'vitest';
 import { rowsOnThreads } from '../../deadlines/calls.ts';
 import { conditions, violations } from '../../deadlines/run.ts';
 
-test.concurrent.for(conditions)('%s: each call ends as its row says', async (condition, { expect, onTestFinished }) => {
-  const folder = mkdtempSync(join(tmpdir(), 'deadlines-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  // Real time is not judged. The test's own timeout finds a call that hangs, and the messages name the deadlines.
-  const setting = { options: { registry: true }, toleranceMs: Infinity, given: { folder } };
-  expect(await violations(rowsOnThreads, condition, setting)).toEqual([]);
-});
+test.concurrent.for(conditions)(
+  '%s: each call ends as the deadline table specifies',
+  async (condition, { expect, onTestFinished }) => {
+    const folder = mkdtempSync(join(tmpdir(), 'deadlines-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    // Real time is not judged. The test's own timeout finds a call that hangs, and the messages name the deadlines.
+    const setting = { options: { registry: true }, toleranceMs: Infinity, given: { folder } };
+    expect(await violations(rowsOnThreads, condition, setting)).toEqual([]);
+  },
+);

@@ -44,7 +44,7 @@ async function endOf(child: ChildProcess, signal: NodeJS.Signals): Promise<reado
 }
 
 test.runIf(has('signals')).each<NodeJS.Signals>(['SIGINT', 'SIGTERM', 'SIGHUP'])(
-  '%s ends a program as ever, and its folder',
+  '%s terminates a program as usual and removes its folder',
   async (signal) => {
     const child = await run(start);
     expect(clusterFolders()).toHaveLength(1);
@@ -54,7 +54,7 @@ test.runIf(has('signals')).each<NodeJS.Signals>(['SIGINT', 'SIGTERM', 'SIGHUP'])
 );
 
 test.runIf(has('signals'))(
-  'a program that handles a signal, before or after the start, is left to end as it likes',
+  'a program that installs a signal handler, before or after the start, controls its own exit',
   async () => {
     const handler = (code: number): string =>
       `process.once('SIGTERM', () => setTimeout(() => cluster.stop().then(() => process.exit(${code})), 50));`;
@@ -65,13 +65,13 @@ test.runIf(has('signals'))(
   },
 );
 
-test('a program ends with its cluster, though it still watches', async () => {
+test('a program exits after its cluster stops, even with open watches', async () => {
   const child = await run(`${start} cluster.api.watch('pods').subscribe(); await cluster.stop();`);
   if (child.exitCode === null) await once(child, 'exit');
   expect(child.exitCode).toBe(0);
 });
 
-test('what a killed program left is removed by the next start, and nothing else', async () => {
+test('the next start removes only the leftovers of a killed program', async () => {
   const alive = await run(start);
   const [kept] = clusterFolders();
   expect(await endOf(await run(start), 'SIGKILL')).toEqual([null, 'SIGKILL']);

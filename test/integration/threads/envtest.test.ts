@@ -138,22 +138,19 @@ test.each([
   expect(await writes(1, AbortSignal.abort())).toBeLessThan(50);
 });
 
-test.runIf(has('shell'))(
-  'without a process that waits, everything works, and variables add what envtest cannot do',
-  async () => {
-    await using programs = new TestPrograms({
-      THREEMASTER_MASTERS: '3',
-      THREEMASTER_NODES: '1',
-      THREEMASTER_CONTROLLERS: 'all',
-    });
-    await using environment = await TestEnvironment.start(programs);
-    expect((await environment.request('POST', deployments, deployment)).status).toBe(201);
-    const isReady = async (): Promise<number> =>
-      JSON.parse((await environment.request('GET', `${deployments}/web`)).body).status?.readyReplicas ?? 0;
-    await expect.poll(isReady).toBe(1);
-    expect(programs.command('list')).toMatch(/envtest +running +3 +1/);
-  },
-);
+test.runIf(has('shell'))('works without a standby process, and variables enable features beyond envtest', async () => {
+  await using programs = new TestPrograms({
+    THREEMASTER_MASTERS: '3',
+    THREEMASTER_NODES: '1',
+    THREEMASTER_CONTROLLERS: 'all',
+  });
+  await using environment = await TestEnvironment.start(programs);
+  expect((await environment.request('POST', deployments, deployment)).status).toBe(201);
+  const isReady = async (): Promise<number> =>
+    JSON.parse((await environment.request('GET', `${deployments}/web`)).body).status?.readyReplicas ?? 0;
+  await expect.poll(isReady).toBe(1);
+  expect(programs.command('list')).toMatch(/envtest +running +3 +1/);
+});
 
 test.runIf(has('shell'))('typing errors and files that are missing are refused as by the real programs', async () => {
   await using programs = new TestPrograms();

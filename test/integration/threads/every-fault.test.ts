@@ -34,7 +34,7 @@ describe.each(profiles)('with the profile %s', (profile) => {
     }, 600_000);
   });
 
-  describe('on a single master, which nobody can stand in for', () => {
+  describe('on a single master without failover', () => {
     let cluster: Cluster;
     let count = 0;
     /** A pod is late after three times what the first one took. */

@@ -126,7 +126,7 @@ function flunder(name: string): object {
   return { apiVersion: `${group}/${version}`, kind: 'Flunder', metadata: { name } };
 }
 
-test('an extension API server hears who asks, and goes on when the leading master dies', async () => {
+test("an extension API server receives the user's identity and stays reachable after a failover", async () => {
   cluster = await Cluster.start({ masters: 3, nodes: 0 });
   const config = configOf(cluster);
   const name = 'extension-apiserver-authentication';
@@ -160,7 +160,7 @@ test('an extension API server hears who asks, and goes on when the leading maste
   expect(items.map(({ metadata }: Tree) => metadata.name)).toEqual(['one', 'two']);
 });
 
-test('whatever the server answers, the client gets a Status for it', async () => {
+test('a bad response from the server reaches the client as a Status', async () => {
   cluster = await Cluster.start({ masters: 1, nodes: 0 });
   const config = configOf(cluster);
   const installed = await cluster.extensions.install(registration);
@@ -188,7 +188,7 @@ test('whatever the server answers, the client gets a Status for it', async () =>
   session.destroy();
 });
 
-test('a server that hangs holds up nobody else, and one that is gone is said to be unavailable', async () => {
+test('a hung server blocks no other requests, and a missing one is reported as unavailable', async () => {
   cluster = await Cluster.start({ masters: 1, nodes: 0 });
   const config = configOf(cluster);
   const installed = await cluster.extensions.install(registration);
@@ -237,7 +237,7 @@ function upgraded(config: KubeConfig, place: string, headers: Record<string, str
   });
 }
 
-test('upgraded connections are joined with the server, which hears who asks', async () => {
+test("upgraded connections are proxied to the server with the user's identity", async () => {
   cluster = await Cluster.start({ masters: 1, nodes: 0 });
   const config = configOf(cluster);
   const installed = await cluster.extensions.install(registration);

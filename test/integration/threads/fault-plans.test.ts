@@ -17,7 +17,7 @@ steps:
 /** The reason why faults of disks do not happen if an etcd has the data. */
 const noDisk = process.env['TEST_ETCD'] === undefined ? null : expect.stringContaining('uses an external etcd');
 
-test('a plan runs on threads, and the cluster is whole afterwards', async () => {
+test('a plan runs on threads, and the cluster is healthy afterwards', async () => {
   await using cluster = await Cluster.start({ masters: 3, nodes: 1 });
   const running = cluster.faults.run(plan);
   const slow: number[] = [];

@@ -35,7 +35,7 @@ async function archive(): Promise<string> {
   return file;
 }
 
-test('an image goes to a file and back, and runs', async () => {
+test('an image can be saved, loaded and run', async () => {
   const [loaded] = await loadImages(own, await archive(), 'other/web:v2');
   const image = `${own.registry}/other/web:v2`;
   expect(loaded?.image).toBe(image);

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { CommandLine } from '../../command.ts';
 import { has } from '../../needs.ts';
 
-test('commands take turns with a lock, and their exit codes are passed on', async () => {
+test('commands hold a lock one at a time, and their exit codes are propagated', async () => {
   await using command = new CommandLine();
   await command.json('start --detach --name lab --masters 1 --nodes 0');
   const inTurn = async (line: string): Promise<[number, string]> => {

@@ -120,7 +120,7 @@ test.for([1, 3] as const)(
   },
 );
 
-test('without a majority nobody joins or leaves, and a paused master is no reason to wait', async () => {
+test('membership changes need a quorum, but do not wait for a paused master', async () => {
   cluster = await Cluster.start({ masters: 3, nodes: 0 });
   const before = resources();
   await cluster.pause('master-2');
@@ -139,7 +139,7 @@ test('without a majority nobody joins or leaves, and a paused master is no reaso
   await expect.poll(resources).toEqual(before);
 });
 
-test('with a data directory the masters that a cluster has by now start again, on their ports', async () => {
+test('a restart from a data directory restores the current masters on their ports', async () => {
   const dataDirectory = await mkdtemp(join(tmpdir(), 'threemaster-test-'));
   const options = { nodes: 0, dataDirectory };
   cluster = await Cluster.start({ ...options, masters: 1 });
@@ -198,7 +198,7 @@ function ask(command: CommandLine, body: object): Promise<boolean> {
   );
 }
 
-test('a process killed amid a join or a leave leaves a cluster that starts again, with that master or without', async () => {
+test('a process killed during a join or a leave leaves a cluster that starts again, with that master or without', async () => {
   await using command = new CommandLine();
   const random = new Random(7);
   const data = join(command.folder, 'data');

@@ -143,7 +143,7 @@ test('tools print what they do in a real cluster, and a container keeps the file
   ]);
 });
 
-test('a process is told where to ask, and has the same files below its folder', async () => {
+test("a process gets the name server's address, and the same resolver files in its folder", async () => {
   const script = `const told = process.env.THREEMASTER_DNS + '\\n' + fs.readFileSync('etc/resolv.conf');
     fs.writeFileSync('dev/termination-log', told)`;
   const message = await messageOf('process', { command: ['node', '-e', script] }, { runtimeClassName: 'process' });
@@ -153,7 +153,7 @@ test('a process is told where to ask, and has the same files below its folder', 
   expect([server, options]).toEqual([`nameserver ${serverAddress}`, 'options ndots:5']);
 });
 
-test.runIf(has('loopbackNetwork'))('the API tells where names are answered', async () => {
+test.runIf(has('loopbackNetwork'))("the API publishes the name server's address", async () => {
   const slice = (await cluster.api.get('endpointslice/kube-dns', { namespace: 'kube-system' })) as never;
   const ports = [expect.objectContaining({ name: 'dns' }), expect.objectContaining({ name: 'dns-tcp' })];
   expect(slice).toMatchObject({ endpoints: [{ addresses: [serverAddress] }], ports });

@@ -106,7 +106,7 @@ test('host and path choose the Service, and the certificate of the Secret is sho
   expect([reply.status, reply.shown]).toEqual([200, new X509Certificate(certificate).fingerprint256]);
 });
 
-test('a pod that a policy guards takes connections of those alone that it names, and hears of it at once', async () => {
+test('a NetworkPolicy admits only the listed peers and takes effect at once', async () => {
   const { status } = await cluster.api.get('pod/back');
   const client = (name, labels, address) => ({
     apiVersion: 'v1',
@@ -138,7 +138,7 @@ test('a pod that a policy guards takes connections of those alone that it names,
   expect(await Promise.all(after)).toEqual(['Failed', 'Failed', 'Succeeded']);
 });
 
-test('a guarded pod gets the answers to its own datagrams', async () => {
+test('a pod isolated by a policy receives replies to its own datagrams', async () => {
   const pod = (name, args, labels = {}) => ({
     apiVersion: 'v1',
     kind: 'Pod',

@@ -19,18 +19,21 @@ afterEach(async () => {
   [cluster, end, incarnation] = [undefined, () => {}, new AbortController()];
 });
 
-test.each([sites, backups, flunderNotes])('an operator $name outlives the master that leads', async (operator) => {
-  const started = await Cluster.start({ masters: 3, nodes: 0 });
-  cluster = started;
-  end = await operator.install(started, true);
-  await operator.run({
-    kubeConfig(KubeConfig) {
-      const config = new KubeConfig();
-      (config as unknown as { loadFromOptions(options: object): void }).loadFromOptions(started.kubeConfig());
-      return config;
-    },
-    sleep: (durationMs) => new Promise((resolve) => setTimeout(resolve, durationMs)),
-    signal: incarnation.signal,
-  });
-  await operator.trial(started, async () => (await started.leader()).kill());
-});
+test.each([sites, backups, flunderNotes])(
+  'an operator $name survives the death of the leading master',
+  async (operator) => {
+    const started = await Cluster.start({ masters: 3, nodes: 0 });
+    cluster = started;
+    end = await operator.install(started, true);
+    await operator.run({
+      kubeConfig(KubeConfig) {
+        const config = new KubeConfig();
+        (config as unknown as { loadFromOptions(options: object): void }).loadFromOptions(started.kubeConfig());
+        return config;
+      },
+      sleep: (durationMs) => new Promise((resolve) => setTimeout(resolve, durationMs)),
+      signal: incarnation.signal,
+    });
+    await operator.trial(started, async () => (await started.leader()).kill());
+  },
+);

@@ -12,7 +12,7 @@ function filesIn(folder: string): Record<string, string> {
   return Object.fromEntries(readdirSync(folder).map((name) => [name, readFileSync(join(folder, name), 'base64')]));
 }
 
-test('the command saves and recovers a running cluster, which keeps its address and survives a kill', async () => {
+test('the CLI saves and recovers a running cluster, which keeps its address and survives a kill', async () => {
   await using command = new CommandLine();
   const [data, file, restored] = ['data', 'last.db', 'restored'].map((name) => join(command.folder, name));
   const { url } = await command.start(`--masters 3 --nodes 1 --data-dir ${data}`);
@@ -35,7 +35,7 @@ test('the command saves and recovers a running cluster, which keeps its address 
   expect((await cluster.api.get('node/node-0')).metadata.name).toBe('node-0');
 }, 180_000);
 
-test('a data directory is recovered without a change of the old files, also after an attempt that was cut short', async () => {
+test('a data directory is recovered without a change of the old files, even after an attempt that was cut short', async () => {
   await using command = new CommandLine();
   const dataDirectory = join(command.folder, 'data');
   const first = await Cluster.start({ ...serversOnly, masters: 3, dataDirectory });

@@ -119,7 +119,7 @@ test('a pod runs an image of two layers: the upper one shadows files of the lowe
   await expect.poll(imagesOfNode, { timeout: 10_000 }).toEqual([{ names, sizeBytes: Number(pulled?.[1]) }]);
 });
 
-test('containers of one image change nothing for each other, and images share the layers that they have in common', async () => {
+test('containers of one image have isolated files, and images share common layers', async () => {
   await start();
   const base = { files: { 'app/main.mjs': server, 'etc/motd': 'as built\n' } };
   const entrypoint = ['/app/main.mjs'];
@@ -184,7 +184,7 @@ test('the pull policy decides whether a tag that has moved is seen', async () =>
   expect(await exec('always', 'cat', '/said')).toBe('second\n');
 });
 
-test('a registry with users lets in who has a pull secret, of the pod or of its service account', async () => {
+test('an authenticated registry accepts pull secrets of the pod or its service account', async () => {
   const registry = await start({ registry: { users: { alice: 'open sesame' } } });
   const { image } = await cluster.pushImage('secret/app', { files: { 'main.mjs': server }, entrypoint: ['/main.mjs'] });
   await cluster.apply(pod('stranger', { image }));
@@ -210,7 +210,7 @@ imagePullSecrets: [{ name: key }]
   for (const name of ['friend', 'account']) await cluster.waitFor(`pod/${name}`, 'Ready');
 });
 
-test('what is no module and no tool is told to be a binary that cannot run', async () => {
+test('a command that is neither a module nor a tool is reported as an unsupported binary', async () => {
   await start();
   const { image } = await cluster.pushImage('binary', {
     files: { 'bin/server': '\x7fELF' },
@@ -237,7 +237,7 @@ test('images stay with a data directory, and so does the address of the registry
   await rm(dataDirectory, { recursive: true });
 });
 
-test('any client of registries can push in pieces, and a piece that was cut short leaves nothing', async () => {
+test('registry clients can push in chunks, and an interrupted chunk leaves nothing behind', async () => {
   const registry = `http://${await start({ nodes: 0 })}`;
   const anonymous = await fetch(`${registry}/v2/big/blobs/uploads/`, { method: 'POST' });
   expect([anonymous.status, anonymous.headers.get('www-authenticate')]).toEqual([401, 'Basic realm="threemaster"']);
@@ -284,7 +284,7 @@ test('any client of registries can push in pieces, and a piece that was cut shor
   await expect.poll(length, { timeout: 10_000 }).toBe('3000000');
 });
 
-describe('a registry that is not to be trusted', () => {
+describe('an untrusted registry', () => {
   const digestOf = (bytes: Uint8Array): string => `sha256:${createHash('sha256').update(bytes).digest('hex')}`;
 
   /** Serves one image, with other bytes for its layer than the manifest tells. */
@@ -315,7 +315,7 @@ describe('a registry that is not to be trusted', () => {
     return { host: `127.0.0.1:${port}`, close: () => listening.close() };
   }
 
-  test('content with another digest than its name says is refused', async () => {
+  test('content with a mismatched digest is rejected', async () => {
     await start({ registry: false });
     const liar = await lyingRegistry();
     await cluster.apply(pod('lied', { image: `${liar.host}/app:v1` }));
@@ -325,7 +325,7 @@ describe('a registry that is not to be trusted', () => {
     liar.close();
   });
 
-  test('a registry that does not answer is told, with its address', async () => {
+  test('an unresponsive registry is reported with its address', async () => {
     await start({ registry: false });
     const gone = await lyingRegistry();
     gone.close();

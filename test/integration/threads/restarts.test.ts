@@ -85,7 +85,7 @@ test('a node that the survivor of a recovery had missed is remembered', async ()
   expect(cluster.nodes()).toEqual(['node-0']);
 });
 
-test('a restored snapshot has the nodes of its cluster, also if that had no data directory', async () => {
+test('a restored snapshot has the nodes of its cluster, even if that had no data directory', async () => {
   await using command = new CommandLine();
   const [file, data] = ['cluster.db', 'data'].map((name) => join(command.folder, name)) as [string, string];
   {

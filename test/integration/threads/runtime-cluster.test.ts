@@ -56,7 +56,7 @@ function speaks(address: string, port: number): Promise<boolean> {
   });
 }
 
-test('a RuntimeClass chooses the runtime; a pod whose class is not there is refused, and taken when it has come', async () => {
+test('a RuntimeClass selects the runtime, and a pod is rejected until its class exists', async () => {
   cluster = await Cluster.start({ masters: 1, nodes: 1 });
   const classes = await cluster.api.list('runtimeclasses');
   expect(classes.map(({ metadata }) => metadata.name).toSorted()).toEqual([
@@ -107,29 +107,26 @@ test('a container gets variables from a file that another one has written', asyn
   await expect.poll(() => eventsOf('lacks')).toContain(`Failed: ${message}`);
 });
 
-test.runIf(has('loopbackNetwork'))(
-  'pods have addresses of their own at which they answer, be it at the same port',
-  async () => {
-    cluster = await Cluster.start({ masters: 1, nodes: 2, runtime: 'worker' });
-    const web = {
-      image: 'threemaster/web',
-      args: ['--port=8080'],
-      readinessProbe: { httpGet: { path: '/', port: 8080 }, periodSeconds: 1 },
-    };
-    for (const name of ['one', 'two', 'three']) await cluster.apply(pod(name, web));
-    for (const name of ['one', 'two', 'three']) await cluster.waitFor(`pod/${name}`, 'Ready');
-    const addresses = await Promise.all(
-      ['one', 'two', 'three'].map(async (name) => (await podNamed(name)).status?.podIP ?? ''),
-    );
-    expect(new Set(addresses).size).toBe(3);
-    for (const address of addresses) {
-      expect(address).toMatch(/^127\./);
-      expect(await speaks(address, 8_080)).toBe(true);
-    }
-  },
-);
+test.runIf(has('loopbackNetwork'))('pods serve on their own addresses, even on the same port', async () => {
+  cluster = await Cluster.start({ masters: 1, nodes: 2, runtime: 'worker' });
+  const web = {
+    image: 'threemaster/web',
+    args: ['--port=8080'],
+    readinessProbe: { httpGet: { path: '/', port: 8080 }, periodSeconds: 1 },
+  };
+  for (const name of ['one', 'two', 'three']) await cluster.apply(pod(name, web));
+  for (const name of ['one', 'two', 'three']) await cluster.waitFor(`pod/${name}`, 'Ready');
+  const addresses = await Promise.all(
+    ['one', 'two', 'three'].map(async (name) => (await podNamed(name)).status?.podIP ?? ''),
+  );
+  expect(new Set(addresses).size).toBe(3);
+  for (const address of addresses) {
+    expect(address).toMatch(/^127\./);
+    expect(await speaks(address, 8_080)).toBe(true);
+  }
+});
 
-test('replicas of a server have the same port, also after their node was killed', async () => {
+test('replicas of a server have the same port, even after their node was killed', async () => {
   cluster = await Cluster.start({ masters: 1, nodes: 1, runtime: 'worker' });
   for (const name of ['one', 'two']) {
     const manifest = JSON.parse(pod(name, { image: 'threemaster/web', args: ['--port=8080'] })) as object;
@@ -147,7 +144,7 @@ test('replicas of a server have the same port, also after their node was killed'
   await expect.poll(answering, { timeout: 60_000 }).toEqual(['one', 'two']);
 });
 
-test('a program that dies is started again, and the kubelet that takes over finds those that run', async () => {
+test('a crashed program is restarted, and a restarted kubelet finds running programs', async () => {
   cluster = await Cluster.start({ masters: 1, nodes: 1, runtime: 'process' });
   await cluster.apply(pod('dies', { command: ['node', '-e', 'process.exit(1)'] }));
   await cluster.waitFor(
@@ -166,7 +163,7 @@ test('a program that dies is started again, and the kubelet that takes over find
   });
 });
 
-test('with a killed node, and with the cluster, end all processes and files', async () => {
+test('killing a node or stopping the cluster removes all its processes and files', async () => {
   cluster = await Cluster.start({ masters: 1, nodes: 2 });
   const folder = dirname(cluster.kubeconfigPath);
   const started = async (name: string, node: string): Promise<number> => {
@@ -199,7 +196,7 @@ test('with a killed node, and with the cluster, end all processes and files', as
   await expect.poll(() => existsSync(folder)).toBe(false);
 });
 
-test('with a process that is killed end its programs and their files', async () => {
+test('killing the cluster process removes its programs and their files', async () => {
   const scripts = await mkdtemp(join(tmpdir(), 'threemaster-script-'));
   const pidFile = join(scripts, 'pid');
   const program = `fs.writeFileSync(${JSON.stringify(pidFile)}, String(process.pid)); setTimeout(() => {}, 999999)`;
@@ -227,7 +224,7 @@ test('with a process that is killed end its programs and their files', async () 
   for (const folder of [dirname(nodes()), scripts]) await rm(folder, { recursive: true, force: true });
 });
 
-test('what a real program uses is seen by top and by an autoscaler', async () => {
+test('top and autoscalers see the usage of a real program', async () => {
   cluster = await Cluster.start({ masters: 1, nodes: 1, runtime: 'worker' });
   const burns = 'while true; do i=0; while [ $i -lt 200 ]; do i=$((i+1)); done; sleep 0.01; done';
   const labels = { app: 'burner' };

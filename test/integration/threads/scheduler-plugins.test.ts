@@ -56,7 +56,7 @@ test.each<[string, Partial<ClusterOptions>]>([
   await cluster.waitFor('pod/green', (object) => JSON.stringify(object ?? null).includes(message));
 });
 
-test('what is wrong is said in one line before anything starts', async () => {
+test('invalid configuration gives a one-line error before startup', async () => {
   const start = (scheduler: ClusterOptions['scheduler']) => Cluster.start({ scheduler: scheduler ?? {} });
   await expect(start({ modules: ['file:///nowhere.mjs'] })).rejects.toThrow(
     /^scheduler.modules: file:\/\/\/nowhere.mjs cannot be imported: /,

@@ -206,16 +206,19 @@ test.runIf(has('loopbackNetwork'))(
   },
 );
 
-test.runIf(has('loopbackNetwork'))('who has the port of a Service is told of by an event, and makes room', async () => {
-  const { createServer } = await import('node:net');
-  const { clusterIP = '' } = (await expose('taken', {}, 'later')).spec;
-  const other = createServer().listen(80, clusterIP);
-  await new Promise((resolve) => other.once('listening', resolve));
-  await cluster.apply(pod('later', { image: 'server' }, { app: 'later' }));
-  const events = async (): Promise<string> => JSON.stringify(await cluster.api.list('events'));
-  await expect.poll(events, { timeout: 10_000 }).toContain('another program has that port');
-  other.close();
-  // A port is tried again whenever Services change.
-  await expose('another', {});
-  await expect.poll(() => ask(clusterIP, 80)).toBe('later');
-});
+test.runIf(has('loopbackNetwork'))(
+  'a conflict on a Service port is reported in an event and ends when the port is freed',
+  async () => {
+    const { createServer } = await import('node:net');
+    const { clusterIP = '' } = (await expose('taken', {}, 'later')).spec;
+    const other = createServer().listen(80, clusterIP);
+    await new Promise((resolve) => other.once('listening', resolve));
+    await cluster.apply(pod('later', { image: 'server' }, { app: 'later' }));
+    const events = async (): Promise<string> => JSON.stringify(await cluster.api.list('events'));
+    await expect.poll(events, { timeout: 10_000 }).toContain('another program has that port');
+    other.close();
+    // A port is tried again whenever Services change.
+    await expose('another', {});
+    await expect.poll(() => ask(clusterIP, 80)).toBe('later');
+  },
+);

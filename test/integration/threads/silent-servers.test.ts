@@ -87,7 +87,7 @@ test('without the relay, the address is just as silent while the master or the b
   }
 });
 
-test('a killed API server closes its connections and refuses new ones, also if it was paused', async () => {
+test('a killed API server closes its connections and refuses new ones, even if it was paused', async () => {
   await using cluster = await Cluster.start(bare);
   const url = gatewayOf(cluster, 'master-0');
   const session = open(url);

@@ -35,7 +35,7 @@ async function expectRoundRobin(address: string): Promise<void> {
   await expect.poll(twoBodies, patience).toEqual(await expectedBodies());
 }
 
-test('the pods take turns at a published port and behind an Ingress', async () => {
+test('a published port and an Ingress balance requests round robin', async () => {
   await expectRoundRobin(published);
   const { status } = await cluster.waitFor(
     'ingress/web',
@@ -45,7 +45,7 @@ test('the pods take turns at a published port and behind an Ingress', async () =
   await expectRoundRobin(`${ip}:${ports[0].port}`);
 });
 
-test.runIf(has('loopbackNetwork'))('the pods take turns at a node port', async () => {
+test.runIf(has('loopbackNetwork'))('a node port balances requests round robin', async () => {
   const [{ spec }, { status }] = await Promise.all([cluster.api.get('service/web'), cluster.api.get('node/node-1')]);
   await expectRoundRobin(`${status.addresses[0].address}:${spec.ports[0].nodePort}`);
 });

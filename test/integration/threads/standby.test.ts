@@ -38,7 +38,7 @@ class StandbyLine extends CommandLine {
 const isRunning = (pid: number): boolean => isProcessRunning({ pid, started: null });
 const isSuspended = (pid: number): boolean => readFileSync(`/proc/${pid}/stat`, 'utf8').includes(') T ');
 
-test('a waiting process runs a detached cluster as if the command had started it, and gets a successor', async () => {
+test('a standby process runs a detached cluster as if the CLI had started it, and is replaced', async () => {
   await using line = new StandbyLine();
   const waiting = await line.switchOn();
   expect(statSync(join(line.home, '.standby')).mode & 0o777).toBe(0o700);
@@ -96,14 +96,14 @@ test('a command ends as the process of its cluster does, and reports a failed st
   expect(await once(command, 'exit')).toEqual([null, 'SIGKILL']);
 });
 
-test('a detached cluster goes on if nobody reads the output of its command', async () => {
+test('a detached cluster continues if nobody reads the output of its command', async () => {
   await using line = new StandbyLine();
   const pid = await line.switchOn();
   await line.type(`${program} start --detach ${small} | true`);
   expect(await line.json('status')).toMatchObject({ ready: true, pid });
 });
 
-test('of two commands at once, each gets a process of its own', async () => {
+test('two concurrent commands each get their own process', async () => {
   await using line = new StandbyLine();
   const waiting = await line.switchOn();
   const both = await Promise.all(

@@ -40,7 +40,7 @@ test('without a majority a write fails clearly, and it succeeds when the members
   expect(textOf((await cluster.store.get('x')) as never)).toBe('2');
 });
 
-test('a paused leader is replaced, and finds its place again when it is resumed', async () => {
+test('a paused leader is replaced, and rejoins when it is resumed', async () => {
   cluster = await Cluster.start({ masters: 3, nodes: 0 });
   const first = await cluster.leader();
   const next = firstValueFrom(cluster.leadership$.pipe(filter(({ leader }) => leader !== first.name)));
@@ -61,7 +61,7 @@ test('a watch delivers every change in order', async () => {
   );
 });
 
-test('a lock passes to the next in line, and the fence of the one before no longer holds', async () => {
+test("a lock passes to the next waiter, and the previous holder's fence is rejected", async () => {
   cluster = await Cluster.start({ masters: 3, nodes: 0 });
   const first = await cluster.acquireLock('printer');
   const waiting = cluster.acquireLock('printer');
@@ -78,7 +78,7 @@ test('a lock passes to the next in line, and the fence of the one before no long
   await second.release();
 });
 
-test('an election is won by one, and by another when the first resigns', async () => {
+test('one candidate wins an election, and another takes over when it resigns', async () => {
   cluster = await Cluster.start({ masters: 1, nodes: 0 });
   const first = await cluster.winElection('boss', 'ann');
   const waiting = cluster.winElection('boss', 'bob');

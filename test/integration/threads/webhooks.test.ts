@@ -73,7 +73,7 @@ async function refusalOf(request: Promise<unknown>): Promise<string> {
   return (JSON.parse(body) as Tree).message;
 }
 
-test('webhooks of the process change and refuse what clients write, and may ask the cluster meanwhile', async () => {
+test('in-process webhooks mutate and deny writes, and can call the cluster meanwhile', async () => {
   cluster = await Cluster.start({ masters: 3, nodes: 0 });
   const core = clientOf(cluster);
   const installed = await cluster.webhooks.install([
@@ -102,7 +102,7 @@ test('webhooks of the process change and refuse what clients write, and may ask 
   expect(await refusalOf(create('bad'))).toBe('admission webhook "hook.example.com" denied the request: bad name');
 });
 
-test('a webhook that hangs fails its request in time, and no other one waits', async () => {
+test('a hung webhook times out its own request and blocks no others', async () => {
   cluster = await Cluster.start({ masters: 1, nodes: 0 });
   const core = clientOf(cluster);
   // As Kubebuilder lays it out; what kustomize reads is no object.
@@ -166,7 +166,7 @@ test('a webhook in a pod is reached through its Service, by the name in its cert
   expect(metadata?.labels).toEqual({ a: 'b', 'added-label': 'yes' });
 });
 
-test('definitions bring conversion webhooks, which are installed the same way', async () => {
+test('conversion webhooks of CRDs are installed like admission webhooks', async () => {
   cluster = await Cluster.start({ masters: 1, nodes: 0 });
   const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
   const service = { namespace: 'system', name: 'webhook-service', path: '/convert' };

@@ -29,7 +29,7 @@ test.each([
   [[Promise.resolve()], 'message[0]', 'an instance of Promise'],
   [{ seen: new WeakSet() }, 'message.seen', 'an instance of WeakSet'],
   [new Error('', { cause: new SharedArrayBuffer(1) }), 'message.cause', 'an instance of SharedArrayBuffer'],
-])('what cannot be cloned is refused with its field: %#', (value, field, found) => {
+])('an uncloneable value is rejected with its field path: %#', (value, field, found) => {
   expect(() => sent(value)).toThrow(`${field} must be data that can be cloned, not ${found}`);
 });
 

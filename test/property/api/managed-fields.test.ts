@@ -130,7 +130,7 @@ const ownedBy = (managers: Managers, name: string): FieldSet =>
     .reduce((sum, { fields }) => unionOf(sum, fields), noFields);
 
 describe('sets of fields', () => {
-  test('are what their paths say', () => {
+  test('agree with a model of their paths', () => {
     fc.assert(
       fc.property(set, set, path, (left, right, each) => {
         const [inLeft, inRight] = [has(left, each), has(right, each)];
@@ -143,7 +143,7 @@ describe('sets of fields', () => {
     );
   });
 
-  test('have one text each, which leads back to them', () => {
+  test('have one canonical serialization that round-trips', () => {
     fc.assert(
       fc.property(set, set, (left, right) => {
         const both = unionOf(left, right);
@@ -156,7 +156,7 @@ describe('sets of fields', () => {
 });
 
 describe('server-side apply', () => {
-  test('gives what was asked for, and asking again changes nothing', () => {
+  test('applies the configuration and is idempotent', () => {
     fc.assert(
       fc.property(configuration, configuration, configuration, (first, other, second) => {
         const state = applied(applied(applied(start, 'me', first), 'you', other), 'me', second);
@@ -170,7 +170,7 @@ describe('server-side apply', () => {
     );
   });
 
-  test('by two who list nothing in common is never a conflict', () => {
+  test('never conflicts between managers with disjoint fields', () => {
     fc.assert(
       fc.property(configuration, configuration, (mine, yours) => {
         const state = applied(start, 'me', mine);
@@ -193,7 +193,7 @@ describe('server-side apply', () => {
     );
   });
 
-  test('takes away what its applier lists no more exactly if nobody else owns it', () => {
+  test('removes an omitted field if and only if no other manager owns it', () => {
     fc.assert(
       fc.property(wordMap, wordMap, wordMap, (before, others, after) => {
         const tree = (data: object): JsonObject => ({
@@ -209,7 +209,7 @@ describe('server-side apply', () => {
     );
   });
 
-  test('leaves the fields of those alone who updated them; only an item goes with all that is in it', () => {
+  test('keeps fields owned through updates, unless their whole list item is removed', () => {
     fc.assert(
       fc.property(configuration, configuration, configuration, (mine, theirs, later) => {
         const state = applied(start, 'me', mine);
@@ -224,8 +224,8 @@ describe('server-side apply', () => {
   });
 });
 
-describe('owners after updates', () => {
-  test('every field that is there was somebody’s, and nobody owns what is gone', () => {
+describe('managed fields after updates', () => {
+  test('every present field has had a manager, and removed fields have none', () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(word, configuration), { minLength: 1, maxLength: 5 }), (writes) => {
         let live = versions.empty('v1');
@@ -241,7 +241,7 @@ describe('owners after updates', () => {
     );
   });
 
-  test('entries lead back to their managers, in any order', () => {
+  test('entries decode to the same managers in any order', () => {
     fc.assert(
       fc.property(configuration, configuration, (first, second) => {
         const { managers } = applied(applied(start, 'me', first), 'you', second);

@@ -26,7 +26,7 @@ const tree = fc.letrec<{ value: Json; object: Json }>((tie) => ({
     ),
 }));
 
-test('a made merge patch turns source into target', () => {
+test('a generated merge patch turns source into target', () => {
   fc.assert(
     fc.property(tree.object, tree.object, (source, target) => {
       const patch = threeWayPatch({ last: source, wanted: target, live: source }, null);

@@ -33,7 +33,7 @@ const requirement: fc.Arbitrary<LabelRequirement> = fc.oneof(
   }),
 );
 
-test('a label selector survives its text form', () => {
+test('a label selector round-trips through its string form', () => {
   fc.assert(
     fc.property(fc.array(requirement, { maxLength: 5 }), (requirements) => {
       const selector = labelSelector(requirements);
@@ -64,7 +64,7 @@ test('the matcher agrees with the definition', () => {
   );
 });
 
-test('any text either parses to a selector that round-trips or is a bad request', () => {
+test('any string either parses to a selector that round-trips or is a bad request', () => {
   const text = fc.array(fc.constantFrom('a', 'in', 'notin', '=', '==', '!=', '!', '(', ')', ',', ' ', '>', '1'), {
     maxLength: 8,
   });
@@ -82,7 +82,7 @@ test('any text either parses to a selector that round-trips or is a bad request'
   );
 });
 
-test('a field selector survives its text form, whatever the value holds', () => {
+test('a field selector with any value round-trips through its string form', () => {
   const field = fc.constantFrom('metadata.name', 'spec.nodeName', 'status.phase');
   const operator = fc.constantFrom('=' as const, '!=' as const);
   const part = fc.record({

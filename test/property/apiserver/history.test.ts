@@ -45,7 +45,7 @@ test('a watch from a revision is the replay of what has happened since, as the s
   );
 });
 
-test('pages of a list are that list at the revision of the first, whatever is written between them', () => {
+test("paginated lists stay at the first page's revision despite concurrent writes", () => {
   fc.assert(
     fc.property(
       fc.array(step, { minLength: 6, maxLength: 14 }),

@@ -84,7 +84,7 @@ test('both paths store and answer the same bytes', () => {
   expect(stored(short)).toBe(stored(long));
 });
 
-test('a name that is taken and a lost fence are refused on the short path', () => {
+test('the fast path rejects a duplicate name and a stale fence', () => {
   const harness = new Harness();
   const countLong = longPaths();
   const fence = { key: '/election', createRevision: 5 };

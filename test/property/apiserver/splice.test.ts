@@ -29,7 +29,7 @@ const tree = fc.letrec((tie) => ({
 /** JavaScript puts names that are numbers before all others, which a splice does not. */
 const field = name.filter((each) => !/^\d+$/.test(each));
 
-test('any object keeps everything else, in its order', () => {
+test('stripping managed fields preserves all other fields and their order', () => {
   const metadata = fc.dictionary(field, tree, { maxKeys: 5, noNullPrototype: true });
   const property = fc.property(metadata, tree, fc.option(tree), (rest, spec, managed) => {
     const fields = managed === null ? {} : { managedFields: managed };
@@ -45,7 +45,7 @@ test('any object keeps everything else, in its order', () => {
   fc.assert(property, { numRuns: 2_000 });
 });
 
-test('an object without them is not copied', () => {
+test('an object without managed fields is not copied', () => {
   const bytes = withResourceVersion(utf8('{"kind":"Pod","apiVersion":"v1","metadata":{"name":"web"}}'), 1);
   expect(withoutManagedFields(bytes)).toBe(bytes);
 });

@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { ByteReader } from '../../../src/base/byte-reader.ts';
 import { ByteWriter } from '../../../src/base/byte-writer.ts';
 
-test('a varint comes back, for every safe integer', () => {
+test('every safe integer round-trips as a varint', () => {
   fc.assert(
     fc.property(fc.oneof(fc.maxSafeNat(), fc.nat(300)), (value) => {
       const writer = new ByteWriter();
@@ -19,7 +19,7 @@ test('a varint comes back, for every safe integer', () => {
   );
 });
 
-test('strings and bytes come back, also beyond the first buffer', () => {
+test('strings and bytes round-trip, even beyond the first buffer', () => {
   const text = fc.string({ unit: fc.nat(255).map((unit) => String.fromCharCode(unit)), maxLength: 300 });
   fc.assert(
     fc.property(text, fc.uint8Array({ maxLength: 600 }), fc.nat(0xffff_ffff), (string, bytes, word) => {

@@ -4,7 +4,7 @@ import { utf8 } from '../../../src/base/bytes.ts';
 import { DeltaEncoder, unpack } from '../../../src/base/delta-encoding.ts';
 import { Random } from '../../../src/base/random.ts';
 
-test.each([1, 3, 255])('edited values with bytes up to %i come back, also after their source has changed', (most) => {
+test.each([1, 3, 255])('edited values with bytes up to %i round-trip, also after their source has changed', (most) => {
   const random = new Random(most);
   const bytesOf = (length) => Array.from({ length }, () => random.integer(0, most));
   const encoder = new DeltaEncoder(0);

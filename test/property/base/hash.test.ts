@@ -17,13 +17,13 @@ function slowCrc32c(bytes: Uint8Array): number {
   return ~crc >>> 0;
 }
 
-test('the check value and the examples of RFC 3720 come out', () => {
+test('matches the check value and the examples of RFC 3720', () => {
   expect(crc32c(utf8('123456789'))).toBe(0xe3069283);
   expect(crc32c(new Uint8Array(32))).toBe(0x8a9136aa);
   expect(crc32c(new Uint8Array(32).fill(0xff))).toBe(0x62a8ab43);
 });
 
-test('it agrees with the definition, whole or continued at any place', () => {
+test('matches the definition, computed at once or incrementally', () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 70 }), fc.nat(70), (bytes, cut) => {
       const expected = slowCrc32c(bytes);
@@ -33,7 +33,7 @@ test('it agrees with the definition, whole or continued at any place', () => {
   );
 });
 
-test('bytes have one trace hash wherever they begin', () => {
+test('the trace hash does not depend on byte alignment', () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 70 }), fc.integer({ min: 1, max: 9 }), (bytes, start) => {
       const moved = new Uint8Array(start + bytes.length).subarray(start);

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Heap } from '../../../src/base/heap.ts';
 
-test('pops are those of a sorted list', () => {
+test('pops items in sorted order', () => {
   const operation = fc.option(fc.integer({ min: 0, max: 20 }), { nil: 'pop' as const, freq: 3 });
   fc.assert(
     fc.property(fc.array(operation), (operations) => {

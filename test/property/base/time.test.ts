@@ -8,7 +8,7 @@ import { decodeScalar } from '../../../src/kubernetes/kinds/decoding/decode-scal
 const number = (digits: number, max: number): fc.Arbitrary<string> =>
   fc.nat(max).map((value) => String(value).padStart(digits, '0'));
 
-test('a date that was written in whole seconds stays what it is', () => {
+test('a timestamp in whole seconds round-trips', () => {
   fc.assert(
     fc.property(fc.integer({ min: 0, max: 253_402_300_799 }), (seconds) => {
       const value = timestampSeconds((seconds * 1_000) as WallMs);
@@ -17,7 +17,7 @@ test('a date that was written in whole seconds stays what it is', () => {
   );
 });
 
-test('a date that the calendar has is read as the platform reads it, and others are refused', () => {
+test('valid dates parse as on the platform, and invalid ones are rejected', () => {
   const parts = fc.tuple(number(4, 9_999), number(2, 13), number(2, 32), number(2, 24), number(2, 60), number(2, 60));
   fc.assert(
     fc.property(parts, fc.constantFrom('Z', '.5Z', '+02:00', '-11:30'), ([year, ...rest], end) => {
@@ -32,7 +32,7 @@ test('a date that the calendar has is read as the platform reads it, and others 
   );
 });
 
-test('the days of a common year are plain, and no others', () => {
+test('isPlainTimestamp accepts exactly the dates of a non-leap year', () => {
   const twoDigits = Array.from({ length: 40 }, (_, value) => String(value).padStart(2, '0'));
   const texts = twoDigits.flatMap((month) => twoDigits.map((day) => `2026-${month}-${day}T00:00:00Z`));
   const days = Array.from({ length: 365 }, (_, index) => timestampSeconds(Date.UTC(2026, 0, index + 1) as WallMs));

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import type { MonotonicMs } from '../../../src/base/brand.ts';
 import { TimerQueue } from '../../../src/base/timer-queue.ts';
 
-test('what is not cancelled comes by its deadline, and then in the order in which it was added', () => {
+test('uncancelled timers fire in deadline order, then in insertion order', () => {
   const deadline = fc.record({
     atMs: fc.nat(20),
     isCancelled: fc.integer({ min: 0, max: 9 }).map((chance) => chance < 8),

@@ -28,7 +28,7 @@ function pathOf(request: Omit<ResourceRequestInfo, 'type' | 'verb'>): string {
   return `/${segments.map(encodeURIComponent).join('/')}`;
 }
 
-test('a request for a named object survives its path', () => {
+test('a request for a named object round-trips through its path', () => {
   fc.assert(
     fc.property(named, (request) => {
       const { info } = parseTarget(methods[request.verb], pathOf(request));
@@ -37,7 +37,7 @@ test('a request for a named object survives its path', () => {
   );
 });
 
-test('a request for a collection survives its path', () => {
+test('a request for a collection round-trips through its path', () => {
   const verbs = { list: 'GET', create: 'POST', deletecollection: 'DELETE' } as const;
   const collection = fc.tuple(named, fc.constantFrom(...(Object.keys(verbs) as (keyof typeof verbs)[])));
   fc.assert(
@@ -64,7 +64,7 @@ test('any target is parsed or refused as a bad request', () => {
   );
 });
 
-test('a query survives its text', () => {
+test('a query round-trips through its string form', () => {
   const text = fc.oneof(fc.string({ unit: 'binary' }), fc.constantFrom('valueOf', '__proto__', 'constructor'));
   fc.assert(
     fc.property(fc.array(fc.tuple(text, text), { maxLength: 5 }), (pairs) => {

@@ -43,7 +43,7 @@ function conversation(texts: readonly string[]): Uint8Array {
   return concatBytes([...opened.map(({ bytes }) => bytes), ping, ...data, ...ends]);
 }
 
-test('SPDY means the same wherever it is cut', () => {
+test('SPDY decodes identically wherever the stream is split', () => {
   const bytes = conversation(['one', 'two', 'three', 'four']);
   const whole = meaningOf(new SpdyForwardWire().receive(bytes));
   expect(whole).toEqual([
@@ -63,7 +63,7 @@ test('SPDY means the same wherever it is cut', () => {
   }
 });
 
-test('bytes that make no sense end a connection and throw nothing', () => {
+test('malformed bytes close the connection without throwing', () => {
   const wires: readonly (() => Wire)[] = [
     () => new SpdyForwardWire(),
     () => new SpdyCommandWire(4, streams),
@@ -135,7 +135,7 @@ test('a peer that takes part in flow control gets what it allows, in order, and 
   );
 });
 
-test('how a command ended is told in the words of each version', () => {
+test('the exit status is encoded for each protocol version', () => {
   const lastOf = (version: number): string => {
     const wire = new ChannelCommandWire(version, streams);
     wire.finish(0, { type: 'exited', exitCode: 7 });

@@ -57,7 +57,7 @@ class PathModel {
   }
 }
 
-test('layers of files, folders and whiteouts make what the model makes', () => {
+test('layers of files, folders and whiteouts agree with the model', () => {
   fc.assert(
     fc.property(fc.array(fc.array(plainEntry, { maxLength: 8 }), { maxLength: 4 }), (layers) => {
       const tree = new ImageTree();
@@ -88,7 +88,7 @@ const archiveEntry = fc.record({
   ),
 });
 
-test('whatever an archive says, what is laid out stays below its root, and is in an order in which it can be made', () => {
+test('any archive unpacks below its root, in a valid creation order', () => {
   fc.assert(
     fc.property(fc.array(fc.array(archiveEntry, { maxLength: 8 }), { maxLength: 4 }), (layers) => {
       const tree = new ImageTree();

@@ -40,7 +40,7 @@ const request = fc.record({
   body: fc.constantFrom(...contents),
 });
 
-test('any requests have one answer each, and a restart changes nothing of what was acknowledged', () => {
+test('every request gets one response, and acknowledged writes survive a restart', () => {
   fc.assert(
     fc.property(fc.array(request, { maxLength: 40 }), (requests) => {
       let registry = new MemoryRegistry();

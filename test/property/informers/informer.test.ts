@@ -31,7 +31,7 @@ function replay(changes: readonly Change[]): Map<string, string> {
   return held;
 }
 
-test.each(seeds)('seed %i: no change is lost, none is told twice', (seed) => {
+test.each(seeds)('seed %i: no change is lost or delivered twice', (seed) => {
   const { universe, store, changes, informer, order } = startWatching(3, seed, 400);
   const { random } = universe;
   const paused = new Set<string>();

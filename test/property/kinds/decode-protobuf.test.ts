@@ -80,7 +80,7 @@ function bodyOf(info: ResourceInfo, tree: JsonObject): Uint8Array {
 
 const draws = fc.array(fc.nat({ max: 1000 }), { minLength: 20, maxLength: 200 });
 
-test('an object in protobuf is the object in JSON', () => {
+test('protobuf and JSON decode to the same object', () => {
   fc.assert(
     fc.property(fc.constantFrom(...infos), draws, (info, numbers) => {
       const tree = makeTree(info, numbers);

@@ -75,7 +75,7 @@ test('decoding is idempotent, and does not touch its input', () => {
   );
 });
 
-test('defaulting is idempotent, validation never fails of itself, and defaults are fields of the schema', () => {
+test('defaulting is idempotent, validation never throws, and defaults are fields of the schema', () => {
   fc.assert(
     fc.property(fc.constantFrom(...infos), draws, (info, numbers) => {
       const strategy = new KindStrategy(info);

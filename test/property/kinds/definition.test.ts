@@ -107,7 +107,7 @@ test('columns, paths and selectable fields of any sort are accepted or refused',
   );
 });
 
-test('an object of any definition is decoded and validated or refused, and what an accepted one decodes to decodes to itself', () => {
+test('objects of any CRD are accepted or rejected, and decoding accepted ones is idempotent', () => {
   fc.assert(
     fc.property(schemas, junk, (schema, a) => {
       const definition = decoded(definitionOf(schema, {})) as unknown as CustomResourceDefinition | null;

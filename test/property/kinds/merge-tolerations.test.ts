@@ -39,7 +39,7 @@ function isTolerated(taint: Taint, tolerations: readonly Toleration[]): boolean 
   return tolerations.some((each) => tolerates(each, taint));
 }
 
-test('what either side tolerates is tolerated, and nothing else', () => {
+test('the merge tolerates exactly the union of both sides', () => {
   fc.assert(
     fc.property(list, list, (first, second) => {
       const merged = mergeTolerations(first, second);
@@ -50,7 +50,7 @@ test('what either side tolerates is tolerated, and nothing else', () => {
   );
 });
 
-test('each that is left was given, covers whatever went, and is covered by no other', () => {
+test('the merge is a minimal subset of the inputs that covers the dropped tolerations', () => {
   fc.assert(
     fc.property(list, list, (first, second) => {
       const all = [...first, ...second];

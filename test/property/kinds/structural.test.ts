@@ -48,7 +48,7 @@ function pathsOf(value: Json, path = ''): string[] {
   return [path, ...Object.keys(value).flatMap((name) => pathsOf(value[name] as Json, `${path}.${name}`))];
 }
 
-test('pruning twice drops nothing more than pruning once', () => {
+test('pruning is idempotent', () => {
   fc.assert(
     fc.property(schemas, values, (tree, value) => {
       const schema = structuralSchema(tree);
@@ -59,7 +59,7 @@ test('pruning twice drops nothing more than pruning once', () => {
   );
 });
 
-test('pruning only takes away', () => {
+test('pruning only removes fields', () => {
   fc.assert(
     fc.property(schemas, values, (tree, value) => {
       const pruned = cloneJson(value);
@@ -70,7 +70,7 @@ test('pruning only takes away', () => {
   );
 });
 
-test('filling twice fills nothing more than filling once', () => {
+test('defaulting is idempotent', () => {
   fc.assert(
     fc.property(schemas, values, (tree, value) => {
       const schema = structuralSchema(tree);
@@ -83,7 +83,7 @@ test('filling twice fills nothing more than filling once', () => {
   );
 });
 
-test('a value that has not changed is never complained about, if the schema knows its fields', () => {
+test('an unchanged value causes no validation error if the schema knows its fields', () => {
   fc.assert(
     fc.property(schemas, values, (tree, value) => {
       fc.pre(!/preserve-unknown-fields":true|additionalProperties":true/.test(JSON.stringify(tree)));

@@ -96,7 +96,7 @@ test('no pod of a class is preempted while all pods of the lower classes suffice
   );
 });
 
-test('of one class, and for one resource, no fewer pods would do', () => {
+test('the victim set is minimal for one class and one resource', () => {
   const one = fc.record({
     shapes: fc.array(fc.integer({ min: 1, max: 6 }), { minLength: 1, maxLength: 7 }),
     amount: fc.integer({ min: 1, max: 20 }),

@@ -36,7 +36,7 @@ const step = fc.oneof(
   fc.record({ type: fc.constant('end' as const), phase: fc.constantFrom(...phases), hasWritten: fc.boolean() }),
 );
 
-test('stages are played one at a time, in time, and never on what is older than the last write', () => {
+test('stages run one at a time, on schedule, and never on a version older than the last write', () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 40 }), fc.nat(), (steps, seed) => {
       const stages = read.type === 'read' ? read.stages : [];

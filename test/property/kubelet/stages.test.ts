@@ -28,7 +28,7 @@ const { json } = fc.letrec<{ json: Json }>((tie) => ({
   ),
 }));
 
-test('any expression is read or refused, and what is read finds something or nothing', () => {
+test('any expression parses or is rejected, and parsed ones evaluate without throwing', () => {
   fc.assert(
     fc.property(fc.array(word, { maxLength: 8 }), json, (words, object) => {
       const parsed = parseQuery(words.join(' '));
@@ -50,7 +50,7 @@ const { part } = fc.letrec<{ part: Json }>((tie) => ({
   ),
 }));
 
-test('any manifest is read or refused with its place', () => {
+test('any manifest parses or is rejected with a location', () => {
   fc.assert(
     fc.property(part, (spec) => {
       const manifest = { apiVersion: 'kwok.x-k8s.io/v1alpha1', kind: 'Stage', metadata: { name: 'a' }, spec };

@@ -7,7 +7,7 @@ import { containsKey, isSingleKey, type KeyRange, prefixRange, singleKey } from 
 const key = fc.string({ maxLength: 2, unit: fc.constantFrom('a', 'b', 'c', '\0', '\xff') });
 const range: fc.Arbitrary<KeyRange> = fc.record({ start: key, end: fc.option(key) });
 
-test('a query agrees with asking every range', () => {
+test('a query agrees with a linear scan of all ranges', () => {
   const call = fc.record({ range, item: fc.nat(3), isRemoval: fc.boolean() });
   fc.assert(
     fc.property(fc.array(call, { maxLength: 40 }), fc.array(key, { minLength: 1, maxLength: 8 }), (calls, queries) => {

@@ -45,7 +45,7 @@ test.each(Array.from({ length: 40 }, (_, seed) => seed))('seed %i', (seed) => {
   }
 });
 
-test('what holds one request is cut once, and answers of a client that only asks never', () => {
+test('a chunk with a single request is split at most once', () => {
   const asked = concatBytes([preface, frame(settings, 6), frame(headers, 50)]);
   expect(piecesOf([asked, frame(headers, 50)])).toHaveLength(2);
   expect(piecesOf([asked, concatBytes([frame(headers, 50), frame(data, 10), frame(data, 0)])])).toHaveLength(3);

@@ -43,7 +43,7 @@ function dataOf(verdict: NameDecision): readonly unknown[] {
   return verdict.type === 'answer' ? verdict.answer.answers.map(({ data }) => data).sort() : [];
 }
 
-test.each(seeds)('seed %i: Services lead to their addresses, and these back', (seed) => {
+test.each(seeds)('seed %i: forward and reverse lookups of Services agree', (seed) => {
   const random = new Random(seed);
   const cluster = randomCluster(random);
   const directory = directoryOf(cluster);

@@ -43,7 +43,7 @@ const change = fc.oneof(
   fc.record({ type: fc.constant('turn' as const) }),
 );
 
-test('changes add up to the whole', () => {
+test('incremental changes add up to the full route table', () => {
   fc.assert(
     fc.property(fc.array(change, { maxLength: 40 }), (changes) => {
       const services = new ServiceTable();

@@ -27,12 +27,12 @@ function apply(membership: Membership, given: MembershipChange): Membership | nu
   return outcome.type === 'changed' ? outcome.membership : null;
 }
 
-test('a change has the bytes that all versions have written', () => {
+test('the encoding of a change matches that of earlier versions', () => {
   const bytes = encodeMembershipChange({ type: 'remove', replica: id(3), context: Uint8Array.of(7) });
   expect(Buffer.from(bytes).toString('hex')).toBe('0100000102400800000000000007');
 });
 
-test('whatever is proposed, the rules of a membership hold', () => {
+test('membership invariants hold for any proposals', () => {
   fc.assert(
     fc.property(start, fc.array(change, { maxLength: 6 }), (before, changes) => {
       let membership = before;
@@ -55,7 +55,7 @@ test('a change moves at most one voter', () => {
   );
 });
 
-test('the bytes of a change give the change back', () => {
+test('a change round-trips through its encoding', () => {
   fc.assert(
     fc.property(change, (given) => {
       const decoded = decodeMembershipChange(encodeMembershipChange(given));
@@ -64,7 +64,7 @@ test('the bytes of a change give the change back', () => {
   );
 });
 
-test('bytes that are cut off are refused', () => {
+test('truncated bytes are rejected', () => {
   const bytes = encodeMembershipChange({
     type: 'addVoter',
     replica: id(4),
@@ -75,7 +75,7 @@ test('bytes that are cut off are refused', () => {
   }
 });
 
-test('what is introduced or promoted late or twice demotes nobody and brings nobody back', () => {
+test('late or duplicate additions and promotions neither demote nor restore a member', () => {
   const apart = (type: MembershipStep['type'], before: Membership): Membership =>
     apply(before, { type, replica: id(3), context: new Uint8Array(0) }) as Membership;
   const alone = membershipOf(ids(1, 2));

@@ -28,7 +28,7 @@ function run(count: number, steps: number, options: (seed: number) => Simulation
   return totals;
 }
 
-test('three replicas stay safe under loss, repetition, reordering, slow disks and crashes, and recover', () => {
+test('three replicas stay safe under loss, duplication, reordering, slow disks and crashes, and recover', () => {
   const totals = run(120, 1500, (seed) => ({ seed, voters: 3, spares: 0 }));
   // The schedule must have done real work, or the checks mean nothing.
   expect(totals.committed).toBeGreaterThan(1000);
@@ -36,7 +36,7 @@ test('three replicas stay safe under loss, repetition, reordering, slow disks an
   expect(totals.reads).toBeGreaterThan(100);
 });
 
-test('five replicas do, with windows and pages so small that flow control is always at work', () => {
+test('five replicas stay safe with windows and pages small enough to keep flow control active', () => {
   const limits = { messageBytesMax: 64, inflightMessagesMax: 2, inflightBytesMax: 100, committedBytesMax: 64 };
   const totals = run(60, 2000, (seed) => ({ seed, voters: 5, spares: 0, limits }));
   expect(totals.committed).toBeGreaterThan(500);

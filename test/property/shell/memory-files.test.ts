@@ -104,7 +104,7 @@ function treeOf(files: Files, at = '/'): readonly string[] {
     });
 }
 
-test.runIf(has('symbolicLinks'))('each step has the same outcome on both', () => {
+test.runIf(has('symbolicLinks'))('the in-memory and the real file system agree on every operation', () => {
   let count = 0;
   fc.assert(
     fc.property(fc.array(step, { maxLength: 25 }), (steps) => {

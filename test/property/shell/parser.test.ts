@@ -50,7 +50,7 @@ const pieces = [
   '2>&1',
 ];
 
-test('any text is a script or a syntax error', () => {
+test('any string parses or gives a syntax error', () => {
   const text = fc.array(fc.oneof(fc.constantFrom(...pieces), fc.string({ maxLength: 3 })), { maxLength: 24 });
   fc.assert(
     fc.property(text, (parts) => {

@@ -67,7 +67,7 @@ const tree = fc.uniqueArray(fc.tuple(path, fc.uint8Array({ maxLength: 1_500 })),
   maxLength: 6,
 });
 
-test('whatever goes in comes out', () => {
+test('files round-trip through an archive', () => {
   fc.assert(
     fc.property(tree, fc.boolean(), (entries, isCompressed) => {
       const [source, target] = [emptyFiles(), emptyFiles()];
@@ -85,7 +85,7 @@ test('whatever goes in comes out', () => {
   );
 });
 
-test('an archive that is cut off or that was changed is an error, or unpacks, and never more', () => {
+test('a truncated or corrupted archive either unpacks or gives an error', () => {
   const source = emptyFiles();
   write(source, '/in/a', utf8('a'.repeat(700)));
   write(source, `/in/${'long'.repeat(40)}`, utf8('b'));
@@ -110,7 +110,7 @@ test('an archive that is cut off or that was changed is an error, or unpacks, an
 
 const hasTar = has('symbolicLinks') && spawnSync('tar', ['--version']).status === 0;
 
-test.runIf(hasTar)('the tar of the machine and ours read each other', () => {
+test.runIf(hasTar)('archives are compatible with the system tar in both directions', () => {
   const folder = mkdtempSync(join(tmpdir(), 'threemaster-tar-'));
   try {
     const long = `${'deep/'.repeat(25)}${'x'.repeat(120)}`;
@@ -133,7 +133,7 @@ test.runIf(hasTar)('the tar of the machine and ours read each other', () => {
   }
 });
 
-test('a name that leads upwards is passed over', () => {
+test('an entry that escapes through .. is skipped', () => {
   const source = emptyFiles();
   write(source, '/in/x', utf8('x'));
   const { stdout } = run(source, ['tar', 'cf', '-', '-C', '/in', '../in/x']);

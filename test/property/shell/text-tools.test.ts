@@ -107,7 +107,7 @@ function lastLines(text: string, count: number): string {
   return count === 0 ? '' : lines.slice(-count).join('');
 }
 
-test('what is kept of a stream is its last lines, or bytes, and holds no more than them', () => {
+test('the tail buffer retains only the last lines or bytes of a stream', () => {
   const piece = fc.oneof(
     fc.constantFrom('\n', 'a\n', 'b'),
     fc.nat(70_000).map((length) => `${'x'.repeat(length)}\n`),
@@ -132,7 +132,7 @@ test('what is kept of a stream is its last lines, or bytes, and holds no more th
   );
 });
 
-test('a stream may be larger than what a command may hold, but not the end that is asked for', () => {
+test('a stream may exceed the memory limit, but the requested tail may not', () => {
   const block = utf8(`${'x'.repeat(65_535)}\n`);
   const count = Math.ceil(heldBytesMax / block.length) + 1;
   const endless = (bytes: Uint8Array): Uint8Array[] => Array.from({ length: count }, () => bytes);

@@ -76,7 +76,7 @@ const batch: fc.Arbitrary<CommandBatch> = fc.record({
   commands: fc.array(command, { maxLength: 4 }),
 });
 
-test('every batch comes back as it was', () => {
+test('every batch round-trips', () => {
   fc.assert(
     fc.property(batch, (original) => {
       expect(decodeBatch(encodeBatch(original))).toEqual(original);
@@ -85,7 +85,7 @@ test('every batch comes back as it was', () => {
   );
 });
 
-test('whatever decodes from damaged bytes encodes to exactly those bytes: there is one form only', () => {
+test('the encoding is canonical: corrupted bytes that decode encode to the same bytes', () => {
   fc.assert(
     fc.property(batch, fc.nat(), fc.nat(255), fc.boolean(), (original, position, byte, isCut) => {
       const damaged = encodeBatch(original);

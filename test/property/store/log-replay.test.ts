@@ -121,7 +121,7 @@ function withLast(files: readonly SegmentFile[], bytes: Uint8Array): SegmentFile
   return [...files.slice(0, -1), { sequence: last.sequence, bytes }];
 }
 
-test('an undamaged log comes back as it was written, over segments and snapshots', () => {
+test('an intact log replays as written, across segments and snapshots', () => {
   for (let seed = 1; seed <= 200; seed += 1) {
     const writer = write(seed, 150, 40);
     expect(stateOf(replayLog(owner, writer.segments()))).toEqual(writer.marks[writer.marks.length - 1]?.state);
@@ -218,7 +218,7 @@ function wasOnceSo({ snapshotIndex, entries }: State, marks: readonly { readonly
   });
 }
 
-test('who accepts the loss gets all that can be read, and nothing that never was', () => {
+test('accepting data loss recovers all readable entries and invents none', () => {
   let losses = 0;
   let total = 0;
   for (let seed = 1; seed <= 8; seed += 1) {
@@ -261,7 +261,7 @@ test('a missing segment is corruption', () => {
   }
 });
 
-test('a replica whose log is lost or damaged is refused; one that never was may begin; a log that is there is used', () => {
+test('a lost or corrupt log is refused, a new replica starts empty, and an existing log is used', () => {
   const found = { type: 'found', membership } as const;
   expect(decideStart(replayLog(owner, []), { type: 'resume' }).type).toBe('refused');
   expect(decideStart(replayLog(owner, []), found).type).toBe('found');

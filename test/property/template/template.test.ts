@@ -53,7 +53,7 @@ const { body } = fc.letrec<{ body: string }>((tie) => ({
   ),
 }));
 
-test('any text is read or refused, and what is read renders or fails', () => {
+test('any template parses or is rejected, and parsed ones render or fail', () => {
   fc.assert(
     fc.property(pieces, data, (parts, value) => {
       const parsed = parseTemplate(parts.join(''));
@@ -64,7 +64,7 @@ test('any text is read or refused, and what is read renders or fails', () => {
   );
 });
 
-test('closed branches are always read, and rendering them is repeatable and bounded', () => {
+test('balanced blocks always parse, and render deterministically within bounds', () => {
   fc.assert(
     fc.property(body, data, (text, value) => {
       const parsed = parseTemplate(text);
@@ -77,7 +77,7 @@ test('closed branches are always read, and rendering them is repeatable and boun
   );
 });
 
-test('text without actions is its own rendering', () => {
+test('text without actions renders unchanged', () => {
   fc.assert(
     fc.property(fc.string(), (text) => {
       fc.pre(!text.includes('{{'));
@@ -87,7 +87,7 @@ test('text without actions is its own rendering', () => {
   );
 });
 
-test('a text written as a literal is that text, and data is printed as it is', () => {
+test('string literals and data are printed verbatim', () => {
   fc.assert(
     fc.property(fc.string({ unit: 'binary-ascii' }), data, (text, value) => {
       const parsed = parseTemplate(`{{ ${JSON.stringify(text)} }}|{{ . }}`);

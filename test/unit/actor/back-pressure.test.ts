@@ -91,7 +91,7 @@ test('the cancellation of a waiting ask arrives after it', () => {
   expect(scripted.of('b/two', 'cancelled')).toHaveLength(1);
 });
 
-test('asks that a fault refuses give their part of the window back', () => {
+test('asks that a fault rejects release their window credit', () => {
   const large = { verb: 'create', bytes: new Uint8Array(linkWindowBytes) };
   const { universe, scripted } = startPair((input) => {
     if (input.type === 'started') return [askTwo(1, large)];

@@ -265,7 +265,7 @@ describe('a child on another thread', () => {
     expect(universe.thread(thread)?.host.cellAt(path)).toBeUndefined();
   });
 
-  test('holds up its senders like a full mailbox, and loses nothing', () => {
+  test('applies backpressure like a full mailbox, and loses nothing', () => {
     const { universe, scripted, act, spawn } = startFamily('c');
     const count = 2 * linkWindowMessages + 100;
     const got: unknown[] = [];

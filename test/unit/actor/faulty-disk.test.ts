@@ -54,7 +54,7 @@ test('commands to a slow disk are late, and later ones do not overtake them', ()
   expect(given).toEqual([1, 2]);
 });
 
-test('a write to a full disk waits for space, and so does everything behind it; one on which nothing relies fails', () => {
+test('on a full disk, a required write and all later ones wait, and an optional write fails', () => {
   const { disks, disk, given, told, append, complete } = openDisk();
   append(1);
   disks.setFaults([{ ...healthy, isFull: true }]);
@@ -67,7 +67,7 @@ test('a write to a full disk waits for space, and so does everything behind it; 
   expect(given).toEqual([1, 3, 4]);
 });
 
-test('a write that fails does so after what was written before, and so does all behind it', () => {
+test('a write fails only after earlier writes complete, and later writes fail too', () => {
   const { disks, disk, given, told, append, complete } = openDisk();
   append(1);
   disks.setFaults([{ ...healthy, failure: 1 }]);

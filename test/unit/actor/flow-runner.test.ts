@@ -65,7 +65,7 @@ test('a flow reads like sequential code and returns its result', () => {
   expect(runToEnd(addUp([1, 2, 3]), (n) => 2 * n)).toEqual({ type: 'returned', result: 12 });
 });
 
-test('several asks at once give their outcomes in the order of the questions', () => {
+test('concurrent asks return their outcomes in request order', () => {
   expect(runToEnd(addUpAtOnce([1, 2, 3]), (n) => (n === 2 ? null : 2 * n))).toEqual({ type: 'returned', result: 8 });
   expect(runToEnd(addUpAtOnce([]), () => null)).toEqual({ type: 'returned', result: 0 });
 });
@@ -89,7 +89,7 @@ test('sleep ends by its timer and a wait by its signal', () => {
   expect(trace).toEqual(['slept', 'fresh', 'finally']);
 });
 
-test('a deadline cancels the flow and the ask it waits for, and later answers are ignored', () => {
+test('a deadline cancels the flow and the ask it waits for, and later replies are ignored', () => {
   const runner = new FlowRunner();
   const ends: string[] = [];
   const { id, effects } = runner.start(addUp([1]), 50, (end) => {

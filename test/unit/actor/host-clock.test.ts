@@ -25,7 +25,7 @@ function clockAt(startMs: number) {
 
 const fault = (offsetMs: number, rate: number): ClockFault => ({ thread: 'a', offsetMs, rate });
 
-test('a clock that runs too fast keeps what it gained, but for the time of day', () => {
+test('a fast clock keeps its accumulated drift, except in wall time', () => {
   const { world, clock, read } = clockAt(100);
   expect(read()).toEqual([100, 100]);
   clock.setFaults([fault(0, 2)]);
@@ -41,7 +41,7 @@ test('a clock that runs too fast keeps what it gained, but for the time of day',
   expect(world.wokenAtMs).toBe(350);
 });
 
-test('a clock that runs too slowly does not jump when it is set right', () => {
+test('a slow clock does not jump when it is corrected', () => {
   const { world, clock, read } = clockAt(0);
   clock.setFaults([fault(0, 0.5)]);
   world.nowMs = 100;
@@ -50,7 +50,7 @@ test('a clock that runs too slowly does not jump when it is set right', () => {
   expect(read()).toEqual([50, 100]);
 });
 
-test('faults add up, and an offset moves the time of day alone', () => {
+test('clock faults accumulate, and an offset moves only wall time', () => {
   const { world, clock, read } = clockAt(0);
   clock.setFaults([fault(-30, 1), fault(10, 3)]);
   world.nowMs = 100;

@@ -13,7 +13,7 @@ test('an ask is answered with its reply', () => {
   expect(reply?.body).toEqual({ n: 1, bytes: new Uint8Array([1, 2]) });
 });
 
-test('an ask that nobody answers fails at its deadline, and the asked actor is told', () => {
+test('an ask without a reply fails at its deadline, and the receiver is notified', () => {
   const { universe, scripted } = startPair(onStart(askTwo(1)), nothing);
   universe.runFor(99);
   expect(scripted.of('a/one', 'askFailed')).toEqual([]);
@@ -24,7 +24,7 @@ test('an ask that nobody answers fails at its deadline, and the asked actor is t
   expect(scripted.of('b/two', 'cancelled')).toHaveLength(1);
 });
 
-test('an ask to a path that nobody holds fails at once and definitely', () => {
+test('an ask to an unknown path fails at once with a definite error', () => {
   const { universe, scripted } = startPair(
     onStart({ type: 'ask', to: 'c/nobody', id: 1, body: { type: 'echo' }, timeoutMs: 100 }),
     nothing,
@@ -130,7 +130,7 @@ test('an item for several streams of one thread is sent once, and each stream ge
   expect(sent).toBeLessThan(2_200);
 });
 
-test('a message within a thread is delivered soon, also if it was sent at the end of a full turn', () => {
+test('a message within a thread is delivered soon, even if it was sent at the end of a full turn', () => {
   let told = 0;
   const { universe, scripted } = startPair(
     (input) => {
@@ -278,7 +278,7 @@ test('the notice of a death is withheld while the link is partitioned', () => {
   expect(scripted.of('a/one', 'watched').map(({ status }) => status)).toEqual(['running', 'terminated']);
 });
 
-test('an actor that keeps failing is restarted with growing pauses, then given up', () => {
+test('an actor that keeps failing is restarted with backoff, then given up', () => {
   const starts: number[] = [];
   const { universe, scripted } = startPair(nothing, (input) => {
     if (input.type === 'started') starts.push(input.monotonicMs);
@@ -327,7 +327,7 @@ test('children end with their parent', () => {
   expect(host?.inspect().actors).toEqual([]);
 });
 
-test('a child that is spawned again gets other random numbers, also from the next life of its parent', () => {
+test('a respawned child gets different random numbers, even after its parent restarts', () => {
   const spawn: Effect = { type: 'spawn', path: 'a/one/child', role: 'scripted', args: null };
   const again: Effect = { type: 'timer', key: 'again', afterMs: 10 };
   const { universe, scripted } = startPair((input) => {
@@ -348,7 +348,7 @@ test('a child that is spawned again gets other random numbers, also from the nex
   expect(new Set(drawn).size).toBe(4);
 });
 
-test('an actor that is told to stop may finish, and is ended at its grace if it does not', () => {
+test('a stopping actor may finish its work, and is terminated after its grace period', () => {
   const polite = startPair(nothing, (input) => (input.type === 'stop' ? [{ type: 'stop' }] : []));
   polite.universe.runFor(10);
   polite.universe.thread('b')?.host.stop('b/two');
@@ -364,7 +364,7 @@ test('an actor that is told to stop may finish, and is ended at its grace if it 
   expect(stubborn.universe.thread('b')?.host.cellAt('b/two')).toBeUndefined();
 });
 
-test('the grace of an actor that is told to stop counts from then, however long its thread has slept', () => {
+test('the grace period starts at the stop request, however long the thread was idle', () => {
   const { universe } = startPair(nothing, nothing);
   const host = universe.thread('b')?.host;
   universe.runFor(10);
@@ -396,7 +396,7 @@ test('a timer fires once, not early, and one that is set again or cancelled does
   ]);
 });
 
-test('tells may be lost, repeated and overtaken under faults; asks are never repeated', () => {
+test('faults can drop, duplicate and reorder tells, but never duplicate asks', () => {
   const effects: Effect[] = [];
   for (let n = 0; n < 200; n += 1)
     effects.push({ type: 'send', to: 'b/two', body: { type: 'note', message: n } }, askTwo(n));
@@ -414,7 +414,7 @@ test('tells may be lost, repeated and overtaken under faults; asks are never rep
   expect(asked).toEqual(asked.toSorted((x, y) => x - y));
 });
 
-test('a reply that a disturbed link held back is none to the next life of the asking thread', () => {
+test('a delayed reply is not delivered to the next incarnation of the asking thread', () => {
   const { universe, scripted } = startPair(onStart(askTwo(1, 'first life')), echo);
   universe.setFaults([{ from: 'b', to: 'a', delayMinMs: 40 }]);
   universe.runFor(20);
@@ -459,7 +459,7 @@ test('equal seeds give equal runs, different seeds different ones', () => {
   expect(run(3)).not.toBe(run(4));
 });
 
-test('a reconfigured actor is told, and its next life begins with the new args', () => {
+test('a reconfigured actor is notified, and restarts with the new args', () => {
   const { universe, scripted } = startPair((input) => {
     if (input.type === 'reply') throw new Error('broken');
     return input.type === 'timer' ? [askTwo(1)] : [{ type: 'timer', key: 'ask', afterMs: 20 }];

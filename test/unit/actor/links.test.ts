@@ -87,7 +87,7 @@ function run(client: (context: StreamContext) => Observable<unknown>): Pair {
   return pair;
 }
 
-test('a question emits its answer, and an error when there is none', () => {
+test('an ask emits its reply, or an error if there is none', () => {
   const { universe, seen } = run(({ ask$ }) =>
     merge(
       ask$({ to: server, body: { type: 'double', request: 21 }, timeoutMs: 100 }),
@@ -102,7 +102,7 @@ test('a question emits its answer, and an error when there is none', () => {
   expect(seen.slice(1).toSorted()).toEqual(['deadlineExceeded', 'left']);
 });
 
-test('who unsubscribes from a question cancels it at the other side', () => {
+test('unsubscribing from an ask cancels it at the receiver', () => {
   const { universe, seen } = run(({ ask$, scheduler }) =>
     ask$({ to: server, body: { type: 'never', request: null }, timeoutMs: 60_000 }).pipe(
       takeUntil(timer(20, scheduler)),
@@ -114,13 +114,13 @@ test('who unsubscribes from a question cancels it at the other side', () => {
   expect(seen).toEqual(['left']);
 });
 
-test('a stream goes beyond its credit, as what was read is granted again', () => {
+test('stream credit is replenished as items are consumed', () => {
   const { universe, seen } = run(({ stream$ }) => stream$({ to: server, body: count(100), credit: 8 }));
   universe.runFor(2_000);
   expect(seen.filter((value) => value !== 'closed')).toEqual(Array.from({ length: 100 }, (_, index) => `${index}`));
 });
 
-test('a reader that grants credit itself gets what it grants', () => {
+test('a subscriber with manual credit receives only what it grants', () => {
   const grants$ = new Subject<number>();
   const { universe, seen } = run(({ stream$, scheduler }) =>
     merge(
@@ -139,7 +139,7 @@ test('a reader that grants credit itself gets what it grants', () => {
   expect(seen).toEqual(['0', '1', '2', '3', '4']);
 });
 
-test('an error of what grants credit is an error of the stream', () => {
+test('an error in the credit source fails the stream', () => {
   const { universe, faults } = run(({ stream$, scheduler }) => {
     const more$ = timer(10, scheduler).pipe(switchMap(() => throwError(() => new Error('no grants'))));
     return stream$({ to: server, body: count(100), credit: 1, more$ });
@@ -148,7 +148,7 @@ test('an error of what grants credit is an error of the stream', () => {
   expect(faults[0]?.error.message).toBe('no grants');
 });
 
-test('the end of a stream is an end, and any other reason an error that says why', () => {
+test('a stream completes on a normal end, and otherwise fails with the reason', () => {
   const told$ = (source$: Observable<unknown>): Observable<unknown> =>
     concat(source$, of('end')).pipe(
       catchError((error: unknown) => of(error instanceof StreamEndedError ? error.reason : 'other')),
@@ -163,7 +163,7 @@ test('the end of a stream is an end, and any other reason an error that says why
   expect(broken.seen).toEqual(['0', 'peerFailed']);
 });
 
-test('who unsubscribes from a stream ends it at the other side', () => {
+test('unsubscribing from a stream ends it at the publisher', () => {
   const { universe, seen } = run(({ stream$, scheduler }) =>
     stream$({ to: server, body: count(100), credit: 1, more$: NEVER }).pipe(takeUntil(timer(20, scheduler))),
   );
@@ -171,7 +171,7 @@ test('who unsubscribes from a stream ends it at the other side', () => {
   expect(seen).toEqual(['0', 'closed']);
 });
 
-test('each of several watchers of an actor learns how it is, and what becomes of it', () => {
+test("every watcher gets the actor's current status and later changes", () => {
   const { universe, seen } = run(({ watch$, scheduler }) => {
     const status$ = watch$(server).pipe(map(({ status }) => status));
     return merge(status$, timer(20, scheduler).pipe(switchMap(() => status$)));
@@ -183,7 +183,7 @@ test('each of several watchers of an actor learns how it is, and what becomes of
   expect(seen.slice(2)).toEqual(['terminated', 'terminated']);
 });
 
-test('a flow emits what it returns, and what it throws is an error', () => {
+test('a flow emits its return value, or fails with its exception', () => {
   const { universe, seen, faults } = run(({ run$ }) =>
     merge(
       run$(function* () {
@@ -201,7 +201,7 @@ test('a flow emits what it returns, and what it throws is an error', () => {
   expect(faults.map(({ error }) => error.message)).toEqual(['broken flow']);
 });
 
-test('a child lives while somebody is subscribed, and is given new args', () => {
+test('a child runs while it has a subscriber, and receives new args', () => {
   const universe = new Universe({ seed: 1 });
   const seen: string[] = [];
   const child: Actor<string> = (inputs$, { args, args$ }) => {

@@ -28,6 +28,6 @@ test('views of the same bytes have one result', () => {
   expect(made).toBe(3);
 });
 
-test('what could change is not shared', () => {
+test('mutable values are not shared', () => {
   expect(() => new Memo().get('a', () => ({}))).toThrow(InvariantError);
 });

@@ -48,7 +48,7 @@ function run(actor: Actor): Run {
 
 const log = (message: string): Effect => ({ type: 'log', level: 'info', message });
 
-test('what a pipeline emits is performed in the step that caused it', () => {
+test("a pipeline's effects run in the step that caused them", () => {
   const { universe, logged, say } = run((inputs$) =>
     tells<WordProtocol, 'word'>(inputs$, 'word').pipe(map((word) => [log(word), log(word.toUpperCase())])),
   );
@@ -57,7 +57,7 @@ test('what a pipeline emits is performed in the step that caused it', () => {
   expect(logged.map(({ message }) => message)).toEqual(['hello', 'HELLO']);
 });
 
-test('time operators obey the time of the actor', () => {
+test("time operators use the actor's clock", () => {
   const { universe, logged, say } = run((inputs$, { scheduler }) =>
     tells<WordProtocol, 'word'>(inputs$, 'word').pipe(debounceTime(1_000, scheduler), map(log)),
   );
@@ -71,7 +71,7 @@ test('time operators obey the time of the actor', () => {
   expect(logged[0]?.atMs).toBeLessThan(1_520);
 });
 
-test('repeating operators go on as long as time passes', () => {
+test('repeating operators continue as long as time passes', () => {
   const { universe, logged, say } = run((inputs$, { scheduler }) =>
     tells<WordProtocol, 'word'>(inputs$, 'word').pipe(
       bufferTime(100, null, Number.POSITIVE_INFINITY, scheduler),
@@ -126,7 +126,7 @@ function fail(): never {
   throw new Error('broken');
 }
 
-test('the time of an actor has no fields of the input, which would replace others where it is spread', () => {
+test('now() returns only the monotonic and the wall time', () => {
   const { universe, logged, say } = run((inputs$, { now }) =>
     inputs$.pipe(
       ofType('tell'),

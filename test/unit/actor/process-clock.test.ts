@@ -18,14 +18,14 @@ function turn(thread, atMs, nextMs) {
   return nowMs;
 }
 
-test('a process that runs has true time, though a thread or all of them sleep for long', () => {
+test('a running process follows real time, even if its threads sleep for long', () => {
   expect(turn(0, 1_000, 1_050)).toBe(1_000);
   expect(turn(1, 1_001, 9_000)).toBe(1_001);
   expect(turn(0, 1_051, 5_000)).toBe(1_051);
   expect(turn(0, 5_002)).toBe(5_002);
 });
 
-test.each([200, 1_000, 60_000])('a standstill of %i ms does not count, whoever is first to run again', (ms) => {
+test.each([200, 1_000, 60_000])('a process stall of %i ms is discounted, whichever thread resumes first', (ms) => {
   for (const first of [0, 1, 2]) {
     const atMs = clocks[0].read(1_000_000 * (first + 1));
     const trueMs = 1_000_000 * (first + 1);
@@ -41,7 +41,7 @@ test.each([200, 1_000, 60_000])('a standstill of %i ms does not count, whoever i
   }
 });
 
-test('a thread that stands still alone loses its own time, and takes none from the others', () => {
+test('a stall of one thread does not affect the clocks of others', () => {
   turn(0, 1_000, 1_050);
   turn(1, 1_000, 1_100);
   expect(turn(1, 1_100, 1_200)).toBe(1_100);
@@ -53,7 +53,7 @@ test('a thread that stands still alone loses its own time, and takes none from t
   expect(turn(1, 1_400)).toBe(1_400);
 });
 
-test('time that is stopped by hand passes for nobody, and goes on where it was', () => {
+test('a manually paused clock stops for all threads and resumes where it was', () => {
   turn(0, 1_000, 1_050);
   clocks[0].stop(1_000);
   expect(clocks[1].read(5_000)).toBe(1_000);
@@ -62,20 +62,20 @@ test('time that is stopped by hand passes for nobody, and goes on where it was',
   expect(turn(0, 11_002)).toBe(1_002);
 });
 
-test('milliseconds that no longer fit into 32 bits make no difference', () => {
+test('handles millisecond values beyond 32 bits', () => {
   const trueMs = 2 ** 31 - 100;
   turn(0, trueMs, trueMs + 50);
   expect(turn(1, trueMs + 1_000) - trueMs).toBe(0);
   expect(turn(1, trueMs + 1_010) - trueMs).toBe(10);
 });
 
-test('a standstill is found on a machine that has run for a month, too', () => {
+test('detects a stall after a month of uptime', () => {
   const trueMs = 30 * 24 * 3_600_000;
   turn(0, trueMs, trueMs + 50);
   expect(turn(1, trueMs + 1_000) - trueMs).toBe(0);
 });
 
-test('a long turn is no standstill', () => {
+test('a long turn does not count as a stall', () => {
   turn(0, 1_000, 1_050);
   clocks[0].turnBegins(1_050);
   clocks[0].read(1_050);

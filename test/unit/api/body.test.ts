@@ -53,7 +53,7 @@ test.each<[string, Uint8Array, 'json' | 'yaml', string]>([
   );
 });
 
-test('brackets and spaces inside texts are not nesting', () => {
+test('brackets and spaces inside strings are not nesting', () => {
   const script = `${'[31m '.repeat(500)}\n  ${' '.repeat(500)}deep`;
   const yaml = `data:\n  script: |\n    ${script.replaceAll('\n', '\n    ')}\n  quoted: "${'['.repeat(500)}"\n`;
   expect(parseBody(utf8(yaml), 'yaml')).toEqual({ data: { script: `${script}\n`, quoted: '['.repeat(500) } });

@@ -45,7 +45,7 @@ test.each([
   expect(evaluate(expression)).toEqual(expected);
 });
 
-describe('an error points to its place', () => {
+describe('error positions', () => {
   test.each([
     ['1 +', 3, "mismatched input '<EOF>' expecting {'[', '{'"],
     ['(1', 2, "mismatched input '<EOF>' expecting ')'"],
@@ -62,7 +62,7 @@ describe('an error points to its place', () => {
     expect(parse).toThrow(expect.objectContaining({ place, message: expect.stringContaining(message) }));
   });
 
-  test('that of a function is the bracket behind its name, that of an operator its own', () => {
+  test("points to a function's opening parenthesis, or to the operator", () => {
     const marks = ['nope(1)', '1 + "a"', 'object.labels[1 + true]'].map((text) => {
       const compiled = compileExpression(text, variables);
       return compiled.type === 'malformed' ? compiled.message.split('\n').at(-1) : '';
@@ -71,13 +71,13 @@ describe('an error points to its place', () => {
   });
 });
 
-test('what is too deep or too long is refused, not recursed into', () => {
+test('rejects expressions that are too deep or too long', () => {
   for (const text of [`${'('.repeat(10_000)}1`, `${'-'.repeat(10_000)}a`, '1+'.repeat(60_000), `${'[1],'.repeat(9)}`]) {
     expect(() => parseExpression(text)).toThrow(CompileError);
   }
 });
 
-test('any text is an expression or a CompileError', () => {
+test('any string compiles or gives a CompileError', () => {
   const words = 'a . ? [ ] ( ) { } , : - ! " \' """ \\ 1 .5 u && ` in true // b" r has é'.split(' ');
   const word = fc.constantFrom(...words, ' ', '\n');
   fc.assert(

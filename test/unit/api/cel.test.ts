@@ -252,7 +252,7 @@ test.each([
   });
 });
 
-test('an evaluation ends when its steps do, whatever passes over errors', () => {
+test('evaluation stops at its step limit, even inside operators that absorb errors', () => {
   const loop = 'lists.range(1000).exists(x, lists.range(1000).exists(y, x + y < 0) || false) || true';
   expect(evaluate(loop).type).toBe('exhausted');
 });

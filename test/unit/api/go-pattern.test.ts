@@ -2,7 +2,7 @@ import { RE2JS } from 're2js';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { findMatches, goPattern, patternError } from '../../../src/kubernetes/api/go-pattern.ts';
 
-test('a pattern is compiled once for all its uses, until very many others have come', () => {
+test('compiled patterns are cached until many others evict them', () => {
   const compile = vi.spyOn(RE2JS, 'compile');
   onTestFinished(() => compile.mockRestore());
   const compilations = (pattern: string): number => compile.mock.calls.filter(([text]) => text === pattern).length;

@@ -5,14 +5,14 @@ import { copyForPrograms, readForPrograms, textOfProgram } from '../../../src/ku
 const text = '{"spec":{"at":1718000000123456789,"list":[9007199254740993,1],"max":9223372036854775807,"n":5}}';
 type Tree = { readonly spec: { readonly at: number; readonly list: readonly number[]; readonly max: number } };
 
-test('a program calculates with numbers', () => {
+test('programs receive plain numbers', () => {
   const { spec } = readForPrograms(text) as Tree;
   expect(spec.at / 2).toBe(859000000061728400);
   expect(Object.keys(spec)).toEqual(['at', 'list', 'max', 'n']);
   expect(JSON.parse(JSON.stringify(spec))).toEqual((JSON.parse(text) as Tree).spec);
 });
 
-test('what it leaves alone is written as it was, also out of a copy', () => {
+test('untouched values are serialized unchanged, even from a copy', () => {
   const tree = readForPrograms(text) as Tree;
   expect(textOfProgram(tree)).toBe(text);
   expect(textOfProgram({ ...tree, spec: { ...tree.spec } })).toBe(text);
@@ -20,13 +20,13 @@ test('what it leaves alone is written as it was, also out of a copy', () => {
   expect(textOfProgram(changed)).toBe('{"spec":{"at":1,"list":[9007199254740993,1],"max":1152921504606847000,"n":5}}');
 });
 
-test('it may write bigints', () => {
+test('programs can write bigints', () => {
   expect(textOfProgram({ at: 1718000000123456789n, small: 1n, none: undefined })).toBe(
     '{"at":1718000000123456789,"small":1}',
   );
 });
 
-test('a copy of what it read can be changed, and is written as it was', () => {
+test('a copy of a frozen tree is deep and serializes unchanged', () => {
   const tree = Object.freeze(readForPrograms(text) as Tree);
   const copy = copyForPrograms(tree);
   expect(textOfProgram(copy)).toBe(text);

@@ -44,11 +44,11 @@ test.each([
   expect(parsed === undefined ? undefined : findAll(parsed, object)).toEqual(want);
 });
 
-test.each(['spec', '.spec[', '.spec[?(x)]', '.a[b]'])('%s is no path', (path) => {
+test.each(['spec', '.spec[', '.spec[?(x)]', '.a[b]'])('%s is not a valid path', (path) => {
   expect(parseJsonPath(path)).toBeUndefined();
 });
 
-test('only fields are plain', () => {
+test('a path is plain only if it consists of field names', () => {
   expect(plainFields(parseJsonPath('.a.b') ?? [])).toEqual(['a', 'b']);
   expect(plainFields(parseJsonPath('.a[0]') ?? [])).toBeUndefined();
 });

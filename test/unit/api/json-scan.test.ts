@@ -26,12 +26,12 @@ test.each([
   expect(scanJson(text).error).toBe(error);
 });
 
-test('fields that stand twice are told by path', () => {
+test('duplicate fields are reported by path', () => {
   const text = '{"a":{"b":1,"b":2},"list":[{"c":1},{"c":1,"\\u0063":2}],"a":3}';
   expect(scanJson(text)).toEqual({ error: undefined, duplicates: ['a.b', 'list[1].c', 'a'] });
 });
 
-test('what JSON.parse takes is well formed, and nothing else is', () => {
+test('accepts exactly what JSON.parse accepts', () => {
   const text = fc.oneof(
     fc.json(),
     fc.tuple(fc.json(), fc.nat(), fc.constantFrom('', ',', '"', '}', 'x', '0', '\\')).map(([json, at, extra]) => {

@@ -39,7 +39,7 @@ describe('a number comes back as kube-apiserver writes it', () => {
   });
 });
 
-test('texts, names and places of fields stay as they are beside a long number', () => {
+test('strings, keys and field order are preserved next to a long number', () => {
   const text =
     '{"__proto__":{"1":2},"a\\"1234567890123456789":"\\\\","n":9007199254740993,"u":"\\u0031234567890123456789","1":[[],{}],"b":null}';
   const tree = readJson(text);
@@ -47,7 +47,7 @@ test('texts, names and places of fields stay as they are beside a long number', 
   expect(jsonText(tree)).toBe(JSON.stringify(JSON.parse(text)).replace('9007199254740992', '9007199254740993'));
 });
 
-test('a long number is seen wherever it stands', () => {
+test('a long number is detected at any position', () => {
   fc.assert(
     fc.property(fc.nat(40), fc.integer({ min: 16, max: 40 }), fc.nat(40), (before, digits, after) => {
       for (const [left, right] of [
@@ -65,7 +65,7 @@ test('a long number is seen wherever it stands', () => {
   expect(mayHoldLongNumber(`${'123456789012345,'.repeat(9)}`)).toBe(false);
 });
 
-test('whatever a tree holds, its text reads as the same tree', () => {
+test('any tree round-trips through JSON', () => {
   const scalar = fc.oneof(
     fc.bigInt({ min: 2n ** 53n, max: 2n ** 63n - 1n }),
     fc.maxSafeInteger(),
@@ -83,6 +83,6 @@ test('whatever a tree holds, its text reads as the same tree', () => {
   );
 });
 
-test('a number of a million digits takes no time', () => {
+test('a number with a million digits is handled quickly', () => {
   expect(readJson(`[${'7'.repeat(1_000_000)}]`)).toEqual([Number.POSITIVE_INFINITY]);
 });

@@ -85,18 +85,18 @@ describe('sets', () => {
     expect(JSON.stringify(differenceOf(set, without))).toBe(JSON.stringify(expected));
   });
 
-  test('intersection has what is in both, not what is on the way', () => {
+  test('an intersection has common members, not common path prefixes', () => {
     expect(intersectionOf(left, { 'f:b': { 'f:c': {} } })).toEqual({ 'f:b': { 'f:c': {} } });
     expect(intersectionOf(left, { 'f:b': {} })).toEqual({ 'f:b': {} });
   });
 
-  test('paths lead there and back', () => {
+  test('sets round-trip through paths', () => {
     expect(pathsOf(left)).toEqual([['f:a'], ['f:b'], ['f:b', 'f:c']]);
     expect(setOfPaths(pathsOf(left))).toEqual(left);
   });
 });
 
-describe('the text of sets', () => {
+describe('set serialization', () => {
   test.each<[string, Json | undefined, FieldSet | undefined]>([
     ['nothing is empty', undefined, {}],
     [
@@ -116,14 +116,14 @@ describe('the text of sets', () => {
     expect(JSON.stringify(parseFieldSet(json))).toBe(JSON.stringify(expected));
   });
 
-  test('keys are ordered by what they mean', () => {
+  test('keys are ordered by their decoded values', () => {
     const elements = ['k:{"port":9}', 'k:{"port":80}', 'k:{"port":"a"}', 'v:2', 'v:"a"', 'i:2', 'i:10'];
     expect(elements.toReversed().sort(compareElements)).toEqual(elements);
     expect(compareElements('k:{"a":1}', 'k:{"a":1,"b":1}')).toBeLessThan(0);
     expect(compareElements('v:null', 'v:false')).toBeGreaterThan(0);
   });
 
-  test('a path is written for people', () => {
+  test('formats a human-readable path', () => {
     const path = ['f:spec', 'f:ports', tcp80, 'f:name'];
     expect(formatPath(path)).toBe('.spec.ports[number=80,protocol="TCP"].name');
     expect(formatPath(['f:finalizers', 'v:"a/b"'])).toBe('.finalizers[="a/b"]');
@@ -145,7 +145,7 @@ describe('fields of a value', () => {
   };
   const ports = { [tcp80]: { '.': {}, 'f:name': {}, 'f:number': {} } };
 
-  test('who applies it claims leaves, keys of maps, items, and no structs', () => {
+  test('an apply owns leaves, map keys and items, but not structs', () => {
     expect(appliedFields(thing, value)).toEqual({
       'f:args': {},
       'f:extra': { 'f:empty': {}, 'f:some': { '.': {}, 'f:thing': {} } },
@@ -158,7 +158,7 @@ describe('fields of a value', () => {
     });
   });
 
-  test('who adds it owns the structs too', () => {
+  test('an update that adds a value also owns its structs', () => {
     expect(addedBranch(thing, { labels: { a: '1' }, owner: {}, ports: value.ports, tags: [] })).toEqual({
       '.': {},
       'f:labels': { '.': {}, 'f:a': {} },
@@ -172,7 +172,7 @@ describe('fields of a value', () => {
     expect(appliedFields(thing, { owner: {}, labels: null, tags: [] })).toEqual({ 'f:owner': {}, 'f:labels': {} });
   });
 
-  test('items that cannot be told apart are one', () => {
+  test('items with equal keys count as one', () => {
     expect(appliedFields(thing, { ports: [{ number: 80 }, { number: 80, name: 'x' }] })).toEqual({
       'f:ports': { [tcp80]: {} },
     });
@@ -227,7 +227,7 @@ describe('comparison', () => {
       { modified: { 'f:extra': {} }, added: { 'f:extra': { 'f:a': {} } } },
     ],
     [
-      'items that cannot be told apart',
+      'items with duplicate keys',
       { tags: ['a', 'a'] },
       { tags: ['a'] },
       { added: { 'f:tags': { 'v:"a"': {} } }, removed: { 'f:tags': { 'v:"a"': {} } } },
@@ -240,7 +240,7 @@ describe('comparison', () => {
 describe('merging', () => {
   const merged = (live: JsonObject, configuration: JsonObject): Json => mergeConfiguration(thing, live, configuration);
 
-  test('what is listed wins, the rest stays', () => {
+  test('applied fields win, and others are kept', () => {
     const live = { name: 'x', labels: { a: '1', b: '1' }, args: ['a'], selector: { app: 'x' } };
     expect(merged(live, { labels: { b: '2', c: '2' }, args: ['b'], selector: {} })).toEqual({
       name: 'x',
@@ -272,7 +272,7 @@ describe('merging', () => {
     expect(merged({ tags: [...live] }, { tags: [...configuration] })).toEqual({ tags: [...expected] });
   });
 
-  test('items are merged with their namesakes, by defaults of their keys too', () => {
+  test('items are merged by key, including defaulted keys', () => {
     const live = {
       ports: [
         { number: 80, protocol: 'TCP', name: 'http' },
@@ -287,11 +287,11 @@ describe('merging', () => {
     });
   });
 
-  test('a value of another form replaces', () => {
+  test('a value of a different type replaces the old one', () => {
     expect(merged({ extra: [1] }, { extra: { a: 1 } })).toEqual({ extra: { a: 1 } });
   });
 
-  test('no name reaches the prototype', () => {
+  test('no field name pollutes the prototype', () => {
     const configuration = JSON.parse('{"labels": {"__proto__": "x"}}') as JsonObject;
     expect(JSON.stringify(merged({ labels: { a: '1' } }, configuration))).toBe('{"labels":{"a":"1","__proto__":"x"}}');
     expect(Object.keys(appliedFields(thing, configuration)['f:labels'] as object)).toEqual(['f:__proto__']);
@@ -299,7 +299,7 @@ describe('merging', () => {
 });
 
 describe('removal', () => {
-  test('takes members out and leaves what is empty then', () => {
+  test('removes members and keeps emptied parents', () => {
     const value = { name: 'x', labels: { a: '1' }, ports: [{ number: 80, name: 'x' }], tags: ['a', 'b'], args: ['a'] };
     const set: FieldSet = {
       'f:args': { 'i:0': {} },
@@ -322,7 +322,7 @@ describe('removal', () => {
     });
   });
 
-  test('named fields on the way are members, keys of maps are not', () => {
+  test('named parent fields are members, but parent map keys are not', () => {
     expect(
       withNamedFields(thing, {
         'f:owner': { 'f:name': {} },
@@ -337,7 +337,7 @@ describe('removal', () => {
   });
 });
 
-describe('what does not fit its type', () => {
+describe('type mismatches', () => {
   test.each<[string, Json, string]>([
     ['an unknown field', { owner: { age: 1 } }, '.owner.age: field not declared in schema'],
     ['a text for a number', { size: 'big' }, '.size: expected numeric (int or float), got string'],
@@ -356,7 +356,7 @@ describe('what does not fit its type', () => {
     expect(checkConfiguration(thing, value)).toEqual([finding]);
   });
 
-  test('null fits everything, and so does anything where nothing is known', () => {
+  test('null matches any type, and any value matches an unknown type', () => {
     expect(checkConfiguration(thing, { name: null, labels: null, ports: null, extra: { a: [{}, [], 1] } })).toEqual([]);
   });
 });
@@ -390,7 +390,7 @@ describe('the shapes of built-in kinds', () => {
     });
   });
 
-  test('are made once, and of a kind without a schema only metadata is known', () => {
+  test('are cached, and cover only metadata for a kind without a schema', () => {
     expect(shapes.kind(pod)).toBe(shapes.kind(pod));
     const widget = shapes.kind({ group: 'example.com', version: 'v1', kind: 'Widget' });
     expect(

@@ -28,7 +28,7 @@ test.each<[string, names.NameCheck, string[], string[]]>([
   expect(bad.filter((text) => check(text).length === 0)).toEqual([]);
 });
 
-test('complaints are worded as in Kubernetes', () => {
+test('validation errors are worded as in Kubernetes', () => {
   expect(names.checkLabel('A')).toEqual([
     "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must start and end with an alphanumeric character (e.g. 'my-name',  or '123-abc', regex used for validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?')",
   ]);

@@ -91,7 +91,7 @@ test.each<[string, JsonObject, JsonObject, JsonObject]>([
     { items: [{ name: 'n' }, { name: 'a' }] },
   ],
   [
-    'keys that are not retained go',
+    'keys that are not retained are removed',
     { union: { type: 'A', a: 1 } },
     { union: { $retainKeys: ['type', 'b'], type: 'B', b: 2 } },
     { union: { type: 'B', b: 2 } },
@@ -117,7 +117,7 @@ test.each<[string, JsonObject, JsonObject, JsonObject]>([
   expect(strategic(target, patch)).toEqual(want);
 });
 
-test('strategic merge refuses what makes no sense', () => {
+test('strategic merge rejects malformed patches', () => {
   expect(() => strategic({ labels: {} }, { labels: { $patch: 'mend' } })).toThrow('unknown patch type found: mend');
   expect(() => strategic({ items: [{ name: 'a' }] }, { items: [{ x: 1 }] })).toThrow(
     'does not contain declared merge key: name',
@@ -215,7 +215,7 @@ test.each<[string, Json, string]>([
   ['replace', { op: 'replace', path: '/list/-4', value: 1 }, 'doc is missing key: /list/-4: missing value'],
   ['remove the end', { op: 'remove', path: '/list/-' }, 'strconv.Atoi: parsing "-": invalid syntax'],
   ['remove a member', { op: 'remove', path: '/x' }, 'Unable to remove nonexistent key: x: missing value'],
-])('%s out of range says so', (_, operation, want) => {
+])('%s reports an index out of range', (_, operation, want) => {
   expect(applyJsonPatch(list, [operation])).toMatchObject({ type: 'failed', message: expect.stringContaining(want) });
 });
 

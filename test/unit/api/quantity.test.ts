@@ -48,7 +48,7 @@ test.each([
 });
 
 test.each(['', '.', 'm', '1 Gi', '1ki', '1Mii', '1e', '--1', '1,5', 'Gi', '1e1.5', '0x1'])(
-  '%j is no quantity',
+  '%j is not a valid quantity',
   (text) => {
     expect(parseQuantity(text)).toBeUndefined();
   },

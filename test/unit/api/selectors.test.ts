@@ -89,7 +89,7 @@ test('match labels and match expressions are required together', () => {
   expect(matchesLabels(selector, { app: 'web', x: '' })).toBe(false);
 });
 
-test('validation of the object form names each fault', () => {
+test('validation of the object form reports each error', () => {
   const errors = validateLabelSelector(
     {
       matchLabels: { 'a b': 'x' },
@@ -119,7 +119,7 @@ test.each([
   expect(parseFieldSelector(formatFieldSelector(selector))).toEqual(selector);
 });
 
-test('a field selector that makes no sense is refused', () => {
+test('a malformed field selector is rejected', () => {
   expect(() => parseFieldSelector('abc')).toThrow("invalid selector: 'abc'; can't understand 'abc'");
   expect(() => parseFieldSelector('a=b\\x')).toThrow('invalid field selector: invalid escape sequence: \\x');
 });

@@ -112,7 +112,7 @@ test('details name the object, and causes name the fields', () => {
   expect(errors.tooManyRequests('slow down', 3).status.details).toEqual({ retryAfterSeconds: 3 });
 });
 
-test('a status that travelled as data becomes the same error', () => {
+test('a serialized Status converts back to the same error', () => {
   const error = errors.expired('too old resource version: 1 (5)');
   expect(statusErrorOf(JSON.parse(JSON.stringify(error.status)))).toEqual(error);
   expect(errors.isExpired(new Error('x'))).toBe(false);

@@ -46,7 +46,7 @@ test.each<[string, unknown]>([
   expect(read(`a: ${text}`)).toEqual({ a: value });
 });
 
-test('keys become texts, and the last of several equal ones counts', () => {
+test('keys become strings, and the last duplicate wins', () => {
   expect(read('on: a\n0x10: b\n1.50: c\n2024-01-02: d\n')).toEqual({ true: 'a', 16: 'b', 1.5: 'c', '2024-01-02': 'd' });
   const { tree, repeated } = readDocument('a: 1\nb:\n  c: 1\n  c: 2\na: 3\nyes: 1\ntrue: 2\n');
   expect(tree).toEqual({ a: 3, b: { c: 2 }, true: 2 });
@@ -124,7 +124,7 @@ describe('files with several documents', () => {
   });
 });
 
-test('what is written has sorted keys, and quotes where YAML 1.1 would read something else', () => {
+test('output has sorted keys, and quotes strings that are ambiguous in YAML 1.1', () => {
   const texts = ['no', 'y', '1_000', '0b11', '012', '1e3', '12:30', '2024-01-02', '~', ''];
   expect(writeYaml({ texts })).toBe(`texts:\n${texts.map((text) => `- "${text}"\n`).join('')}`);
   expect(writeYaml({ b: { a10: 1, a2: [{ c: 'it is', d: null }], e: {} }, a: ' x', c: 'a: b', f: undefined })).toBe(
@@ -133,7 +133,7 @@ test('what is written has sorted keys, and quotes where YAML 1.1 would read some
   expect(writeYaml({ a: '#!/bin/sh\necho a\n', b: 'x\ty\nz' })).toBe('a: |\n  #!/bin/sh\n  echo a\nb: "x\\ty\\nz"\n');
 });
 
-test('what is written is read as the same value', () => {
+test('values round-trip through YAML', () => {
   const texts = [
     'a\u0085b',
     'a\u2028b',

@@ -37,7 +37,7 @@ test('a pod runs as the default account, with its token mounted in every contain
   ]);
 });
 
-test('pod and account may decline the token; the account hands its pull secrets on', () => {
+test("a pod or its account can disable the token mount, and pods inherit the account's pull secrets", () => {
   harness.create('core/v1/default/serviceaccounts', {
     metadata: { name: 'quiet' },
     automountServiceAccountToken: false,
@@ -71,7 +71,7 @@ test('a pod that comes before the account of its namespace waits for it', () => 
   );
 });
 
-test('an Ingress that names no class gets the default one, unless it has the annotation of old', () => {
+test('an Ingress that names no class gets the default one, unless it has the legacy annotation', () => {
   const ingresses = 'networking.k8s.io/v1/default/ingresses';
   const spec = { defaultBackend: { service: { name: 'web', port: { number: 80 } } } };
   const classOf = (name, metadata, more) =>

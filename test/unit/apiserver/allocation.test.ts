@@ -25,7 +25,7 @@ test('an address and a port outside of the pools are refused', () => {
   );
 });
 
-test('a balancer that keeps traffic where it came gets a port to ask for health, and loses it with that', () => {
+test('a LoadBalancer has a health check node port only while its traffic policy is Local', () => {
   const harness = new Harness();
   const { body } = harness.create(services, service('a', { type: 'LoadBalancer', externalTrafficPolicy: 'Local' }));
   expect(body.spec.healthCheckNodePort).toBeGreaterThanOrEqual(30_000);

@@ -42,7 +42,7 @@ function owners(object: Tree): Record<string, Tree> {
 }
 
 describe('an object that does not exist', () => {
-  test('is created, and the applier owns what he listed and no default', () => {
+  test('is created, and the applier owns the applied fields but not the defaults', () => {
     const harness = new Harness();
     const { status, body } = apply(harness, web, deployment({ replicas: 2 }), 'me');
     expect(status).toBe(201);
@@ -93,7 +93,7 @@ describe('an object that does not exist', () => {
 });
 
 describe('an object that exists', () => {
-  test('is left alone when nothing is new', () => {
+  test('is not written by a no-op apply', () => {
     const harness = new Harness();
     const { body } = apply(harness, web, deployment({ replicas: 2 }), 'me');
     harness.settle(3_000);
@@ -104,7 +104,7 @@ describe('an object that exists', () => {
     expect(harness.store.mvcc.revision).toBe(revision);
   });
 
-  test('loses what its applier lists no more, if nobody else owns it', () => {
+  test('loses fields that the applier omits, unless another manager owns them', () => {
     const harness = new Harness();
     apply(harness, one, map({ a: '1', b: '1', c: '1' }), 'me');
     apply(harness, one, map({ b: '1' }), 'you');
@@ -113,7 +113,7 @@ describe('an object that exists', () => {
     expect(owners(body)).toEqual({ 'me Apply': { 'f:data': { 'f:a': {} } }, 'you Apply': { 'f:data': { 'f:b': {} } } });
   });
 
-  test('a field of a struct that is given up falls back to its default', () => {
+  test('an omitted struct field reverts to its default', () => {
     const harness = new Harness();
     apply(harness, web, deployment({ replicas: 5, strategy: { type: 'Recreate' } }), 'me');
     const { body } = apply(harness, web, deployment({}), 'me');
@@ -133,7 +133,7 @@ describe('an object that exists', () => {
     expect(Object.keys(owners(removed.body))).toEqual(['me Apply']);
   });
 
-  test('what nobody tracked belongs to those before the first apply', () => {
+  test('untracked fields are assigned to before-first-apply', () => {
     const harness = new Harness();
     harness.create(maps, configMap('one', { a: '1', b: '1' }));
     harness.patch(one, 'merge', { metadata: { managedFields: [{}] } });
@@ -164,8 +164,8 @@ describe('an object that exists', () => {
   });
 });
 
-describe('a field that somebody else owns', () => {
-  test('is a conflict, in the words of Kubernetes', () => {
+describe('a field owned by another manager', () => {
+  test('is a conflict, with the Kubernetes message', () => {
     const harness = new Harness();
     harness.create('apps/v1/default/deployments', deployment({ replicas: 3 }), {
       parameters: { fieldManager: 'kubectl-create' },
@@ -192,7 +192,7 @@ describe('a field that somebody else owns', () => {
     );
   });
 
-  test('can be shared by whoever applies the same value, and then changed by none of them', () => {
+  test('is shared by managers that apply the same value, and then conflicts for each of them', () => {
     const harness = new Harness();
     apply(harness, one, map({ a: '1' }), 'me');
     const { body } = apply(harness, one, map({ a: '1' }), 'you');
@@ -244,7 +244,7 @@ describe('subresources', () => {
   });
 });
 
-test('an ephemeral container is applied through its own door', () => {
+test('an ephemeral container is applied through its subresource', () => {
   const harness = new Harness();
   const pods = 'core/v1/default/pods';
   harness.create(pods, { metadata: { name: 'p' }, spec: { containers: [{ name: 'main', image: 'x' }] } });
@@ -256,7 +256,7 @@ test('an ephemeral container is applied through its own door', () => {
   });
 });
 
-test('what was applied at one version and is not at another goes, whatever its name there', () => {
+test('a field applied in one version and omitted in another is removed, even if it is renamed there', () => {
   const harness = new Harness();
   const metadata = { name: 'web' };
   const scaleTargetRef = { kind: 'Deployment', name: 'web', apiVersion: 'apps/v1' };
@@ -280,7 +280,7 @@ test('what was applied at one version and is not at another goes, whatever its n
   expect(body.metadata.managedFields[0].apiVersion).toBe('autoscaling/v2');
 });
 
-describe('kubectl comes from client-side apply', () => {
+describe('migration from client-side apply', () => {
   const annotation = 'kubectl.kubernetes.io/last-applied-configuration';
   const clientSide = (harness: Harness, data: object): void => {
     const note = `${JSON.stringify(map(data))}\n`;
@@ -288,7 +288,7 @@ describe('kubectl comes from client-side apply', () => {
     harness.create(maps, object, { parameters: { fieldManager: 'kubectl-client-side-apply' } });
   };
 
-  test('what it applied then it may change now', () => {
+  test('kubectl can change fields of its last applied configuration', () => {
     const harness = new Harness();
     clientSide(harness, { a: '1' });
     const { status, body } = apply(harness, one, map({ a: '2' }), 'kubectl');
@@ -296,7 +296,7 @@ describe('kubectl comes from client-side apply', () => {
     expect(JSON.parse(body.metadata.annotations[annotation])).toEqual(map({ a: '2' }));
   });
 
-  test('what somebody changed since it may not', () => {
+  test('kubectl conflicts on fields that others have changed since', () => {
     const harness = new Harness();
     clientSide(harness, { a: '1', b: '1' });
     harness.patch(one, 'merge', { data: { a: '9' } }, { parameters: { fieldManager: 'editor' } });
@@ -304,7 +304,7 @@ describe('kubectl comes from client-side apply', () => {
     expect(body.message).toBe('Apply failed with 1 conflict: conflict with "editor" using v1: .data.a');
   });
 
-  test('others have no such past', () => {
+  test('other managers are not migrated', () => {
     const harness = new Harness();
     clientSide(harness, { a: '1' });
     expect(apply(harness, one, map({ a: '2' }), 'somebody').status).toBe(409);
@@ -359,8 +359,8 @@ describe('refusals', () => {
       400,
       'error strict decoding YAML: error converting YAML to JSON: yaml: unmarshal errors:\n  line 1: key "a" already set in map',
     ],
-    ['what is no YAML', 'a: [', {}, 400, 'error decoding YAML: error converting YAML to JSON: yaml:'],
-    ['what is no object', '[]', {}, 400, 'error decoding YAML: json: cannot unmarshal'],
+    ['invalid YAML', 'a: [', {}, 400, 'error decoding YAML: error converting YAML to JSON: yaml:'],
+    ['a body that is not an object', '[]', {}, 400, 'error decoding YAML: json: cannot unmarshal'],
   ])('%s', (_case, body, parameters, code, message) => {
     const harness = new Harness();
     const response = apply(harness, one, body, 'me', { parameters });
@@ -368,7 +368,7 @@ describe('refusals', () => {
     expect(response.body.message.slice(0, message.length)).toBe(message);
   });
 
-  test('items of a list that cannot be told apart', () => {
+  test('list items with duplicate keys', () => {
     const harness = new Harness();
     const container = { name: 'main', image: 'x' };
     expect(apply(harness, web, deployment({}, [container, container]), 'me').body.message).toBe(
@@ -387,7 +387,7 @@ describe('refusals', () => {
     expect(body.message).toBe(`${invalidOptions}force: Forbidden: may not be specified for non-apply patch`);
   });
 
-  test('what the kind does not allow', () => {
+  test('an object that fails validation', () => {
     const harness = new Harness();
     expect(apply(harness, web, deployment({ replicas: -1 }), 'me').body).toMatchObject({
       code: 422,
@@ -417,7 +417,7 @@ test('an empty block takes nothing from other managers, neither when it is appli
   expect(owners(harness.get(one).body)['chart Apply']).toEqual({ 'f:data': { 'f:own': {} } });
 });
 
-test('two appliers that create at once both get their way', () => {
+test('two concurrent applies that create the same object both succeed', () => {
   const harness = new Harness({ apiServers: 2 });
   const asks = ['me', 'you'].map((fieldManager, index) => {
     const body = map({ [fieldManager]: '1' });

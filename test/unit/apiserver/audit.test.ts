@@ -80,7 +80,7 @@ test('the first rule that matches user, resource, namespace or path decides', ()
   ]);
 });
 
-test('watches, strangers and annotations of admission are recorded', () => {
+test('watches, unauthenticated requests and annotations of admission are recorded', () => {
   const { harness, events } = audited({ omitStages: ['RequestReceived'], rules: [{ level: 'Metadata' }] });
   harness.watch(maps);
   harness.close(harness.lastId);

@@ -55,7 +55,7 @@ test('a client of v1 sees the other fields in annotations, as Kubernetes writes 
   );
 });
 
-test('a client of v1 keeps what it does not know', () => {
+test('a v1 client preserves fields that v1 lacks', () => {
   const harness = serverWithAutoscaler();
   const { spec } = harness.get(`${v2}/a`).body;
   const object = harness.get(`${v1}/a`).body;

@@ -48,7 +48,7 @@ test('an object is created, read, listed, changed and deleted', () => {
   });
 });
 
-test('a watch begins with the state and goes on with the changes', () => {
+test('a watch sends the initial state and then changes', () => {
   const harness = new Harness();
   harness.create('core/v1/default/configmaps', configMap('one'));
   const watch = harness.watch('core/v1/default/configmaps');
@@ -62,7 +62,7 @@ test('a watch begins with the state and goes on with the changes', () => {
   expect(versions).toEqual([...versions].sort((left, right) => left - right));
 });
 
-test('a client is warned of what he may not have meant, once and with the answer; parts of the cluster are not', () => {
+test('warnings are sent once with the response, but not to cluster components', () => {
   const harness = new Harness({ settings: { tokens: [{ token: 't', user: 'ann', groups: ['system:masters'] }] } });
   const credentials = { type: 'bearer', token: 't' } as const;
   const wasteful = pod('web', { nodeSelector: { 'beta.kubernetes.io/os': 'linux' } });
@@ -77,7 +77,7 @@ test('a client is warned of what he may not have meant, once and with the answer
   expect(refused).toMatchObject({ status: 422, warnings: [] });
 });
 
-test('answers in JSON end a line', () => {
+test('JSON responses end with a newline', () => {
   const harness = new Harness();
   const path = 'core/v1/default/configmaps';
   const responses = [
@@ -95,7 +95,7 @@ test('answers in JSON end a line', () => {
   expect(utf8Text(harness.path('/version').response.bytes)).toMatch(/\}$/);
 });
 
-test('a pod is not bound as long as something holds it back', () => {
+test('a gated pod cannot be bound', () => {
   const harness = new Harness();
   const held = { ...pod('held'), spec: { ...pod('held').spec, schedulingGates: [{ name: 'example.com/wait' }] } };
   harness.create('core/v1/default/pods', held);

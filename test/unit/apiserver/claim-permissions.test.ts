@@ -43,7 +43,7 @@ beforeEach(() => {
   harness.create(claims, { metadata: { name: 'x' }, spec: { devices: { requests } } });
 });
 
-test('to give devices away takes the right to bind claims', () => {
+test('allocating devices requires the permission to bind claims', () => {
   allow();
   const { body, status } = write({ allocation });
   expect(status).toBe(422);
@@ -55,7 +55,7 @@ test('to give devices away takes the right to bind claims', () => {
   );
 });
 
-test('whoever may bind claims does not speak for drivers', () => {
+test('the permission to bind claims does not grant driver permissions', () => {
   allow({ resources: ['resourceclaims/binding'], verbs: ['patch'] });
   expect(write({ allocation }).status).toBe(200);
   expect(write({ devices }).body.message).toContain(
@@ -79,7 +79,7 @@ test.each([
   expect(statuses).toEqual(expected);
 });
 
-test('devices that others use are only given in namespaces that are marked for it', () => {
+test('admin access to devices requires a labelled namespace', () => {
   const status = { allocation: { devices: { results: [{ ...result, adminAccess: true }] } } };
   const give = () => harness.patch(`${claims}/x/status`, 'merge', { status });
   expect(give().body.message).toContain(

@@ -79,7 +79,7 @@ test('a second deletion of a namespace that only waits for finalizers gives it a
 test.each([
   ['resource.k8s.io/v1/-/resourceslices', 'field label not supported for resource.k8s.io/v1, Kind=ResourceSlice: a'],
   ['apps/v1/default/replicasets', '"a" is not a known field selector: only "metadata.name", "metadata.namespace"'],
-])('%s has its own words for an unknown field', (path, message) => {
+])('%s has its own message for an unknown field', (path, message) => {
   expect(harness.list(path, { parameters: { fieldSelector: 'a=b' } }).body.message).toBe(message);
 });
 
@@ -97,7 +97,7 @@ test('the default of an integer or string must have the type beside it', () => {
   expect(createDefinition({ schema }).body.message).toContain('must be of type object: "integer"');
 });
 
-test.each(['v1', 'v2'])('an idle write to the status of an autoscaler in %s stores nothing', (version) => {
+test.each(['v1', 'v2'])('a no-op write to the status of an autoscaler in %s stores nothing', (version) => {
   const path = `autoscaling/${version}/default/horizontalpodautoscalers`;
   const spec = { maxReplicas: 2, scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'a' } };
   const { resourceVersion } = harness.create(path, { ...named, spec }).body.metadata;

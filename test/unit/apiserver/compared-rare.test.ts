@@ -58,7 +58,7 @@ test('the port for health checks cannot be a node port of the same Service', () 
   expect(harness.create(services, { ...named, spec }).body.message).toContain('HealthCheck NodePort 30001');
 });
 
-test('neither can it be one that the Service already has', () => {
+test('the health check port cannot be a node port that the Service already has', () => {
   harness.create(services, { ...named, spec: { type: 'NodePort', ports: [{ port: 80, nodePort: 30_001 }] } });
   const spec = { type: 'LoadBalancer', externalTrafficPolicy: 'Local', healthCheckNodePort: 30_001 };
   expect(harness.patch(`${services}/a`, 'merge', { spec }).body.message).toContain('HealthCheck NodePort 30001');
@@ -67,7 +67,7 @@ test('neither can it be one that the Service already has', () => {
 test.each([
   [-1, 1],
   [2 ** 31 - 1, -(2 ** 31)],
-])('a dry run counts on from the node port %i with %i', (nodePort, next) => {
+])('a dry run with the node port %i assigns %i next', (nodePort, next) => {
   const spec = {
     type: 'NodePort',
     ports: [
@@ -127,14 +127,14 @@ test('a fraction of an extended resource is one error', () => {
   expect(fieldsOf(response)).toEqual(['status.capacity.example.com/gpu']);
 });
 
-test('a review tells that it has understood a part of a selector', () => {
+test('an access review reports a partially ignored selector', () => {
   const requirements = ['In', 'Other'].map((operator) => ({ key: 'a', operator, values: ['b'] }));
   const spec = { user: 'a', resourceAttributes: { verb: 'list', labelSelector: { requirements } } };
   const { body } = harness.create('authorization.k8s.io/v1/-/subjectaccessreviews', { spec });
   expect(body.status.evaluationError).toContain('labelSelector partially ignored');
 });
 
-test('a token cannot be bound to a name that fits into no path', () => {
+test('a token cannot be bound to a name that is not a valid path segment', () => {
   harness.create('core/v1/default/serviceaccounts', named);
   const spec = { boundObjectRef: { apiVersion: 'v1', kind: 'Pod', name: '..' } };
   const { body } = harness.create('core/v1/default/serviceaccounts/a/token', { spec });
@@ -160,7 +160,7 @@ test('the name of an event of events.k8s.io is checked only as a subdomain', () 
   expect(causes.map(({ message }: Tree) => message)).toEqual([expect.stringContaining('RFC 1123 subdomain')]);
 });
 
-test('a field of a scalar is a missing key', () => {
+test('selecting a field of a scalar in a rule gives "no such key"', () => {
   const size = {
     'x-kubernetes-int-or-string': true,
     default: 1,
@@ -229,7 +229,7 @@ test('an applied null does not change a struct that Go never writes as empty', (
   expect(body.metadata.managedFields).toEqual([expect.not.objectContaining({ time: expect.anything() })]);
 });
 
-test('neither does it conflict with the owner of a struct that has only an unset time', () => {
+test('an applied null does not conflict with the owner of a struct that has only an unset time', () => {
   const attachments = 'storage.k8s.io/v1/-/volumeattachments';
   const spec = { attacher: 'a', nodeName: 'a', source: { persistentVolumeName: 'a' } };
   const { apiVersion, kind } = harness.create(attachments, { ...named, spec }).body;
@@ -254,7 +254,7 @@ test('the quotient of the limits of a range keeps its sign', () => {
   expect(body.message).toContain('max/min = -0.000000');
 });
 
-test('a definition without a name is only asked for one', () => {
+test('a CRD without a name gets only the error that a name is required', () => {
   const { body } = harness.create('apiextensions.k8s.io/v1/-/customresourcedefinitions', { spec: { group: 'a.b' } });
   const causes = body.details.causes.filter(({ field }: Tree) => field === 'metadata.name');
   expect(causes).toMatchObject([{ reason: 'FieldValueRequired' }]);

@@ -43,7 +43,7 @@ test('a conflict about a scale names the version of the Scale', () => {
   expect(apply(`${web}/scale`, scale).body.message).toMatch(/ using autoscaling\/v1: \.spec\.replicas$/);
 });
 
-test('conflicts with one manager stand under one heading', () => {
+test('conflicts are grouped by manager', () => {
   harness.create('core/v1/default/configmaps', { metadata: { name: 'a' }, data: { a: '1', b: '1' } });
   const map = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a' }, data: { a: '2', b: '2' } };
   expect(apply('core/v1/default/configmaps/a', map).body.message).toMatch(/using v1:\n- \.data\.a\n- \.data\.b$/);

@@ -134,7 +134,7 @@ test.each<[string, Tree, string, RegExp]>([
   expect(cellsByResource.get(resource)?.({ ...named, ...object }, 0 as never)[column]).toMatch(wanted);
 });
 
-test('each verdict that contradicts an earlier one is an error', () => {
+test('each CSR condition that contradicts an earlier one is an error', () => {
   const conditions = ['Denied', 'Approved', 'Denied'].map((type) => ({ type, status: 'True' }));
   const errors = validateRequest({ status: { conditions } } as Tree).filter(
     ({ field }) => field === 'status.conditions',
@@ -291,7 +291,7 @@ test('a manager gets its first time for a selfLink, but not for other changes th
   expect(timeAfter({ ...map, metadata: { name: 'a', selfLink: 'a' } })).toBeDefined();
 });
 
-test('the deletion of a collection with a limit tells how to continue', () => {
+test('a deletecollection with a limit returns a continue token', () => {
   for (const name of ['a', 'b']) harness.create(pods, { metadata: { name }, spec: { containers } });
   const { metadata } = harness.call(resourceRequest('deletecollection', pods, { parameters: { limit: '1' } })).body;
   expect(metadata).toMatchObject({ continue: expect.any(String), remainingItemCount: 1 });

@@ -32,7 +32,7 @@ test('the path and the field selector of a watch must name the same object', () 
   expect(harness.watch(`${maps}/a`, { fieldSelector: 'metadata.name!=b' }).items[0]).toMatchObject({ status: 400 });
 });
 
-test('a watch of a deprecated kind has the warning, also if it is refused', () => {
+test('a watch of a deprecated kind has the warning, even if it is refused', () => {
   for (const resourceVersion of ['', 'x']) {
     expect(harness.watch('core/v1/default/endpoints', { resourceVersion }, outside).items[0]).toMatchObject({
       warnings: [expect.stringContaining('v1 Endpoints is deprecated')],
@@ -51,7 +51,7 @@ test('a pod that is deleted at once is marked first, but not by a dry run', () =
   ]);
 });
 
-test('the answer to the removal of the last finalizer has the former version', () => {
+test('the response to the removal of the last finalizer has the former version', () => {
   harness.create(maps, { metadata: { name: 'a', finalizers: ['example.com/keep'] } });
   const { resourceVersion } = harness.delete(`${maps}/a`).body.metadata;
   const { body } = harness.patch(`${maps}/a`, 'merge', { metadata: { finalizers: null } }, outside);

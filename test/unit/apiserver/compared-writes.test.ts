@@ -61,7 +61,7 @@ test.each([
   [web, { uid: 'a', namespace: 'other' }, 'uid mismatch'],
   [web, { name: 'b', namespace: 'other' }, 'the namespace of the provided object'],
   [`${web}/status`, { name: 'web', unknown: 1 }, '"web" not found'],
-])('the first fault of an apply to the absent %s with %j', (path, metadata, message) => {
+])('the first error of an apply to the absent %s with %j', (path, metadata, message) => {
   expect(apply(path, { apiVersion: 'apps/v1', kind: 'Deployment', metadata }).body.message).toContain(message);
 });
 
@@ -94,7 +94,7 @@ test('the manifest of a pod can be sent again without its priority', () => {
   });
 });
 
-test('a resize with other containers reports their faults, too', () => {
+test('a resize with other containers reports their validation errors, too', () => {
   harness.create(pods, { ...named, spec: { containers } });
   const response = harness.patch(`${pods}/a/resize`, 'merge', { spec: { containers: [{ name: 'other' }] } });
   expect(fieldsOf(response)).toEqual(['spec.containers[0].image', 'spec.containers[0].name']);

@@ -71,7 +71,7 @@ function established(version: object = {}, spec: object = {}): Harness {
 
 const aggregated = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList';
 
-describe('a definition', () => {
+describe('a CRD', () => {
   test('is established at once and serves its kind', () => {
     const api = established();
     const { status } = api.get(`${definitions}/crontabs.stable.example.com`).body;
@@ -94,7 +94,7 @@ describe('a definition', () => {
     expect(list.items).toHaveLength(1);
   });
 
-  test('appears in every discovery document with its names, and goes from them with the definition', () => {
+  test('appears in every discovery document until it is deleted', () => {
     const api = established({ subresources: { status: {} } });
     const groups = api.path('/apis', aggregated).body.items as Tree[];
     const group = groups.find((item) => item.metadata.name === 'stable.example.com');
@@ -138,7 +138,7 @@ describe('a definition', () => {
   test.each([
     ['https://github.com/kubernetes/kubernetes/pull/1', 'True', 'ApprovedAnnotation', 'approved in https://github.com'],
     ['unapproved, a trial', 'False', 'UnapprovedAnnotation', 'not approved: "unapproved, a trial"'],
-  ])('of a group of the community says whether it is approved: %s', (approval, status, reason, message) => {
+  ])('in a Kubernetes community group reports its approval: %s', (approval, status, reason, message) => {
     const api = new Harness();
     const trial = crontabDefinition();
     trial.spec.group = 'trial.k8s.io';
@@ -152,7 +152,7 @@ describe('a definition', () => {
     expect(api.create(definitions, { ...trial, metadata: { name: 'crontabs.trial.k8s.io' } }).status).toBe(422);
   });
 
-  test('that wants the names of another is not established, and is when the other goes', () => {
+  test('with conflicting names is established only after the other CRD is deleted', () => {
     const api = established();
     const rival = crontabDefinition({
       names: { plural: 'rivals', singular: 'crontab', kind: 'CronTab', listKind: 'RivalList' },
@@ -172,7 +172,7 @@ describe('a definition', () => {
     expect(api.list('stable.example.com/v1/default/rivals').status).toBe(200);
   });
 
-  test('is refused with all that is wrong with it at once', () => {
+  test('is rejected with all validation errors at once', () => {
     const api = new Harness();
     const broken = crontabDefinition({ group: 'example', scope: 'Galaxy' }, { storage: false });
     const { status, body } = api.create(definitions, broken);
@@ -194,7 +194,7 @@ describe('a definition', () => {
     expect(body.details.causes.map(({ field }: Tree) => field)).toEqual(['spec.scope', 'spec.names.kind']);
   });
 
-  test('takes its objects along, those with finalizers last, and ends the watches', () => {
+  test('deletes its objects with it, those with finalizers last, and ends the watches', () => {
     const api = established();
     api.create(crontabs, crontab('plain'));
     const held = crontab('held');
@@ -223,7 +223,7 @@ describe('a definition', () => {
     expect(watch.endReason).toBe('completed');
   });
 
-  test('that is deleted and made anew starts with nothing, be its scope another', () => {
+  test('is empty when recreated, even with a different scope', () => {
     const api = established();
     api.create(crontabs, crontab('old'));
     api.delete(`${definitions}/crontabs.stable.example.com`);
@@ -250,7 +250,7 @@ describe('versions of a kind', () => {
     return api;
   }
 
-  test('show one object, each under its own name; a list names the version that was asked for', () => {
+  test('serve the same object under each apiVersion, and lists have the requested version', () => {
     const api = twoVersions();
     api.create(crontabs, crontab('one'));
     const later = 'stable.example.com/v2/default/crontabs';
@@ -262,7 +262,7 @@ describe('versions of a kind', () => {
     expect(api.path('/apis/stable.example.com').body.preferredVersion.version).toBe('v2');
   });
 
-  test('may take over storage; objects move with their next write, and the old version stays on record', () => {
+  test('can become the storage version: objects migrate on their next write, and storedVersions keeps the old one', () => {
     const api = twoVersions();
     api.create(crontabs, crontab('one'));
     const name = `${definitions}/crontabs.stable.example.com`;
@@ -281,7 +281,7 @@ describe('versions of a kind', () => {
     expect(removal.body.message).toContain('status.storedVersions[0]: Invalid value: "v1": missing from spec.versions');
   });
 
-  test('that are not served are not there; deprecated ones warn', () => {
+  test('are not found if not served, and warn if deprecated', () => {
     const api = twoVersions({ served: false });
     expect(api.list('stable.example.com/v2/default/crontabs').status).toBe(404);
     const old = twoVersions({ deprecated: true });
@@ -309,7 +309,7 @@ describe('versions of a kind', () => {
 });
 
 describe('custom resources', () => {
-  test('are validated against the schema, all complaints at once', () => {
+  test('are validated against the schema, with all errors reported at once', () => {
     const api = established();
     const { status, body } = api.create(crontabs, crontab('bad', { cronSpec: 'often', replicas: 11, image: 3 }));
     expect(status).toBe(422);
@@ -325,7 +325,7 @@ describe('custom resources', () => {
     );
   });
 
-  test('lose unknown fields, with a word about it as the client wishes', () => {
+  test('have unknown fields pruned and reported according to fieldValidation', () => {
     const api = established();
     const odd = crontab('odd', { color: 'red' });
     const warned = api.create(crontabs, odd);
@@ -344,7 +344,7 @@ describe('custom resources', () => {
     expect(ignored.warnings).toEqual([]);
   });
 
-  test('are filled on read when a default came later', () => {
+  test('get defaults on read that were added later', () => {
     const api = established();
     api.create(crontabs, crontab('old'));
     const path = '/spec/versions/0/schema/openAPIV3Schema/properties/spec/properties/replicas/default';
@@ -370,7 +370,7 @@ describe('custom resources', () => {
     expect(refused).not.toContain('some validation rules were not checked');
   });
 
-  test('obey the rules of the definition, those about the former object too', () => {
+  test('are checked against validation rules, including transition rules', () => {
     const definition = crontabDefinition();
     const { properties } = definition.spec.versions[0].schema.openAPIV3Schema;
     properties.spec['x-kubernetes-validations'] = [
@@ -402,7 +402,7 @@ describe('custom resources', () => {
     expect(api.patch(`${crontabs}/one`, 'merge', { spec: { replicas: 99 } }).status).toBe(422);
   });
 
-  test('are updated with a current resourceVersion only, and an update that changes nothing is none', () => {
+  test('require a current resourceVersion for updates, and skip no-op updates', () => {
     const api = established();
     const { body } = api.create(crontabs, crontab('one'));
     expect(api.update(`${crontabs}/one`, body).body.metadata.resourceVersion).toBe(body.metadata.resourceVersion);
@@ -411,7 +411,7 @@ describe('custom resources', () => {
     expect(api.update(`${crontabs}/one`, body).status).toBe(409);
   });
 
-  test('have a status of its own where the definition says so', () => {
+  test('have a status subresource if the CRD enables it', () => {
     const api = established({ subresources: { status: {} } });
     const born = api.create(crontabs, { ...crontab('one'), status: { replicas: 7 } });
     expect(born.body.status).toBeUndefined();

@@ -54,7 +54,7 @@ function storeLate(api: Harness): void {
   api.settle(50);
 }
 
-test('what a version does not know is not shown in it, and is still there', () => {
+test('fields unknown to a version are hidden in it but stay stored', () => {
   const api = served();
   const watch = api.watch(late);
   api.create(old, cup('c', 'v1beta1', { size: 'S', legacy: 'y' }));
@@ -74,12 +74,12 @@ test('a write is validated by the version that it names', () => {
   expect(api.patch(`${old}/d`, 'merge', { spec: { size: 'XL' } }).status).toBe(200);
 });
 
-test('what is stored is what the storage version knows', () => {
+test("stored objects are pruned by the storage version's schema", () => {
   const api = served();
   expect(api.create(late, cup('e', 'v1', { size: 'S', handles: 2 })).body.spec).toEqual({ size: 'S' });
 });
 
-test('another storage version loses nothing of what was written before', () => {
+test('changing the storage version loses no existing data', () => {
   const api = served();
   api.create(old, cup('c', 'v1beta1', { size: 'S', legacy: 'y' }));
   storeLate(api);
@@ -95,7 +95,7 @@ test('another storage version loses nothing of what was written before', () => {
   expect(api.get(`${old}/c`).body.spec).toEqual({ size: 'S' });
 });
 
-test('applies of two versions own what each of them said', () => {
+test('applies in two versions each own their fields', () => {
   const api = served();
   const parameters = (fieldManager: string): Tree => ({ parameters: { fieldManager } });
   expect(api.patch(`${old}/c`, 'apply', cup('c', 'v1beta1', { legacy: 'y' }), parameters('a')).status).toBe(201);
@@ -117,7 +117,7 @@ test('scale and selectable fields are those of the version that is asked for', (
   expect(selecting(old).status).toBe(400);
 });
 
-test('a null where none may be is nothing, as it is to Kubernetes', () => {
+test('null in a non-nullable field is dropped, as in Kubernetes', () => {
   const api = served();
   expect(api.create(old, cup('n', 'v1beta1', { size: null, legacy: 'y' })).body.spec).toEqual({ legacy: 'y' });
 });
@@ -177,7 +177,7 @@ test('a name that an object in deletion still has is refused with that reason', 
   expect(api.create(old, body).body.message).toBe('object is being deleted: cups.example.com "c" already exists');
 });
 
-test('the deletion of a client stores the object in the present version, so the next write changes nothing', () => {
+test('the deletion of a client stores the object in the current version, so the next write changes nothing', () => {
   const api = served();
   api.create(old, { ...cup('c', 'v1beta1', { size: 'S' }), metadata: { name: 'c', finalizers: ['example.com/keep'] } });
   const path = '/spec/versions/1/schema/openAPIV3Schema/properties/spec/properties/handles/default';

@@ -10,7 +10,7 @@ function bound(harness: Harness, name: string, spec: object = {}): void {
   harness.create(`${pods}/${name}/binding`, { metadata: { name }, target: { name: 'node-0' } });
 }
 
-test('an object with finalizers is marked, and goes when the last of them is removed', () => {
+test('an object with finalizers is marked, and deleted when the last one is removed', () => {
   const harness = new Harness();
   harness.create(maps, { metadata: { name: 'one', finalizers: ['example.com/a', 'example.com/b'] } });
   const watch = harness.watch(maps);
@@ -54,7 +54,7 @@ test('jobs orphan their pods unless told otherwise, as old clients expect', () =
   expect(harness.delete('batch/v1/default/jobs/j').body.metadata.finalizers).toEqual(['orphan']);
 });
 
-test('a pod on a node gets its grace, which may be shortened but not made longer', () => {
+test('a scheduled pod gets a grace period that can be shortened but not extended', () => {
   const harness = new Harness();
   bound(harness, 'web', { terminationGracePeriodSeconds: 60 });
   const first = harness.delete(`${pods}/web`).body.metadata;
@@ -67,7 +67,7 @@ test('a pod on a node gets its grace, which may be shortened but not made longer
   expect(harness.get(`${pods}/web`).status).toBe(404);
 });
 
-test('a pod that is on no node, or done, goes at once', () => {
+test('an unscheduled or finished pod is deleted immediately', () => {
   const harness = new Harness();
   harness.create(pods, pod('idle'));
   harness.delete(`${pods}/idle`);
@@ -96,7 +96,7 @@ test('an eviction is a deletion', () => {
   expect(harness.get(`${pods}/web`).body.metadata.deletionGracePeriodSeconds).toBe(5);
 });
 
-test('a namespace terminates: nothing new in it, gone when it is finalized', () => {
+test('a terminating namespace rejects new objects and is removed once finalized', () => {
   const harness = new Harness();
   const path = 'core/v1/-/namespaces';
   const created = harness.create(path, { metadata: { name: 'gone' } }).body;
@@ -117,7 +117,7 @@ test('a namespace terminates: nothing new in it, gone when it is finalized', () 
   expect(harness.get(`${path}/gone`).status).toBe(404);
 });
 
-test('a collection is deleted as far as it is selected', () => {
+test('deletecollection deletes only the selected objects', () => {
   const harness = new Harness();
   for (const name of ['a', 'b', 'c'])
     harness.create(maps, configMap(name, {}, { team: name === 'b' ? 'red' : 'blue' }));
@@ -155,7 +155,7 @@ function request(verb: 'deletecollection'): Parameters<Harness['call']>[0] & { t
   };
 }
 
-test('a client receives the pod that it has deleted as it was in the end', () => {
+test('deleting a pod returns its final state', () => {
   const harness = new Harness();
   harness.create(pods, pod('web'));
   const end = { generation: 2, deletionGracePeriodSeconds: 0, deletionTimestamp: expect.any(String) };

@@ -39,7 +39,7 @@ test('the version is that of Kubernetes 1.36', () => {
   expect(harness.path('/version').body).toMatchObject({ major: '1', minor: '36', gitVersion: 'v1.36.0' });
 });
 
-test('health says ok; readiness only while the cache follows the store', () => {
+test('health is ok, and readiness requires a cache that follows the store', () => {
   for (const path of ['/healthz', '/livez', '/readyz']) expect(harness.path(path).body).toEqual({ text: 'ok' });
   const lost = new Harness();
   lost.universe.killThread('store');
@@ -59,7 +59,7 @@ test('/metrics/slis has the results of the health checks', () => {
   expect(page).toContain('kubernetes_healthchecks_total{name="ping",status="success",type="healthz"} 1\n');
 });
 
-test('other paths are for those who have a right to them, and unknown ones are nowhere', () => {
+test('other paths require authorization, and unknown ones are not found', () => {
   expect(harness.path('/metrics', '', anonymous).body.message).toBe(
     'forbidden: User "system:anonymous" cannot get path "/metrics"',
   );
@@ -74,7 +74,7 @@ test('other paths are for those who have a right to them, and unknown ones are n
   }
 });
 
-test('an OpenAPI document that is asked for by its hash may be kept for ever', () => {
+test('an OpenAPI document requested by hash can be cached indefinitely', () => {
   const somebody = { type: 'component' as const, user: 'somebody', groups: ['system:authenticated'] };
   const index = harness.path('/openapi/v3', '', somebody);
   expect(index.response.headers).not.toHaveProperty('Cache-Control');
@@ -103,7 +103,7 @@ test.each([
   expect(harness.path(path, 'application/json').response.contentType).toContain('json');
 });
 
-test('health is told in a word, by its checks, or one check at a time', () => {
+test('health endpoints give a short, a verbose or a single-check response', () => {
   const harness = new Harness();
   const credentials = { type: 'bearer', token: 'secret' } as const;
   const ask = (path: string, parameters: Record<string, string> = {}, verb = 'get') =>

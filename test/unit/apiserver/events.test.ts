@@ -17,7 +17,7 @@ const event: Tree = {
   reportingInstance: 'me-0',
 };
 
-test('an event of one group is seen in the other, by its fields there', () => {
+test("an Event is served in both API groups, with each group's field names", () => {
   const harness = new Harness();
   expect(harness.create(served, event).status).toBe(201);
   expect(harness.get(`${core}/e`).body).toMatchObject({ involvedObject: regarding, message: 'it runs' });
@@ -29,7 +29,7 @@ test('an event of one group is seen in the other, by its fields there', () => {
   expect(harness.list(served, { parameters: { fieldSelector: 'involvedObject.name=web' } }).status).toBe(400);
 });
 
-test('the newer form has to say who acted and how', () => {
+test('events.k8s.io requires the reporter and the action', () => {
   const harness = new Harness();
   const { message } = harness.create(served, { metadata: { name: 'e' }, regarding, series: { count: 1 } }).body;
   for (const problem of [

@@ -26,7 +26,7 @@ function evict(name: string): Tree {
   return harness.create(`${pods}/${name}/eviction`, { metadata: { name } });
 }
 
-test('an eviction takes a disruption from the budget, and the next one is told to wait', () => {
+test('an eviction consumes an allowed disruption, and the next one must retry later', () => {
   running('web-0', 'web');
   running('web-1', 'web');
   budget('web', 'web', { disruptionsAllowed: 1, currentHealthy: 2 });
@@ -52,7 +52,7 @@ test('an eviction takes a disruption from the budget, and the next one is told t
   expect(harness.get(`${pods}/web-1`).body.metadata.deletionTimestamp).toBeUndefined();
 });
 
-test('a budget that nobody has looked at yet lets nothing go', () => {
+test('a budget that has not been reconciled allows no eviction', () => {
   running('new-0', 'new');
   budget('new', 'new', { disruptionsAllowed: 1, observedGeneration: 0 });
   const refused = evict('new-0');
@@ -65,7 +65,7 @@ test('a budget that nobody has looked at yet lets nothing go', () => {
   expect(refused.response.headers['Retry-After']).toBe('10');
 });
 
-test('a pod that is not ready may go when the budget holds without it, or says so', () => {
+test('an unready pod can be evicted if the budget is met without it, or its policy allows it', () => {
   running('sick-0', 'sick', 'False');
   budget('sick', 'sick', { disruptionsAllowed: 0, currentHealthy: 0 });
   expect(evict('sick-0').status).toBe(429);
@@ -73,7 +73,7 @@ test('a pod that is not ready may go when the budget holds without it, or says s
   expect(evict('sick-0').status).toBe(201);
 });
 
-test('who means another pod of that name, or another version, takes nothing from the budget and marks nothing', () => {
+test('an eviction with a failed precondition changes neither the budget nor the pod', () => {
   running('meant-0', 'meant');
   budget('meant', 'meant', { disruptionsAllowed: 1, currentHealthy: 2 });
   const { uid, resourceVersion } = harness.get(`${pods}/meant-0`).body.metadata;
@@ -95,7 +95,7 @@ test('a pod that does not run needs no budget', () => {
   expect(harness.get(`${pods}/idle`).status).toBe(404);
 });
 
-test('two budgets for one pod are too many', () => {
+test('an eviction fails if two budgets select the pod', () => {
   running('twice-0', 'twice');
   budget('twice-a', 'twice', { disruptionsAllowed: 1 });
   budget('twice-b', 'twice', { disruptionsAllowed: 1 });

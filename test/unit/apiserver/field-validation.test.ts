@@ -95,7 +95,7 @@ test.each([
       message: expect.stringContaining('yaml: unmarshal errors:\n  line 6: key "a" already set in map'),
     },
   },
-])('creating an object from YAML with a field that stands twice: $mode', ({ mode, want }) => {
+])('creating an object from YAML with a duplicate field: $mode', ({ mode, want }) => {
   const text = 'kind: ConfigMap\napiVersion: v1\nmetadata: {name: one}\ndata:\n  a: b\n  a: c\n';
   const parameters = { fieldValidation: mode };
   const response = new Harness().create('core/v1/default/configmaps', text, {

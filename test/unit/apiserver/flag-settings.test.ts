@@ -32,7 +32,7 @@ test('alone, an API server creates what kube-apiserver creates, and nothing for 
   }
 });
 
-test('a disabled plugin neither completes nor refuses a pod', () => {
+test('a disabled plugin neither mutates nor rejects a pod', () => {
   const others = { isAlone: true } as const;
   const refused = harnessWith(others).create('core/v1/default/pods', pod('web'));
   expect([refused.status, refused.body.message]).toEqual([
@@ -49,7 +49,7 @@ test('a disabled plugin neither completes nor refuses a pod', () => {
   expect(spec).not.toHaveProperty('tolerations');
 });
 
-test('AlwaysAllow lets everybody in, and --anonymous-auth=false nobody without a name', () => {
+test('AlwaysAllow authorizes everyone, and --anonymous-auth=false rejects anonymous requests', () => {
   const list = (flags: FlagSettings, credentials: typeof anonymous | typeof somebody): number =>
     harnessWith(flags).call(resourceRequest('list', 'core/v1/-/nodes', { credentials })).status;
   expect(list({}, somebody)).toBe(403);
@@ -73,7 +73,7 @@ test('tokens name the issuer, and other audiences are refused', () => {
   expect(harness.call(asked).status).toBe(401);
 });
 
-test('an object of a kind without namespaces loses the namespace that it names', () => {
+test('the namespace of a cluster-scoped object is dropped', () => {
   const metadata = { name: 'own', namespace: 'default' };
   const made = harnessWith({}).create('core/v1/-/namespaces', { apiVersion: 'v1', kind: 'Namespace', metadata });
   expect([made.status, made.body.metadata.namespace]).toEqual([201, undefined]);
@@ -88,7 +88,7 @@ test('a new node is tainted, unless it is one of the cluster or the plugin is of
   expect(taints({ disabledAdmission: ['TaintNodesByCondition'] })).toBeUndefined();
 });
 
-test('owner references need the rights to delete the object and to update the finalizers of the owner', () => {
+test('owner references need the permissions to delete the object and to update the finalizers of the owner', () => {
   const harness = harnessWith({ enabledAdmission: ['OwnerReferencesPermissionEnforcement'] });
   const rbac = 'rbac.authorization.k8s.io/v1/default';
   const grant = (name: string, resource: string, verbs: readonly string[]): void => {
@@ -112,7 +112,7 @@ test('owner references need the rights to delete the object and to update the fi
   expect(block()).toBeUndefined();
 });
 
-test('the first answers to a client name the flags without effect', () => {
+test('the first responses to a client name the flags without effect', () => {
   const harness = harnessWith({ warnings: ['--v has no effect'] });
   const warnings = (): unknown => harness.list('core/v1/-/nodes', { credentials: somebody }).warnings;
   const all = Array.from({ length: 11 }, warnings);

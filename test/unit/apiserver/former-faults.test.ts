@@ -120,7 +120,7 @@ test.each(Object.entries(cases))('%s can be changed and deleted', (_name, each) 
   expect(call('get').status).toBe(404);
 });
 
-test('a fault is new if its value is, or if there are more of them', () => {
+test('a validation error is new if its value changed or it occurs more often', () => {
   const call = damaged(cases['an Ingress'] as Case);
   const faulty = { ...rule, host: 'A_B' };
   const hostsAfter = (rules: readonly object[]): Answer => call('patch', merge({ spec: { rules } }));
@@ -131,7 +131,7 @@ test('a fault is new if its value is, or if there are more of them', () => {
   expect(hostsAfter([faulty]).status).toBe(422);
 });
 
-test('the size and the status of a faulty workload can change', () => {
+test('an invalid stored workload can be scaled and have its status updated', () => {
   const call = damaged(cases['a StatefulSet'] as Case);
   expect(call('patch', merge({ spec: { replicas: 3 } }), '/scale').body.spec).toEqual({ replicas: 3 });
   expect(call('patch', merge({ status: { replicas: 1, readyReplicas: 1 } }), '/status').body.status.readyReplicas).toBe(
@@ -140,7 +140,7 @@ test('the size and the status of a faulty workload can change', () => {
   expect(call('patch', merge({ status: { readyReplicas: -1 } }), '/status').status).toBe(422);
 });
 
-test('what cannot change cannot change, whatever else is wrong', () => {
+test('immutable fields stay immutable in an invalid object', () => {
   const call = damaged(cases['a Deployment'] as Case);
   expect(call('patch', merge({ spec: { replicas: 2 } })).status).toBe(200);
   const refused = call('patch', merge({ spec: { selector: { matchLabels: { a: 'd' } } } }));

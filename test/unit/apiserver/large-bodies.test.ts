@@ -89,6 +89,6 @@ test('a role whose lists multiply is compared as a whole', () => {
   expect(rulesNotHeld([everything], [{ ...rule, nonResourceURLs: ['/metrics'] }])).toHaveLength(1);
 });
 
-test('items that stand twice are found by their positions', () => {
+test('duplicate items are found by position', () => {
   expect([...duplicatesIn(['a', 'b', 'a', 'a', 'c', 'b'])]).toEqual([2, 3, 5]);
 });

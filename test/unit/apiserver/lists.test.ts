@@ -29,7 +29,7 @@ test('pages follow each other by their continue tokens and count what remains', 
   expect(new Set([first, second, last].map((page) => page.metadata.resourceVersion)).size).toBe(1);
 });
 
-test('later pages show the state of the first, whatever has happened since', () => {
+test("later pages use the first page's snapshot despite later writes", () => {
   const harness = filled(4);
   const first = harness.list(maps, { parameters: { limit: '2' } }).body;
   harness.delete(`${maps}/map-3`);
@@ -57,7 +57,7 @@ test.each([
   expect(rest.body.metadata.resourceVersion).toBe(String(harness.store.mvcc.revision));
 });
 
-test('an exact resourceVersion shows the past, with selectors and pages', () => {
+test('an exact resourceVersion lists a past state, with selectors and pagination', () => {
   const harness = filled(4);
   const { resourceVersion } = harness.list(maps).body.metadata;
   harness.delete(`${maps}/map-0`);
@@ -69,7 +69,7 @@ test('an exact resourceVersion shows the past, with selectors and pages', () => 
   expect(namesOf(harness.list(maps).body)).toEqual(['map-1', 'map-2', 'map-3']);
 });
 
-test('a resourceVersion means that very one in a list in pages, and the least one in a list in one piece', () => {
+test('a resourceVersion is exact for a paginated list, and a lower bound otherwise', () => {
   const harness = filled(2);
   const { resourceVersion } = harness.list(maps).body.metadata;
   harness.create(maps, configMap('later'));
@@ -91,7 +91,7 @@ test('a list sees every write that was acknowledged before, although the cache i
   expect(namesOf(harness.list(maps).body)).toEqual(['map-0', 'unseen']);
 });
 
-test('reads of one turn ask the store once', () => {
+test('reads in the same turn share one store request', () => {
   const harness = filled(1);
   const request = {
     type: 'resource' as const,
@@ -168,7 +168,7 @@ test('an event is the same object in both of its groups, under the names of each
   expect(harness.get('core/v1/default/events/e').status).toBe(404);
 });
 
-test('an autoscaler in version 1 keeps in an annotation what that version cannot say', () => {
+test('autoscaling/v1 keeps fields that it cannot represent in an annotation', () => {
   const harness = new Harness();
   const metrics = [
     { type: 'Resource', resource: { name: 'cpu', target: { type: 'Utilization', averageUtilization: 60 } } },

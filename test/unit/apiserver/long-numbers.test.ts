@@ -65,7 +65,7 @@ function textOf(response: Answer): string {
 }
 
 describe('a custom resource', () => {
-  test('keeps them through create, read, list, watch and table', () => {
+  test('preserves 64-bit integers through create, read, list, watch and table', () => {
     const api = served();
     const watch = api.watch(marks);
     const spec = `{"at":${time},"free":{"a":[9007199254740993]},"least":${least},"list":[${time},9007199254740992]}`;
@@ -82,7 +82,7 @@ describe('a custom resource', () => {
     ['merge', `{"spec":{"at":${time}}}`],
     ['json', `[{"op":"add","path":"/spec/at","value":${time}},{"op":"test","path":"/spec/at","value":${time}}]`],
     ['apply', mark(`{"at":${time}}`)],
-  ] as const)('is patched by %s to the last digit, and a second time not at all', (type, patch) => {
+  ] as const)('is patched by %s without losing precision, and the same patch again is a no-op', (type, patch) => {
     const api = served();
     api.create(marks, mark(`{"at":1718000000123456788,"least":${least}}`));
     const parameters = type === 'apply' ? { fieldManager: 't', force: 'true' } : {};
@@ -100,7 +100,7 @@ describe('a custom resource', () => {
     expect(textOf(api.create(marks, yaml, { encoding: 'yaml' }))).toContain(`{"at":${time},"least":${least}}`);
   });
 
-  test('is validated by them', () => {
+  test('is validated with full integer precision', () => {
     const api = served();
     const problemOf = (spec: string): string => api.create(marks, mark(spec)).body.message;
     expect(problemOf('{"at":-9007199254740993}')).toContain(
@@ -119,7 +119,7 @@ describe('a custom resource', () => {
 });
 
 describe('a built-in kind', () => {
-  test('keeps them, and memory without quotes', () => {
+  test('preserves 64-bit integers and unquoted memory quantities', () => {
     const api = new Harness();
     api.create('core/v1/default/serviceaccounts', { metadata: { name: 'default' } });
     const text = JSON.stringify(pod('x', { terminationGracePeriodSeconds: 'grace', nodeName: 'node-0' })).replace(
@@ -140,7 +140,7 @@ describe('a built-in kind', () => {
     expect(deleted.status).toBe(200);
   });
 
-  test('refuses what has more than 64 bits', () => {
+  test('rejects integers beyond 64 bits', () => {
     const api = new Harness();
     const text = JSON.stringify(pod('x', { activeDeadlineSeconds: 1 })).replace(':1}', ':9223372036854775808}');
     expect(api.create('core/v1/default/pods', text)).toMatchObject({ status: 400 });

@@ -22,7 +22,7 @@ function deployment(name: string, spec: object = {}): Tree {
   };
 }
 
-describe('who creates an object owns what he sets and what defaults fill in', () => {
+describe('the creator owns the fields that it sets and their defaults', () => {
   test('a Deployment has the entry that Kubernetes would write', () => {
     const harness = new Harness();
     const { body } = harness.create(deployments, deployment('web'), by('kubectl-create'));
@@ -92,7 +92,7 @@ describe('who creates an object owns what he sets and what defaults fill in', ()
     ]);
   });
 
-  test('what admission and the server add by themselves has no owner', () => {
+  test('fields added by admission or the server have no manager', () => {
     const harness = new Harness();
     const { body } = harness.create('core/v1/default/pods', {
       metadata: { name: 'p' },
@@ -105,10 +105,10 @@ describe('who creates an object owns what he sets and what defaults fill in', ()
   });
 
   test.each([
-    ['the parameter goes first', 'me', 'kubectl/v1.33.1 (linux/amd64)', 'me'],
+    ['the parameter takes precedence', 'me', 'kubectl/v1.33.1 (linux/amd64)', 'me'],
     ['else the first word of the user agent', '', 'kubectl/v1.33.1 (linux/amd64)', 'kubectl'],
     ['else nobody in particular', '', '', 'unknown'],
-    ['what cannot be printed is left out', '', 'a\u0007b/1', 'ab'],
+    ['unprintable characters are dropped', '', 'a\u0007b/1', 'ab'],
   ])('the manager: %s', (_case, fieldManager, userAgent, expected) => {
     const harness = new Harness();
     const { body } = harness.create(maps, configMap('one', { a: '1' }), { parameters: { fieldManager }, userAgent });
@@ -116,8 +116,8 @@ describe('who creates an object owns what he sets and what defaults fill in', ()
   });
 });
 
-describe('who changes an object', () => {
-  test('takes over the fields that he changes or adds, and no others', () => {
+describe('a manager that updates an object', () => {
+  test('takes ownership of only the fields that it changes or adds', () => {
     const harness = new Harness();
     harness.create(maps, configMap('one', { a: '1', b: '1' }), by('first'));
     const { body } = harness.patch(`${maps}/one`, 'merge', { data: { b: '2', c: '2' } }, by('second'));
@@ -127,7 +127,7 @@ describe('who changes an object', () => {
     ]);
   });
 
-  test('what is removed has no owner, and who owns nothing has no entry', () => {
+  test('removed fields have no manager, and a manager without fields has no entry', () => {
     const harness = new Harness();
     harness.create(maps, configMap('one', { a: '1' }), by('first'));
     harness.patch(`${maps}/one`, 'merge', { data: { b: '2' } }, by('second'));
@@ -135,7 +135,7 @@ describe('who changes an object', () => {
     expect(managed(body).map(({ manager }: Tree) => manager)).toEqual(['first']);
   });
 
-  test('a client that does not send owners back keeps them', () => {
+  test('managed fields are kept if the client omits them', () => {
     const harness = new Harness();
     const { body } = harness.create(maps, configMap('one', { a: '1' }), by('first'));
     const metadata = { ...body.metadata, managedFields: undefined };
@@ -143,7 +143,7 @@ describe('who changes an object', () => {
     expect(managed(updated).map(({ manager }: Tree) => manager)).toEqual(['first', 'second']);
   });
 
-  test('a typed client sends owners back in protobuf, and nothing changes', () => {
+  test('managed fields round-trip through a typed protobuf client', () => {
     const harness = new Harness();
     const { body } = harness.create(deployments, deployment('web'), by('first'));
     const sent = protobufBody('apps/v1', 'Deployment', 'apps.v1.Deployment', body);
@@ -170,7 +170,7 @@ describe('who changes an object', () => {
     expect(entry.fieldsV1['f:spec']).toBeUndefined();
   });
 
-  test('who scales owns the replicas', () => {
+  test('the manager that scales owns the replicas field', () => {
     const harness = new Harness();
     harness.create(deployments, deployment('web'), by('first'));
     harness.patch(`${deployments}/web/scale`, 'merge', { spec: { replicas: 3 } }, by('scaler'));
@@ -200,7 +200,7 @@ describe('who changes an object', () => {
     expect(tried.code).toBe(404);
   });
 
-  test('a write whose changes the server undoes writes nothing but its claim, and that once', () => {
+  test('a write that the server reverts only records ownership, once', () => {
     const harness = new Harness();
     harness.create(deployments, deployment('web'), by('first'));
     const patch = { metadata: { deletionGracePeriodSeconds: 3 } };
@@ -209,7 +209,7 @@ describe('who changes an object', () => {
     expect(harness.patch(`${deployments}/web`, 'merge', patch, by('first')).body).toEqual(claimed);
   });
 
-  test('only ten managers update; the oldest become one', () => {
+  test('update entries are capped at ten by merging the oldest', () => {
     const harness = new Harness();
     harness.create(maps, configMap('one', { k0: '' }), by('m00'));
     for (let index = 1; index <= 12; index += 1) {
@@ -225,7 +225,7 @@ describe('who changes an object', () => {
   });
 });
 
-describe('a client may write owners itself', () => {
+describe('a client can write managed fields directly', () => {
   const two = (): Harness => {
     const harness = new Harness();
     harness.create(maps, configMap('one', { a: '1' }), by('first'));
@@ -236,7 +236,7 @@ describe('a client may write owners itself', () => {
   test.each([
     ['an empty list', []],
     ['a list of one empty entry', [{}]],
-  ])('%s forgets all owners, and nobody is tracked from then on', (_case, managedFields) => {
+  ])('%s clears managed fields and stops tracking', (_case, managedFields) => {
     const harness = two();
     const { body } = harness.patch(`${maps}/one`, 'merge', { metadata: { managedFields } });
     expect(managed(body)).toBeUndefined();
@@ -272,7 +272,7 @@ describe('a client may write owners itself', () => {
     expect(managed(patched.body)).toEqual(managed(body));
   });
 
-  test('through a subresource owners cannot be set', () => {
+  test('managed fields cannot be set through a subresource', () => {
     const harness = new Harness();
     harness.create(deployments, deployment('web'), by('first'));
     const { body } = harness.patch(`${deployments}/web/status`, 'merge', { metadata: { managedFields: [] } });
@@ -280,7 +280,7 @@ describe('a client may write owners itself', () => {
   });
 });
 
-test('an owner at another version of the kind loses what is changed at this one', () => {
+test('a manager in another API version loses the fields changed in this one', () => {
   const harness = new Harness();
   const scaler = {
     metadata: { name: 'web' },

@@ -78,7 +78,7 @@ test('lists are selected as the pods themselves are, and printed with their colu
   expect(table.rows[1].cells).toEqual(['web', '1234567n', '3Mi', '1s']);
 });
 
-test('many who ask at once cost one round of the kubelets', () => {
+test('concurrent requests share one scrape of the kubelets', () => {
   const made = stage();
   const before = made.asked;
   for (let index = 0; index < 5; index += 1) made.harness.list('metrics.k8s.io/v1beta1/-/nodes');
@@ -92,7 +92,7 @@ test('a node that does not answer is left out, and its pods with it', () => {
   expect(names(harness.list('metrics.k8s.io/v1beta1/-/nodes').body)).toEqual([]);
 });
 
-test('who may view a namespace may see what its pods use', () => {
+test('viewers of a namespace can read its pod metrics', () => {
   const { harness } = stage();
   const credentials = { type: 'component', user: 'ann', groups: [] } as const;
   expect(harness.list('metrics.k8s.io/v1beta1/default/pods', { credentials }).status).toBe(403);
@@ -105,7 +105,7 @@ test('who may view a namespace may see what its pods use', () => {
   expect(harness.list('metrics.k8s.io/v1beta1/default/pods', { credentials }).status).toBe(200);
 });
 
-test('nothing can be written there', () => {
+test('the metrics API is read-only', () => {
   const { harness } = stage();
   expect(harness.create('metrics.k8s.io/v1beta1/default/pods', pod('x')).status).toBe(405);
   expect(harness.path('/apis/metrics.k8s.io/v1beta1').body.resources).toHaveLength(2);

@@ -32,7 +32,7 @@ beforeEach(() => {
 
 const as = { credentials };
 
-test('it reads what its pods refer to, and nothing else', () => {
+test('a node reads only objects that its pods reference', () => {
   for (const resource of ['secrets', 'configmaps']) {
     const read = (name) => harness.get(`core/v1/default/${resource}/${name}`, as);
     expect([read('wanted').status, read('other').status]).toEqual([200, 403]);
@@ -43,7 +43,7 @@ test('it reads what its pods refer to, and nothing else', () => {
   expect(harness.list('core/v1/default/services', as).status).toBe(200);
 });
 
-test('it reads the claims of its pods, and offers devices of its own', () => {
+test("a node reads its pods' claims and publishes its own devices", () => {
   const group = 'resource.k8s.io/v1';
   const claims = `${group}/default/resourceclaims`;
   for (const name of ['wanted', 'other']) harness.create(claims, { metadata: { name }, spec: {} });
@@ -66,7 +66,7 @@ test('it reads the claims of its pods, and offers devices of its own', () => {
   expect([listed('spec.nodeName=one').status, listed('spec.nodeName=two').status]).toEqual([200, 403]);
 });
 
-test('it sees its own pods and its own node', () => {
+test('a node sees its own pods and its own Node', () => {
   const listed = (fieldSelector) => harness.list(pods, { ...as, parameters: { fieldSelector } });
   expect(listed('spec.nodeName=one').body.items.map(({ metadata }) => metadata.name)).toEqual(['mine']);
   expect(listed('spec.nodeName=two').status).toBe(403);
@@ -76,7 +76,7 @@ test('it sees its own pods and its own node', () => {
   );
 });
 
-test('whoever asks for its rights may name a selector', () => {
+test('an access review for a node can include a selector', () => {
   const isAllowed = (fieldSelector, kind = { resource: 'pods' }) => {
     const resourceAttributes = { verb: 'list', ...kind, fieldSelector };
     const spec = { user: credentials.user, groups: credentials.groups, resourceAttributes };
@@ -114,7 +114,7 @@ test.each([
   expect(harness.create(leases, lease, as).status).toBe(status);
 });
 
-test('it writes the state of both', () => {
+test('a node writes the status of its pods and its Node', () => {
   const status = { status: { phase: 'Running' } };
   expect(harness.patch(`${pods}/mine/status`, 'merge', status, as).status).toBe(200);
   expect(harness.patch(`${pods}/theirs/status`, 'merge', status, as).body.message).toBe(
@@ -130,7 +130,7 @@ test('it writes the state of both', () => {
   }
 });
 
-test('it registers itself, without labels that would draw pods to it', () => {
+test('a node registers itself, but cannot set restricted labels', () => {
   const register = (name, labels) => harness.create('core/v1//nodes', { metadata: { name, labels } }, as);
   expect(register('three', {}).body.message).toContain('node "one" is not allowed to modify node "three"');
   const secret = { 'node-restriction.kubernetes.io/vault': 'yes', 'topology.kubernetes.io/zone': 'a', own: 'x' };
@@ -144,7 +144,7 @@ test('it registers itself, without labels that would draw pods to it', () => {
   );
 });
 
-test('it shows pods that it has from files, and gets tokens for pods that it runs', () => {
+test('a node creates mirror pods and gets tokens for its own pods', () => {
   const mirror = { 'kubernetes.io/config.mirror': 'x' };
   const made = (metadata, spec = {}) => {
     const own = pod('static', { nodeName: 'one', ...spec });
@@ -161,7 +161,7 @@ test('it shows pods that it has from files, and gets tokens for pods that it run
   expect(ask({ apiVersion: 'v1', kind: 'Pod', name: 'mine', uid }).status).toBe(201);
 });
 
-test('it changes neither the owners of its node nor the labels of a pod by its status', () => {
+test('a node can change neither its owner references nor pod labels through the status', () => {
   harness.create('core/v1//nodes', { metadata: { name: 'one' } });
   const ownerReferences = [{ apiVersion: 'v1', kind: 'Node', name: 'none', uid: '0' }];
   for (const path of ['core/v1//nodes/one', 'core/v1//nodes/one/status']) {
@@ -178,7 +178,7 @@ test('it changes neither the owners of its node nor the labels of a pod by its s
   );
 });
 
-test('it gets tokens for the audiences that its pod names, or that it has a right to', () => {
+test('a node gets tokens only for audiences that its pod names or that it is authorized for', () => {
   const sources = [{ serviceAccountToken: { path: 't', audience: 'vault' } }];
   harness.create(pods, pod('user', { nodeName: 'one', volumes: [{ name: 'v', projected: { sources } }] }));
   const ask = (name, audiences) => {
@@ -201,7 +201,7 @@ test('it gets tokens for the audiences that its pod names, or that it has a righ
   expect(ask('mine', ['vault']).status).toBe(201);
 });
 
-test('it asks for certificates in its own name', () => {
+test('a node requests certificates in its own name', () => {
   const ask = (name, request) => {
     const spec = { signerName: 'kubernetes.io/kubelet-serving', usages: ['server auth'], request };
     return harness.create('certificates.k8s.io/v1/-/certificatesigningrequests', { metadata: { name }, spec }, as);
@@ -218,7 +218,7 @@ test('it asks for certificates in its own name', () => {
   expect(ask('both', both).status).toBe(403);
 });
 
-test('it changes nothing of a claim but its size and conditions', () => {
+test('a node can change only the size and conditions of a claim', () => {
   const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
   const claims = 'core/v1/default/persistentvolumeclaims';
   harness.create(claims, { metadata: { name: 'data' }, spec });

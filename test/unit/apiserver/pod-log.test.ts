@@ -20,7 +20,7 @@ function statusOf(stream: WatchClient): number {
   return head?.type === 'head' ? head.status : 0;
 }
 
-test('lines are passed on as they come, and the end with them', () => {
+test('streams lines as they arrive and forwards the end of the log', () => {
   const logs = ['one\n', 'two\n'].map((line) => ({ bytes: utf8(line), status: 200 }));
   const stream = withPod({ logs }).open(resourceRequest('get', path));
   expect(stream.items[0]).toMatchObject({ type: 'head', status: 200, contentType: 'text/plain' });
@@ -28,14 +28,14 @@ test('lines are passed on as they come, and the end with them', () => {
   expect(stream.endReason).toBe('completed');
 });
 
-test('logs that are empty are a response all the same', () => {
+test('an empty log still gives a response', () => {
   const stream = withPod({ logs: [] }).open(resourceRequest('get', path));
   expect(statusOf(stream)).toBe(200);
   expect(textOf(stream)).toBe('');
   expect(stream.endReason).toBe('completed');
 });
 
-test('what the kubelet refuses is a Status', () => {
+test('a kubelet error is returned as a Status', () => {
   const message = 'container "main" in pod "web" is waiting to start: ContainerCreating';
   const logs = [{ bytes: utf8(`${message}\n`), status: 400 }];
   const stream = withPod({ logs }).open(resourceRequest('get', path));
@@ -43,7 +43,7 @@ test('what the kubelet refuses is a Status', () => {
   expect(JSON.parse(textOf(stream))).toMatchObject({ kind: 'Status', code: 400, reason: 'BadRequest', message });
 });
 
-test('whoever follows a silent container learns soon that he is connected', () => {
+test('following a silent container sends the response headers promptly', () => {
   const harness = withPod({ logs: null });
   const stream = harness.open(resourceRequest('get', path, { parameters: { follow: 'true' } }));
   expect(stream.items).toEqual([]);

@@ -59,7 +59,7 @@ test('sidecars are resized, init containers that end are not; containers stay in
   expect(harness.update(`${pods}/web/resize`, got).body.message).toContain('may not be renamed or reordered on resize');
 });
 
-test('a policy of resizing is checked, and stays as it is', () => {
+test('the resize policy is validated and immutable', () => {
   const harness = withPod();
   const policy = { containers: [{ name: 'main', ...never }] };
   expect(harness.patch(`${pods}/web/resize`, 'strategic', { spec: policy }).status).toBe(422);
@@ -86,7 +86,7 @@ test('a resize beyond a limit range is refused', () => {
   expect(resize(harness, { limits: { memory: '150Mi' } }).code).toBeUndefined();
 });
 
-test('a quota is charged for what a resize adds, and refuses what it has not left', () => {
+test('a resize is charged to the quota and rejected if it exceeds it', () => {
   const harness = withPod();
   const quotas = 'core/v1/default/resourcequotas';
   const hard = { 'requests.cpu': '250m' };

@@ -33,7 +33,7 @@ function refusal(container = {}, spec = {}) {
   return status === 201 ? '' : body.message;
 }
 
-test('a namespace without labels takes any pod, one that says `restricted` names all that is wrong', () => {
+test('an unlabelled namespace admits any pod, and a `restricted` one lists all violations', () => {
   namespace({});
   expect(refusal({ securityContext: { privileged: true } })).toBe('');
   harness.patch('core/v1//namespaces/a', 'merge', { metadata: { labels: { [`${prefix}enforce`]: 'restricted' } } });
@@ -119,7 +119,7 @@ test('the rules are those of the version that is named', () => {
   expect(refusal({}, { hostIPC: true })).toContain('"baseline:v1.33"');
 });
 
-test('workloads are let in with a warning', () => {
+test('violating workloads are admitted with a warning', () => {
   namespace({ enforce: 'baseline' });
   const template = { metadata: { labels: { a: 'b' } }, spec: podOf({}, { hostIPC: true }).spec };
   const spec = { selector: { matchLabels: { a: 'b' } }, template };
@@ -130,7 +130,7 @@ test('workloads are let in with a warning', () => {
   ]);
 });
 
-test('labels that name no standard are refused; stricter ones warn of pods that are there', () => {
+test('invalid level labels are rejected, and stricter ones warn about existing pods', () => {
   const refused = namespace({ enforce: 'safe' });
   expect([refused.status, refused.body.message]).toEqual([
     422,

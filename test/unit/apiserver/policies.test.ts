@@ -42,7 +42,7 @@ function bind(kind, spec, binding = {}) {
 }
 
 describe('a validating policy', () => {
-  test('refuses what its expression does not hold for', () => {
+  test('denies a request if its expression is false', () => {
     bind('validating', { validations: [{ expression: 'object.spec.replicas <= 5' }] });
     expect(harness.create(deployments, deployment('few', 5)).status).toBe(201);
     const words = "ValidatingAdmissionPolicy 'rule.example.com' with binding 'everywhere' denied request: ";
@@ -84,7 +84,7 @@ describe('a validating policy', () => {
     );
   });
 
-  test('may only warn, is asked under conditions, and knows what the user may do', () => {
+  test('supports warnings, match conditions and authorizer checks', () => {
     const rights = "authorizer.group('apps').resource('deployments').namespace('default').check('delete').allowed()";
     bind(
       'validating',
@@ -103,7 +103,7 @@ describe('a validating policy', () => {
     expect(harness.create(deployments, exempt, { credentials }).warnings).toEqual([]);
   });
 
-  test('is about what its rules and selectors match, in the version that they name', () => {
+  test('applies to requests that its rules and selectors match, in the version that they name', () => {
     const rule = { apiGroups: ['autoscaling'], apiVersions: ['v1'], operations: ['*'], resources: ['*'] };
     const selector = { matchLabels: { team: 'a' } };
     bind('validating', {
@@ -127,7 +127,7 @@ describe('a validating policy', () => {
     expect(harness.create('autoscaling/v2/b/horizontalpodautoscalers', scaler).status).toBe(201);
   });
 
-  test('that fails refuses, unless failures are to be ignored', () => {
+  test('denies on an evaluation error unless failurePolicy is Ignore', () => {
     const spec = { validations: [{ expression: 'object.metadata.labels.missing == "x"' }] };
     bind('validating', spec);
     const words = `expression '${spec.validations[0]?.expression}' resulted in error: no such key: labels`;
@@ -139,7 +139,7 @@ describe('a validating policy', () => {
     expect(harness.create(deployments, deployment('a', 1)).status).toBe(201);
   });
 
-  test('is asked about deletions, scales and connections, and never about policies', () => {
+  test('applies to delete, scale and connect requests, but never to policies', () => {
     harness.create(deployments, deployment('a', 1));
     const rule = { apiGroups: ['*'], apiVersions: ['*'], operations: ['*'], resources: ['*', '*/scale', 'pods/exec'] };
     const expression =
@@ -171,7 +171,7 @@ describe('a mutating policy', () => {
     expect(JSON.stringify(body.metadata.managedFields)).not.toContain('sidecar');
   });
 
-  test('patches; a test that does not hold changes nothing', () => {
+  test('applies a JSON patch, and changes nothing if a test operation fails', () => {
     const expression = `has(object.metadata.labels) ? [
       JSONPatch{op: 'test', path: '/spec/replicas', value: 1},
       JSONPatch{op: 'add', path: '/metadata/labels/' + jsonpatch.escapeKey('a/b'), value: 'c'}
@@ -193,7 +193,7 @@ describe('a mutating policy', () => {
       /may not mutate atomic arrays, maps or structs: .spec.selector$/,
     ],
     ['Object{spec: Object.spec{replicas: object.metadata.labels.x}}', /resulted in error: no such key: labels$/],
-  ])('that cannot do it refuses the request: %s', (expression, message) => {
+  ])('denies the request if the mutation fails: %s', (expression, message) => {
     bind('mutating', { mutations: [{ patchType: 'ApplyConfiguration', applyConfiguration: { expression } }] });
     const { status, body } = harness.create(deployments, deployment('a', 1));
     expect([status, body.reason]).toEqual([403, 'Invalid']);
@@ -229,7 +229,7 @@ describe('a policy is refused', () => {
   });
 });
 
-describe('who writes policies', () => {
+describe('a policy author', () => {
   const rights = 'rbac.authorization.k8s.io/v1';
   const pol = { credentials: { type: 'component', user: 'pol', groups: ['dev'] } } as const;
   const resources = ['validating', 'mutating'].flatMap((kind) => [
@@ -272,7 +272,7 @@ describe('who writes policies', () => {
     );
   });
 
-  test('rights that a policy adds to a role are checked like those that its author wrote', () => {
+  test('permissions that a policy adds to a role are checked like those that its author wrote', () => {
     const role = {
       apiGroups: ['rbac.authorization.k8s.io'],
       apiVersions: ['v1'],

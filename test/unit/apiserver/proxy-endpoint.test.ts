@@ -19,11 +19,11 @@ test.each([
   expect(choosePort(service, asked)).toBe(name);
 });
 
-test('a number that is no port of a service is told', () => {
+test('an unknown Service port gives an error', () => {
   expect(() => choosePort(service, '8080')).toThrow('no service port 8080 found for service "web"');
 });
 
-test('a pod without a number means the first port that it declares, else 80', () => {
+test("the port defaults to the pod's first declared port, or 80", () => {
   const podWith = (...ports: readonly number[][]): Pod =>
     ({
       spec: { containers: ports.map((own) => ({ ports: own.map((containerPort) => ({ containerPort })) })) },

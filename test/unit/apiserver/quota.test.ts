@@ -26,7 +26,7 @@ const asking = (name: string, requests: object, limits: object = {}): Tree =>
   pod(name, { containers: [{ name: 'main', image: 'a', resources: { requests, limits } }] });
 const usedOf = (harness: Harness): Tree => harness.get(`${quotas}/small`).body.status.used;
 
-test('what fits is charged, what does not is refused in the words of Kubernetes', () => {
+test('requests within the quota are charged, and others are rejected with the Kubernetes message', () => {
   const harness = setUp({ pods: '2', 'requests.cpu': '1' }, { pods: '0', 'requests.cpu': '0' });
   expect(harness.create(pods, asking('one', { cpu: '600m' })).status).toBe(201);
   expect(usedOf(harness)).toEqual({ pods: '1', 'requests.cpu': '600m' });
@@ -38,14 +38,14 @@ test('what fits is charged, what does not is refused in the words of Kubernetes'
   expect(usedOf(harness)).toEqual({ pods: '1', 'requests.cpu': '600m' });
 });
 
-test('a pod has to say what a quota limits', () => {
+test('a pod must specify the resources that a quota limits', () => {
   const harness = setUp({ 'limits.memory': '1Gi', 'requests.cpu': '1' }, { 'limits.memory': '0', 'requests.cpu': '0' });
   expect(harness.create(pods, pod('vague')).body.message).toBe(
     'pods "vague" is forbidden: failed quota: small: must specify limits.memory for: main; requests.cpu for: main',
   );
 });
 
-test('objects are counted by their resource, and a quota that is not counted yet refuses', () => {
+test('objects are counted by resource, and a quota without calculated usage rejects them', () => {
   const harness = setUp({ 'count/deployments.apps': '1', secrets: '1' }, { 'count/deployments.apps': '1' });
   const template = { metadata: { labels: { app: 'a' } }, spec: { containers: [{ name: 'a', image: 'a' }] } };
   const deployment = { metadata: { name: 'web' }, spec: { selector: { matchLabels: { app: 'a' } }, template } };
@@ -58,13 +58,13 @@ test('objects are counted by their resource, and a quota that is not counted yet
   );
 });
 
-test('scopes choose whom a quota is about', () => {
+test('scopes select the objects that a quota covers', () => {
   const harness = setUp({ pods: '0' }, { pods: '0' }, { scopes: ['BestEffort'] });
   expect(harness.create(pods, pod('idle')).status).toBe(403);
   expect(harness.create(pods, asking('busy', { cpu: '1' })).status).toBe(201);
 });
 
-test('a dry run is judged and costs nothing; nor does a name that is taken', () => {
+test('a dry run is checked but not charged, and a name conflict is not charged either', () => {
   const harness = setUp({ pods: '2' }, { pods: '0' });
   harness.create(pods, pod('one'), { parameters: { dryRun: 'All' } });
   expect(usedOf(harness)).toEqual({ pods: '0' });
@@ -74,7 +74,7 @@ test('a dry run is judged and costs nothing; nor does a name that is taken', () 
   expect(usedOf(harness)).toEqual({ pods: '1' });
 });
 
-test.each([1, 2, 3])('seed %i: API servers that are asked at once do not give away more than there is', (seed) => {
+test.each([1, 2, 3])('seed %i: concurrent requests to several API servers never exceed the quota', (seed) => {
   const harness = setUp({ pods: '5' }, { pods: '0' }, {}, { seed, apiServers: 3 });
   const calls = Array.from({ length: 15 }, (_, index) => {
     const request = {
@@ -108,7 +108,7 @@ const limited = (limits: readonly object[]): Harness => {
   return harness;
 };
 
-test('containers get what they do not ask for, and the pod says so', () => {
+test('containers get default resources, which a pod annotation records', () => {
   const harness = limited([
     { type: 'Container', default: { cpu: '1' }, defaultRequest: { cpu: '100m', memory: '1Mi' } },
   ]);
@@ -152,7 +152,7 @@ const container = (name: string, requests: object, limits: object = requests, re
 });
 const sidecar = { restartPolicy: 'Always' };
 
-test('init containers and sidecars are given what they lack and judged like the others', () => {
+test('init containers and sidecars are defaulted and checked like other containers', () => {
   const harness = limited([{ type: 'Container', default: { memory: '64Mi' }, max: { memory: '1Gi' } }]);
   const initContainers = [
     { name: 'first', image: 'a' },
@@ -177,7 +177,7 @@ test('init containers and sidecars are given what they lack and judged like the 
 test.each<[string, object, string | null]>([
   ['containers add up', { containers: [container('a', { cpu: '2' }), container('b', { cpu: '2' })] }, '4'],
   [
-    'a sidecar goes on beside the containers',
+    'a sidecar runs alongside the containers',
     {
       containers: [container('a', { cpu: '2' })],
       initContainers: [container('s', { cpu: '1500m' }, undefined, sidecar)],
@@ -201,12 +201,12 @@ test.each<[string, object, string | null]>([
     null,
   ],
   [
-    'what the pod says of itself goes before its containers',
+    'pod-level resources take precedence over containers',
     { containers: [container('a', { cpu: '1' })], resources: { requests: { cpu: '4' }, limits: { cpu: '4' } } },
     '4',
   ],
   [
-    'and covers containers that say nothing',
+    'pod-level resources cover containers without any',
     { containers: [container('a', {})], resources: { requests: { cpu: '2' }, limits: { cpu: '2' } } },
     null,
   ],
@@ -224,7 +224,7 @@ test('a quota does not count a sidecar twice that starts after a larger init con
   expect(formatQuantity(usage.get('requests.cpu') as Quantity)).toBe('2');
 });
 
-test('several limit ranges are asked in turn', () => {
+test('several LimitRanges are applied in order', () => {
   const harness = limited([{ type: 'Container', default: { cpu: '1' } }]);
   const limits = [{ type: 'Container', default: { cpu: '2', memory: '1Gi' } }];
   harness.create(ranges, { metadata: { name: 'more' }, spec: { limits } });
@@ -235,7 +235,7 @@ test('several limit ranges are asked in turn', () => {
   });
 });
 
-test('a claim that grows is judged by what it asks for, one that does not is let be', () => {
+test("a claim's new size is checked only if it grows", () => {
   const harness = new Harness();
   const claims = 'core/v1/default/persistentvolumeclaims';
   const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '2Gi' } } };

@@ -413,12 +413,12 @@ test.each(rows)('$name gets $code $reason', ({ verb, path, ask, code, reason, me
   else expect(response.body.message).toMatch(message);
 });
 
-test('no refusal has changed anything', () => {
+test('rejected requests change nothing', () => {
   const names = harness.list(maps).body.items.map((item: { metadata: { name: string } }) => item.metadata.name);
   expect(names).toEqual(['taken']);
 });
 
-test('a field that stands twice is warned of, whatever is asked for; the last one counts', () => {
+test('a duplicate field always gives a warning, and the last value wins', () => {
   const credentials = { type: 'bearer', token: 'secret' } as const;
   const body = '{"metadata":{"name":"twice"},"data":{"a":"1","a":"2"}}';
   const server = new Harness();
@@ -436,7 +436,7 @@ test('a field that stands twice is warned of, whatever is asked for; the last on
   expect(patched('Warn', 'json', json).warnings).toEqual(['json patch duplicate field "[0].value"']);
 });
 
-test('a subresource warns of fields that stand twice, and of those that it does not know', () => {
+test('a subresource warns about duplicate and unknown fields', () => {
   const server = new Harness();
   const web = { containers: [{ name: 'a', image: 'a:1' }] };
   const spec = { selector: { matchLabels: { a: 'b' } }, template: { metadata: { labels: { a: 'b' } }, spec: web } };
@@ -457,7 +457,7 @@ test('a subresource warns of fields that stand twice, and of those that it does 
   expect(resized).toMatchObject({ status: 200, warnings: ['duplicate field "spec.containers[0].resources"'] });
 });
 
-test('a refused watch is a head with the code of the refusal, the Status, and an end', () => {
+test('a rejected watch sends the error code and the Status, and then ends', () => {
   const watch = harness.watch(maps, { resourceVersion: 'soon' });
   expect(watch.items[0]).toMatchObject({ type: 'head', status: 400 });
   expect(watch.events).toMatchObject([{ kind: 'Status', code: 400 }]);

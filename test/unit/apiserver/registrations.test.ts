@@ -38,7 +38,7 @@ test('each version of a built-in group has an APIService that is available', () 
   });
 });
 
-test('those of custom groups come and go with what is served of them', () => {
+test('APIServices of custom groups follow the served versions', () => {
   const harness = new Harness();
   harness.settle(200);
   const custom = (): readonly string[] =>
@@ -60,7 +60,7 @@ test('those of custom groups come and go with what is served of them', () => {
   expect(custom()).toEqual([]);
 });
 
-test('an APIService is named by what it is of', () => {
+test('an APIService must be named after its version and group', () => {
   const harness = new Harness();
   const made = harness.create(path, {
     metadata: { name: 'v1.other' },

@@ -5,7 +5,7 @@ import { ReplicaChoice } from '../../../src/control-plane/apiserver/objects/stor
 
 const now = 1_000 as MonotonicMs;
 
-test('what is known of the replicas that stay is kept, and one that is struck off is asked no more', () => {
+test('keeps the state of remaining replicas and stops using a removed one', () => {
   const choice = new ReplicaChoice(['a', 'b']);
   choice.suspect('a', now);
   expect(choice.current(now)).toBe('b');
@@ -18,7 +18,7 @@ test('what is known of the replicas that stay is kept, and one that is struck of
   expect(choice.current(now)).toBe('a');
 });
 
-test('it is known whether the own replica leads, from what the replicas answered last', () => {
+test('infers from the latest replies whether the local replica leads', () => {
   const choice = new ReplicaChoice(['own', 'other']);
   expect(choice.isPreferredLeading).toBe(false);
   choice.noteLeader('own', true);
@@ -31,7 +31,7 @@ test('it is known whether the own replica leads, from what the replicas answered
   expect(choice.isPreferredLeading).toBe(false);
 });
 
-test('a leader that does not answer, knows no majority, or is gone, leads nobody', () => {
+test('forgets a leader that is unresponsive, has no quorum or was removed', () => {
   for (const lose of [
     (choice: ReplicaChoice) => choice.suspect('own', now),
     (choice: ReplicaChoice) => choice.observe('own', 'terminated'),

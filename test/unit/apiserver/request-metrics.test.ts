@@ -98,7 +98,7 @@ test('a watch is open until its client closes it, and its events are counted', (
   expect(lines(harness, 'watch_events', names)).toEqual([`apiserver_watch_events_total{${names},version="v1"} 3`]);
 });
 
-test('logs are counted as connections, with the answer of the kubelet', () => {
+test('logs are counted as connections, with the response of the kubelet', () => {
   const counted = (status: number): readonly string[] => {
     const harness = new Harness({ logs: [{ bytes: utf8('text'), status }] });
     harness.create('core/v1/default/pods', pod('web', { nodeName: 'node-0' }));

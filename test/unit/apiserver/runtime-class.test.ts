@@ -19,7 +19,7 @@ harness.create(
   classOf('placed', { scheduling: { nodeSelector: { vm: 'yes', disk: 'ssd' }, tolerations: [toleration] } }),
 );
 
-test('a pod whose class does not exist is refused, and taken once it does, in the next breath', () => {
+test('a pod is rejected while its RuntimeClass is missing, and admitted as soon as it exists', () => {
   const made = harness.create(pods, pod('early', { runtimeClassName: 'later' }));
   expect(made.body).toMatchObject({
     code: 403,
@@ -31,7 +31,7 @@ test('a pod whose class does not exist is refused, and taken once it does, in th
   expect(harness.create(pods, pod('early', { runtimeClassName: 'later' })).status).toBe(201);
 });
 
-test('a class without overhead or places changes nothing', () => {
+test('a class without overhead or scheduling constraints changes nothing', () => {
   const { spec } = harness.create(pods, pod('bare', { runtimeClassName: 'bare' })).body;
   const { spec: plain } = harness.create(pods, pod('plain')).body;
   expect([spec.overhead, spec.nodeSelector]).toEqual([undefined, undefined]);
@@ -66,7 +66,7 @@ test.each([
   if (problem !== null) expect(made.body.message).toContain(problem);
 });
 
-test('the places of a class are added to those of the pod', () => {
+test('the scheduling constraints of a class are merged into the pod', () => {
   const own = { key: 'gpu', operator: 'Exists' };
   const given = { nodeSelector: { vm: 'yes', zone: 'a' }, tolerations: [own], runtimeClassName: 'placed' };
   const { spec } = harness.create(pods, pod('placed', given)).body;
@@ -79,7 +79,7 @@ test('the places of a class are added to those of the pod', () => {
   ]);
 });
 
-test('a pod that wants to be where its class cannot be is refused', () => {
+test('a pod whose node selector conflicts with its class is rejected', () => {
   const made = harness.create(pods, pod('torn', { nodeSelector: { vm: 'no' }, runtimeClassName: 'placed' }));
   expect(made.body).toMatchObject({
     code: 403,
@@ -100,7 +100,7 @@ test.each([
   expect(made.body.message).toContain(problem);
 });
 
-test('the handler of a class stays what it is', () => {
+test('the handler of a class is immutable', () => {
   const changed = harness.patch(`${classes}/bare`, 'merge', { handler: 'worker' });
   expect(changed.body.message).toContain('handler: Invalid value: "worker": field is immutable');
   expect(harness.patch(`${classes}/bare`, 'merge', { overhead: { podFixed: { cpu: '1' } } }).status).toBe(200);

@@ -4,7 +4,7 @@ import { SharedChunks } from '../../../src/control-plane/apiserver/requests/watc
 
 const frame = (byte: number): Uint8Array => new Uint8Array([byte]);
 
-test('the same frames are one item, others are not', () => {
+test('only identical frames share an item', () => {
   const chunks = new SharedChunks();
   const [first, second, third] = [frame(1), frame(2), frame(3)];
   const item = chunks.of([first, second]);

@@ -35,7 +35,7 @@ const mayWrite = [
   { ...group, resources: ['certificatesigningrequests/approval'], verbs: ['update'] },
 ];
 
-test('a request says who made it, whatever it says itself, and what it asks for never changes', () => {
+test("the server sets a CSR's requester, and its spec is immutable", () => {
   const harness = new Harness();
   allowed(harness, mayWrite);
   const made = harness.create(path, request({ username: 'eve', groups: ['system:masters'] }), { credentials: ann });
@@ -48,7 +48,7 @@ test('a request says who made it, whatever it says itself, and what it asks for 
   expect(harness.list(path, { parameters: { fieldSelector: 'spec.signerName=x' } }).body.items).toEqual([]);
 });
 
-test('to approve takes the right to approve for the signer, by its name or by its domain', () => {
+test("approval requires the approve permission for the signer's name or domain", () => {
   const harness = new Harness();
   allowed(harness, mayWrite);
   const made = harness.create(path, request(), { credentials: ann });
@@ -65,7 +65,7 @@ test('to approve takes the right to approve for the signer, by its name or by it
   ]);
 });
 
-test('who approves does not sign, who signs does not approve, and a verdict stays', () => {
+test('approving and signing are separate, and a decision is final', () => {
   const harness = new Harness();
   const made = harness.create(path, request()).body;
   const certificate = btoa('-----BEGIN CERTIFICATE-----\nAA==\n-----END CERTIFICATE-----\n');
@@ -83,7 +83,7 @@ test('who approves does not sign, who signs does not approve, and a verdict stay
   expect(again.message).toContain('updates may not modify existing certificate content');
 });
 
-test('a wrong request is refused with all that is wrong', () => {
+test('an invalid CSR is rejected with all validation errors', () => {
   const harness = new Harness();
   const wrong = request({ request: 'AAAA', usages: ['magic'], signerName: 'own', expirationSeconds: 60 });
   const { message } = harness.create(path, wrong).body;
@@ -95,7 +95,7 @@ test('a wrong request is refused with all that is wrong', () => {
   );
 });
 
-test('nobody gets a certificate that makes him an administrator', () => {
+test('a CSR for an administrator certificate is rejected', () => {
   const harness = new Harness();
   const ask = (signerName: string, made: 'master' | 'ownNode') =>
     harness.create(path, request({ signerName, request: certificateRequest(made) })).body;
@@ -106,7 +106,7 @@ test('nobody gets a certificate that makes him an administrator', () => {
   expect(ask(signer, 'ownNode').kind).toBe('CertificateSigningRequest');
 });
 
-test('a name that does not fit into a path is refused after all other faults', () => {
+test('a name that is not a valid path segment is checked last', () => {
   const fields = (spec: object): string[] =>
     new Harness()
       .create(path, { ...request(spec), metadata: { name: 'a/b' } })

@@ -26,7 +26,7 @@ test('a claim that names no class gets the default one, and is kept while it is 
   ]);
 });
 
-test('of several default classes the newest counts; without one, claims stay without class', () => {
+test('the newest default class wins, and without one a claim gets no class', () => {
   const isDefault = (value: string): object => ({
     metadata: { annotations: { 'storageclass.kubernetes.io/is-default-class': value } },
   });

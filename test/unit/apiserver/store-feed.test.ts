@@ -31,7 +31,7 @@ function created(name: string, revision: number): Event {
   return { type: 'put', keyValue, previous: null };
 }
 
-test('a revision that comes in pieces is shown when it is whole, and begins anew at another replica', () => {
+test('a fragmented revision is published once complete, and restarts after a replica switch', () => {
   const stamp = { monotonicMs: 0 as MonotonicMs, wallMs: 0 as WallMs };
   const environment = makeEnvironment(settings, new Random(1), stamp);
   const { cache, catalog } = environment;

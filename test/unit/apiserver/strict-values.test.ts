@@ -34,12 +34,12 @@ test.each([
   ['2031-13-06T07:08:09Z', ': month out of range'],
   ['2031-02-29T07:08:09Z', ': day out of range'],
   ['2031-05-06T24:00:00Z', ': hour out of range'],
-])('%j is no time', (firstTimestamp, problem) => {
+])('%j is not a valid time', (firstTimestamp, problem) => {
   const response = new Harness().create('core/v1/default/events', { metadata: { name: 'a' }, firstTimestamp }, client);
   expect(response.body.message).toContain(`parsing time "${firstTimestamp}"${problem}`);
 });
 
-test.each(['4.0', '4e0', '4.5', '40E-1'])('%s is no integer', (replicas) => {
+test.each(['4.0', '4e0', '4.5', '40E-1'])('%s is not a valid integer', (replicas) => {
   const harness = new Harness();
   const spec = JSON.stringify({ selector: { matchLabels: { a: 'b' } }, template }).slice(1);
   const response = harness.create(
@@ -53,7 +53,7 @@ test.each(['4.0', '4e0', '4.5', '40E-1'])('%s is no integer', (replicas) => {
   );
 });
 
-test('names of time zones are told apart by capital letters', () => {
+test('time zone names are case-sensitive', () => {
   const links =
     'UTC GMT Etc/GMT+5 EST5EDT US/Eastern GB-Eire NZ-CHAT W-SU America/Port-au-Prince Africa/Dar_es_Salaam Asia/Calcutta America/Knox_IN PRC';
   for (const name of [...Intl.supportedValuesOf('timeZone'), ...links.split(' ')])

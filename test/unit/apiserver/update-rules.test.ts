@@ -72,7 +72,7 @@ test.each([
   ['apps/v1/default/deployments', deployment, ['annotations', 'finalizers', 'ownerReferences']],
   ['apps/v1/default/replicasets', deployment, ['labels', 'annotations', 'finalizers', 'ownerReferences']],
   ['flowcontrol.apiserver.k8s.io/v1/-/flowschemas', { spec: { priorityLevelConfiguration: { name: 'p' } } }, []],
-])('a write to the status of %s changes of the metadata what Kubernetes lets it change', (path, rest, changed) => {
+])('a status write to %s changes only the metadata that Kubernetes allows', (path, rest, changed) => {
   const harness = new Harness();
   const created = harness.create(path, { ...rest, metadata });
   expect(created.status).toBe(201);
@@ -88,7 +88,7 @@ test.each([
   expect(Object.keys(everything).filter(isChanged)).toEqual(changed);
 });
 
-test('a node that says only its capacity offers all of it', () => {
+test("a node's allocatable resources default to its capacity", () => {
   const harness = new Harness();
   const capacity = { cpu: '4', pods: '10' };
   const { status } = harness.create('core/v1/-/nodes', { metadata, status: { capacity } }).body;
@@ -124,7 +124,7 @@ test('the data of a revision is written as Go writes it', () => {
   expect(new TextDecoder().decode(response.bytes)).toContain('"data":{"args":["a \\u003c b \\u0026\\u0026 c"]}');
 });
 
-test('the settings of an affinity go with it', () => {
+test('disabling session affinity drops its settings', () => {
   const harness = new Harness();
   const sessionAffinityConfig = { clientIP: { timeoutSeconds: 5 } };
   const spec = { ports: [{ port: 80 }], sessionAffinity: 'ClientIP', sessionAffinityConfig };

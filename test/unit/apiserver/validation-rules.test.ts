@@ -46,7 +46,7 @@ test.each([
   ['asks for a field that there is not', { type: 'object', ...rules('self.z == 1') }, "undefined field 'z'"],
   ['is no expression', { type: 'object', ...rules('self = 42') }, 'Syntax error'],
   [
-    'goes over lists without an end',
+    'iterates over unbounded lists',
     {
       type: 'object',
       properties: {
@@ -66,14 +66,14 @@ test.each([
   ['keeps to its rules', { x: 1, y: 0, left: [3, 4], right: [5, 10], many: [2, 2] }, 201, undefined],
   ['breaks one', { x: 0, y: 0 }, 422, 'failed rule'],
   ['makes one work for too long', { many: Array.from({ length: 725 }, () => 20) }, 422, 'call cost exceeds limit'],
-])('a custom resource that %s gets its answer', (_, spec, code, want) => {
+])('validates a custom resource that %s', (_, spec, code, want) => {
   const { server } = defined(demanding);
   const { status, body } = server.create(path, widget(spec));
   expect(status).toBe(code);
   if (want !== undefined) expect(body.message).toContain(want);
 });
 
-test('a rule about changes holds for changes alone', () => {
+test('a transition rule applies only to updates', () => {
   const { server } = defined(growing);
   expect(server.create(path, widget({ count: 10 })).status).toBe(201);
   const changed = (count: number) => server.patch(`${path}/one`, 'merge', { spec: { count } });
@@ -81,7 +81,7 @@ test('a rule about changes holds for changes alone', () => {
   expect(changed(11).status).toBe(200);
 });
 
-test('what is wrong with the metadata hides nothing of what is wrong with the rest', () => {
+test('metadata errors do not hide other validation errors', () => {
   const { server } = defined({ type: 'string', enum: ['a'] });
   const metadata = { name: 'one', labels: { '#not/a/label': '>' }, finalizers: ['word'] };
   const body = { apiVersion: 'example.com/v1', kind: 'Widget', metadata, spec: 'b' };

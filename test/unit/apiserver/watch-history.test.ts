@@ -25,7 +25,7 @@ function eventOf(type: Event['type'], index: number, revision: number): Event {
   return { type, keyValue, previous: null } as unknown as Event;
 }
 
-test('deleted objects count as much as new ones', () => {
+test('deletions count towards the history limit like creations', () => {
   const catalog = new Catalog(builtInRegistry());
   const cache = new WatchCache(catalog);
   const { stored } = catalog.mustServe({ group: '', version: 'v1', resource: 'configmaps' });

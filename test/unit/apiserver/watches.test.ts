@@ -5,7 +5,7 @@ import { configMap, Harness, pod, resourceRequest, type Tree } from './harness.t
 
 const maps = 'core/v1/default/configmaps';
 
-test('a watch from a resourceVersion begins behind it', () => {
+test('a watch starts after the given resourceVersion', () => {
   const harness = new Harness();
   harness.create(maps, configMap('before'));
   const { resourceVersion } = harness.list(maps).body.metadata;
@@ -18,7 +18,7 @@ test('a watch from a resourceVersion begins behind it', () => {
   expect(watch.summary.at(-1)).toBe('ADDED live');
 });
 
-test('initial events end with a bookmark that says so', () => {
+test('initial events end with an initial-events-end bookmark', () => {
   const harness = new Harness();
   harness.create(maps, configMap('one'));
   const watch = harness.watch(maps, {
@@ -35,7 +35,7 @@ test('initial events end with a bookmark that says so', () => {
   expect(Number(last?.object.metadata.resourceVersion)).toBe(harness.store.mvcc.revision);
 });
 
-test('a watch that wants no initial events begins now, one without bookmarks is not told of their end', () => {
+test('a watch without initial events starts now, and one without bookmarks gets no end marker', () => {
   const harness = new Harness();
   harness.create(maps, configMap('one'));
   const parameters = { resourceVersionMatch: 'NotOlderThan', sendInitialEvents: 'false' };
@@ -47,7 +47,7 @@ test('a watch that wants no initial events begins now, one without bookmarks is 
   expect(unmarked.summary).toEqual(['ADDED one', 'ADDED two']);
 });
 
-test('the bookmark of a table is a row without cells, that of metadata has no more than that', () => {
+test('a table bookmark is a row without cells, and a metadata bookmark has only metadata', () => {
   const harness = new Harness();
   const parameters = {
     sendInitialEvents: 'true',
@@ -89,7 +89,7 @@ test.each([
   expect(status.details.causes.map(({ message }: Tree) => message.replace(/^Forbidden: /, ''))).toEqual(problems);
 });
 
-test('an idle watcher that wants bookmarks learns how far the world has come', () => {
+test('an idle watcher gets bookmarks with the current revision', () => {
   const harness = new Harness();
   const watch = harness.watch(maps, { allowWatchBookmarks: 'true' });
   const plain = harness.watch(maps);
@@ -102,7 +102,7 @@ test('an idle watcher that wants bookmarks learns how far the world has come', (
   expect(watch.events).toHaveLength(1);
 });
 
-test('an object that comes under a selector is added, one that leaves it is deleted as it last was', () => {
+test('an object that starts matching a selector is ADDED, and one that stops is DELETED with its last state', () => {
   const harness = new Harness();
   const watch = harness.watch(maps, { labelSelector: 'team=red' });
   harness.create(maps, configMap('one', {}, { team: 'blue' }));
@@ -132,7 +132,7 @@ test('a watch by node sees a pod from its binding on and nothing of other nodes'
   expect(unbound.summary).toEqual(['ADDED mine', 'DELETED mine']);
 });
 
-test('a watch of one object, of one namespace and of all see what concerns them', () => {
+test('watches of an object, a namespace and all namespaces get only matching events', () => {
   const harness = new Harness();
   const one = harness.open(resourceRequest('watch', `${maps}/a`));
   const named = harness.watch('core/v1/-/configmaps', { fieldSelector: 'metadata.name=a' });
@@ -148,7 +148,7 @@ test('a watch of one object, of one namespace and of all see what concerns them'
   expect(namespace.summary).toEqual(['ADDED default']);
 });
 
-test('a watch from a revision that history no longer covers is told 410 in an event and ends', () => {
+test('a watch from an expired revision gets a 410 event and ends', () => {
   const harness = new Harness();
   harness.create(maps, configMap('one'));
   const { resourceVersion } = harness.list(maps).body.metadata;
@@ -192,7 +192,7 @@ test('a watch ends at its timeout', () => {
   expect(watch.endReason).toBe('completed');
 });
 
-test('a client that takes nothing is cut when too much waits for it, and the initial state does not count', () => {
+test('a stalled client is disconnected when its backlog overflows, not counting initial events', () => {
   const harness = new Harness();
   const watch = harness.open(resourceRequest('watch', maps), 1);
   for (let round = 0; round < watchQueueEventsMax; round += 1) put(harness, round);
@@ -203,7 +203,7 @@ test('a client that takes nothing is cut when too much waits for it, and the ini
   expect(watch.endReason).toBe('overflow');
 });
 
-test('what waits for a client goes out when it has room, in order', () => {
+test('buffered events are sent in order when the client has capacity', () => {
   const harness = new Harness();
   harness.create(maps, configMap('first'));
   const watch = harness.open(resourceRequest('watch', maps), 0);
@@ -260,7 +260,7 @@ test('only the first event of a table watch defines the columns', () => {
   }
 });
 
-test('an API server that starts later lets a watch go on from before its start', () => {
+test('an API server that starts later lets a watch continue from before its start', () => {
   const harness = new Harness();
   harness.create(maps, configMap('one'));
   const { resourceVersion } = harness.list(maps).body.metadata;
@@ -273,7 +273,7 @@ test('an API server that starts later lets a watch go on from before its start',
   expect(watch.summary).toEqual(['ADDED two', 'DELETED one']);
 });
 
-test('an API server that starts after history was compacted has the state all the same', () => {
+test('an API server that starts after a compaction still has the full state', () => {
   const harness = new Harness();
   const { resourceVersion } = harness.create(maps, configMap('one')).body.metadata;
   harness.create(maps, configMap('two'));
@@ -288,7 +288,7 @@ test('an API server that starts after history was compacted has the state all th
   ]);
 });
 
-test('when the history of the store is lost, watches end and the cache is read anew', () => {
+test('when the history of the store is lost, watches end and the cache is read again', () => {
   const harness = new Harness();
   harness.create(maps, configMap('one'));
   const watch = harness.watch(maps);
@@ -323,7 +323,7 @@ function put(harness: Harness, round: number): void {
   });
 }
 
-test('a watch from a revision that is yet to come tells of what comes after that', () => {
+test('a watch from a future revision delivers only later events', () => {
   const harness = new Harness();
   const { resourceVersion } = harness.create(maps, configMap('one')).body.metadata;
   const watch = harness.watch(maps, { resourceVersion: String(Number(resourceVersion) + 1) });

@@ -60,7 +60,7 @@ test.each([
     next: { metadata: { name: 'web', managedFields: [{ manager: 'b' }] } },
     want: [],
   },
-])('an update tells of $name', ({ old, next, want }) => {
+])('an update records $name', ({ old, next, want }) => {
   expect(fieldChanges(pod(old), pod(next))).toEqual(want);
 });
 

@@ -19,7 +19,7 @@ function shared(): Harness {
   return harness;
 }
 
-test('patches of one object take turns', () => {
+test('patches of one object are serialized', () => {
   const harness = shared();
   const before = harness.store.requests;
   const calls = Array.from({ length: clients }, (_, client) => harness.begin(patchBy(client)));
@@ -59,7 +59,7 @@ test('a deletion between two changes is seen by the second one', () => {
   expect([first, deletion, second].map((call) => harness.finish(call).status)).toEqual([200, 200, 404]);
 });
 
-test('a transaction that the store refuses takes no other change along', () => {
+test('a rejected transaction does not fail other changes', () => {
   const harness = shared();
   const calls = Array.from({ length: clients }, (_, client) => {
     if (client % 7 === 0) harness.store.mishaps.push('noLeader');
@@ -69,7 +69,7 @@ test('a transaction that the store refuses takes no other change along', () => {
   expect(Object.keys(harness.get(path).body.data)).toHaveLength(clients);
 });
 
-test('the next change begins while the transaction of the one before it is on its way', () => {
+test('the next change begins while the previous transaction is in flight', () => {
   const turns = new WriteQueue();
   const [first, second] = [turns.of('key'), turns.of('key')];
   expect(first.take().next()).toMatchObject({ done: true, value: false });

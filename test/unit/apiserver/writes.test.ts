@@ -46,7 +46,7 @@ test('a write that changes nothing writes nothing', () => {
   expect(harness.store.mvcc.revision).toBe(revision);
 });
 
-test('a dry run answers as if and stores nothing', () => {
+test('a dry run returns the result without storing it', () => {
   const harness = new Harness();
   const parameters = { dryRun: 'All' };
   const { revision } = harness.store.mvcc;
@@ -71,7 +71,7 @@ test('unknown fields are dropped, with a warning unless they are to be ignored',
   expect(patched.warnings).toEqual(['unknown field "datum"']);
 });
 
-test('a protobuf body is as good as a JSON one, for objects and for options', () => {
+test('protobuf bodies are accepted like JSON, for objects and options', () => {
   const harness = new Harness();
   const inJson = harness.create('apps/v1/default/deployments', deployment).body;
   const body = protobufBody('apps/v1', 'Deployment', 'apps.v1.Deployment', {
@@ -87,20 +87,20 @@ test('a protobuf body is as good as a JSON one, for objects and for options', ()
   expect(harness.get('apps/v1/default/deployments/two').status).toBe(200);
 });
 
-test('a YAML body is as good as a JSON one', () => {
+test('YAML bodies are accepted like JSON', () => {
   const harness = new Harness();
   const created = harness.create(maps, 'metadata:\n  name: one\ndata:\n  a: "1"\n', { encoding: 'yaml' });
   expect(created.body.data).toEqual({ a: '1' });
 });
 
-test('a generated name is tried again when it is taken', () => {
+test('a generated name is retried when it is taken', () => {
   const harness = new Harness();
   const created = harness.create(maps, { metadata: { generateName: 'job-' } });
   expect(created.body.metadata.name).toMatch(/^job-[bcdfghjklmnpqrstvwxz2456789]{5}$/);
   expect(created.body.metadata.generateName).toBe('job-');
 });
 
-test('what is concluded from a cache that is behind is concluded again from the store', () => {
+test('a decision based on a stale cache is retried against the store', () => {
   const harness = new Harness();
   const first = harness.create(maps, configMap('one', { a: '1' })).body;
   harness.settle();
@@ -120,7 +120,7 @@ test('what is concluded from a cache that is behind is concluded again from the 
   expect(harness.create('core/v1/fresh/configmaps', configMap('in-it')).status).toBe(201);
 });
 
-test('patches of one object at once are all applied', () => {
+test('concurrent patches of one object are all applied', () => {
   const harness = new Harness();
   harness.create(maps, configMap('one'));
   const calls = Array.from({ length: 10 }, (_, index) =>
@@ -130,14 +130,14 @@ test('patches of one object at once are all applied', () => {
   expect(Object.keys(harness.get(`${maps}/one`).body.data)).toHaveLength(10);
 });
 
-test('a store that knows no leader for a moment is asked again', () => {
+test('a request is retried while the store briefly has no leader', () => {
   const harness = new Harness();
   harness.store.mishaps.push('noLeader', 'noLeader');
   expect(harness.create(maps, configMap('one')).status).toBe(201);
   expect(harness.store.mishaps).toEqual([]);
 });
 
-test('a write whose outcome nobody knows is answered with 504 and not repeated', () => {
+test('an indeterminate write returns 504 and is not retried', () => {
   const harness = new Harness();
   harness.store.mishaps.push('unknown');
   const { revision } = harness.store.mvcc;
@@ -186,7 +186,7 @@ test('a fenced write commits only while the election holds', () => {
   expect(harness.get(`${maps}/one`).body.data).toBeUndefined();
 });
 
-test('status and the rest are written apart', () => {
+test('the status is written separately from the rest of the object', () => {
   const harness = new Harness();
   const path = 'apps/v1/default/deployments';
   const created = harness.create(path, { ...deployment, status: { replicas: 7 } }).body;
@@ -232,13 +232,13 @@ test('scale reads and writes the replicas of any kind that has them', () => {
   expect(object.metadata.generation).toBe(2);
 });
 
-test('a PUT makes what may be made so', () => {
+test('a PUT creates objects of kinds that allow create-on-update', () => {
   const harness = new Harness();
   const lease = { metadata: { name: 'slice', namespace: 'default' }, subsets: [] };
   expect(harness.update('core/v1/default/endpoints/slice', lease).status).toBe(201);
 });
 
-test('each Service has an address of its own, which it keeps and gives back', () => {
+test('each Service gets a unique cluster IP, keeps it and releases it', () => {
   const harness = new Harness();
   const services = 'core/v1/default/services';
   const service = (name: string, spec: object = {}): object => ({
@@ -291,7 +291,7 @@ test('a cluster begins with its namespaces, priority classes and the Service of 
   expect(harness.create('core/v1/kube-system/pods', critical).body.spec.priority).toBe(2_000_001_000);
 });
 
-test('a new pod tolerates a node in trouble for a while, unless it says otherwise', () => {
+test('a new pod gets default tolerations for node failures unless it has its own', () => {
   const harness = new Harness({ settings: { tolerationSeconds: 2 } });
   const tolerations = harness.create('core/v1/default/pods', pod('one')).body.spec.tolerations;
   expect(tolerations).toEqual([
@@ -306,7 +306,7 @@ test('a new pod tolerates a node in trouble for a while, unless it says otherwis
   expect(body.metadata.generation).toBe(2);
 });
 
-test('reviews answer who somebody is and what he may do', () => {
+test("reviews return a user's identity and permissions", () => {
   const harness = new Harness();
   const jane = { type: 'certificate' as const, user: 'jane', groups: ['dev'] };
   const who = harness.create('authentication.k8s.io/v1/-/selfsubjectreviews', {}, { credentials: jane }).body;
@@ -331,7 +331,7 @@ test('a Binding posted to its collection binds the pod that it names', () => {
   expect(bound.status.conditions).toMatchObject([{ type: 'PodScheduled', status: 'True' }]);
 });
 
-test('Events are put under a lease that ends them, nothing else is', () => {
+test('only Events are stored with an expiring lease', () => {
   const harness = new Harness();
   const event = { involvedObject: { kind: 'Pod', name: 'web', namespace: 'default' }, reason: 'Testing' };
   harness.create('core/v1/default/events', { metadata: { name: 'one' }, ...event });
@@ -361,7 +361,7 @@ test('Events are put under a lease that ends them, nothing else is', () => {
   expect(left).toEqual(['one']);
 });
 
-test('a running pod gets ephemeral containers and new resources through doors of their own', () => {
+test('a running pod gets ephemeral containers and new resources through subresources', () => {
   const harness = new Harness();
   const pods = 'core/v1/default/pods';
   harness.create(pods, pod('web'));

@@ -12,7 +12,7 @@ test.each([
   expect(untilBeat(delayMs, nowMs, beatMs)).toBe(want);
 });
 
-test('work that began at different times soon happens together, and keeps its interval', () => {
+test('periodic work that starts at different times aligns and keeps its interval', () => {
   const times = [3, 121, 244].map((startMs) => {
     let nowMs = startMs;
     return Array.from({ length: 5 }, () => {
@@ -24,6 +24,6 @@ test('work that began at different times soon happens together, and keeps its in
   expect(times).toEqual([beats, beats, beats]);
 });
 
-test('a beat without a length is a bug, instead of a delay that is not a number', () => {
+test('a zero beat interval throws instead of giving a NaN delay', () => {
   expect(() => untilBeat(1_000, 0, 0)).toThrow('a beat has a length');
 });

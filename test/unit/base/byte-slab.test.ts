@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { ByteSlab } from '../../../src/base/byte-slab.ts';
 
-test('what is written to one part changes no other', () => {
+test('writing to one slice does not change another', () => {
   const slab = new ByteSlab();
   const lengths = [1, 7, 8, 9, 0, 5_000, 30_000, 15_000, 15_000, 15_000, 70_000, 3];
   const parts = lengths.map((length, index) => slab.take(length).fill(index + 1));

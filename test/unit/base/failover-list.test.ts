@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { FailoverList } from '../../../src/base/failover-list.ts';
 
-test('each member is asked until it fails, and after the last the first again', () => {
+test('uses each member until it fails, and wraps around after the last', () => {
   const list = new FailoverList(['a', 'b', 'c']);
   const asked = [list.current, list.current];
   for (let failures = 0; failures < 3; failures += 1) {
@@ -12,14 +12,14 @@ test('each member is asked until it fails, and after the last the first again', 
   expect(asked.join('')).toBe('aabca');
 });
 
-test('questions that fail together move on once', () => {
+test('concurrent failures advance the list only once', () => {
   const list = new FailoverList(['a', 'b', 'c']);
   list.next('a');
   list.next('a');
   expect(list.current).toBe('b');
 });
 
-test('the current member stays while it is there, wherever it stands; then the preferred one is asked', () => {
+test('keeps the current member while it is listed, and then uses the preferred one', () => {
   const list = new FailoverList(['a', 'b']);
   list.next();
   list.replace(['c', 'a', 'b']);
@@ -28,7 +28,7 @@ test('the current member stays while it is there, wherever it stands; then the p
   expect([list.current, list.preferred]).toEqual(['c', 'c']);
 });
 
-test('who knows the members only at the moment names them with the question', () => {
+test('a caller can pass the current members with each request', () => {
   const list = new FailoverList<string>([]);
   expect(list.among([])).toBeUndefined();
   expect(list.among(['a', 'b'])).toBe('a');

@@ -7,7 +7,7 @@ import { decodeText } from '../../../src/base/text-file.ts';
 const text = 'metadata:\n  name: café\n';
 const utf16 = (value: string): Buffer => Buffer.from(value, 'utf16le');
 
-describe('the same text', () => {
+describe('encodings of the same text', () => {
   const cases: readonly [name: string, bytes: Uint8Array, want?: string][] = [
     ['UTF-8', Buffer.from(text)],
     ['UTF-8 with a mark', Buffer.from(`\uFEFF${text}`)],
@@ -25,7 +25,7 @@ describe('the same text', () => {
   });
 });
 
-describe('no text that could be told', () => {
+describe('undecodable input', () => {
   const cases: readonly (readonly [name: string, bytes: Uint8Array, reason: string])[] = [
     ['a code page', Buffer.from(text, 'latin1'), 'line 2 would be read as "name: caf\uFFFD"; save it as UTF-8'],
     ['UTF-32', Buffer.from([0xff, 0xfe, 0, 0, 0x61, 0, 0, 0]), 'is UTF-32; save it as UTF-8'],

@@ -14,7 +14,7 @@ function manualClock() {
   return clock;
 }
 
-test('a backoff doubles up to its limit, also after very many failures', () => {
+test('a backoff doubles up to its limit, even after very many failures', () => {
   expect([0, 1, 2, 3, 5_000].map((retries) => backoffMs(retries, 10, 50))).toEqual([10, 20, 40, 50, 50]);
   expect([0, 10, 20, 40].map((previousMs) => nextBackoffMs(previousMs, 10, 50))).toEqual([10, 20, 40, 50]);
   expect(backoffMs(5_000, 0, 50)).toBe(0);
@@ -34,7 +34,7 @@ test('a wait ends at its deadline with a last check, and passes the remaining ti
   expect({ given, nowMs: clock.nowMs }).toEqual({ given: [1_000, 600, 200, 100], nowMs: 1_000 });
 });
 
-test('a wait goes on while its deadline is extended', async () => {
+test('a wait continues while its deadline is extended', async () => {
   const clock = manualClock();
   const deadline = new Deadline(clock, 100);
   await waitUntil(deadline, () => deadline.extendTo(Math.min(clock.nowMs, 500) + 100));

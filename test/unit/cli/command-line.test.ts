@@ -9,7 +9,7 @@ const parse = (line: string): Invocation => parseCommandLine(line === '' ? [] : 
 const inText = { name: 'default', output: 'text' } as const;
 const usual = { runtime: 'worker', registryMirrors: {}, etcd: null } as const;
 
-describe('what is asked for', () => {
+describe('valid arguments', () => {
   const cases: readonly (readonly [line: string, want: Invocation])[] = [
     ['demo', { type: 'demo', once: false, masters: 3, nodes: 3, ...usual }],
     ['--once --masters 1', { type: 'demo', once: true, masters: 1, nodes: 3, ...usual }],
@@ -255,7 +255,7 @@ describe('what is asked for', () => {
   });
 });
 
-describe('what is wrong is said in a line that says what is allowed', () => {
+describe('invalid arguments give a one-line error with the allowed values', () => {
   const cases: readonly (readonly [line: string, text: string])[] = [
     ['demo --masters 8', 'Must be an integer from 1 to 7.'],
     ['demo --nodes many', 'Must be an integer from 0 to 1000.'],
@@ -286,12 +286,12 @@ describe('what is wrong is said in a line that says what is allowed', () => {
   });
 });
 
-test('the words of an entry point are parted', () => {
+test('an entry point is split into words', () => {
   const invocation = parseCommandLine(['push', 'a', '.', '--entrypoint', 'node  /main.mjs'], '1.2.3');
   expect(invocation).toMatchObject({ type: 'push', request: { entrypoint: ['node', '/main.mjs'] } });
 });
 
-test('help names every command but the one for detached processes, exits with 0, and is what no arguments ask for', () => {
+test('help lists every command except the one for detached processes, exits with 0, and is the default', () => {
   const found = parse('--help') as Extract<Invocation, { type: 'print' }>;
   expect(found.exitCode).toBe(0);
   for (const name of [
@@ -318,7 +318,7 @@ test('help names every command but the one for detached processes, exits with 0,
   expect(found.text).not.toMatch(/^ {2}serve\b/m);
 });
 
-test('experiments are asked for by numbers of masters, set-ups, or workloads', () => {
+test('experiments are selected by master counts, set-ups or workloads', () => {
   const labOf = (text: string): unknown => {
     const invocation = parseCommandLine(['lab', ...text.split(' ')], '1.0.0');
     return invocation.type === 'lab' ? invocation.request : invocation;
@@ -414,7 +414,7 @@ test('an operator is tested with its own arguments, and with a file for each ste
     expect(parseCommandLine(['lab', 'operator', ...wrong.split(' ')], '1.0.0')).toMatchObject({ exitCode: 2 });
 });
 
-test('the arguments that repeat a fault of an operator describe the same test', () => {
+test('the arguments that reproduce a fault of an operator describe the same test', () => {
   const requestOf = (words: readonly string[]) =>
     (parseCommandLine(words, '1.0.0') as { request: OperatorRequest }).request;
   const flags =
@@ -453,12 +453,12 @@ test.each([
   ['lab replay a.json --html a.html', 'lab replay a.json --report a.html'],
   ['lab stress --html a.html', 'lab stress --report a.html'],
   ['lab failover --html a.html', 'lab failover --report a.html'],
-])('%s has a second spelling', (one, other) => {
+])('%s has an alias', (one, other) => {
   expect(parse(one)).toEqual(parse(other));
   expect(JSON.stringify(parse(one))).toMatch(/stale-api|a\.html/);
 });
 
-test('prewarm is another name of standby', () => {
+test('prewarm is an alias of standby', () => {
   expect(parseCommandLine(['prewarm', 'on'], '1')).toEqual(parseCommandLine(['standby', 'on'], '1'));
   expect(parseCommandLine(['prewarm', 'on'], '1').type).toBe('standby');
 });

@@ -55,7 +55,7 @@ test.each([
   expect(parseControlCommand(text)).toEqual({ type: 'malformed', message });
 });
 
-test('whatever arrives is a command or is refused', () => {
+test('any input parses as a command or is rejected', () => {
   const isDecided = (text: string): boolean => ['command', 'malformed'].includes(parseControlCommand(text).type);
   fc.assert(fc.property(fc.oneof(fc.json(), fc.string()), isDecided));
 });

@@ -19,11 +19,11 @@ test.each([
   [new Error('balancer cannot listen: listen EACCES: permission denied 127.0.0.1:443'), 'cannot be bound by this user'],
   [new Error('registry cannot listen: listen EADDRINUSE: address already in use 127.0.0.1:5000'), '--registry'],
   [new CommandError('no cluster a'), 'no cluster a'],
-])('%s names what helps', (error, want) => {
+])('%s suggests a remedy', (error, want) => {
   expect(plainMessageOf(error, '/home/me/.threemaster')).toContain(want);
 });
 
-test('a fault of the program is shown with its stack', () => {
+test('an internal error is shown with its stack', () => {
   expect(plainMessageOf(new TypeError('x is undefined'), '/home')).toBeNull();
 });
 

@@ -5,7 +5,7 @@ import { fingerprintOf, type ProcessFacts, waitingVariablesOf } from '../../../s
 import { endingOf, isQuiet, mayHandOver, obstacleToStandby } from '../../../src/cli/standby/core/rules.ts';
 import { standbyReport } from '../../../src/cli/standby/core/standby-command.ts';
 
-describe('likeness', () => {
+describe('process compatibility', () => {
   const status = 'Name:\tnode\nUmask:\t0022\nPid:\t7\nUid:\t1000\nCapEff:\t0\nSeccomp:\t0\nCpus_allowed:\t3\n';
   const variables = { LANG: 'C', TZ: 'UTC', PWD: '/a', THREEMASTER_TOKEN: 'secret', TMPDIR: '/scratch' };
   const facts: ProcessFacts = { programs: ['v20.19.0', 'command.js 1'], variables, status, confinement: ['net:[1]'] };
@@ -21,18 +21,18 @@ describe('likeness', () => {
     ...['NODE_OPTIONS', 'NODE_EXTRA_CA_CERTS', 'UV_THREADPOOL_SIZE', 'LD_PRELOAD', 'TZ', 'https_proxy'].map(
       (name): [string, Partial<ProcessFacts>] => [`another ${name}`, { variables: { ...variables, [name]: 'x' } }],
     ),
-  ])('a process with %s is different', (_name, change) => {
+  ])('a process with %s is incompatible', (_name, change) => {
     expect(fingerprintOf({ ...facts, ...change })).not.toBe(fingerprintOf(facts));
   });
 
-  test('a process from another terminal, or one that npm has started, is alike', () => {
+  test('a process from another terminal, or one that npm has started, is compatible', () => {
     const other = { variables: { TZ: 'UTC', LANG: 'C', PWD: '/b', NODE: 'node', npm_command: 'start' } };
     expect(fingerprintOf({ ...facts, ...other, status: status.replace('Pid:\t7', 'Pid:\t8') })).toBe(
       fingerprintOf(facts),
     );
   });
 
-  test('a waiting process is like its parent, without the token of that one', () => {
+  test("a standby process is compatible with its parent, but lacks the parent's token", () => {
     const waiting = waitingVariablesOf(variables);
     expect(waiting).toEqual({ LANG: 'C', TZ: 'UTC', TMPDIR: '/scratch' });
     expect(fingerprintOf({ ...facts, variables: waiting })).toBe(fingerprintOf(facts));

@@ -20,7 +20,7 @@ const status: ClusterStatus = {
   rollouts: ['deployment default/web has 3 ready of 5 desired replicas'],
 };
 
-test('masters have their logs, and of the nodes only those with trouble are named', () => {
+test("shows the masters' logs and lists only unhealthy nodes", () => {
   expect(watchReport('a', status)).toBe(`cluster a: not ready, node-1 is not Ready
 store: leader master-0, term 3, revision 8
 
@@ -34,13 +34,13 @@ rollouts in progress:
   deployment default/web has 3 ready of 5 desired replicas`);
 });
 
-test('of many nodes with trouble a few are named', () => {
+test('lists only a few of many unhealthy nodes', () => {
   const nodes = Array.from({ length: 12 }, (_, index) => member(`node-${index}`, { ready: false, trouble: 'gone' }));
   const lines = watchReport('a', { ...status, nodes, rollouts: [] }).split('\n');
   expect(lines.slice(-2)).toEqual(['  node-9: gone', '  and 2 more']);
 });
 
-test('writes alone are no news, another leader is', () => {
+test('a leader change counts as an update, but writes alone do not', () => {
   const later = { ...status, commitIndex: 20, revision: 19, masters: [member('master-0'), member('master-1')] };
   expect(watchReport('a', withoutPositions(later))).toBe(watchReport('a', withoutPositions(status)));
   expect(watchReport('a', withoutPositions({ ...status, leader: null }))).not.toBe(

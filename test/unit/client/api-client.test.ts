@@ -36,20 +36,20 @@ const revisions: readonly (readonly [string, string, number])[] = [
     42,
   ],
 ];
-test.each(revisions)('the revision of an answer: %s', (_where, text, revision) => {
+test.each(revisions)('the revision of a response: %s', (_where, text, revision) => {
   const response = answerTo(200, text);
   expect(response).toMatchObject({ type: 'done', revision });
   expect(response.type === 'done' && response.object).toEqual(JSON.parse(text));
 });
 
-test('an error is a refusal, and what a server says of itself no answer', () => {
+test('404 is a rejection, 503 a definite failure and 504 an indeterminate one', () => {
   const status = { kind: 'Status', code: 404, message: 'pods "web" not found' };
   expect(answerTo(404, JSON.stringify(status))).toEqual({ type: 'refused', status });
   expect(answerTo(503, '{}')).toEqual({ type: 'unanswered', definite: true });
   expect(answerTo(504, '{}')).toEqual({ type: 'unanswered', definite: false });
 });
 
-test('a server without a majority is left for the next', () => {
+test('fails over from a server without a quorum', () => {
   const credentials = { type: 'anonymous' } as const;
   const client = new ApiServerClient({
     servers: ['master-0/apiserver', 'master-1/apiserver'],

@@ -88,13 +88,13 @@ test.each(cases)('%s', async (_what, request, conducts, expected, servers) => {
   expect([outcome, asked.join('')]).toEqual([expected, servers]);
 });
 
-test('an unknown outcome stays unknown, though later servers did nothing', async () => {
+test('an indeterminate outcome stays indeterminate although later attempts fail definitely', async () => {
   const { api, asked } = clientThatMeets(504, 503);
   await expect(api.create(named)).rejects.toThrow('status 504');
   expect(asked.length).toBeGreaterThan(100);
 });
 
-test('a server that failed one request is not the first for the next, however many left it at once', async () => {
+test('the next request avoids a failed server, however many requests failed concurrently', async () => {
   const { api, asked } = clientThatMeets(504, 504, 504, 200);
   await Promise.allSettled([api.create(generated), api.create(generated), api.create(generated)]);
   await api.get('configmap/web');

@@ -118,7 +118,7 @@ test('actors that are added to a thread that is down start with it', async () =>
   expect(fabric.runs('server')).toEqual(['apiserver', 'store']);
 });
 
-test('an actor that was killed stays down when its thread is replaced, until it is started again; a suspended one is as new', async () => {
+test('replacing a thread keeps a killed actor down until its restart, and resets a suspended one', async () => {
   const { fabric, launcher } = await standing('store', 'apiserver', 'gateway');
   await launcher.killActors('server', ['store']);
   await launcher.suspendActors('server', ['gateway']);
@@ -131,7 +131,7 @@ test('an actor that was killed stays down when its thread is replaced, until it 
   expect(fabric.runs('server')).toEqual(['apiserver', 'gateway', 'store']);
 });
 
-test('a part of a thread that was killed too comes back alone, and the rest when it is asked for', async () => {
+test('restarting one actor of a killed thread leaves the others down until they are restarted', async () => {
   const { fabric, launcher } = await standing('store', 'apiserver');
   await launcher.killActors('server', ['store']);
   await launcher.kill('server');
@@ -150,7 +150,7 @@ test('a part of a thread that crashed comes back with the others', async () => {
   expect(fabric.runs('server')).toEqual(['apiserver', 'store']);
 });
 
-test('resuming does not wake the dead, and nothing is suspended on a thread that is down', async () => {
+test('resume does not restart killed actors, and suspend has no effect on a dead thread', async () => {
   const { launcher } = await standing('store', 'apiserver');
   await launcher.killActors('server', ['store']);
   await launcher.resumeActors('server', ['store']);
@@ -160,7 +160,7 @@ test('resuming does not wake the dead, and nothing is suspended on a thread that
   expect(launcher.isActorDown('apiserver')).toBe(false);
 });
 
-test('two removals at once take both away, and neither comes back', async () => {
+test('two concurrent removals both take effect permanently', async () => {
   const { fabric, launcher } = await standing('a', 'b', 'c');
   await Promise.all([launcher.removeActors('server', ['a']), launcher.removeActors('server', ['b'])]);
   expect(fabric.runs('server')).toEqual(['c']);
@@ -169,14 +169,14 @@ test('two removals at once take both away, and neither comes back', async () => 
   expect(fabric.runs('server')).toEqual(['c']);
 });
 
-test('a thread of which all actors are removed at once goes with them', async () => {
+test('a thread ends when all its actors are removed at once', async () => {
   const { fabric, launcher } = await standing('a', 'b');
   await Promise.all([launcher.removeActors('server', ['a']), launcher.removeActors('server', ['b'])]);
   expect(fabric.running.has('server')).toBe(false);
   expect(launcher.topology.threads.size).toBe(0);
 });
 
-test('nobody waits for a paused thread, and the others on it are left alone', async () => {
+test('removing an actor from a paused thread neither blocks nor affects its neighbours', async () => {
   const { fabric, launcher } = await standing('a', 'b');
   fabric.paused.add('server');
   await launcher.removeDesigns([design('a')]);
@@ -185,14 +185,14 @@ test('nobody waits for a paused thread, and the others on it are left alone', as
   expect(fabric.running.has('server')).toBe(true);
 });
 
-test('a thread goes with the last of its actors', async () => {
+test('a thread ends when its last actor is removed', async () => {
   const { fabric, launcher } = await standing('a', 'b');
   await launcher.removeDesigns([design('a'), design('b'), design('b')]);
   expect(fabric.running.has('server')).toBe(false);
   expect(launcher.topology.threads.size).toBe(0);
 });
 
-test('what was paused is resumed by the same name, though actors have come or gone on its thread', async () => {
+test('a paused target is resumed by the same name after the actors on its thread have changed', async () => {
   const { fabric, launcher } = await standing('store', 'apiserver');
   const faults = new Faults({
     assertNotStopped: () => {},

@@ -111,7 +111,7 @@ test.each([
   ['kind: Cluster\napiVersion: kind.x-k8s.io/v1alpha4', /^FILE: this is a Cluster of kind.x-k8s.io\/v1alpha4; /],
   ['nodes: 1\n---\nnodes: 2', /^FILE: the file has several documents/],
   ['nodes: 1\nstages: missing.yaml', /^FILE:2: cannot read the stages file: .*missing.yaml: there is no such file$/],
-])('%j is refused with its place', async (content, message) => {
+])('%j is refused with its location', async (content, message) => {
   const [name, text] = (await refusal(content)).split(/: (.*)/s);
   expect([name, text]).toEqual(['ClusterOptionsError', expect.stringMatching(message)]);
 });

@@ -34,6 +34,6 @@ test.each<ClusterOptions>([
   { serveEtcd: true },
   { simulated: { seed: 1 } },
   { store: {} },
-])('%j does not go with an etcd', (options) => {
+])('%j cannot be combined with an external etcd', (options) => {
   expect(() => checkOptions({ ...options, etcd: { endpoints } })).toThrow('and etcd are mutually exclusive');
 });

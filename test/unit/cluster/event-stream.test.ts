@@ -27,7 +27,7 @@ class SlowPage extends Writable {
   }
 }
 
-test('a slow page skips what has changed again, and a page that is gone is forgotten', async () => {
+test('a slow client skips superseded updates, and a disconnected one is dropped', async () => {
   const page = new SlowPage();
   const news$ = new Subject<void>();
   let state = 0;

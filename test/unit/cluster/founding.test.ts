@@ -43,7 +43,7 @@ function logsOf(path: string): Map<string, Buffer> {
   return new Map(names.toSorted().map((name) => [name.replaceAll('\\', '/'), readFileSync(join(path, name))]));
 }
 
-test('a cluster that can serve is founded, and each of its masters has a log', async () => {
+test('a serving cluster is marked as bootstrapped, and each master has a log', async () => {
   const path = mkdtempSync(join(tmpdir(), 'founding-'));
   folders.push(path);
   const clusterId = await opened(path, async (data) => {
@@ -61,7 +61,7 @@ test('a cluster that can serve is founded, and each of its masters has a log', a
   });
 });
 
-test('a first start that was killed before the cluster was founded begins anew', async () => {
+test('a first start that was killed before bootstrap completed starts from scratch', async () => {
   const path = mkdtempSync(join(tmpdir(), 'founding-'));
   folders.push(path);
   await opened(path, (data) => data.found(firstMemberList(3), three));
@@ -73,7 +73,7 @@ test('a first start that was killed before the cluster was founded begins anew',
   expect(logsOf(path).size).toBe(0);
 });
 
-test('a cluster that served before it was marked as founded keeps its logs', async () => {
+test('a cluster that served before it was marked as bootstrapped keeps its logs', async () => {
   const path = await unpack('three');
   folders.push(path);
   takeBackFounding(path);

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { loadIdentity, makeIdentity, saveIdentity } from '../../../src/platform/data-directory/identity.ts';
 
-test('the front proxy has an authority of its own', async () => {
+test('the front proxy has its own CA', async () => {
   const { certificates, frontProxy } = await makeIdentity();
   const certificate = new X509Certificate(frontProxy.certificate);
   expect(certificate.subject).toBe('CN=front-proxy-client');
@@ -17,7 +17,7 @@ test('the front proxy has an authority of its own', async () => {
   expect(certificate.verify(new X509Certificate(certificates.authority).publicKey)).toBe(false);
 });
 
-test('an identity that was kept without a front proxy gets one, and keeps it', async () => {
+test('a stored identity without a front proxy gets one, which is persisted', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'threemaster-identity-'));
   try {
     await saveIdentity(folder, await makeIdentity());

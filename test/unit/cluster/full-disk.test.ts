@@ -16,7 +16,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-test.runIf(has('linux'))('a reserve that does not fit leaves the space that there is to others', async () => {
+test.runIf(has('linux'))('a disk reserve that does not fit leaves the remaining space free', async () => {
   const data = await persistentFolder(folder);
   symlinkSync('/dev/full', join(folder, 'reserve'));
   await data.keepReserve();

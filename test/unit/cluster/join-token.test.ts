@@ -11,7 +11,7 @@ import {
 import { certificateKeyOf, makeIdentity, sharedOf } from '../../../src/platform/data-directory/identity.ts';
 import { seal, unseal } from '../../../src/platform/io/sealed-text.ts';
 
-test('a token names its cluster, and opens texts that others cannot read', async () => {
+test('a token identifies its cluster and decrypts data that other tokens cannot', async () => {
   const identity = await makeIdentity();
   const { authority } = identity.certificates;
   const text = formatJoinToken(makeJoinToken(authority, certificateKeyOf(identity)));
@@ -26,7 +26,7 @@ test('a token names its cluster, and opens texts that others cannot read', async
   expect(tokenOfFlags({ token: text })).toBe(text);
 });
 
-test('machines that join do not get the key of the authority, but can let others join', async () => {
+test('machines that join do not get the CA key, but can let others join', async () => {
   const identity = await makeIdentity();
   const shared = sharedOf(identity);
   expect(JSON.stringify(shared)).not.toContain(JSON.stringify(identity.certificates.authorityKey));
@@ -34,7 +34,7 @@ test('machines that join do not get the key of the authority, but can let others
   expect(certificateKeyOf(joined)).toEqual(certificateKeyOf(identity));
 });
 
-test.each(['', 'abcdef.0123456789abcdef', 'abcdef.0123456789abcdef.short'])('%j is no token', (text) => {
+test.each(['', 'abcdef.0123456789abcdef', 'abcdef.0123456789abcdef.short'])('%j is not a valid token', (text) => {
   expect(() => parseJoinToken(text)).toThrow('token must be one that a machine of the cluster has printed');
 });
 
@@ -46,6 +46,6 @@ test.each([
   [{ token, certificateKey: digits }, 'the CA certificate hash must be sha256: and 64 hexadecimal digits'],
   [{ token, caCertHash: digits, certificateKey: digits }, 'the CA certificate hash must be sha256:'],
   [{ token, caCertHash: `sha256:${digits}` }, 'the certificate key must be 64 hexadecimal digits'],
-])('%j are not enough', (flags, problem) => {
+])('the incomplete flags %j are rejected', (flags, problem) => {
   expect(() => tokenOfFlags(flags)).toThrow(problem);
 });

@@ -77,7 +77,7 @@ test('a cluster file with a changed byte is refused, and no log is removed', asy
   expect(await believed(path, whole, 11, read)).toBeLessThan(whole.length / 22);
 });
 
-test('a record of a cluster that is cut short is named, with what can be done', async () => {
+test('a truncated cluster record is reported with a remedy', async () => {
   const home = new Home({ THREEMASTER_HOME: folder });
   const options = { masters: 1, nodes: 1, profile: 'fast', dataDirectory: null, kubeconfigFile: null } as const;
   await home.write('lab', { options, running: null });
@@ -89,7 +89,7 @@ test('a record of a cluster that is cut short is named, with what can be done', 
   );
 });
 
-test('each start of a cluster with a seed draws other names, and the first what the seed says', async () => {
+test('each restart of a seeded cluster generates different names, and the first start follows the seed', async () => {
   const options = checkOptions({ seed: 5 });
   const seeds: number[] = [];
   for (let start = 1; start <= 3; start += 1) {

@@ -43,7 +43,7 @@ test('the file keeps its mode, and nothing else is left in the folder', async ()
   expect(readdirSync(folder)).toEqual(['config']);
 });
 
-test.runIf(has('symbolicLinks'))('links stay links, also if they lead to a file that does not exist yet', async () => {
+test.runIf(has('symbolicLinks'))('links stay links, even if they lead to a file that does not exist yet', async () => {
   const target = join(folder, 'target');
   symlinkSync('target', path);
   await checkFile(path);
@@ -66,7 +66,7 @@ test.each<[string, BufferEncoding]>([
   expect(readFileSync(path, encoding)).toBe(`\ufeff${text}`);
 });
 
-test('changes at the same time all arrive, also through a link', async () => {
+test('concurrent changes are all applied, even through a link', async () => {
   const link = has('symbolicLinks') ? join(folder, 'link') : path;
   if (link !== path) symlinkSync(path, link);
   const names = ['a', 'b', 'c', 'd', 'e', 'f'];

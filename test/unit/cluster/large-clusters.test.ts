@@ -24,7 +24,7 @@ test.each([
   ]);
 });
 
-test('each node up to the limit gets its own range with one look, and ranges of deleted nodes are used again', () => {
+test('each node up to the limit gets its own range in one reconcile, and ranges of deleted nodes are used again', () => {
   const memory = new NodeMemory();
   const present = new Map();
   let looks = 0;

@@ -9,7 +9,7 @@ function bridgeWith(replies: Readonly<Record<string, object>>): Bridge {
   } as unknown as Bridge;
 }
 
-test('whoever listens is told its port for good, so that a restart finds it again', async () => {
+test("a listener's port is pinned so that a restart reuses it", async () => {
   const identity = { ports: {} } as ClusterIdentity;
   const told: string[][] = [];
   const bridge = bridgeWith({
@@ -28,7 +28,7 @@ test('whoever listens is told its port for good, so that a restart finds it agai
   expect(told).toEqual([['master-0/gateway', 'registry', 'balancer']]);
 });
 
-test('one that cannot listen is an error that names it', async () => {
+test('a listen failure gives an error that names the listener', async () => {
   const listeners = new Listeners(
     bridgeWith({}),
     { ports: {} } as ClusterIdentity,

@@ -11,7 +11,7 @@ const entry: LogEntry = {
   fields: { message: 'of its own', term: 3 },
 };
 
-test('a line holds a whole entry, and fields hide nothing of it', () => {
+test('each entry is one line, and fields cannot overwrite its standard keys', () => {
   expect(logLine(entry)).not.toContain('\n');
   expect(JSON.parse(logLine(entry))).toEqual({
     time: '2023-11-14T22:13:20.123000Z',
@@ -29,7 +29,7 @@ test('the sink of warnings writes warnings and errors alone', () => {
   expect(lines.map((line) => (JSON.parse(line) as LogEntry).level)).toEqual(['warn', 'error']);
 });
 
-test('what actors log while a cluster starts and stops reaches the sink that it was given, and none of it is a warning', async () => {
+test('startup and shutdown logs reach the configured sink and contain no warnings', async () => {
   const entries: LogEntry[] = [];
   const cluster = await Cluster.start({
     simulated: { seed: 5 },

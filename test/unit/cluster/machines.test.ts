@@ -13,11 +13,11 @@ const wrong: readonly (readonly [unknown, string])[] = [
   [[{ runtime: 'docker' }], 'machines[0].runtime must be'],
   [[{}, { isVirtual: 'yes' }], 'machines[1].isVirtual must be'],
 ];
-test.each(wrong)('%j are no machines', (machines, problem) => {
+test.each(wrong)('%j is rejected as machines', (machines, problem) => {
   expect(() => checkOptions({ machines: machines as [] })).toThrow(problem);
 });
 
-test('a Node tells what its machine is: capacity, kernel, zone, and whether it is virtual', () => {
+test("a Node reports its machine's capacity, kernel and zone, and whether it is virtual", () => {
   const description = {
     name: 'node-0',
     address: '10.0.0.1',
@@ -46,7 +46,7 @@ test.each([
   expect(conditionOf(runtime)).toBeUndefined();
 });
 
-test('a machine whose nodes are not all Ready is a trouble of the cluster', () => {
+test('a machine with unready nodes is reported as a cluster problem', () => {
   const node = (address: string, status: string): object => ({
     metadata: { name: `${address}-${status}`, labels: { 'threemaster.dev/machine': address } },
     status: { conditions: [{ type: 'Ready', status }] },

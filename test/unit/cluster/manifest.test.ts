@@ -17,7 +17,7 @@ beforeAll(() => {
 
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test('a manifest is a text, a file by path or URL, or bytes', async () => {
+test('a manifest is a string, a file by path or URL, or bytes', async () => {
   const path = join(folder, 'web.yaml');
   for (const given of [yaml, path, pathToFileURL(path), Buffer.from(yaml)])
     expect(await manifestText(given)).toBe(yaml);
@@ -40,14 +40,14 @@ test('objects are taken as they are, one or several', async () => {
     );
 });
 
-test('a file that is not there is named', async () => {
+test('the error for a missing file names it', async () => {
   const path = join(folder, 'wbe.yaml');
   await expect(manifestText(path)).rejects.toThrow(`${path}: there is no such file`);
   await expect(manifestText(folder)).rejects.toThrow('is a folder, not a file');
   await expect(manifestText(Buffer.from('a: é', 'latin1'))).rejects.toThrow('the manifest is not UTF-8');
 });
 
-describe('what is malformed is said with its line', () => {
+describe('malformed input is reported with its line', () => {
   const cases: readonly (readonly [name: string, text: string, message: string])[] = [
     ['a tab', yaml.replace('  name', '\tname'), 'line 4 is indented with a tab; use spaces'],
     ['a fence before it', `\`\`\`yaml\n${yaml}`, 'line 1 is ```yaml, which is Markdown'],
@@ -73,16 +73,16 @@ describe('what is malformed is said with its line', () => {
     '"a": "b" hunter2',
     "password: 'hunter2",
     '} hunter2',
-  ])('and without its contents, which may be secret: %s', (text) => {
+  ])('the error omits the contents, which may be secret: %s', (text) => {
     expect(() => parseManifest(text)).toThrow(/^(?!.*hunter2).* at line \d+, column \d+$/s);
   });
 });
 
-test('of a field that stands twice, the last value counts', () => {
+test('the last value of a duplicate field wins', () => {
   expect(parseManifest(`${yaml}data: {a: b}\ndata: {c: d}\n`)).toMatchObject([{ data: { c: 'd' } }]);
 });
 
-test('lists of one kind are lists, and their items can lack the kind', () => {
+test('typed lists are expanded, and their items can omit the kind', () => {
   const [first, second] = ['a', 'b'].map((name) => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name } }));
   const list = {
     apiVersion: 'v1',
@@ -97,7 +97,7 @@ test('lists of one kind are lists, and their items can lack the kind', () => {
   expect(parseManifest(JSON.stringify(own))).toEqual([own]);
 });
 
-test('a text within a manifest may hold all of that', () => {
+test('a block scalar can contain code fences, tabs and non-breaking spaces', () => {
   const data = 'data:\n  readme: |\n    ```\n    \ttab\n    \u00A0space\n    ```\n';
   expect(parseManifest(`${yaml}${data}`)).toMatchObject([{ data: { readme: '```\n\ttab\n\u00A0space\n```\n' } }]);
 });

@@ -27,7 +27,7 @@ test('no thread has more nodes than its heap has room for, however few processor
   }
 });
 
-test('what is said goes before, if it is allowed', () => {
+test('valid explicit options override the defaults', () => {
   expect(checkOptions({ threadsPerMaster: 2, nodes: 100, nodesPerThread: 7 })).toMatchObject({
     threadsPerMaster: 2,
     nodesPerThread: 7,
@@ -77,7 +77,7 @@ test.each<[TimingOptions, string]>([
   expect(() => checkOptions({ timing })).toThrow(message);
 });
 
-test('a master at least has a vote', () => {
+test('at least one master must be a voter', () => {
   expect(checkOptions({ masters: 3, learners: 2 }).learners).toBe(2);
   expect(() => checkOptions({ masters: 3, learners: 3 })).toThrow('learners must be an integer from 0 to 2, not 3');
 });

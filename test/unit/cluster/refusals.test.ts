@@ -21,7 +21,7 @@ test.each([
     { keptIndex: 90, lostEntries: 7 },
     `. Or continue with what can be salvaged (the log up to entry 90; at least 7 later entries are lost): ${command}`,
   ],
-])('with %j left of the log', async (remains, choice) => {
+])('a failed start suggests a remedy with %j left of the log', async (remains, choice) => {
   const refusals = new Refusals('lab', { replicas: () => ['master-0'] } as never);
   const started = refusals.failIfUnstartable(() => new Promise(() => {}));
   const fields = { ...refusal, remains };

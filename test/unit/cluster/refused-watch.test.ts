@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { Cluster } from '../../../src/index.ts';
 
-test('a refused watch tells the Status, and ends', async () => {
+test('a rejected watch reports the Status and ends', async () => {
   await using cluster = await Cluster.start({ simulated: { seed: 1 }, masters: 1, nodes: 0, controllers: [] });
   const events$ = cluster.api.stream({
     type: 'resource',

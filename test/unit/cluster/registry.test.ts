@@ -22,7 +22,7 @@ test.each([
   expect(() => checkOptions(options)).toThrow(problem);
 });
 
-test('a name that tells no registry needs one of the cluster’s own', async () => {
+test('an image name without a registry requires the cluster registry', async () => {
   await expect(pushTo(null, 'shop:v1', {})).rejects.toThrow('"shop:v1" names no registry, and the cluster has none');
   await expect(pushTo('127.0.0.1:5000', 'Shop', {})).rejects.toThrow('"Shop" is not a valid image name');
 });

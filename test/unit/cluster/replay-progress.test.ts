@@ -10,7 +10,7 @@ function entry(master: string, readBytes: number): LogEntry {
   return { actor: `${master}/store`, message: replayingMessage, fields: { readBytes } } as unknown as LogEntry;
 }
 
-test('the user hears now and then how much was read', () => {
+test('replay progress is reported periodically', () => {
   let nowMs = 0;
   const told: string[] = [];
   const replayProgress = new ReplayProgress({ monotonicMs: () => nowMs } as Fabric, (text) => told.push(text));
@@ -27,7 +27,7 @@ test('the user hears now and then how much was read', () => {
   expect(replayProgress.take({ ...entry('master-0', 0), message: 'something else' })).toBe(false);
 });
 
-test('the time for a first leader counts from when a store last got further', async () => {
+test('the timeout for the first leader restarts whenever a replica makes progress', async () => {
   let nowMs = 0;
   let progressAtMs = Number.NEGATIVE_INFINITY;
   const sleep = async (): Promise<void> => {

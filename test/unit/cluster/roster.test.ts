@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { firstMemberList, MemberList, type MemberListRecord } from '../../../src/cluster/topology/member-list.ts';
 
-test('each change is written down before it can be seen, and names are given once', async () => {
+test('each change is persisted before it is visible, and names are never reused', async () => {
   const kept: MemberListRecord[] = [];
   const roster: MemberList = new MemberList(firstMemberList(2), async (record) => {
     expect(roster.record).not.toEqual(record);
@@ -30,7 +30,7 @@ test('each change is written down before it can be seen, and names are given onc
   expect(await roster.add()).toBe('master-3');
 });
 
-test('what could not be written down has not happened', async () => {
+test('a change that cannot be persisted has no effect', async () => {
   const roster = new MemberList(firstMemberList(1), () => Promise.reject(new Error('disk full')));
   await expect(roster.add()).rejects.toThrow('disk full');
   expect(roster.record).toEqual(firstMemberList(1));

@@ -27,7 +27,7 @@ test.each<[string, unknown, string]>([
   expect(start).toThrow(/^[^\n]*$/);
 });
 
-test('texts, lists and objects are taken', () => {
+test('accepts strings, lists and objects', () => {
   const text = `${head}metadata: { name: a }\nspec: { resourceRef: { kind: Pod }, next: { delete: true } }`;
   const { manifests, warnings } = checkOptions({ stages: text }).stages;
   expect(manifests).toHaveLength(1);

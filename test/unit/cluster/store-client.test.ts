@@ -5,7 +5,7 @@ import type { Fabric } from '../../../src/runtime/fabric/fabric.ts';
 import { StoreClient } from '../../../src/store/client/store-client.ts';
 import { definiteError } from '../../../src/store/replica/store-error.ts';
 
-test('a pause that takes too long is followed by no request after the deadline', async () => {
+test('no request is sent after a backoff overruns the deadline', async () => {
   let nowMs = 0;
   const timeouts: number[] = [];
   const error = definiteError('noLeader', 'nobody answers');

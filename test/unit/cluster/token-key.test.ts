@@ -12,7 +12,7 @@ import type { CryptoCommand, CryptoEvent } from '../../../src/runtime/ports/cryp
 
 const bytes = new TextEncoder().encode('header.claims');
 
-test('what the port signs, the published key verifies, and so does the port', async () => {
+test('a signature of the port verifies with the published key and with the port', async () => {
   const { tokenKey } = await makeIdentity();
   const events: CryptoEvent[] = [];
   const self = { path: 'master-0/apiserver', incarnation: 1 };
@@ -34,7 +34,7 @@ test('what the port signs, the published key verifies, and so does the port', as
   expect(ask({ type: 'verify', id: 4, bytes, signature: new Uint8Array(3) })).toMatchObject({ isValid: false });
 });
 
-test('an identity that was kept without a token key gets one, and keeps it', async () => {
+test('a stored identity without a token key gets one, which is persisted', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'threemaster-identity-'));
   try {
     const identity = await makeIdentity();

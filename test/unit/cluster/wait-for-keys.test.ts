@@ -14,7 +14,7 @@ function endOf(code: string): Promise<unknown> {
   );
 }
 
-test('the end of the cluster completes it, any other failure is an error', async () => {
+test('completes when the cluster stops, and fails on any other error', async () => {
   expect(await endOf('cancelled')).toBe('complete');
   await expect(endOf('unknownRange')).rejects.toMatchObject({ code: 'unknownRange' });
 });

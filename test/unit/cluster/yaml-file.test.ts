@@ -35,7 +35,7 @@ test.each([
   expect(() => readFaultPlan(text)).toThrow(message);
 });
 
-test('a text above the limit is refused before it is parsed', () => {
+test('a string above the limit is refused before it is parsed', () => {
   expect(() => readFaultPlan('['.repeat(documentCharactersMax + 1))).toThrow('at most 8 MiB, but got 9 MiB');
   expect(() => parseManifest('['.repeat(manifestCharactersMax + 1))).toThrow('at most 32 MiB, but got 33 MiB');
 });
@@ -66,6 +66,6 @@ test.each([
   expect(checkMachines([machine])).toContain(place);
 });
 
-test('so is such a node group', () => {
+test('a node group whose nodes could not register is rejected', () => {
   expect(checkNodeGroups([{ name: 'a', min: 0, max: 1, zone: 'US East' }])).toContain('nodeGroups[0].zone');
 });

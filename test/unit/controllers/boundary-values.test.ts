@@ -70,7 +70,7 @@ test('a quota counts a claim for 2^63 - 1 devices, which is a bigint in the API 
   expect([...deviceUsageOf({ spec: { devices: { requests } } } as never).values()]).toEqual([2 ** 63]);
 });
 
-test('two ClusterRoles that aggregate each other do not swap their rules for ever', () => {
+test('two ClusterRoles that aggregate each other do not swap their rules forever', () => {
   const controller = clusterRoleAggregationController;
   const roles = ['get', 'list'].map((verb) => ({
     apiVersion: 'rbac.authorization.k8s.io/v1',

@@ -39,7 +39,7 @@ test('pods are watched when there is an object that needs them', () => {
   expect(watched.slice(3)).toEqual(['pods']);
 });
 
-test('the cache of a custom kind comes and goes with its CRD, and no other CRD is looked at', () => {
+test("a custom kind's cache is created and removed with its CRD, without reading other CRDs", () => {
   const informers = new Map<string, Informer>();
   const api = {
     informer: (options: InformerOptions) => {

@@ -10,7 +10,7 @@ test.each([
   ['is decided', [{ type: 'Approved', lastUpdateTime: at(madeMs + hourMs) }], 2 * hourMs],
   ['is denied', [{ type: 'Denied', lastUpdateTime: at(madeMs) }], hourMs],
   ['waits', [], 24 * hourMs],
-])('one that %s', (_, conditions, lifeMs) => {
+])('a CSR that %s', (_, conditions, lifeMs) => {
   const metadata = { name: 'a', uid: 'u', creationTimestamp: at(madeMs) };
   const request = { metadata, spec: { request: '', signerName: '' }, status: { conditions } };
   const planAt = (wallMs) => certificateCleaningController.reconcile(request, { wallMs });

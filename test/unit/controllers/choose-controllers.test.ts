@@ -22,7 +22,7 @@ test.each<[asked: readonly string[], chosen: readonly string[]]>([
   expect(chooseControllers(asked)).toEqual(chosen);
 });
 
-test.each(['jobs', '-jobs', '', '-', '-*', '**'])('%j is refused, and told what there is', (selector) => {
+test.each(['jobs', '-jobs', '', '-', '-*', '**'])('%j is rejected with a list of the controllers', (selector) => {
   const problem = chooseControllers(['*', selector]);
   expect(problem).toContain(`not ${JSON.stringify(selector)}; the controllers are replicaset-controller, `);
 });

@@ -157,7 +157,7 @@ function reconcile(subject: CronJob, jobs: readonly Job[] = [], extra = {}): Pla
 const status = (plan: Plan): CronJobStatus | undefined => statusOf<CronJobStatus>(plan);
 const dueName = `report-${ms('2026-01-01T12:02:00Z') / 60_000}`;
 
-test('a due cron job makes a job named by the minute, and tells the time afterwards', () => {
+test('a due CronJob creates a Job named after the minute, and then records the schedule time', () => {
   const plan = reconcile(cronJob({ timeZone: 'Europe/Berlin' }));
   expect(told(plan)).toEqual([[`create jobs ${dueName}`], ['update cronjobs/status report']]);
   expect(createdOf<Job>(plan, 'jobs')[0]).toMatchObject({
@@ -173,7 +173,7 @@ test('a due cron job makes a job named by the minute, and tells the time afterwa
   expect(plan.requeueAfterMs).toBe(40_100);
 });
 
-test('a job that the status does not tell yet is neither made twice nor forgotten', () => {
+test('a Job that is not yet in the status is neither duplicated nor forgotten', () => {
   const plan = reconcile(cronJob(), [job('12:02', null)]);
   expect(told(plan)).toEqual([['update cronjobs/status report']]);
   expect(status(plan)).toMatchObject({
@@ -218,11 +218,11 @@ test.each<[string, Partial<CronJobSpec>, CronJobStatus, number]>([
   expect(createdOf(reconcile(cronJob(spec, before)), 'jobs')).toHaveLength(want);
 });
 
-test('many missed times are told', () => {
+test('too many missed start times are reported', () => {
   expect(events(reconcile(cronJob({}, { lastScheduleTime: '2025-01-01T00:00:00Z' })))[0]).toMatch(/TooManyMissedTimes/);
 });
 
-test('finished jobs leave the list, tell the last success, and go beyond the limits, the oldest first', () => {
+test('finished Jobs leave the active list, set the last success time, and are pruned oldest first', () => {
   const jobs = [
     job('11:50', 'Complete'),
     job('11:52', 'Failed'),
@@ -245,7 +245,7 @@ test('finished jobs leave the list, tell the last success, and go beyond the lim
   expect(events(plan)[1]).toMatch(/^Normal MissingJob: Active job went missing/);
 });
 
-test('a job that somebody else makes of the template is left alone', () => {
+test('a Job that another client creates from the template is ignored', () => {
   const manual = {
     ...job('12:00', null),
     metadata: { ...job('12:00', null).metadata, name: 'manual', annotations: {} },
@@ -253,7 +253,7 @@ test('a job that somebody else makes of the template is left alone', () => {
   expect(told(reconcile(cronJob({ concurrencyPolicy: 'Forbid' }), [manual]))[0]).toEqual([`create jobs ${dueName}`]);
 });
 
-test('times are told with the offset of their zone', () => {
+test('times are formatted with their zone offset', () => {
   expect(zonedTimestamp(now, zoneNamed())).toBe('2026-01-01T12:03:20Z');
   expect(zonedTimestamp(now, zoneNamed('Asia/Kolkata'))).toBe('2026-01-01T17:33:20+05:30');
   expect(zonedTimestamp(now, zoneNamed('Europe/London'))).toBe('2026-01-01T12:03:20Z');

@@ -78,7 +78,7 @@ test('a new daemon set makes its revision first, and then a pod for each node', 
   });
 });
 
-test('a daemon names its node by affinity, tolerates its troubles, and carries the hash of its revision', () => {
+test('a daemon pod has node affinity, default tolerations and its revision hash', () => {
   const set = daemonSet();
   const [made] = createdOf<Pod>(reconcile({ set }), 'pods');
   expect(made?.spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution).toEqual({
@@ -133,7 +133,7 @@ test.each<[string, Node, Partial<DaemonSetSpec>, boolean, boolean]>([
     true,
     true,
   ],
-])('%s: a pod is made there, and one that is there stays', (_what, place, spec, isMade, stays) => {
+])('whether a pod is created, and whether an existing one is kept: %s', (_what, place, spec, isMade, stays) => {
   const set = daemonSet(spec);
   expect(createdOf(reconcile({ set, nodes: [place] }), 'pods')).toHaveLength(isMade ? 1 : 0);
   const plan = reconcile({ set, nodes: [place], pods: [daemon('a-1', set)] });
@@ -144,7 +144,7 @@ test.each<[string, Node, Partial<DaemonSetSpec>, boolean, boolean]>([
   });
 });
 
-test('of two pods on a node the younger goes, and one that is going is waited for', () => {
+test('deletes the newer of two pods on a node, and waits for a terminating one', () => {
   const set = daemonSet();
   const younger = daemon('a-2', set, { metadata: { creationTimestamp: '2025-06-01T00:00:00Z' } });
   expect(told(reconcile({ set, pods: [younger, daemon('a-1', set)] })).flat()).toContain('delete pods a-2');
@@ -158,7 +158,7 @@ test('of two pods on a node the younger goes, and one that is going is waited fo
   expect(groupOf(/^create pods web-/)).toBeGreaterThan(groupOf(/^delete pods a-1$/));
 });
 
-test('failed and succeeded daemons are replaced, the next failure on that node only after a while', () => {
+test('failed and succeeded pods are replaced, with backoff for repeated failures on a node', () => {
   const set = daemonSet();
   const memory = new Map();
   const failed = daemon('a-1', set, { status: { phase: 'Failed' } });
@@ -286,7 +286,7 @@ test('the status counts each node by its oldest pod, available only after minRea
   expect(plan.requeueAfterMs).toBe(6_000);
 });
 
-test('a template that comes back gives its revision a new number; revisions beyond the limit go, the oldest first', () => {
+test('a rollback renumbers its revision, and revisions beyond the limit are pruned oldest first', () => {
   const set = daemonSet({ revisionHistoryLimit: 1 });
   const mine = revisionOf(set, 1);
   const others = ['web:2', 'web:3', 'web:4'].map((image, index) => {
@@ -311,7 +311,7 @@ test('an old revision that a pod still has counts towards the limit', () => {
   expect(told(plan).at(-1)).toEqual([`delete controllerrevisions ${unused.metadata.name}`]);
 });
 
-test('a revision name that is taken by something else counts the collisions up', () => {
+test('a revision name collision increments the collision count', () => {
   const set = daemonSet();
   const taken = { ...revisionOf(set), data: { spec: {} } };
   const plan = reconcile({ set, revisions: [taken] });
@@ -329,7 +329,7 @@ test.each([
     ['default/web'],
   ],
   ['a pod it could adopt', { cache: 'pods', old: null, object: pod('a') }, ['default/web']],
-])('a daemon set looks at %s', (_what, change, want) => {
+])('selects the DaemonSets to reconcile for %s', (_what, change, want) => {
   const known = caches(daemonSetController, { daemonSets: [daemonSet()] });
   expect(daemonSetController.keys(change as never, known)).toEqual(want);
 });

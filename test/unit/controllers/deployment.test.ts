@@ -140,7 +140,7 @@ test.each<[string, Deployment, (owner: Deployment) => readonly ReplicaSet[], rea
     ['update replicasets old=2'],
   ],
   [
-    'pods that are not healthy go first, and cost no availability',
+    'unhealthy pods are removed first, and cost no availability',
     rolling(4, 1, 0),
     (owner) => [
       setOf(owner, 'old', 4, { ...old, available: 3 }),
@@ -159,7 +159,7 @@ test.each<[string, Deployment, (owner: Deployment) => readonly ReplicaSet[], rea
   expect(sizes(reconcile(owner, sets(owner)))).toEqual(want.map((text) => text.replace('HASH', hash)));
 });
 
-test('amid an update a scaled deployment grows all its replica sets in proportion', () => {
+test('scaling during a rollout resizes all ReplicaSets proportionally', () => {
   const owner = rolling(20, 0, 5);
   const formerly = { 'deployment.kubernetes.io/desired-replicas': '10', 'deployment.kubernetes.io/max-replicas': '10' };
   const sets = [
@@ -169,7 +169,7 @@ test('amid an update a scaled deployment grows all its replica sets in proportio
   expect(sizes(reconcile(owner, sets)).toSorted()).toEqual(['update replicasets new=4', 'update replicasets old=16']);
 });
 
-test('a paused deployment changes no template, but its size', () => {
+test('a paused Deployment scales but does not roll out', () => {
   const owner = deployment(3, { paused: true });
   const plan = reconcile(owner, [
     setOf(owner, 'old', 2, { ...old, annotations: { 'deployment.kubernetes.io/desired-replicas': '2' } }),
@@ -178,7 +178,7 @@ test('a paused deployment changes no template, but its size', () => {
   expect(reason(plan, 'Progressing')).toBe('DeploymentPaused');
 });
 
-test('with Recreate the new pods wait for the last of the old', () => {
+test('Recreate waits for all old pods to terminate', () => {
   const owner = deployment(2, { strategy: { type: 'Recreate' } });
   const set = setOf(owner, 'old', 2, old);
   const going = pod('a', { owner: set });
@@ -189,7 +189,7 @@ test('with Recreate the new pods wait for the last of the old', () => {
   expect(sizes(reconcile(owner, [emptied], []))).toEqual([`create replicasets web-${hash}=2`]);
 });
 
-test('a Deployment that is scaled and changed to Recreate in the middle of an update goes on', () => {
+test('a Deployment that is scaled and changed to Recreate in the middle of an update continues', () => {
   const [before, owner] = [deployment(2), deployment(4, { strategy: { type: 'Recreate' } })];
   const sets = [setOf(before, 'first', 2, old), setOf(before, 'second', 1, { image: 'web:2' })];
   expect(sizes(reconcile(owner, sets))).toEqual(['update replicasets first=0', 'update replicasets second=0']);
@@ -209,7 +209,7 @@ test('an old template that is current again gets the next revision and keeps its
   });
 });
 
-test('revisions count on exactly where a number would round them', () => {
+test('revisions are incremented exactly beyond the safe integer range', () => {
   const owner = deployment(1);
   const annotations = { 'deployment.kubernetes.io/revision': '9007199254740993' };
   const written = reconcile(owner, [
@@ -219,7 +219,7 @@ test('revisions count on exactly where a number would round them', () => {
   expect(written.metadata.annotations).toMatchObject({ 'deployment.kubernetes.io/revision': '9007199254740994' });
 });
 
-test('replica sets beyond the history limit go when the update is complete, the oldest first', () => {
+test('ReplicaSets beyond the history limit are deleted after the rollout, oldest first', () => {
   const plain = deployment(1, { revisionHistoryLimit: 1 });
   const done = { replicas: 1, updatedReplicas: 1, readyReplicas: 1, availableReplicas: 1, observedGeneration: 1 };
   const owner = { ...plain, status: done };
@@ -252,7 +252,7 @@ test('an update without progress has failed at its deadline', () => {
   );
 });
 
-test('an update that is complete says so, and is left alone', () => {
+test('a complete rollout is reported and needs no further writes', () => {
   const owner = deployment(2);
   const set = setOf(owner, 'new', 2);
   const plan = reconcile(owner, [set]);
@@ -266,7 +266,7 @@ test('an update that is complete says so, and is left alone', () => {
   expect(reconcile(settled, [set]).groups).toEqual([]);
 });
 
-test('a name that another replica set holds is avoided by counting the collision', () => {
+test('a ReplicaSet name collision increments the collision count', () => {
   const owner = deployment(1);
   const name = `web-${templateHash(owner.spec.template, 0)}`;
   const foreign = { ...setOf(owner, name, 1, old), metadata: { name, namespace: 'default', uid: 'foreign' } };

@@ -89,7 +89,7 @@ test.each<[PodDisruptionBudgetSpec, readonly Pod[], number, number, number]>([
   });
 });
 
-test('an eviction that was granted counts until its pod goes, or two minutes have passed', () => {
+test('an eviction that was granted counts until its pod is deleted, or two minutes have passed', () => {
   const disruptedPods = { a: at(30_000), gone: at(30_000) };
   const plan = reconcile(budget({ minAvailable: 2 }, { disruptedPods }), four);
   expect(status(plan)).toMatchObject({ disruptedPods: { a: at(30_000) }, currentHealthy: 3, disruptionsAllowed: 1 });
@@ -100,14 +100,14 @@ test('an eviction that was granted counts until its pod goes, or two minutes hav
   expect(events(late)).toEqual(["Warning NotDeleted: Pod was expected by PDB default/web to be deleted but it wasn't"]);
 });
 
-test('pods that are going are not healthy', () => {
+test('terminating pods are not healthy', () => {
   const going = { ...four[0], metadata: { ...four[0]?.metadata, deletionTimestamp: at(0) } } as Pod;
   expect(status(reconcile(budget({ minAvailable: 2 }), [going, ...four.slice(1)]))).toMatchObject({
     currentHealthy: 3,
   });
 });
 
-test('without pods nothing is allowed, and that is told once', () => {
+test('a budget without pods allows no disruptions and reports that once', () => {
   const plan = reconcile(budget({ minAvailable: 1 }), []);
   expect(events(plan)).toEqual(['Normal NoPods: No matching pods found']);
   const told = status(plan);
@@ -156,7 +156,7 @@ test.each<[string, ApiOutcome, object]>([
   expect(plan.requeueAfterMs).toBe('expectedPods' in expected ? undefined : 5_001);
 });
 
-test('pods that nobody owns are told where a share is asked for', () => {
+test('unmanaged pods cause a warning if the budget is a percentage', () => {
   const plan = reconcile(budget({ minAvailable: '50%' }), [...four, pod('stray', { isReady: true })]);
   expect(events(plan)[0]).toMatch(
     /^Warning UnmanagedPods: Pods selected by this PodDisruptionBudget \(selector: app=web\)/,
@@ -164,7 +164,7 @@ test('pods that nobody owns are told where a share is asked for', () => {
   expect(events(reconcile(budget({ minAvailable: 1 }), [pod('stray', { isReady: true })]))).toEqual([]);
 });
 
-test('a budget looks at the pods that it selects, and at those that it did', () => {
+test('a budget is reconciled for pods that it selects or used to select', () => {
   const known = caches(disruptionController, { budgets: [budget({ minAvailable: 1 })] });
   const keys = (old: Pod | null, object: Pod | null): readonly string[] =>
     disruptionController.keys({ cache: 'pods', old, object }, known);

@@ -32,7 +32,7 @@ function subsets(ports: readonly object[]): readonly string[] {
     .sort();
 }
 
-test('ports that the same pods have are one subset', () => {
+test('ports that share the same pods form one subset', () => {
   expect(subsets([named, plain])).toEqual(['named: 10.1.0.1', 'plain: 10.1.0.0,10.1.0.1']);
 });
 

@@ -56,7 +56,7 @@ test.each<[string, Pod, ServiceSpec, readonly [boolean, boolean, boolean] | null
   expect(conditions).toEqual(want === null ? [] : [want]);
 });
 
-test('a slice tells the pod, its node and the ports of the service', () => {
+test('a slice lists the pod, its node and the Service ports', () => {
   const plan = reconcile(service(), [addressed('a', '10.0.0.1')]);
   expect(plan?.groups[0]?.[0]?.body).toMatchObject({
     kind: 'EndpointSlice',
@@ -73,7 +73,7 @@ test('a slice tells the pod, its node and the ports of the service', () => {
   });
 });
 
-test('a named port is the one that each pod gives that name', () => {
+test('a named port is resolved per pod', () => {
   const named = service({ ports: [{ port: 80, targetPort: 'web' }] });
   const ports = (number: number): Pod =>
     pod('a', { spec: { containers: [{ name: 'c', ports: [{ name: 'web', containerPort: number }] }] } });
@@ -84,12 +84,12 @@ test('a named port is the one that each pod gives that name', () => {
   ]);
 });
 
-test('a service without a selector, or one that names another host, is left to others', () => {
+test('Services without a selector and ExternalName Services are ignored', () => {
   expect(reconcile(service({ selector: {} }), [])).toBeNull();
   expect(reconcile(service({ type: 'ExternalName', externalName: 'example.org' }), [])).toBeNull();
 });
 
-test('what is right already is not written again', () => {
+test('an up-to-date slice is not rewritten', () => {
   const plan = reconcile(service(), [addressed('a', '10.0.0.1')]);
   const slice = plan?.groups[0]?.[0]?.body as EndpointSlice;
   expect(reconcile(service(), [addressed('a', '10.0.0.1')], [slice])?.groups).toEqual([]);
@@ -132,7 +132,7 @@ function applied(slices: readonly EndpointSlice[], groups: readonly PortGroup[])
   ];
 }
 
-test('slices hold every endpoint once and never too many, whatever came before', () => {
+test('slices hold each endpoint once and stay within their size limit after any history', () => {
   const numbers = fc.uniqueArray(fc.integer({ min: 0, max: 400 }), { maxLength: 320 });
   fc.assert(
     fc.property(fc.array(numbers, { minLength: 1, maxLength: 4 }), (rounds) => {
@@ -150,14 +150,14 @@ test('slices hold every endpoint once and never too many, whatever came before',
   );
 });
 
-test('one endpoint more changes one slice', () => {
+test('adding an endpoint changes one slice', () => {
   const numbers = Array.from({ length: 150 }, (_, index) => index);
   const slices = applied([], [group(numbers)]);
   const { updated, created, deleted } = sliceChanges([group([...numbers, 200])], slices);
   expect([updated.length, created.length, deleted.length]).toEqual([1, 0, 0]);
 });
 
-test('endpoints tell their zone, and whose connections they are meant for if the Service prefers near ones', () => {
+test('endpoints have their zone, and hints if the Service prefers close endpoints', () => {
   const placed = addressed('a', '10.0.0.1');
   const there = { ...placed, spec: { ...placed.spec, nodeName: 'n0' } };
   const nodes = [

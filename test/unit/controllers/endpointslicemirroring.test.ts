@@ -89,7 +89,7 @@ test('each set of ports and each family has a slice', () => {
   ]);
 });
 
-test('slices follow, and are written only when something has changed', () => {
+test('slices follow the Endpoints and are written only on changes', () => {
   const first = slicesAfter([{ addresses: [{ ip: '10.1.1.1' }], ports }]);
   expect(first).toHaveLength(1);
   expect(reconcile([service()], [endpoints([{ addresses: [{ ip: '10.1.1.1' }], ports }])], first)?.groups).toEqual([]);
@@ -105,7 +105,7 @@ test.each<[string, readonly Service[], ObjectMeta]>([
   ['that is not there', [], {}],
   ['that says so', [service()], { labels: { 'endpointslice.kubernetes.io/skip-mirror': 'true' } }],
   ['whose Endpoints are a lock', [service()], { annotations: { 'control-plane.alpha.kubernetes.io/leader': '{}' } }],
-])('the Endpoints of a Service %s are not mirrored, and former slices go', (_, services, metadata) => {
+])('the Endpoints of a Service %s are not mirrored, and existing slices are deleted', (_, services, metadata) => {
   const written = endpoints([{ addresses: [{ ip: '10.1.1.1' }], ports }], metadata);
   expect(reconcile(services, [written])).toBeNull();
   const former = slicesAfter([{ addresses: [{ ip: '10.1.1.1' }], ports }]);
@@ -116,7 +116,7 @@ test.each<[string, readonly Service[], ObjectMeta]>([
   ).toEqual(['delete']);
 });
 
-test('of one subset a thousand addresses are mirrored, and an event tells of the others', () => {
+test('mirrors up to 1,000 addresses per subset and reports the rest in an event', () => {
   const addresses = Array.from({ length: 1_005 }, (_, index) => ({ ip: `10.1.${index >> 8}.${index & 255}` }));
   const plan = reconcile([service()], [endpoints([{ addresses, ports }])]);
   expect(plan?.groups.flat()[0]?.body).toMatchObject({ endpoints: { length: 1_000 } });

@@ -14,7 +14,7 @@ function owner(finalizer: string | null) {
 }
 
 test.each([null, 'orphan', 'example.com/keep'])(
-  'an owner that goes from %s to foreground deletion concerns its dependents',
+  'an owner that changes from %s to foreground deletion enqueues its dependents',
   (before) => {
     const graph = new Graph(served);
     const objects = new Indexer(graph.watches[cache].indexes);

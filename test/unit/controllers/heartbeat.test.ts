@@ -27,7 +27,7 @@ function signs(nodes: readonly Node[], renewals: Readonly<Record<string, string>
   return { nodes: cache, leaseOf: (name) => ({ spec: { renewTime: renewals[name] ?? '' } }) as Lease };
 }
 
-test('silence lasts from when a sign was first seen until it changes', () => {
+test("a heartbeat's age counts from when it was first observed", () => {
   const memory = new NodeMemory();
   const one = node('a');
   const before = signs([one]);
@@ -36,7 +36,7 @@ test('silence lasts from when a sign was first seen until it changes', () => {
   expect(silenceOf(one, signs([one], { a: 'later' }), { memory, monotonicMs: at(1_000) })).toBe(0);
 });
 
-test('a controller that stood still holds the silence of that time against nobody', () => {
+test('a controller stall does not count against node heartbeats', () => {
   const memory = new NodeMemory();
   const one = node('a');
   memory.noteLook(at(0), 2_000);
@@ -47,7 +47,7 @@ test('a controller that stood still holds the silence of that time against nobod
   expect(silenceOf(one, signs([one]), { memory, monotonicMs: at(5_000) })).toBe(0);
 });
 
-test('a disruption is full when no node is both ready and heard of', () => {
+test('a disruption is full when no node is both ready and sending heartbeats', () => {
   const memory = new NodeMemory();
   const quiet = signs([node('a'), node('b'), node('c', 'Unknown')]);
   expect(isFullDisruption(quiet, { memory, monotonicMs: at(0) }, 2_000)).toBe(false);
@@ -61,7 +61,7 @@ test('a disruption is full when no node is both ready and heard of', () => {
   expect(isFullDisruption(unwell, { memory, monotonicMs: at(4_200) }, 2_000)).toBe(true);
 });
 
-test('when one node is heard of again after a full disruption, the others get their grace anew', () => {
+test("the first heartbeat after a full disruption resets the other nodes' grace periods", () => {
   const memory = new NodeMemory();
   const one = node('a');
   silenceOf(one, signs([one]), { memory, monotonicMs: at(0) });
@@ -81,7 +81,7 @@ test.each<[string, ApiOutcome, boolean]>([
   ['is answered with an error', { type: 'refused', status: { code: 504 } as never }, false],
   ['was renewed behind the back of the cache', lease('later'), false],
   ['cannot be asked for', { type: 'unanswered', definite: true }, false],
-])('a silent node is asked for beyond the caches; its lease %s', (_name, response, isLost) => {
+])("reads a silent node's Lease past the cache: the Lease %s", (_name, response, isLost) => {
   const memory = new NodeMemory();
   const [silent, lively] = [node('a'), node('b')];
   const look = (monotonicMs: number): readonly string[] => {

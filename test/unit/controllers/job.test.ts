@@ -71,7 +71,7 @@ const changes = (plan: Plan): readonly string[] =>
     .filter((text) => !text.includes('/status'));
 const status = (plan: Plan): JobStatus | undefined => statusOf<JobStatus>(plan);
 
-test('a new job starts as many pods as may run at once, each held until it is counted', () => {
+test('a new Job creates pods up to its parallelism, each with a tracking finalizer', () => {
   const plan = reconcile(job());
   expect(changes(plan)).toEqual(['create pods web-', 'create pods web-']);
   expect(createdOf<Pod>(plan, 'pods')[0]?.metadata.finalizers).toEqual(finalizers);
@@ -79,7 +79,7 @@ test('a new job starts as many pods as may run at once, each held until it is co
   expect(status(first)).toMatchObject({ startTime: at(0), active: 0 });
 });
 
-test('an ended pod is noted first, then let go, then counted', () => {
+test('a finished pod is recorded as uncounted, loses its finalizer, and is then counted', () => {
   const noted = reconcile(job(), [succeeded('a'), owned('b')]);
   expect(told(noted)).toEqual([['update jobs/status web'], ['patch pods a'], ['create pods web-']]);
   expect(status(noted)).toMatchObject({ succeeded: 0, uncountedTerminatedPods: { succeeded: ['uid-a'] } });
@@ -95,7 +95,7 @@ test('an ended pod is noted first, then let go, then counted', () => {
   expect(status(counted)).toMatchObject({ succeeded: 1, failed: 1, uncountedTerminatedPods: {} });
 });
 
-test('a job that has all completions says so, and is complete when nothing is left to count', () => {
+test('a Job reports that it has all completions, and is Complete once all pods are counted', () => {
   const done = reconcile(job({ completions: 1 }, { succeeded: 1 }), []);
   expect(status(done)?.conditions).toMatchObject([
     { type: 'SuccessCriteriaMet', reason: 'CompletionsReached' },
@@ -143,7 +143,7 @@ test.each<[string, Partial<JobSpec>, JobStatus, readonly Pod[], string, string]>
     'Job has reached the specified backoff limit',
   ],
   [
-    'an exit code says so',
+    'an exit code rule matches',
     { podFailurePolicy: { rules: [{ action: 'FailJob', onExitCodes: { operator: 'In', values: [42] } }] } },
     {},
     [owned('a', { status: ended('Failed', 42) })],
@@ -151,7 +151,7 @@ test.each<[string, Partial<JobSpec>, JobStatus, readonly Pod[], string, string]>
     'Container web for pod default/a failed with exit code 42 matching FailJob rule at index 0',
   ],
   [
-    'a condition says so',
+    'a condition rule matches',
     {
       podFailurePolicy: { rules: [{ action: 'FailJob', onPodConditions: [{ type: 'ConfigIssue', status: 'True' }] }] },
     },
@@ -187,7 +187,7 @@ test.each<[string, Partial<JobSpec>, JobStatus, readonly Pod[], string, string]>
   expect(events(over)).toEqual([`Warning ${reason}: ${message}`]);
 });
 
-test('after a failure the next pod waits, twice as long after each further one, and a success forgives', () => {
+test('failed pods are replaced with exponential backoff, which a success resets', () => {
   const recent = (name: string, agoMs: number): Pod =>
     failed(name, { status: ended('Failed', 1, agoMs), metadata: { finalizers: [] } });
   const one = reconcile(job({}, { failed: 1 }), [recent('a', 4_000)]);
@@ -205,7 +205,7 @@ test('after a failure the next pod waits, twice as long after each further one, 
   ]);
 });
 
-test('a failure that is to be ignored counts for nothing, and its pod is let go', () => {
+test('an ignored failure is not counted, and its pod loses the finalizer', () => {
   const podFailurePolicy = { rules: [{ action: 'Ignore' as const, onPodConditions: [{ type: 'DisruptionTarget' }] }] };
   const lost = failed('a', { status: { phase: 'Failed', conditions: [{ type: 'DisruptionTarget', status: 'True' }] } });
   const plan = reconcile(job({ podFailurePolicy, backoffLimit: 0 }), [lost, owned('b'), owned('c')]);
@@ -214,7 +214,7 @@ test('a failure that is to be ignored counts for nothing, and its pod is let go'
   expect(status(plan)?.conditions).toBeUndefined();
 });
 
-test('a deleted pod is replaced at once, or only when it has ended, as the job has it', () => {
+test('a deleted pod is replaced at once or after termination, according to podReplacementPolicy', () => {
   const going = owned('a', { metadata: { deletionTimestamp: at(0) } });
   expect(changes(reconcile(job({ completions: 1 }), [going]))).toEqual(['patch pods a']);
   const plan = reconcile(job({ completions: 1, podReplacementPolicy: 'Failed' }), [going]);
@@ -242,7 +242,7 @@ test('pods of an indexed job carry their index in name, labels, annotations and 
   });
 });
 
-test('done indexes are noted as ranges, and two pods of one index are one too many', () => {
+test('completed indexes are stored as ranges, and a duplicate pod of an index is removed', () => {
   const pods = [0, 1, 3].map((index) => succeeded(`s${index}`, { metadata: ofIndex(index) }));
   const plan = reconcile(job(indexed), [
     ...pods,
@@ -253,7 +253,7 @@ test('done indexes are noted as ranges, and two pods of one index are one too ma
   expect(changes(plan)).toEqual(['patch pods s0', 'patch pods s1', 'patch pods s3', 'patch pods b', 'delete pods b']);
 });
 
-test('the pod after a failed one carries the failures of its index, and waits for its own failures alone', () => {
+test("a replacement pod carries its index's failure count, and backs off per index", () => {
   const spec = { ...indexed, backoffLimitPerIndex: 2, parallelism: 4 };
   const former = failed('f', { metadata: ofIndex(1, { 'batch.kubernetes.io/job-index-failure-count': '1' }) });
   const recent = failed('r', { status: ended('Failed', 1, 4_000), metadata: ofIndex(2) });
@@ -284,7 +284,7 @@ test('a job without completions ends when one pod has succeeded and no other run
   expect(status(over)?.conditions?.at(-1)?.type).toBe('Complete');
 });
 
-test('a suspended job stops its pods without counting them, and starts its time anew when it is resumed', () => {
+test('a suspended job stops its pods without counting them, and resets its start time when it is resumed', () => {
   const plan = reconcile(job({ suspend: true }), [owned('a')]);
   expect(changes(plan)).toEqual(['patch pods a', 'delete pods a']);
   expect(plan.groups[1]?.[0]?.body).toMatchObject({ metadata: { resourceVersion: '9' } });
@@ -310,7 +310,7 @@ test('the deadline of a suspended job begins when it is resumed', () => {
   }
 });
 
-test('a job that fails counts its running pods at once, also if it waits for pods to end before it replaces them', () => {
+test('a job that fails counts its running pods at once, even if it waits for pods to end before it replaces them', () => {
   const plan = reconcile(job({ activeDeadlineSeconds: 5, podReplacementPolicy: 'Failed' }), [owned('a')]);
   expect(status(plan)?.uncountedTerminatedPods?.failed).toHaveLength(1);
   expect(changes(plan)).toEqual(['patch pods a', 'delete pods a']);
@@ -347,13 +347,13 @@ test('a suspended job that is being deleted gets no new condition', () => {
   expect(status(reconcile({ ...suspended, metadata }))?.conditions ?? []).toEqual([]);
 });
 
-test('a job of another manager is left alone, and a finished one lets all pods go', () => {
+test("a Job managed by another controller is ignored, and a finished one removes its pods' finalizers", () => {
   expect(reconcile(job({ managedBy: 'acme.io/queue' }), [succeeded('a')]).groups).toEqual([]);
   const over = job({}, { conditions: [condition('Complete', 'CompletionsReached')] });
   expect(told(reconcile(over, [succeeded('a')]))).toEqual([['patch pods a']]);
 });
 
-test('a pod whose job is gone is let go once the job is known to be gone', () => {
+test('a pod loses its finalizer once its Job is confirmed deleted', () => {
   const known = caches(controller, { pods: [succeeded('a')] });
   const change = { cache: 'jobs', old: job(), object: null } as const;
   expect(controller.keys(change, known)).toEqual(['pod default/a']);
@@ -362,13 +362,13 @@ test('a pod whose job is gone is let go once the job is known to be gone', () =>
   expect(told(controller.reconcile(observed, context()))).toEqual([['get jobs web'], ['patch pods a']]);
 });
 
-test('a pod that its job has left as an orphan is let go', () => {
+test('an orphaned pod loses its finalizer', () => {
   const { metadata, ...rest } = succeeded('a');
   const orphan = { ...rest, metadata: { ...metadata, ownerReferences: [] } };
   expect(told(controller.reconcile({ type: 'leftOver', pod: orphan }, context()))).toEqual([['patch pods a']]);
 });
 
-test('an orphan is adopted and held', () => {
+test('an orphan is adopted and gets the finalizer', () => {
   const plan = reconcile(job({ parallelism: 1 }), [pod('a')]);
   expect(plan.groups[0]?.[0]?.body).toMatchObject({ metadata: { finalizers, ownerReferences: [{ uid: 'job' }] } });
 });
@@ -384,7 +384,7 @@ test.each<[readonly number[], string]>([
   expect(parseIndexes(text, 100)).toEqual(set);
 });
 
-test('a finished job goes when its time is up, in the version that was seen', () => {
+test('a finished Job is deleted after its TTL, with a version precondition', () => {
   const finished = (agoMs: number): Job =>
     job(
       { ttlSecondsAfterFinished: 10 },

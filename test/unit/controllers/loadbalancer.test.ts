@@ -40,14 +40,14 @@ const held = (...all: readonly string[]): object => ({
   metadata: { uid: 'web', resourceVersion: '1', finalizers: all },
 });
 
-test('a Service is held, and gets the first address that no other one has', () => {
+test('a Service gets a finalizer and the first free address', () => {
   const others = [service('a', {}, '10.96.240.1'), service('b', { clusterIPs: ['10.96.240.2'] }, '', { finalizers })];
   const web = service('web', {}, '', { finalizers: ['other'] });
   expect(writes([...others, web], 'web')).toEqual([[held('other', balancerFinalizer)], [given('10.96.240.3')]]);
   expect(reasons([web], 'web')).toEqual(['EnsuringLoadBalancer', 'EnsuredLoadBalancer']);
 });
 
-test('two that are looked at before the caches show either get different ones', () => {
+test('two Services get different addresses even with stale caches', () => {
   const services = [service('web', {}, '', { finalizers }), service('other', {}, '', { finalizers })];
   const pool = new AddressPool('10.96');
   expect(writes(services, 'web', pool)).toEqual([[given('10.96.240.1')]]);
@@ -67,7 +67,7 @@ test.each<[string, Partial<ServiceSpec>, readonly unknown[], readonly string[]]>
   ['that another has', { loadBalancerIP: '10.96.240.1' }, [], ['SyncLoadBalancerFailed']],
   ['that another has, spelled in another way', { loadBalancerIP: '10.96.240.01' }, [], ['SyncLoadBalancerFailed']],
   ['outside of the pool', { loadBalancerIP: '10.96.3.1' }, [], ['SyncLoadBalancerFailed']],
-])('who asks for an address %s', (_, spec, expected, events) => {
+])('a Service that requests an address %s', (_, spec, expected, events) => {
   const services = [service('a', {}, '10.96.240.1'), service('web', spec, '', { finalizers })];
   expect(writes(services, 'web')).toEqual(expected);
   expect(reasons(services, 'web')).toEqual(events);
@@ -88,7 +88,7 @@ test.each<[string, Service, readonly unknown[]]>([
       ],
     ],
   ],
-  ['that is somebody else’s by its class', service('web', { loadBalancerClass: 'own.example/lb' }), []],
+  ['with the class of another load balancer', service('web', { loadBalancerClass: 'own.example/lb' }), []],
   ['of another type', service('web', { type: 'ClusterIP' }), []],
   [
     'that changed its type',
@@ -104,7 +104,7 @@ test.each<[string, Service, readonly unknown[]]>([
   expect(writes([web], 'web')).toEqual(expected);
 });
 
-test('when an address is given up, whoever waits for one is looked at again', () => {
+test('releasing an address requeues the Services that wait for one', () => {
   const former = service('a', {}, '10.96.240.1', { finalizers });
   const services = [service('web', { loadBalancerIP: '10.96.240.1' }), service('plain', { type: 'ClusterIP' })];
   const known = caches(controller, { services });
@@ -115,7 +115,7 @@ test('when an address is given up, whoever waits for one is looked at again', ()
   expect(keys(null, service('plain', { type: 'ClusterIP' }))).toEqual([]);
 });
 
-test('the pool is the end of the network of Services', () => {
+test('the pool is at the end of the Service CIDR', () => {
   const pool = new AddressPool('127.200');
   const inside = ['127.200.240.1', '127.200.255.254'];
   expect(

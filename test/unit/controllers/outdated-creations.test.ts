@@ -43,7 +43,7 @@ function run(later: KubeObject | undefined, responses: ApiOutcome[]) {
   }
 }
 
-test('a change of the status of the owner stops nothing', () => {
+test("a change of the owner's status does not cancel pending creations", () => {
   const counted = replicaSet(2, { replicas: 1 }, { resourceVersion: '8' });
   expect(run(counted, [lost])).toMatchObject({ type: 'done', sent: ['create first', 'create first', 'create second'] });
 });
@@ -61,7 +61,7 @@ test.each([
   });
 });
 
-test('the next reconcile waits for an object whose answer was lost, and the rest of the plan is dropped', () => {
+test('the next reconcile waits for an object whose response was lost, and the rest of the plan is dropped', () => {
   expect(run(scaled, [lost, done])).toEqual({
     type: 'outdated',
     sent: ['create first', 'get first'],

@@ -55,7 +55,7 @@ function proposedFor(
   return replicas.replicasForUtilization(situation(pods, current), used(values), needed, target, true);
 }
 
-describe('what utilization proposes', () => {
+describe('replica proposals from utilization', () => {
   const starting = (name: string): Pod =>
     running(name, { startTime: timestampSeconds(nowMs), conditions: [readyCondition('False')] });
   const pending = (name: string): Pod => running(name, { phase: 'Pending' });
@@ -110,7 +110,7 @@ describe('what utilization proposes', () => {
   });
 });
 
-describe('how a change is limited', () => {
+describe('scaling limits', () => {
   const empty = (): ScaleHistory => ({ recommendations: [], ups: [], downs: [], pending: null, selector: null });
   const request = (rest: Partial<ChangeRequest>): ChangeRequest => ({
     current: 10,
@@ -147,7 +147,7 @@ describe('how a change is limited', () => {
     expect(limitChange(request(rest), empty())).toMatchObject({ replicas: expected, limited: { reason } });
   });
 
-  test('what was added within the period counts against a policy', () => {
+  test('replicas added within the period count against a policy', () => {
     const history = { ...empty(), ups: [{ replicas: 2, atMs: 970_000 as MonotonicMs }] };
     expect(limitChange(request({ desired: 50, ...up([pods(3)]) }), history).replicas).toBe(11);
     const old = { ...empty(), ups: [{ replicas: 2, atMs: 900_000 as MonotonicMs }] };
@@ -163,7 +163,7 @@ describe('how a change is limited', () => {
     expect(at(61, 5)).toMatchObject({ replicas: 5, stabilized: { reason: 'ReadyForNewScale' } });
   });
 
-  test('the bounds hold, whatever is asked for', () => {
+  test('the replica bounds hold for any proposal', () => {
     const small = fc.integer({ min: 0, max: 60 });
     const rules = fc.record({
       stabilizationWindowSeconds: fc.integer({ min: 0, max: 100 }),
@@ -189,7 +189,7 @@ describe('how a change is limited', () => {
   });
 });
 
-describe('one look', () => {
+describe('one reconcile', () => {
   const cpu: MetricSpec = {
     type: 'Resource',
     resource: { name: 'cpu', target: { type: 'Utilization', averageUtilization: 50 } },
@@ -245,7 +245,7 @@ describe('one look', () => {
   };
   const reasonsOf = (made: Plan): readonly string[] => (made.events ?? []).map(({ reason }) => reason);
 
-  test('scales up through the scale subresource, and says so', () => {
+  test('scales up through the scale subresource and reports it', () => {
     const made = look(autoscaler(), [running('a')], [scaleOf(1), usageOf({ a: '200m' })]);
     expect(made.groups[0]).toMatchObject([
       {
@@ -295,7 +295,7 @@ describe('one look', () => {
     expect(reasonsOf(made)).toEqual(reasons);
   });
 
-  test('the texts of Kubernetes', () => {
+  test('messages match those of Kubernetes', () => {
     const made = look(autoscaler(), [running('a')], [scaleOf(1), refused('the server is away')]);
     expect(made.events?.map(({ message }) => message)).toEqual([
       'failed to get cpu utilization: unable to get metrics for resource cpu: unable to fetch metrics from resource metrics API: the server is away',
@@ -348,7 +348,7 @@ describe('one look', () => {
     ]);
   });
 
-  test('one metric that is missing may grow the target but not shrink it', () => {
+  test('with a missing metric, the target can scale up but not down', () => {
     const hits: MetricSpec = {
       type: 'Pods',
       pods: { metric: { name: 'hits' }, target: { type: 'AverageValue', averageValue: '10' } },
@@ -361,7 +361,7 @@ describe('one look', () => {
     expect(shrink.groups.flat().some(({ subresource }) => subresource === 'scale')).toBe(false);
   });
 
-  test('a fresh memory keeps the present size for a window', () => {
+  test('without a recommendation history, the current size is kept for one window', () => {
     const memory = new AutoscalerMemory();
     const made = look(autoscaler(), [running('a'), running('b')], [scaleOf(2), usageOf({ a: '1m', b: '1m' })], memory);
     expect(made.groups.flat().some(({ subresource }) => subresource === 'scale')).toBe(false);

@@ -22,6 +22,6 @@ test.each(controllerNames)('%s is made under its own name', (name) => {
   expect(makeController(name, settings).name).toBe(name);
 });
 
-test('a controller that nobody knows is refused', () => {
+test('an unknown controller is rejected', () => {
   expect(() => makeController('no-such-controller', settings)).toThrow('no-such-controller');
 });

@@ -46,13 +46,13 @@ test('a created pod has the template, a name of its own and its owner', () => {
   });
 });
 
-test('a replica set that has what it wants does nothing', () => {
+test('a ReplicaSet at its desired size does nothing', () => {
   const set = replicaSet(2, ready(2));
   const pods = ['a', 'b'].map((name) => pod(name, { owner: set, isReady: true }));
   expect(reconcile(set, pods).groups).toEqual([]);
 });
 
-test('too many pods are deleted, the status tells what there was', () => {
+test('surplus pods are deleted, and the status reports the observed count', () => {
   const set = replicaSet(1, {});
   const pods = [pod('a', { owner: set, isReady: true }), pod('b', { owner: set })];
   const plan = reconcile(set, pods);
@@ -83,12 +83,12 @@ test('a matching pod without owner is adopted, an own one that does not match is
   });
 });
 
-test('a replica set that is going neither creates nor adopts', () => {
+test('a terminating ReplicaSet neither creates nor adopts pods', () => {
   const set = replicaSet(3, {}, { deletionTimestamp: '2026-01-01T00:00:00Z' });
   expect(reconcile(set, [pod('orphan')]).groups).toEqual([]);
 });
 
-test('a ready pod is available only after minReadySeconds, and then is looked at again', () => {
+test('a ready pod becomes available after minReadySeconds, when the set is requeued', () => {
   const plain = replicaSet(1, {});
   const set: ReplicaSet = { ...plain, spec: { ...plain.spec, minReadySeconds: 10 } };
   const since = new Date(nowMs - 4_000).toISOString().replace('.000', '');
@@ -97,7 +97,7 @@ test('a ready pod is available only after minReadySeconds, and then is looked at
   expect(plan.requeueAfterMs).toBe(6_000);
 });
 
-test('a creation that was refused becomes the condition ReplicaFailure, and goes when it succeeds', () => {
+test('a rejected creation sets the ReplicaFailure condition, and a success clears it', () => {
   const write = { verb: 'create', resource: podResource, subresource: '', name: '' } as const;
   const status = { message: 'pods "web-x" is forbidden: exceeded quota', code: 403, reason: 'Forbidden' };
   const refused = reconcile(replicaSet(1), [], { failure: { write, status } });
@@ -135,7 +135,7 @@ test.each<[string, Pod, Pod]>([
     pod('y'),
   ],
   ['the younger pod first', pod('x', { metadata: { creationTimestamp: '2025-12-31T23:59:59Z' } }), pod('y')],
-])('of two pods goes %s', (_rule, first, second) => {
+])('of two pods, scale-down deletes %s', (_rule, first, second) => {
   for (const pods of [
     [first, second],
     [second, first],
@@ -144,7 +144,7 @@ test.each<[string, Pod, Pod]>([
   }
 });
 
-test('of equal pods one on the more crowded node goes first', () => {
+test('among equal pods, scale-down prefers the more crowded node', () => {
   const crowded = ['a', 'b'].map((name) => pod(name, { isReady: true }));
   const alone = pod('c', { isReady: true, spec: { nodeName: 'node-1' } });
   expect(podsToDelete([alone, ...crowded], [alone, ...crowded], 1, nowMs)[0]?.spec.nodeName).toBe('node-0');
@@ -173,7 +173,7 @@ test.each([
     [],
   ],
   ['no deletion of an orphan', () => ({ cache: 'pods', old: pod('a'), object: null }), []],
-])('a replica set looks at %s', (_what, change, want) => {
+])('selects the ReplicaSets to reconcile for %s', (_what, change, want) => {
   const set = replicaSet(1);
   const known = caches(replicaSetController, { replicaSets: [set] });
   expect(replicaSetController.keys(change(set) as never, known)).toEqual(want);

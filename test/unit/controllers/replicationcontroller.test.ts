@@ -16,7 +16,7 @@ const controller: ReplicationController = {
   },
 };
 
-test('it adopts what matches, makes what is missing, and tells it', () => {
+test('adopts matching pods, creates missing ones and updates the status', () => {
   const known = caches(replicationControllerController, {
     replicaSets: [controller],
     pods: [pod('stray', { isReady: true })],
@@ -28,7 +28,7 @@ test('it adopts what matches, makes what is missing, and tells it', () => {
   expect(statusOf(plan)).toMatchObject({ replicas: 1, readyReplicas: 1 });
 });
 
-test('it looks at its own pods and at those that it could adopt', () => {
+test('is reconciled for its own pods and adoptable ones', () => {
   const known = caches(replicationControllerController, { replicaSets: [controller] });
   const keys = (object: ReturnType<typeof pod>): readonly string[] =>
     replicationControllerController.keys({ cache: 'pods', old: null, object }, known);

@@ -86,7 +86,7 @@ test('pods are watched only where there are claims or templates', () => {
 describe('a pod', () => {
   const web = user('web');
 
-  test('gets a claim from its template, and is told its name', () => {
+  test('gets a claim from its template, with the name in its status', () => {
     const plan = must(look('pod/default/web', { pods: [web], templates: [template] }), 'plan');
     const [made] = createdOf<ResourceClaim>(plan, 'resourceclaims');
     const name = made?.metadata.name ?? '';
@@ -99,7 +99,7 @@ describe('a pod', () => {
     });
   });
 
-  test('is told of a claim that was made before', () => {
+  test('gets the name of a previously created claim in its status', () => {
     const plan = look('pod/default/web', {
       pods: [web],
       templates: [template],
@@ -115,7 +115,7 @@ describe('a pod', () => {
     expect(look('pod/default/web', seen)?.groups).toHaveLength(2);
   });
 
-  test('whose template is missing hears of it, once that is certain', () => {
+  test('gets a warning event once its template is confirmed missing', () => {
     const plan = must(look('pod/default/web', { pods: [web], claims: [claim('other')] }), 'plan');
     expect(told(plan)).toEqual([['get resourceclaimtemplates gpu']]);
     expect(events(plan)).toEqual([
@@ -123,7 +123,7 @@ describe('a pod', () => {
     ]);
   });
 
-  test('that came with its node is given what is allocated already', () => {
+  test('with a preset node reserves claims that are already allocated', () => {
     const placed = pod('web', { spec: { resourceClaims: [{ name: 'gpu', resourceClaimName: 'x' }] } });
     const plan = must(look('pod/default/web', { pods: [placed], claims: [claim('x', { allocation })] }), 'plan');
     expect(plan.groups[0]?.[0]?.body).toEqual({
@@ -132,7 +132,7 @@ describe('a pod', () => {
     });
   });
 
-  test('that came with its node is given no claim of somebody else that has the name of its own', () => {
+  test("with a preset node does not reserve another owner's claim of the same name", () => {
     const placed = user('web', 'x', { spec: { nodeName: 'node-0' } });
     const plan = must(
       look('pod/default/web', {
@@ -168,14 +168,14 @@ describe('a claim', () => {
       [['get pods web'], ['update resourceclaims/status x']],
     ],
     [
-      'that is to go loses the finalizer when nobody uses it',
+      'that is terminating loses the finalizer when it is unused',
       claim('x', {}, { finalizers, ...going }),
       [],
       [['patch resourceclaims x']],
     ],
-    ['that is to go waits for its users', claim('x', used, { finalizers, ...going }), [at('Running')], []],
+    ['that is terminating waits for its users', claim('x', used, { finalizers, ...going }), [at('Running')], []],
     [
-      'that was made for a pod goes when that has ended',
+      'that was generated for a pod is deleted when the pod has ended',
       claim('x', {}, ownedBy(at('Succeeded'))),
       [at('Succeeded')],
       [['delete resourceclaims x']],
@@ -222,7 +222,7 @@ describe('a device with a taint', () => {
     return must(look('claim/default/x', { claims: [used], pods: [web], slices: [slice(effect)] }), 'plan');
   };
 
-  test('is left by its pods, at once or later', () => {
+  test('evicts its pods, at once or after a delay', () => {
     const plan = evict('NoExecute');
     expect(told(plan)).toEqual([['patch pods/status web'], ['delete pods web']]);
     expect(events(plan)).toEqual(['Normal DeviceTaintManagerEviction: Marking for deletion']);
@@ -230,12 +230,12 @@ describe('a device with a taint', () => {
     expect(told(evict('NoExecute', 60))).toHaveLength(2);
   });
 
-  test('that only keeps new pods away keeps those that it has', () => {
+  test('keeps its pods if the effect is NoSchedule', () => {
     expect(told(evict('NoSchedule'))).toEqual([]);
   });
 });
 
-test('changes lead to the claims and pods that they concern', () => {
+test('changes enqueue the affected claims and pods', () => {
   const web = user('web', 'x', { status: { phase: 'Failed' } });
   const owned = claim('x', {}, ownedBy(web));
   const seen = cachesOf({ pods: [web], templates: [template], claims: [owned] });

@@ -44,7 +44,7 @@ function settle(writes: readonly ApiCall[], first: readonly ApiOutcome[], script
 const pod = create(podResource, podOf('set-1'));
 const done: ApiOutcome = { type: 'done', object: podOf('set-1'), revision: 7 };
 
-test('what is known is left as it is', () => {
+test('definite outcomes are not retried', () => {
   for (const response of [done, alreadyThere, refused(403, 'Forbidden')]) {
     expect(settle([pod], [response], [])).toEqual({ responses: [response], sent: [] });
   }
@@ -52,33 +52,33 @@ test('what is known is left as it is', () => {
   expect(settle([change], [lost], [])).toEqual({ responses: [lost], sent: [] });
 });
 
-test('a creation that did not happen is made good', () => {
+test('a creation that had no effect is retried', () => {
   expect(settle([pod], [lost], [[timedOut], [done]])).toEqual({
     responses: [done],
     sent: ['create web-x7k2p', 'create web-x7k2p'],
   });
 });
 
-test('that a repetition had no effect says nothing of what was sent before', () => {
+test('a retry without effect leaves the first attempt indeterminate', () => {
   const nobodyThere: ApiOutcome = { type: 'unanswered', definite: true };
   expect(settle([pod], [lost], [[nobodyThere], [alreadyThere], [done]]).responses).toEqual([done]);
   // What was never sent is for whoever sends it.
   expect(settle([pod], [nobodyThere], [])).toEqual({ responses: [nobodyThere], sent: [] });
 });
 
-test('one that took the last room of a quota is found behind the refusal of its repetition', () => {
+test('a creation that exhausted a quota is found although its retry is rejected', () => {
   const full = refused(403, 'Forbidden');
   expect(settle([pod], [lost], [[full], [done]]).responses).toEqual([done]);
   expect(settle([pod], [lost], [[full], [refused(404, 'NotFound')]]).responses).toEqual([full]);
 });
 
-test('one that happened is found, with the revision that its answer would have told', () => {
+test('a creation whose response was lost is found, with its revision', () => {
   const { responses, sent } = settle([pod], [timedOut], [[alreadyThere], [done]]);
   expect(responses).toEqual([done]);
   expect(sent).toEqual(['create web-x7k2p', 'get web-x7k2p']);
 });
 
-test('the question for an object that exists is repeated, too', () => {
+test('the lookup of an existing object is retried too', () => {
   const { responses, sent } = settle([pod], [lost], [[alreadyThere], [lost], [timedOut], [done]]);
   expect(responses).toEqual([done]);
   expect(sent).toEqual(['create web-x7k2p', 'get web-x7k2p', 'get web-x7k2p', 'get web-x7k2p']);
@@ -90,7 +90,7 @@ test("another owner's object of that name, and one that is gone again, are a con
   expect(settle([pod], [lost], [[alreadyThere], [refused(404, 'NotFound')]]).responses).toEqual([alreadyThere]);
 });
 
-test('only those of a group that are unknown are sent again, and not for ever', () => {
+test('only indeterminate creations of a batch are retried, a limited number of times', () => {
   const other = create(podResource, podOf('set-1', 'web-other'));
   const { responses, sent } = settle([other, pod], [done, lost], [[timedOut]]);
   expect(responses).toEqual([done, timedOut]);
@@ -98,7 +98,7 @@ test('only those of a group that are unknown are sent again, and not for ever', 
   expect(new Set(sent)).toEqual(new Set(['create web-x7k2p']));
 });
 
-test('a creation whose name the API server chooses is not repeated: it would be another one', () => {
+test('a creation with generateName is not retried, because that would create a duplicate', () => {
   const unnamed = create(podResource, podOf('set-1', ''));
   expect(settle([unnamed], [lost], []).sent).toEqual([]);
 });

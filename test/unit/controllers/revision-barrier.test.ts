@@ -27,7 +27,7 @@ const versioned = (name: string, resourceVersion: string, extra: object = {}) =>
   metadata: { ...pod(name).metadata, resourceVersion, ...extra },
 });
 
-test('a key waits until the cache shows the revision of its write, and is given back then', () => {
+test('a key is requeued once the cache reaches the revision of its write', () => {
   const { informer, show } = pods();
   const barrier = new RevisionBarrier((resource) => (resource === '/pods' ? informer : undefined));
   barrier.hold('a', requirementsOf(create(podResource, pod('x')), versioned('x', '12')), at(0));
@@ -48,7 +48,7 @@ test('after the deletion of a collection, an object that the cache has never had
   expect(barrier.released(at(2))).toEqual(['a']);
 });
 
-test('a key that nobody wanted meanwhile is not given back', () => {
+test('a key is not requeued unless it was requested while blocked', () => {
   const { informer, show } = pods();
   const barrier = new RevisionBarrier((resource) => (resource === '/pods' ? informer : undefined));
   barrier.hold('a', requirementsOf(create(podResource, pod('x')), versioned('x', '12')), at(0));
@@ -77,14 +77,14 @@ test.each([
   expect(barrier.mustWait('a', at(2))).toBe(false);
 });
 
-test('writes to what the controller does not watch hold nobody', () => {
+test('writes to unwatched resources block no key', () => {
   const { informer } = pods();
   const barrier = new RevisionBarrier((resource) => (resource === '/pods' ? informer : undefined));
   barrier.hold('a', requirementsOf(create(serviceResource, pod('x')), versioned('x', '99')), at(0));
   expect(barrier.mustWait('a', at(1))).toBe(false);
 });
 
-test('a key does not wait for ever', () => {
+test('a key does not wait forever', () => {
   const { informer } = pods();
   const barrier = new RevisionBarrier((resource) => (resource === '/pods' ? informer : undefined));
   barrier.hold('a', requirementsOf(create(podResource, pod('x')), versioned('x', '99')), at(0));

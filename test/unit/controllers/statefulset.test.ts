@@ -146,23 +146,28 @@ test.each<[string, Partial<StatefulSetSpec>, readonly Pod[], readonly string[]]>
     [member(0, { status: { phase: 'Failed' }, metadata: terminating })],
     [],
   ],
-  ['too many pods go from the highest', { replicas: 1 }, [0, 1, 2].map((each) => member(each)), ['delete pods web-2']],
-  ['one that goes is waited for before the next', { replicas: 1 }, [member(0), member(1), gone(2)], []],
   [
-    'a pod too many that is not ready goes only if none below it is in trouble',
+    'surplus pods are deleted from the highest ordinal',
+    { replicas: 1 },
+    [0, 1, 2].map((each) => member(each)),
+    ['delete pods web-2'],
+  ],
+  ['a terminating pod blocks the next deletion', { replicas: 1 }, [member(0), member(1), gone(2)], []],
+  [
+    'an unready surplus pod is deleted only if no lower one is unhealthy',
     { replicas: 1 },
     [member(0), member(1, { isReady: false }), member(2, { isReady: false })],
     [],
   ],
   [
-    'the lowest in trouble goes',
+    'the lowest unhealthy pod is deleted',
     { replicas: 1 },
     [member(0), member(1), member(2, { isReady: false })],
     ['delete pods web-2'],
   ],
   ['scaling down waits for the pods that stay', { replicas: 1 }, [member(0, { isReady: false }), member(1)], []],
   [
-    'ordinals begin where they are told to',
+    'ordinals begin at the configured start',
     { ordinals: { start: 5 }, replicas: 2 },
     [member(5)],
     ['create pods web-6'],
@@ -180,7 +185,7 @@ test.each<[string, Partial<StatefulSetSpec>, readonly Pod[], readonly string[]]>
     ['create pods web-0', 'create pods web-2'],
   ],
   [
-    'in parallel all go at once',
+    'with Parallel, all surplus pods are deleted at once',
     { podManagementPolicy: 'Parallel', replicas: 1 },
     [member(0, { isReady: false }), member(1), member(2)],
     ['delete pods web-2', 'delete pods web-1'],
@@ -197,7 +202,7 @@ const rolling = (rollingUpdate: object, more: object = {}): Partial<StatefulSetS
 
 test.each<[string, Partial<StatefulSetSpec>, readonly Pod[], readonly string[]]>([
   ['begins at the highest ordinal', {}, [old(0), old(1), old(2)], ['delete pods web-2']],
-  ['goes on when the updated pod is ready', {}, [old(0), old(1), member(2)], ['delete pods web-1']],
+  ['continues when the updated pod is ready', {}, [old(0), old(1), member(2)], ['delete pods web-1']],
   ['waits for the updated pod', {}, [old(0), old(1), member(2, { isReady: false })], []],
   ['stops at the partition', rolling({ partition: 2 }), [old(0), old(1), member(2)], []],
   [
@@ -240,7 +245,7 @@ test.each<[string, Partial<StatefulSetSpec>, readonly Pod[], readonly string[]]>
   ['but not before it has stopped', { replicas: 1 }, [old(0), old(1, { metadata: terminating })], []],
   ['unless its name comes back', {}, [old(0), old(1), member(2, stopped)], []],
   ['unless its name comes back, though it is old', {}, [old(0), old(1), old(2, stopped)], []],
-])('nobody waits to see a pod go %s', (_what, spec, pods, want) => {
+])('force-deletes a terminating pod %s', (_what, spec, pods, want) => {
   const set = statefulSet(spec, { currentRevision: nameOf(former) });
   const plan = reconcile(set, { pods, revisions: [former, present] });
   const released = plan.groups.flat().filter(({ verb, body }) => verb === 'delete' && isAtOnce(body));
@@ -249,7 +254,7 @@ test.each<[string, Partial<StatefulSetSpec>, readonly Pod[], readonly string[]]>
 
 const isAtOnce = (body: unknown): boolean => (body as { gracePeriodSeconds?: number }).gracePeriodSeconds === 0;
 
-test('the status tells both revisions, and an update is over when all pods are new and ready', () => {
+test('the status has the current and update revisions, and a rollout ends when all pods are updated and ready', () => {
   const set = statefulSet({}, { currentRevision: nameOf(former), observedGeneration: 1 });
   const revisions = [former, present];
   const amid = reconcile(set, { pods: [old(0), old(1), member(2)], revisions });
@@ -276,7 +281,7 @@ test('the next pod waits until the one before has been ready for minReadySeconds
   expect(statusOf<StatefulSetStatus>(plan)).toMatchObject({ readyReplicas: 1, availableReplicas: 0 });
 });
 
-test('claims stay unless they are told to go with the set, or with the pod that is scaled away', () => {
+test('claims are retained unless the policy deletes them with the set or on scale-down', () => {
   const spec = {
     replicas: 1,
     volumeClaimTemplates: [dataClaim],
@@ -309,7 +314,7 @@ test('the reference to the set on a claim is corrected if it no longer names the
   expect(owned({})).toEqual(['patch persistentvolumeclaims data-web-0']);
 });
 
-test('a pod waits for a claim that goes with the pod before it, and comes with a new one', () => {
+test("a pod waits for the deletion of its predecessor's claim, and gets a new one", () => {
   const set = statefulSet({ replicas: 1, volumeClaimTemplates: [dataClaim] });
   const ownerReferences = [{ apiVersion: 'v1', kind: 'Pod', name: 'web-0', uid: 'earlier' }];
   expect(changes(reconcile(set, { claims: [claim('data-web-0', { ownerReferences })] }))).toEqual([]);
@@ -317,19 +322,19 @@ test('a pod waits for a claim that goes with the pod before it, and comes with a
   expect(changes(reconcile(set, { claims: [claim('data-web-0')] }))).toEqual(['create pods web-0']);
 });
 
-test('a pod that waits gets a claim that is lost', () => {
+test("a pending pod's missing claim is recreated", () => {
   const set = statefulSet({ volumeClaimTemplates: [dataClaim] });
   const waiting = member(0, { status: { phase: 'Pending' }, isReady: false });
   expect(changes(reconcile(set, { pods: [waiting] }))).toEqual(['create persistentvolumeclaims data-web-0']);
 });
 
-test('an orphan is adopted by its name and gets the labels of its place; another one is left alone', () => {
+test('an orphan with a matching name is adopted and gets its identity labels, and others are ignored', () => {
   const orphan = pod('web-0', { isReady: true });
   const plan = reconcile(statefulSet({ replicas: 1 }), { pods: [orphan, pod('other-0')] });
   expect(changes(plan)).toEqual(['patch pods web-0', 'patch pods web-0', 'delete pods web-0']);
 });
 
-test('a creation that is refused is told', () => {
+test('a rejected creation is reported', () => {
   const write = { verb: 'create', resource: podResource, subresource: '', name: '', body: member(0) } as const;
   const failure = { write, status: { message: 'pods "web-0" is forbidden', code: 403 } };
   expect(events(reconcile(statefulSet(), {}, { failure }))[0]).toBe(
@@ -337,13 +342,13 @@ test('a creation that is refused is told', () => {
   );
 });
 
-test('a set that is going makes and deletes nothing', () => {
+test('a terminating StatefulSet creates and deletes nothing', () => {
   const set = statefulSet();
   const going = { ...set, metadata: { ...set.metadata, ...terminating } };
   expect(changes(reconcile(going, { pods: [member(0), member(4)], revisions: [present] }))).toEqual([]);
 });
 
-test('revisions that nobody uses go beyond the limit', () => {
+test('unused revisions beyond the history limit are deleted', () => {
   const set = statefulSet({ replicas: 1, revisionHistoryLimit: 0 }, { currentRevision: nameOf(present) });
   const plan = reconcile(set, { pods: [member(0)], revisions: [former, present] });
   expect(changes(plan)).toEqual([`delete controllerrevisions ${nameOf(former)}`]);

@@ -53,7 +53,7 @@ describe('provisioner', () => {
   const cloud = storageClass('cloud', { reclaimPolicy: 'Retain', parameters: { type: 'ssd' } });
   const inZone = (name: string, zone: string): Node => node(name, { labels: { 'topology.kubernetes.io/zone': zone } });
 
-  test('a directory is made on the node that the scheduler chose, for that claim alone', () => {
+  test('provisions a directory on the selected node, reserved for the claim', () => {
     const seen = {
       claims: [asked('data', 'local', 'local-path', 'node-1')],
       classes: [local],
@@ -92,7 +92,7 @@ describe('provisioner', () => {
     expect(told(must(look(provisioner, 'claim default/data', early)))).toEqual([]);
   });
 
-  test('a disk is made in the zone of the chosen node, or in one after the other for the claims of a stateful set', () => {
+  test("provisions a disk in the selected node's zone, or round robin across zones for StatefulSet claims", () => {
     const nodes = [inZone('node-0', 'a'), inZone('node-1', 'b')];
     const zoneOf = (name: string, selected?: string): unknown => {
       const seen = { claims: [asked(name, 'cloud', 'cloud', selected)], classes: [cloud], nodes };
@@ -112,7 +112,7 @@ describe('provisioner', () => {
     expect(new Set([zoneOf('data-db-0'), zoneOf('data-db-1')])).toEqual(new Set(['a', 'b']));
   });
 
-  test('a node that cannot have the volume is given back to the scheduler', () => {
+  test('asks the scheduler to reschedule if the selected node cannot have the volume', () => {
     const seen = { claims: [asked('data', 'local', 'local-path', 'node-1')], classes: [local] };
     const plan = must(look(provisioner, 'claim default/data', seen));
     expect(plan.groups[0]?.[0]?.body).toEqual({
@@ -124,7 +124,7 @@ describe('provisioner', () => {
     ]);
   });
 
-  test('what it cannot make it says', () => {
+  test('reports claims that it cannot provision', () => {
     const shared = asked('data', 'cloud', 'cloud');
     const claims = [{ ...shared, spec: { ...shared.spec, accessModes: ['ReadWriteMany'] } }];
     const plan = must(look(provisioner, 'claim default/data', { claims, classes: [cloud] }));
@@ -135,7 +135,7 @@ describe('provisioner', () => {
     ]);
   });
 
-  test('a claim that wants to begin with the data of another gets no empty volume', () => {
+  test('a claim with a data source gets no empty volume', () => {
     const dataSource = { kind: 'PersistentVolumeClaim', name: 'other' };
     const base = asked('data', 'cloud', 'cloud');
     const seen = { claims: [{ ...base, spec: { ...base.spec, dataSource } }], classes: [cloud] };
@@ -143,7 +143,7 @@ describe('provisioner', () => {
     expect([told(plan), events(plan)]).toEqual([[], [expect.stringContaining('data sources are not supported')]]);
   });
 
-  test('claims of others are not its business', () => {
+  test('ignores claims of other provisioners', () => {
     const foreign = claim('data', {
       metadata: { annotations: { 'volume.kubernetes.io/storage-provisioner': 'disks.example.com' } },
     });
@@ -191,7 +191,7 @@ describe('expander', () => {
   const expand = (claims: readonly KubeObject[], volumes: readonly KubeObject[]): Plan =>
     must(look(expander, 'default/data', { claims, volumes }));
 
-  test('the volume grows first, then the claim says so', () => {
+  test("expands the volume before updating the claim's status", () => {
     const first = expand([wanting('3Gi')], [disk('2Gi')]);
     expect(told(first)).toEqual([['patch persistentvolumeclaims/status data'], ['patch persistentvolumes disk']]);
     expect(first.groups[1]?.[0]?.body).toMatchObject({ spec: { capacity: { storage: '3Gi' } } });
@@ -202,7 +202,7 @@ describe('expander', () => {
     expect(told(expand([wanting('2Gi')], [disk('2Gi')]))).toEqual([]);
   });
 
-  test('a volume of somebody else is left to them', () => {
+  test('ignores volumes of other drivers', () => {
     const annotations = { 'pv.kubernetes.io/provisioned-by': 'disks.example.com' };
     const plan = expand([wanting('3Gi')], [disk('2Gi', annotations)]);
     expect([told(plan), events(plan)]).toEqual([
@@ -221,7 +221,7 @@ describe('protection', () => {
   const protect = (pods: readonly Pod[], metadata = going): Plan | null =>
     look(claimProtection, 'default/data', { claims: [claim('data', { metadata })], pods });
 
-  test('a claim in use stays, one that nobody uses goes, when the API knows of no user either', () => {
+  test('a claim is released for deletion only when the API confirms that no pod uses it', () => {
     expect(told(must(protect([user('web', 'node-0')])))).toEqual([]);
     const plan = must(protect([user('web', '')]));
     expect(told(plan)).toEqual([['list pods '], ['patch persistentvolumeclaims data']]);
@@ -233,7 +233,7 @@ describe('protection', () => {
     expect(protect([], { finalizers: going.finalizers } as never)).toBeNull();
   });
 
-  test('a volume goes unless it is bound', () => {
+  test('a volume can be deleted unless it is bound', () => {
     const metadata = {
       deletionTimestamp: '2026-01-01T00:00:00Z',
       finalizers: ['kubernetes.io/pv-protection', 'example.com/mine'],
@@ -245,7 +245,7 @@ describe('protection', () => {
   });
 });
 
-test('the claim of an ephemeral volume is made for its pod, and goes with it', () => {
+test("an ephemeral volume's claim is created for its pod and owned by it", () => {
   const { spec } = claim('data');
   const template = { metadata: { labels: { app: 'web' } }, spec };
   const volumes = [
@@ -311,7 +311,7 @@ describe('attach and detach', () => {
     expect(told(attach({ pods: [user('web', 'node-0', 'Succeeded')] }))).toEqual([]);
   });
 
-  test('a driver that needs no attaching is spared it, and modes of many nodes allow many', () => {
+  test('skips drivers that need no attachment, and allows multi-attach for multi-node access modes', () => {
     const csiDriver = {
       apiVersion: 'storage.k8s.io/v1',
       kind: 'CSIDriver',
@@ -350,7 +350,7 @@ describe('attach and detach', () => {
     expect(told(attach(extra, memory, 5_000 + Math.min(holdsMs, 1e9)))).toEqual(Number.isFinite(holdsMs) ? gone : []);
   });
 
-  test('a node is told what it has', () => {
+  test("a node's status lists its attached volumes", () => {
     const attachments = [
       attachment('disk', 'node-0'),
       attachment('late', 'node-0', { status: { attached: false } }),
@@ -372,7 +372,7 @@ describe('cloud', () => {
   const travel = (attachments: readonly VolumeAttachment[], memory = cloud.remember(), nowMs = 0): Plan =>
     must(look(cloud, 'disk', { attachments }, memory, nowMs));
 
-  test('a disk takes its time to a node, and back', () => {
+  test('attaching and detaching a disk take time', () => {
     expect(travel([attachment('disk', 'node-0', detached)]).groups[0]?.[0]?.body).toMatchObject({
       metadata: { finalizers },
     });
@@ -386,7 +386,7 @@ describe('cloud', () => {
     expect(travel([returning], memory, 2_500).groups[0]?.[0]?.body).toMatchObject({ metadata: { finalizers: [] } });
   });
 
-  test('a disk that is on a node, or on its way back, goes to no other', () => {
+  test('an attached or detaching disk is not attached to another node', () => {
     for (const deletion of [{}, { deletionTimestamp: '2026-01-01T00:00:00Z' }]) {
       const holder = attachment('disk', 'node-0', { metadata: { finalizers, ...deletion } });
       const plan = travel([attachment('disk', 'node-1', detached), holder]);

@@ -18,7 +18,7 @@ const covers = (key: string, tolerationSeconds?: number): Toleration => ({
 test.each<[string, readonly Toleration[], readonly Taint[], number]>([
   ['without a toleration not at all', [], [taint('a')], 0],
   ['for ever, if nothing limits it', [covers('a')], [taint('a')], Number.POSITIVE_INFINITY],
-  ['for as long as the first that covers it says', [covers('a', 5), covers('a')], [taint('a')], 5_000],
+  ['for the duration of the first matching toleration', [covers('a', 5), covers('a')], [taint('a')], 5_000],
   ['for ever, if the first has no end', [covers('a'), covers('a', 1)], [taint('a')], Number.POSITIVE_INFINITY],
   ['for the shortest time of several taints', [covers('a', 5), covers('b', 3)], [taint('a'), taint('b')], 3_000],
   ['not at all, if one taint is not covered', [covers('a')], [taint('a'), taint('b')], 0],

@@ -12,7 +12,7 @@ test('a reconcile gets the changes since the last one', () => {
   expect(triggers.take('b')).toEqual({ revisions: [6] });
 });
 
-test('of many changes, the first ones and the last one are kept', () => {
+test('a long list of changes keeps the first ones and the last', () => {
   const triggers = new Triggers();
   for (let revision = 1; revision <= 100; revision += 1) triggers.note('a', revision);
   const { revisions } = triggers.take('a');

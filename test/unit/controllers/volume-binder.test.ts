@@ -59,7 +59,7 @@ const fits: readonly [
   ['one without the labels that the claim selects', {}, { selector: { matchLabels: { tier: 'gold' } } }, false],
 ];
 
-test.each(fits)('a claim takes %s: as its words say', (_name, volumeSpec, claimSpec, isTaken) => {
+test.each(fits)('decides whether a claim matches %s', (_name, volumeSpec, claimSpec, isTaken) => {
   const plan = lookAtClaim({
     claims: [claim('data', { spec: claimSpec })],
     volumes: [volume('disk', { spec: volumeSpec })],
@@ -67,7 +67,7 @@ test.each(fits)('a claim takes %s: as its words say', (_name, volumeSpec, claimS
   expect(chosen(plan)).toBe(isTaken ? 'disk' : undefined);
 });
 
-test('the smallest volume that suits is taken, the first by name among equals, and of two claims each gets its own', () => {
+test('picks the smallest matching volume, breaks ties by name, and gives two claims different volumes', () => {
   const sized = (name: string, storage: string): PersistentVolume => volume(name, { spec: { capacity: { storage } } });
   const volumes = [sized('a', '9Gi'), sized('c', '3Gi'), sized('b', '3Gi'), sized('d', '1Gi')];
   const claims = [claim('data'), claim('more')];
@@ -78,7 +78,7 @@ test('the smallest volume that suits is taken, the first by name among equals, a
   expect(chosen(look('claim default/more', { claims: [claim('more')], volumes }, memory))).toBe('b');
 });
 
-test('the volume is claimed first, in the version that was seen, then the claim completed, then its status told', () => {
+test('binds the volume first, at its observed version, then updates the claim and its status', () => {
   const free = lookAtClaim({ claims: [claim('data')], volumes: [volume('disk')] });
   expect(told(free)).toEqual([['patch persistentvolumes disk'], ['patch persistentvolumeclaims data']]);
   expect(free.groups[0]?.[0]?.body).toEqual({
@@ -149,7 +149,7 @@ test.each(waiting)('a claim waits for %s', (_name, seen, wanted) => {
   expect([told(plan), events(plan)]).toEqual([[], wanted]);
 });
 
-test('a claim whose volume must be made is marked for the provisioner, whoever that is, and then told so', () => {
+test('a claim that needs provisioning is annotated for its provisioner, which is then reported', () => {
   const classes = [storageClass('fast', { provisioner: 'disks.example.com' })];
   const marked = lookAtClaim({ claims: [claim('data')], classes });
   const annotations = {
@@ -165,7 +165,7 @@ test('a claim whose volume must be made is marked for the provisioner, whoever t
   ]);
 });
 
-test('a claim of a class that waits is provided for when the scheduler has chosen a node, and takes what the scheduler kept for it', () => {
+test("a WaitForFirstConsumer claim is provisioned once a node is selected, or binds to the scheduler's volume", () => {
   const selected = claim('data', { metadata: { annotations: { 'volume.kubernetes.io/selected-node': 'node-1' } } });
   expect(told(lookAtClaim({ claims: [selected], classes: [delayed] }))).toEqual([
     ['patch persistentvolumeclaims data'],

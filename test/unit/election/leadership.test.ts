@@ -103,7 +103,7 @@ test('a leader keeps the leadership as long as it renews', () => {
   expect(log.filter((line) => line.includes('elected'))).toHaveLength(1);
 });
 
-test('a leader keeps the leadership although each answer to a renewal is late', () => {
+test('a leader keeps the leadership although each reply to a renewal is late', () => {
   const { universe, log } = startCandidates(3);
   universe.runFor(500);
   universe.setFaults([{ from: 's', to: '*', delayMinMs: 700, delayMaxMs: 1_000 }]);
@@ -148,7 +148,7 @@ test('a leader that dies after it has moved to a longer lease is replaced at onc
   expect(leaders()).toHaveLength(1);
 });
 
-test('a leader that was held up until after the end of its lease reads the answer that has arrived', () => {
+test('a leader that stalled past its lease first processes the reply that has arrived', () => {
   const { universe, log, leaders } = startCandidates(1);
   universe.runFor(500);
   universe.setFaults([{ from: 's', to: '*', delayMinMs: 200, delayMaxMs: 200 }]);
@@ -209,7 +209,7 @@ test('a leader that crashes and starts again takes over its own leadership at on
   expect(log).toEqual(['m-0 elected', 'm-0 elected']);
 });
 
-test('a leader that resigns is followed at once, and has resigned when the store has answered', () => {
+test("a resigning leader is replaced at once, and the resignation completes with the store's reply", () => {
   const { universe, log, leaders, say } = startCandidates(2);
   universe.runFor(500);
   const [first = ''] = leaders();
@@ -223,7 +223,7 @@ test('a leader that resigns is followed at once, and has resigned when the store
   expect(leaders()).toEqual([other]);
 });
 
-test('a leader that resigns while the store is silent has resigned after a while; one that follows has at once', () => {
+test('with an unresponsive store, a leader resigns after a timeout and a follower at once', () => {
   const { universe, log, leaders, say } = startCandidates(2);
   universe.runFor(500);
   const [first = ''] = leaders();
@@ -237,7 +237,7 @@ test('a leader that resigns while the store is silent has resigned after a while
   expect(log.at(-1)).toBe(`${first} resigned`);
 });
 
-test('a leader whose write is refused stands down, gives its lease back and stands again', () => {
+test('a leader whose write is rejected steps down, releases its lease and campaigns again', () => {
   const { universe, log, leaders, say } = startCandidates(1);
   universe.runFor(500);
   say('m-0', 'refused');
@@ -247,7 +247,7 @@ test('a leader whose write is refused stands down, gives its lease back and stan
   expect(log).toEqual(['m-0 elected', 'm-0 deposed: refused', 'm-0 elected']);
 });
 
-test('no two candidates ever believe to lead at once, whichever direction of whose link is cut or slow', () => {
+test('two candidates never lead at once, whichever link is cut or slow in either direction', () => {
   for (let seed = 1; seed <= 60; seed += 1) {
     const { universe, leaders, log } = startCandidates(3, { seed, areLinked: seed % 2 === 0 });
     for (let round = 0; round < 12; round += 1) {
@@ -268,7 +268,7 @@ test('no two candidates ever believe to lead at once, whichever direction of who
   }
 });
 
-test('a leader that a busy machine holds up asks for longer leases, until it can keep one', () => {
+test('a leader on an overloaded machine requests longer leases until it can keep one', () => {
   const { universe, log, leaders } = startCandidates(1);
   const stalls = (count) => {
     for (let stall = 0; stall < count; stall += 1) {

@@ -85,7 +85,7 @@ class Conversation {
   }
 }
 
-test('a read is repeated at the next member, which then gets all requests', () => {
+test('a read is retried at the next member, which then gets all requests', () => {
   const talk = new Conversation();
   talk.ask(readRevision);
   talk.fail(4, 'Deadline exceeded', true);
@@ -96,7 +96,7 @@ test('a read is repeated at the next member, which then gets all requests', () =
   expect(talk.last.endpoint).toBe('http://b:1');
 });
 
-test('a write is repeated only if it has not reached the etcd', () => {
+test('a write is retried only if it has not reached the etcd', () => {
   const talk = new Conversation();
   talk.ask(put);
   talk.fail(14, 'connect ECONNREFUSED', false);
@@ -129,7 +129,7 @@ test('a new reason why a member does not answer is logged, and an old one only o
   expect(talk.replies.at(-1)).toMatchObject({ error: { message: 'the etcd cannot be reached: no route' } });
 });
 
-test('an etcd without space says so in the status of the store', () => {
+test('the store status reports an etcd that is out of space', () => {
   const talk = new Conversation();
   talk.ask({ type: 'status' });
   const errors = ['memberID:8 alarm:NOSPACE '];
@@ -183,7 +183,7 @@ test('a watch moves to another member and continues behind the last event', () =
   expect(moved && watchRequest.decode(moved.bytes).create?.startRevision).toBe(7);
 });
 
-test('who follows all keys learns of a revision that has no event for the cluster', () => {
+test('a watcher of all keys learns of revisions without events for the cluster', () => {
   const talk = new Conversation();
   talk.watch();
   const { call } = talk.last;

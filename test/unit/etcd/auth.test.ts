@@ -75,7 +75,7 @@ describe('permissions', () => {
     expect(isPermitted(book, 'a', [reads(keyRangeOf({ key, rangeEnd }))], noKeys)).toBe(isAllowed);
   });
 
-  test('whoever attaches a key to a lease needs access to the keys that it has', () => {
+  test("attaching a key to a lease requires access to the lease's other keys", () => {
     const lease = 7 as LeaseId;
     const transaction = { compares: [], success: [putOperation('x', new Uint8Array(0), { lease })], failure: [] };
     const needs = needsOf({ type: 'transaction', transaction });
@@ -83,7 +83,7 @@ describe('permissions', () => {
     expect(isPermitted(book, 'a', needs, () => ['b'])).toBe(false);
   });
 
-  test('no range contains the key of the book', () => {
+  test('no range grants access to the key that stores users and roles', () => {
     for (const range of [
       { key: authKey, rangeEnd: null },
       { key: authKey, rangeEnd: '\0' },
@@ -97,14 +97,14 @@ describe('tokens', () => {
   const book = bookWith();
   const token = tokenOf(book, 'a', 1_000, 'secret');
 
-  test('tell the user to all who know the secret', () => {
+  test('identify the user to every member that has the secret', () => {
     expect(userOfToken(book, token, 2_000, 'secret')).toBe('a');
     expect(userOfToken(book, token, 2_000, 'other')).toBeNull();
     expect(userOfToken(book, token.replace('.', '.1'), 2_000, 'secret')).toBeNull();
     expect(userOfToken(book, 'nonsense', 2_000, 'secret')).toBeNull();
   });
 
-  test('end after five minutes, and with the password', () => {
+  test('expire after five minutes or when the password changes', () => {
     expect(userOfToken(book, token, 301_000, 'secret')).toBeNull();
     const user = { password: null, passwordRevision: 3, roles: [] };
     expect(userOfToken({ ...book, users: { a: user } }, token, 2_000, 'secret')).toBeNull();

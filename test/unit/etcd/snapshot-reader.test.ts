@@ -40,7 +40,7 @@ test('a saved state is read as it was', () => {
   expect(state.keyValues[50]).toEqual(keyValues[50]);
 });
 
-test('a damaged file, and one that is no snapshot, are refused', () => {
+test('corrupt files and files that are not snapshots are rejected', () => {
   const damaged = saved();
   damaged[20_000] = (damaged[20_000] ?? 0) ^ 1;
   expect(() => readSnapshotFile(damaged)).toThrow('its hash is wrong');

@@ -114,7 +114,7 @@ test('a watch is answered when the store has begun it, and gets credit as the cl
   expect(talk.effects).toEqual([{ type: 'credit', id, messages: 1 }]);
 });
 
-test('progress is told only when no watch is behind', () => {
+test('progress is reported only when no watch lags', () => {
   const talk = new Conversation();
   const id = talk.watch();
   talk.ask({ progress: {} });
@@ -126,7 +126,7 @@ test('progress is told only when no watch is behind', () => {
   expect(talk.answers.at(-1)).toMatchObject({ watchId: -1, header: { revision: 8 } });
 });
 
-test('a watch of compacted history is cancelled with the revision from which there is any', () => {
+test('a watch of compacted history is cancelled with the compaction revision', () => {
   const talk = new Conversation();
   const id = talk.watch();
   talk.item(id, { type: 'compacted', compactRevision: 4 as Revision });
@@ -137,7 +137,7 @@ test.each([
   [{ key: 'b', rangeEnd: 'a' }, 'mvcc: watcher range is empty'],
   [{ key: 'b', startRevision: -1 }, 'etcdserver: mvcc: required revision has been compacted'],
   [{ key: 'b', watchId: 3 }, 'mvcc: duplicate watch ID provided on the WatchStream'],
-])('a watch of %j is refused, and the stream goes on', (create, cancelReason) => {
+])('a watch of %j is refused, and the stream continues', (create, cancelReason) => {
   const talk = new Conversation();
   talk.ask({ create: { key: 'a', watchId: 3 } });
   talk.ask({ create });
@@ -145,14 +145,14 @@ test.each([
   expect(talk.failures).toEqual([]);
 });
 
-test('a stream ends with its replica, so that the client goes on elsewhere', () => {
+test('a stream ends with its replica, so that the client continues elsewhere', () => {
   const talk = new Conversation();
   const id = talk.watch();
   talk.feed({ type: 'ended', id, reason: 'peerFailed' });
   expect(talk.failures).toEqual(['etcdserver: server stopped']);
 });
 
-test('a client that wants a leader is disconnected when there has been none for a while', () => {
+test('a client that requires a leader is disconnected when there has been none for a while', () => {
   const [patient, other] = [new Conversation(), new Conversation({ hasleader: 'true' })];
   for (const talk of [patient, other]) {
     talk.lead(0);
@@ -179,7 +179,7 @@ test('a client that comes during an election waits for the next leader, as its f
   expect(talk.failures).toHaveLength(2);
 });
 
-test('a write that got lost in an election is sent again, and one of unknown outcome is not', () => {
+test('a write dropped in an election is retried, and an indeterminate one is not', () => {
   const talk = new Conversation();
   talk.happen({
     type: 'called',
@@ -235,7 +235,7 @@ function membersTold({ effects }: Conversation): readonly number[] | null {
   return ended?.type === 'end' ? memberListResponse.decode(ended.bytes).members.map(({ id }) => id) : null;
 }
 
-test('the cluster removes a member, and its reasons not to do so are told in the words of etcd', () => {
+test("removes a member, or refuses with etcd's messages", () => {
   const removed = removing(3);
   removed.feed({ type: 'reply', id: askedBy(removed), body: { replica: 3 } });
   expect(membersTold(removed)).toEqual([1, 2]);
@@ -260,7 +260,7 @@ test('if the port of an earlier start is taken, another one is used', () => {
   expect(fail()).toMatchObject([{ level: 'error' }]);
 });
 
-test('bytes that are no message end the stream', () => {
+test('a malformed message ends the stream', () => {
   const talk = new Conversation();
   talk.happen({ type: 'received', call: 1, bytes: Uint8Array.of(0x0a, 0xff) });
   expect(talk.failures).toEqual(['grpc: error unmarshalling request']);

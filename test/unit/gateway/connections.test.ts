@@ -55,7 +55,7 @@ test('a connection is upgraded when its session is accepted, and output may come
   expect(accepted).toContainEqual({ type: 'credit', id: idOf(asked), messages: 8 });
 });
 
-test('a session that is refused is an answer, and what cannot be upgraded is one at once', () => {
+test('a rejected session gets an HTTP response, immediately if the request cannot be upgraded', () => {
   const connections = new Connections('master-0/apiserver', 'gateway/1/', exchanges);
   const id = idOf(connections.open(exchange, requestOf(`${path}/exec?command=true&stdout=true`, webSocket)));
   const response = { status: 404, contentType: 'application/json', bytes: utf8('{}'), warnings: [], headers: {} };
@@ -73,14 +73,14 @@ test('a session that is refused is an answer, and what cannot be upgraded is one
   }
 });
 
-test('the credit of output returns when its bytes have left, not before', () => {
+test('output credit is returned only after the bytes are sent', () => {
   const { connections, id } = opened();
   const said = itemOf(id, { type: 'stdout', bytes: utf8('hello') });
   expect(said.some(({ type }) => type === 'credit')).toBe(false);
   expect(connections.written(exchange)).toEqual([{ type: 'credit', id, messages: 1 }]);
 });
 
-test('a client whose program does not read is not read from, and goes on when it does', () => {
+test('reading from the client pauses until the program consumes its input', () => {
   const { connections } = opened();
   const message = concatBytes([Uint8Array.of(0), new Uint8Array(100_000)]);
   const allowed: boolean[] = [];
@@ -100,7 +100,7 @@ test('a client whose program does not read is not read from, and goes on when it
   expect(returned).toEqual([{ type: 'receive', exchange, messages: 2 }]);
 });
 
-test('a session that is lost on the way says so on the error channel, and the connection ends', () => {
+test('a lost session is reported on the error channel, and the connection closes', () => {
   const { id } = opened();
   const effects = commandsOf(exchanges.take({ type: 'ended', id, reason: 'peerFailed' })) as readonly {
     type: string;
@@ -110,7 +110,7 @@ test('a session that is lost on the way says so on the error channel, and the co
   expect(utf8Text(effects[0]?.bytes ?? new Uint8Array(0))).toContain('the connection to the container was lost');
 });
 
-test('a client that goes takes its sessions and its asks along', () => {
+test('a client disconnect cancels its sessions and asks', () => {
   const { connections, id } = opened();
   const asks = connections.received(exchange, Uint8Array.of(0, 1, 2));
   const ask = asks.find(({ type }) => type === 'ask');

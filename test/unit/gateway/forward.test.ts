@@ -41,12 +41,12 @@ test.each([
   ['PUT', 'update'],
   ['PATCH', 'patch'],
   ['DELETE', 'delete'],
-])('%s asks for the right to %s', (method, verb) => {
+])('%s requires the permission to %s', (method, verb) => {
   const translation = translateForward(requestOf(method, `${prefix}/x`));
   expect(translation).toMatchObject({ request: { verb, subresource: 'proxy', name: 'https:web:8443', body: null } });
 });
 
-test('a root without a slash is redirected, and a method that nobody knows is refused', () => {
+test('a root without a slash is redirected, and an unknown method is rejected', () => {
   expect(translateForward(requestOf('GET', `${prefix}?x`))).toMatchObject({
     response: { status: 301, headers: { location: `${prefix}/?x` } },
   });
@@ -56,7 +56,7 @@ test('a root without a slash is redirected, and a method that nobody knows is re
   expect(translateForward(stranger)).toMatchObject({ response: { status: 401 } });
 });
 
-test('once the port is connected to, the listener is told what to say, and credit is given both ways', () => {
+test('once the port is connected, the listener gets the request to forward, and both directions get credit', () => {
   const { id, effects } = connected();
   expect(commandsOf(effects)).toMatchObject([
     { type: 'switch', to: 'port', isSecure: true, target: '/a?b', prefix, headers: { host: 'api' } },
@@ -65,7 +65,7 @@ test('once the port is connected to, the listener is told what to say, and credi
   expect(effects).toContainEqual({ type: 'credit', id, messages: 8 });
 });
 
-test('bytes go both ways; what the port has said returns its credit when it has left', () => {
+test("bytes flow both ways, and credit is returned once the port's output is sent", () => {
   const { connections, id } = connected();
   expect(connections.received(exchange, utf8('GET'))).toMatchObject([
     { type: 'ask', body: { type: 'sendInput', request: { isEnd: false } } },
@@ -90,7 +90,7 @@ test.each([
   expect(connections.closed(exchange)).toEqual([]);
 });
 
-test('a way that breaks off says so, and a refusal is the answer', () => {
+test('a broken connection is reported, and a rejection becomes the response', () => {
   const { id } = connected();
   expect(commandsOf(exchanges.take({ type: 'ended', id, reason: 'peerFailed' }))).toMatchObject([
     { type: 'end', failure: expect.any(String) },

@@ -23,13 +23,13 @@ test('credentials are a token, else a certificate, else nothing', () => {
   expect(translated({})).toMatchObject({ request: { credentials: { type: 'anonymous' } } });
 });
 
-test('a false certificate is refused, unless a token speaks for its bearer', () => {
+test('an invalid certificate is rejected unless the request has a bearer token', () => {
   expect(translated({ isCertificateFalse: true })).toMatchObject({ type: 'refuse', response: { status: 401 } });
   const headers = { authorization: 'Bearer abc' };
   expect(translated({ headers, isCertificateFalse: true }).type).toBe('call');
 });
 
-test('a method that nobody knows is refused first, then who shows a false certificate', () => {
+test('an unknown method is rejected before an invalid certificate', () => {
   const target = '/api/v1/namespaces/default/pods/web';
   const statusOf = (method: string, isCertificateFalse: boolean): unknown => {
     const translation = translated({ method, target, isCertificateFalse });
@@ -38,7 +38,7 @@ test('a method that nobody knows is refused first, then who shows a false certif
   expect([statusOf('BREW', true), statusOf('POST', true), statusOf('POST', false)]).toEqual([405, 401, 'call']);
 });
 
-test('acting as somebody else is read from its headers, each value by itself', () => {
+test('impersonation headers are parsed value by value', () => {
   const lists = {
     'impersonate-user': ['jane'],
     'impersonate-group': ['dev', 'ops, night'],
@@ -64,7 +64,7 @@ test.each([
   if (translation.type === 'refuse') expect(utf8Text(translation.response.bytes)).toContain('"MethodNotAllowed"');
 });
 
-test('an answer is in YAML for who takes nothing else', () => {
+test('responds in YAML if the client accepts nothing else', () => {
   expect(translated({ headers: { accept: 'application/yaml' } })).toMatchObject({ type: 'call', isYaml: true });
   expect(translated({ headers: { accept: 'application/json, application/yaml' } })).toMatchObject({ isYaml: false });
   const response = { contentType: 'application/json', bytes: utf8('{"kind":"Pod","metadata":{"name":"a"}}') };
@@ -77,7 +77,7 @@ test('an answer is in YAML for who takes nothing else', () => {
 test.each([
   ['/api/v1/namespaces/default/pods', 'refuse', undefined],
   ['/apis/wardle.example.com/v1/namespaces/default/flunders', 'call', 415],
-])('a body of a type that we do not know, for %s: %s', (target, type, code) => {
+])('an unknown body content type, for %s: %s', (target, type, code) => {
   const headers = { 'content-type': 'text/csv' };
   const translation = translated({ method: 'POST', target, headers, body: utf8('a,b') });
   expect(translation.type).toBe(type);

@@ -90,7 +90,7 @@ test.each([
   ['a plain request', plain, 'HTTP/1.1 200 OK\r\nContent-Length: 2\r\n', /^HTTP\/1\.1 200 /],
   ['an upgrade that is refused', `${upgrading}\r\n`, 'HTTP/1.1 200 OK\r\nContent-Length: 2\r\n', /^HTTP\/1\.1 200 /],
   ['an upgrade', `${upgrading}\r\n`, switching, /^HTTP\/1\.1 101 /],
-])('%s is answered with headers named as what every object has', async (_, request, head, status) => {
+])('the response to %s keeps headers named like Object.prototype members', async (_, request, head, status) => {
   const port = await listen(podThat(() => `${head}${odd}\r\nok`));
   const socket = say(port, request);
   let heard = '';
@@ -103,7 +103,7 @@ test.each([
     expect(heard.toLowerCase()).toContain(`\r\n${line.toLowerCase()}\r\n`);
 });
 
-test('HTTP/2 carries such headers too', async () => {
+test('HTTP/2 keeps headers named like Object.prototype members', async () => {
   const pod = podThat(() => `HTTP/1.1 200 OK\r\nContent-Length: 2\r\n${odd}\r\nok`);
   const server = createHttp2Server((request, response) => {
     const forward: Forward = new ForwardedExchange(1, request, response, (event) => serve(pod, forward, event));
@@ -122,7 +122,7 @@ test('HTTP/2 carries such headers too', async () => {
   expect([head[':status'], head['constructor'], head['valueof'], await text(stream)]).toEqual([200, 'a', 'c', 'ok']);
 });
 
-test('an answer 101 to a plain request fails, and the client hears of it once', async () => {
+test('a 101 response to a plain request fails, and is reported to the client once', async () => {
   const port = await listen(podThat(() => `${switching}\r\n`));
   const heard = await text(say(port, plain));
   expect(heard).toMatch(/^HTTP\/1\.1 503 /);

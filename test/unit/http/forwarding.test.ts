@@ -17,7 +17,7 @@ test.each([
   ['web:80', '?x', { isSecure: false, target: '/?x' }],
   ['http:web:80', '/a%2Fb/?x', { isSecure: false, target: '/a%2Fb/?x' }],
   ['https:web:443', '/', { isSecure: true, target: '/' }],
-])('the port of %s is told of %j', (name, rest, want) => {
+])('the port of %s receives %j', (name, rest, want) => {
   const target = forwardTargetOf(prefix + rest) as ForwardTarget;
   const headers = { host: 'api', accept: '*/*', connection: 'close' };
   const passed = forwardedHeaders(headers, target, 'api');
@@ -56,7 +56,7 @@ test.each([
   expect(parseForwardName(text)).toEqual(want);
 });
 
-test('a pod gets every header but those of the connection and those that prove who asks', () => {
+test('a pod gets all headers except hop-by-hop and credential headers', () => {
   const headers = {
     host: 'api:6443',
     authorization: 'Bearer secret',
@@ -79,12 +79,12 @@ test('a pod gets every header but those of the connection and those that prove w
   });
 });
 
-test('a client gets the headers of the answer, each value by itself', () => {
+test('a client gets the response headers with separate values', () => {
   const raw = ['Set-Cookie', 'a', 'Connection', 'X-Hop', 'set-cookie', 'b', 'X-Hop', '1', 'Content-Length', '3'];
   expect(returnedHeaders(raw, prefix, 'api')).toEqual({ 'set-cookie': ['a', 'b'], 'content-length': ['3'] });
 });
 
-test('a client gets headers that are named as what every object has', () => {
+test('a client gets headers named like Object.prototype members', () => {
   const raw = ['constructor', 'a', 'valueOf', 'b', '__proto__', 'c', 'constructor', 'd'];
   expect(Object.entries(returnedHeaders(raw, prefix, 'api'))).toEqual([
     ['constructor', ['a', 'd']],
@@ -98,7 +98,7 @@ test('a client gets headers that are named as what every object has', () => {
   ]);
 });
 
-test('an answer 101 keeps the headers of its connection', () => {
+test('a 101 response keeps its connection headers', () => {
   const raw = ['Connection', 'Upgrade', 'Upgrade', 'echo', 'Set-Cookie', 'a', 'Set-Cookie', 'b'];
   expect(switchedHeaders(raw)).toEqual({ Connection: ['Upgrade'], Upgrade: ['echo'], 'Set-Cookie': ['a', 'b'] });
 });

@@ -24,7 +24,7 @@ test.each([
   expect(through(`<b>${page}`, 1000)).toBe(`<b>${expected}`);
 });
 
-test('a tag may come in pieces', () => {
+test('a tag can be split across chunks', () => {
   expect(through('<p>one<a href="/x">two</a>', 3)).toBe(`<p>one<a href="${prefix}/x">two</a>`);
 });
 

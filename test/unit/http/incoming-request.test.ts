@@ -36,7 +36,7 @@ test.each([
   expect(told).toEqual(expected);
 });
 
-test('a body that breaks off is no body', async () => {
+test('an aborted body is discarded', async () => {
   const { request, told } = collected();
   request.write('ab');
   await setImmediate();
@@ -45,12 +45,12 @@ test('a body that breaks off is no body', async () => {
   expect(told).toEqual([]);
 });
 
-test('headers that came again are joined, and those of HTTP/2 itself are none', () => {
+test('repeated headers are joined, and HTTP/2 pseudo-headers are dropped', () => {
   const headers = { ':path': '/x', 'set-cookie': ['a', 'b'], accept: '*/*', via: undefined };
   expect(headersOf({ headers } as never)).toEqual({ 'set-cookie': 'a,b', accept: '*/*' });
 });
 
-test('a server says where it listens, that a port is taken, and ends connections that stay', async () => {
+test('a server reports its address or a port in use, and closes lingering connections', async () => {
   const told: string[] = [];
   const server = createServer();
   const sockets = new OpenSockets(server);

@@ -23,7 +23,7 @@ contexts: [{ name: other, context: { cluster: other, user: someone } }]
 current-context: other
 `;
 
-test('a cluster goes in beside the others and becomes current; a second time it replaces itself', () => {
+test('adding a cluster keeps the others and makes it current, and adding it again replaces it', () => {
   const once = mergeKubeconfig(others, config('https://one'));
   const twice = parse(mergeKubeconfig(once, config('https://two')));
   expect(twice['current-context']).toBe('threemaster-a');
@@ -33,7 +33,7 @@ test('a cluster goes in beside the others and becomes current; a second time it 
   expect(twice.users.map(({ name }: { name: string }) => name)).toEqual(['someone', 'threemaster-a-admin']);
 });
 
-test('taken out again, it leaves what the others had, and their current context', () => {
+test('removing a cluster keeps the other entries and their current context', () => {
   const after = parse(removeFromKubeconfig(mergeKubeconfig(others, config('https://one')), entries));
   expect(after).toEqual(parse(others));
   expect(removeFromKubeconfig(others, entries)).toBe(others);
@@ -82,7 +82,7 @@ test.each([
   ['lists in brackets', others],
   ['JSON', JSON.stringify(parse(others))],
   ['JSON in lines', JSON.stringify(parse(others), null, 2)],
-])('all else in the file keeps its bytes: %s', (_, text) => {
+])('the rest of the file is preserved byte for byte: %s', (_, text) => {
   const merged = mergeKubeconfig(mergeKubeconfig(text, config('https://one')), config('https://two'));
   expect(parse(merged)).toMatchObject({
     clusters: expect.arrayContaining([
@@ -102,7 +102,7 @@ test.each(['kind: Config', 'clusters: []\r\nusers:\r\ncontexts: null # none\r\n'
   },
 );
 
-test('into an empty file it goes as into a new one', () => {
+test('an empty file is treated like a new one', () => {
   expect(parse(mergeKubeconfig('', config('https://one')))).toEqual(parse(formatKubeconfig(config('https://one'))));
 });
 

@@ -35,14 +35,14 @@ test.each([
   expect(negotiate(header, 'resource')).toEqual(want);
 });
 
-test('what cannot be served is not acceptable', () => {
+test('unsupported media types are not acceptable', () => {
   expect(() => negotiate('application/vnd.kubernetes.protobuf', 'resource')).toThrow(
     'only the following media types are accepted: application/json, application/yaml',
   );
   expect(() => negotiate('application/json;q=0', 'resource')).toThrow('only the following');
 });
 
-test('the answer to a question is no table', () => {
+test('a review cannot be returned as a Table', () => {
   const table = 'application/json;as=Table;g=meta.k8s.io;v=v1';
   expect(() => negotiate(table, 'review')).toThrow('only the following media types are accepted');
   expect(negotiate(`${table},application/json`, 'review')).toEqual({ encoding: 'json', form: 'object' });
@@ -54,7 +54,7 @@ test('protobuf can be offered', () => {
   ).toBe('protobuf');
 });
 
-test('discovery is aggregated for those who ask', () => {
+test('discovery is aggregated on request', () => {
   expect(negotiateDiscovery(aggregated)).toBe('v2');
   expect(negotiateDiscovery('application/json')).toBe('json');
 });
@@ -74,7 +74,7 @@ test('a watch frame is one line', () => {
   expect(utf8Text(watchFrame('ADDED', utf8('{"kind":"Pod"}')))).toBe('{"type":"ADDED","object":{"kind":"Pod"}}\n');
 });
 
-test('headers go with outcomes', () => {
+test('response headers depend on the outcome', () => {
   expect(statusHeaders(serviceUnavailable('x', 2).status)).toEqual({ 'Retry-After': '2' });
   expect(statusHeaders(unauthorized().status)).toHaveProperty('WWW-Authenticate');
   expect(warningHeader('unknown field "spec.foo"')).toBe('299 - "unknown field \\"spec.foo\\""');

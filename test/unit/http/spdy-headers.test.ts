@@ -44,14 +44,14 @@ test('blocks of one connection are read one after another', async () => {
   }
 });
 
-test('what we write is a zlib stream with that dictionary', () => {
+test('output is a zlib stream with the SPDY dictionary', () => {
   const writer = new HeaderWriter();
   const bytes = concatBytes([writer.write(new Map([['a', 'b']])), writer.write(new Map())]);
   const options = { dictionary: Buffer.from(spdyDictionary), finishFlush: constants.Z_SYNC_FLUSH };
   expect(new Uint8Array(inflateSync(bytes, options))).toEqual(concatBytes([blockOf({ a: 'b' }), blockOf({})]));
 });
 
-test('garbage is no block, and neither is one that would fill the memory', async () => {
+test('rejects malformed and oversized header blocks', async () => {
   expect(new HeaderReader().read(Uint8Array.of(0x78, 0x20, 1, 2, 3, 4, 7, 7, 7, 7))).toBeNull();
   const deflate = createDeflate({ dictionary: Buffer.from(spdyDictionary) });
   const huge = await compress(deflate, blockOf({ name: 'x'.repeat(10_000_000) }));

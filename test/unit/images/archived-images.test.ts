@@ -148,7 +148,7 @@ describe('the layout of OCI', () => {
   });
 });
 
-test('an archive goes to a registry in parts, and comes back', () => {
+test('an archive is pushed to a registry in chunks and read back', () => {
   const owner = { username: 'admin', password: 'secret' };
   const registry = new MemoryRegistry({ users: {}, owner });
   const url = 'http://127.0.0.1:5000/v2/';

@@ -16,7 +16,7 @@ test('each path is one volume, unless the pod mounts something there', () => {
   expect(volumes(['/data', 'data/', '/var/../lib', '/', '/own'], ['/own'])).toEqual(['/data', '/lib']);
 });
 
-test('an image cannot declare any number of them', () => {
+test('the number of declared volumes is limited', () => {
   const paths = Array.from({ length: imageVolumesMax + 1 }, (_, index) => `/${index}`);
   expect(() => volumes(paths)).toThrow(`declares ${imageVolumesMax + 1} volumes, more than ${imageVolumesMax}`);
   expect(volumes(paths.slice(1))).toHaveLength(imageVolumesMax);

@@ -133,7 +133,7 @@ test('working directories can lead up, but not above the root', () => {
   expect(config.workingDirectory).toBe('/d');
 });
 
-test('a text that is no signal is refused', () => {
+test('an invalid stop signal is rejected', () => {
   expect(built('FROM a\nSTOPSIGNAL "TERM 1; reboot; #"')).toMatchObject({
     message: expect.stringContaining('line 2: "TERM 1; reboot; #" is no signal: expected a name such as SIGTERM'),
   });
@@ -178,7 +178,7 @@ COPY --from=other:2 /a /
 });
 
 describe('RUN', () => {
-  test('gets the settings at its place', () => {
+  test('uses the settings in effect at its line', () => {
     const text = 'FROM a\nARG LEVEL=1\nENV MODE=x\nUSER web\nWORKDIR /app\nRUN --network=none make $MODE';
     expect(runOf(text, { http_proxy: 'proxy' })).toMatchObject({
       argv: ['/bin/sh', '-c', 'make $MODE'],
@@ -219,13 +219,13 @@ describe('RUN', () => {
   });
 });
 
-test('another sign can continue lines', () => {
+test('the line continuation character can be changed', () => {
   expect(built('# escape=`\nFROM a\nENV A=c:\\x `\n  B=1')).toMatchObject({
     config: { env: [base.env[0], { name: 'A', value: 'c:\\x' }, { name: 'B', value: '1' }] },
   });
 });
 
-describe('mistakes are named with their line', () => {
+describe('errors have their line number', () => {
   test.each([
     ['FROM a\nONBUILD COPY . .', 'line 2: ONBUILD is not supported'],
     ['FROM a\nCOPY --exclude=a a b', 'line 2: COPY --exclude is not supported'],

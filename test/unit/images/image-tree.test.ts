@@ -33,12 +33,12 @@ describe('layers', () => {
   test.each<[string, string[][], string[]]>([
     ['the upper one shadows', [['a', 'b'], ['b']], ['a:0', 'b:1']],
     ['folders are joined', [['d/', 'd/a'], ['d/b']], ['d/', 'd/a:0', 'd/b:1']],
-    ['folders that nobody names are there', [['x/y/z']], ['x/', 'x/y/', 'x/y/z:0']],
+    ['implicit parent folders are created', [['x/y/z']], ['x/', 'x/y/', 'x/y/z:0']],
     ['a whiteout hides a file', [['d/a', 'd/b'], ['d/.wh.a']], ['d/', 'd/b:0']],
     ['a whiteout hides a folder', [['d/a', 'e'], ['.wh.d']], ['e:0']],
     ['a whiteout of nothing is nothing', [['a'], ['.wh.b', 'x/.wh.c']], ['a:0']],
     [
-      'an opaque folder begins anew',
+      'an opaque folder hides lower layers',
       [
         ['d/a', 'd/s/b'],
         ['d/.wh..wh..opq', 'd/c'],
@@ -86,7 +86,7 @@ describe('layers', () => {
   });
 });
 
-describe('what is refused', () => {
+describe('rejected entries', () => {
   test.each([
     ['a path that goes up', [['../a']]],
     ['a path that goes up in the middle', [['a/../../b']]],
@@ -114,7 +114,7 @@ describe('what is refused', () => {
     expect(judgeEntry({ path: 'a', type, mode: 0, linkPath: '' }).type).toBe(verdict);
   });
 
-  test('bits that give somebody else’s rights are left out', () => {
+  test('setuid and setgid bits are dropped', () => {
     expect(judgeEntry({ path: 'a', type: 'File', mode: 0o4755, linkPath: '' })).toMatchObject({ mode: 0o755 });
   });
 });

@@ -47,7 +47,7 @@ describe('a manifest', () => {
   });
 
   test.each(['', 'x', 'null', '[]', '{"schemaVersion":1}', '{"schemaVersion":2}', '\xff'])(
-    'that is none is a complaint: %j',
+    'that is malformed is rejected: %j',
     (text) => {
       expect(parseManifest(utf8(text), '').type).toBe('invalid');
     },
@@ -77,7 +77,7 @@ describe('an index', () => {
 });
 
 describe('a configuration', () => {
-  test('says what starts, and with which layers', () => {
+  test('has the start command and the layers', () => {
     const rootfs = { type: 'layers', diff_ids: [digest('1')] };
     const own = { Entrypoint: ['node'], Cmd: null, Env: ['A=b=c', 'D'], WorkingDir: '/app', User: 'root' };
     expect(parseConfig(bytesOf({ os: 'plan9', config: own, rootfs }))).toEqual({

@@ -64,7 +64,7 @@ function respond(status: number, text = '', headers: Record<string, string> = {}
 }
 
 describe('with a registry', () => {
-  test('what was pushed is what is pulled', () => {
+  test('a pushed image is pulled unchanged', () => {
     const registry = new MemoryRegistry();
     const reply: Answering = (request) => registry.answer(request);
     const pushed = push(reply);
@@ -87,7 +87,7 @@ describe('with a registry', () => {
     });
   });
 
-  test('a password is shown to who asks for it, the right one of several', () => {
+  test('sends the right one of several passwords when challenged', () => {
     const registry = new MemoryRegistry({ users: { alice: 'a' } });
     const reply: Answering = (request) => registry.answer(request);
     expect(push(reply, [mallory])).toMatchObject({ type: 'failed', message: expect.stringContaining('401') });
@@ -124,7 +124,7 @@ describe('with a registry', () => {
     ]);
   });
 
-  test('anybody’s token is tried when there is nobody to be', () => {
+  test('tries an anonymous token without credentials', () => {
     const registry = new MemoryRegistry();
     push((request) => registry.answer(request));
     const outcome = pull((request) => {
@@ -135,7 +135,7 @@ describe('with a registry', () => {
     expect(outcome.type).toBe('pulled');
   });
 
-  test('a registry that also offers other ways to log in gets the password in the one that is known', () => {
+  test('uses the supported scheme if a registry offers several', () => {
     const registry = new MemoryRegistry();
     push((request) => registry.answer(request));
     const outcome = pull((request) => {
@@ -145,7 +145,7 @@ describe('with a registry', () => {
     expect(outcome.type).toBe('pulled');
   });
 
-  test('a password that goes over TLS is not sent on in the clear', () => {
+  test('a password for a TLS registry is never forwarded in plaintext', () => {
     const asked: string[] = [];
     pull(
       ({ url }) => {
@@ -191,12 +191,12 @@ describe('an index', () => {
     ['with a platform for another machine', [{ os: 'linux', architecture: 'arm64' }, undefined]],
     ['with a part of each platform', [{ architecture: 'arm64' }, { os: 'linux' }]],
     ['with platforms', images.map((_, at) => ({ os: 'linux', architecture: at === 0 ? 'arm64' : 'amd64' }))],
-  ])('%s has an image for each machine that it has one for', (_what, platforms) => {
+  ])('%s resolves to an image for each platform that it lists', (_what, platforms) => {
     expect(pullFrom(platforms, 'amd64')).toMatchObject({ type: 'pulled', fetched: [expect.any(String)] });
     expect(pullFrom(platforms, 's390x')).toMatchObject({ message: 'no image for linux/s390x in the index' });
   });
 
-  test('prefers what all processors can run', () => {
+  test('prefers the baseline CPU variant', () => {
     const amd64 = { os: 'linux', architecture: 'amd64' };
     const [first, second] = images;
     const entries = [{ ...amd64, variant: 'v3' }, amd64].map((platform, at) => ({
@@ -210,7 +210,7 @@ describe('an index', () => {
   });
 });
 
-describe('an answer that is not as it must be', () => {
+describe('an invalid response', () => {
   const manifest = (rest: object): string =>
     JSON.stringify({
       schemaVersion: 2,
@@ -246,7 +246,7 @@ describe('an answer that is not as it must be', () => {
     expect(pull(() => reply)).toMatchObject({ type: 'failed', message: expect.stringContaining(message) });
   });
 
-  test('an index that leads to itself for ever is left', () => {
+  test('a self-referencing index is abandoned', () => {
     const index = (): RegistryReply => {
       const digest = digestOf(utf8('any'));
       const text = JSON.stringify({ schemaVersion: 2, manifests: [{ mediaType: indexType, digest, size: 1 }] });
@@ -255,7 +255,7 @@ describe('an answer that is not as it must be', () => {
     expect(pull(index)).toMatchObject({ type: 'failed', message: 'the index leads to more and more indexes' });
   });
 
-  test('content with another digest than was asked for is refused', () => {
+  test('content with a mismatched digest is rejected', () => {
     const registry = new MemoryRegistry();
     push((request) => registry.answer(request));
     const lie = (part: string): string => {
@@ -282,7 +282,7 @@ describe('an answer that is not as it must be', () => {
     expect(pull((request) => registry.answer(request))).toMatchObject({ message: expect.stringContaining('names 0') });
   });
 
-  test('a layer that is not there is told', () => {
+  test('a missing layer is reported', () => {
     const registry = new MemoryRegistry();
     push((request) => registry.answer(request));
     registry.send('DELETE', `/v2/app/blobs/${layer.digest}`);
@@ -318,7 +318,7 @@ describe('a registry that sends uploads elsewhere', () => {
     return { outcome: push(reply, [alice], named('reg.io/app')), shown };
   }
 
-  test('is shown the password at its own address alone', () => {
+  test('gets the password only at its own address', () => {
     const basic = 'Basic YWxpY2U6YQ==';
     expect(pushedTo('https://evil.io/u').shown).toEqual(['https://evil.io/u undefined']);
     expect(pushedTo('https://reg.io@evil.io/u').shown).toEqual(['https://reg.io@evil.io/u undefined']);
@@ -326,7 +326,7 @@ describe('a registry that sends uploads elsewhere', () => {
     expect(pushedTo('https://REG.io:443/u').shown[0]).toBe(`https://REG.io:443/u ${basic}`);
   });
 
-  test('gets nothing in the clear', () => {
+  test('gets nothing in plaintext', () => {
     const { outcome, shown } = pushedTo('http://reg.io/u');
     expect([outcome, shown]).toEqual([{ type: 'failed', message: expect.stringContaining('without TLS') }, []]);
   });
@@ -336,6 +336,6 @@ test.each([
   ['http://r.io/v2/a/blobs/uploads/', '/v2/a/blobs/uploads/1?x=y', 'http://r.io/v2/a/blobs/uploads/1?x=y'],
   ['http://r.io/v2/a/blobs/uploads/', 'https://s.io/u/1', 'https://s.io/u/1'],
   ['http://r.io/v2/a/blobs/uploads/', '1', 'http://r.io/v2/a/blobs/uploads/1'],
-])('a place is resolved: %s and %s', (url, location, expected) => {
+])('resolves a location: %s and %s', (url, location, expected) => {
   expect(locationOf(url, location)).toBe(expected);
 });

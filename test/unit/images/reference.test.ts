@@ -7,7 +7,7 @@ import { imageIdOf, manifestNameOf, parseReference, registryUrl } from '../../..
 
 const digest = `sha256:${'ab'.repeat(32)}`;
 
-describe('a name of an image', () => {
+describe('an image reference', () => {
   test.each([
     ['127.0.0.1:5000/shop/web:v1', { registry: '127.0.0.1:5000', repository: 'shop/web', tag: 'v1', digest: null }],
     ['localhost/web', { registry: 'localhost', repository: 'web', tag: 'latest', digest: null }],
@@ -36,7 +36,7 @@ describe('a name of an image', () => {
     './module.mjs',
     `host.io/${'a/'.repeat(200)}b`,
     '',
-  ])('that names no registry, or is none: %s', (text) => {
+  ])('that has no registry or is invalid: %s', (text) => {
     expect(parseReference(text)).toBeNull();
   });
 
@@ -55,12 +55,12 @@ describe('a name of an image', () => {
     ['127.0.0.1.example.com', 'https://127.0.0.1.example.com/v2/'],
     ['10.0.0.1:5000', 'https://10.0.0.1:5000/v2/'],
     ['docker.io', 'https://registry-1.docker.io/v2/'],
-  ])('only a registry of this machine is spoken to in the clear: %s', (registry, url) => {
+  ])('plain HTTP is used only for local registries: %s', (registry, url) => {
     expect(registryUrl(registry)).toBe(url);
   });
 });
 
-describe('what a container starts', () => {
+describe('the container command', () => {
   const config = (entrypoint: string[], command: string[] = []): ImageConfig => ({
     entrypoint,
     command,
@@ -95,7 +95,7 @@ describe('what a container starts', () => {
     [['node', '--enable-source-maps'], 'no module'],
     [['node', '-e', '1'], 'the option -e'],
     [['node', '--require', 'x', 'a.js'], 'the option --require'],
-  ])('what cannot be started is told: %j', (argv, message) => {
+  ])('reports a command that cannot start: %j', (argv, message) => {
     expect(launchOf(argv)).toMatchObject({ type: 'refused', message: expect.stringContaining(message) });
   });
 
@@ -108,7 +108,7 @@ describe('what a container starts', () => {
     ['#!/usr/bin/python3', null],
     ['\x7fELF', null],
     ['', null],
-  ])('a script is for what its first line says: %j', (line, expected) => {
+  ])("a script's shebang selects its interpreter: %j", (line, expected) => {
     expect(launchOfScript(line, '/bin/x', ['a'])).toEqual(expected);
   });
 });
@@ -135,7 +135,7 @@ describe('a challenge', () => {
     expect(parseChallenges(header, 'own')).toEqual(expected);
   });
 
-  test('is met by name and password', () => {
+  test('is answered with a username and password', () => {
     expect(basicHeader({ username: 'a', password: 'b:c' })).toBe(`Basic ${Buffer.from('a:b:c').toString('base64')}`);
   });
 });

@@ -34,7 +34,7 @@ function pushManifest(name: string, reference: string, text: string, type = mani
   return registry.send('PUT', `/v2/${name}/manifests/${reference}`, { 'content-type': type }, text);
 }
 
-test('it says what it is', () => {
+test('identifies itself as a registry', () => {
   const response = registry.send('GET', '/v2/');
   expect(response).toMatchObject({ status: 200, headers: { 'docker-distribution-api-version': 'registry/2.0' } });
 });
@@ -64,7 +64,7 @@ describe('a blob', () => {
     expect(registry.send('HEAD', `/v2/a/blobs/${digest}`).status).toBe(200);
   });
 
-  test('is pushed in pieces, in their order alone', () => {
+  test('is pushed in chunks, which must be in order', () => {
     const place = upload('a');
     expect(registry.send('PATCH', place, { 'content-range': '0-2' }, 'hel')).toMatchObject({
       status: 202,
@@ -82,7 +82,7 @@ describe('a blob', () => {
     expect(utf8Text(registry.send('GET', `/v2/a/blobs/${digest}`).body)).toBe('hello');
   });
 
-  test('with another digest than was told is none', () => {
+  test('is rejected if its digest does not match', () => {
     const digest = digestOf(utf8('other'));
     expect(codesOf(registry.send('PUT', `${upload('a')}?digest=${digest}`, {}, 'hello'))).toEqual(['DIGEST_INVALID']);
     expect(codesOf(registry.send('PUT', `${upload('a')}?digest=md5:1`, {}, 'hello'))).toEqual(['DIGEST_INVALID']);
@@ -100,7 +100,7 @@ describe('a blob', () => {
     expect(registry.send('POST', `/v2/b/blobs/uploads/?mount=${digest}&from=nobody`).status).toBe(202);
   });
 
-  test('belongs to its repository, and goes when the last one lets it go', () => {
+  test('belongs to its repository, and is removed when no repository references it', () => {
     const digest = pushBlob('a', 'hello');
     pushBlob('b', 'hello');
     expect(codesOf(registry.send('GET', `/v2/c/blobs/${digest}`))).toEqual(['BLOB_UNKNOWN']);
@@ -118,7 +118,7 @@ describe('a blob', () => {
     expect([refused.status, codesOf(refused)]).toEqual([429, ['TOOMANYREQUESTS']]);
   });
 
-  test('is given up', () => {
+  test('can have its upload cancelled', () => {
     const place = upload('a');
     expect(registry.send('DELETE', place).status).toBe(204);
     expect(codesOf(registry.send('PATCH', place, {}, 'x'))).toEqual(['BLOB_UPLOAD_UNKNOWN']);
@@ -141,7 +141,7 @@ describe('a manifest', () => {
     expect(codesOf(registry.send('GET', '/v2/a/manifests/v2'))).toEqual(['MANIFEST_UNKNOWN']);
   });
 
-  test('must name what is there, in its own repository', () => {
+  test('must reference existing content of its own repository', () => {
     const config = pushBlob('a', 'config');
     const missing = digestOf(utf8('missing'));
     const refused = pushManifest('a', 'v1', manifestOf(config, missing));
@@ -169,7 +169,7 @@ describe('a manifest', () => {
     ['{"schemaVersion":2}', '-v1', manifestType, 'MANIFEST_INVALID'],
     ['{"schemaVersion":2}', `sha256:${'0'.repeat(64)}`, manifestType, 'DIGEST_INVALID'],
     ['{"schemaVersion":2}', 'sha512:12', manifestType, 'DIGEST_INVALID'],
-  ])('that is none is refused: %s as %s', (text, reference, type, code) => {
+  ])('is rejected if malformed: %s as %s', (text, reference, type, code) => {
     expect(codesOf(pushManifest('a', reference, text, type))).toEqual([code]);
   });
 
@@ -207,12 +207,12 @@ describe('lists', () => {
   });
 });
 
-describe('who may enter', () => {
+describe('access control', () => {
   const basic = (text: string): Record<string, string> => ({
     authorization: `Basic ${Buffer.from(text).toString('base64')}`,
   });
 
-  test('with users: those who know a password', () => {
+  test('with users, a password is required', () => {
     registry = new MemoryRegistry({ users: { alice: 'a', bob: 'b' } });
     for (const headers of [{}, basic('alice:b'), basic('alice:'), basic('alice:aa'), { authorization: 'Bearer x' }]) {
       const refused = registry.send('GET', '/v2/', headers);
@@ -222,7 +222,7 @@ describe('who may enter', () => {
     for (const text of ['alice:a', 'bob:b']) expect(registry.send('GET', '/v2/', basic(text)).status).toBe(200);
   });
 
-  test('with an owner: everybody reads, and he alone writes', () => {
+  test('with an owner, anyone can read and only the owner can write', () => {
     pushManifest('app', 'v1', manifestOf(pushBlob('app', 'config')));
     registry = new MemoryRegistry({ users: {}, owner: { username: 'admin', password: 'p' } }, registry.folder);
     expect(registry.send('GET', '/v2/app/manifests/v1').status).toBe(200);
@@ -240,7 +240,7 @@ describe('who may enter', () => {
     expect(registry.send('POST', '/v2/app/blobs/uploads/', basic('admin:p')).status).toBe(202);
   });
 
-  test('no page of a browser that has its own name lead here', () => {
+  test('rejects browser requests through DNS rebinding', () => {
     const statusFor = (host: string): number => registry.send('GET', '/v2/', { host }).status;
     for (const host of ['127.0.0.1:5000', 'localhost:5000', 'LOCALHOST', '[::1]:5000'])
       expect(statusFor(host)).toBe(200);
@@ -250,7 +250,7 @@ describe('who may enter', () => {
   });
 });
 
-test('what was acknowledged is there after a restart; uploads and content of nobody are not', () => {
+test('acknowledged content survives a restart, but uploads and unreferenced content do not', () => {
   const text = manifestOf(pushBlob('a_b/c', 'config'));
   pushManifest('a_b/c', 'v1', text);
   const place = upload('a_b/c');
@@ -263,7 +263,7 @@ test('what was acknowledged is there after a restart; uploads and content of nob
   expect(registry.folder.blobs.size).toBe(2);
 });
 
-describe('what is full', () => {
+describe('at the limit', () => {
   const config = digestOf(utf8('config'));
   const numbered = (count: number): string[] => Array.from({ length: count }, (_, at) => String(at));
 
@@ -318,7 +318,7 @@ describe('what is full', () => {
   });
 });
 
-test('what was kept under a media type that is none is not there any more', () => {
+test('stored content with an invalid media type is dropped', () => {
   const document = {
     name: 'a',
     blobs: [],

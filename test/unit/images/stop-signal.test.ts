@@ -30,6 +30,6 @@ test.each([
   'toString',
   '',
   'SIG',
-])('%j is none', (text) => {
+])('%j is not a signal', (text) => {
   expect(signalNumber(text)).toBeNull();
 });

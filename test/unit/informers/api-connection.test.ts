@@ -38,7 +38,7 @@ test('an error in the list of API servers is a fault of the actor, which starts 
   expect(faults).toMatchObject([{ path: 't/actor', phase: 'step', error: { message: 'broken' }, decision: 'restart' }]);
 });
 
-test('a list without API servers is such an error', () => {
+test('an empty list of API servers fails the actor', () => {
   const faults = faultsOf((args) => (args === 'second' ? [] : ['m-0/api']));
   expect(faults).toMatchObject([{ path: 't/actor', error: { message: 'a client needs an API server' } }]);
 });

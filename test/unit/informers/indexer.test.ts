@@ -25,7 +25,7 @@ test('objects are found by the values of their indexes, in the order in which th
   expect(indexer.by('owner', 'u2')).toEqual([]);
 });
 
-test('an object that changes its values leaves the former ones', () => {
+test('an updated object is removed from its old index entries', () => {
   const indexer = new Indexer({ owner: byControllerUid, orphans: orphansByNamespace });
   indexer.set(owned('a', 'u1', true));
   indexer.set(object('a'));

@@ -29,7 +29,7 @@ test('the first list arrives whole and is followed by what changes', () => {
   expect([...informer().indexer.keys()]).toEqual(['default/a']);
 });
 
-test('an update tells the old object and the new one', () => {
+test('an update has the old and the new object', () => {
   const { universe, store, changes } = startWatching(1);
   const old = store.put('a');
   universe.runFor(20);
@@ -38,7 +38,7 @@ test('an update tells the old object and the new one', () => {
   expect(changes.at(-1)).toEqual({ type: 'updated', old, object });
 });
 
-test('cached objects are frozen in depth', () => {
+test('cached objects are deeply frozen', () => {
   const { universe, store, informer } = startWatching(1);
   store.put('a', { labels: { color: 'red' } });
   universe.runFor(20);
@@ -47,7 +47,7 @@ test('cached objects are frozen in depth', () => {
   expect(Object.isFrozen(object?.metadata.labels)).toBe(true);
 });
 
-test('a watch that ended is resumed behind the last revision, without loss or repetition', () => {
+test('an ended watch resumes after the last revision, without lost or duplicate events', () => {
   const { universe, store, changes, opened, order } = startWatching(1);
   store.put('a');
   universe.runFor(20);
@@ -63,7 +63,7 @@ test('a watch that ended is resumed behind the last revision, without loss or re
   expect(opened.at(-1)?.parameters['resourceVersion']).toBe('2');
 });
 
-test('bookmarks move the revision on', () => {
+test('bookmarks advance the revision', () => {
   const { universe, store, informer, order } = startWatching(1);
   store.put('a');
   universe.runFor(20);
@@ -73,7 +73,7 @@ test('bookmarks move the revision on', () => {
   expect(informer().revision).toBe(40);
 });
 
-test('after a compacted history it lists again and tells what was deleted meanwhile', () => {
+test('relists after a compaction and reports missed deletions', () => {
   const { universe, store, changes, opened, order } = startWatching(1);
   store.put('a');
   store.put('b');
@@ -90,7 +90,7 @@ test('after a compacted history it lists again and tells what was deleted meanwh
   expect(opened.at(-1)?.parameters).toMatchObject({ sendInitialEvents: 'true', resourceVersion: '3' });
 });
 
-test('an object made again under its name while nobody watched is a deletion and an addition', () => {
+test('an object recreated during a watch gap is reported as a deletion and an addition', () => {
   const { universe, store, changes, order } = startWatching(1);
   store.put('a');
   universe.runFor(20);
@@ -104,7 +104,7 @@ test('an object made again under its name while nobody watched is a deletion and
   expect(told(changes)).toEqual(['added default/a@2', 'deleted default/a@2', 'added default/a@4']);
 });
 
-test('when its server dies it goes on with the next one', () => {
+test('fails over to the next server when its server dies', () => {
   const { universe, store, changes } = startWatching(3);
   store.put('a');
   universe.runFor(20);
@@ -115,7 +115,7 @@ test('when its server dies it goes on with the next one', () => {
   expect(told(changes)).toEqual(['added default/a@2', 'added default/b@3']);
 });
 
-test('a server that says nothing for too long is left', () => {
+test('fails over from a server that is silent for too long', () => {
   const { universe, store, changes } = startWatching(2);
   store.put('a');
   universe.runFor(20);
@@ -139,7 +139,7 @@ test('without any server it keeps trying, and catches up when one is back', () =
   expect(opened.length).toBeLessThan(40);
 });
 
-test('a watch stays with its server while that is on the list, and goes on elsewhere when it is not', () => {
+test('a watch stays with its server while that is on the list, and continues elsewhere when it is not', () => {
   const { universe, store, changes, opened, replaceServers } = startWatching(3);
   store.put('a');
   universe.runFor(20);

@@ -14,7 +14,7 @@ function standStill(ms) {
   vi.spyOn(performance, 'now').mockReturnValue(frozen);
 }
 
-test('it passes in time, and not at all once it is cancelled', () => {
+test('expires on time, and never after cancellation', () => {
   const passed = vi.fn();
   const other = vi.fn();
   const deadline = new Deadline(100, passed);
@@ -27,7 +27,7 @@ test('it passes in time, and not at all once it is cancelled', () => {
   expect(other).not.toHaveBeenCalled();
 });
 
-test('a standstill gives the other side its time back, up to the whole of it', () => {
+test('a stall extends the deadline by up to its full duration', () => {
   const passed = vi.fn();
   const deadline = new Deadline(100, passed);
   standStill(60_000);

@@ -73,7 +73,7 @@ class Client {
   }
 }
 
-test('a request goes out as it came, with the certificate of the front proxy', async () => {
+test('a request is forwarded unchanged, with the front proxy certificate', async () => {
   const port = await serve(({ url, headers, socket }, response) => {
     const { subject } = (socket as TLSSocket).getPeerCertificate();
     response.writeHead(418, { 'x-more': 'yes' });
@@ -89,7 +89,7 @@ test('a request goes out as it came, with the certificate of the front proxy', a
   );
 });
 
-test('a stream is read no further than it is wanted', async () => {
+test('a stream is read only on demand', async () => {
   const sent: number[] = [];
   const port = await serve((_request, response) => {
     const more = (): void => {

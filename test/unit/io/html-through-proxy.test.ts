@@ -9,6 +9,6 @@ test.each([
   ['a page that the client has already', 304, page, 0],
   ['an empty page', 302, { ...page, 'content-length': ['0'] }, 0],
   ['another kind of file', 200, { 'content-type': ['text/css'] }, 0],
-])('%s passes as many steps as it needs', (_name, status, headers, steps) => {
+])('%s gets only the rewriting steps that it needs', (_name, status, headers, steps) => {
   expect(linksThroughProxy(status, headers, (address) => address)).toHaveLength(steps);
 });

@@ -14,7 +14,7 @@ const host = '127.0.0.1';
 const { cert: certificate, key } = selfSigned({ hostname: 'master', address: host });
 
 test.each(['/api/v1/pods', '/api/v1/namespaces/a/pods/web/proxy/'])(
-  'a client of %s that keeps its connection has its answer, and does not hold up the end',
+  'a keep-alive request for %s gets its response and does not delay shutdown',
   async (path) => {
     const port = await freePort();
     let tell = (_event: ListenerEvent): void => {};
@@ -93,7 +93,7 @@ test.each(['HTTP/1.1', 'HTTP/2'])('a URL can contain a long command, with %s', a
   expect(length).toBe(path.length);
 });
 
-test('a large answer over HTTP/1.1 arrives whole, and its connection stays open for 90 s', async () => {
+test('a large response over HTTP/1.1 arrives whole, and its connection stays open for 90 s', async () => {
   const port = await freePort();
   const body = Buffer.from(Uint32Array.from({ length: 700_001 }, (_, index) => index).buffer);
   const listening = new EventEmitter();

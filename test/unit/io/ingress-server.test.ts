@@ -53,7 +53,7 @@ function ask(port, options = {}, body = '') {
 const forwardTo = (port) => (event) =>
   event.type === 'requested' ? { type: 'forward', exchange: event.exchange, host: '127.0.0.1', port } : undefined;
 
-test('a request reaches the backend with its body and who asked, and the answer comes back', async () => {
+test('forwards a request with its body and client details, and returns the response', async () => {
   const port = await backend((asked, reply) => {
     reply.writeHead(201, { 'x-own': 'yes', connection: 'close' });
     reply.write(`${asked.method} ${asked.url} ${asked.headers.host} ${asked.headers['x-forwarded-for']} `);
@@ -68,7 +68,7 @@ test('a request reaches the backend with its body and who asked, and the answer 
   expect(text.slice(0, text.indexOf('xxx'))).toBe('POST /a?b=c shop.example 10.1.1.1, 127.0.0.1 ');
 });
 
-test('a backend that refuses costs the client nothing when there is another', async () => {
+test('tries another backend if one refuses the connection', async () => {
   const port = await backend((asked, reply) => asked.pipe(reply));
   const closed = await freePort();
   const unreached = [];
@@ -83,7 +83,7 @@ test('a backend that refuses costs the client nothing when there is another', as
   expect(unreached).toEqual([`connect ECONNREFUSED 127.0.0.1:${closed}`]);
 });
 
-test('an answer that breaks off breaks off for the client', async () => {
+test("an aborted backend response aborts the client's response", async () => {
   const port = await backend((_asked, reply) => {
     reply.writeHead(200, { 'content-length': 100 });
     reply.write('part', () => reply.destroy());
@@ -91,12 +91,12 @@ test('an answer that breaks off breaks off for the client', async () => {
   await expect(ask(await ingress(forwardTo(port)))).rejects.toThrow();
 });
 
-test('a backend that closes without an answer is a bad gateway', async () => {
+test('a backend that closes without a response is a bad gateway', async () => {
   const port = await backend((asked) => asked.socket.destroy());
   expect(await ask(await ingress(forwardTo(port)))).toMatchObject({ status: 502 });
 });
 
-test('a WebSocket passes, with what came right behind its head', async () => {
+test('proxies a WebSocket, including data sent right after the headers', async () => {
   const port = await backend(undefined, (asked, socket, head) => {
     socket.write(
       `HTTP/1.1 101 Switching Protocols\r\nconnection: Upgrade\r\nupgrade: ${asked.headers.upgrade}\r\n\r\n`,
@@ -143,7 +143,7 @@ async function converse(port, texts) {
 }
 
 test.each(['h2c', 'HTTP/2.0, h2c', 'TLS/1.2'])(
-  'each request of a connection is judged by itself when clients offer %s',
+  'each request of a connection is routed separately when clients offer %s',
   async (offered) => {
     const port = await backend(async (asked, reply) => {
       const body = Buffer.concat(await asked.toArray());
@@ -167,7 +167,7 @@ test.each(['h2c', 'HTTP/2.0, h2c', 'TLS/1.2'])(
   },
 );
 
-test('an upgrade that the backend refuses is answered in its words', async () => {
+test("a rejected upgrade returns the backend's response", async () => {
   const port = await backend((asked, reply) => reply.writeHead(403).end(`not to ${asked.url}`));
   const socket = connect(await ingress(forwardTo(port)), '127.0.0.1');
   socket.write('GET /chat HTTP/1.1\r\nhost: x\r\nconnection: Upgrade\r\nupgrade: websocket, h2c\r\n\r\n');
@@ -185,7 +185,7 @@ test.each(['POST', 'PUT', 'PATCH', 'DELETE', 'GET', 'OPTIONS'])(
 );
 
 test.each(['close', 'keep-alive'])(
-  'an upload that the backend refuses early is taken to its end, and the refusal arrives (%s)',
+  'an upload that the backend refuses early is drained, and the refusal arrives (%s)',
   async (connection) => {
     const server = createSocketServer({ allowHalfOpen: true }, (socket) => {
       socket.on('error', () => {});

@@ -49,7 +49,7 @@ test('a redirect without a host keeps the one that the probe names, and another 
   expect(asked.at(-1)).toBe(`/200 127.0.0.1:${port}`);
 });
 
-test('redirects without end are given up', async () => {
+test('gives up on a redirect loop', async () => {
   const verdict = await probe('/round');
   expect(verdict).toMatchObject({
     isSuccessful: false,
@@ -62,7 +62,7 @@ test.each(['/404', '/500', '/to?/500'])('a hook has run when the server answers 
   expect(await probe(path, { isHook: true })).toEqual({ isSuccessful: true, message: '' });
 });
 
-test('a hook by HTTPS goes on without TLS where there is none, a probe does not', async () => {
+test('an HTTPS hook falls back to HTTP, but a probe does not', async () => {
   expect(await probe('/200', { isHook: true, isTls: true })).toMatchObject({ isSuccessful: true });
   expect(asked).toHaveLength(1);
   expect(await probe('/200', { isTls: true })).toMatchObject({ isSuccessful: false });

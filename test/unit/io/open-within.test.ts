@@ -96,7 +96,7 @@ describe.runIf(has('linux'))('on Linux', () => {
     expect(readdirSync(join(folder, 'volume-other'))).toEqual([]);
   });
 
-  test('an opened folder stays the same, also if its name leads elsewhere later', () => {
+  test('an opened folder stays the same, even if its name leads elsewhere later', () => {
     mkdirSync(join(volume, 'swapped'));
     const file = openWithin(volume, 'swapped') ?? 0;
     rmSync(join(volume, 'swapped'), { recursive: true });

@@ -49,7 +49,7 @@ test
 );
 
 test.runIf(has('symbolicLinks'))(
-  'a container gets no file of the machine by its subPath, nor by the file of its last words',
+  'a container cannot reach host files through subPath or its termination message file',
   async () => {
     const folders = new ProgramFolders(join(folder, 'nodes', 'node-0'), join(folder, 'volumes'));
     await folders.setVolume('pod', 'v', { type: 'host', path: volume, hostPathType: '' });

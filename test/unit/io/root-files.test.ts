@@ -23,7 +23,7 @@ afterEach(() => {
   rmSync(containers, { recursive: true });
 });
 
-test.each(['/..', '..', '/a/..', '/', '/./', '/etc/../..', ''])('%j is no file', async (path) => {
+test.each(['/..', '..', '/a/..', '/', '/./', '/etc/../..', ''])('%j is not a valid file', async (path) => {
   await expect(writeRootFiles(root, [{ path, text: 'x' }])).rejects.toThrow(`${JSON.stringify(path)} is not a file`);
   expect(readdirSync(root)).toEqual(['etc']);
 });

@@ -79,7 +79,7 @@ const echo: RequestListener = (request, response) => {
   });
 };
 
-test('a question is a POST of JSON, and connections are kept', async () => {
+test('a request is a JSON POST, and connections are reused', async () => {
   const port = await serve(echo);
   const client = new Client();
   const first = await client.ask(`https://127.0.0.1:${port}/path?timeout=1s`);
@@ -87,7 +87,7 @@ test('a question is a POST of JSON, and connections are kept', async () => {
   expect(await client.ask(`https://127.0.0.1:${port}/path?timeout=1s`)).toBe(first);
 });
 
-test('a Service is asked by its name, at the first endpoint that answers', async () => {
+test('a Service is called by its name, at the first endpoint that responds', async () => {
   const port = await serve(echo);
   const free = await listen(createHttpServer());
   closing.pop()?.();
@@ -128,7 +128,7 @@ test.each(faults)('a server that %s', async (_case, listener, message) => {
   expect(await new Client().ask(`https://127.0.0.1:${port}`, { timeoutMs })).toBe(message);
 });
 
-test('a server that speaks no TLS, and none at all', async () => {
+test('fails for a server without TLS and for an unreachable one', async () => {
   const port = await listen(createHttpServer());
   const client = new Client();
   expect(await client.ask(`https://127.0.0.1:${port}`)).toBe('http: server gave HTTP response to HTTPS client');

@@ -240,7 +240,7 @@ test('a node shows readiness, roles and addresses', () => {
   expect(print('', 'nodes', { spec: {}, status: {} })).toContain('x | Unknown | <none> |');
 });
 
-test('a row carries what was asked for', () => {
+test('a row includes the object as requested', () => {
   const object = { apiVersion: 'v1', kind: 'ConfigMap', metadata } as AnyObject;
   const name = { group: '', version: 'v1', resource: 'configmaps' };
   const list = { resourceVersion: '7' };
@@ -303,7 +303,7 @@ test.each<[string, string, object, string]>([
     { spec: { minAvailable: '50%' }, status: { disruptionsAllowed: 2 } },
     'x | 50% | N/A | 2 | 30m',
   ],
-])('%s/%s show what they rule', (group, resource, fields, cells) => {
+])('%s/%s print their settings in columns', (group, resource, fields, cells) => {
   expect(print(group, resource, fields)).toBe(cells);
 });
 

@@ -57,7 +57,7 @@ test('events.k8s.io checks a series when it changes, and names a removed text as
   );
 });
 
-test('the conditions of flow control have types, each once', () => {
+test('flow control conditions need unique types', () => {
   const conditions = [{ type: 'Ready' }, {}, { type: 'Ready' }];
   expect(errors(validateStatus, { status: { conditions } }, '')).toEqual(
     holding('conditions[1].type: Required value', 'conditions[2].type: Duplicate value'),
@@ -83,7 +83,7 @@ test('the status of a policy is validated', () => {
   );
 });
 
-test('a star can follow other resources of a rule, but not precede them', () => {
+test('a wildcard can follow other resources of a rule, but not precede them', () => {
   expect(errors(validateRule, { resources: ['pods', '*'] }, 'rule.resources', 'rule')).toEqual([]);
   expect(errors(validateRule, { resources: ['*', 'pods'] }, 'rule.resources', 'rule')).toHaveLength(1);
 });

@@ -54,7 +54,7 @@ function refusal(bytes: Uint8Array): string {
   return 'decoded';
 }
 
-test('embedded structs are messages in protobuf and not there in JSON', () => {
+test('embedded structs are nested in protobuf and inlined in JSON', () => {
   const volume: Part = [
     1,
     [
@@ -133,7 +133,7 @@ test('embedded structs are messages in protobuf and not there in JSON', () => {
   });
 });
 
-test('zeros that Go writes for want of a pointer go, zeros behind a pointer stay', () => {
+test('zero values are dropped for non-pointer fields and kept for pointer fields', () => {
   const metadata: Part = [
     1,
     [
@@ -317,7 +317,7 @@ test('times, bytes, maps of lists and raw JSON have the form of JSON', () => {
   expect(decodeProtobuf(revision, podKind, builtInSchemas)).toMatchObject({ data: { a: 1 }, revision: 2 });
 });
 
-test('a schema is one of its own, a list of them, or a word on whether anything goes', () => {
+test('a nested schema can be a schema, a list of schemas or a boolean', () => {
   const text: readonly Part[] = [[5, 'string']];
   const property = (name: string, parts: readonly Part[]): Part => [
     29,
@@ -409,7 +409,7 @@ test('options of a deletion are known in every group, and a body without a type 
   expect(decodeProtobuf(body('', '', []), podKind, builtInSchemas)).toEqual({ apiVersion: 'v1', kind: 'Pod' });
 });
 
-test('unknown fields are passed over, a message in two parts is one, numbers may be packed', () => {
+test('unknown fields are skipped, split messages are merged, and numbers can be packed', () => {
   const security: Part = [
     14,
     [
@@ -445,7 +445,7 @@ test.each([
   expect(refusal(bytes)).toContain(text);
 });
 
-test('nesting has an end', () => {
+test('nesting depth is limited', () => {
   let schema: Part = [1, []];
   for (let depth = 0; depth < 1_000; depth += 1) schema = [28, [schema]];
   const version: Part = [7, [[4, [[1, [schema]]]]]];

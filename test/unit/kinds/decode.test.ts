@@ -19,7 +19,7 @@ test('fields come in canonical order, with the structs that are always there', (
   );
 });
 
-test('nulls and empty values go, zeros behind pointers stay', () => {
+test('nulls and empty values are dropped, and zeros in pointer fields are kept', () => {
   const object = decode(
     {
       metadata: { name: 'x', generation: 0, labels: {}, creationTimestamp: null },
@@ -98,7 +98,7 @@ test.each<[string, Json, string]>([
   expect(() => decode(tree, deployment)).toThrow('Deployment in version "v1" cannot be handled as a Deployment: ');
 });
 
-test('the schema of a definition is read to its leaves; what is unknown below items is told, and refused by nobody', () => {
+test('a CRD schema is decoded fully, and unknown fields below items are reported but never rejected', () => {
   const definition = { group: 'apiextensions.k8s.io', version: 'v1', kind: 'CustomResourceDefinition' };
   const treeOf = (schema: Json): Json => ({
     spec: { versions: [{ name: 'v1', schema: { openAPIV3Schema: schema } }] },

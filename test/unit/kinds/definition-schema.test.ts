@@ -130,12 +130,12 @@ test.each(table)('%s', (_name, schema, ...want) => {
   expect(problems(schema as JsonObject)).toEqual(want);
 });
 
-test('everything that is wrong is told at once', () => {
+test('all validation errors are reported at once', () => {
   const schema = { type: 'object', properties: { a: {}, b: { type: 'list' }, c: { type: 'array' } } };
   expect(problems(schema)).toHaveLength(3);
 });
 
-test('a schema that was accepted once does not stand in the way of other changes', () => {
+test('a previously accepted schema does not block other changes', () => {
   const definition = (rule: string, shortNames: readonly string[]): CustomResourceDefinition => {
     const openAPIV3Schema = { ...field(text), 'x-kubernetes-validations': [{ rule }] };
     return {

@@ -130,7 +130,12 @@ test.each<[string, KindBench, Json, readonly string[]]>([
     devices({ config: [{ opaque: { driver: 'a.example.com', parameters: 'b' } }] }),
     ['spec.devices.config[0].opaque.parameters: Invalid value: "<value omitted>": must be a valid JSON object'],
   ],
-  ['parameters of nobody', claims, devices({ config: [{}] }), ['spec.devices.config[0].opaque: Required value']],
+  [
+    'a configuration without opaque parameters',
+    claims,
+    devices({ config: [{}] }),
+    ['spec.devices.config[0].opaque: Required value'],
+  ],
   [
     'a template',
     templates,
@@ -190,7 +195,7 @@ test.each<[string, KindBench, Json, readonly string[]]>([
     ],
   ],
   [
-    'a version that is none',
+    'an invalid version',
     slices,
     device({ attributes: { a: { version: '1.0' } } }),
     [`${d0}.attributes[a].version: Invalid value: "1.0": must be a string compatible with semver.org spec 2.0.0`],
@@ -227,7 +232,7 @@ test.each<[string, KindBench, Json, readonly string[]]>([
   expect(bench.problems(tree)).toEqual(wanted);
 });
 
-test('one device is asked for unless the claim says otherwise', () => {
+test('the device count defaults to one', () => {
   const { spec } = claims.created(request({ firstAvailable: [{ name: 'b', ...gpu }] }));
   expect(spec).toEqual({
     devices: {
@@ -236,7 +241,7 @@ test('one device is asked for unless the claim says otherwise', () => {
   });
 });
 
-test('a taint of a device has the time at which it came', () => {
+test('a device taint gets the time at which it was added', () => {
   const tainted = (extra: object): Json => device({ taints: [{ key: 'broken', effect: 'NoExecute', ...extra }] });
   const since = (timeAdded: string) => ({ spec: { devices: [{ taints: [{ key: 'broken', timeAdded }] }] } });
   const timeAdded = '2026-01-01T00:00:00Z';
@@ -247,7 +252,7 @@ test('a taint of a device has the time at which it came', () => {
   expect(slices.updated(old, tainted({}))).toMatchObject(now);
 });
 
-test('what was asked for stays', () => {
+test("a claim's spec is immutable", () => {
   expect(claims.updateProblems(exactly({}), exactly({ count: 2 }))).toEqual([
     expect.stringMatching(/^spec: Invalid value: .*: field is immutable$/),
   ]);
@@ -332,7 +337,7 @@ test.each<[string, object, object, readonly string[]]>([
   expect(changeStatus(before, after)).toEqual(wanted);
 });
 
-test('nobody gets a claim that is on its way out', () => {
+test('a terminating claim cannot be reserved', () => {
   const wanted =
     'status.reservedFor: Forbidden: new entries may not be added while `deallocationRequested` or `deletionTimestamp` are set';
   expect(changeStatus({ allocation }, { allocation, reservedFor: [pod] }, '2030-01-01T00:00:00Z')).toEqual([wanted]);

@@ -63,7 +63,7 @@ describe('validation', () => {
     expect(validateEmbedded(input, schema, '').map(formatFieldError)).toEqual(want);
   });
 
-  test('a kind has to be a name', () => {
+  test('the kind must be a valid name', () => {
     const [found] = validateEmbedded({ one: { apiVersion: 'v1', kind: 'My Pod' } }, schema, '').map(formatFieldError);
     expect(found).toContain(
       'one.kind: Invalid value: "My Pod": may have mixed case, but should otherwise match: a DNS-1035',
@@ -81,7 +81,7 @@ describe('coercion', () => {
     return { value, unknown, isChanged, problem: problem === undefined ? undefined : formatFieldError(problem) };
   };
 
-  test('unknown fields of metadata go, and are told; those of the rest are for the schema', () => {
+  test('unknown metadata fields are pruned and reported, and other fields are left to the schema', () => {
     const input = { one: { ...pod, metadata: { name: 'a', creationTimestamp: null, colour: 'red' }, colour: 'red' } };
     expect(coerced(input, false)).toEqual({
       value: { one: { ...pod, metadata: { name: 'a' }, colour: 'red' } },
@@ -102,14 +102,14 @@ describe('coercion', () => {
     );
   });
 
-  test('of what is stored already, parts of a wrong type are dropped', () => {
+  test('mistyped fields of stored objects are dropped', () => {
     const input = { one: { ...pod, kind: 5, metadata: { name: 'a', labels: { a: 1 }, annotations: { b: 'c' } } } };
     const { value, isChanged, problem } = coerced(input, true);
     expect(value).toEqual({ one: { apiVersion: 'v1', metadata: { name: 'a', annotations: { b: 'c' } } } });
     expect([isChanged, problem]).toEqual([true, undefined]);
   });
 
-  test('metadata that is as it should be stays', () => {
+  test('valid metadata is unchanged', () => {
     expect(coerced({ one: { ...pod, metadata: { name: 'a', labels: { a: 'b' } } } }, false).isChanged).toBe(false);
   });
 });

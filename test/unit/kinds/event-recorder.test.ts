@@ -15,7 +15,7 @@ const occurrence = (message: string): Occurrence => ({
 });
 const at = (seconds: number) => (1_700_000_000_000 + seconds * 1_000) as WallMs;
 
-test('the same event again becomes a count of the first', () => {
+test('a repeated event increments the count of the first', () => {
   const recorder = new EventRecorder({ component: 'kubelet', host: 'node-0' }, new Random(1));
   const first = recorder.record(occurrence('a'), at(0));
   expect(first.patch).toBeNull();
@@ -42,7 +42,7 @@ test('events about objects of cluster scope live in the default namespace', () =
   expect(write.event.involvedObject).not.toHaveProperty('namespace');
 });
 
-test('names of events of one second stand in the order in which they were told', () => {
+test('names of events within one second sort in recording order', () => {
   const recorder = new EventRecorder({ component: 'kubelet', host: 'node-0' }, new Random(1));
   const names = Array.from({ length: 50 }, (_, index) => {
     const pod = { ...object, metadata: { ...object.metadata, uid: String(index) } };

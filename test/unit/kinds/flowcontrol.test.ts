@@ -64,7 +64,7 @@ test.each<[string, KindBench, string, object, string]>([
   expect(found).toEqual(want === '' ? [] : [expect.stringMatching(new RegExp(`^spec: Invalid value: .*: ${want}$`))]);
 });
 
-test('every cluster has them, in a form that may be written', () => {
+test('the default flow control objects are valid', () => {
   const cluster = new Harness();
   for (const [resource, objects] of [mandatoryObjects(), suggestedObjects()].flatMap(Object.entries)) {
     const path = `${group}/v1/-/${resource}`;

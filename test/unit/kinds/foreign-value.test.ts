@@ -44,7 +44,7 @@ test.each([
   expect(read(value)).toBe(expected ?? value);
 });
 
-test('what cannot be read is no object', () => {
+test('an undecodable value gives no object', () => {
   expect(read('k8s:enc:aescbc:v1:key:abc')).toBeNull();
   expect(read('{"a":1}')).toBeNull();
   expect(read(stored('example.com/v1', 'Unheard'))).toBeNull();

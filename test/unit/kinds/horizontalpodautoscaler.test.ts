@@ -19,7 +19,7 @@ const metric = { name: 'queue' };
 const target = { type: 'Value', value: '1' };
 const external = { type: 'External', external: { metric, target } };
 
-test('the least, the metric and the rules of a behaviour are filled in', () => {
+test('minReplicas, the metric and the behaviour rules are defaulted', () => {
   const object = autoscaler({ behavior: { scaleDown: { policies: [{ type: 'Pods', value: 1, periodSeconds: 5 }] } } });
   behaviour.setDefaults?.(object);
   expect(object.spec).toMatchObject({
@@ -88,7 +88,7 @@ test('a ReplicationController needs no version, and neither does an object with 
   expect(behaviour.validate?.(autoscaler(spec), defaultFeatures)).toEqual([]);
 });
 
-test('a sound one passes', () => {
+test('a valid autoscaler is accepted', () => {
   const object = autoscaler({});
   behaviour.setDefaults?.(object);
   expect(behaviour.validate?.(object, defaultFeatures)).toEqual([]);

@@ -102,7 +102,7 @@ describe('a NetworkPolicy', () => {
     expect(problemsOf('networking.k8s.io', 'NetworkPolicy', { podSelector: {}, ...spec })).toEqual(want);
   });
 
-  test('is for what it has rules for, and for TCP', () => {
+  test('defaults its policy types from its rules, and the protocol to TCP', () => {
     const bench = new KindBench('networking.k8s.io', 'NetworkPolicy');
     const spec = { podSelector: {}, egress: [{ ports: [{ port: 53 }] }] };
     expect(bench.decoded({ metadata, spec })).toMatchObject({

@@ -41,7 +41,7 @@ test('paths, and the definitions that they lead to, are added; kinds of a common
   expect(merged.definitions.Options[kinds]).toEqual([kind('', 'DeleteOptions'), kind('wardle', 'DeleteOptions')]);
 });
 
-test('a definition that says something else gets another name, for whoever refers to it; the same one again gets the same', () => {
+test('a conflicting definition is renamed with its references, and an identical one reuses that name', () => {
   const other = { type: 'object', properties: { name: { type: 'integer' } } };
   const theirs = (name: string): JsonObject =>
     documentOf({ [`/${name}`]: to(name) }, { [name]: { properties: { m: to('Meta') } }, Meta: other });
@@ -54,7 +54,7 @@ test('a definition that says something else gets another name, for whoever refer
   expect((mergedOpenapiV2(twice, third) as Tree).paths['/three']).toEqual(to('Meta_v3'));
 });
 
-test('a path that is there stays as it is, and takes nothing else along', () => {
+test('an existing path is kept, and the duplicate adds nothing', () => {
   const theirs = documentOf({ '/pods': { get: to('Other') } }, { Other: {} });
   expect(mergedOpenapiV2(own, theirs)).toBe(own);
 });
@@ -64,6 +64,6 @@ test.each([
   { paths: null },
   { paths: { '/x': 1 }, definitions: [] },
   { paths: [to('Meta')], definitions: { Meta: 7 } },
-])('nonsense such as %j makes no trouble', (theirs) => {
+])('tolerates malformed input such as %j', (theirs) => {
   expect((mergedOpenapiV2(own, theirs as JsonObject) as Tree).definitions.Meta).toEqual(meta);
 });

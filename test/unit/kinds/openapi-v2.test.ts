@@ -92,7 +92,7 @@ test('a reader of the protobuf finds all definitions, patch keys, kinds and para
   expect(names).toContain('fieldValidation');
 });
 
-describe('a custom kind is said to old readers so that they let pass what may be there', () => {
+describe('custom schemas are relaxed so that v2 clients accept valid objects', () => {
   const open = { 'x-kubernetes-preserve-unknown-fields': true };
   const text = { type: 'string' };
   const kinds = [{ group: 'gateway.networking.k8s.io', kind: 'Door', version: 'v1' }];
@@ -165,7 +165,7 @@ describe('a custom kind is said to old readers so that they let pass what may be
     expect(published({ type: 'object', properties: { spec: schema } }).properties.spec).toEqual(want);
   });
 
-  test('an object within the object has what every object has', () => {
+  test('an embedded resource has the standard object fields', () => {
     const pod = { type: 'object', 'x-kubernetes-embedded-resource': true, properties: { spec: { type: 'object' } } };
     const { properties, required } = published({ type: 'object', properties: { spec: pod } }).properties.spec;
     expect(Object.keys(properties)).toEqual(['spec', 'apiVersion', 'kind', 'metadata']);

@@ -46,7 +46,7 @@ const { root } = protobuf.parse(`
 const read = (document) => root.lookupType('Document').decode(openapiV3Bytes(document)).toJSON();
 const byName = ({ all }) => Object.fromEntries(all.map(({ name, value }) => [name, value]));
 
-test('a reader finds the paths, bodies, answers and schemas of a built-in version', () => {
+test('a reader finds the paths, bodies, responses and schemas of a built-in version', () => {
   const document = openapiDocument(builtInRegistry(), builtInSchemas, { group: 'apps', version: 'v1' });
   const { openapi, info, paths, components } = read(document);
   expect([openapi, info]).toEqual([document.openapi, document.info]);

@@ -44,7 +44,7 @@ test('a patch of every kind that can be patched takes fieldValidation', () => {
   }
 });
 
-test('a schema has the types and formats of its fields, and what patches need to know', () => {
+test('a schema has field types, formats and patch metadata', () => {
   const container = core.components.schemas['io.k8s.api.core.v1.Container'];
   expect(container.required).toEqual(['name']);
   expect(container.properties.name).toEqual({ type: 'string' });
@@ -65,7 +65,7 @@ test('a schema has the types and formats of its fields, and what patches need to
   expect(deployment.properties.replicas).toEqual({ type: 'integer', format: 'int32' });
 });
 
-test('a kind and its list say which kind they are', () => {
+test('a kind and its list declare their group, version and kind', () => {
   const { schemas } = apps.components;
   expect(schemas['io.k8s.api.apps.v1.Deployment']['x-kubernetes-group-version-kind']).toEqual([
     { group: 'apps', version: 'v1', kind: 'Deployment' },
@@ -105,7 +105,7 @@ test('a version of which nothing is served has no document', () => {
   expect(documentOf('apps', 'v2')).toBeUndefined();
 });
 
-test('what is said of kinds and fields stands in the schemas; a field that refers to a struct has the words of the struct', () => {
+test("schemas have descriptions, and a struct field uses the struct's description", () => {
   const descriptions = {
     'apps.v1.Deployment': ['A Deployment.', { kind: 'What it is.' }],
     'apps.v1.DeploymentSpec': ['What is wanted.', { replicas: 'How many pods.' }],

@@ -33,7 +33,7 @@ test.each<[string, Json, readonly string[]]>([
     [`${c0}.restartPolicy: Required value: must specify restartPolicy when restart rules are used`],
   ],
   [
-    'rules that say nothing',
+    'incomplete restart rules',
     container({ restartPolicy: 'Never', restartPolicyRules: [{ action: 'Stop' }, { ...rule, exitCodes: {} }] }),
     [
       `${c0}.restartPolicyRules[0].action: Unsupported value: "Stop": supported values: "Restart", "RestartAllContainers"`,
@@ -78,7 +78,7 @@ test.each<[string, Json, readonly string[]]>([
   ['a user of a domain with dots', windowsUser('example.com\\admin'), []],
   ['no user', windowsUser(''), [`${userPath}: Invalid value: "": runAsUserName cannot be an empty string`]],
   [
-    'a user that is none',
+    'an invalid Windows user',
     windowsUser('a:b\\x@y'),
     [
       `${userPath}: Invalid value: "a:b\\\\x@y": runAsUserName's Domain doesn't match the NetBios nor the DNS format`,
@@ -105,7 +105,7 @@ test.each<[string, Json, readonly string[]]>([
   ],
   ['processes of the node', spec({ ...hostProcess(true), hostNetwork: true }), []],
   [
-    'a container that says otherwise than its pod',
+    'a container that contradicts its pod',
     container(hostProcess(true), { ...hostProcess(false), hostNetwork: true }),
     [
       `${c0}.securityContext.windowsOptions.hostProcess: Invalid value: true: pod hostProcess value must be identical if both are specified, was false`,

@@ -113,7 +113,7 @@ const everything: Json = spec({
   os: { name: 'linux' },
 });
 
-test('a pod that uses nearly everything as it should is fine', () => {
+test('a valid pod that uses almost every field is accepted', () => {
   expect(pods.problems(everything)).toEqual([]);
 });
 
@@ -146,7 +146,7 @@ test.each<[string, Json, readonly string[]]>([
     [`${v0}.persistentVolumeClaim.claimName: Required value`],
   ],
   [
-    'a mode that is none',
+    'an invalid mode',
     volume({ secret: { secretName: 's', defaultMode: 512 } }),
     [`${v0}.secret.defaultMode: Invalid value: 512: must be a number between 0 and 0777 (octal), both inclusive`],
   ],
@@ -196,7 +196,7 @@ test.each<[string, Json, readonly string[]]>([
     [`${v0}.downwardAPI: Required value: one of fieldRef and resourceFieldRef is required`],
   ],
   [
-    'a file that tells a field that only variables can',
+    'a file with a field that only variables support',
     volume({ downwardAPI: { items: [{ path: 'a', fieldRef: { fieldPath: 'status.podIP' } }] } }),
     [
       `${v0}.downwardAPI.fieldRef.fieldPath: Unsupported value: "status.podIP": supported values: "metadata.annotations", "metadata.labels", "metadata.name", "metadata.namespace", "metadata.uid"`,
@@ -281,7 +281,7 @@ test.each<[string, Json, readonly string[]]>([
     [`${c0}.readinessProbe.terminationGracePeriodSeconds: Invalid value: 5: must not be set for readinessProbes`],
   ],
   [
-    'a header that is none',
+    'an invalid header',
     container({ livenessProbe: { httpGet: { port: 80, httpHeaders: [{ name: 'a b', value: '' }] } } }),
     [
       `${c0}.livenessProbe.httpGet.httpHeaders: Invalid value: "a b": a valid HTTP header must consist of alphanumeric characters or '-' (e.g. 'X-Header-Name', regex used for validation is '[-A-Za-z0-9]+')`,
@@ -435,7 +435,7 @@ test.each<[string, Json, readonly string[]]>([
     ],
   ],
   [
-    'a volume of an image that nobody names',
+    'an image volume without a reference',
     spec({ volumes: [{ name: 'own', image: {} }] }),
     [`${v0}.image.reference: Required value`],
   ],
@@ -486,7 +486,7 @@ test.each<[string, object, readonly string[]]>([
   expect(pods.problems(container({ env: [{ name: 'A', valueFrom: { fileKeyRef } }] }, { volumes }))).toEqual(want);
 });
 
-test('a grace period below zero is taken, as one of a second', () => {
+test('a negative grace period is accepted as one second', () => {
   expect(pods.problems(spec({ terminationGracePeriodSeconds: -1 }))).toEqual([]);
 });
 

@@ -15,13 +15,13 @@ test.each([
   ['object.spec.replicas > 1 && object.metadata.labels.all(name, name != "x")'],
   ['object.spec.template.spec.containers.exists(c, c.image.startsWith("a"))'],
   ['variables.few && params.data["x"] == "y"'],
-])('%s can be', (expression) => {
+])('%s passes type checking', (expression) => {
   const variables = [{ name: 'few', expression: 'object.spec.replicas < 3' }];
   const paramKind = { apiVersion: 'v1', kind: 'ConfigMap' };
   expect(checkTypes(policyOf(expression, deployments, { variables, paramKind }), [])).toEqual([]);
 });
 
-test('what cannot be is named with its kind and place', () => {
+test('a type error is reported with its kind and location', () => {
   const rule = { ...deployments, resources: ['deployments', 'replicasets'] };
   const [warning] = checkTypes(policyOf('object.spec.replicas == "1"', rule), []);
   expect(warning?.fieldRef).toBe('spec.validations[0].expression');
@@ -35,7 +35,7 @@ test('what cannot be is named with its kind and place', () => {
   );
 });
 
-test('a custom kind has the types of its definition; of stars nothing is known', () => {
+test('custom kinds are checked against their CRD, and wildcards are not checked', () => {
   const rule = { apiGroups: ['example.com'], apiVersions: ['v1'], resources: ['things'] };
   const schema = { type: 'object', properties: { size: { type: 'integer' } } };
   const version = { name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: schema } };

@@ -31,8 +31,8 @@ test.each<[string, object, number]>([
     { initContainers: [asks('1', { restartPolicy: 'Always' }), asks('3')], containers: [asks('2')] },
     4_000,
   ],
-  ['what it asks for as a whole', { resources: { requests: { cpu: '4' } }, containers: [asks('1')] }, 4_000],
-  ['what its sandbox takes besides', { overhead: { cpu: '250m' }, containers: [asks('1')] }, 1_250],
+  ['pod-level requests', { resources: { requests: { cpu: '4' } }, containers: [asks('1')] }, 4_000],
+  ['pod overhead', { overhead: { cpu: '250m' }, containers: [asks('1')] }, 1_250],
 ])('scheduler, kubelet, quotas and node groups count %s', (_what, spec, millis) => {
   const pod = podOf(spec);
   expect(ofScheduler(pod).get('cpu')).toBe(millis);
@@ -42,13 +42,13 @@ test.each<[string, object, number]>([
   expect(charge.get('requests.cpu')?.nanos).toBe(BigInt(millis) * 1_000_000n);
 });
 
-test('a pod that limits itself as a whole requests what its containers do, and its limits where they say nothing', () => {
+test('with pod-level limits, requests default to those of the containers, or else to the limits', () => {
   const pod = podOf({ resources: { limits: { cpu: '4', memory: '1Gi' } }, containers: [asks('1'), asks('500m')] });
   setPodDefaults(pod);
   expect(pod.spec.resources?.requests).toEqual({ cpu: '1500m', memory: '1Gi' });
 });
 
-test('what a pod says of itself as a whole decides its class, and is enough for a quota', () => {
+test('pod-level resources determine the QoS class and satisfy a quota', () => {
   const spec = { containers: [{ name: 'a', image: 'x' }] } as unknown as PodSpec;
   const whole = { limits: { cpu: '1', memory: '1Gi' }, requests: { cpu: '1', memory: '1Gi' } };
   expect(qosClassOf(podOf(spec))).toBe('BestEffort');

@@ -77,7 +77,7 @@ describe('a definition', () => {
   const problems = (schema: JsonObject): readonly string[] => atOnce(validateSchema(schema, 's')).map(formatFieldError);
   const nested = listOf(listOf(text));
 
-  test('with a rule over lists in lists that nothing bounds is refused', () => {
+  test('with a rule over unbounded nested lists is rejected', () => {
     const rule = 'self.all(x, x.all(y, y.startsWith("a")))';
     const place = 's.properties[lists].x-kubernetes-validations[0].rule';
     expect(problems(objectOf({ lists: withRule(nested, rule) }))).toEqual([
@@ -89,7 +89,7 @@ describe('a definition', () => {
     expect(problems(objectOf({ lists: withRule(bounded, rule) }))).toEqual([]);
   });
 
-  test('pays for a rule as often as the value can be there', () => {
+  test("multiplies a rule's cost by the value's maximum cardinality", () => {
     const item = withRule(short, 'self.matches("^[a-z]+$")');
     const cost = estimate(short, 'self.matches("^[a-z]+$")');
     const many = Math.ceil(10_000_000 / cost) + 1;
@@ -100,7 +100,7 @@ describe('a definition', () => {
     expect(problems(objectOf({ list: listOf(item) }))).toEqual([expect.stringContaining(`budget by factor of 1.15`)]);
   });
 
-  test('with many rules, each of which would do, is refused with the most expensive ones', () => {
+  test('whose rules exceed only the total budget is rejected, naming the most expensive ones', () => {
     const rule = 'self.all(x, x.startsWith("item"))';
     const properties = Array.from({ length: 20 }, (_, index) => [`f${index}`, withRule(listOf(text), rule)]);
     const found = problems(objectOf(Object.fromEntries(properties) as JsonObject));

@@ -82,7 +82,7 @@ test.each([
   expect(problems(rule(expression, extra), value)).toEqual([want]);
 });
 
-test('a rule stands where it stands in the object', () => {
+test("a rule's error has the path of the failing value", () => {
   const item = { type: 'object', properties: fields, 'x-kubernetes-validations': [{ rule: 'self.replicas > 0' }] };
   const schema = { type: 'object', properties: { spec: { type: 'array', items: item } } };
   expect(problems(schema, { spec: [{ replicas: 1 }, { replicas: 0 }] })).toEqual([
@@ -90,7 +90,7 @@ test('a rule stands where it stands in the object', () => {
   ]);
 });
 
-test('rules about the old object hold for updates alone, unless the old one is optional', () => {
+test('transition rules apply only to updates, unless oldSelf is optional', () => {
   const immutable = rule('self.name == oldSelf.name', { message: 'immutable' });
   expect(problems(immutable, { name: 'a' })).toEqual([]);
   expect(problems(immutable, { name: 'a' }, { name: 'a', max: 1 })).toEqual([]);
@@ -100,7 +100,7 @@ test('rules about the old object hold for updates alone, unless the old one is o
   expect(problems(optional, { name: 'second' }, { name: 'x' })).toEqual([]);
 });
 
-test('what has not changed is not asked again', () => {
+test('unchanged values are not revalidated', () => {
   expect(problems(rule('false'), { name: 'a' }, { name: 'a' })).toEqual([]);
 });
 
@@ -118,7 +118,7 @@ test.each([
   expect(error?.body).toContain(want);
 });
 
-test('a rule about the old object is refused where there is no telling which it was', () => {
+test('a transition rule is rejected where the old value cannot be correlated', () => {
   const item = { type: 'object', properties: fields, 'x-kubernetes-validations': [{ rule: 'self == oldSelf' }] };
   const schema = { type: 'object', properties: { list: { type: 'array', items: item } } };
   expect(atOnce(validateSchema(schema, 's')).map(formatFieldError).join()).toContain(
@@ -135,7 +135,7 @@ test('a rule that takes too long is ended', () => {
   expect(problems(rule('self.list.all(x, x.startsWith("item"))'), { list })).toEqual([]);
 });
 
-test('a pattern that would backtrack for ever takes no time', () => {
+test('a pattern with catastrophic backtracking is evaluated quickly', () => {
   const evil = rule('!self.name.matches("^(a+)+$")');
   expect(problems(evil, { name: `${'a'.repeat(10_000)}!` })).toEqual([]);
 });

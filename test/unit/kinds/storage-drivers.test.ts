@@ -16,7 +16,7 @@ const node = (...list: readonly object[]): Json =>
 const capacity = (more: object = {}): Json =>
   ({ metadata: { name: 'x', namespace: 'default' }, storageClassName: 'fast', ...more }) as Json;
 
-test('a driver has all that nobody said of it', () => {
+test('a CSIDriver gets defaults for unset fields', () => {
   expect(drivers.created(driver({ preventPodSchedulingIfMissing: true })).spec).toEqual({
     attachRequired: true,
     podInfoOnMount: false,

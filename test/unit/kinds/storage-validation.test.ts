@@ -105,7 +105,7 @@ test.each<[string, KindBench, Json, readonly string[]]>([
     ['spec.persistentVolumeReclaimPolicy: Unsupported value: "Burn": supported values: "Delete", "Recycle", "Retain"'],
   ],
   ['a class', classes, storageClass(), []],
-  ['a class of nobody', classes, storageClass({ provisioner: '' }), ['provisioner: Required value']],
+  ['a class without a provisioner', classes, storageClass({ provisioner: '' }), ['provisioner: Required value']],
   [
     'a class that recycles',
     classes,
@@ -195,7 +195,7 @@ test.each([
   expect(claims.strategy.validateUpdate(next, old).map(formatFieldError)).toEqual(problems);
 });
 
-test('what nobody says is filled in', () => {
+test('unset fields are defaulted', () => {
   expect(claims.created(claim()).spec).toMatchObject({ volumeMode: 'Filesystem' });
   expect(claims.created(claim()).status).toEqual({ phase: 'Pending' });
   expect(volumes.created(volume()).spec).toMatchObject({

@@ -58,7 +58,7 @@ const webTree = {
 };
 const serviceTree = { metadata, spec: { selector: { app: 'web' }, ports: [{ port: 80 }] } };
 
-test('a pod gets the defaults of Kubernetes', () => {
+test('a pod gets the Kubernetes defaults', () => {
   const pod = created(pods, podTree);
   expect(pod.spec).toEqual({
     containers: [
@@ -171,7 +171,7 @@ test('a negative grace period is one second in a pod, and stays in a template', 
   expect(web.spec).toMatchObject({ template: { spec: { terminationGracePeriodSeconds: -1 } } });
 });
 
-test('a deployment gets the defaults of Kubernetes', () => {
+test('a deployment gets the Kubernetes defaults', () => {
   expect(created(deployments, webTree).spec).toMatchObject({
     replicas: 1,
     strategy: { type: 'RollingUpdate', rollingUpdate: { maxUnavailable: '25%', maxSurge: '25%' } },
@@ -181,7 +181,7 @@ test('a deployment gets the defaults of Kubernetes', () => {
   });
 });
 
-test('a service gets the defaults of Kubernetes', () => {
+test('a service gets the Kubernetes defaults', () => {
   const service = created(services, serviceTree);
   expect(service.spec).toEqual({
     selector: { app: 'web' },
@@ -223,7 +223,7 @@ test('a namespace is labelled with its name, active, and finalized by Kubernetes
   expect(namespaces.validateCreate(namespace)).toEqual([]);
 });
 
-test('text in a secret becomes data', () => {
+test("a Secret's stringData is converted to data", () => {
   const secret = created(strategyOf('', 'Secret'), { metadata, data: { a: 'YQ==' }, stringData: { b: 'hé' } });
   expect(secret).toMatchObject({ type: 'Opaque', data: { a: 'YQ==', b: 'aMOp' } });
   expect(secret).not.toHaveProperty('stringData');
@@ -399,7 +399,7 @@ test.each<[string, KindStrategy, Json, readonly string[]]>([
   expect(problems(strategy, tree)).toEqual(want);
 });
 
-test('all faults are reported at once', () => {
+test('all validation errors are reported at once', () => {
   expect(
     problems(deployments, { metadata: { name: 'X', namespace: 'default' }, spec: { replicas: -1 } }).length,
   ).toBeGreaterThan(3);
@@ -429,7 +429,7 @@ test('a status update keeps everything else', () => {
   expect(deployments.validateStatusUpdate(object, old, { part: 'status', wallMs: 0 as WallMs })).toEqual([]);
 });
 
-test('what is immutable cannot change', () => {
+test('immutable fields cannot change', () => {
   const web = created(deployments, webTree);
   const labels = { app: 'b' };
   const moved = updated(deployments, web, {
@@ -443,7 +443,7 @@ test('what is immutable cannot change', () => {
   expect(deployments.validateUpdate(renamed, web).map(({ field }) => field)).toEqual(['metadata.name']);
 });
 
-test('of a pod the image may change, the command may not', () => {
+test("a pod's image is mutable, but its command is not", () => {
   const pod = created(pods, podTree);
   const withImage = updated(pods, pod, container({ image: 'nginx:2', imagePullPolicy: 'Always' }));
   expect(pods.validateUpdate(withImage, pod)).toEqual([]);

@@ -163,7 +163,7 @@ describe('validation', () => {
     expect(problems(schema as JsonObject, value as Json)).toEqual(want);
   });
 
-  test('what was wrong before and has not changed is passed over in an update', () => {
+  test('an update ignores invalid values that are unchanged', () => {
     const strict = { type: 'object', properties: { a: { ...integer, maximum: 3 }, b: text } };
     expect(problems(strict, { a: 9, b: 'new' }, { a: 9, b: 'old' })).toEqual([]);
     expect(problems(strict, { a: 8 }, { a: 9 })).toHaveLength(1);
@@ -239,7 +239,7 @@ test('pruning drops unknown fields wherever they are and says where', () => {
   });
 });
 
-test('defaults fill what is absent, from the outside in, and a null that may not be', () => {
+test('defaults are applied top-down to absent fields and non-nullable nulls', () => {
   const empty: JsonObject = {};
   expect(applyDefaults(empty, schema)).toBe(true);
   expect(empty).toEqual({ spec: { known: 'd' } });

@@ -49,7 +49,7 @@ test.each<[string, KindBench, Json, readonly string[]]>([
     ['spec.clusterIPs: Invalid value: ["10.96.0.9"]: first value must match `clusterIP`'],
   ],
   [
-    'an address that is none',
+    'an invalid address',
     services,
     service({ clusterIP: '10.96.0', clusterIPs: ['10.96.0'] }),
     [`spec.clusterIPs[0]: Invalid value: "10.96.0": ${badAddress}`],
@@ -83,7 +83,7 @@ test.each<[string, KindBench, Json, readonly string[]]>([
     ['spec.externalTrafficPolicy: Invalid value: "Local": may only be set for externally-accessible services'],
   ],
   [
-    'what only a balancer may have',
+    'fields that only a LoadBalancer may have',
     services,
     service({
       loadBalancerClass: 'a/b',
@@ -135,7 +135,7 @@ test.each<[string, KindBench, Json, readonly string[]]>([
     ['subsets[0]: Required value: must specify `addresses` or `notReadyAddresses`'],
   ],
   [
-    'endpoints with an address that is none',
+    'endpoints with an invalid address',
     endpoints,
     subset({ addresses: [{ ip: 'x' }], ports: [{ port: 0, protocol: 'ICMP' }] }),
     [
@@ -189,7 +189,7 @@ test.each<[string, KindBench, Json, readonly string[]]>([
     ],
   ],
   [
-    'a node with a range that is none',
+    'a node with an invalid range',
     nodes,
     { metadata: { name: 'n' }, spec: { podCIDR: '10.0.0.0' } },
     ['spec.podCIDRs[0]: Invalid value: "10.0.0.0": must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)'],
@@ -294,7 +294,7 @@ test.each<[string, KindBench, Json, Json, readonly string[]]>([
   expect(kind.updateProblems(before, after)).toEqual(want);
 });
 
-test('a service that becomes an external name gives up what it was given', () => {
+test('a Service changed to ExternalName drops its allocated fields', () => {
   const before = services.created(service({ type: 'NodePort', clusterIP: '10.96.0.9' }));
   const tree = { ...before, spec: { ...(before.spec as object), type: 'ExternalName', externalName: 'a.b' } };
   const after = services.updated(before, JSON.parse(JSON.stringify(tree)) as Json);

@@ -153,11 +153,11 @@ test.each<[string, object, readonly string[]]>([
       'spec.dnsConfig.nameservers[0]: IPv6 address "2001:DB8:0::1" should be in RFC 5952 canonical format ("2001:db8::1")',
     ],
   ],
-])('of a pod: %s', (_what, spec, want) => {
+])('warnings for a pod: %s', (_what, spec, want) => {
   expect(warnings('/Pod', { spec })).toEqual(want);
 });
 
-test('a name that is no label is told of once, where it becomes a hostname', () => {
+test('warns once about a name that becomes a hostname but is not a DNS label', () => {
   const [warning = ''] = warnings('/Pod', { metadata: { name: 'a.b' }, spec: container({}) });
   expect(warning).toMatch(
     /^metadata\.name: this is used in the Pod's hostname, which can result in surprising behavior; a DNS label/,
@@ -165,7 +165,7 @@ test('a name that is no label is told of once, where it becomes a hostname', () 
   expect(warnings('/Pod', { metadata: { name: 'a.b' }, spec: container({}) }, { spec: container({}) })).toEqual([]);
 });
 
-test('templates are told of by their place, and again only when the desired state changes', () => {
+test('template warnings have their field path, and recur only when the spec changes', () => {
   const template = { spec: container({ resources: { limits: { memory: '1m' } } }) };
   const deployment = (generation: number): object => ({ metadata: { name: 'a', generation }, spec: { template } });
   const want = [
@@ -213,6 +213,6 @@ test.each<[string, object, readonly string[]]>([
     { addressType: 'FQDN', endpoints: [] },
     ['spec.addressType: FQDN endpoints are deprecated'],
   ],
-])('of %s', (kind, object, want) => {
+])('warnings for %s', (kind, object, want) => {
   expect(warnings(kind, object)).toEqual(want);
 });

@@ -130,7 +130,7 @@ test('names are unique, and what was allowed once stays allowed', () => {
   expect(validateWebhooks(old, old)).toEqual([]);
 });
 
-test('what is left out is filled in', () => {
+test('unset fields are defaulted', () => {
   const rules = [{ operations: ['CREATE'], apiGroups: [''], apiVersions: ['v1'], resources: ['pods'] }];
   const sparse = cloneJson(configuration({ ...service({}), rules }));
   mutatingWebhooksStrategy.setDefaults?.(sparse);

@@ -46,7 +46,7 @@ const webSpec: JsonObject = { selector: { matchLabels: labels }, template } as u
 
 const daemonSets = strategyOf('apps', 'DaemonSet');
 
-test('a daemon set gets the defaults of Kubernetes', () => {
+test('a daemon set gets the Kubernetes defaults', () => {
   expect(created(daemonSets, webSpec)).toMatchObject({
     spec: {
       updateStrategy: { type: 'RollingUpdate', rollingUpdate: { maxUnavailable: 1, maxSurge: 0 } },
@@ -95,11 +95,11 @@ test.each<[object, readonly string[]]>([
       'spec.template.spec.activeDeadlineSeconds: Forbidden: activeDeadlineSeconds in DaemonSet is not Supported',
     ],
   ],
-])('of a wrong daemon set everything is told: %#', (spec, want) => {
+])('reports all errors of an invalid DaemonSet: %#', (spec, want) => {
   expect(problems(daemonSets, spec)).toEqual(want);
 });
 
-test('the selector of a daemon set stays', () => {
+test("a DaemonSet's selector is immutable", () => {
   const other = {
     selector: { matchLabels: { app: 'x' } },
     template: { ...template, metadata: { labels: { app: 'x' } } },
@@ -109,7 +109,7 @@ test('the selector of a daemon set stays', () => {
   ]);
 });
 
-test('the data of a controller revision are there and stay', () => {
+test("a ControllerRevision's data is required and immutable", () => {
   const revisions = strategyOf('apps', 'ControllerRevision');
   const revision = (data: object | undefined, number: number): AnyObject =>
     ({
@@ -140,7 +140,7 @@ const claimTemplate = {
 };
 const emptyClaim = { metadata: { name: 'data' }, spec: {} };
 
-test('a stateful set gets the defaults of Kubernetes, its claims too', () => {
+test('a stateful set gets the Kubernetes defaults, its claims too', () => {
   const made = created(statefulSets, { ...webSpec, volumeClaimTemplates: [claimTemplate] });
   expect(made).toMatchObject({
     spec: {
@@ -187,11 +187,11 @@ test.each<[object, readonly string[]]>([
       'spec.persistentVolumeClaimRetentionPolicy.whenDeleted: Unsupported value: "Keep": supported values: "Retain", "Delete"',
     ],
   ],
-])('of a wrong stateful set everything is told: %#', (spec, want) => {
+])('reports all errors of an invalid StatefulSet: %#', (spec, want) => {
   expect(problems(statefulSets, spec)).toEqual(want);
 });
 
-test('claims that could not be made are told of when the set is, and never again', () => {
+test('invalid claim templates are reported only when the StatefulSet is created', () => {
   const spec = { ...webSpec, volumeClaimTemplates: [emptyClaim] };
   expect(problems(statefulSets, spec)).toEqual([
     'spec.volumeClaimTemplates[0].spec.accessModes: Required value: at least 1 access mode is required',
@@ -200,7 +200,7 @@ test('claims that could not be made are told of when the set is, and never again
   expect(changeProblems(statefulSets, spec, { ...spec, replicas: 2 })).toEqual([]);
 });
 
-test('of a stateful set only what says how many pods there are and of what may change', () => {
+test("a StatefulSet's spec is immutable except for fields such as replicas and template", () => {
   const after = { ...webSpec, replicas: 3, minReadySeconds: 1, ordinals: { start: 2 } };
   expect(changeProblems(statefulSets, webSpec, after)).toEqual([]);
   expect(changeProblems(statefulSets, webSpec, { ...webSpec, volumeClaimTemplates: [claimTemplate] })).toEqual([
@@ -213,7 +213,7 @@ const jobTemplate = { spec: { containers: [{ name: 'a', image: 'nginx:1' }], res
 const jobSpec = { template: jobTemplate };
 const elastic = { ...jobSpec, completionMode: 'Indexed', completions: 3, parallelism: 3 };
 
-test('a job gets the defaults of Kubernetes, and a selector of its own', () => {
+test('a job gets the Kubernetes defaults, and a selector of its own', () => {
   const made = created(jobs, jobSpec);
   expect(made.spec).toMatchObject({
     parallelism: 1,
@@ -273,11 +273,11 @@ test.each<[object, readonly string[]]>([
       'spec.successPolicy.rules[1]: Required value: at least one of succeededCount or succeededIndexes must be specified',
     ],
   ],
-])('of a wrong job everything is told: %#', (spec, want) => {
+])('reports all errors of an invalid Job: %#', (spec, want) => {
   expect(problems(jobs, spec)).toEqual(want);
 });
 
-test('an indexed job grows and shrinks in pods and indexes at once; otherwise what it is to do stays', () => {
+test('an indexed Job can change parallelism and completions together, but its work is otherwise immutable', () => {
   const owned = (spec: object): object => ({
     ...spec,
     selector: { matchLabels: labels },
@@ -306,7 +306,7 @@ test.each<[string, object, object, boolean]>([
   ['but not before it is seen to be suspended', started, { resources: { requests: { cpu: '2' } } }, false],
   ['but nothing else of its containers', {}, { resources: { requests: { cpu: '2' } }, image: 'other' }, false],
   ['but not their names', {}, { name: 'other' }, false],
-])('what the containers of a suspended job get may change %s', (_what, status, change, isAllowed) => {
+])('the container resources of a suspended Job can change %s', (_what, status, change, isAllowed) => {
   const spec = (more: object): object => ({
     suspend: true,
     selector: { matchLabels: labels },
@@ -324,7 +324,7 @@ test.each<[string, object, object, boolean]>([
 const cronJobs = strategyOf('batch', 'CronJob');
 const cronSpec = { schedule: '*/5 * * * *', jobTemplate: { spec: jobSpec } };
 
-test('a cron job gets the defaults of Kubernetes', () => {
+test('a cron job gets the Kubernetes defaults', () => {
   const made = created(cronJobs, cronSpec);
   const defaults = {
     concurrencyPolicy: 'Allow',
@@ -356,11 +356,11 @@ test.each<[object, readonly string[]]>([
     { ...cronSpec, jobTemplate: { spec: { template: { spec: { containers: jobTemplate.spec.containers } } } } },
     ['spec.jobTemplate.spec.template.spec.restartPolicy: Required value: valid values: "OnFailure", "Never"'],
   ],
-])('of a wrong cron job everything is told: %#', (spec, want) => {
+])('reports all errors of an invalid CronJob: %#', (spec, want) => {
   expect(problems(cronJobs, spec)).toEqual(want);
 });
 
-test('a disruption budget asks for one of two amounts', () => {
+test('a disruption budget takes either minAvailable or maxUnavailable', () => {
   const budgets = strategyOf('policy', 'PodDisruptionBudget');
   const selector = { matchLabels: labels };
   expect(created(budgets, { minAvailable: 1, selector }).status).toEqual({
@@ -376,7 +376,7 @@ test('a disruption budget asks for one of two amounts', () => {
   ]);
 });
 
-test('a replication controller selects what its template says, unless it is told otherwise', () => {
+test("a ReplicationController's selector defaults to its template labels", () => {
   const controllers = strategyOf('', 'ReplicationController');
   expect(created(controllers, { template }).spec).toMatchObject({ replicas: 1, selector: labels });
   expect(problems(controllers, { selector: { app: 'other' }, template })).toEqual([

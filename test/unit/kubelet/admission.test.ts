@@ -96,14 +96,14 @@ test('a node runs as many pods as its capacity allows, 110 by default, and admit
   expect(bench.status('next').phase).toBe('Running');
 });
 
-test('a restarted kubelet refuses nothing that has run', () => {
+test('a restarted kubelet readmits pods that have already run', () => {
   const bench = new NodeBench();
   bench.add('old', asking({ cpu: '4' }));
   bench.restartKubelet();
   expect(bench.status('old').phase).toBe('Running');
 });
 
-test('node affinity uses the present labels of the node', () => {
+test('node affinity uses the current labels of the node', () => {
   const bench = new NodeBench({ node: { labels: { disk: 'fast' } } });
   bench.add('one', { nodeSelector: { disk: 'fast' } });
   expect(bench.status('one').phase).toBe('Running');
@@ -174,7 +174,7 @@ test.each<[string, string, boolean, string | undefined, string | undefined]>([
   ['what devices serve where the node has none left', gpu, true, '0', undefined],
   ['what devices of a class serve', implicit, true, undefined, undefined],
   ['what only devices of a class could serve', implicit, false, undefined, `OutOf${implicit}`],
-])('a resource by name and number: %s', (_what, resource, isServed, listed, reason) => {
+])('an extended resource: %s', (_what, resource, isServed, listed, reason) => {
   const allocatable = { cpu: '4', ...(listed === undefined ? {} : { [resource]: listed }) };
   const node = { name: 'n', labels: {}, taints: [], allocatable };
   expect(refusalOf(servedPod(resource, isServed), [], node)?.reason).toBe(reason);

@@ -102,22 +102,19 @@ test('a container that must not be root does not start as user 0', () => {
   expect(bench.container('web').state).toEqual({ waiting: { reason: 'CreateContainerConfigError', message } });
 });
 
-test.each(faults)(
-  'without its %s a container is not created, and starts when it comes',
-  (_what, container, message) => {
-    const bench = new NodeBench();
-    bench.setObject('configmaps', 'cfg', { data: {} });
-    bench.add('web', main(container));
-    expect(bench.container('web').state).toEqual({ waiting: { reason: 'CreateContainerConfigError', message } });
-    expect(bench.events).toContain(`Failed: Error: ${message}`);
-    bench.runFor(25_000);
-    expect(bench.events.filter((event) => event.startsWith('Failed'))).toHaveLength(3);
-    bench.setObject('configmaps', 'no', { data: {} });
-    bench.setObject('configmaps', 'cfg', { data: { no: 'x' } });
-    bench.setObject('secrets', 'no', { data: { a: base64('x') } });
-    expect(bench.transcript.at(-1)).toBe('25s web Running ready main=running#0');
-  },
-);
+test.each(faults)('a container is not created until its %s exists', (_what, container, message) => {
+  const bench = new NodeBench();
+  bench.setObject('configmaps', 'cfg', { data: {} });
+  bench.add('web', main(container));
+  expect(bench.container('web').state).toEqual({ waiting: { reason: 'CreateContainerConfigError', message } });
+  expect(bench.events).toContain(`Failed: Error: ${message}`);
+  bench.runFor(25_000);
+  expect(bench.events.filter((event) => event.startsWith('Failed'))).toHaveLength(3);
+  bench.setObject('configmaps', 'no', { data: {} });
+  bench.setObject('configmaps', 'cfg', { data: { no: 'x' } });
+  bench.setObject('secrets', 'no', { data: { a: base64('x') } });
+  expect(bench.transcript.at(-1)).toBe('25s web Running ready main=running#0');
+});
 
 test('the environment has the services of the namespace, unless the pod does not want them, and always that of the API server', () => {
   const bench = new NodeBench();

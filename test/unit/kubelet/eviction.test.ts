@@ -58,7 +58,7 @@ test.each(ranks)('%s is evicted first', (_what, candidates, expected) => {
   expect(first?.pod.metadata.name).toBe(expected);
 });
 
-test('a node short of memory evicts a pod, refuses those that ask for nothing, and recovers after a while', () => {
+test('a node under memory pressure evicts a pod, rejects BestEffort pods, and recovers later', () => {
   const bench = new NodeBench({
     node: { allocatable: { memory: '1Gi', pods: '10' } },
     limits: { pressureTransitionMs: 60_000 },

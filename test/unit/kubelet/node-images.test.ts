@@ -12,7 +12,7 @@ const image = (id: string, sizeBytes: number, names: readonly string[] = [`${id}
   sizeBytes,
 });
 
-test('the biggest image comes first, and of two as big the one with the greater id', () => {
+test('images are sorted by descending size, then by descending ID', () => {
   const images = [image('a', 5), image('b', 9), image('c', 5)];
   const reported = reportedImages(images);
   expect(reported.map(({ names }) => names)).toEqual([['b:latest'], ['c:latest'], ['a:latest']]);
@@ -51,7 +51,7 @@ test('a simulated image has a name with a tag, and its size is a whole number', 
   ]);
 });
 
-test('for real programs only images from a registry are listed, with their digests and present tags', () => {
+test('for real programs only images from a registry are listed, with their digests and current tags', () => {
   const calls = new PortCalls();
   const images = new ProgramImages(calls);
   const pull = (type: 'worker' | 'process', name: string, imageId: string, sizeBytes: number): void => {

@@ -141,7 +141,7 @@ function benchWithBoth(): { readonly bench: Bench; readonly stop: number } {
 
 const bothEnded = ['short exited', 'stopped exited'];
 
-test('events that are due when usage is requested are sent at once, and only the answer waits for the programs', () => {
+test('events that are due when usage is requested are sent at once, and only the reply waits for the programs', () => {
   const { bench, stop } = benchWithBoth();
   const stats = bench.ask('stats', null);
   expect(bench.replies.get(stop)).toMatchObject({ type: 'done' });

@@ -15,7 +15,7 @@ test('a pod that has ended keeps no address, however often the containers are li
   expect(addresses).toContain('10.244.0.2');
 });
 
-test('only the pod that has an address gives it back', () => {
+test('only the pod that holds an address can release it', () => {
   const pool = new AddressPool('10.1.0.0/30');
   expect(pool.allocate('a')).toBe('10.1.0.2');
   pool.reserve('10.1.0.2', 'b');

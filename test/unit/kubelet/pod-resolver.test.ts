@@ -22,7 +22,7 @@ function resolverOf(spec: Partial<PodSpec>, of = node) {
 const cluster = { servers: ['10.96.0.10'], searches: [...own, 'home.example'], options: ['ndots:5'] };
 
 test.each<[string, Partial<PodSpec>, object]>([
-  ['a pod that says nothing', {}, cluster],
+  ['a pod without DNS settings', {}, cluster],
   ['ClusterFirst', { dnsPolicy: 'ClusterFirst' }, cluster],
   ['ClusterFirst with the network of the machine', { dnsPolicy: 'ClusterFirst', hostNetwork: true }, node.machine],
   ['ClusterFirstWithHostNet', { dnsPolicy: 'ClusterFirstWithHostNet', hostNetwork: true }, cluster],
@@ -43,11 +43,11 @@ test.each<[string, Partial<PodSpec>, object]>([
   expect(resolverOf(spec)).toEqual({ settings: expected, problems: [] });
 });
 
-test('where the cluster has no name server the machine is asked', () => {
+test("falls back to the host's resolver without cluster DNS", () => {
   expect(resolverOf({}, { ...node, cluster: [] }).settings).toEqual(node.machine);
 });
 
-test('what is too much is left out, and told', () => {
+test('entries beyond the limits are dropped with a warning', () => {
   const searches = Array.from({ length: 32 }, (_, index) => `${index}.${'a'.repeat(80)}`);
   const { settings, problems } = resolverOf({
     dnsConfig: { nameservers: ['1.1.1.1', '2.2.2.2', '3.3.3.3'], searches },

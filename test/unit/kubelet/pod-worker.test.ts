@@ -74,7 +74,7 @@ test('a container that ran long enough starts again without a back-off', () => {
   expect(bench.events.filter((event) => event.startsWith('BackOff'))).toEqual([]);
 });
 
-test('an init container that fails is tried again, or fails the pod', () => {
+test('an init container that fails is retried, or fails the pod', () => {
   const initContainers = [{ name: 'setup', ...image, command: ['false'] }];
   const bench = new NodeBench();
   bench.add('patient', { initContainers });
@@ -210,7 +210,7 @@ test('a postStart hook that fails stops the container', () => {
   expect(bench.container('hooked').restartCount).toBeGreaterThan(0);
 });
 
-test('nothing is left of a pod that was deleted before it ran', () => {
+test('a pod deleted before it ran leaves no state behind', () => {
   const bench = new NodeBench();
   bench.add('lost', {}, { pullError: 'no such image' });
   bench.runFor(1_000);
@@ -221,7 +221,7 @@ test('nothing is left of a pod that was deleted before it ran', () => {
   expect(bench.kubelet.podCount).toBe(0);
 });
 
-test('a pod that was removed by force is stopped all the same, and its address is used again', () => {
+test('a pod that was removed by force is stopped anyway, and its address is used again', () => {
   const bench = new NodeBench({ node: { allocatable: { pods: '300' } } });
   bench.add('forced');
   bench.remove('forced');
@@ -231,7 +231,7 @@ test('a pod that was removed by force is stopped all the same, and its address i
   expect(bench.status('p252').podIP).toBe('10.244.0.2');
 });
 
-test('a failed pull backs off, and its error gives way to the back-off', () => {
+test('a failed pull backs off, and the back-off reason replaces its error', () => {
   const bench = new NodeBench();
   bench.add('lost', {}, { pullError: 'not found' });
   bench.runFor(35_000);
@@ -249,7 +249,7 @@ test('a failed pull backs off, and its error gives way to the back-off', () => {
   );
 });
 
-test('an image that must not be pulled is waited for', () => {
+test('a container waits for a missing image with pull policy Never', () => {
   const bench = new NodeBench();
   bench.add('local', { containers: [{ name: 'main', image: 'app', imagePullPolicy: 'Never' }] });
   expect(bench.container('local').state).toEqual({
@@ -280,7 +280,7 @@ test('a readiness probe decides on Ready, with its thresholds', () => {
   ]);
 });
 
-test('a startup probe holds the others back, and kills when it gives up', () => {
+test('a startup probe delays the other probes, and kills the container when it fails', () => {
   const bench = new NodeBench();
   const probes = {
     startupProbe: { tcpSocket: { port: 80 }, periodSeconds: 2, failureThreshold: 3 },
@@ -294,7 +294,7 @@ test('a startup probe holds the others back, and kills when it gives up', () => 
   expect(bench.events).toContain('Killing: Container main failed startup probe, will be restarted');
 });
 
-test('an exec probe goes by the exit code', () => {
+test('an exec probe uses the exit code', () => {
   const bench = new NodeBench();
   const probe = (command: string[]) => main({ readinessProbe: { exec: { command }, periodSeconds: 1 } });
   bench.add('good', probe(['true']));
@@ -316,7 +316,7 @@ test('a new image restarts the container', () => {
   expect(bench.events).toContain('Killing: Container main definition changed, will be restarted');
 });
 
-test('a container that is replaced during its postStart hook has its preStop hook and its grace all the same', () => {
+test('a container replaced during its postStart hook still gets its preStop hook and grace period', () => {
   const bench = new NodeBench();
   const hook = (seconds: string) => ({ exec: { command: ['sleep', seconds] } });
   const lifecycle = { postStart: hook('20'), preStop: hook('4') };
@@ -331,7 +331,7 @@ test('a container that is replaced during its postStart hook has its preStop hoo
   expect(bench.container('web').lastState?.terminated?.exitCode).not.toBe(137);
 });
 
-test('a container that has to be started again during a resize has its preStop hook all the same', () => {
+test('a container restarted for a resize still gets its preStop hook', () => {
   const bench = new NodeBench();
   const resizePolicy = [{ resourceName: 'memory', restartPolicy: 'RestartContainer' }];
   const lifecycle = { preStop: { exec: { command: ['sleep', '4'] } } };
@@ -350,7 +350,7 @@ test('a container that has to be started again during a resize has its preStop h
   expect(bench.container('web')).toMatchObject({ restartCount: 1, state: { running: {} } });
 });
 
-test('the runtime learns a changed request for processor time', () => {
+test('a changed CPU request is passed to the runtime', () => {
   const bench = new NodeBench();
   const sized = (cpu: string) => main({ resources: { limits: { cpu: '2' }, requests: { cpu } } });
   bench.add('web', sized('100m'));
@@ -361,7 +361,7 @@ test('the runtime learns a changed request for processor time', () => {
   expect(bench.config('web')).toMatchObject({ cpuRequestMillis: 300, cpuLimitMillis: 2_000 });
 });
 
-test('a restarted kubelet changes nothing about what runs', () => {
+test('a restarted kubelet leaves running containers alone', () => {
   const bench = new NodeBench();
   const readinessProbe = { httpGet: { port: 80 }, periodSeconds: 10 };
   bench.add('web', main({ readinessProbe }));
@@ -394,7 +394,7 @@ test('a pod whose end the former kubelet could not report is not Pending again, 
   expect(bench.events.slice(told).filter((event) => event.startsWith('Started'))).toEqual([]);
 });
 
-test('a pod with the network of its host has its address', () => {
+test("a hostNetwork pod has its node's address", () => {
   const bench = new NodeBench();
   bench.add('host', { hostNetwork: true });
   expect(bench.status('host')).toMatchObject({ podIP: '192.168.0.10', hostIP: '192.168.0.10' });
@@ -411,7 +411,7 @@ test('readiness gates hold Ready back', () => {
   expect(ready()).toMatchObject({ status: 'True' });
 });
 
-test('an ephemeral container starts when it is added, once, and counts for nothing', () => {
+test("an ephemeral container starts once when added, and does not affect the pod's state", () => {
   const bench = new NodeBench();
   bench.add('web');
   const pod = bench.pod('web');
@@ -474,13 +474,13 @@ const names: readonly (readonly [string, boolean])[] = [
   ['a b', false],
   ['file:///modules/App.mjs', true],
 ];
-test.each(names)('the image name %j is good: %s', (name, isGood) => {
+test.each(names)('the image name %j is valid: %s', (name, isGood) => {
   const bench = new NodeBench();
   bench.add('web', { containers: [{ name: 'main', image: name, imagePullPolicy: 'IfNotPresent' }] });
   expect(bench.container('web').state?.waiting?.reason).toBe(isGood ? undefined : 'InvalidImageName');
 });
 
-test('a container that uses more memory than its limit is killed, again and again', () => {
+test('a container that uses more memory than its limit is killed, repeatedly', () => {
   const bench = new NodeBench({ profiles: { app: { memoryBytes: steady(2_000_000) } } });
   bench.add('fat', main({ resources: { limits: { memory: '1M' } } }));
   bench.add('fit', main({ resources: { limits: { memory: '2M' } } }));
@@ -507,7 +507,7 @@ test('FallbackToLogsOnError: the end of the log becomes the termination message 
   expect(bench.container('open').state?.terminated?.message).toBe('one\nDONE');
 });
 
-test('the status of a container has the resources that it has', () => {
+test("a container's status reports its actual resources", () => {
   const bench = new NodeBench();
   const resources = { requests: { cpu: '100m' }, limits: { cpu: '200m' } };
   const volumeMounts = [{ name: 'data', mountPath: '/data', readOnly: true }];
@@ -519,7 +519,7 @@ test('the status of a container has the resources that it has', () => {
   });
 });
 
-test('the host name of a pod is its name, what it asks for, or its whole domain name', () => {
+test("a pod's hostname is its name, the specified hostname or its FQDN", () => {
   const bench = new NodeBench();
   const sandbox = (name: string) => bench.sandbox(name).config;
   bench.add('plain', { hostAliases: [{ ip: '1.2.3.4', hostnames: ['a', 'b'] }] });

@@ -68,7 +68,7 @@ describe('pull secrets', () => {
     expect(found).toMatchObject({ credentials: ['b', 'c', 'a'].map(credential) });
   });
 
-  test('a pull waits for a secret that is not known yet, and goes on without one that does not exist', () => {
+  test('a pull waits for a secret that is not known yet, and continues without one that does not exist', () => {
     const pod = podWith('one', 'two');
     expect(pullSecretsOf(pod, 'reg.io/a', source({ one: null }))).toEqual({ type: 'waiting' });
     expect(pullSecretsOf(pod, 'reg.io/a', source({ one: null, two: secret({ 'reg.io': entry('u') }) }))).toEqual({
@@ -86,7 +86,7 @@ describe('pull secrets', () => {
     [secret({ 'reg.io': null })],
     [secret({ 'reg.io': { auth: base64('nocolon') } })],
     [secret({ 'reg.io': { username: 'a' } })],
-  ])('one that is malformed holds nothing: %j', (malformed) => {
+  ])('a malformed secret gives no credentials: %j', (malformed) => {
     const found = pullSecretsOf(podWith('one'), 'reg.io/a', source({ one: malformed }));
     expect(found).toEqual({ type: 'found', credentials: [], missing: [] });
   });
@@ -98,7 +98,7 @@ describe('pull secrets', () => {
     ]);
   });
 
-  test('a pull waits until they are known, without asking the runtime again and again', () => {
+  test('a pull waits until they are known, without asking the runtime repeatedly', () => {
     const bench = new NodeBench();
     bench.add('first');
     bench.areObjectsLate = true;

@@ -92,7 +92,7 @@ test('an empty volume is shared by the containers of a pod, and removed with it'
   expect(again.names('/a')).toEqual([]);
 });
 
-test('files of settings follow their source, but not where a part of them is mounted', () => {
+test('configuration volumes follow their source, except in subPath mounts', () => {
   const bench = new Bench();
   const pod = bench.pod('p', { settings: filesOf({ color: 'green', 'deep/size': '1' }) });
   const files = bench.files(bench.container(pod, 'one', ['settings:/etc/settings', 'settings/color:/etc/color']));
@@ -142,7 +142,7 @@ test('a working directory that cannot be made is the root', () => {
   }
 });
 
-test('a folder that is mounted in two places goes into itself by none of its paths', () => {
+test('a folder mounted twice cannot be placed inside itself through either path', () => {
   const bench = new Bench();
   const pod = bench.pod('p', { data: empty });
   const files = bench.files(bench.container(pod, 'one', ['data:/a', 'data:/b', 'data/part:/part']));

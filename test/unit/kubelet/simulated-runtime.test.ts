@@ -34,7 +34,7 @@ const config = (rest: Partial<ContainerConfig> = {}): ContainerConfig => ({
 });
 
 describe('profiles', () => {
-  test('an annotation of a container goes before one of the pod, that before the command, that before the image', () => {
+  test('precedence is container annotation, pod annotation, command, then image', () => {
     const profiles = { app: { runMs: 1, exitCode: 1, startLatencyMs: 5 } };
     const annotations = { 'threemaster.dev/exit-code': '3', 'threemaster.dev/exit-code.main': '4' };
     const command = ['sh', '-c', 'sleep 2; exit 2'];
@@ -53,7 +53,7 @@ describe('profiles', () => {
     expect(containerProfileOf(config({ isExpectedToEnd }), {}, { 'threemaster.dev/run-ms': '7' }).runMs).toBe(7);
   });
 
-  test('an annotation that is no number is passed over', () => {
+  test('a non-numeric annotation is ignored', () => {
     const annotations = { 'threemaster.dev/run-ms': 'soon' };
     expect(containerProfileOf(config(), {}, annotations).runMs).toBe(Number.POSITIVE_INFINITY);
   });
@@ -97,7 +97,7 @@ test.each([
   [['cat'], {}],
   [['nginx', '-g', 'daemon off;'], {}],
   [[], {}],
-])('the command %j lives as people expect', (words, incarnation) => {
+])('the command %j has the expected lifetime', (words, incarnation) => {
   expect({ ...dryRun(words, [{ name: 'NAME', value: 'x' }]), unknown: undefined }).toEqual(incarnation);
 });
 

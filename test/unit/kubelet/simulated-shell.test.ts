@@ -143,7 +143,7 @@ describe('input and output', () => {
     expect(bench.type('', true).code).toBe(0);
   });
 
-  test('a command that is not there ends with 127', () => {
+  test('an unknown command exits with 127', () => {
     expect(new Bench().start(['/bin/nonsense'])).toMatchObject({ code: 127, stderr: 'sh: /bin/nonsense: not found\n' });
   });
 
@@ -206,7 +206,7 @@ describe('a terminal', () => {
     expect(terminal(['wget', 'web']).stdout.match(/--runtime \w+/g)).toEqual(['--runtime worker']);
   });
 
-  test('an interrupt ends what runs, and the shell goes on', () => {
+  test('an interrupt ends what runs, and the shell continues', () => {
     const bench = terminal(['sh']).type('sleep 100 | cat\r').type('\x03');
     expect(bench.stdout).toBe('/ # sleep 100 | cat\r\n^C\r\n/ # ');
     bench.type('echo $?\r');
@@ -223,7 +223,7 @@ describe('a terminal', () => {
   });
 });
 
-test('Ctrl-C ends a command that still complains', () => {
+test('Ctrl-C ends a command that is still writing an error', () => {
   const files = new MemoryFiles({ root: memoryFolder(new MemoryStore(), 0), mounts: new Map(), nowMs: () => 0 });
   const surroundings = { hostname: 'web', address: '10.0.0.1', command: [], env: [], user: rootUser, files };
   const shell = new SimulatedShell(['.', `/missing/${'x/'.repeat(100_000)}`], { tty: true, stdin: true }, surroundings);
@@ -235,7 +235,7 @@ test('Ctrl-C ends a command that still complains', () => {
   expect(last).toEqual({ type: 'exited', exitCode: 130 });
 });
 
-describe('commands without an end', () => {
+describe('non-terminating commands', () => {
   test('a loop without a wait takes time, and lets others run', () => {
     const bench = new Bench().start(['sh', '-c', 'while true; do :; done']);
     expect(bench.code).toBeNull();
@@ -264,7 +264,7 @@ describe('commands without an end', () => {
     expect(new Bench().script(script)).toMatch(/out of memory|argument list too long/);
   });
 
-  test('an expression or a pattern takes no longer than its text', () => {
+  test('pathological patterns and formats take bounded time', () => {
     const many = 'a'.repeat(40);
     expect(new Bench().script(`echo ${many}! | grep -E '(a+)+$'; echo $?`)).toBe('1\n');
     expect(new Bench().script(`case ${many} in ${'*a'.repeat(30)}*b) echo yes;; *) echo no;; esac`)).toBe('no\n');
@@ -283,7 +283,7 @@ describe('commands without an end', () => {
     expect(new Bench().script(script)).toBe(said);
   });
 
-  test('a command that starts itself again and again cannot be started any more', () => {
+  test('a command that recurses without end eventually fails to start', () => {
     expect(new Bench().script('f() { f | f; }; f; echo still here')).toContain('still here');
     expect(new Bench().script('f() { f; }; f; echo $?')).toContain('nested too deeply');
   });

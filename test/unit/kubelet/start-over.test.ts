@@ -24,7 +24,7 @@ function startingOver(bench: NodeBench): string | undefined {
   return bench.status('job').conditions?.find(({ type }) => type === 'AllContainersRestarting')?.status;
 }
 
-test('all containers start over in the same sandbox, the init containers first, and then wait longer and longer', () => {
+test('all containers restart in the same sandbox, init containers first, with growing backoff', () => {
   const bench = new NodeBench();
   bench.add(
     'job',
@@ -56,7 +56,7 @@ test('all containers start over in the same sandbox, the init containers first, 
   expect(restartsOf(bench)).toEqual({ setup: 2, sidecar: 2, worker: 2, other: 2 });
 });
 
-test('preStop hooks do not run, and a kubelet that was restarted goes on', () => {
+test('preStop hooks do not run, and a kubelet that was restarted continues', () => {
   const bench = new NodeBench();
   const preStop = { exec: { command: ['sleep', '20'] } };
   bench.add(

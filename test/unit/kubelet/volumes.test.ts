@@ -224,7 +224,7 @@ describe('pod volumes', () => {
     });
   });
 
-  test('a restarted kubelet finds the volumes as they were, and goes on following their sources', () => {
+  test('a restarted kubelet finds the volumes as they were, and continues following their sources', () => {
     const bench = new NodeBench();
     bench.setObject('configmaps', 'cfg', { data: { key: 'old' } });
     bench.add('web', withVolume({ configMap: { name: 'cfg' } }));
@@ -234,7 +234,7 @@ describe('pod volumes', () => {
     expect(bench.container('web')).toMatchObject({ restartCount: 0, ready: true });
   });
 
-  test('only what pods name is watched, and only while they run', () => {
+  test('only objects that running pods reference are watched', () => {
     const bench = new NodeBench();
     bench.setObject('configmaps', 'cfg', { data: {} });
     bench.add('one', withVolume({ configMap: { name: 'cfg' } }));

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { HostsFile } from '../../../src/node/names/hosts-file.ts';
 import { formatResolverFile, namesToTry, parseResolverFile } from '../../../src/node/names/resolver-file.ts';
 
-test('a hosts file is read both ways, without its comments and whatever the case', () => {
+test('a hosts file supports forward and reverse lookups, ignoring comments and case', () => {
   const hosts = new HostsFile('127.0.0.1 localhost\n10.0.0.1\tdb Store # the old one\n#10.0.0.2 db\n\n10.0.0.3 db');
   expect(hosts.addressesOf('DB')).toEqual(['10.0.0.1', '10.0.0.3']);
   expect(hosts.addressesOf('store')).toEqual(['10.0.0.1']);
@@ -12,13 +12,13 @@ test('a hosts file is read both ways, without its comments and whatever the case
   expect(hosts.namesOf('10.0.0.1')).toEqual(['db', 'Store']);
 });
 
-test('of a resolver file all servers count, and the last line of each other kind', () => {
+test('a resolver file uses all nameserver lines, and the last line of other directives', () => {
   const text = '; old\nnameserver 10.0.0.1\nsearch a b.\noptions ndots:2\nnameserver ::1\nsearch c . \n# options x\n';
   expect(parseResolverFile(text)).toEqual({ servers: ['10.0.0.1', '::1'], searches: ['c', '.'], options: ['ndots:2'] });
   expect(parseResolverFile('')).toEqual({ servers: [], searches: [], options: [] });
 });
 
-test('what is written is read as the same', () => {
+test('a written file parses to the same values', () => {
   const word = fc.stringMatching(/^[a-z0-9:]+$/);
   const settings = fc.record({ servers: fc.array(word), searches: fc.array(word), options: fc.array(word) });
   fc.assert(

@@ -34,7 +34,7 @@ test('connections go to the API server at the leader, follow it, and are spread 
   expect(new Set(nextNames(backends, 6))).toEqual(new Set(['a', 'b', 'c']));
 });
 
-test('a backend that the store does not answer gets connections only while it answers none', () => {
+test('a backend without store contact gets connections only if no backend has contact', () => {
   const backends = new Backends();
   backends.setReady(backend('a'), { isAtLeader: true, hasStore: false });
   backends.setReady(backend('b'), { isAtLeader: false, hasStore: true });

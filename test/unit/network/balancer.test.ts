@@ -95,7 +95,7 @@ class Balanced {
   }
 }
 
-test('connections go round among the ready masters, and to the leader when it is known', () => {
+test('connections are balanced across the ready masters, and to the leader when it is known', () => {
   const balanced = new Balanced(['a', 'b']);
   expect(balanced.connect()).toBe('listen');
   expect(balanced.namings).toMatchObject([{ actors: { a: ['a/gateway', 'a/apiserver'] } }]);
@@ -148,7 +148,7 @@ test('masters are checked less often while nobody connects', () => {
   expect(checksInASecond()).toBe(10);
 });
 
-test('a master that is not ready gets none until it is again', () => {
+test('an unready master gets no connections until it is ready again', () => {
   const balanced = new Balanced(['a', 'b']);
   balanced.universe.runFor(100);
   Object.assign(balanced.masters.get('a') as Master, { isReady: false });
@@ -168,7 +168,7 @@ test('the connections of a master that died are reset, and it gets no more', () 
   expect([balanced.connect(), balanced.connect()]).toEqual(['b', 'b']);
 });
 
-test('masters that leave the list get no more, and those that join it do', () => {
+test('removed masters get no new connections, and added ones do', () => {
   const balanced = new Balanced(['a', 'b', 'c']);
   const { universe } = balanced;
   universe.runFor(100);
@@ -180,7 +180,7 @@ test('masters that leave the list get no more, and those that join it do', () =>
   expect(new Set([balanced.connect(), balanced.connect()])).toEqual(new Set(['a', 'c']));
 });
 
-test('a master that the store does not answer loses its connections to one that it does', () => {
+test('connections move from a master without store contact to one with it', () => {
   const balanced = new Balanced(['a', 'b']);
   balanced.universe.runFor(100);
   const resets = (): readonly RelayCommand[] => balanced.commands.filter(({ type }) => type === 'reset');
@@ -192,7 +192,7 @@ test('a master that the store does not answer loses its connections to one that 
   expect(resets()).toEqual([{ type: 'reset', backend: 'a' }]);
 });
 
-test('while the store answers nobody, connections stay where they are', () => {
+test('connections stay in place while no master reaches the store', () => {
   const balanced = new Balanced(['a', 'b']);
   balanced.universe.runFor(100);
   for (const state of balanced.masters.values()) state.hasStore = false;
@@ -210,7 +210,7 @@ test('a master that does not answer any more loses its connections, too', () => 
   expect([balanced.connect(), balanced.connect()]).toEqual(['b', 'b']);
 });
 
-test('a balancer that is to stop accepts nothing more, and ends when its connections have', () => {
+test('a stopping balancer accepts no connections, and ends once the open ones have drained', () => {
   const balanced = new Balanced(['a']);
   balanced.universe.runFor(500);
   expect(balanced.connect()).toBe('a');

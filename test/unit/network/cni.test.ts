@@ -60,7 +60,7 @@ test.each([
   expect(addressIn(result)).toBe(address);
 });
 
-test('an error has the words of the plugin', () => {
+test("an error has the plugin's message", () => {
   expect(pluginError('ptp', '{"code":7,"msg":"no ranges","details":"line 3"}', '')).toBe(
     'the CNI plugin ptp has failed: no ranges: line 3',
   );

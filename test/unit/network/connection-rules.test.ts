@@ -34,7 +34,7 @@ test.each([
   expect(inUsualNotation(address)).toBe(expected);
 });
 
-test('a pod is guarded at each of its addresses', () => {
+test("rules apply to each of a pod's addresses", () => {
   const rules = { egress: null, guarded: { '127.70.0.3': [] } };
   for (const address of ['127.70.0.3', '240.70.0.3', '::ffff:127.70.0.3', '::ffff:7f46:3', '::ffff:240.70.0.3']) {
     expect(isPermitted(rules, 'TCP', address, 80)).toBe(false);

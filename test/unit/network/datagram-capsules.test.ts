@@ -23,7 +23,7 @@ test('datagrams are the same after they were sent in pieces', () => {
   );
 });
 
-test('other capsules are ignored, and one that no datagram needs ends the stream', () => {
+test('other capsules are ignored, and an oversized one ends the stream', () => {
   const reader = new CapsuleReader();
   expect(reader.read(Uint8Array.of(5, 2, 0, 0, 0, 2, 1, 9, 0, 2, 0, 7))).toEqual([Uint8Array.of(7)]);
   expect(new CapsuleReader().read(Uint8Array.of(0, 0x80, 1, 0, 0))).toBeNull();

@@ -4,7 +4,7 @@ import { DatagramPeers } from '../../../src/programs/container/datagram-peers.ts
 
 const client = { host: '127.16.0.2', port: 40_000 };
 
-test('an answer goes to the address and port that has sent something to the same socket a short time ago', () => {
+test('a socket can reply to an address and port that it recently received from', () => {
   const peers = new DatagramPeers();
   const [socket, other] = [{}, {}];
   expect(peers.canReply(socket, client, 0)).toBe(false);

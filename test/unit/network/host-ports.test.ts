@@ -34,7 +34,7 @@ test.each<[string, readonly Partial<PortMapping>[], readonly string[]]>([
   expect(placesOf(mappings)).toEqual(places);
 });
 
-test('a node whose address is 127.0.0.1 needs it', () => {
+test("the host port on 127.0.0.1 is required if that is the node's address", () => {
   expect(placesOf([{}], '127.0.0.1')).toEqual(['tcp 127.0.0.1:8080 to 127.70.0.2:80']);
 });
 

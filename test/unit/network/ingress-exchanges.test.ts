@@ -64,7 +64,7 @@ test.each([
   expect(all.take(requested(1, host), 0)).toEqual({ type: 'answer', exchange: 1, status, text });
 });
 
-test('Ingresses of another controller are left to it; a class that nobody defined is ours', () => {
+test('ignores Ingresses of other controllers, and serves those with an undefined class', () => {
   const classes = [
     { metadata: { name: 'threemaster' }, spec: { controller: 'threemaster.dev/ingress' } },
     { metadata: { name: 'nginx' }, spec: { controller: 'k8s.io/ingress-nginx' } },

@@ -32,7 +32,7 @@ test.each([
   expect(serviceOf(routes, 'any.example', asked)).toBe(isMatch ? 'web' : null);
 });
 
-test('an exact path goes before a prefix, and a longer prefix before a shorter one', () => {
+test('an exact path takes precedence over a prefix, and a longer prefix over a shorter one', () => {
   const paths = [path('Prefix', '/', 'root'), path('Prefix', '/a/b', 'deep'), path('Exact', '/a', 'exact')];
   const routes = new IngressRoutes([ingress('one', { rules: [{ http: { paths } }] })]);
   expect(['/', '/a', '/a/', '/a/b/c'].map((each) => serviceOf(routes, '', each))).toEqual([
@@ -43,7 +43,7 @@ test('an exact path goes before a prefix, and a longer prefix before a shorter o
   ]);
 });
 
-test('a host that is named goes before a wildcard, which covers one label, and that before rules for any host', () => {
+test('precedence is exact host, single-label wildcard, then rules without a host', () => {
   const rule = (host, name) => ({ ...(host === '' ? {} : { host }), http: { paths: [path('Prefix', '/', name)] } });
   const routes = new IngressRoutes([
     ingress('one', { rules: [rule('', 'any'), rule('*.foo.com', 'wildcard'), rule('bar.foo.com', 'named')] }),
@@ -59,7 +59,7 @@ test('a host that is named goes before a wildcard, which covers one label, and t
   ]);
 });
 
-test('what no rule covers goes to the default backend, and the oldest Ingress holds', () => {
+test('unmatched requests use the default backend, and the oldest Ingress wins', () => {
   const rules = (name) => [{ host: 'a.example', http: { paths: [path('Prefix', '/x', name)] } }];
   const routes = new IngressRoutes([
     ingress('young', { rules: rules('second') }, '2026-01-02T00:00:00Z'),
@@ -70,7 +70,7 @@ test('what no rule covers goes to the default backend, and the oldest Ingress ho
   expect(serviceOf(routes, 'b.example', '/x')).toBe('rest');
 });
 
-test('a backend that is no Service leads nowhere, and a port may have a name', () => {
+test('a non-Service backend has no target, and ports can be named', () => {
   const named = { service: { name: 'web', port: { name: 'http' } } };
   const paths = [
     { pathType: 'Prefix', path: '/bucket', backend: { resource: { kind: 'Bucket', name: 'b' } } },

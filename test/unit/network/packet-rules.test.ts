@@ -81,7 +81,7 @@ describe('NetworkPolicies', () => {
     expect(chainsOf({})['limits']).toBe('ct state != new return');
   });
 
-  test('close pods to others, apart from some ports', () => {
+  test('block ingress except on the allowed ports', () => {
     const { limit0, egress0 } = limited({ guarded: { '127.70.0.3': web, '127.70.0.4': [] } });
     expect(limit0?.split('; ')).toEqual([
       'ip daddr 127.70.0.3 tcp dport 80-90 goto egress0',
@@ -95,7 +95,7 @@ describe('NetworkPolicies', () => {
     expect(egress0).toBe('accept');
   });
 
-  test('limit where a pod connects to', () => {
+  test('restrict egress', () => {
     const egress = [{ block: '127.70.0.0/16', except: ['127.70.1.0/24'], ports: web }];
     expect(limited({ egress })['egress0']).toBe(
       'ip daddr 127.70.0.0/16 ip daddr != 127.70.1.0/24 ip daddr != 240.70.1.0/24 tcp dport 80-90 accept; drop',
@@ -133,7 +133,7 @@ describe('NetworkPolicies', () => {
     expect(limited({ egress: [{ block: '', except: [], ports: null, ...peer }] })['egress0']).toBe(rules);
   });
 
-  test('let a pod only look up names, and keep others away from it, until they are known', () => {
+  test('allow a pod only DNS lookups until they are loaded', () => {
     const names = { host: '127.201.0.10', port: 53 };
     const routes = [route(), route({ protocol: 'udp', ...names, endpoints: [names] })];
     const { limit0, egress0, limits } = chainsOf({ routes, limits: {} });
@@ -143,7 +143,7 @@ describe('NetworkPolicies', () => {
     expect([limit0, egress0]).toEqual(['ip daddr 127.201.0.10 udp dport 53 accept; goto egress0', 'drop']);
   });
 
-  test('close a pod whose rules were refused, and no other', () => {
+  test('isolate only the pod whose rules were rejected', () => {
     const rules = { egress: null, guarded: {} };
     const pods = [
       { link: 'tm1', address: own, isClosed: true },

@@ -74,7 +74,7 @@ test.each([
   expect(permitted(specs, toDb)).toEqual(want);
 });
 
-test('egress: ranges of ports, protocols, and blocks without a part', () => {
+test('egress: port ranges, protocols, and IP blocks with exceptions', () => {
   const spec = {
     podSelector: { matchLabels: { app: 'web' } },
     policyTypes: ['Egress'],
@@ -125,7 +125,7 @@ test('a pod that has ended has no address, so its policies do not hold for the n
   }
 });
 
-test('pods of the host are free, and no policy closes them', () => {
+test('hostNetwork pods are exempt from policies', () => {
   expect(permitted([{ podSelector: {}, policyTypes: ['Ingress', 'Egress'] }], ['host host:80', 'web db:80'])).toEqual([
     'host host:80',
   ]);

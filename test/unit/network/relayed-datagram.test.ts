@@ -9,7 +9,7 @@ test('the header has the form of RFC 1928', () => {
   expect(header.length).toBe(relayHeaderBytes);
 });
 
-test('what is written is read again', () => {
+test('a datagram round-trips', () => {
   const random = new Random(1);
   for (let round = 0; round < 200; round += 1) {
     const host = Array.from({ length: 4 }, () => random.integer(0, 255)).join('.');

@@ -26,7 +26,7 @@ function tableOf(route: Route, seed = 1): RouteTable {
 const chosen = (table: RouteTable, client = 'x', nowMs = 0): string | undefined =>
   table.choose(key, client, nowMs)?.[0]?.host;
 
-test('connections go round, and each has the others to fall back on', () => {
+test('connections are balanced round robin, with the other endpoints as fallbacks', () => {
   const table = tableOf(routeTo('a b c'));
   const orders = Array.from({ length: 3 }, () =>
     table
@@ -38,12 +38,12 @@ test('connections go round, and each has the others to fall back on', () => {
   expect(chosen(table)).toBe(orders[0]?.[0]);
 });
 
-test('whoever begins begins anywhere', () => {
+test('round robin starts at an arbitrary endpoint', () => {
   const firsts = Array.from({ length: 50 }, (_, seed) => chosen(tableOf(routeTo('a b c'), seed)));
   expect(new Set(firsts).size).toBe(3);
 });
 
-test('no Service, no endpoint', () => {
+test('distinguishes a Service without endpoints from an unknown one', () => {
   const table = tableOf(routeTo(''));
   expect(table.choose(key, 'x', 0)).toEqual([]);
   expect(table.choose('tcp 127.200.0.9:81', 'x', 0)).toBeUndefined();
@@ -69,7 +69,7 @@ test('a whole table replaces the former one', () => {
   expect(table.routes().map(({ port }) => port)).toEqual([81]);
 });
 
-test('who is outside of the sources gets no endpoint', () => {
+test('a client outside the source ranges gets no endpoint', () => {
   const table = tableOf({ ...routeTo('a b'), sources: ['10.1.0.0/16', '127.0.0.1'] });
   expect(chosen(table, '10.1.2.3')).toBeDefined();
   expect(chosen(table, '127.0.0.1')).toBeDefined();

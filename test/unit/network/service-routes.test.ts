@@ -30,7 +30,7 @@ test('every port of a Service is reached at each of its addresses', () => {
   ]);
 });
 
-test('ranges limit who connects to the load balancer, and to nothing else of the Service', () => {
+test('source ranges restrict only the load balancer address', () => {
   const sourcesOf = (loadBalancerSourceRanges: readonly string[], spec: object = {}) =>
     podRoutes(
       state(service({ type: 'LoadBalancer', loadBalancerSourceRanges, ...spec }, 'web', ['127.200.240.1'])),
@@ -43,7 +43,7 @@ test('ranges limit who connects to the load balancer, and to nothing else of the
   expect(sourcesOf(['10.0.0.0/8'], external)).toEqual(['127.200.0.9 all', '127.200.240.1 all']);
 });
 
-test('a port of SCTP is told of, and takes nothing from the others', () => {
+test('an SCTP port is reported and does not affect other ports', () => {
   const ports = [{ port: 80 }, { name: 'sctp', port: 82, protocol: 'SCTP' as const }];
   const web = state(service({ type: 'LoadBalancer', ports }), slice([{ ip: 'a' }]));
   expect(told(podRoutes(web, node))).toEqual(['127.200.0.9:80 > a']);
@@ -111,7 +111,7 @@ test.each(choices)('connections go to %s', (_name, endpoints, expected) => {
   expect(told(podRoutes(state(service(), slice(endpoints)), node))).toEqual([`127.200.0.9:80 > ${expected}`]);
 });
 
-test('the policy Local keeps connections on their node, from within and from outside each by its own', () => {
+test('internal and external traffic policies of Local independently keep connections on their node', () => {
   const endpoints = slice([
     { ip: 'a', node: 'node-0' },
     { ip: 'b', node: 'node-1' },
@@ -126,7 +126,7 @@ test('the policy Local keeps connections on their node, from within and from out
   expect(told(nodeRoutes(outer, { ...node, nodeName: 'node-2' }))).toEqual(['127.1.0.1:30080 >']);
 });
 
-test('programs of the machine are on no node: all endpoints are theirs', () => {
+test('host programs belong to no node and can use all endpoints', () => {
   const endpoints = slice([
     { ip: 'a', node: 'node-0' },
     { ip: 'b', node: 'node-1' },
@@ -137,7 +137,7 @@ test('programs of the machine are on no node: all endpoints are theirs', () => {
   expect(told(machineRoutes(state(web, endpoints), elsewhere, []))).toEqual(['127.0.0.1:30080 > a b']);
 });
 
-test('nobody listens for what listens at the address of its Service itself', () => {
+test('no proxy listens for an endpoint that listens on the Service address itself', () => {
   const dns = service({ ports: [{ port: 8_080 }] });
   expect(machineRoutes(state(dns, slice([{ ip: '127.200.0.9' }])), machine, [])).toEqual([]);
   expect(told(podRoutes(state(dns, slice([{ ip: '127.200.0.9' }])), node))).toHaveLength(1);
@@ -154,7 +154,7 @@ test('a published port leads to a port of the Service, by number or name, and to
   expect(at('', 'default/db')).toEqual([]);
 });
 
-test('session affinity lasts as long as the Service says, three hours if it says nothing', () => {
+test("session affinity uses the Service's timeout, three hours by default", () => {
   const affinityOf = (spec: object): number | undefined => podRoutes(state(service(spec)), node)[0]?.affinityMs;
   expect(affinityOf({})).toBe(0);
   expect(affinityOf({ sessionAffinity: 'ClientIP' })).toBe(10_800_000);
@@ -185,7 +185,7 @@ test('a health check counts the ready pods of the node', () => {
   expect(hasAddress(datagrams, [], node, 'http 127.1.0.1:30001')).toBe(true);
 });
 
-test('who cannot listen says what to do', () => {
+test('a listen failure suggests a remedy', () => {
   const told = (code: string): string => refusalToListen(service(), 'tcp 127.200.0.9:80', code).message;
   expect(told('EACCES')).toContain('net.ipv4.ip_unprivileged_port_start');
   expect(told('EADDRINUSE')).toContain('127.200.0.9:80 (tcp)');

@@ -17,13 +17,13 @@ test.each([
   });
 });
 
-describe('the first version', () => {
+describe('cgroup v1', () => {
   test('has a folder for each controller', () => {
     const state = JSON.stringify({ cgroup_paths: { '': '/c', memory: '/memory/a', cpuacct: '/cpu,cpuacct/b' } });
     expect(cgroupFolders(state)).toEqual({ memory: '/memory/a', cpu: '/cpu,cpuacct/b' });
   });
 
-  test('gives the usage without memory that caches files', () => {
+  test('reports usage without the page cache', () => {
     const memoryStat = 'inactive_file 1\ntotal_inactive_file 300\n';
     expect(readingOf({ cpu: '5000\n', memory: '1000\n', memoryStat })).toEqual({
       cpuNanoseconds: 5_000,
@@ -33,12 +33,12 @@ describe('the first version', () => {
   });
 });
 
-describe('the second version', () => {
+describe('cgroup v2', () => {
   test('has one folder', () => {
     expect(cgroupFolders('{"cgroup_paths":{"":"/a/b"}}')).toEqual({ memory: '/a/b', cpu: '/a/b' });
   });
 
-  test('gives the usage without memory that caches files', () => {
+  test('reports usage without the page cache', () => {
     const cpu = 'usage_usec 7\nuser_usec 3\n';
     expect(readingOf({ cpu, memory: '1000\n', memoryStat: 'anon 5\ninactive_file 100\n' })).toEqual({
       cpuNanoseconds: 7_000,
@@ -58,7 +58,7 @@ test('a limit of memory also counts for swap, if the machine counts that', () =>
   expect(resourcesOf({ ...limits, memoryLimitBytes: 0 }, false, { ...nothing, swap: true }).memory).toBeUndefined();
 });
 
-test('a container cannot use up the processes of the machine', () => {
+test('a container has a PID limit', () => {
   const limits = { memoryLimitBytes: 0, cpuLimitMillis: 0, cpuRequestMillis: 0 };
   expect(resourcesOf(limits, false, { ...nothing, processes: true }).pids).toEqual({ limit: 16_384 });
 });

@@ -82,7 +82,7 @@ test.each([
 test.each([
   [false, 'rprivate'],
   [true, 'rslave'],
-])('later mounts of the machine are visible: %s', (propagatesHostMounts, propagation) => {
+])('host mounts propagate into the container: %s', (propagatesHostMounts, propagation) => {
   const bind = { containerPath: '/data', source: '/volume', isReadOnly: false, propagatesHostMounts };
   expect(specificationOf(plan({}, { binds: [bind] })).mounts.at(-1)?.options).toEqual(['rbind', propagation, 'rw']);
 });
@@ -100,7 +100,7 @@ test('the files of an image that is a volume cannot be executed', () => {
   expect(options).toEqual(['rbind', 'rprivate', 'ro', 'noexec']);
 });
 
-describe('rights', () => {
+describe('privileges', () => {
   test('an ordinary container has few capabilities and no devices', () => {
     const { process, linux } = specificationOf(plan());
     expect(process.capabilities.effective).toContain('CAP_NET_BIND_SERVICE');
@@ -143,7 +143,7 @@ describe('rights', () => {
     expect(permitted).toEqual(['CAP_CHOWN', 'CAP_KILL']);
   });
 
-  test('the root can be read-only, and programs can be kept from getting more rights', () => {
+  test('supports a read-only root and no_new_privs', () => {
     const found = specificationOf(plan({ isRootReadOnly: true, allowsPrivilegeEscalation: false }));
     expect(found).toMatchObject({ root: { readonly: true }, process: { noNewPrivileges: true } });
   });

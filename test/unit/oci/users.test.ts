@@ -26,7 +26,7 @@ test.each<[string, Partial<AskedUser>, [number, number, number[]]]>([
   });
 });
 
-test('an image without accounts has its numbers, but no names', () => {
+test('an image without accounts accepts numeric IDs, but not names', () => {
   const none = { passwd: '', group: '' };
   expect(findUser({ ofImage: '', additionalGids: [] }, none)).toEqual({ uid: 0, gid: 0, additionalGids: [0] });
   expect(findUser({ ofImage: '5:6', additionalGids: [] }, none)).toEqual({ uid: 5, gid: 6, additionalGids: [6] });

@@ -46,7 +46,7 @@ describe('names of images', () => {
     expect(meaning(image)).toBe(program);
   });
 
-  test('names of the user’s own go before all others', () => {
+  test('user-defined names take precedence', () => {
     expect(meaning('nginx:1', { nginx: 'file:///own.mjs' })).toBe('module');
   });
 });

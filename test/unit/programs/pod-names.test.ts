@@ -42,7 +42,7 @@ test('a short name is found in the search domains, and the cluster is asked wher
   expect(names.servers).toMatchObject({ timeoutMs: 3_000, attempts: 2 });
 });
 
-test('both families are asked for at once, unless one is meant', async () => {
+test('both address families are queried concurrently unless one is specified', async () => {
   const names = podNames({ a: ['10.0.0.1'], 'a/6': ['fd00::1'] });
   expect(await names.find('a.', 0)).toEqual([
     { address: '10.0.0.1', family: 4 },
@@ -51,7 +51,7 @@ test('both families are asked for at once, unless one is meant', async () => {
   expect(await names.find('a.', 6)).toEqual([{ address: 'fd00::1', family: 6 }]);
 });
 
-test('the hosts file goes first, and is read anew when it changes', async () => {
+test('the hosts file takes precedence and is reloaded when it changes', async () => {
   write('hosts', '1.2.3.4 web\n::5 six\n');
   const names = podNames({ six: ['10.0.0.6'] });
   expect(await names.find('WEB', 0)).toEqual([{ address: '1.2.3.4', family: 4 }]);
@@ -62,7 +62,7 @@ test('the hosts file goes first, and is read anew when it changes', async () => 
   expect(await names.find('web', 0)).toEqual([{ address: '1.2.3.45', family: 4 }]);
 });
 
-test('an answer is kept as long as it may be', async () => {
+test('an answer is cached for its TTL', async () => {
   vi.useFakeTimers({ now: 1_000_000 });
   const names = podNames({ a: ['10.0.0.1'] });
   await names.find('a.', 4);
@@ -74,14 +74,14 @@ test('an answer is kept as long as it may be', async () => {
   expect(asked).toHaveLength(2);
 });
 
-test('nobody knows a name, or nobody can tell', async () => {
+test('distinguishes an unknown name from a failed lookup', async () => {
   const error = { syscall: 'getaddrinfo', hostname: 'none' };
   await expect(podNames({}).find('none', 0)).rejects.toMatchObject({ ...error, code: 'ENOTFOUND' });
   const silent = podNames({ 'none.svc': 'ETIMEOUT' });
   await expect(silent.find('none', 4)).rejects.toMatchObject({ ...error, code: 'EAI_AGAIN', errno: -3001 });
 });
 
-test('a program can make /etc/hosts as large as it likes, and only the beginning counts', async () => {
+test('only the beginning of an oversized /etc/hosts is read', async () => {
   write('hosts', '10.0.0.7 first\n');
   truncateSync(join(folder, 'hosts'), 3_000_000_000);
   const before = process.memoryUsage.rss();

@@ -38,7 +38,7 @@ describe('listen', () => {
       [{ port: 80, host: '::2', ipv6Only: true }],
     ],
     [
-      'a port goes before a path',
+      'a port takes precedence over a path',
       [{ port: 80, path: '/run/s' }],
       [{ port: 80, path: '/run/s', host: own, ipv6Only: false }],
     ],
@@ -60,7 +60,7 @@ describe('connect', () => {
     ['a path in options', [{ path: '/run/s' }], [{ path: '/run/s' }]],
   ])('%s', (_name, args, want) => expect(network.connectArguments(args)).toEqual(want));
 
-  test('the list that Node has marked stays the same list', () => {
+  test('arguments that Node.js has normalized are rewritten in place', () => {
     const list = [{ port: 80, host: 'localhost' }, done];
     const args = [list];
     expect(network.connectArguments(args)).toBe(args);
@@ -88,7 +88,7 @@ describe('datagrams', () => {
       [{ port: 53, address: own, exclusive: true }],
     ],
     ['IPv6', [53, '::'], 'udp6', [{ port: 53, address: `::ffff:${own}` }]],
-    ['a port that nobody named', [{ port: 0, exclusive: true }, null], 'udp4', [{ port: 0, exclusive: true }, null]],
+    ['an unspecified port', [{ port: 0, exclusive: true }, null], 'udp4', [{ port: 0, exclusive: true }, null]],
     ['nothing', [done], 'udp4', [done]],
   ])('bind: %s', (_name, args, type, want) => expect(network.bindArguments(args, type)).toEqual(want));
 
@@ -123,7 +123,7 @@ describe.runIf(has('loopbackNetwork'))('a thread that is confined', () => {
     Object.assign(Datagrams.prototype, { bind, connect, send });
   });
 
-  test('a port that is taken is asked for again and again, and found when it is free', async () => {
+  test('a port in use is retried until it is free', async () => {
     const holder = new Server().listen(0);
     await once(holder, 'listening');
     const { port } = holder.address() as AddressInfo;
@@ -146,7 +146,7 @@ describe.runIf(has('loopbackNetwork'))('a thread that is confined', () => {
     await expect(once(createConnection(port, '127.0.0.1'), 'connect')).rejects.toThrow('ECONNREFUSED 127.0.0.1');
   });
 
-  test('so is one for datagrams, and those from a socket of IPv6 that name no host come there', async () => {
+  test('a UDP port in use is retried too, and receives datagrams from an IPv6 socket that name no host', async () => {
     const holder = createSocket('udp4').bind(0, own);
     await once(holder, 'listening');
     const { port } = holder.address();

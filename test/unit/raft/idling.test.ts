@@ -50,7 +50,7 @@ test('a lost leader is replaced in the usual time after the first request, and w
   expect(ticks).toBeLessThan(160);
 });
 
-test('a follower whose request was answered is patient again', () => {
+test('a follower returns to the idle timeout once its request is answered', () => {
   const group = idleGroup();
   group.isolate(1);
   group.host(2).node.awaitLeader(true);
@@ -75,7 +75,7 @@ test('a leader that cannot complete a request sends usual heartbeats, and steps 
   expect(heartbeats.length).toBeGreaterThanOrEqual(now / timing.heartbeatTicks - 2);
 });
 
-test('an idle leader notices that it is cut off, though nobody waits for it', () => {
+test('an idle leader detects a partition without pending requests', () => {
   const group = idleGroup();
   group.isolate(1);
   const ticks = ticksUntil(group, () => group.status(1).role !== 'leader');

@@ -31,7 +31,7 @@ test('an acknowledgement frees every message up to its index', () => {
   expect([inflights.count, inflights.bytes]).toEqual([0, 0]);
 });
 
-test('the window moves on for ever', () => {
+test('the window slides indefinitely', () => {
   const inflights = new Inflights(3, 1000);
   for (let index = 1; index <= 500; index += 1) {
     inflights.add(at(index), 2);

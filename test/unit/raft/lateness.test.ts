@@ -22,7 +22,7 @@ function ticksUntilReplaced(group: Group): number {
   return Number.POSITIVE_INFINITY;
 }
 
-test('followers wait longer for a leader that often runs late, also if they do not', () => {
+test('followers wait longer for a leader that often runs late, even if they do not', () => {
   expect(ticksUntilReplaced(lateLeader())).toBeLessThan(20);
   const late = ticksUntilReplaced(lateLeader(8, 8));
   expect(late).toBeGreaterThanOrEqual(10 + 2 * 8);

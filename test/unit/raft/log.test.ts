@@ -135,7 +135,7 @@ test('a snapshot replaces the log and counts as applied once it is installed', (
   expect(log.takeCommitted(1000).map((entry) => entry.index)).toEqual([10]);
 });
 
-test('a second snapshot before the first is installed is the one that counts', () => {
+test('a second snapshot supersedes one that is not yet installed', () => {
   const log = logOf([1], 1);
   log.restore({ index: at(5), term: term(2), membership });
   log.takeUnwritten(1);
@@ -154,7 +154,7 @@ test('a restored log must reach its commit index and be contiguous', () => {
   expect(() => new RaftLog({ snapshot, entries }, at(0), at(0), membership)).toThrow(/a gap/);
 });
 
-test('entries up to the snapshot are passed over when a log is restored', () => {
+test('entries up to the snapshot are skipped when a log is restored', () => {
   const snapshot = { index: at(2), term: term(1) };
   const log = new RaftLog({ snapshot, entries: entriesOf([1, 1, 1, 2]) }, at(3), at(2), membership);
   expect([log.firstIndex, log.lastIndex, log.committed]).toEqual([3, 4, 3]);

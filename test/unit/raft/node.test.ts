@@ -12,7 +12,7 @@ import { RaftNode } from '../../../src/store/raft/node.ts';
 import { Group } from './group.ts';
 import { at, id, ids, RaftHost, startWith, term } from './host.ts';
 
-test('a candidate that crashed before its term was durable has asked nobody, so it cannot lead the same term twice', () => {
+test('a candidate that crashed before its term was durable has requested no votes, so it cannot lead the same term twice', () => {
   const host = new RaftHost(id(1), { start: startWith([1, 2, 3], [], 1) });
   const asked: string[] = [];
   host.send = (message) => asked.push(message.type);
@@ -27,7 +27,7 @@ test('a candidate that crashed before its term was durable has asked nobody, so 
   expect(asked).not.toContain('vote');
 });
 
-test('the news that the leader has died brings another within a few ticks, and one term', () => {
+test("a notification of the leader's death elects another within a few ticks and one term", () => {
   let ticks = 0;
   for (let seed = 1; seed <= 200; seed += 1) {
     const group = new Group([1, 2, 3], { seed });
@@ -46,7 +46,7 @@ test('the news that the leader has died brings another within a few ticks, and o
   expect(ticks / 200).toBeLessThan(2);
 });
 
-test('the news that a follower has died makes the leader probe it and count it as silent', () => {
+test("a notification of a follower's death makes the leader probe it and count it as inactive", () => {
   const group = new Group([1, 2, 3]);
   group.elect(1);
   group.host(1).node.peerGone(id(3));
@@ -68,7 +68,7 @@ test('a learner whose leader fell silent does not claim a lease for it', () => {
   expect(said).toMatchObject([{ type: 'preVoteReply', granted: true }]);
 });
 
-test('a follower that stalled campaigns for no reason only if it ticks before it reads its mail', () => {
+test('a stalled follower campaigns needlessly only if it ticks before reading its messages', () => {
   const group = new Group([1, 2, 3]);
   group.elect(1);
   // The others go on; what they send to 3 waits.
@@ -109,7 +109,7 @@ test('a proposal for an impossible membership becomes an empty entry, and nothin
   expect(group.host(2).state.at(-1)).toMatchObject({ index: 3, type: 'command', data: emptyBytes });
 });
 
-test('a restart hands out what is committed and not applied, once, and nothing below', () => {
+test('a restart delivers only committed, unapplied entries, each once', () => {
   const group = new Group([1, 2, 3]);
   group.elect(1);
   for (const text of ['a', 'b', 'c']) group.propose(1, text);
@@ -136,7 +136,7 @@ test('the commit index becomes durable together with later entries', () => {
   expect(group.host(3).disk.hardState.commit).toBeGreaterThanOrEqual(committed);
 });
 
-test('a new leader lets no membership change in while its log may hold one that is not applied', () => {
+test('a new leader accepts no membership change while its log may hold an unapplied one', () => {
   const start = startWith([1, 2, 3], [2], 2);
   const change = { type: 'remove' as const, replica: id(3), context: emptyBytes };
   const entries = [{ term: term(2), index: at(2), type: 'membership' as const, data: encodeMembershipChange(change) }];
@@ -152,7 +152,7 @@ test('a new leader lets no membership change in while its log may hold one that 
   expect(group.host(1).membership.voters).toEqual([1, 2]);
 });
 
-test('the death of whom leadership is being handed to ends the transfer, and that of a snapshot’s receiver the snapshot', () => {
+test('a leadership transfer or snapshot is aborted when its target dies', () => {
   const group = new Group([1, 2, 3]);
   group.elect(1);
   group.isolate(3);
@@ -187,7 +187,7 @@ test('a replica with a committed membership change that is not applied does not 
   expect(follower.node.status().role).toBe('preCandidate');
 });
 
-test('a removed leader whose farewell was lost helps its successor by telling what is committed', () => {
+test('a removed leader whose last message was lost passes the commit index to its successor', () => {
   const group = new Group([1, 2]);
   group.elect(1);
   group.host(1).node.proposeMembership({ type: 'remove', replica: id(1), context: emptyBytes });
@@ -224,7 +224,7 @@ test('a log that is ahead of the term, or lacks committed entries, is not starte
 });
 
 test.each([
-  ['the first to stand was ignored by one who had not heard of the death', 2, 3],
+  ['the first candidate was ignored by a voter that was unaware of the death', 2, 3],
   ['the first to stand lacks an entry', 3, 2],
 ])('a dead leader is replaced long before a timeout, though %s', (_name, ahead, behind) => {
   const timing = { electionTicks: 30, heartbeatTicks: 5 };

@@ -76,7 +76,7 @@ describe('refusals', () => {
   });
 });
 
-test('a snapshot stops the flow, and its arrival resumes behind it at the next sign of life', () => {
+test("a snapshot pauses replication, which resumes after it at the follower's next response", () => {
   const progress = progressAt(3, 4);
   progress.becomeSnapshot(at(10));
   expect([progress.isPaused(), progress.pendingSnapshot]).toEqual([true, 10]);
@@ -93,7 +93,7 @@ test('a failed snapshot resumes behind match', () => {
   expect(progress.next).toBe(4);
 });
 
-test('the commit index is worth a message only if it is news and the follower can take it', () => {
+test('the commit index is sent only if it is new and the follower can accept it', () => {
   const progress = progressAt(4, 5);
   progress.becomeReplicate();
   progress.sentEntries(2, 10, at(5));

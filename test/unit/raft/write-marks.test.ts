@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { WriteMarks } from '../../../src/store/raft/write-marks.ts';
 import { at } from './host.ts';
 
-test('completions make stable what their writes carried, in order', () => {
+test('completed writes make their entries stable, in order', () => {
   const marks = new WriteMarks(at(3));
   marks.begin(1, at(5));
   marks.begin(2, at(6));
@@ -22,7 +22,7 @@ test('one completion may stand for several writes', () => {
   expect(marks.stable).toBe(2);
 });
 
-test('a write does not vouch for what was rewritten behind it, though the entries be the same', () => {
+test('a write does not make entries stable that were rewritten later, even if they are identical', () => {
   const marks = new WriteMarks(at(4));
   marks.begin(1, at(7));
   marks.truncate(at(5));
@@ -37,7 +37,7 @@ test('a write does not vouch for what was rewritten behind it, though the entrie
   expect(marks.stable).toBe(7);
 });
 
-test('truncation takes back what was stable', () => {
+test('truncation lowers the stable index', () => {
   const marks = new WriteMarks(at(9));
   marks.truncate(at(4));
   expect([marks.stable, marks.handedOut]).toEqual([4, 4]);
@@ -54,7 +54,7 @@ test('a snapshot leaves stable only what agrees with it until it is written', ()
   expect(marks.stable).toBe(20);
 });
 
-test('numbers ascend', () => {
+test('write numbers must increase', () => {
   const marks = new WriteMarks(at(0));
   marks.begin(2, at(1));
   expect(() => marks.begin(2, at(2))).toThrow(/ascend/);

@@ -61,7 +61,7 @@ describe('profiles', () => {
     ]);
   });
 
-  test('a point leaves plugins out, weighs them anew, or starts from nothing', () => {
+  test('an extension point can disable plugins, change their weights or start empty', () => {
     expect(namesOf(only(withPlugins({ postFilter: { disabled: [{ name: '*' }] } })).postFilter)).toEqual([]);
     const changed = only(
       withPlugins({ score: { disabled: [{ name: 'ImageLocality' }], enabled: [{ name: 'NodeAffinity', weight: 9 }] } }),
@@ -79,7 +79,7 @@ describe('profiles', () => {
     expect([namesOf(bare.filter), weightsOf(bare)]).toEqual([['NodeResourcesFit'], { NodeResourcesFit: 5 }]);
   });
 
-  test('each has its own arguments, and the queue its own times', () => {
+  test('each profile has its own arguments, and the queue its own timings', () => {
     const packing = { scoringStrategy: { type: 'MostAllocated' } };
     const profiles = compile({
       percentageOfNodesToScore: 30,
@@ -167,7 +167,7 @@ describe('plugins of the user', () => {
     throw new Error('boom');
   };
 
-  test('a filter of theirs is asked like any other', () => {
+  test('a custom filter runs like a built-in one', () => {
     const notA = { type: 'unschedulableAndUnresolvable' as const, reasons: ['node(s) were called a'] };
     const it = schedulerWith({
       name: 'Mine',
@@ -192,7 +192,7 @@ describe('plugins of the user', () => {
     ],
     ['reserve', { name: 'Mine', reserve: boom, unreserve: boom }, 'plugin "Mine" threw: boom'],
     ['permit', { name: 'Mine', permit: boom }, 'plugin "Mine" threw: boom'],
-  ])('what %s throws fails the pod for now, and harms nobody else', (_what, plugin, message) => {
+  ])("an exception in %s fails only that pod's current attempt", (_what, plugin, message) => {
     const it = schedulerWith(plugin);
     expect(it.next(at(0))).toMatchObject({
       type: 'rejected',
@@ -203,7 +203,7 @@ describe('plugins of the user', () => {
     expect(it.nextAtMs()).toBe(1_000);
   });
 
-  test('what was thrown is reported', () => {
+  test("a plugin's exception is reported", () => {
     thrown.length = 0;
     schedulerWith({ name: 'Mine', prepare: boom }).next(at(0));
     expect(thrown).toEqual(['filter: boom']);

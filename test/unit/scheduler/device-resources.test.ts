@@ -64,7 +64,7 @@ test.each([
   expect(judgements(dynamicResources(), asking, snapshot)).toEqual(devices);
 });
 
-test('only where the node has none of its own a claim is planned', () => {
+test('a claim is planned only if the node does not advertise the resource itself', () => {
   const nodes = [node('own', { extended: { [resource]: '2' } }), node('devices')];
   const snapshot = snapshotOf(nodes, [], surroundingsOf([deviceClass]));
   const asking = info('pod', { requests: { [resource]: '1' } });
@@ -76,7 +76,7 @@ test('only where the node has none of its own a claim is planned', () => {
   expect([plannedOn('own'), plannedOn('devices')]).toEqual([0, 1]);
 });
 
-test('init containers use the devices of those that come later, and ask once for more', () => {
+test('init containers reuse the devices of later containers, with one request for any extra', () => {
   const container = (name: string, count: number, restartPolicy?: string): Container => ({
     name,
     resources: { requests: { cpu: '1', [resource]: String(count) } },

@@ -271,7 +271,7 @@ describe('allocation', () => {
     ]);
   });
 
-  test('takes the first alternative that is to be had, and another device for another claim', () => {
+  test('picks the first available alternative, and a different device for another claim', () => {
     const alternative = (name: string, value: string) => ({
       name,
       deviceClassName: 'gpu',
@@ -353,7 +353,7 @@ describe('from choice to binding', () => {
     expect(it.next(at(60_000))).toMatchObject({ type: 'bind' });
   });
 
-  test('a pod whose claim is still to be made is held back, whatever happens, and goes when it is told the name', () => {
+  test('a pod stays gated until it has the name of its generated claim', () => {
     const it = schedulerOf({ claims: [claim('made', asking())], slices: [onA] });
     const own = pod('x', { resourceClaims: [{ name: 'gpu', resourceClaimTemplateName: 't' }] });
     it.podSet(own, at(0));
@@ -364,7 +364,7 @@ describe('from choice to binding', () => {
     expect(it.next(at(2))).toMatchObject({ type: 'bind' });
   });
 
-  test('the claim is held, allocated and reserved, and the pod bound when the cache shows it', () => {
+  test('the claim gets a finalizer, is allocated and reserved, and the pod is bound once the cache shows that', () => {
     const stored = { claims: [claim('x', asking())], slices: [onA] };
     const it = schedulerOf(stored, 'x');
     const decision = it.next(at(0));
@@ -419,7 +419,7 @@ describe('from choice to binding', () => {
     });
   });
 
-  test('devices that are never ready are given back for others', () => {
+  test('devices that never become ready are deallocated', () => {
     const stored = { claims: [claim('x', asking())], slices: [slice('a', [device('0', conditional)])] };
     const it = schedulerOf(stored, 'x');
     const decision = it.next(at(0));
@@ -462,7 +462,7 @@ describe('from choice to binding', () => {
   });
 });
 
-test('a pod is not looked at before its claims are made', () => {
+test('a pod is not scheduled before its claims are created', () => {
   const own = { resourceClaims: [{ name: 'gpu', resourceClaimTemplateName: 't' }] };
   expect(dynamicResources().preEnqueue(info('x', own))).toMatchObject({
     reasons: ['pod "default/x": ResourceClaim not created yet'],

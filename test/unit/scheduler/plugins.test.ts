@@ -371,25 +371,25 @@ describe('filters', () => {
 });
 
 describe('scores', () => {
-  test('the emptier node is better', () => {
+  test('the less allocated node scores higher', () => {
     const snapshot = snapshotOf([node('a'), node('b')], [['a', info('x', { cpu: '2', memory: '4Gi' })]]);
     expect(scores(nodeResourcesFit, info('p', { cpu: '1', memory: '2Gi' }), snapshot)).toEqual({ a: 25, b: 75 });
   });
 
-  test('the node that is used more evenly is better', () => {
+  test('the more balanced node scores higher', () => {
     const nodes = [node('even', { cpu: '4', memory: '4Gi' }), node('odd', { cpu: '4', memory: '16Gi' })];
     const pod = info('p', { cpu: '2', memory: '2Gi' });
     expect(scores(nodeResourcesBalancedAllocation, pod, snapshotOf(nodes))).toEqual({ even: 100, odd: 81 });
     expect(scores(nodeResourcesBalancedAllocation, info('q'), snapshotOf(nodes))).toBe(null);
   });
 
-  test('the fuller node is better where pods are to be packed', () => {
+  test('the more allocated node scores higher with bin packing', () => {
     const plugin = nodeResourcesFitWith({ scoringStrategy: { type: 'MostAllocated' } });
     const snapshot = snapshotOf([node('a'), node('b')], [['a', info('x', { cpu: '2', memory: '4Gi' })]]);
     expect(scores(plugin, info('p', { cpu: '1', memory: '2Gi' }), snapshot)).toEqual({ a: 75, b: 25 });
   });
 
-  test('a shape says how much use is best', () => {
+  test('a shape maps utilization to a score', () => {
     const shape = [
       { utilization: 0, score: 0 },
       { utilization: 50, score: 10 },
@@ -414,7 +414,7 @@ describe('scores', () => {
     expect(scores(plugin, pod, snapshotOf(nodes))).toEqual({ a: 75, b: 100 });
   });
 
-  test('a node that has the images is better, the more so the more nodes have them', () => {
+  test('a node with the images scores higher, scaled by how many nodes have them', () => {
     const megabytes = 1_024 * 1_024;
     const having = (name: string) => {
       const images = [{ names: ['app:1', 'app@sha256:0'], sizeBytes: 523 * megabytes }];
@@ -426,7 +426,7 @@ describe('scores', () => {
     expect(scores(imageLocality, info('q'), snapshotOf([having('a'), node('b')]))).toBe(null);
   });
 
-  test('required affinity of placed pods is worth what the profile says', () => {
+  test("required affinity of existing pods has the profile's weight", () => {
     const placed = [['a', info('x', near('web', 'kubernetes.io/hostname'))]] as const;
     const snapshot = snapshotOf([node('a'), node('b')], placed);
     expect(scores(interPodAffinityWith({ hardPodAffinityWeight: 0 }), info('p', web), snapshot)).toEqual({
@@ -486,7 +486,7 @@ describe('scores', () => {
     expect(ranked?.['a']).toBeLessThan(100);
   });
 
-  test('preferred affinity draws near and preferred anti-affinity keeps away', () => {
+  test('preferred affinity raises the score, and preferred anti-affinity lowers it', () => {
     const term = (app: string, weight: number) => ({
       weight,
       podAffinityTerm: { labelSelector: { matchLabels: { app } }, topologyKey: 'kubernetes.io/hostname' },

@@ -220,7 +220,7 @@ describe('nominations', () => {
     return it;
   };
 
-  test('the pod runs where room was made once the victim is gone, and nobody less important takes it', () => {
+  test('the preemptor runs on its nominated node once the victim is gone, ahead of lower-priority pods', () => {
     const it = full();
     it.podSet(pod('rival', { cpu: '2', priority: 50 }), at(2_000));
     it.podDeleted(placed(low('victim'), 'a'), at(2_000));
@@ -236,7 +236,7 @@ describe('nominations', () => {
     expect(it.next(at(1_000))).toMatchObject({ type: 'bind', pod: { key: 'default/preemptor' } });
   });
 
-  test('while the victim ends, no other is displaced', () => {
+  test('no other pod is preempted while the victim terminates', () => {
     const it = full();
     it.podSet(placed(terminating(displaced(low('victim'))), 'a'), at(10));
     it.podSet(pod('preemptor', { ...high, labels: { changed: 'yes' } }), at(20));
@@ -252,14 +252,14 @@ describe('nominations', () => {
     expect(summary(rejected(it, 5_000))).toBe('a: victim');
   });
 
-  test('a pod that fits elsewhere meanwhile is nominated no more', () => {
+  test('a pod that fits elsewhere loses its nomination', () => {
     const it = full();
     it.nodeSet(node('b'), at(2_000));
     expect(it.next(at(2_000))).toMatchObject({ type: 'bind', nodeName: 'b' });
     expect(it.snapshot.nominations.size).toBe(0);
   });
 
-  test('a more important pod takes over the room, and the nomination of the other ends', () => {
+  test("a higher-priority pod takes the freed capacity and clears the other's nomination", () => {
     const it = full();
     it.podSet(pod('vip', { cpu: '2', priority: 1_000 }), at(10));
     const decision = rejected(it, 10);
@@ -268,7 +268,7 @@ describe('nominations', () => {
     expect(it.snapshot.nominations.nodeNameOf('uid-preemptor')).toBe(undefined);
   });
 
-  test('what an earlier scheduler nominated is known from the status', () => {
+  test('nominations of a previous scheduler are restored from the status', () => {
     const it = world();
     it.nodeSet(node('a', { cpu: '2' }), at(0));
     const waiting = pod('preemptor', { ...high, ...gated });
@@ -294,14 +294,14 @@ describe('nominations', () => {
     expect(it.next(at(2_000))).toMatchObject({ type: 'bind', nodeName: 'a', pod: { key: 'default/rival' } });
   });
 
-  test('a nomination that helps no more is cleared', () => {
+  test('an obsolete nomination is cleared', () => {
     const it = full();
     it.nodeSet(node('a', { cpu: '2', unschedulable: true }), at(5_000));
     it.podSet(pod('preemptor', { ...high, labels: { changed: 'yes' } }), at(5_000));
     expect(rejected(it, 5_000).nomination).toEqual({ type: 'clear' });
   });
 
-  test('a victim that could not be deleted lets the pod be tried again', () => {
+  test('the pod is retried if a victim cannot be deleted', () => {
     const it = full();
     it.tryAgain('uid-preemptor', at(10));
     expect(it.next(at(999))).toBe(null);

@@ -37,7 +37,7 @@ test.each([
   expect(podInfoOf(pod).requests.get('cpu')).toBe(millis);
 });
 
-test('what was computed is kept until a resize changes it', () => {
+test('computed requests are cached until a resize changes them', () => {
   const first = podInfoOf(podWith('1'));
   const same = podInfoOf(podWith('1', { allocated: '1', given: '1' }), first);
   expect(same.requests).toBe(first.requests);

@@ -31,7 +31,7 @@ test('the reasons of all nodes are counted and sorted into one message', () => {
   );
 });
 
-test('without nodes the message says so, and the first node frees the pod', () => {
+test('reports that there are no nodes, and requeues the pod when the first one appears', () => {
   const it = scheduler();
   it.podSet(pod('x'), at(0));
   expect(told(it.next(at(0)))).toBe('no nodes available to schedule pods');
@@ -39,7 +39,7 @@ test('without nodes the message says so, and the first node frees the pod', () =
   expect(told(it.next(at(2_000)))).toBe('default/x -> a');
 });
 
-test('an assumed pod takes its room at once', () => {
+test('an assumed pod reserves its resources at once', () => {
   const it = scheduler();
   it.nodeSet(node('a', { cpu: '3' }), at(0));
   it.podSet(pod('x', { cpu: '2' }), at(0));
@@ -50,7 +50,7 @@ test('an assumed pod takes its room at once', () => {
   );
 });
 
-test('a binding that failed gives the room back, and its pod is tried again after its back-off', () => {
+test('a failed binding releases its resources, and the pod is retried after backoff', () => {
   const it = scheduler();
   it.nodeSet(node('a', { cpu: '3' }), at(0));
   it.podSet(pod('x', { cpu: '2' }), at(0));
@@ -77,7 +77,7 @@ test('the informer confirms an assumed pod, also on another node than was meant'
   expect(it.next(at(60_000))).toBe(null);
 });
 
-test('a pod that has lost its node, as after a restore, gives its room back and is scheduled again', () => {
+test('a pod that has lost its node, as after a restore, releases its resources and is scheduled again', () => {
   const it = scheduler();
   it.nodeSet(node('a', { cpu: '3' }), at(0));
   it.podSet(pod('x', { cpu: '2', nodeName: 'a' }), at(0));
@@ -85,7 +85,7 @@ test('a pod that has lost its node, as after a restore, gives its room back and 
   expect(told(it.next(at(1)))).toBe('default/x -> a');
 });
 
-test('only an event that could help wakes an unschedulable pod', () => {
+test('only a relevant event requeues an unschedulable pod', () => {
   const it = scheduler();
   it.nodeSet(node('a', { cpu: '2' }), at(0));
   it.podSet(pod('runs', { cpu: '2', nodeName: 'a' }), at(0));
@@ -98,7 +98,7 @@ test('only an event that could help wakes an unschedulable pod', () => {
   expect(told(it.next(at(6_000)))).toBe('default/x -> a');
 });
 
-test('an event during the back-off frees the pod when that ends', () => {
+test('an event during backoff requeues the pod when the backoff ends', () => {
   const it = scheduler();
   it.nodeSet(node('a', { cpu: '1' }), at(0));
   it.podSet(pod('x', { cpu: '2' }), at(0));
@@ -109,7 +109,7 @@ test('an event during the back-off frees the pod when that ends', () => {
   expect(told(it.next(at(1_000)))).toBe('default/x -> b');
 });
 
-test('a pod that nothing frees is tried again after five minutes all the same', () => {
+test('an unschedulable pod is retried after five minutes without an event', () => {
   const it = scheduler();
   it.nodeSet(node('a', { cpu: '1' }), at(0));
   it.podSet(pod('x', { cpu: '2' }), at(0));
@@ -119,7 +119,7 @@ test('a pod that nothing frees is tried again after five minutes all the same', 
   expect(told(it.next(at(300_000)))).toContain('Insufficient cpu');
 });
 
-test('higher priority goes first, then who came first', () => {
+test('pods are ordered by priority, then by arrival', () => {
   const it = scheduler();
   it.nodeSet(node('a'), at(0));
   it.podSet(pod('low-1'), at(0));
@@ -151,7 +151,7 @@ test('pods of another scheduler, deleted and finished pods are left alone', () =
   expect(it.next(at(0))).toBe(null);
 });
 
-test('no more bindings than the limit are under way', () => {
+test('concurrent bindings are limited', () => {
   const it = scheduler({ bindingsMax: 2 });
   it.nodeSet(node('a'), at(0));
   for (const name of ['x', 'y', 'z']) it.podSet(pod(name), at(0));
@@ -160,7 +160,7 @@ test('no more bindings than the limit are under way', () => {
   expect(it.next(at(0))?.type).toBe('bind');
 });
 
-test('a reserve or permit plugin that refuses gives everything back', () => {
+test('a rejection by a reserve or permit plugin releases all reservations', () => {
   const undone: string[] = [];
   const profile: Profile = {
     ...defaultProfile,
@@ -175,7 +175,7 @@ test('a reserve or permit plugin that refuses gives everything back', () => {
   expect(it.snapshot.nodeNameOf('uid-x')).toBe(undefined);
 });
 
-test('of equal nodes each is chosen, and the same seed chooses the same', () => {
+test('ties between nodes are broken randomly, and reproducibly for a seed', () => {
   const choices = (seed: number): string[] => {
     const it = scheduler({}, defaultProfile, seed);
     for (let n = 0; n < 5; n += 1) it.nodeSet(node(`n${n}`), at(0));

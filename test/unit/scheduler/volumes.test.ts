@@ -298,7 +298,7 @@ describe('from choice to binding', () => {
     expect(it.snapshot.volumePlans.claimOf('v')).toBe(undefined);
   });
 
-  test('a volume stays kept for a claim as long as one of its pods has a plan', () => {
+  test('a volume stays reserved for a claim as long as one of its pods has a plan', () => {
     const stored: Stored = {
       claims: [claim('data', slow)],
       classes: [storageClass('kubernetes.io/no-provisioner')],
@@ -318,7 +318,7 @@ describe('from choice to binding', () => {
     expect(it.snapshot.volumePlans.claimOf('v')).toBe(undefined);
   });
 
-  test('the claim is told the node, and the pod is bound when the claim is', () => {
+  test('the claim gets the selected node, and the pod is bound once the claim is bound', () => {
     const stored: Stored = { claims: [claim('data', slow)], classes: [storageClass('p.example.com')], volumes: [] };
     const surroundings = surroundingsOf(stored);
     const it = new Scheduler({ profiles: [defaultProfile], random: new Random(1), surroundings });
@@ -341,7 +341,7 @@ describe('from choice to binding', () => {
     expect(step(flow, {})).toEqual({ type: 'bound' });
   });
 
-  test('a provisioner that takes the node away again fails the binding', () => {
+  test('the binding fails if the provisioner clears the selected node', () => {
     const stored: Stored = { claims: [claim('data', slow)], classes: [storageClass('p.example.com')] };
     const surroundings = surroundingsOf(stored);
     const it = new Scheduler({ profiles: [defaultProfile], random: new Random(1), surroundings });
@@ -363,7 +363,7 @@ describe('from choice to binding', () => {
     });
   });
 
-  test('a volume that was chosen is kept for its claim; what was made elsewhere fails the binding', () => {
+  test('a chosen volume is reserved for its claim, and one provisioned elsewhere fails the binding', () => {
     const stored: Stored = {
       claims: [claim('data', slow)],
       classes: [storageClass('kubernetes.io/no-provisioner')],

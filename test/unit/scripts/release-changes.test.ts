@@ -82,7 +82,7 @@ test('functions count as changed if more than comments and white space differs',
   });
 });
 
-test('markers and columns name what they were', () => {
+test('changed markers and columns show their previous values', () => {
   const marker = { place: 'api.batch.v1', name: 'CronJobSpec.schedule', rule: 'required' };
   const column = { group: 'batch', version: 'v1', resource: 'jobs', columns: 'Name:string:name | Status:string' };
   const before = { rules: [marker], columns: [column] };

@@ -12,7 +12,7 @@ test.each([
   expect(() => expandBraces([{ type: 'text', text, isQuoted: false }])).toThrow('argument list too long');
 });
 
-test('gives up a script that replaces more and more', () => {
+test('aborts a script with runaway expansion', () => {
   const script = 'x=aaaaaaaaaa; while true; do x=${x//a/aaaaaaaaaa}; done';
   expect(dryRun(['bash', '-c', script]).runMs).toBeUndefined();
 });

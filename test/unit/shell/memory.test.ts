@@ -32,7 +32,7 @@ const scripts = [
   'yes | head -n 3; timeout 1 yes | tail -n 1; tar cf - /n | tar tf -',
 ];
 
-test.each(scripts)('%s: all is given back at the end, and wherever it is cut off', (script) => {
+test.each(scripts)('%s: all memory is released on completion and on any interruption', (script) => {
   const whole = started(script);
   let steps = 0;
   let nowMs = 0;
@@ -50,13 +50,13 @@ test.each(scripts)('%s: all is given back at the end, and wherever it is cut off
   }
 });
 
-test('what follows a file holds nothing but the words of its command', () => {
+test('a command that follows a file retains only its arguments', () => {
   const { tasks, job, said } = started('seq 9 > /n; tail -n 2 -f /n');
   for (let nowMs = 0; nowMs < 1_000; nowMs += 50) tasks.run(nowMs, 1_000);
   expect([job.isOver, said(), tasks.memory.bytes]).toEqual([false, '8\n9\n', 'tail-n2-f/n'.length]);
 });
 
-test('commands share one bound, and what one gives back another may take', () => {
+test('commands share one memory limit and reuse released memory', () => {
   const memory = new ShellMemory();
   const [one, two] = [memory.open(), memory.open()];
   one.take(shellBytesMax - 10);

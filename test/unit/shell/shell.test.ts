@@ -112,7 +112,7 @@ test.each([
   ).toBe(value);
 });
 
-test('sums assign, and a division by zero is an error', () => {
+test('arithmetic supports assignment, and division by zero is an error', () => {
   const assigned: [string, number][] = [];
   calculate(
     'y = x += 2',
@@ -159,6 +159,6 @@ test.each([
   ['a.b.c', '.*', '%', 'a.b'],
   ['a.b.c', '.*', '%%', 'a'],
   ['abc', 'x', '#', 'abc'],
-])('of %j without %j by %s remains %j', (value, pattern, operator, expected) => {
+])('trimming %j with the pattern %j and %s gives %j', (value, pattern, operator, expected) => {
   expect(trimmed(value, pattern, operator)).toBe(expected);
 });

@@ -52,7 +52,7 @@ function resultOf(following: Generator<void, boolean>): boolean {
   return next.done ? next.value : resultOf(following);
 }
 
-test('a universe that follows another has the same history, and what is still waited for is done by another', () => {
+test('a replayed universe has the same history and takes over pending tasks', () => {
   const original = lived();
   const history = original.outside.history();
   if (history === null) throw new Error('it was short');
@@ -67,7 +67,7 @@ test('a universe that follows another has the same history, and what is still wa
   expect(original.universe.nowMs).toBe(6);
 });
 
-test('another seed, or an act that does something else, is noticed', () => {
+test('a replay detects a different seed or a diverging action', () => {
   const original = lived();
   let isFirst = true;
   original.outside.perform((world) => {
@@ -79,13 +79,13 @@ test('another seed, or an act that does something else, is noticed', () => {
   expect(resultOf(new World().outside.follow(history, () => {}))).toBe(false);
 });
 
-test('more acts than are remembered cannot be followed', () => {
+test('a history with more actions than are recorded cannot be replayed', () => {
   const world = new World();
   for (let count = 0; count <= journalActsMax; count += 1) world.outside.perform(() => {});
   expect(world.outside.history()).toBeNull();
 });
 
-test('chance that is diverted does not begin anew, its forks follow, and a copy gives the same', () => {
+test('diverting a generator changes it and its forks deterministically, and a copy draws the same values', () => {
   const make = (...seeds: readonly number[]): readonly number[] => {
     const random = new Random(1, 'chance');
     const child = random.fork('child');

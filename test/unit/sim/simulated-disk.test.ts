@@ -57,7 +57,7 @@ test('a command that is given when the last one completes runs once', () => {
   expect(bench.textOf('log')).toBe('abcdef');
 });
 
-test('what was not synced is read while the machine lives, and may go with it', () => {
+test('unsynced data is readable, but can be lost in a crash', () => {
   const bench = new Bench(3);
   bench.run([append(1, 'abc'), append(2, 'def', false)]);
   bench.disk.abandon();

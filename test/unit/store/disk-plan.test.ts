@@ -35,7 +35,7 @@ function makePlan(options: Partial<DiskPlanOptions> = {}): DiskPlan {
   return plan;
 }
 
-test('every start writes a segment of its own, behind those of earlier starts', () => {
+test('every start writes a new segment after the existing ones', () => {
   const segments = [{ sequence: 7, lastIndex: 4 as LogIndex, bytes: 10 }];
   const plan = makePlan({ segments });
   expect(DiskPlan.nextSequence(segments)).toBe(8);

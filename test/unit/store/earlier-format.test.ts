@@ -89,7 +89,7 @@ function contentsIn(start: ReplicaStart, id: ReplicaId, clusterId: string): obje
 }
 
 test.for(['one', 'three', 'quota', 'nodes'] as const)(
-  'the logs of directory %s hold what their writer read in them',
+  'the logs of directory %s decode as in the version that wrote them',
   async (name) => {
     const folder = await unpack(name);
     try {

@@ -145,7 +145,7 @@ test.each([
     '80AC:error:0A000412:SSL routines:ssl3_read_bytes:sslv3 alert bad certificate:rec.c\n',
     'it refuses the certificate of this client, or requires one',
   ],
-])('the connection problem "%s" is said in a few words', (message, expected) => {
+])('the connection problem "%s" gets a short message', (message, expected) => {
   expect(connectionProblem(message)).toBe(expected);
 });
 

@@ -100,13 +100,13 @@ test.each([
   expect(written().range(request)).toBe(expected);
 });
 
-test('an answer names the cluster, the member, the revision and the term', () => {
+test('a response names the cluster, the member, the revision and the term', () => {
   const response = written().call('Put', putRequest, putResponse, { key: 'a', previous: true });
   expect(response).toMatchObject({ header: { clusterId: 7, memberId: 1, revision: 6, raftTerm: 3 } });
   expect(response).toMatchObject({ previous: { key: 'a', createRevision: 2, modRevision: 5, version: 2 } });
 });
 
-test('a put keeps the value, or refuses one that is given all the same', () => {
+test('a put with ignore_value keeps the value, and rejects a given one', () => {
   const store = written();
   store.put({ key: 'a', ignoreValue: true });
   expect(store.range({ key: 'a' })).toBe('a=9 of 1');
@@ -144,7 +144,7 @@ test.each([
   expect(holds(compare)).toBe(expected);
 });
 
-test('a transaction in a transaction answers in the same shape', () => {
+test('a nested transaction gets a nested response', () => {
   const inner = { success: [{ put: { key: 'd', value: utf8('4') } }, { range: { ...all, sortOrder: descending } }] };
   const response = written().call('Txn', transactionRequest, transactionResponse, {
     success: [{ transaction: inner }],
@@ -165,7 +165,7 @@ test('a transaction is refused as a whole', () => {
   expect(refusal(Array.from({ length: 129 }, () => put))).toBe('etcdserver: too many operations in txn request');
 });
 
-test('a method that is not there, and bytes that are no message, are refused', () => {
+test('unknown methods and malformed messages are rejected', () => {
   expect(readCall('/etcdserverpb.KV/Nope', new Uint8Array())).toMatchObject({ code: 12 });
   expect(readCall('/etcdserverpb.KV/Put', Uint8Array.of(0x0a, 0xff))).toMatchObject({ code: 13 });
 });

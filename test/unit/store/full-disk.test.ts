@@ -16,7 +16,7 @@ function change(...success: Operation[]): StoreRequest {
 
 const put = putOperation('key', utf8('value'));
 
-test('what puts something is refused while there is hardly any space, also deep in a transaction; reading and deleting go on', () => {
+test('on a nearly full disk, puts are rejected, even in nested transactions, but reads and deletes work', () => {
   const group = new StoreGroup({ seed: 1, replicas: 1 });
   group.untilLeader();
   expect(group.call(1, change(put))).toMatchObject({ type: 'transaction' });
@@ -39,7 +39,7 @@ test('what puts something is refused while there is hardly any space, also deep 
   expect(group.call(1, change(put))).toMatchObject({ type: 'transaction' });
 });
 
-test('a snapshot that does not fit is tried again after longer and longer pauses, and made when there is space', () => {
+test('a snapshot that does not fit is retried with backoff until there is space', () => {
   const group = new StoreGroup({ seed: 1, replicas: 1, settings: { snapshotEveryEntries: 10 } });
   const triedAtMs: number[] = [];
   group.onEffect.push((_id, effect) => effect.type === 'saveSnapshot' && triedAtMs.push(group.nowMs));
@@ -77,7 +77,7 @@ test('a disk that the store itself has filled has space again after its data wer
   expect(write('again')).toMatchObject({ type: 'transaction' });
 });
 
-test('the last part of the quota is kept for what the cluster cannot do without', () => {
+test('the last part of the quota is reserved for essential writes', () => {
   const group = new StoreGroup({ seed: 1, replicas: 1, settings: { quotaBytes: 100_000 } });
   group.untilLeader();
   const big = putOperation('big', new Uint8Array(95_000));

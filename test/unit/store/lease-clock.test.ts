@@ -11,14 +11,14 @@ const at = (ms: number): MonotonicMs => ms as MonotonicMs;
 const one = 1 as LeaseId;
 const two = 2 as LeaseId;
 
-test('a lease is due when its time has passed, not before', () => {
+test('a lease expires after its TTL, not before', () => {
   const clock = new LeaseClock();
   clock.granted(one, 2, at(100));
   expect(clock.takeDue(at(2099), 10)).toEqual([]);
   expect(clock.takeDue(at(2100), 10)).toEqual([one]);
 });
 
-test('a renewal gives the full time again', () => {
+test('a renewal restores the full TTL', () => {
   const clock = new LeaseClock();
   clock.granted(one, 2, at(0));
   expect(clock.renew(one, at(1500))).toBe(true);
@@ -27,7 +27,7 @@ test('a renewal gives the full time again', () => {
   expect(clock.takeDue(at(3500), 10)).toEqual([one]);
 });
 
-test('a due lease is not renewed, and is offered again until it is gone', () => {
+test('an expired lease cannot be renewed, and is returned again until it is revoked', () => {
   const clock = new LeaseClock();
   clock.granted(one, 1, at(0));
   expect(clock.takeDue(at(1000), 10)).toEqual([one]);
@@ -39,7 +39,7 @@ test('a due lease is not renewed, and is offered again until it is gone', () => 
   expect(clock.remainingMs(one, at(9000))).toBeNull();
 });
 
-test('a new leadership gives the full time and the extension, or what a checkpoint left', () => {
+test('a new leader grants the full TTL plus the extension, or the checkpointed remainder', () => {
   const clock = new LeaseClock();
   const leases = [
     { id: one, ttlSeconds: 10, remainingTtlSeconds: 0 },
@@ -51,7 +51,7 @@ test('a new leadership gives the full time and the extension, or what a checkpoi
   expect(clock.takeDue(at(10_300), 10)).toEqual([two, one]);
 });
 
-test('no more leases are taken at once than asked for', () => {
+test('the number of expired leases per call is limited', () => {
   const clock = new LeaseClock();
   clock.granted(one, 1, at(0));
   clock.granted(two, 1, at(1));
@@ -59,7 +59,7 @@ test('no more leases are taken at once than asked for', () => {
   expect(clock.takeDue(at(5000), 1)).toEqual([two]);
 });
 
-test('long leases are written down now and then with what is left of them; short ones never', () => {
+test('the remaining TTL is checkpointed periodically for long leases only', () => {
   const clock = new LeaseClock();
   clock.granted(one, 3600, at(0));
   clock.granted(two, 60, at(0));

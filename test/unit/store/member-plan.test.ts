@@ -121,7 +121,7 @@ test.each([
   expect(lossProblem(replica as ReplicaId, observed) === null).toBe(isPossible);
 });
 
-test('who is a member and unknown is removed', () => {
+test('an unknown member is removed', () => {
   expect(strayStep(ids([1, 2, 3]), statuses(three, [1, 2, 3]))).toEqual(done);
   expect(strayStep(ids([1, 2, 3]), statuses(withLearner, [1, 2, 3]))).toEqual(request('memberRemove', 4));
 });

@@ -6,7 +6,7 @@ import type { ReplicaId, Term } from '../../../src/store/raft/message.ts';
 import type { Session } from '../../../src/store/replica/command.ts';
 import { ProposalQueue } from '../../../src/store/replica/proposal-queue.ts';
 
-test('what only the leader of a term may propose is dropped in any other term, and when nobody leads', () => {
+test('a leader-only proposal is dropped in another term, or if there is no leader', () => {
   const queue = new ProposalQueue({ replica: 1 as ReplicaId, session: 1 as Session }, () => 1_000_000);
   const add = (leaderTerm: number | null): void =>
     queue.add({ handle: null, encoded: utf8('x'), deadlineMs: 1_000 as MonotonicMs, leaderTerm: leaderTerm as Term });

@@ -64,7 +64,7 @@ test('one candidate is elected, the other learns who leads', () => {
   expect(second).toMatchObject({ type: 'occupied', holder: { key: 'leader', lease: one } });
 });
 
-test('a candidate whose answer was lost finds itself elected, with the same fence', () => {
+test('a candidate whose reply was lost finds itself elected, with the same fence', () => {
   const mvcc = store();
   expect(campaignFor(mvcc, one)).toEqual(campaignFor(mvcc, one));
 });
@@ -137,7 +137,7 @@ test.each([true, false])(
   },
 );
 
-test('a late repeat of a move to another lease does not undo the next move', () => {
+test('a late retry of a move to another lease does not undo the next move', () => {
   const mvcc = store();
   const { fence } = campaignFor(mvcc, one);
   const move = attach(fence, utf8('ann'), one, two);
@@ -148,7 +148,7 @@ test('a late repeat of a move to another lease does not undo the next move', () 
   expect(holds(mvcc, fence)).toBe(true);
 });
 
-test('a candidate does not overtake the queue, and late repeats of its requests write nothing', () => {
+test('a candidate does not overtake the queue, and late retries of its requests write nothing', () => {
   const mvcc = store();
   const enter = (lease) => readCandidatePlace(run(mvcc, campaignOrEnqueue('leader', 'queue', utf8(''), lease)));
   const win = (lease) =>

@@ -61,7 +61,7 @@ function change(files: Files, file: string, at: number): void {
   files.set(file, bytes);
 }
 
-test('the torn end of the last segment is kept beside it until the segment goes', async () => {
+test('the torn tail of the last segment is kept until the segment is deleted', async () => {
   const { files, clusterId } = await load('three');
   const whole = files.get(first) as Uint8Array;
   files.set(first, whole.subarray(0, whole.length - 3));
@@ -73,7 +73,7 @@ test('the torn end of the last segment is kept beside it until the segment goes'
   expect(files.has(kept)).toBe(true);
 });
 
-test('a damaged log is left as it is, or cut on request: then nothing of it is thrown away, and the next start is like any other', async () => {
+test('a corrupt log is left untouched, or truncated on request with a backup, after which it starts normally', async () => {
   const { files, clusterId } = await load('three');
   const started = recover(files, clusterId);
   if (started.type !== 'ready') throw new Error(started.reason);
@@ -134,7 +134,7 @@ function keptIndexOf(step: ReturnType<typeof recover>): number {
   return entries.at(-1)?.index ?? snapshot.index;
 }
 
-test('of a log that is damaged anywhere, at most the entries in the damaged place are lost', () => {
+test('corruption anywhere in a log loses at most the damaged entries', () => {
   const whole = written(250);
   const last = keptIndexOf(recover(new Map(whole), 'test-cluster'));
   const size = (whole.get(first) as Uint8Array).length;
@@ -151,7 +151,7 @@ test('of a log that is damaged anywhere, at most the entries in the damaged plac
   }
 });
 
-test('a log that is lost is made anew from its snapshot, under a session that was never used', () => {
+test('a lost log is recreated from its snapshot with a fresh session', () => {
   const files = written(250);
   files.delete(first);
   files.delete('segment-lengths');

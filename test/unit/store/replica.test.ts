@@ -75,7 +75,7 @@ test('a write that was never proposed for want of a leader fails as definite', (
   expect(codeOf(group.call(1, put('a', '1'), 800))).toBe('noLeader true');
 });
 
-test('a proposal overwritten by the next leader is settled: it failed for certain', () => {
+test('a proposal overwritten by the next leader fails with a definite error', () => {
   const group = new StoreGroup({ seed: 6 });
   const old = group.untilLeader();
   group.call(old.id, put('a', '1'));
@@ -88,7 +88,7 @@ test('a proposal overwritten by the next leader is settled: it failed for certai
   expect(valueOf(group.call(old.id, get('a')))).toBe('1');
 });
 
-test('an answer to a question of an earlier start answers none of this one', () => {
+test('a reply to a request from before a restart matches no new request', () => {
   const group = new StoreGroup({ seed: 7 });
   const leader = group.untilLeader().id;
   const follower = leader === 1 ? 2 : 1;
@@ -119,7 +119,7 @@ test('an answer to a question of an earlier start answers none of this one', () 
   expect(second.filter((handle) => group.replies.has(handle))).toEqual([]);
 });
 
-test('a lease ends by the log: its keys go at one revision on every replica', () => {
+test('a lease expires through the log, so its keys are deleted at the same revision on every replica', () => {
   const group = new StoreGroup({ seed: 7 });
   const granted = group.call(1, { type: 'leaseGrant', id: 0 as LeaseId, ttlSeconds: 2 });
   if (granted.type !== 'leaseGranted') throw new Error(granted.type);
@@ -150,7 +150,7 @@ test('a lease kept alive through a follower lives on', () => {
   expect(left).toMatchObject({ type: 'leaseTimeToLive', grantedTtlSeconds: 1, keys: ['a'] });
 });
 
-test('a new leader gives every lease its full time again', () => {
+test('a new leader resets every lease to its full TTL', () => {
   const group = new StoreGroup({ seed: 9 });
   const old = group.untilLeader();
   group.call(old.id, { type: 'leaseGrant', id: 5 as LeaseId, ttlSeconds: 3 });
@@ -165,7 +165,7 @@ test('a new leader gives every lease its full time again', () => {
   expect(valueOf(group.call(leader, get('a')))).toBeNull();
 });
 
-test('the election key of a fenced write decides: a deposed writer is refused by the store', () => {
+test("the store rejects a deposed leader's fenced write by its election key", () => {
   const group = new StoreGroup({ seed: 10 });
   const fenced = (createRevision: number, operation: Operation): StoreRequest => ({
     type: 'transaction',
@@ -279,7 +279,7 @@ test('a watcher on a follower is announced once when events come, and again only
   expect(group.replica(follower).pullWatch(watcher, 10, 1e6)).toBeNull();
 });
 
-test('when the others learn at once that the leader died, the next one mostly stands well before an election timeout', () => {
+test("if followers are notified of the leader's death, they usually elect another well before the election timeout", () => {
   const took = Array.from({ length: 15 }, (_, seed) => {
     const group = new StoreGroup({ seed: seed + 100 });
     const old = group.untilLeader();
@@ -295,7 +295,7 @@ test('when the others learn at once that the leader died, the next one mostly st
   expect(took[7]).toBeLessThan(15);
 });
 
-test('requests beyond the bound are refused at once, for certain', () => {
+test('requests beyond the limit fail at once with a definite error', () => {
   const group = new StoreGroup({ seed: 16 });
   const replica = group.replica(1);
   for (let handle = 1; handle <= 10_000; handle += 1) replica.request(-handle as never, get('a'));

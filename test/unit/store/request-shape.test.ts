@@ -49,7 +49,7 @@ test('each malformed request is refused with the expected form, and harms no oth
   });
 });
 
-test('requests of the right form have no problem', () => {
+test('well-formed requests are accepted', () => {
   const nested = transaction({ success: [{ type: 'deleteRange', range: everyKey, previous: true }] });
   expect(requestProblem(transaction({ success: [put, nested] }) as StoreRequest)).toBeNull();
   expect(watchProblem({ range: everyKey, startRevision: 0 as never })).toBeNull();

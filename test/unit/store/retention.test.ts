@@ -4,7 +4,7 @@ import type { MonotonicMs } from '../../../src/base/brand.ts';
 import type { Revision } from '../../../src/store/mvcc/key-value.ts';
 import { Retention } from '../../../src/store/replica/retention.ts';
 
-test('the revision of an interval ago is due once an interval, and nothing when nothing was written', () => {
+test('once per interval, the revision of one interval ago is due for compaction, unless nothing was written', () => {
   const retention = new Retention(100);
   const due = (nowMs: number, revision: number): number | null =>
     retention.due(nowMs as MonotonicMs, revision as Revision);

@@ -14,7 +14,7 @@ test.each([
   expect(ContainerPath.of(text).text).toBe(normal);
 });
 
-test('a file is in the innermost mount that has its whole names', () => {
+test('a file belongs to the innermost mount that matches whole path segments', () => {
   const mounts = ['/data', '/data/inner'].map((path, index) => ({
     containerPath: ContainerPath.of(path),
     source: `volume-${index}`,

@@ -41,7 +41,7 @@ test.each([
   expect(await (await directFetch(first, asked)).text()).toBe(seen);
 });
 
-test('redirects in a circle end', async () => {
+test('a redirect loop terminates', async () => {
   const url = await serve((_request, response) => response.writeHead(302, { location: '/' }).end());
   await expect(directFetch(url)).rejects.toThrow('stopped after 20 redirects');
 });

@@ -153,7 +153,7 @@ describe('is bounded', () => {
   });
 
   test.each(['{{ has .wanted .items }}', '{{ without .items .wanted | len }}', '{{ eq .name .wanted .wanted }}'])(
-    '%s walks through what is looked for once',
+    '%s does not traverse the search value again for each item',
     (text) => {
       let readings = 0;
       const wanted = {

@@ -100,7 +100,7 @@ test('each random function repeats with the seed, but not for an actor that is s
     expect((await actor.ask('draw')).filter((value) => drawn.includes(value))).toEqual([]);
 });
 
-test('the program keeps the real world, and its fake timers do not reach an actor', async () => {
+test('the main program keeps the real globals, and its fake timers do not affect actors', async () => {
   const globals = () => [setTimeout, setImmediate, Date, performance, process.hrtime, process.emit];
   const real = globals();
   const { actor } = await start();

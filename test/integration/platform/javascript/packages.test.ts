@@ -18,7 +18,7 @@ function project(files: Files, ...packages: string[]): string {
   return folder;
 }
 
-test('20 packages work on threads, also after their actor has crashed in the middle of their work', async () => {
+test('20 packages work on threads, even after their actor has crashed in the middle of their work', async () => {
   const { results, crashes } = await runProbes({});
   expect(Object.keys(results)).toHaveLength(20);
   expect(crashes).toEqual(['crash', 'crash']);

@@ -53,7 +53,7 @@ async function nameAt(address: DefinitionAddress): Promise<unknown> {
 const namesOf = (definitions: readonly ActorDefinition[]) => Promise.all(definitions.map(addressOf).map(nameAt));
 
 describe.for(Object.entries(evaluators))('a module that %s', ([, evaluate]) => {
-  test.for(Object.entries(shapes))('evaluates again and again has %s', async ([, source]) => {
+  test.for(Object.entries(shapes))('evaluates repeatedly has %s', async ([, source]) => {
     const url = project({ 'actors.ts': source })('actors.ts');
     const instances = [await evaluate(url), await evaluate(url), await evaluate(url)] as Exported[];
     for (const { all } of instances) expect(await namesOf(all())).toEqual(['a', 'b', 'c']);

@@ -54,7 +54,7 @@ test('errors name the line of the source', async () => {
   await expect(project({ 'main.ts': `\nimport './none.js';` }).load()).rejects.toThrow('main.ts:2: Could not resolve');
 });
 
-test('any file of a compiled module can be instantiated: an own one anew with only its imports, a package once', async () => {
+test('any file of a compiled module can be instantiated: a user file each time with only its imports, a package once', async () => {
   const { folder, compile } = project({
     'node_modules/shared/index.js': `module.exports = require('./inner.js');`,
     'node_modules/shared/inner.js': 'exports.state = {};',

@@ -56,7 +56,7 @@ function asPatch(type: (typeof patchTypes)[number], form: Tree): Tree {
   return [...replaced, { op: 'add', path: '/metadata/managedFields', value: form.metadata.managedFields ?? null }];
 }
 
-test.each(seeds)('no form of body makes a write of $group/$resource stumble', (seed) => {
+test.each(seeds)('no request body causes an internal error in a write of $group/$resource', (seed) => {
   const { api, path, kind } = preparedFor(seed);
   const subresources = registry.resource(seed)?.subresources.map(({ name }) => name) ?? customParts;
   const parts = ['', ...subresources.filter((name) => !/proxy|exec|attach|portforward|log|eviction/.test(name))];
@@ -81,7 +81,7 @@ test.each(seeds)('no form of body makes a write of $group/$resource stumble', (s
   expect([...statuses]).toContain(200);
 });
 
-test('a pod that asks for resources as a whole and has no containers is refused in words', () => {
+test('a pod with pod-level resources and no containers is rejected with a message', () => {
   const api = new Harness();
   api.create('core/v1/default/serviceaccounts', { metadata: { name: 'default' } });
   const body = { metadata: { name: 'x' }, spec: { resources: { limits: { cpu: '1' } } } };

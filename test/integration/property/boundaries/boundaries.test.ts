@@ -34,7 +34,7 @@ function watchForHangs(): AsyncDisposable & { readonly begin: (seed: number) => 
   };
 }
 
-test('every controller, the scheduler and the kubelet decide about any accepted object', { timeout }, async () => {
+test('every controller, the scheduler and the kubelet handle any accepted object', { timeout }, async () => {
   await using watchdog = watchForHangs();
   await using world = await SceneCluster.start(1);
   const objects = await SingleObjects.of(world);

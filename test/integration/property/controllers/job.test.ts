@@ -92,7 +92,7 @@ function run(cluster: NaiveCluster, steps: number): void {
   }
 }
 
-test.each(seeds)('seed %i: of a plain job each pod that ended is counted once', (seed) => {
+test.each(seeds)('seed %i: a non-indexed Job counts each finished pod once', (seed) => {
   const cluster = start(seed, {}, 0.6);
   run(cluster, 600);
   expect(cluster.settle(2_000, true)).toBe(true);
@@ -105,7 +105,7 @@ test.each(seeds)('seed %i: of a plain job each pod that ended is counted once', 
   expect(cluster.pods().filter((pod) => finalizersOf(pod).length > 0)).toEqual([]);
 });
 
-test.each(seeds)('seed %i: of an indexed job each index is done once, and none is left out', (seed) => {
+test.each(seeds)('seed %i: an indexed Job completes each index exactly once', (seed) => {
   const spec = { completionMode: 'Indexed', ...(seed % 2 === 0 ? { backoffLimitPerIndex: 100 } : {}) } as const;
   const cluster = start(seed, spec, 0.6);
   run(cluster, 600);
@@ -128,18 +128,21 @@ test.each(seeds)('seed %i: an index that failed too often is given up, with all 
   expect(status?.conditions?.some(({ type }) => type === 'Failed')).toBe(failedIndexes > 0);
 });
 
-test.each(seeds)('seed %i: suspended and resumed, a job loses no count, and what it let go is no failure', (seed) => {
-  const cluster = start(seed, { completions: 6 }, 0.8);
-  for (const suspend of [true, false, true, false]) {
-    run(cluster, 150);
-    const job = jobOf(cluster);
-    cluster.put('jobs', { ...job, spec: { ...job.spec, suspend } } as Job);
-  }
-  expect(cluster.settle(2_000, true)).toBe(true);
-  const truth = truthOf(cluster);
-  expect(isOver(jobOf(cluster))).toBe(true);
-  expect(jobOf(cluster).status).toMatchObject({ succeeded: truth.succeeded.size, failed: truth.failed.size });
-});
+test.each(seeds)(
+  'seed %i: suspending and resuming a Job keeps its counts, and stopped pods are not failures',
+  (seed) => {
+    const cluster = start(seed, { completions: 6 }, 0.8);
+    for (const suspend of [true, false, true, false]) {
+      run(cluster, 150);
+      const job = jobOf(cluster);
+      cluster.put('jobs', { ...job, spec: { ...job.spec, suspend } } as Job);
+    }
+    expect(cluster.settle(2_000, true)).toBe(true);
+    const truth = truthOf(cluster);
+    expect(isOver(jobOf(cluster))).toBe(true);
+    expect(jobOf(cluster).status).toMatchObject({ succeeded: truth.succeeded.size, failed: truth.failed.size });
+  },
+);
 
 test.each(seeds)('seed %i: a job that fails for good stops its pods first and counts them all', (seed) => {
   const podReplacementPolicy = seed % 2 === 0 ? 'Failed' : 'TerminatingOrFailed';

@@ -158,7 +158,7 @@ function checkBounds(model: Model): void {
 }
 
 test.each(Array.from({ length: 40 }, (_, index) => index + 1))(
-  'seed %i: it converges, however often it dies',
+  'seed %i: the autoscaler converges despite repeated crashes',
   (seed) => {
     const model = new Model(seed, [group('small', 0, 3, 'a'), group('large', 1, 6, 'b')]);
     const { random } = model;
@@ -187,7 +187,7 @@ test.each(Array.from({ length: 40 }, (_, index) => index + 1))(
   },
 );
 
-test('pods choose their group by what they select, and what fits nowhere adds nothing', () => {
+test('selectors decide which group grows, and a pod that fits no group adds no node', () => {
   const model = new Model(1, [group('small', 0, 3, 'a'), group('large', 0, 6, 'b')]);
   model.nodes = [];
   model.wanted = 2;
@@ -208,7 +208,7 @@ test('many small pods share the nodes that are added for them', () => {
   expect(planNodes(model.observe())).toHaveLength(2);
 });
 
-test('a pod without an owner, or one that says so, keeps its node', () => {
+test('an unowned pod, or one marked as not evictable, prevents the removal of its node', () => {
   for (const metadata of [
     { ownerReferences: [] },
     { annotations: { 'cluster-autoscaler.kubernetes.io/safe-to-evict': 'false' } },

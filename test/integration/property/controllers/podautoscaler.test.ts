@@ -59,7 +59,7 @@ interface Look {
 const looks = fc.array(look, { minLength: 1, maxLength: 6 });
 const bounds = fc.integer({ min: 0, max: 3 });
 
-test('whatever is measured, a target gets a whole number of replicas within the bounds', () => {
+test('any metric values give an integer replica count within the bounds', () => {
   fc.assert(
     fc.property(looks, bounds, fc.subarray([...metrics], { minLength: 1 }), (seen, minReplicas, chosen) => {
       const scaleTargetRef = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web' };

@@ -50,7 +50,7 @@ function isIdle(cluster: NaiveCluster): void {
   });
 }
 
-test.each(seeds)('seed %i: whatever dies and lags, the cluster comes to what was asked for', (seed) => {
+test.each(seeds)('seed %i: the cluster converges to the desired state despite crashes and stale caches', (seed) => {
   const cluster = new NaiveCluster(seed);
   deployed(cluster, { replicas: cluster.random.integer(1, 8), progressDeadlineSeconds: 600 });
   for (let phase = 0; phase < 4; phase += 1) {
@@ -63,7 +63,7 @@ test.each(seeds)('seed %i: whatever dies and lags, the cluster comes to what was
   expect(cluster.replicaSets().filter((set) => (set.spec.replicas ?? 0) > 0).length).toBeLessThanOrEqual(1);
 });
 
-test.each(seeds)('seed %i: a rolling update never wishes for more pods than the surge allows', (seed) => {
+test.each(seeds)('seed %i: a rolling update never requests more pods than the surge allows', (seed) => {
   const cluster = new NaiveCluster(seed);
   const replicas = cluster.random.integer(1, 8);
   const rollingUpdate = { maxSurge: cluster.random.integer(0, 3), maxUnavailable: cluster.random.integer(1, 3) };
@@ -80,7 +80,7 @@ test.each(seeds)('seed %i: a rolling update never wishes for more pods than the 
   isIdle(cluster);
 });
 
-test.each(seeds)('seed %i: with pods that never get ready the old ones stay, as many as must be available', (seed) => {
+test.each(seeds)('seed %i: if new pods never become ready, enough old pods stay for minimum availability', (seed) => {
   const cluster = new NaiveCluster(seed);
   const replicas = cluster.random.integer(2, 8);
   const rollingUpdate = { maxSurge: cluster.random.integer(0, 3), maxUnavailable: cluster.random.integer(1, 2) };
@@ -98,15 +98,12 @@ test.each(seeds)('seed %i: with pods that never get ready the old ones stay, as 
   isIdle(cluster);
 });
 
-test.each(seeds)(
-  'seed %i: a replica set never makes more pods than it wants, however far its caches are behind',
-  (seed) => {
-    const cluster = new NaiveCluster(seed);
-    const replicas = cluster.random.integer(1, 8);
-    deployed(cluster, { replicas });
-    for (let step = 0; step < stepsPerPhase; step += 1) {
-      cluster.step();
-      expect(activePods(cluster).length).toBeLessThanOrEqual(replicas);
-    }
-  },
-);
+test.each(seeds)('seed %i: a ReplicaSet never creates surplus pods, even with stale caches', (seed) => {
+  const cluster = new NaiveCluster(seed);
+  const replicas = cluster.random.integer(1, 8);
+  deployed(cluster, { replicas });
+  for (let step = 0; step < stepsPerPhase; step += 1) {
+    cluster.step();
+    expect(activePods(cluster).length).toBeLessThanOrEqual(replicas);
+  }
+});

@@ -58,23 +58,20 @@ function isIdle(cluster: NaiveCluster): void {
   });
 }
 
-test.each(seeds)(
-  'seed %i: whatever dies and lags, and whoever takes over, all pods come to be as asked for',
-  (seed) => {
-    const podManagementPolicy = seed % 2 === 0 ? 'Parallel' : 'OrderedReady';
-    const cluster = start(seed, { replicas: seed % 6, podManagementPolicy });
-    for (let phase = 0; phase < 4; phase += 1) {
-      for (let step = 0; step < 250; step += 1) {
-        cluster.step();
-        if (cluster.random.chance(0.01)) cluster.changeLeader();
-      }
-      if (cluster.random.chance(0.5)) change(cluster, { replicas: cluster.random.integer(0, 6) });
-      if (cluster.random.chance(0.6)) change(cluster, { template: templateOf(`web:${cluster.random.integer(1, 3)}`) });
+test.each(seeds)('seed %i: pods converge to the desired state despite crashes, stale caches and failovers', (seed) => {
+  const podManagementPolicy = seed % 2 === 0 ? 'Parallel' : 'OrderedReady';
+  const cluster = start(seed, { replicas: seed % 6, podManagementPolicy });
+  for (let phase = 0; phase < 4; phase += 1) {
+    for (let step = 0; step < 250; step += 1) {
+      cluster.step();
+      if (cluster.random.chance(0.01)) cluster.changeLeader();
     }
-    expect(cluster.settle()).toBe(true);
-    isIdle(cluster);
-  },
-);
+    if (cluster.random.chance(0.5)) change(cluster, { replicas: cluster.random.integer(0, 6) });
+    if (cluster.random.chance(0.6)) change(cluster, { template: templateOf(`web:${cluster.random.integer(1, 3)}`) });
+  }
+  expect(cluster.settle()).toBe(true);
+  isIdle(cluster);
+});
 
 test.each(seeds)(
   'seed %i: in order, a pod is never made before all lower ones are ready, nor removed after a lower one',
@@ -98,7 +95,7 @@ test.each(seeds)(
   },
 );
 
-test.each(seeds)('seed %i: an update never takes away more pods than it may', (seed) => {
+test.each(seeds)('seed %i: an update never exceeds the allowed number of unavailable pods', (seed) => {
   const max = 1 + (seed % 3);
   const updateStrategy = { type: 'RollingUpdate', rollingUpdate: { partition: 0, maxUnavailable: max } } as const;
   const cluster = start(seed, { replicas: 6, podManagementPolicy: 'Parallel', updateStrategy });

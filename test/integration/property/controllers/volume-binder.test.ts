@@ -212,7 +212,7 @@ function checkExclusive(world: World): void {
 const seeds = Array.from({ length: 60 }, (_, index) => index + 1);
 
 test.each(seeds)(
-  'seed %i: no volume serves two claims, whatever lags, and all that can be are bound in the end',
+  'seed %i: with stale caches, no volume is bound twice and all matching claims are eventually bound',
   (seed) => {
     const world = new World(seed, 3);
     const count = 6;

@@ -178,7 +178,7 @@ function add(counts: Map<string, number>, name: string): void {
 }
 
 describe.each([11, 12, 13, 14, 15, 16])('under faults with seed %i', (seed) => {
-  test('acknowledged increments are all there, none twice, and a mirror equals the list', () => {
+  test('acknowledged increments are applied exactly once, and a mirror equals the list', () => {
     const harness = start(seed);
     const random = new Random(seed, 'faults');
     const names = ['a', 'b', 'c'];

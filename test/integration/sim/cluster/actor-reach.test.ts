@@ -139,7 +139,7 @@ test('the threads of controllers end a while after their master has lost the lea
   expect(threads()).toEqual(few.controllers.map((name) => `${next}/controllers/${name}`));
 });
 
-test('names that are no actors are refused with the names that are', async () => {
+test('an unknown actor name is rejected with a list of valid names', async () => {
   await using cluster = await Cluster.start(few);
   await cluster.spawn('chat', tally);
   await expect(cluster.kill('master-0/controllers/job')).rejects.toThrow('the controllers are deployment-controller');
@@ -171,7 +171,7 @@ test('the program can be isolated until the network heals', async () => {
   expect(await cluster.store.get('door')).toBeUndefined();
 });
 
-test('the tree shows what has become of each actor', async () => {
+test('the actor tree shows the state of each actor', async () => {
   await using cluster = await Cluster.start({ ...few, nodes: 1 });
   const crashing = await cluster.spawn('a-10', tally, { supervision: { backoffMinMs: 1_000 } });
   const stopping = await cluster.spawn('a-9', tally, { supervision: 'stop' });

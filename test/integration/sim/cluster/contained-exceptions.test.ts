@@ -81,7 +81,7 @@ test.each<[string, string, string, Site]>([
   ['kubelet', 'admits', 'pod', [ActivePods.prototype, 'without', (_self, { worker }) => worker.pod]],
   ['kubelet', 'syncs', 'pod', syncing],
 ])(
-  'if the %s throws when it %s one %s, it says so, retries with backoff, and serves the others',
+  'if the %s throws when it %s one %s, it reports the error, retries with backoff, and serves the others',
   async (component, _when, kind, site) => {
     const planted = sabotage(site);
     await using cluster = await start();
@@ -161,7 +161,7 @@ test.each<[string, string, Site]>([
   ['a controller', 'deployment', reconciling],
   ['the scheduler', 'pod', scheduling],
   ['a kubelet', 'pod', syncing],
-])('the laboratory reports an exception of %s as a bug', async (_component, kind, site) => {
+])('the lab reports an exception of %s as a bug', async (_component, kind, site) => {
   sabotage(site);
   await using cluster = await start();
   const run = ({ cluster: { api } }: { cluster: Cluster }) => api.create(objectOf(kind, 'bad'));

@@ -88,7 +88,7 @@ test('a dead master gets its share of requests until it has failed enough checks
   }
 });
 
-test('each role is measured in the rounds in which it moved, also if it is not with the store', async () => {
+test('each role is measured in the rounds in which it moved, even if it is not with the store', async () => {
   const cluster = { controlPlane: external, nodes: 1, simulated };
   const report = await measureFailover({ cluster, faults: ['pause'], rounds: 3 });
   const times = Object.fromEntries(report.rows().map((row) => [row.phase, row.times]));

@@ -45,7 +45,7 @@ const requests: Readonly<Record<string, (cluster: Cluster) => Promise<unknown>>>
   delete: ({ api }) => api.delete('configmap/before'),
 };
 
-test.each(Object.keys(requests))('%s moves on to a server with a majority', async (verb) => {
+test.each(Object.keys(requests))('%s fails over to a server with a quorum', async (verb) => {
   await using cluster = await start(1);
   await cluster.api.create(configMap('before'));
   await cutOffLeader(cluster);
@@ -57,7 +57,7 @@ test.each(Object.keys(requests))('%s moves on to a server with a majority', asyn
   expect(cluster.nowMs() - nextMs).toBeLessThan(1_000);
 });
 
-test('a watch that stands goes on at a server with a majority, without telling anything twice', async () => {
+test('a stalled watch resumes at a server with a quorum, without duplicate events', async () => {
   await using cluster = await start(1);
   const events$ = new ReplaySubject<ApiEvent>();
   const watch = cluster.api.watch('configmaps').subscribe(events$);
@@ -77,7 +77,7 @@ test('a watch that stands goes on at a server with a majority, without telling a
   expect(told.filter((event) => event !== 'BOOKMARK')).toEqual(['ADDED before', 'ADDED after']);
 });
 
-test('what is waited for is seen though the watch for it was opened at a server without a majority', async () => {
+test('a wait succeeds although its watch was opened at a server without a quorum', async () => {
   await using cluster = await start(1);
   await cluster.api.create(configMap('before'));
   const [other = ''] = await cutOffLeader(cluster);
@@ -86,7 +86,7 @@ test('what is waited for is seen though the watch for it was opened at a server 
   expect((await seen).metadata.name).toBe('after');
 });
 
-test('the store is asked elsewhere after one write of unknown outcome', async () => {
+test('the client switches replicas after one indeterminate write', async () => {
   await using cluster = await start(1);
   await cluster.store.put('key', 'before');
   await cutOffLeader(cluster);

@@ -51,7 +51,7 @@ test('an event can be awaited that a fault brings later', async () => {
   expect(cluster.nowMs()).toBe(beganMs + 5_000);
 });
 
-test('what never comes does not keep timers of the program from running, and time stands still in the end', async () => {
+test("awaiting an event that never occurs does not block the program's timers, and virtual time eventually stops", async () => {
   await using cluster = await start();
   const never$ = cluster.events$.pipe(filter(({ type }) => type === 'masterAdded'));
   await expect(firstValueFrom(never$.pipe(timeout(1_500)))).rejects.toThrow('Timeout');

@@ -30,7 +30,7 @@ test('all masters can be replaced without a failed request', async () => {
   expect([...outcomes]).toEqual(['created']);
 });
 
-test('a master that was cut off dates a change by its time, not by the healing', async () => {
+test('a partitioned master reports when a change happened, not when the partition healed', async () => {
   await using cluster = await Cluster.start({ ...serversOnly, simulated: { seed: 1 } });
   await cluster.apply('{ apiVersion: v1, kind: ConfigMap, metadata: { name: lamp }, data: { is: dark } }');
   const startMs = cluster.nowMs();

@@ -26,7 +26,7 @@ test.for<ClusterOptions>([
   { threadsPerMaster: 3 },
   { threadsPerMaster: 1, nodesPerThread: 2, loadBalancer: {} },
   { mastersPerThread: 3 },
-])('whatever is killed or paused has a remedy that works, with %j', async (layout) => {
+])('the remedy for each killed or paused component works, with %j', async (layout) => {
   await using cluster = await Cluster.start({ masters: 3, nodes: 2, simulated: { seed: 1 }, ...layout });
   const { masters, nodes } = await cluster.status();
   const names = [masters[1], nodes[1]].flatMap((member) => [

@@ -11,7 +11,7 @@ function named(members: readonly MemberStatus[], name: string): MemberStatus | u
   return members.find((member) => member.name === name);
 }
 
-test('the status of a whole cluster names who leads and shows every part running', async () => {
+test('the status of a healthy cluster names the leaders and shows every component running', async () => {
   await using cluster = await Cluster.start({ simulated: { seed: 1 }, masters: 3, nodes: 2 });
   const revision = await cluster.store.revision();
   const status = await cluster.status();
@@ -55,7 +55,7 @@ test('a part that was killed or paused on purpose is shown as such until it runs
   expect((await cluster.status()).ready).toBe(true);
 });
 
-test('a member whose parts run and that is not ready says why', async () => {
+test('a running but unready member reports the reason', async () => {
   await using cluster = await Cluster.start({ simulated: { seed: 4 }, masters: 1, nodes: 2 });
   await cluster.partition(['master-0'], ['node-1']);
   await cluster.waitFor('node/node-1', (node) => conditionOf(node, 'Ready') === 'Unknown');
@@ -67,7 +67,7 @@ test('a member whose parts run and that is not ready says why', async () => {
   expect([named(nodes, 'node-0')?.trouble, named(masters, 'master-0')?.trouble]).toEqual([null, null]);
 });
 
-test('whoever is cut off or disturbed says so, and an old leader that is alone is not ready', async () => {
+test('the status shows partitioned and degraded members, and an isolated old leader is not ready', async () => {
   await using cluster = await Cluster.start({ simulated: { seed: 1 }, masters: 3, nodes: 2 });
   const { name: former } = await cluster.leader();
   const [one = '', other = ''] = cluster.masters().filter((name) => name !== former);
@@ -89,7 +89,7 @@ test('whoever is cut off or disturbed says so, and an old leader that is alone i
   for (const member of (await cluster.status()).masters) expect(member).not.toHaveProperty('cutOffFrom');
 });
 
-test('a cluster without its majority still tells its status, soon, and says what is missing', async () => {
+test('a cluster without a quorum still reports its status promptly, including what is missing', async () => {
   await using cluster = await Cluster.start({ simulated: { seed: 3 }, masters: 3, nodes: 1 });
   const revision = await cluster.store.revision({ replica: 'master-2/store' });
   expect((await cluster.status()).notes).toEqual([]);
@@ -155,7 +155,7 @@ test('nodes that share a thread are killed, restarted and removed one by one', a
   expect((await threadsOf()).at(-1)).toEqual(['node-5', ['node-5']]);
 });
 
-test('a thread goes with the last of the nodes that share it', async () => {
+test('a shared thread ends when its last node is removed', async () => {
   await using cluster = await Cluster.start({ simulated: { seed: 5 }, masters: 1, nodes: 4, nodesPerThread: 2 });
   await cluster.removeNode('node-2');
   await cluster.removeNode('node-3');

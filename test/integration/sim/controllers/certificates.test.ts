@@ -33,7 +33,7 @@ const client = 'kubernetes.io/kube-apiserver-client';
 const kubelet = 'kubernetes.io/kube-apiserver-client-kubelet';
 const machine = 'threemaster.dev/machine';
 
-test('an approved request is signed, for as long and for what it was asked for', () => {
+test('an approved request is signed with the requested duration and usages', () => {
   const cluster = new SimulatedCluster(1, 1);
   const { status } = decided(cluster, requestOf('ann', client, { commonName: 'ann' }, ['client auth']), 'Approved');
   const certificate = Buffer.from(status?.certificate ?? '', 'base64').toString();
@@ -45,7 +45,7 @@ test('an approved request is signed, for as long and for what it was asked for',
 
 test.each([
   ['one that is denied', client, { commonName: 'ann' }, ['client auth'], 'Denied'],
-  ['one for a signer of somebody else', 'example.com/own', { commonName: 'ann' }, ['client auth'], 'Approved'],
+  ['a request for an external signer', 'example.com/own', { commonName: 'ann' }, ['client auth'], 'Approved'],
 ])('%s is left alone', (_what, signer, subject, usages, type) => {
   const { status } = decided(new SimulatedCluster(1, 2), requestOf('a', signer, subject, usages), type);
   expect(status?.certificate).toBeUndefined();
@@ -73,7 +73,7 @@ test.each([
     ['digital signature', 'client auth', 'server auth'],
     'subject organization is not system:masters',
   ],
-])('a request that %s does not sign has failed, and says why', (signer, subject, usages, message) => {
+])('a request that %s does not sign fails with a reason', (signer, subject, usages, message) => {
   const { status } = decided(new SimulatedCluster(1, 3), requestOf('a', signer, subject, usages), 'Approved');
   expect(status?.certificate).toBeUndefined();
   const failed = status?.conditions?.find(({ type }) => type === 'Failed');
@@ -82,7 +82,7 @@ test.each([
 
 const node = { commonName: 'system:node:a', organizations: ['system:nodes'] };
 
-test('a kubelet gets its certificate without asking anybody, if its sender may have it', () => {
+test('a kubelet certificate is approved automatically if the requester is authorized', () => {
   const cluster = new SimulatedCluster(1, 4);
   const usages = ['digital signature', 'client auth'];
   cluster.create(signingRequestResource, requestOf('joins', kubelet, node, usages));

@@ -15,7 +15,7 @@ spec:
     spec: { containers: [{ name: main, image: web }] }
 `;
 
-test('one that is left out leaves its work undone, also after the master that led has died', async () => {
+test('a disabled controller stays disabled after a failover', async () => {
   await using cluster = await Cluster.start({ masters: 3, simulated, controllers: ['*', '-deployment-controller'] });
   await cluster.apply(`apiVersion: apps/v1\nkind: Deployment\nmetadata: { name: left }\n${spec}`);
   await cluster.kill((await cluster.status()).leaders.controllers ?? '');
@@ -29,7 +29,7 @@ test('one that is left out leaves its work undone, also after the master that le
   expect(sets.map(({ metadata }) => metadata.name)).toEqual(['done']);
 });
 
-test('none: the API is there, and whoever tests a controller of his own has it for himself', async () => {
+test('with no controllers, the API is served and nothing is reconciled', async () => {
   await using cluster = await Cluster.start({ masters: 1, nodes: 0, simulated, controllers: [] });
   await cluster.apply(`apiVersion: apps/v1\nkind: Deployment\nmetadata: { name: left }\n${spec}`);
   await cluster.sleep(5_000);
@@ -37,7 +37,7 @@ test('none: the API is there, and whoever tests a controller of his own has it f
   expect((await cluster.api.get('deployment/left'))['status']).toEqual({});
 });
 
-test('a controller that is not there is refused, and so is anything but a list', async () => {
+test('rejects an unknown controller and a value that is not a list', async () => {
   await expect(Cluster.start({ simulated, controllers: ['*', '-jobs'] })).rejects.toThrow(
     'not "-jobs"; the controllers are',
   );

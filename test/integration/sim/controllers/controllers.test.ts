@@ -100,7 +100,7 @@ test('a service has slices and endpoints of the ready pods that it selects', () 
   expect(cluster.problems).toEqual([]);
 });
 
-test('a namespace gets its service account and certificate, and goes with all that is in it', () => {
+test('a namespace gets its service account and certificate, and is deleted with its contents', () => {
   const cluster = new SimulatedCluster(1, 3);
   cluster.create(namespaceResource, { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'team' } });
   cluster.universe.runFor(2_000);
@@ -113,7 +113,7 @@ test('a namespace gets its service account and certificate, and goes with all th
   expect(cluster.problems).toEqual([]);
 });
 
-test('when the master that runs the controllers dies another one carries on', () => {
+test('another master takes over the controllers when their master dies', () => {
   const cluster = new SimulatedCluster(3, 4);
   cluster.create(deploymentResource, deployment('web', 2));
   tendUntil(cluster, { nodes }, () => isAvailable(cluster, 'web', 2));
@@ -126,7 +126,7 @@ test('when the master that runs the controllers dies another one carries on', ()
   expect(cluster.list(podResource)).toHaveLength(4);
 });
 
-test('a pod that is refused again and again is told by an event of its owner', () => {
+test('repeatedly rejected pod creations are reported in an event on the owner', () => {
   const cluster = new SimulatedCluster(1, 5);
   const refused = deployment('web', 1);
   const spec = { ...refused.spec.template.spec, priorityClassName: 'missing' };

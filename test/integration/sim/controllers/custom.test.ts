@@ -50,7 +50,7 @@ function ownedBy(owner: AnyObject, name: string): KubeObject {
   };
 }
 
-test('what a custom resource owned goes with it', () => {
+test('dependents of a deleted custom resource are garbage collected', () => {
   const cluster = defined(1, 11);
   const owner = cluster.create(widgetResource, widget('owner', 'default'));
   const child = cluster.create(configMapResource, ownedBy(owner, 'child'));
@@ -63,7 +63,7 @@ test('what a custom resource owned goes with it', () => {
   expect(cluster.problems).toEqual([]);
 });
 
-test('a namespace waits for the finalizers of custom resources in it, and then goes', () => {
+test('namespace deletion waits for the finalizers of custom resources', () => {
   const cluster = defined(1, 12);
   cluster.create(namespaceResource, { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'team' } });
   cluster.create(widgetResource, widget('plain', 'team'));
@@ -77,7 +77,7 @@ test('a namespace waits for the finalizers of custom resources in it, and then g
   expect(cluster.get(namespaceResource, 'team', '')).toBeNull();
 });
 
-test('a definition and its objects outlive the master that made them', () => {
+test('a CRD and its objects survive the death of the master that created them', () => {
   const cluster = defined(3, 13);
   cluster.create(widgetResource, widget('one', 'default'));
   cluster.killMaster('master-0');
@@ -89,7 +89,7 @@ test('a definition and its objects outlive the master that made them', () => {
   expect(cluster.list(widgetResource).map(({ metadata }) => metadata.name)).toEqual(['one', 'two']);
 });
 
-test('a definition whose deletion began goes with all its objects although the master that began it dies', () => {
+test('the deletion of a CRD and its objects completes although the master that began it dies', () => {
   const cluster = defined(3, 14);
   for (let index = 0; index < 20; index += 1) cluster.create(widgetResource, widget(`w-${index}`, 'default'));
   cluster.remove(definitionResource, 'widgets.shop.example.com', '');
@@ -101,7 +101,7 @@ test('a definition whose deletion began goes with all its objects although the m
   expect(cluster.list(widgetResource)).toEqual([]);
 });
 
-test('a budget knows from the scale of a custom resource how many pods there ought to be', async () => {
+test("a disruption budget reads the expected pod count from a custom resource's scale", async () => {
   await using cluster = await Cluster.start({ simulated: { seed: 4 }, masters: 1, nodes: 1 });
   const subresources = { scale: { specReplicasPath: '.spec.replicas', statusReplicasPath: '.status.replicas' } };
   const [version] = (definition as Tree).spec.versions;
@@ -136,7 +136,7 @@ test('a budget knows from the scale of a custom resource how many pods there oug
   );
 });
 
-test('what has an owner of a kind that is not served stays as it is, until the kind is', () => {
+test("an object whose owner's kind is not served is kept until the kind is served", () => {
   const cluster = new SimulatedCluster(1, 14);
   const ghost = { ...widget('ghost', 'default'), metadata: { name: 'ghost', uid: 'ghost' } };
   const child = ownedBy(ghost, 'child');
@@ -151,7 +151,7 @@ test('what has an owner of a kind that is not served stays as it is, until the k
   expect(cluster.get(configMapResource, 'child')).toBeNull();
 });
 
-test('what custom resources owned goes with them when their definition is deleted', () => {
+test('deleting a CRD garbage collects the dependents of its custom resources', () => {
   const cluster = defined(1, 15);
   for (const name of ['one', 'two', 'three']) {
     const owner = cluster.create(widgetResource, widget(name, 'default'));

@@ -12,7 +12,7 @@ import { addNodes, tendUntil } from './stand-in.ts';
 const nodes = ['node-0'];
 const labels = { app: 'web' };
 
-test('a budget over the pods of a replication controller tells what may go, and writes nothing without need', () => {
+test('a disruption budget for a ReplicationController reports allowed disruptions without redundant writes', () => {
   const cluster = new SimulatedCluster(1, 1);
   addNodes(cluster, nodes);
   cluster.create(podDisruptionBudgetResource, {

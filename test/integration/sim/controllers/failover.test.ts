@@ -59,7 +59,7 @@ function disturb(cluster: SimulatedCluster): () => void {
   }
 }
 
-test.each([1, 2, 3, 4])('seed %i: the deployment ends as it was last asked for', (seed) => {
+test.each([1, 2, 3, 4])('seed %i: the Deployment converges to its latest spec', (seed) => {
   const cluster = new SimulatedCluster(3, seed);
   cluster.create(deploymentResource, deployment(2));
   let replicas = 2;
@@ -85,7 +85,7 @@ test.each([1, 2, 3, 4])('seed %i: the deployment ends as it was last asked for',
   expect(cluster.problems.filter((problem) => problem.includes('Error'))).toEqual([]);
 });
 
-test('the Lease in kube-system names who runs the controllers', () => {
+test('the Lease in kube-system names the leading controller manager', () => {
   const cluster = new SimulatedCluster(3, 9);
   cluster.universe.runFor(4_000);
   const [active = ''] = cluster.activeMasters();

@@ -34,7 +34,7 @@ const names = (cluster: SimulatedCluster): readonly (string | undefined)[] =>
     .map(({ metadata }) => metadata.name)
     .filter((name) => name !== 'kube-root-ca.crt');
 
-test('what a deleted object owned goes in the background, to the last generation', () => {
+test('background deletion removes dependents transitively', () => {
   const cluster = new SimulatedCluster(1, 1);
   const grandmother = cluster.create(configMapResource, owned('grandmother', []));
   const mother = cluster.create(configMapResource, owned('mother', [grandmother]));
@@ -46,7 +46,7 @@ test('what a deleted object owned goes in the background, to the last generation
   expect(cluster.problems).toEqual([]);
 });
 
-test('an object with another living owner stays and forgets the dead one', () => {
+test('an object with another live owner is kept and loses the dangling reference', () => {
   const cluster = new SimulatedCluster(1, 2);
   const mother = cluster.create(configMapResource, owned('mother', []));
   const father = cluster.create(configMapResource, owned('father', []));
@@ -58,7 +58,7 @@ test('an object with another living owner stays and forgets the dead one', () =>
   expect(child?.metadata.ownerReferences?.map(({ name }) => name)).toEqual(['father']);
 });
 
-test('an owner that is deleted in the foreground goes after all that blocks it', () => {
+test('foreground deletion removes the owner after its blocking dependents', () => {
   const cluster = new SimulatedCluster(1, 3);
   const mother = cluster.create(configMapResource, owned('mother', []));
   cluster.create(configMapResource, owned('child', [mother], { finalizers: ['test/hold'] }));
@@ -73,7 +73,7 @@ test('an owner that is deleted in the foreground goes after all that blocks it',
   expect(cluster.problems).toEqual([]);
 });
 
-test('orphans lose their owner and stay', () => {
+test('orphaned dependents are kept and lose their owner reference', () => {
   const cluster = new SimulatedCluster(1, 4);
   const mother = cluster.create(configMapResource, owned('mother', []));
   cluster.create(configMapResource, owned('child', [mother]));
@@ -84,7 +84,7 @@ test('orphans lose their owner and stay', () => {
   expect(cluster.get(configMapResource, 'child')?.metadata.ownerReferences ?? []).toEqual([]);
 });
 
-test('an object whose owner never existed goes', () => {
+test('an object whose owner never existed is deleted', () => {
   const cluster = new SimulatedCluster(1, 5);
   const ghost = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'ghost', uid: 'no-such-uid' } };
   cluster.create(configMapResource, owned('child', [ghost]));
@@ -92,7 +92,7 @@ test('an object whose owner never existed goes', () => {
   expect(names(cluster)).toEqual([]);
 });
 
-test('an object whose owner is in another namespace goes, and an event says why', () => {
+test('an object whose owner is in another namespace is deleted, with an event', () => {
   const cluster = new SimulatedCluster(1, 7);
   cluster.create(namespaceResource, { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'team' } });
   const mother = cluster.create(configMapResource, owned('mother', []));
@@ -111,7 +111,7 @@ test('an object whose owner is in another namespace goes, and an event says why'
   });
 });
 
-test('a namespace waits for finalizers in it, says so, and then goes', () => {
+test('a terminating namespace reports pending finalizers and is deleted once they are removed', () => {
   const cluster = new SimulatedCluster(1, 6);
   cluster.create(namespaceResource, { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'team' } });
   const held = owned('held', [], { namespace: 'team', finalizers: ['test/hold'] });
@@ -131,7 +131,7 @@ test('a namespace waits for finalizers in it, says so, and then goes', () => {
   expect(cluster.problems).toEqual([]);
 });
 
-test('a namespace loses its pods first, and nothing else before they have ended', () => {
+test('namespace deletion removes pods before any other objects', () => {
   const cluster = new SimulatedCluster(1, 8);
   cluster.create(namespaceResource, { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'team' } });
   cluster.create(configMapResource, owned('settings', [], { namespace: 'team' }));
@@ -157,7 +157,7 @@ test('a namespace loses its pods first, and nothing else before they have ended'
   expect(cluster.problems).toEqual([]);
 });
 
-test('a namespace that stays for a finalizer of its own says that nothing is left in it', () => {
+test('a namespace held by its own finalizer reports that no content remains', () => {
   const cluster = new SimulatedCluster(1, 9);
   const metadata = { name: 'team', finalizers: ['test/namespace'] };
   cluster.create(namespaceResource, { apiVersion: 'v1', kind: 'Namespace', metadata });
@@ -172,7 +172,7 @@ test('a namespace that stays for a finalizer of its own says that nothing is lef
   expect(status?.conditions).toHaveLength(5);
 });
 
-test('the kind of an owner may be in small letters, and its version must be served', () => {
+test('the kind of an owner may be lowercase, and its version must be served', () => {
   const cluster = new SimulatedCluster(1, 9);
   const parent = cluster.create(configMapResource, owned('parent', []));
   const [reference] = owned('', [parent]).metadata.ownerReferences ?? [];

@@ -40,7 +40,7 @@ function end(cluster: SimulatedCluster, ends: Map<string, string>): void {
 }
 
 test.each([1, 2, 3, 4])(
-  'seed %i: a job counts each pod once through the deaths of masters, and goes with its pods',
+  'seed %i: a Job counts each pod once across master failures, and is deleted with its pods',
   (seed) => {
     const cluster = new SimulatedCluster(3, seed);
     addNodes(cluster, nodes);

@@ -51,7 +51,7 @@ test('objects without owners are watched from the time when their kind owns some
   expect(isWatched(cluster, 'after')).toBe(true);
 });
 
-test('an old object that gains an old owner goes with it, and one that has lost its owner stays', () => {
+test('an old object that gains an old owner is deleted with it, and one that has lost its owner stays', () => {
   const cluster = started(1, 2);
   const owner = cluster.create(secretResource, object('Secret', 'owner'));
   cluster.create(configMapResource, object('ConfigMap', 'adopted'));
@@ -68,7 +68,7 @@ test('an old object that gains an old owner goes with it, and one that has lost 
   expect(cluster.problems).toEqual([]);
 });
 
-test('an owner in foreground deletion goes when its last dependent drops the reference', () => {
+test('an owner in foreground deletion is removed when its last dependent drops the reference', () => {
   const cluster = started(1, 3);
   const owner = cluster.create(secretResource, object('Secret', 'owner'));
   cluster.create(configMapResource, object('ConfigMap', 'child', { ...ownedBy(owner), ...hold }));
@@ -110,7 +110,7 @@ test('a new leader collects the dependents of owners that are deleted before and
   expect(cluster.get(configMapResource, 'late')).toBeNull();
 });
 
-test('one terminating namespace is watched alone, two make all watched, and none ends the watches', () => {
+test('watches cover one terminating namespace, all namespaces if there are two, and stop if there is none', () => {
   const cluster = started(1, 6);
   const teams = ['first', 'second'];
   const left = (): readonly string[] => teams.filter((name) => cluster.get(namespaceResource, name, '') !== null);

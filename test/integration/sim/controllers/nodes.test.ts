@@ -58,7 +58,7 @@ const readiness = ({ status }: Node | Pod): string | undefined =>
   status?.conditions?.find(({ type }) => type === 'Ready')?.status;
 const taints = ({ spec }: Node): readonly string[] => (spec.taints ?? []).map(({ key, effect }) => `${key}:${effect}`);
 
-test('each node gets a range of its own for its pods', () => {
+test('each node gets its own pod CIDR', () => {
   const cluster = new SimulatedCluster(1, 1);
   for (const name of ['node-0', 'node-1', 'node-2']) addNode(cluster, name);
   cluster.universe.runFor(3_000);
@@ -67,7 +67,7 @@ test('each node gets a range of its own for its pods', () => {
   expect(cluster.problems).toEqual([]);
 });
 
-test('a silent node is marked after its grace, its pods are not ready, and those that do not tolerate it go', () => {
+test('a silent node is marked after the grace period, and its pods become unready and are evicted unless they tolerate it', () => {
   const cluster = new SimulatedCluster(1, 2);
   addNode(cluster, 'node-0');
   addNode(cluster, 'node-1');
@@ -94,7 +94,7 @@ test('a silent node is marked after its grace, its pods are not ready, and those
   expect(cluster.problems).toEqual([]);
 });
 
-test('nodes that were all unready at their start have one grace when they fall silent later, not two', () => {
+test('nodes that all started unready get one grace period, not two, when their heartbeats stop', () => {
   const cluster = new SimulatedCluster(1, 7);
   for (const name of ['node-0', 'node-1']) {
     addNode(cluster, name);
@@ -126,7 +126,7 @@ test('a node that comes back in time keeps its pods and loses its taints', () =>
   expect(pod(cluster, 'web')?.metadata.deletionTimestamp).toBeUndefined();
 });
 
-test('nodes that all fall silent together are marked, but lose no pods; who is not heard of after the others are back does', () => {
+test('no pods are evicted while all nodes are silent, but a node that stays silent afterwards loses its pods', () => {
   const cluster = new SimulatedCluster(1, 6);
   for (const name of ['node-0', 'node-1', 'node-2']) {
     addNode(cluster, name);
@@ -161,7 +161,7 @@ test('the pods of a deleted node are deleted after a while', () => {
   expect(cluster.problems).toEqual([]);
 });
 
-test('an unschedulable node is tainted so', () => {
+test('an unschedulable node gets the unschedulable taint', () => {
   const cluster = new SimulatedCluster(1, 5);
   addNode(cluster, 'node-0');
   cluster.patch(nodeResource, 'node-0', { spec: { unschedulable: true } }, '');

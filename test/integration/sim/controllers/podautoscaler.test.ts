@@ -107,7 +107,7 @@ function settle(cluster: SimulatedCluster, load: Load, replicas: number, limitMs
   );
 }
 
-test('a scripted load gives the expected sizes: up with it at once, down after the window', () => {
+test('scales up at once under a scripted load, and down after the stabilization window', () => {
   const { cluster, load } = start(1, 1);
   settle(cluster, load, 2);
   // 50 of the 100 that each pod asks for is the target, so every 50 of load is one pod.

@@ -4,7 +4,7 @@ import { SimulatedCluster } from './simulated-cluster.ts';
 
 const resource = { group: 'admissionregistration.k8s.io', version: 'v1', resource: 'validatingadmissionpolicies' };
 
-test('a policy is looked at once for each of its versions', () => {
+test('a policy is checked once per generation', () => {
   const cluster = new SimulatedCluster(1, 1);
   const rule = { apiGroups: ['apps'], apiVersions: ['v1'], operations: ['*'], resources: ['deployments'] };
   const specOf = (expression) => ({ matchConstraints: { resourceRules: [rule] }, validations: [{ expression }] });

@@ -72,7 +72,7 @@ test.each([1, 2, 3])('seed %i: masters die, and there are never more pods than t
   expect(quotaOf(cluster).status?.used?.['count/deployments.apps']).toBe('1');
 });
 
-test('what is gone is given back, and what changes its size is counted anew', () => {
+test('quota usage is released on deletion and recalculated on resize', () => {
   const cluster = setUp(1, 4, { pods: '10' });
   cluster.create(deploymentResource, deployment(3));
   const used = (): string | undefined => quotaOf(cluster).status?.used?.['pods'];

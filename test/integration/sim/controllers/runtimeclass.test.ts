@@ -26,7 +26,7 @@ const owners: readonly (readonly [string, string, string, object, number])[] = [
 ];
 
 test.each(owners)(
-  '%s %s: pods of a missing class are told of, and made when it comes',
+  '%s %s: a missing RuntimeClass is reported, and pods are created once it exists',
   (group, kind, resource, spec, count) => {
     const cluster = new SimulatedCluster(3, count);
     addNodes(cluster, nodes);

@@ -31,7 +31,7 @@ const until = (cluster: SimulatedCluster, condition: () => boolean): void => {
   expect(condition()).toBe(true);
 };
 
-test('a token that is taken from its secret comes back, and the secret goes with its account', () => {
+test('a token removed from its Secret is restored, and the Secret is deleted with its account', () => {
   const cluster = new SimulatedCluster(1, 1);
   cluster.create(serviceAccountResource, account('robot'));
   cluster.create(secretResource, secretFor('robot-token', 'robot'));
@@ -45,13 +45,13 @@ test('a token that is taken from its secret comes back, and the secret goes with
   expect(cluster.problems).toEqual([]);
 });
 
-test('a secret whose account never was goes', () => {
+test('a token Secret for a nonexistent account is deleted', () => {
   const cluster = new SimulatedCluster(1, 2);
   cluster.create(secretResource, secretFor('lost', 'nobody'));
   until(cluster, () => cluster.get(secretResource, 'lost') === null);
 });
 
-test('every namespace has the certificate of the authority', () => {
+test('every namespace has the CA certificate', () => {
   const cluster = new SimulatedCluster(1, 3);
   cluster.create(namespaceResource, { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'new' } });
   const found = (): unknown => cluster.get(configMapResource, 'kube-root-ca.crt', 'new');
@@ -60,7 +60,7 @@ test('every namespace has the certificate of the authority', () => {
   until(cluster, () => found() !== null);
 });
 
-test('the rules of a role that is labelled for it are in the role that aggregates, until they are gone', () => {
+test('an aggregated role has the rules of matching roles until they are removed', () => {
   const cluster = new SimulatedCluster(1, 4);
   const resource = { group: 'rbac.authorization.k8s.io', version: 'v1', resource: 'clusterroles' };
   const role = (name: string, more: object): KubeObject =>

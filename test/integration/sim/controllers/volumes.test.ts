@@ -141,7 +141,7 @@ const isReady = ({ status }: AnyObject): boolean =>
   ((status as { readyReplicas?: number } | undefined)?.readyReplicas ?? 0) === 3;
 
 test.each([1, 2, 3, 4])(
-  'seed %i: claims are bound once each while masters die, outlive their pods, and go with their set',
+  'seed %i: claims are bound once each while masters die, outlive their pods, and are deleted with their StatefulSet',
   async (seed) => {
     await using cluster = await Cluster.start({ simulated: { seed }, masters: 3, nodes: 3 });
     using watchman = new Watchman(cluster);
@@ -198,7 +198,7 @@ async function diskOnDeadNode(cluster: Cluster, isForced = true): Promise<{ dead
 const maxWaitForUnmountMs = 6_000;
 
 test.each([1, 2, 3])(
-  'seed %i: a disk on a dead node is attached elsewhere only when the node cannot write any more for sure',
+  'seed %i: a disk on a dead node is attached elsewhere only when the node is certain to have stopped writing',
   async (seed) => {
     await using cluster = await Cluster.start({ simulated: { seed }, masters: 3, nodes: 2 });
     using watchman = new Watchman(cluster);
@@ -220,22 +220,25 @@ test.each([1, 2, 3])(
   },
 );
 
-test.each(['out-of-service', 'deleted'])('a disk of a node that is %s goes elsewhere without delay', async (how) => {
-  await using cluster = await Cluster.start({ simulated: { seed: 5 }, masters: 1, nodes: 2 });
-  using watchman = new Watchman(cluster);
-  const { dead } = await diskOnDeadNode(cluster, false);
-  if (how === 'deleted') await cluster.api.delete(`node/${dead}`);
-  else {
-    const node = await cluster.api.get(`node/${dead}`);
-    const { taints = [] } = node.spec as { taints?: Json[] };
-    const out = { key: 'node.kubernetes.io/out-of-service', value: 'nodeshutdown', effect: 'NoExecute' };
-    await cluster.api.patch(`node/${dead}`, { spec: { taints: [...taints, out] } });
-  }
-  // Nobody has to delete the pod by force.
-  await until(cluster, 'pod gone', async () => (await cluster.api.list('pods')).length === 0);
-  const goneMs = cluster.nowMs();
-  await cluster.apply(writer('second'));
-  await until(cluster, 'attached elsewhere', async () => watchman.arrivals.length === 2);
-  expect((watchman.arrivals[1]?.atMs ?? 0) - goneMs).toBeLessThan(maxWaitForUnmountMs / 2);
-  expect(watchman.violations).toEqual([]);
-});
+test.each(['out-of-service', 'deleted'])(
+  'a disk of a node that is %s is attached elsewhere without delay',
+  async (how) => {
+    await using cluster = await Cluster.start({ simulated: { seed: 5 }, masters: 1, nodes: 2 });
+    using watchman = new Watchman(cluster);
+    const { dead } = await diskOnDeadNode(cluster, false);
+    if (how === 'deleted') await cluster.api.delete(`node/${dead}`);
+    else {
+      const node = await cluster.api.get(`node/${dead}`);
+      const { taints = [] } = node.spec as { taints?: Json[] };
+      const out = { key: 'node.kubernetes.io/out-of-service', value: 'nodeshutdown', effect: 'NoExecute' };
+      await cluster.api.patch(`node/${dead}`, { spec: { taints: [...taints, out] } });
+    }
+    // Nobody has to delete the pod by force.
+    await until(cluster, 'pod gone', async () => (await cluster.api.list('pods')).length === 0);
+    const goneMs = cluster.nowMs();
+    await cluster.apply(writer('second'));
+    await until(cluster, 'attached elsewhere', async () => watchman.arrivals.length === 2);
+    expect((watchman.arrivals[1]?.atMs ?? 0) - goneMs).toBeLessThan(maxWaitForUnmountMs / 2);
+    expect(watchman.violations).toEqual([]);
+  },
+);

@@ -8,7 +8,7 @@ import { type KeyChange, keys$, never, type OwnWorkload, stress } from '../../..
 
 const options = { masters: 3, nodes: 0, controllers: [], simulated: { seed: 5 } };
 
-test('a program that sleeps through its lease cannot write under its lock', async () => {
+test('a client paused past its lease cannot write under its lock', async () => {
   await using cluster = await Cluster.start(options);
   const lock = await cluster.acquireLock('printer', { ttlSeconds: 1 });
   await lock.put('user', 'ann');
@@ -31,7 +31,7 @@ test('a program that sleeps through its lease cannot write under its lock', asyn
   expect(await sleeping).toBeGreaterThanOrEqual(resumedMs);
 });
 
-test('a short pause of a program costs it nothing but time', async () => {
+test('a short pause only delays a client', async () => {
   await using cluster = await Cluster.start(options);
   await using lock = await cluster.acquireLock('printer', { ttlSeconds: 3 });
   const faults = cluster.faults.run({ steps: [{ pause: 'program', for: '1s' }] });
@@ -65,7 +65,7 @@ function isLost(): (change: KeyChange) => boolean {
   };
 }
 
-test('clients that sleep through their leases lose no increase of a number if they write under the fence', async () => {
+test('fenced writes lose no increment when clients are paused past their leases', async () => {
   const faults = { steps: [{ at: '500ms', every: '1500ms', times: 8, pause: '50% of clients', for: '1400ms' }] };
   const count = (isFenced: boolean) =>
     stress({

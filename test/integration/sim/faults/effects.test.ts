@@ -136,7 +136,7 @@ test('a cluster that is paused as a whole goes on as if no time had passed', asy
   expect((await cluster.api.get('pod/bare')).metadata.uid).toBe(metadata.uid);
 });
 
-test('a cluster that is paused as a whole can be stopped, whatever waits for its time to go on', async () => {
+test('a fully paused cluster can be stopped while waits are pending', async () => {
   const cluster = await Cluster.start({ simulated: { seed: 5 }, masters: 3, nodes: 0, controllers: [] });
   const steps: FaultAction[] = [
     { pause: 'cluster', for: '60s' },
@@ -148,7 +148,7 @@ test('a cluster that is paused as a whole can be stopped, whatever waits for its
   expect((await running).isAborted).toBe(true);
 });
 
-test('what is killed or paused twice comes back with the last of both faults', async () => {
+test('a target of two overlapping kills or pauses recovers when the last one ends', async () => {
   await using cluster = await Cluster.start({ simulated: { seed: 1 }, masters: 3, nodes: 0, controllers: [] });
   const beganMs = cluster.nowMs();
   const running = cluster.faults.run({
@@ -171,7 +171,7 @@ test('what is killed or paused twice comes back with the last of both faults', a
   expect(new Set([...(await states('master-0')), ...(await states('master-1'))])).toEqual(new Set(['running']));
 });
 
-test('a plan that is aborted heals at once, and one whose cluster ends lets it end', async () => {
+test('an aborted plan heals at once, and a running plan does not block cluster shutdown', async () => {
   const cluster = await Cluster.start({ simulated: { seed: 1 }, masters: 3, nodes: 0, controllers: [] });
   const abort = new AbortController();
   const steps = [
@@ -193,7 +193,7 @@ test('a plan that is aborted heals at once, and one whose cluster ends lets it e
   expect((await next).isAborted).toBe(true);
 });
 
-test('steps wait for each other, and a moment that never comes is told', async () => {
+test('steps wait for each other, and a trigger that never fires is reported', async () => {
   await using cluster = await Cluster.start({ simulated: { seed: 1 }, masters: 3, nodes: 0, controllers: [] });
   const seen = firstValueFrom(cluster.events$.pipe(filter(({ type }) => type === 'resumed')));
   const { faults } = await cluster.faults.run({
@@ -210,7 +210,7 @@ test('steps wait for each other, and a moment that never comes is told', async (
   expect(never?.prevented).toBe('threadCrashed did not happen');
 });
 
-test('a plan with a name that nobody has is refused before anything begins, unless the plan adds masters', async () => {
+test('a plan with an unknown target is rejected up front, unless it adds masters', async () => {
   await using cluster = await Cluster.start({ simulated: { seed: 1 }, masters: 3, nodes: 1, controllers: [] });
   const begun: string[] = [];
   cluster.events$.subscribe((event) => event.type === 'faultBegan' && begun.push(event.fault));

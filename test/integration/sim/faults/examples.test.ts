@@ -21,7 +21,7 @@ test.each<readonly [language: string, plan: FaultPlan | string, faultsMin: numbe
   ['TypeScript', new Function(`return ${literal}`)() as FaultPlan, 5],
   ['YAML', exampleIn('yaml', 'storm'), 5],
   ['YAML about single actors', exampleIn('yaml', 'deployment-controller'), 2],
-])('the example in %s runs, and all of it happens', async (_language, plan, faultsMin) => {
+])('the example in %s runs and injects all its faults', async (_language, plan, faultsMin) => {
   await using cluster = await Cluster.start({ simulated: { seed: 1 }, masters: 3, nodes: 3 });
   const { faults } = await cluster.faults.run(plan);
   expect(faults.length).toBeGreaterThanOrEqual(faultsMin);

@@ -35,7 +35,7 @@ test.each([0.2, 0.5])('the leaders on a master that loses %d of its messages ste
   );
 });
 
-test('they stay if their links are only slow, or if another master loses messages', async () => {
+test('leaders stay if their links are only slow, or if another master loses messages', async () => {
   expect(await stepDowns(around('master-0', { delayMinMs: 100, delayMaxMs: 600 }), 20_000)).toEqual([]);
   const slow = around('master-0', { delayMinMs: 150 });
   expect(await stepDowns([...slow, ...around('master-2', { drop: 0.5 })], 20_000)).toEqual([]);

@@ -43,7 +43,7 @@ const notReady = async (api) =>
 test.each([
   ['controllers', 'kube-controller-manager'],
   ['scheduler', 'kube-scheduler'],
-])('%s: a leader that cannot renew its Lease exits, and returns as a stranger', async (part, lease) => {
+])('%s: a leader that cannot renew its Lease exits, and restarts with a new identity', async (part, lease) => {
   await using cluster = await start({ masters: 1 });
   const before = await holderOf(cluster, lease);
   const seen = follow(cluster, `master-0/${part}`);
@@ -110,7 +110,7 @@ test.each(['fast', 'kubernetes'])('%s: reads work while the round trip between r
     });
 });
 
-test('controllers go on as soon as a short partition ends', async () => {
+test('controllers continue as soon as a short partition ends', async () => {
   await using cluster = await start({ nodes: 1 });
   const { controllers: active } = (await cluster.status()).leaders;
   const api = cluster.apiOf(cluster.masters().find((name) => name !== active));

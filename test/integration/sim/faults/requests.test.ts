@@ -59,7 +59,7 @@ test('compact leaves the changes that an invariant has not seen', async () => {
   expect(verdict.outcome).toBe('ok');
 });
 
-test('a program that is cut off goes on running, and loses its lock', async () => {
+test('a program that is cut off continues running, and loses its lock', async () => {
   await using cluster = await Cluster.start(options);
   const lock = await cluster.acquireLock('printer', { ttlSeconds: 1 });
   const running = cluster.faults.run({ steps: [{ isolate: 'program', for: '4s' }] });
@@ -72,7 +72,7 @@ test('a program that is cut off goes on running, and loses its lock', async () =
   await expect(lock.put('user', 'ann')).rejects.toMatchObject({ code: 'lockLost' });
 });
 
-test('delayWatches delays events but no answers, and keeps their order past its end', async () => {
+test('delayWatches delays events but no replies, and keeps their order past its end', async () => {
   await using cluster = await Cluster.start({ ...options, masters: 1 });
   const seen: string[] = [];
   const watch = cluster.api

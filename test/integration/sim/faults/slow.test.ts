@@ -17,7 +17,7 @@ async function longestWriteMs(cluster: Cluster): Promise<number> {
   return longestMs;
 }
 
-test('a slow leader stays leader, and the status tells it from a dead one', async () => {
+test('a slow leader stays leader, and the status distinguishes it from a dead one', async () => {
   await using cluster = await Cluster.start(options);
   const { name } = await cluster.leader();
   await cluster.slow(name, { runMs: 10, ofMs: 200 });
@@ -48,7 +48,7 @@ test('a stress run with a slow leader says which master was slow, and one withou
   expect((await stress(run)).slowMasters).toEqual([]);
 });
 
-test('a slowness that is none is refused', async () => {
+test('an invalid slowdown is rejected', async () => {
   await using cluster = await Cluster.start(options);
   await expect(cluster.slow('master-0', { runMs: 200, ofMs: 200 })).rejects.toThrow(
     'runMs must be above 0 and below ofMs, not 200 of 200',

@@ -24,7 +24,7 @@ test.each(['nodeLost', 'node/node-1 is not Ready'] as const)(
   },
 );
 
-test('a state that holds counts at once, and one that never comes is reported', async () => {
+test('a state trigger fires at once if it already holds, and is reported if it never does', async () => {
   await using cluster = await Cluster.start({ masters: 1, nodes: 2, simulated });
   const { faults } = await cluster.faults.run({
     timeout: '100ms',

@@ -44,7 +44,7 @@ test.each(seeds)('seed %i: a pod is scheduled to the node that has its image, ev
   expect(world.pod('second')?.spec.nodeName).toBe('node-3');
 });
 
-test('many pulls make one write, and pods of images that are known make none', () => {
+test('many pulls cause one status write, and known images cause none', () => {
   const world = new NodeWorld({ limits: { nodeStatusMs: 600_000, nodeImagesMs: 10_000 } });
   world.runFor(20_000);
   const before = nodeOf(world, 'node-0').metadata.resourceVersion;

@@ -66,7 +66,7 @@ test('a pod that runs to its end succeeds or fails by its exit code', () => {
   });
 });
 
-test('a crashing container is restarted after waits that double', () => {
+test('a crashing container is restarted with exponential backoff', () => {
   const world = new NodeWorld();
   world.create(pods, podNamed('crash', oneContainer({ command: ['false'] })));
   world.until(() => mainOf(world.pod('crash'))?.state?.waiting?.reason === 'CrashLoopBackOff', 5_000);
@@ -154,7 +154,7 @@ test('a pod past its deadline fails', () => {
   expect(world.pod('late')?.status).toMatchObject({ reason: 'DeadlineExceeded' });
 });
 
-test('logs are read, followed, and kept of the instance before', () => {
+test('logs can be read and followed, and those of the previous instance are kept', () => {
   const world = new NodeWorld();
   const annotations = { 'threemaster.dev/log-lines-per-second': '10', 'threemaster.dev/run-ms': '1000' };
   world.create(pods, podNamed('talker', {}, { annotations }));

@@ -14,7 +14,7 @@ function create(world: NodeWorld, name: string, cpu: string, more: object = {}, 
   expect(world.create(pods, podNamed(name, spec, { annotations })).status).toBe(201);
 }
 
-test.each([1, 2, 3])('seed %i: others are preempted, and it starts when they have ended', (seed) => {
+test.each([1, 2, 3])('seed %i: a preemptor starts once its victims have terminated', (seed) => {
   const world = new NodeWorld({ seed, masters: 3 });
   create(world, 'stays', '500m');
   create(world, 'goes', '3', {}, 3_000);

@@ -17,7 +17,7 @@ function refusalOf({ items: [item] }: SessionView): readonly unknown[] {
   return [item.response.status, (JSON.parse(utf8Text(item.response.bytes)) as { message: string }).message];
 }
 
-test.each(seeds)('seed %i: a port of a pod answers', (seed) => {
+test.each(seeds)("seed %i: the proxy reaches a pod's port", (seed) => {
   const world = withPod(seed);
   for (const name of ['web', 'web:8080', 'http:web:8080']) {
     const session = world.session(`${name}/proxy`, []);

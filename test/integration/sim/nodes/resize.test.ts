@@ -66,7 +66,7 @@ function isDone(world: NodeWorld, name: string): boolean {
   return isGiven && isTold && status.observedGeneration === metadata.generation && told.state.running !== undefined;
 }
 
-test.each(seeds)('seed %i: a container gets what it asks for without being started again', (seed) => {
+test.each(seeds)('seed %i: a container is resized without a restart', (seed) => {
   const world = worldOf(seed);
   start(world, sized('web'));
   expect(resize(world, 'web', { cpu: '1', memory: '128Mi', limit: '512Mi' }).metadata.generation).toBe(2);
@@ -112,7 +112,7 @@ test.each(seeds)('seed %i: a resize without enough resources waits, and counts f
   world.until(() => isReady(world.pod('late')));
 });
 
-test.each(seeds)('seed %i: a pod that shrinks lets a waiting resize go on', (seed) => {
+test.each(seeds)('seed %i: a pod that shrinks lets a waiting resize continue', (seed) => {
   const world = worldOf(seed);
   start(world, sized('web'));
   start(world, sized('other', { cpu: '1' }));

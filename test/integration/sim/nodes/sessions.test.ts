@@ -30,7 +30,7 @@ test.each(seeds)('seed %i: a client gets the output of a command and its exit co
   ]);
 });
 
-test.each(seeds)('seed %i: input is answered when the program has taken it, and comes back from cat', (seed) => {
+test.each(seeds)('seed %i: input is acknowledged once the program has read it, and cat echoes it', (seed) => {
   const world = withPod(seed);
   const session = world.session('web/exec', ['cat']);
   for (const text of ['a', 'b', 'c']) world.input(session, utf8(text));
@@ -80,7 +80,7 @@ test.each(seeds)('seed %i: a session ends with its pod', (seed) => {
   expect(attached.items.at(-1)).toEqual({ type: 'exited', exitCode: 0 });
 });
 
-test('nothing is left of a session that its client ends', () => {
+test('a session that its client closes leaks nothing', () => {
   const world = withPod(1);
   const session = world.session('web/exec', ['cat']);
   world.leave(session);
@@ -120,7 +120,7 @@ test.for([
   ['master-0', 'node-0', 0.3],
   ['node-0/kubelet', 'node-0/runtime', 1],
 ] as const)(
-  'a session goes on without a loss when the link from %s to %s drops %d of its messages',
+  'a session continues without a loss when the link from %s to %s drops %d of its messages',
   ([one, other, drop]) => {
     const world = withPod(1);
     const session = world.session('web/exec', ['cat']);

@@ -17,7 +17,7 @@ function classOf(value: number, name: string): object {
   return { apiVersion: 'scheduling.k8s.io/v1', kind: 'PriorityClass', metadata: { name }, value };
 }
 
-test('a more important pod displaces a less important one, which is told, ends gracefully and comes back when there is room', () => {
+test('a higher-priority pod preempts a lower one, which is notified, ends gracefully and returns when there is room', () => {
   const world = new NodeWorld({ nodes: 1 });
   expect(world.create('scheduling.k8s.io/v1/-/priorityclasses', classOf(1_000, 'vital')).status).toBe(201);
   world.create(pods, podNamed('modest', asking('3')));
@@ -48,7 +48,7 @@ test('a more important pod displaces a less important one, which is told, ends g
   world.until(() => isReady(world.pod('modest')), 60_000);
 });
 
-test('a preemption goes on under the next scheduler when the first one dies', () => {
+test('a preemption continues under the next scheduler when the first one dies', () => {
   const world = new NodeWorld({ nodes: 1, masters: 3 });
   world.create('scheduling.k8s.io/v1/-/priorityclasses', classOf(1_000, 'vital'));
   world.create(pods, podNamed('modest', asking('3')));
@@ -61,7 +61,7 @@ test('a preemption goes on under the next scheduler when the first one dies', ()
   expect(world.pod('rival')?.spec.nodeName).toBe(undefined);
 });
 
-test('a gated pod says so, and is scheduled when its last gate is removed', () => {
+test('a gated pod is reported as gated, and is scheduled when its last gate is removed', () => {
   const world = new NodeWorld();
   const schedulingGates = [{ name: 'example.com/one' }, { name: 'example.com/two' }];
   world.create(pods, podNamed('gated', { schedulingGates }));
@@ -74,7 +74,7 @@ test('a gated pod says so, and is scheduled when its last gate is removed', () =
   world.until(() => isReady(world.pod('gated')), 5_000);
 });
 
-test('an event that could help wakes a pod, and others do not', () => {
+test('only relevant events requeue an unschedulable pod', () => {
   const world = new NodeWorld({ nodes: 2 });
   world.create(pods, podNamed('picky', { nodeSelector: { disk: 'ssd' } }));
   world.until(() => scheduled(world.pod('picky'))?.reason === 'Unschedulable', 5_000);
@@ -87,7 +87,7 @@ test('an event that could help wakes a pod, and others do not', () => {
   world.until(() => isReady(world.pod('picky')), 2_000);
 });
 
-test('pods spread over what is left when a node is gone', () => {
+test('pods spread over the remaining nodes after a node is removed', () => {
   const world = new NodeWorld({ nodes: 3 });
   const constraint = {
     maxSkew: 1,

@@ -50,7 +50,7 @@ function message(world: NodeWorld): string {
   return world.pod('db')?.status?.conditions?.find(({ type }) => type === 'PodScheduled')?.message ?? '';
 }
 
-test('a claim that waits is told the node of its pod, which runs when the volume is made', () => {
+test('a WaitForFirstConsumer claim gets its selected node, and the pod runs once the volume is provisioned', () => {
   const world = new NodeWorld({ nodes: 2 });
   expect(world.create('storage.k8s.io/v1/-/storageclasses', storageClass('p.example.com')).status).toBe(201);
   world.create('core/v1/default/pods', podNamed('db', consumer));
@@ -69,7 +69,7 @@ test('a claim that waits is told the node of its pod, which runs when the volume
   expect(world.pod('db')?.spec.nodeName).toBe(node());
 });
 
-test('a volume that exists is kept for the claim, and the pod runs where the volume is', () => {
+test('an existing volume is reserved for the claim, and the pod runs where the volume is', () => {
   const world = new NodeWorld({ nodes: 3 });
   world.create('storage.k8s.io/v1/-/storageclasses', storageClass('kubernetes.io/no-provisioner'));
   world.create(claims, claim());
@@ -84,7 +84,7 @@ test('a volume that exists is kept for the claim, and the pod runs where the vol
   expect(world.pod('db')?.spec.nodeName).toBe('node-2');
 });
 
-test('a claim of another kind must be bound first', () => {
+test('a pod with an unbound immediate claim is unschedulable until the claim is bound', () => {
   const world = new NodeWorld({ nodes: 1 });
   world.create(claims, claim(''));
   world.create('core/v1/default/pods', podNamed('db', consumer));

@@ -116,7 +116,7 @@ test('a machine listens once at a port of a distant pod, whether a Service names
   expect(distant()).toEqual([]);
 });
 
-test('a port that is taken is told once, and tried again and again', () => {
+test('a port in use is reported once and retried', () => {
   const cluster = new SimulatedCluster(1, 1);
   const { universe } = cluster;
   const machine = new ProxyStand(cluster, 'machine', {});

@@ -23,7 +23,7 @@ async function start(nodes: number, replicas: number): Promise<void> {
   );
 }
 
-test('requests go round among the pods, by the name or the address of the Service', async () => {
+test("requests to a Service's name or address are balanced round robin", async () => {
   await start(2, 3);
   const client = new ServiceClient(cluster, 'node-1');
   const outcomes: Outcome[] = [];
@@ -53,7 +53,7 @@ test('a load balancer takes connections from its source ranges alone', async () 
   expect((await client.choose('default/web', 80, '10.2.0.1')).type).toBe('chosen');
 });
 
-test('the proxy of a node does nothing until somebody asks it', async () => {
+test('the node proxy is idle until its first request', async () => {
   await start(2, 2);
   await cluster.sleep(5_000);
   const inputsOf = async (node: string): Promise<number | undefined> => {
@@ -65,7 +65,7 @@ test('the proxy of a node does nothing until somebody asks it', async () => {
   expect(await inputsOf('node-1')).toBeGreaterThan(3);
 });
 
-test('no request is lost while pods are replaced one by one and a node dies, but one that the node was answering', async () => {
+test('a rolling replacement and a node failure lose only a request in flight on that node', async () => {
   await start(3, 3);
   const client = new ServiceClient(cluster, 'node-0');
   const outcomes: Outcome[] = [];

@@ -28,7 +28,7 @@ function started(response: (request: ForwardedRequest) => ForwardedAnswer | null
 const open = (harness: Harness, credit = 100, parameters: object = listing): WatchClient =>
   harness.open({ ...resourceRequest('watch', place, { output: 'metadata' }), parameters: parameters as Tree }, credit);
 
-test('a cache gets everything there is, the bookmark, what changes later, and from time to time a sign of life', () => {
+test('a cache gets the initial objects, a bookmark, later changes and periodic heartbeats', () => {
   const store = new FlunderStore();
   const harness = started((request) => store.answer(request));
   const create = (name: string): unknown =>
@@ -55,7 +55,7 @@ test('a cache gets everything there is, the bookmark, what changes later, and fr
   ]);
 });
 
-test('signs of life never take more than the client allows', () => {
+test("heartbeats never exceed the client's credit", () => {
   const store = new FlunderStore();
   const harness = started((request) => store.answer(request));
   const watch = open(harness, 4);

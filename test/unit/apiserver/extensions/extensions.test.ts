@@ -62,7 +62,7 @@ function discoveredGroup(harness: Harness): Tree {
   return body.items.find(({ metadata }: Tree) => metadata.name === group);
 }
 
-test('the condition Available says what is lacking, and discovery what is served', () => {
+test('the Available condition reports what is missing, and discovery lists what is served', () => {
   const extensions = new Map<string, typeof respond>();
   const harness = new Harness({ extensions });
   harness.create(registrations, registration());
@@ -123,7 +123,7 @@ test('the condition Available says what is lacking, and discovery what is served
   expect(discoveredGroup(harness)).toBeUndefined();
 });
 
-test('what the API servers serve themselves they go on serving until there is somebody else for it', () => {
+test('a built-in API is served locally until an extension server takes it over', () => {
   const extensions = new Map<string, typeof respond>();
   const harness = new Harness({ extensions });
   const spec = { service: { namespace: 'default', name: 'api', port: 443 }, insecureSkipTLSVerify: true };
@@ -136,7 +136,7 @@ test('what the API servers serve themselves they go on serving until there is so
   expect(harness.list('metrics.k8s.io/v1beta1/-/nodes').body.kind).toBe('Flunder');
 });
 
-test('what we have against a request counts only where no extension API server is asked', () => {
+test('local request errors apply only if the request is not proxied', () => {
   const extensions = new Map([['https://api.default.svc:443', respond]]);
   const harness = new Harness({ extensions });
   const objection = unsupportedMediaType(['application/json']).status;
@@ -191,7 +191,7 @@ test('OpenAPI v2 has the kinds of the servers that were asked last, once a minut
   expect(kinds()).not.toContain('Flunder');
 });
 
-test('of a server that has OpenAPI v2 alone there is a document of v3 all the same, and of one that has none there is no word', () => {
+test('OpenAPI v3 is converted for a server with only v2, and omitted for one with neither', () => {
   const document = { paths: { [`${path}/flunders`]: { get: {} }, '/apis/other.example.com/v1/others': { get: {} } } };
   let says: object | null = document;
   const server = (request: ForwardedRequest): ForwardedAnswer | null => {

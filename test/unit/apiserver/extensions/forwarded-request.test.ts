@@ -31,7 +31,7 @@ const user = {
   extra: { 'example.com/Scopes': ['x', 'y'] },
 };
 
-test('headers by which a client would say who he is never go on', () => {
+test('identity headers from the client are never forwarded', () => {
   const headers = {
     accept: 'application/yaml',
     'x-other': 'kept',
@@ -56,7 +56,7 @@ test('headers by which a client would say who he is never go on', () => {
   });
 });
 
-test('who asks is told in the bytes of UTF-8, one header for each group', () => {
+test('the user is forwarded in UTF-8, with one header per group', () => {
   expect(forwardedRequest(request, user).headers).toMatchObject({
     'x-remote-user': 'ZoÃ«',
     'x-remote-uid': '7',
@@ -70,12 +70,12 @@ test.each([
   [{ verb: 'watch', parameters: {} }, 'GET', '/namespaces/a/flunders?watch=true'],
   [{ verb: 'get', name: 'b', subresource: 'status', parameters: {} }, 'GET', '/namespaces/a/flunders/b/status'],
   [{ verb: 'deletecollection', namespace: '', parameters: {} }, 'DELETE', '/flunders'],
-] as const)('a part of the cluster asks %j by %s %s', (fields, method, path) => {
+] as const)('a component sends %j as %s %s', (fields, method, path) => {
   const forwarded = forwardedRequest({ ...request, ...fields }, user);
   expect([forwarded.method, forwarded.target]).toEqual([method, `/apis/wardle.example.com/v1alpha1${path}`]);
 });
 
-test('a patch says of what type it is', () => {
+test('a patch is forwarded with its content type', () => {
   const body = { encoding: 'json', patch: 'merge', bytes: utf8('{}') } as const;
   const { method, headers } = forwardedRequest({ ...request, verb: 'patch', name: 'b', body }, user);
   expect([method, headers['content-type']]).toEqual(['PATCH', 'application/merge-patch+json']);

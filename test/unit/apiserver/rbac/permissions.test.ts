@@ -47,7 +47,7 @@ test('a fresh cluster has its roles, with the labels of defaults', () => {
   expect(harness.list(`${rbac}/kube-system/roles`).body.items.length).toBe(6);
 });
 
-test('a user may do what a role in the namespace says, there and nowhere else', () => {
+test('a Role grants permissions only in its namespace', () => {
   bind('reader', 'view', 'jane');
   expect(harness.list(maps, user('jane')).status).toBe(200);
   expect(harness.list('core/v1/kube-system/configmaps', user('jane')).body.message).toBe(
@@ -60,13 +60,13 @@ test('a user may do what a role in the namespace says, there and nowhere else', 
   expect(harness.watch(maps, {}, user('jane')).items[0]).toMatchObject({ type: 'head', status: 200 });
 });
 
-test('an API server that has just started refuses nothing that it has not read yet', () => {
+test('a starting API server denies no request because of an unsynced cache', () => {
   harness.startApiServer('master-1');
   const id = harness.begin(resourceRequest('list', maps, user('jane')), 'master-1/apiserver');
   expect(harness.finish(id).status).toBe(200);
 });
 
-test('a right is gone with its binding', () => {
+test('deleting a binding revokes its permissions', () => {
   bind('passing', 'view', 'joe');
   expect(harness.list(maps, user('joe')).status).toBe(200);
   harness.delete(`${rbac}/default/rolebindings/passing`);
@@ -74,7 +74,7 @@ test('a right is gone with its binding', () => {
   expect(harness.list(maps, user('joe')).status).toBe(403);
 });
 
-test('a binding to a role that is missing says so in the refusal', () => {
+test('a denial names the missing role of a binding', () => {
   bind('dangling', 'gone', 'dora');
   expect(harness.list(maps, user('dora')).body.message).toBe(
     'configmaps is forbidden: User "dora" cannot list resource "configmaps" in API group "" in the namespace "default": ' +
@@ -82,7 +82,7 @@ test('a binding to a role that is missing says so in the refusal', () => {
   );
 });
 
-test('a list of one name is allowed by a right to that name, but no write to the collection is', () => {
+test('a resourceNames rule allows a list of that name, but no collection write', () => {
   const rules = [{ apiGroups: [''], resources: ['configmaps'], resourceNames: ['settings'], verbs: ['*'] }];
   harness.create(`${rbac}/-/clusterroles`, { metadata: { name: 'one-map' }, rules });
   bind('one-map', 'one-map', 'olga', '-');
@@ -93,18 +93,18 @@ test('a list of one name is allowed by a right to that name, but no write to the
   expect(harness.call(resourceRequest('deletecollection', maps, { ...user('olga'), parameters })).status).toBe(403);
 });
 
-describe('nobody grants what he does not have', () => {
+describe('privilege escalation prevention', () => {
   const secretReader = { rules: [{ apiGroups: [''], resources: ['secrets'], verbs: ['get', 'list'] }] };
   const roles = `${rbac}/default/roles`;
 
-  test('who may write roles may write those that he holds', () => {
+  test('a user can write roles with permissions that they hold', () => {
     bind('adam-admin', 'admin', 'adam');
     const rules = [{ apiGroups: [''], resources: ['pods'], verbs: ['get', 'list'] }];
     expect(harness.create(roles, { metadata: { name: 'mine' }, rules }, user('adam')).status).toBe(201);
     expect(harness.create(roles, { metadata: { name: 'also' }, ...secretReader }, user('adam')).status).toBe(201);
   });
 
-  test('who does not hold them is told which', () => {
+  test('the denial lists the permissions that the user lacks', () => {
     const rules = [{ apiGroups: ['rbac.authorization.k8s.io'], resources: ['roles', 'rolebindings'], verbs: ['*'] }];
     harness.create(roles, {
       metadata: { name: 'keeper' },
@@ -130,7 +130,7 @@ describe('nobody grants what he does not have', () => {
     harness.patch(`${roles}/keeper`, 'merge', { metadata: { finalizers: null } });
   });
 
-  test('nor does he bind a role whose rules he lacks, unless he may bind it', () => {
+  test('binding a role requires its permissions or the bind verb', () => {
     const binding = {
       metadata: { name: 'grab' },
       subjects: [{ kind: 'User', name: 'kim' }],
@@ -217,7 +217,7 @@ test.each(invalid)('%s is invalid', (_name, namespace, resource, object, message
   expect(response.body.message).toContain(message);
 });
 
-test('a binding keeps its role, and users and groups get their group', () => {
+test('roleRef is immutable, and user and group subjects get a default apiGroup', () => {
   const path = `${rbac}/default/rolebindings`;
   const made = harness.create(path, {
     metadata: { name: 'kept' },
@@ -235,7 +235,7 @@ test('a binding keeps its role, and users and groups get their group', () => {
   );
 });
 
-describe('acting as somebody else', () => {
+describe('impersonation', () => {
   const as = (name: string, ...groups: string[]) => ({ user: name, uid: '', groups, extra: {} });
   const whoami = (impersonation: object, credentials?: Credentials) =>
     harness.call({
@@ -246,7 +246,7 @@ describe('acting as somebody else', () => {
       impersonation: impersonation as never,
     });
 
-  test('a master may be anybody, with the groups that go with it', () => {
+  test('system:masters can impersonate any user, with the implied groups', () => {
     expect(whoami(as('jane', 'dev')).body.status.userInfo).toEqual({
       username: 'jane',
       groups: ['dev', 'system:authenticated'],
@@ -260,11 +260,11 @@ describe('acting as somebody else', () => {
     expect(harness.call(request).body.message).toMatch(/User "nobody" cannot list resource "configmaps"/);
   });
 
-  test('groups alone are nobody', () => {
+  test('groups cannot be impersonated without a user', () => {
     expect(whoami(as('', 'dev')).status).toBe(400);
   });
 
-  test('others need the right to each part', () => {
+  test('other users need a permission for each impersonated attribute', () => {
     expect(whoami(as('jane'), user('eve').credentials).body.message).toBe(
       'users "jane" is forbidden: User "eve" cannot impersonate resource "users" in API group "" at the cluster scope',
     );
@@ -278,7 +278,7 @@ describe('acting as somebody else', () => {
   });
 });
 
-test('the right to update does not include that to create, which some updates do', () => {
+test('create-on-update requires the create permission', () => {
   const rules = [{ apiGroups: [''], resources: ['services'], verbs: ['update'] }];
   harness.create(`${rbac}/default/roles`, { metadata: { name: 'updater' }, rules });
   harness.create(`${rbac}/default/rolebindings`, {

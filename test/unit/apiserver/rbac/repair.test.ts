@@ -56,7 +56,7 @@ test.each([
   expect(repaired(present, binding(['a'], 'x'))).toEqual(expected);
 });
 
-test('an API server that starts repairs them, and writes nothing else', () => {
+test('a starting API server repairs the default RBAC objects and writes nothing else', () => {
   const harness = new Harness();
   const roles = 'rbac.authorization.k8s.io/v1/-/clusterroles';
   const bindings = 'rbac.authorization.k8s.io/v1/-/clusterrolebindings';

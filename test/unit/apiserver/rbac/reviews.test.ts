@@ -18,7 +18,7 @@ function self(spec: object, credentials = jane): Tree {
   return harness.create(`${authorization}/-/selfsubjectaccessreviews`, { spec }, { credentials }).body;
 }
 
-test('one may ask what one may do oneself, and hears why', () => {
+test('users can review their own access and get a reason', () => {
   const asked = { verb: 'list', resource: 'pods', namespace: 'default' };
   expect(self({ resourceAttributes: asked }).status).toEqual({
     allowed: true,
@@ -30,7 +30,7 @@ test('one may ask what one may do oneself, and hears why', () => {
   expect(self({}).message).toContain('spec.resourceAttributes: Invalid value');
 });
 
-test('asking about others is a right of its own', () => {
+test("reviewing another user's access needs its own permission", () => {
   const spec = {
     user: 'joe',
     groups: ['dev'],
@@ -50,7 +50,7 @@ test('asking about others is a right of its own', () => {
   );
 });
 
-test('one may list all that one may do', () => {
+test('users can list their own permissions', () => {
   const rules = (credentials?: Credentials): Tree =>
     harness.create(
       `${authorization}/-/selfsubjectrulesreviews`,

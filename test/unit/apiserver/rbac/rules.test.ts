@@ -89,7 +89,7 @@ test.each(gaps)('%s', (_name, held, wanted, missing) => {
   expect(rulesNotHeld(held, [wanted]).map(formatRule)).toEqual(missing);
 });
 
-test('the default roles are whole: what aggregates is there, and every binding has its role', () => {
+test('the default roles include their aggregated rules, and every binding has its role', () => {
   const policy = defaultPolicy();
   const rulesOf = (name: string) => policy.clusterroles.find(({ metadata }) => metadata.name === name)?.rules ?? [];
   expect(rulesNotHeld(rulesOf('edit'), rulesOf('view'))).toEqual([]);

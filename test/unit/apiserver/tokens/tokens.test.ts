@@ -31,7 +31,7 @@ function whoami(token: string, to?: string): Tree {
   return harness.call(resourceRequest('create', 'authentication.k8s.io/v1/-/selfsubjectreviews', ask), to);
 }
 
-test('a token says whose it is, for whom, and for how long', () => {
+test('a token has its subject, audience and expiry', () => {
   const response = request({ expirationSeconds: 1200 });
   expect([response.status, response.body.kind, response.body.metadata.name]).toEqual([201, 'TokenRequest', 'default']);
   const claims = claimsOf(response.body.status.token);
@@ -47,7 +47,7 @@ test('a token says whose it is, for whom, and for how long', () => {
   expect(response.body.spec).toEqual({ audiences: [issuer], expirationSeconds: 1200, boundObjectRef: null });
 });
 
-test('its bearer is the account, at every API server, with the rights of accounts', () => {
+test('a token authenticates as its service account at every API server', () => {
   const token = tokenFor();
   for (const to of [undefined, second]) {
     const { userInfo } = whoami(token, to).body.status;
@@ -87,14 +87,14 @@ test('a token that was tampered with, is meant for others, or was never signed i
   for (const each of bad) expect(whoami(each).status).toBe(401);
 });
 
-test('a token ends with its time', () => {
+test('a token is rejected after it expires', () => {
   const token = tokenFor({ expirationSeconds: 600 });
   expect(whoami(token).status).toBe(201);
   harness.settle(601_000);
   expect(whoami(token).status).toBe(401);
 });
 
-test('a token ends with its account, also when another of the name follows', () => {
+test('deleting an account invalidates its tokens, even if it is recreated', () => {
   harness.create(accounts, { metadata: { name: 'robot' } });
   const token = tokenFor({}, 'robot');
   expect(whoami(token).status).toBe(201);
@@ -105,7 +105,7 @@ test('a token ends with its account, also when another of the name follows', () 
   expect(whoami(tokenFor({}, 'robot')).status).toBe(201);
 });
 
-test('a token ends with the pod that it is bound to, and names it', () => {
+test('a bound token names its pod and is invalidated with it', () => {
   harness.create('core/v1/default/pods', pod('bound'));
   const { uid } = harness.get('core/v1/default/pods/bound').body.metadata;
   const boundObjectRef = { apiVersion: 'v1', kind: 'Pod', name: 'bound', uid };
@@ -146,7 +146,7 @@ test.each(refusals)('no token for %s', (_name, ask, code, message) => {
   expect([response.status, response.body.message]).toEqual([code, message]);
 });
 
-test('a token review tells whose token it is, for the audiences that were asked for', () => {
+test('a TokenReview returns the user for the requested audiences', () => {
   const review = (spec: object) => harness.create('authentication.k8s.io/v1/-/tokenreviews', { spec }).body.status;
   expect(review({ token: tokenFor() })).toMatchObject({
     authenticated: true,
@@ -159,7 +159,7 @@ test('a token review tells whose token it is, for the audiences that were asked 
   expect(review({ token: 'secret' }).user.username).toBe('admin');
 });
 
-test('a secret for a token holds one that lasts until the secret goes', () => {
+test('a token Secret holds a token that is valid until the Secret is deleted', () => {
   const metadata = { name: 'robot-token', annotations: { 'kubernetes.io/service-account.name': 'default' } };
   const made = harness.create('core/v1/default/secrets', {
     metadata,
@@ -172,7 +172,7 @@ test('a secret for a token holds one that lasts until the secret goes', () => {
   expect(whoami(text('token')).status).toBe(401);
 });
 
-test('the issuer says how tokens are verified, to service accounts', () => {
+test('service accounts can read the issuer discovery documents', () => {
   const credentials = bearer(tokenFor()).credentials;
   const configuration = harness.path('/.well-known/openid-configuration', '', credentials).body;
   expect(configuration).toMatchObject({ issuer, jwks_uri: 'https://127.0.0.1:6443/openid/v1/jwks' });

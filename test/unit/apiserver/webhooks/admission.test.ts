@@ -60,7 +60,7 @@ function createIn(harness: Harness, name = 'one', parameters = {}): Answer {
   return harness.create('core/v1/default/configmaps', configMap(name, { a: '1' }), { parameters });
 }
 
-test('a webhook is told who writes what', () => {
+test('a webhook receives the user and the object', () => {
   const reviews: Tree[] = [];
   const harness = serverWith('Validating', {
     hook: (review: Tree) => {
@@ -150,7 +150,7 @@ const failures: readonly (readonly [string, SimulatedWebhook | null, string])[] 
   ],
 ];
 
-test.each(failures)('when %s the request fails, unless that does not matter', (_case, hook, reason) => {
+test.each(failures)('when %s, the request fails unless failurePolicy is Ignore', (_case, hook, reason) => {
   const harness = serverWith('Validating', { hook });
   const { status, body } = createIn(harness);
   const message = body.message.replace(/[0-9a-f]{8}-[0-9a-f-]{27}/, 'UID');
@@ -176,7 +176,7 @@ test('mutating webhooks change the object one after the other', () => {
   expect(seen).toEqual([{ a: '1', b: '2' }]);
 });
 
-test('a webhook that wants to know of later changes is asked once more', () => {
+test('a webhook with reinvocationPolicy IfNeeded is called again after later changes', () => {
   const calls: string[] = [];
   const first: SimulatedWebhook = (review: Tree) => {
     calls.push(`first ${Object.keys(review.request.object.data).join('')}`);
@@ -198,7 +198,7 @@ test('a webhook that wants to know of later changes is asked once more', () => {
 test.each([
   ['IfNeeded', 'late', ['early', 'late']],
   ['Never', 'early', ['early']],
-])('a policy with reinvocationPolicy %s and webhooks hear of each other', (reinvocationPolicy, want, heard) => {
+])("a policy with reinvocationPolicy %s and webhooks see each other's changes", (reinvocationPolicy, want, heard) => {
   const calls: string[] = [];
   const hook: SimulatedWebhook = (review: Tree) => {
     calls.push(review.request.object.data.time);
@@ -270,7 +270,7 @@ test('a webhook cannot move an object to another namespace', () => {
   expect({ status, message: body.message }).toEqual({ status: 400, message });
 });
 
-test('a change that is refused is asked about once', () => {
+test('a denied change calls the webhook once', () => {
   let count = 0;
   const harness = serverWith('Validating', {
     hook: (review: Tree) => {
@@ -296,13 +296,13 @@ test('a deletion cannot be patched', () => {
   expect(body.message).toBe(`Internal error occurred: admission webhook "hook0.example.com" ${reason}`);
 });
 
-test('a dry run asks only webhooks that have no side effects', () => {
+test('a dry run calls only webhooks that have no side effects', () => {
   const dryRun = { dryRun: 'All' };
   const harmless = serverWith('Validating', { hook: (review) => response(review) });
   expect(createIn(harmless, 'one', dryRun).status).toBe(201);
 });
 
-test('conditions say which requests a webhook is asked about', () => {
+test('match conditions select the requests that a webhook receives', () => {
   const asked: string[] = [];
   const harness = serverWith('Validating', {
     hook: (review: Tree) => {
@@ -348,7 +348,7 @@ test('a webhook of another version sees the object in that one', () => {
   });
 });
 
-test('a container that a webhook puts into a pod gets what the others have', () => {
+test('a container injected by a webhook gets defaults and the token mount', () => {
   const sidecar = { name: 'sidecar', image: 'proxy' };
   const harness = serverWith('Mutating', {
     hook: patching({ op: 'add', path: '/spec/containers/-', value: sidecar }),
@@ -425,7 +425,7 @@ test.each([
   expect(managedFields?.map(({ manager }: Tree) => manager)).toEqual(managers);
 });
 
-test('the client is warned of managers that a webhook has spoilt, but gets no empty warning', () => {
+test('the client is warned of managers that a webhook has corrupted, but gets no empty warning', () => {
   const spoiling = patch([{ op: 'add', path: '/metadata/managedFields', value: [{}] }]);
   const harness = serverWith('Mutating', { hook: (review: Tree) => response(review, { ...spoiling, warnings: [''] }) });
   expect(createIn(harness, 'one', { fieldValidation: 'Warn' }).warnings).toEqual([
@@ -452,7 +452,7 @@ test('a webhook can turn an eviction into a dry run', () => {
   expect(harness.get('core/v1/default/pods/web').status).toBe(200);
 });
 
-test('a webhook can shorten the life of a token, and keep a finalizer of a namespace', () => {
+test('a webhook can shorten the lifetime of a token, and keep a finalizer of a namespace', () => {
   const tokens = mutating('serviceaccounts/token', '/spec/expirationSeconds', 600);
   tokens.create('core/v1/default/serviceaccounts', { metadata: { name: 'a' } });
   expect(tokens.create('core/v1/default/serviceaccounts/a/token', { spec: {} }).body.spec.expirationSeconds).toBe(600);
@@ -463,7 +463,7 @@ test('a webhook can shorten the life of a token, and keep a finalizer of a names
   ).toEqual(spec);
 });
 
-test('a LimitRange judges a pod after webhooks have changed it', () => {
+test('a LimitRange checks a pod after webhooks have changed it', () => {
   const harness = mutating('pods', '/spec/containers/0/resources', { limits: { cpu: '1' } });
   const limits = [{ type: 'Pod', max: { cpu: '2' } }];
   harness.create('core/v1/default/limitranges', { metadata: { name: 'limits' }, spec: { limits } });

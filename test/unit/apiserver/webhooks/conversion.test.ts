@@ -227,7 +227,7 @@ const refusals: readonly (readonly [string, SimulatedWebhook, string])[] = [
   ],
 ];
 
-test.each(refusals)('when the webhook %s the client learns it', (_case, hook, message) => {
+test.each(refusals)('when the webhook %s, the client gets an error', (_case, hook, message) => {
   const harness = serverWith(hook);
   harness.create(first, web('a', 'v1', { hostPort: 'h:1' }));
   const { status, body } = harness.get(`${second}/a`);

@@ -89,7 +89,7 @@ describe('reading', () => {
       manifest('a', { next: { finalizers: { add: ['x'] } } }),
       'spec.next.finalizers.add[0] must be an object',
     ],
-  ])('refuses %s with its place', (_name, given, message) => {
+  ])('refuses %s with its location', (_name, given, message) => {
     expect(readStage(given)).toEqual({ type: 'malformed', message: expect.stringContaining(message) });
   });
 
@@ -97,7 +97,7 @@ describe('reading', () => {
     return manifest('a', { selector: { matchExpressions: [requirement] } });
   }
 
-  test('the older form and the present one give the same stage', () => {
+  test('the older form and the current one give the same stage', () => {
     const event = { reason: 'Up', message: 'up' };
     const old = stageOf('a', { next: { event, finalizers: { empty: true }, statusTemplate: 'phase: Running' } });
     const patch = { subresource: 'status', root: 'status', template: 'phase: Running' };
@@ -192,7 +192,7 @@ describe('choosing', () => {
     expect(found.filter((name) => name === 'b').length).toBeGreaterThan(850);
   });
 
-  test('a pod can set the weight; one that is no number counts only if all are', () => {
+  test('a pod can set the weight, and a non-numeric one counts only if all are non-numeric', () => {
     const weightFrom = { expressionFrom: '.metadata.annotations.weight' };
     const stages = [stageOf('a', { weight: 5, weightFrom }), stageOf('b', { weight: 1 })];
     expect(choices(stages, podOf())).toEqual(['a', 'b']);
@@ -201,7 +201,7 @@ describe('choosing', () => {
   });
 
   test.each(['Infinity', '1e300', '-Infinity', '9007199254740991', '0x7', '0.5'])(
-    'a weight of %s takes nothing down',
+    'a weight of %s causes no crash',
     (w) => {
       const weightFrom = { jq: { expression: '.metadata.annotations["w"] | tonumber' } };
       const stages = [stageOf('a', { weightFrom }), stageOf('b', { weight: 0 })];
@@ -210,7 +210,7 @@ describe('choosing', () => {
     },
   );
 
-  test('weights above the greatest count as the greatest', () => {
+  test('weights are capped at the maximum', () => {
     const weight = Number.MAX_SAFE_INTEGER;
     const text = { weightFrom: { expressionFrom: '.metadata.annotations.weight' } };
     const stages = [stageOf('a', { weight }), stageOf('b', { weight }), stageOf('c', text)];

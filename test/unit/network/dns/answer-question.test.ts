@@ -133,16 +133,16 @@ test.each([
   ['another type for an address', '1.1.96.10.in-addr.arpa TXT', empty],
   ['a transfer of the zone', 'cluster.local AXFR', ['REFUSED']],
   ['an alias for itself', 'circle.shop.svc.cluster.local', ['SERVFAIL']],
-])('%s has none', (_, question, expected) => {
+])('%s has no records', (_, question, expected) => {
   expect(told(question)).toEqual(expected);
 });
 
-test('an alias for a name that does not exist is told with that', () => {
+test('an alias for a nonexistent name is returned with NXDOMAIN', () => {
   const alias = 'gone.shop.svc.cluster.local CNAME nothing.shop.svc.cluster.local';
   expect(told('gone.shop.svc.cluster.local')).toEqual(['NXDOMAIN', alias, 'SOA 5']);
 });
 
-test('service records tell ports and targets, and the addresses of these', () => {
+test("SRV records have ports, targets and the targets' addresses", () => {
   const web = 'web.shop.svc.cluster.local';
   expect(told(`_http._tcp.${web} SRV`)).toEqual([
     'NOERROR',
@@ -181,11 +181,11 @@ test.each([
   ['the machine itself', 'localhost', ['hosts localhost A']],
   ['an invented name', 'a.invalid', ['hosts a.invalid A']],
   ['a loopback address that nothing here has', '9.0.0.127.in-addr.arpa PTR', ['hosts 9.0.0.127.in-addr.arpa PTR']],
-])('%s is left to the machine', (_, question, expected) => {
+])("%s is forwarded to the host's resolver", (_, question, expected) => {
   expect(told(question)).toEqual(expected);
 });
 
-test('an alias of a namespace that is gone has no name any more', () => {
+test('an alias in a deleted namespace no longer resolves', () => {
   const bare = directoryOf({ namespaces: [], services: [service('shop/web', { clusterIP: '10.96.1.1' })] });
   const verdict = ask(bare, { name: 'web.shop.svc.cluster.local', type: 'A' });
   expect(verdict).toMatchObject({ type: 'answer', answer: { code: 'NXDOMAIN' } });

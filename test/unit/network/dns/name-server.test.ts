@@ -117,7 +117,7 @@ class Named {
   };
 }
 
-test('it listens at two ports, tells the API of the one that all know, and watches nothing before it is asked', () => {
+test('listens on two ports, publishes the well-known one, and starts no watch before the first query', () => {
   const named = new Named();
   expect(named.ports()).toEqual([53, 10_053]);
   const bodies = named.written.map(({ resource, body }) => [resource, JSON.parse(utf8Text(body?.bytes as Uint8Array))]);
@@ -137,13 +137,13 @@ test('it listens at two ports, tells the API of the one that all know, and watch
   expect(named.answered()).toEqual(['10.96.1.1', 'NXDOMAIN']);
 });
 
-test('where port 53 is not to be had, the API learns of the other one', () => {
+test('publishes the other port if port 53 is unavailable', () => {
   const named = new Named([53]);
   const [slice] = named.written.map(({ body }) => JSON.parse(utf8Text(body?.bytes as Uint8Array)));
   expect(slice.ports).toMatchObject([{ port: 10_053 }, { port: 10_053 }]);
 });
 
-test('a port that is taken is tried until it is free', () => {
+test('retries a port in use until it is free', () => {
   const named = new Named([10_053]);
   named.universe.runFor(1_500);
   named.taken.clear();

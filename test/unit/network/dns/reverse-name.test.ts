@@ -11,7 +11,7 @@ test.each([
   expect(addressOfReverseName(name)).toBe(address);
 });
 
-test('an address of IPv4 within one of IPv6 is the same in both forms; what is no address has no name', () => {
+test('an IPv4-mapped address has the same name in both notations, and an invalid address has none', () => {
   expect(reverseNameOf('::ffff:10.1.2.3')).toBe(reverseNameOf('::ffff:a01:203'));
   expect(['web', '', '1.2.3', '1.2.3.400'].map(reverseNameOf)).toEqual([null, null, null, null]);
 });
