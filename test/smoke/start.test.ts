@@ -8,7 +8,7 @@ interface Status {
   readonly leader: string | null;
 }
 
-test('the command starts a cluster, which gets another leader after a kill, and deletes it', async () => {
+test('the CLI starts a cluster, which gets another leader after a kill, and deletes it', async () => {
   await using command = new CommandLine();
   const { stdout: started } = await command.run('start --detach --masters 3 --nodes 1');
   expect(started).toMatch(/^cluster default is ready .*: 3 masters.*Objects will not be kept after a stop/s);

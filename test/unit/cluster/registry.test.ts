@@ -18,11 +18,11 @@ test.each([
   [{ registry: { users: { 'a:b': 'c' } } }, 'registry.users must be an object with a password'],
   [{ registry: { users: { a: '' } } }, 'registry.users must be an object with a password'],
   [{ registry: true, simulated: { seed: 1 } }, 'registry and simulated are mutually exclusive'],
-])('%j is refused', (options, complaint) => {
-  expect(() => checkOptions(options)).toThrow(complaint);
+])('%j is refused', (options, problem) => {
+  expect(() => checkOptions(options)).toThrow(problem);
 });
 
-test('a name that tells no registry needs one of the cluster’s own', async () => {
+test('an image name without a registry requires the cluster registry', async () => {
   await expect(pushTo(null, 'shop:v1', {})).rejects.toThrow('"shop:v1" names no registry, and the cluster has none');
   await expect(pushTo('127.0.0.1:5000', 'Shop', {})).rejects.toThrow('"Shop" is not a valid image name');
 });

@@ -21,13 +21,13 @@ test.each<[string, unknown, string]>([
     stage('bad', 'next: { statusTemplate: "phase: {{ nope }}" }'),
     'stages[0] (bad): spec.next.statusTemplate line 1: function "nope" not defined',
   ],
-])('%s is refused', (_name, stages, complaint) => {
+])('%s is refused', (_name, stages, problem) => {
   const start = (): unknown => checkOptions({ stages: stages as string });
-  expect(start).toThrow(complaint);
+  expect(start).toThrow(problem);
   expect(start).toThrow(/^[^\n]*$/);
 });
 
-test('texts, lists and objects are taken', () => {
+test('accepts strings, lists and objects', () => {
   const text = `${head}metadata: { name: a }\nspec: { resourceRef: { kind: Pod }, next: { delete: true } }`;
   const { manifests, warnings } = checkOptions({ stages: text }).stages;
   expect(manifests).toHaveLength(1);

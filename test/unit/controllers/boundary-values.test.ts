@@ -7,7 +7,7 @@ import { indexOf } from '../../../src/control-plane/controllers/job/pods.ts';
 import type { Tally } from '../../../src/control-plane/controllers/job/tally.ts';
 import { nextStep, ranksOf } from '../../../src/control-plane/controllers/statefulset/order.ts';
 import { scaledValue } from '../../../src/kubernetes/api/int-or-string.ts';
-import { indexesComplaint, parseIndexes } from '../../../src/kubernetes/kinds/job/indexes.ts';
+import { indexesProblem, parseIndexes } from '../../../src/kubernetes/kinds/job/indexes.ts';
 import type { Job } from '../../../src/kubernetes/kinds/job/types.ts';
 import type { Pod } from '../../../src/kubernetes/kinds/pod/types.ts';
 import { deviceUsageOf } from '../../../src/kubernetes/kinds/resourcequota/device-usage.ts';
@@ -43,7 +43,7 @@ test.each([
 });
 
 test('indexes with a plus sign are read as validation accepts them', () => {
-  expect(indexesComplaint('+1-+3', 5)).toBeNull();
+  expect(indexesProblem('+1-+3', 5)).toBeNull();
   expect(parseIndexes('+1-+3', 5)).toEqual([{ first: 1, last: 3 }]);
 });
 
@@ -70,7 +70,7 @@ test('a quota counts a claim for 2^63 - 1 devices, which is a bigint in the API 
   expect([...deviceUsageOf({ spec: { devices: { requests } } } as never).values()]).toEqual([2 ** 63]);
 });
 
-test('two ClusterRoles that aggregate each other do not swap their rules for ever', () => {
+test('two ClusterRoles that aggregate each other do not swap their rules forever', () => {
   const controller = clusterRoleAggregationController;
   const roles = ['get', 'list'].map((verb) => ({
     apiVersion: 'rbac.authorization.k8s.io/v1',

@@ -6,7 +6,7 @@ import { type BuildStages, stagesOf, targetStage } from '../../../src/node/image
 import { parseDockerfile } from '../../../src/node/images/dockerfile.ts';
 import { FileTree, type TreeFile } from '../../../src/node/images/file-tree.ts';
 import { removedPaths, whiteoutOf } from '../../../src/node/images/layer-changes.ts';
-import type { Complaint, ImageConfig } from '../../../src/node/images/manifest.ts';
+import type { ImageConfig, InvalidInput } from '../../../src/node/images/manifest.ts';
 
 const base: ImageConfig = {
   entrypoint: ['/entry'],
@@ -18,15 +18,15 @@ const base: ImageConfig = {
 
 type Given = Readonly<Record<string, string>>;
 
-function staged(text: string, given: Given = {}): BuildStages | Complaint {
+function staged(text: string, given: Given = {}): BuildStages | InvalidInput {
   const instructions = parseDockerfile(text);
   return 'type' in instructions ? instructions : stagesOf(instructions, given, 'amd64');
 }
 
 /** Plans the last stage. */
-function built(text: string, given: Given = {}): StagePlan | Complaint {
+function built(text: string, given: Given = {}): StagePlan | InvalidInput {
   const found = staged(text, given);
-  if (found.type === 'complaint') return found;
+  if (found.type === 'invalid') return found;
   const { stages, globals } = found;
   const [last] = stages.slice(-1);
   return planStage(last as (typeof stages)[number], { given, globals, before: stages.slice(0, -1) }, base);
@@ -133,7 +133,7 @@ test('working directories can lead up, but not above the root', () => {
   expect(config.workingDirectory).toBe('/d');
 });
 
-test('a text that is no signal is refused', () => {
+test('an invalid stop signal is rejected', () => {
   expect(built('FROM a\nSTOPSIGNAL "TERM 1; reboot; #"')).toMatchObject({
     message: expect.stringContaining('line 2: "TERM 1; reboot; #" is no signal: expected a name such as SIGTERM'),
   });
@@ -178,7 +178,7 @@ COPY --from=other:2 /a /
 });
 
 describe('RUN', () => {
-  test('gets the settings at its place', () => {
+  test('uses the settings in effect at its line', () => {
     const text = 'FROM a\nARG LEVEL=1\nENV MODE=x\nUSER web\nWORKDIR /app\nRUN --network=none make $MODE';
     expect(runOf(text, { http_proxy: 'proxy' })).toMatchObject({
       argv: ['/bin/sh', '-c', 'make $MODE'],
@@ -219,13 +219,13 @@ describe('RUN', () => {
   });
 });
 
-test('another sign can continue lines', () => {
+test('the line continuation character can be changed', () => {
   expect(built('# escape=`\nFROM a\nENV A=c:\\x `\n  B=1')).toMatchObject({
     config: { env: [base.env[0], { name: 'A', value: 'c:\\x' }, { name: 'B', value: '1' }] },
   });
 });
 
-describe('mistakes are named with their line', () => {
+describe('errors have their line number', () => {
   test.each([
     ['FROM a\nONBUILD COPY . .', 'line 2: ONBUILD is not supported'],
     ['FROM a\nCOPY --exclude=a a b', 'line 2: COPY --exclude is not supported'],
@@ -254,7 +254,7 @@ describe('mistakes are named with their line', () => {
     ],
     ['FROM a b', 'line 1: expected FROM IMAGE [AS NAME]'],
   ])('%j', (text, message) => {
-    expect(built(text)).toMatchObject({ type: 'complaint', message: expect.stringContaining(message) });
+    expect(built(text)).toMatchObject({ type: 'invalid', message: expect.stringContaining(message) });
   });
 });
 

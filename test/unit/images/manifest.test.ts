@@ -43,13 +43,13 @@ describe('a manifest', () => {
     ['layers that are none', 'x', 'names no layers'],
     ['null', [null], 'without a digest'],
   ])('with %s is refused', (_name, layers, message) => {
-    expect(manifest(layers)).toMatchObject({ type: 'complaint', message: expect.stringContaining(message) });
+    expect(manifest(layers)).toMatchObject({ type: 'invalid', message: expect.stringContaining(message) });
   });
 
   test.each(['', 'x', 'null', '[]', '{"schemaVersion":1}', '{"schemaVersion":2}', '\xff'])(
-    'that is none is a complaint: %j',
+    'that is malformed is rejected: %j',
     (text) => {
-      expect(parseManifest(utf8(text), '').type).toBe('complaint');
+      expect(parseManifest(utf8(text), '').type).toBe('invalid');
     },
   );
 });
@@ -77,7 +77,7 @@ describe('an index', () => {
 });
 
 describe('a configuration', () => {
-  test('says what starts, and with which layers', () => {
+  test('has the start command and the layers', () => {
     const rootfs = { type: 'layers', diff_ids: [digest('1')] };
     const own = { Entrypoint: ['node'], Cmd: null, Env: ['A=b=c', 'D'], WorkingDir: '/app', User: 'root' };
     expect(parseConfig(bytesOf({ os: 'plan9', config: own, rootfs }))).toEqual({
@@ -101,6 +101,6 @@ describe('a configuration', () => {
     [{ rootfs: { diff_ids: ['x'] } }],
     ['text'],
   ])('that is malformed is refused: %j', (value) => {
-    expect(parseConfig(bytesOf(value))).toMatchObject({ type: 'complaint' });
+    expect(parseConfig(bytesOf(value))).toMatchObject({ type: 'invalid' });
   });
 });

@@ -60,18 +60,18 @@ test.each<[string, KindBench, string, object, string]>([
     '',
   ],
 ])('%s', (_name, bench, name, spec, want) => {
-  const found = bench.complaints({ metadata: { name }, spec } as Json);
+  const found = bench.problems({ metadata: { name }, spec } as Json);
   expect(found).toEqual(want === '' ? [] : [expect.stringMatching(new RegExp(`^spec: Invalid value: .*: ${want}$`))]);
 });
 
-test('every cluster has them, in a form that may be written', () => {
+test('the default flow control objects are valid', () => {
   const cluster = new Harness();
   for (const [resource, objects] of [mandatoryObjects(), suggestedObjects()].flatMap(Object.entries)) {
     const path = `${group}/v1/-/${resource}`;
     const names = cluster.list(path).body.items.map(({ metadata }) => metadata.name);
     expect(names).toEqual(expect.arrayContaining(['catch-all', 'exempt', 'global-default']));
     const bench = resource === 'flowschemas' ? schemas : levels;
-    expect(objects.flatMap((object) => bench.complaints(object as Json))).toEqual([]);
+    expect(objects.flatMap((object) => bench.problems(object as Json))).toEqual([]);
     expect(cluster.update(`${path}/exempt`, cluster.get(`${path}/exempt`).body).status).toBe(200);
   }
 });

@@ -113,8 +113,8 @@ const everything: Json = spec({
   os: { name: 'linux' },
 });
 
-test('a pod that uses nearly everything as it should is fine', () => {
-  expect(pods.complaints(everything)).toEqual([]);
+test('a valid pod that uses almost every field is accepted', () => {
+  expect(pods.problems(everything)).toEqual([]);
 });
 
 test.each<[string, Json, readonly string[]]>([
@@ -146,7 +146,7 @@ test.each<[string, Json, readonly string[]]>([
     [`${v0}.persistentVolumeClaim.claimName: Required value`],
   ],
   [
-    'a mode that is none',
+    'an invalid mode',
     volume({ secret: { secretName: 's', defaultMode: 512 } }),
     [`${v0}.secret.defaultMode: Invalid value: 512: must be a number between 0 and 0777 (octal), both inclusive`],
   ],
@@ -196,7 +196,7 @@ test.each<[string, Json, readonly string[]]>([
     [`${v0}.downwardAPI: Required value: one of fieldRef and resourceFieldRef is required`],
   ],
   [
-    'a file that tells a field that only variables can',
+    'a file with a field that only variables support',
     volume({ downwardAPI: { items: [{ path: 'a', fieldRef: { fieldPath: 'status.podIP' } }] } }),
     [
       `${v0}.downwardAPI.fieldRef.fieldPath: Unsupported value: "status.podIP": supported values: "metadata.annotations", "metadata.labels", "metadata.name", "metadata.namespace", "metadata.uid"`,
@@ -281,7 +281,7 @@ test.each<[string, Json, readonly string[]]>([
     [`${c0}.readinessProbe.terminationGracePeriodSeconds: Invalid value: 5: must not be set for readinessProbes`],
   ],
   [
-    'a header that is none',
+    'an invalid header',
     container({ livenessProbe: { httpGet: { port: 80, httpHeaders: [{ name: 'a b', value: '' }] } } }),
     [
       `${c0}.livenessProbe.httpGet.httpHeaders: Invalid value: "a b": a valid HTTP header must consist of alphanumeric characters or '-' (e.g. 'X-Header-Name', regex used for validation is '[-A-Za-z0-9]+')`,
@@ -435,12 +435,12 @@ test.each<[string, Json, readonly string[]]>([
     ],
   ],
   [
-    'a volume of an image that nobody names',
+    'an image volume without a reference',
     spec({ volumes: [{ name: 'own', image: {} }] }),
     [`${v0}.image.reference: Required value`],
   ],
 ])('%s is reported', (_, tree, want) => {
-  expect(pods.complaints(tree)).toEqual(want);
+  expect(pods.problems(tree)).toEqual(want);
 });
 
 test.each<[object, readonly string[]]>([
@@ -452,7 +452,7 @@ test.each<[object, readonly string[]]>([
   ],
   [{ hostnameOverride: 'web', hostNetwork: true }, ['Forbidden: may not be specified when hostNetwork is true']],
 ])('of the host names %j, %j is reported', (names, want) => {
-  expect(pods.complaints(spec(names))).toEqual(want.map((each) => `spec.hostnameOverride: ${each}`));
+  expect(pods.problems(spec(names))).toEqual(want.map((each) => `spec.hostnameOverride: ${each}`));
 });
 
 const fileKey = `${c0}.env[0].valueFrom.fileKeyRef`;
@@ -483,11 +483,11 @@ test.each<[string, object, readonly string[]]>([
     { name: 'v', emptyDir: {} },
     { name: 'c', configMap: { name: 'c' } },
   ];
-  expect(pods.complaints(container({ env: [{ name: 'A', valueFrom: { fileKeyRef } }] }, { volumes }))).toEqual(want);
+  expect(pods.problems(container({ env: [{ name: 'A', valueFrom: { fileKeyRef } }] }, { volumes }))).toEqual(want);
 });
 
-test('a grace period below zero is taken, as one of a second', () => {
-  expect(pods.complaints(spec({ terminationGracePeriodSeconds: -1 }))).toEqual([]);
+test('a negative grace period is accepted as one second', () => {
+  expect(pods.problems(spec({ terminationGracePeriodSeconds: -1 }))).toEqual([]);
 });
 
 test.each<[string, object, readonly string[]]>([
@@ -510,7 +510,7 @@ test.each<[string, object, readonly string[]]>([
   const template = { metadata: { labels: { app: 'x' } }, spec: podSpec };
   const deployments = new KindBench('apps', 'Deployment');
   const tree = { metadata, spec: { selector: { matchLabels: { app: 'x' } }, template } } as unknown as Json;
-  expect(deployments.complaints(tree)).toEqual(want);
+  expect(deployments.problems(tree)).toEqual(want);
 });
 
 test('a template cannot have ephemeral containers', () => {
@@ -519,7 +519,7 @@ test('a template cannot have ephemeral containers', () => {
     metadata: { labels: { app: 'x' }, annotations: { 'bad key': '' } },
     spec: { containers: [main], ephemeralContainers: [{ name: 'e', image: 'x' }] },
   };
-  expect(deployments.complaints({ metadata, spec: { selector: { matchLabels: { app: 'x' } }, template } })).toEqual([
+  expect(deployments.problems({ metadata, spec: { selector: { matchLabels: { app: 'x' } }, template } })).toEqual([
     `spec.template.annotations: Invalid value: "bad key": name part ${qualified}`,
     'spec.template.spec.ephemeralContainers: Forbidden: ephemeral containers not allowed in pod template',
   ]);
@@ -535,8 +535,6 @@ test('containers of a stateful set may mount its claims', () => {
     metadata,
     spec: { selector: { matchLabels: { app: 'x' } }, template, volumeClaimTemplates: claims },
   });
-  expect(sets.complaints(tree([{ metadata: { name: 'data' }, spec: claim }]))).toEqual([]);
-  expect(sets.complaints(tree([]))).toEqual([
-    'spec.template.spec.containers[0].volumeMounts[0].name: Not found: "data"',
-  ]);
+  expect(sets.problems(tree([{ metadata: { name: 'data' }, spec: claim }]))).toEqual([]);
+  expect(sets.problems(tree([]))).toEqual(['spec.template.spec.containers[0].volumeMounts[0].name: Not found: "data"']);
 });

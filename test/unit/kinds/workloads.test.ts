@@ -30,15 +30,10 @@ function created(strategy: KindStrategy, spec: object): AnyObject {
   return object;
 }
 
-const complaints = (strategy: KindStrategy, spec: object): readonly string[] =>
+const problems = (strategy: KindStrategy, spec: object): readonly string[] =>
   strategy.validateCreate(created(strategy, spec)).map(formatFieldError);
 
-function changeComplaints(
-  strategy: KindStrategy,
-  before: object,
-  after: object,
-  status: object = {},
-): readonly string[] {
+function changeProblems(strategy: KindStrategy, before: object, after: object, status: object = {}): readonly string[] {
   const old = { ...created(strategy, before), status };
   const next = decoded(strategy, after);
   strategy.prepareForUpdate(next, old, 0 as WallMs);
@@ -51,7 +46,7 @@ const webSpec: JsonObject = { selector: { matchLabels: labels }, template } as u
 
 const daemonSets = strategyOf('apps', 'DaemonSet');
 
-test('a daemon set gets the defaults of Kubernetes', () => {
+test('a daemon set gets the Kubernetes defaults', () => {
   expect(created(daemonSets, webSpec)).toMatchObject({
     spec: {
       updateStrategy: { type: 'RollingUpdate', rollingUpdate: { maxUnavailable: 1, maxSurge: 0 } },
@@ -59,7 +54,7 @@ test('a daemon set gets the defaults of Kubernetes', () => {
     },
     status: { currentNumberScheduled: 0, numberMisscheduled: 0, desiredNumberScheduled: 0, numberReady: 0 },
   });
-  expect(complaints(daemonSets, webSpec)).toEqual([]);
+  expect(problems(daemonSets, webSpec)).toEqual([]);
 });
 
 const rolling = (rollingUpdate: object): object => ({
@@ -100,21 +95,21 @@ test.each<[object, readonly string[]]>([
       'spec.template.spec.activeDeadlineSeconds: Forbidden: activeDeadlineSeconds in DaemonSet is not Supported',
     ],
   ],
-])('of a wrong daemon set everything is told: %#', (spec, want) => {
-  expect(complaints(daemonSets, spec)).toEqual(want);
+])('reports all errors of an invalid DaemonSet: %#', (spec, want) => {
+  expect(problems(daemonSets, spec)).toEqual(want);
 });
 
-test('the selector of a daemon set stays', () => {
+test("a DaemonSet's selector is immutable", () => {
   const other = {
     selector: { matchLabels: { app: 'x' } },
     template: { ...template, metadata: { labels: { app: 'x' } } },
   };
-  expect(changeComplaints(daemonSets, webSpec, other)).toEqual([
+  expect(changeProblems(daemonSets, webSpec, other)).toEqual([
     'spec.selector: Invalid value: {"matchLabels":{"app":"x"}}: field is immutable',
   ]);
 });
 
-test('the data of a controller revision are there and stay', () => {
+test("a ControllerRevision's data is required and immutable", () => {
   const revisions = strategyOf('apps', 'ControllerRevision');
   const revision = (data: object | undefined, number: number): AnyObject =>
     ({
@@ -145,7 +140,7 @@ const claimTemplate = {
 };
 const emptyClaim = { metadata: { name: 'data' }, spec: {} };
 
-test('a stateful set gets the defaults of Kubernetes, its claims too', () => {
+test('a stateful set gets the Kubernetes defaults, its claims too', () => {
   const made = created(statefulSets, { ...webSpec, volumeClaimTemplates: [claimTemplate] });
   expect(made).toMatchObject({
     spec: {
@@ -192,23 +187,23 @@ test.each<[object, readonly string[]]>([
       'spec.persistentVolumeClaimRetentionPolicy.whenDeleted: Unsupported value: "Keep": supported values: "Retain", "Delete"',
     ],
   ],
-])('of a wrong stateful set everything is told: %#', (spec, want) => {
-  expect(complaints(statefulSets, spec)).toEqual(want);
+])('reports all errors of an invalid StatefulSet: %#', (spec, want) => {
+  expect(problems(statefulSets, spec)).toEqual(want);
 });
 
-test('claims that could not be made are told of when the set is, and never again', () => {
+test('invalid claim templates are reported only when the StatefulSet is created', () => {
   const spec = { ...webSpec, volumeClaimTemplates: [emptyClaim] };
-  expect(complaints(statefulSets, spec)).toEqual([
+  expect(problems(statefulSets, spec)).toEqual([
     'spec.volumeClaimTemplates[0].spec.accessModes: Required value: at least 1 access mode is required',
     'spec.volumeClaimTemplates[0].spec.resources[storage]: Required value',
   ]);
-  expect(changeComplaints(statefulSets, spec, { ...spec, replicas: 2 })).toEqual([]);
+  expect(changeProblems(statefulSets, spec, { ...spec, replicas: 2 })).toEqual([]);
 });
 
-test('of a stateful set only what says how many pods there are and of what may change', () => {
+test("a StatefulSet's spec is immutable except for fields such as replicas and template", () => {
   const after = { ...webSpec, replicas: 3, minReadySeconds: 1, ordinals: { start: 2 } };
-  expect(changeComplaints(statefulSets, webSpec, after)).toEqual([]);
-  expect(changeComplaints(statefulSets, webSpec, { ...webSpec, volumeClaimTemplates: [claimTemplate] })).toEqual([
+  expect(changeProblems(statefulSets, webSpec, after)).toEqual([]);
+  expect(changeProblems(statefulSets, webSpec, { ...webSpec, volumeClaimTemplates: [claimTemplate] })).toEqual([
     "spec: Forbidden: updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template', 'updateStrategy', 'revisionHistoryLimit', 'persistentVolumeClaimRetentionPolicy' and 'minReadySeconds' are forbidden",
   ]);
 });
@@ -218,7 +213,7 @@ const jobTemplate = { spec: { containers: [{ name: 'a', image: 'nginx:1' }], res
 const jobSpec = { template: jobTemplate };
 const elastic = { ...jobSpec, completionMode: 'Indexed', completions: 3, parallelism: 3 };
 
-test('a job gets the defaults of Kubernetes, and a selector of its own', () => {
+test('a job gets the Kubernetes defaults, and a selector of its own', () => {
   const made = created(jobs, jobSpec);
   expect(made.spec).toMatchObject({
     parallelism: 1,
@@ -278,25 +273,25 @@ test.each<[object, readonly string[]]>([
       'spec.successPolicy.rules[1]: Required value: at least one of succeededCount or succeededIndexes must be specified',
     ],
   ],
-])('of a wrong job everything is told: %#', (spec, want) => {
-  expect(complaints(jobs, spec)).toEqual(want);
+])('reports all errors of an invalid Job: %#', (spec, want) => {
+  expect(problems(jobs, spec)).toEqual(want);
 });
 
-test('an indexed job grows and shrinks in pods and indexes at once; otherwise what it is to do stays', () => {
+test('an indexed Job can change parallelism and completions together, but its work is otherwise immutable', () => {
   const owned = (spec: object): object => ({
     ...spec,
     selector: { matchLabels: labels },
     manualSelector: true,
     template: { ...jobTemplate, metadata: { labels } },
   });
-  expect(changeComplaints(jobs, owned(elastic), owned({ ...elastic, completions: 5, parallelism: 5 }))).toEqual([]);
-  expect(changeComplaints(jobs, owned(elastic), owned({ ...elastic, completions: 5 }))).toEqual([
+  expect(changeProblems(jobs, owned(elastic), owned({ ...elastic, completions: 5, parallelism: 5 }))).toEqual([]);
+  expect(changeProblems(jobs, owned(elastic), owned({ ...elastic, completions: 5 }))).toEqual([
     'spec.completions: Invalid value: 5: can only be modified in tandem with spec.parallelism',
   ]);
   const other = { ...jobTemplate, metadata: { labels }, spec: { ...jobTemplate.spec, nodeSelector: { a: 'b' } } };
   const moved = { ...owned({ ...jobSpec, suspend: true }), template: other };
-  expect(changeComplaints(jobs, owned({ ...jobSpec, suspend: true }), moved)).toEqual([]);
-  expect(changeComplaints(jobs, owned(jobSpec), { ...owned(jobSpec), template: other }).join()).toContain(
+  expect(changeProblems(jobs, owned({ ...jobSpec, suspend: true }), moved)).toEqual([]);
+  expect(changeProblems(jobs, owned(jobSpec), { ...owned(jobSpec), template: other }).join()).toContain(
     'spec.template: Invalid value',
   );
 });
@@ -311,7 +306,7 @@ test.each<[string, object, object, boolean]>([
   ['but not before it is seen to be suspended', started, { resources: { requests: { cpu: '2' } } }, false],
   ['but nothing else of its containers', {}, { resources: { requests: { cpu: '2' } }, image: 'other' }, false],
   ['but not their names', {}, { name: 'other' }, false],
-])('what the containers of a suspended job get may change %s', (_what, status, change, isAllowed) => {
+])('the container resources of a suspended Job can change %s', (_what, status, change, isAllowed) => {
   const spec = (more: object): object => ({
     suspend: true,
     selector: { matchLabels: labels },
@@ -321,15 +316,15 @@ test.each<[string, object, object, boolean]>([
       spec: { restartPolicy: 'Never', containers: [{ name: 'a', image: 'x', ...more }] },
     },
   });
-  const complaints = changeComplaints(jobs, spec({}), { ...spec(change), suspend: false }, status);
-  expect(complaints.length === 0).toBe(isAllowed);
-  if (!isAllowed) expect(complaints[0]).toMatch(/^spec\.template.*field is immutable$/);
+  const problems = changeProblems(jobs, spec({}), { ...spec(change), suspend: false }, status);
+  expect(problems.length === 0).toBe(isAllowed);
+  if (!isAllowed) expect(problems[0]).toMatch(/^spec\.template.*field is immutable$/);
 });
 
 const cronJobs = strategyOf('batch', 'CronJob');
 const cronSpec = { schedule: '*/5 * * * *', jobTemplate: { spec: jobSpec } };
 
-test('a cron job gets the defaults of Kubernetes', () => {
+test('a cron job gets the Kubernetes defaults', () => {
   const made = created(cronJobs, cronSpec);
   const defaults = {
     concurrencyPolicy: 'Allow',
@@ -361,11 +356,11 @@ test.each<[object, readonly string[]]>([
     { ...cronSpec, jobTemplate: { spec: { template: { spec: { containers: jobTemplate.spec.containers } } } } },
     ['spec.jobTemplate.spec.template.spec.restartPolicy: Required value: valid values: "OnFailure", "Never"'],
   ],
-])('of a wrong cron job everything is told: %#', (spec, want) => {
-  expect(complaints(cronJobs, spec)).toEqual(want);
+])('reports all errors of an invalid CronJob: %#', (spec, want) => {
+  expect(problems(cronJobs, spec)).toEqual(want);
 });
 
-test('a disruption budget asks for one of two amounts', () => {
+test('a disruption budget takes either minAvailable or maxUnavailable', () => {
   const budgets = strategyOf('policy', 'PodDisruptionBudget');
   const selector = { matchLabels: labels };
   expect(created(budgets, { minAvailable: 1, selector }).status).toEqual({
@@ -374,19 +369,17 @@ test('a disruption budget asks for one of two amounts', () => {
     desiredHealthy: 0,
     expectedPods: 0,
   });
-  expect(complaints(budgets, { minAvailable: '120%', maxUnavailable: 1, unhealthyPodEvictionPolicy: 'Never' })).toEqual(
-    [
-      'spec: Invalid value: {"minAvailable":"120%","maxUnavailable":1,"unhealthyPodEvictionPolicy":"Never"}: minAvailable and maxUnavailable cannot be both set',
-      'spec.minAvailable: Invalid value: "120%": must not be greater than 100%',
-      'spec.unhealthyPodEvictionPolicy: Unsupported value: "Never": supported values: "AlwaysAllow", "IfHealthyBudget"',
-    ],
-  );
+  expect(problems(budgets, { minAvailable: '120%', maxUnavailable: 1, unhealthyPodEvictionPolicy: 'Never' })).toEqual([
+    'spec: Invalid value: {"minAvailable":"120%","maxUnavailable":1,"unhealthyPodEvictionPolicy":"Never"}: minAvailable and maxUnavailable cannot be both set',
+    'spec.minAvailable: Invalid value: "120%": must not be greater than 100%',
+    'spec.unhealthyPodEvictionPolicy: Unsupported value: "Never": supported values: "AlwaysAllow", "IfHealthyBudget"',
+  ]);
 });
 
-test('a replication controller selects what its template says, unless it is told otherwise', () => {
+test("a ReplicationController's selector defaults to its template labels", () => {
   const controllers = strategyOf('', 'ReplicationController');
   expect(created(controllers, { template }).spec).toMatchObject({ replicas: 1, selector: labels });
-  expect(complaints(controllers, { selector: { app: 'other' }, template })).toEqual([
+  expect(problems(controllers, { selector: { app: 'other' }, template })).toEqual([
     'spec.template.metadata.labels: Invalid value: {"app":"web"}: `selector` does not match template `labels`',
   ]);
 });

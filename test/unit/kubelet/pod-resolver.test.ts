@@ -22,7 +22,7 @@ function resolverOf(spec: Partial<PodSpec>, of = node) {
 const cluster = { servers: ['10.96.0.10'], searches: [...own, 'home.example'], options: ['ndots:5'] };
 
 test.each<[string, Partial<PodSpec>, object]>([
-  ['a pod that says nothing', {}, cluster],
+  ['a pod without DNS settings', {}, cluster],
   ['ClusterFirst', { dnsPolicy: 'ClusterFirst' }, cluster],
   ['ClusterFirst with the network of the machine', { dnsPolicy: 'ClusterFirst', hostNetwork: true }, node.machine],
   ['ClusterFirstWithHostNet', { dnsPolicy: 'ClusterFirstWithHostNet', hostNetwork: true }, cluster],
@@ -40,21 +40,21 @@ test.each<[string, Partial<PodSpec>, object]>([
     { servers: ['10.96.0.10', '1.1.1.1'], searches: [...own, 'home.example', 'a'], options: ['ndots:2'] },
   ],
 ])('%s', (_, spec, expected) => {
-  expect(resolverOf(spec)).toEqual({ settings: expected, complaints: [] });
+  expect(resolverOf(spec)).toEqual({ settings: expected, problems: [] });
 });
 
-test('where the cluster has no name server the machine is asked', () => {
+test("falls back to the host's resolver without cluster DNS", () => {
   expect(resolverOf({}, { ...node, cluster: [] }).settings).toEqual(node.machine);
 });
 
-test('what is too much is left out, and told', () => {
+test('entries beyond the limits are dropped with a warning', () => {
   const searches = Array.from({ length: 32 }, (_, index) => `${index}.${'a'.repeat(80)}`);
-  const { settings, complaints } = resolverOf({
+  const { settings, problems } = resolverOf({
     dnsConfig: { nameservers: ['1.1.1.1', '2.2.2.2', '3.3.3.3'], searches },
   });
   expect(settings.servers).toEqual(['10.96.0.10', '1.1.1.1', '2.2.2.2']);
   expect(settings.searches.join(' ').length).toBeLessThanOrEqual(2_048);
-  expect(complaints).toEqual([
+  expect(problems).toEqual([
     expect.stringMatching(
       /^Search Line limits were exceeded, some search paths have been omitted, the applied search line/,
     ),

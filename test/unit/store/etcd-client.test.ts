@@ -41,7 +41,7 @@ function answerThroughEtcd(mvcc: Mvcc, request: StoreRequest): StoreReply {
   const read = readCall(call.method, call.bytes);
   if (!('request' in read)) throw new Error('message' in read ? read.message : 'it has to wait');
   const reply = respond(mvcc, read.request);
-  const bytes = read.answer(reply, { clusterId: 1, memberId: 1, raftTerm: 1, members: [] });
+  const bytes = read.toResponse(reply, { clusterId: 1, memberId: 1, raftTerm: 1, members: [] });
   if (!(bytes instanceof Uint8Array)) throw new Error('the etcd answers at once');
   // A clone has plain bytes where the codec returns Buffers.
   return structuredClone(call.read(bytes));
@@ -145,7 +145,7 @@ test.each([
     '80AC:error:0A000412:SSL routines:ssl3_read_bytes:sslv3 alert bad certificate:rec.c\n',
     'it refuses the certificate of this client, or requires one',
   ],
-])('the connection problem "%s" is said in a few words', (message, expected) => {
+])('the connection problem "%s" gets a short message', (message, expected) => {
   expect(connectionProblem(message)).toBe(expected);
 });
 

@@ -59,7 +59,7 @@ function disturb(cluster: SimulatedCluster): () => void {
   }
 }
 
-test.each([1, 2, 3, 4])('seed %i: the deployment ends as it was last asked for', (seed) => {
+test.each([1, 2, 3, 4])('seed %i: the Deployment converges to its latest spec', (seed) => {
   const cluster = new SimulatedCluster(3, seed);
   cluster.create(deploymentResource, deployment(2));
   let replicas = 2;
@@ -82,10 +82,10 @@ test.each([1, 2, 3, 4])('seed %i: the deployment ends as it was last asked for',
   const sized = cluster.list(replicaSetResource).filter((set) => (set.spec as { replicas?: number }).replicas !== 0);
   expect(sized).toHaveLength(1);
   expect(cluster.activeMasters()).toHaveLength(1);
-  expect(cluster.complaints.filter((complaint) => complaint.includes('Error'))).toEqual([]);
+  expect(cluster.problems.filter((problem) => problem.includes('Error'))).toEqual([]);
 });
 
-test('the Lease in kube-system names who runs the controllers', () => {
+test('the Lease in kube-system names the leading controller manager', () => {
   const cluster = new SimulatedCluster(3, 9);
   cluster.universe.runFor(4_000);
   const [active = ''] = cluster.activeMasters();

@@ -40,7 +40,7 @@ function end(cluster: SimulatedCluster, ends: Map<string, string>): void {
 }
 
 test.each([1, 2, 3, 4])(
-  'seed %i: a job counts each pod once through the deaths of masters, and goes with its pods',
+  'seed %i: a Job counts each pod once across master failures, and is deleted with its pods',
   (seed) => {
     const cluster = new SimulatedCluster(3, seed);
     addNodes(cluster, nodes);
@@ -65,6 +65,6 @@ test.each([1, 2, 3, 4])(
     expect(cluster.list(podResource).flatMap(({ metadata }) => metadata.finalizers ?? [])).toEqual([]);
     cluster.remove(jobResource, 'work', 'default', { propagationPolicy: 'Background' });
     tendUntil(cluster, { nodes }, () => cluster.list(podResource).length === 0, 30_000);
-    expect(cluster.complaints.filter((complaint) => complaint.includes('Error'))).toEqual([]);
+    expect(cluster.problems.filter((problem) => problem.includes('Error'))).toEqual([]);
   },
 );

@@ -58,16 +58,16 @@ const readiness = ({ status }: Node | Pod): string | undefined =>
   status?.conditions?.find(({ type }) => type === 'Ready')?.status;
 const taints = ({ spec }: Node): readonly string[] => (spec.taints ?? []).map(({ key, effect }) => `${key}:${effect}`);
 
-test('each node gets a range of its own for its pods', () => {
+test('each node gets its own pod CIDR', () => {
   const cluster = new SimulatedCluster(1, 1);
   for (const name of ['node-0', 'node-1', 'node-2']) addNode(cluster, name);
   cluster.universe.runFor(3_000);
   const ranges = ['node-0', 'node-1', 'node-2'].map((name) => node(cluster, name).spec.podCIDR);
   expect([...ranges].sort()).toEqual(['10.244.0.0/24', '10.244.1.0/24', '10.244.2.0/24']);
-  expect(cluster.complaints).toEqual([]);
+  expect(cluster.problems).toEqual([]);
 });
 
-test('a silent node is marked after its grace, its pods are not ready, and those that do not tolerate it go', () => {
+test('a silent node is marked after the grace period, and its pods become unready and are evicted unless they tolerate it', () => {
   const cluster = new SimulatedCluster(1, 2);
   addNode(cluster, 'node-0');
   addNode(cluster, 'node-1');
@@ -91,10 +91,10 @@ test('a silent node is marked after its grace, its pods are not ready, and those
   expect(pod(cluster, 'patient')?.metadata.deletionTimestamp).toBeUndefined();
   expect(pod(cluster, 'other')?.metadata.deletionTimestamp).toBeUndefined();
   expect(readiness(node(cluster, 'node-1'))).toBe('True');
-  expect(cluster.complaints).toEqual([]);
+  expect(cluster.problems).toEqual([]);
 });
 
-test('nodes that were all unready at their start have one grace when they fall silent later, not two', () => {
+test('nodes that all started unready get one grace period, not two, when their heartbeats stop', () => {
   const cluster = new SimulatedCluster(1, 7);
   for (const name of ['node-0', 'node-1']) {
     addNode(cluster, name);
@@ -126,7 +126,7 @@ test('a node that comes back in time keeps its pods and loses its taints', () =>
   expect(pod(cluster, 'web')?.metadata.deletionTimestamp).toBeUndefined();
 });
 
-test('nodes that all fall silent together are marked, but lose no pods; who is not heard of after the others are back does', () => {
+test('no pods are evicted while all nodes are silent, but a node that stays silent afterwards loses its pods', () => {
   const cluster = new SimulatedCluster(1, 6);
   for (const name of ['node-0', 'node-1', 'node-2']) {
     addNode(cluster, name);
@@ -145,7 +145,7 @@ test('nodes that all fall silent together are marked, but lose no pods; who is n
   expect(pod(cluster, 'on-node-1')?.metadata.deletionTimestamp).toBeUndefined();
   expect(taints(node(cluster, 'node-1'))).toEqual([]);
   expect(pod(cluster, 'on-node-2')?.metadata.deletionTimestamp).toBeDefined();
-  expect(cluster.complaints).toEqual([]);
+  expect(cluster.problems).toEqual([]);
 });
 
 test('the pods of a deleted node are deleted after a while', () => {
@@ -158,10 +158,10 @@ test('the pods of a deleted node are deleted after a while', () => {
   expect(pod(cluster, 'web')).not.toBeNull();
   cluster.universe.runFor(4_000);
   expect(pod(cluster, 'web')).toBeNull();
-  expect(cluster.complaints).toEqual([]);
+  expect(cluster.problems).toEqual([]);
 });
 
-test('an unschedulable node is tainted so', () => {
+test('an unschedulable node gets the unschedulable taint', () => {
   const cluster = new SimulatedCluster(1, 5);
   addNode(cluster, 'node-0');
   cluster.patch(nodeResource, 'node-0', { spec: { unschedulable: true } }, '');

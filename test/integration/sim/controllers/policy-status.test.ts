@@ -4,7 +4,7 @@ import { SimulatedCluster } from './simulated-cluster.ts';
 
 const resource = { group: 'admissionregistration.k8s.io', version: 'v1', resource: 'validatingadmissionpolicies' };
 
-test('a policy is looked at once for each of its versions', () => {
+test('a policy is checked once per generation', () => {
   const cluster = new SimulatedCluster(1, 1);
   const rule = { apiGroups: ['apps'], apiVersions: ['v1'], operations: ['*'], resources: ['deployments'] };
   const specOf = (expression) => ({ matchConstraints: { resourceRules: [rule] }, validations: [{ expression }] });
@@ -26,5 +26,5 @@ test('a policy is looked at once for each of its versions', () => {
   expect(cluster.call({ verb: 'update', resource, namespace: '', name: 'rule', body }).status).toBe(200);
   cluster.universe.runFor(2_000);
   expect(statusOf()).toEqual({ observedGeneration: 2, typeChecking: {} });
-  expect(cluster.complaints).toEqual([]);
+  expect(cluster.problems).toEqual([]);
 });
