@@ -9,6 +9,7 @@ import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { FaultPlan } from '../src/index.ts';
 import { fuzz, replay } from '../src/lab/index.ts';
+import { runsWithRandomFaults } from './random-faults.ts';
 import type { Figure } from './statistics.ts';
 
 const programsFolder = 'benchmarks/user-bugs';
@@ -51,9 +52,9 @@ export async function benchUserBugs(names: readonly string[]): Promise<Figure[]>
   const seeds = (process.env['USER_BUGS_SEEDS'] ?? '1,2,3').split(',').map(Number);
   const kept = process.env['USER_BUGS_FOLDER'];
   const root = kept ?? mkdtempSync(join(tmpdir(), 'user-bugs-'));
-  const counts = { found: 0, explained: 0, alarms: 0 };
+  const counts = { found: 0, explained: 0, alarms: 0, baseline: 0 };
   const checksFixed = process.env['USER_BUGS_FIXED'] === 'yes';
-  printRow('program', 'seed', 'runs', 'cause in trace', checksFixed ? 'fixed variant' : '');
+  printRow('program', 'seed', 'runs', 'random faults', 'cause in trace', checksFixed ? 'fixed variant' : '');
   try {
     for (const name of programs) {
       const program = await loadUserBug(name);
@@ -62,11 +63,14 @@ export async function benchUserBugs(names: readonly string[]): Promise<Figure[]>
         mkdirSync(folder, { recursive: true });
         const finding = await find(program, seed, folder);
         const fixed = checksFixed ? (await fuzz(program.fixed, { seed, folder, ...search })).outcome : '';
+        const baseline = await runsWithRandomFaults(program.buggy, seed, search.runs);
+        if (baseline !== null) counts.baseline += 1;
         if (finding !== null) counts.found += 1;
         if (finding?.showsCause) counts.explained += 1;
         if (fixed === 'violated') counts.alarms += 1;
         const shown = finding?.showsCause ? 'yes' : 'no';
-        printRow(name, String(seed), String(finding?.runs ?? 'missed'), finding === null ? '-' : shown, fixed);
+        const runs = [finding?.runs, baseline].map((count) => String(count ?? 'missed'));
+        printRow(name, String(seed), ...runs, finding === null ? '-' : shown, fixed);
       }
     }
   } finally {
@@ -75,6 +79,7 @@ export async function benchUserBugs(names: readonly string[]): Promise<Figure[]>
   const unit = `of ${programs.length * seeds.length} searches`;
   return [
     { name: `found within ${search.runs} runs`, value: counts.found, unit },
+    { name: 'found by plain random faults', value: counts.baseline, unit },
     { name: 'found, with the cause in the trace', value: counts.explained, unit },
     ...(checksFixed ? [{ name: 'violations in fixed variants', value: counts.alarms, unit }] : []),
   ];

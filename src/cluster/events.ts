@@ -40,6 +40,8 @@ export type ClusterEvent =
       readonly wallMs: number;
       readonly fault: FaultName;
       readonly targets: readonly string[];
+      /** The sides of a partition, for traces. @internal */
+      readonly sides?: string;
     }
   | { readonly type: 'masterAdded' | 'masterRemoved'; readonly wallMs: number; readonly name: string }
   | { readonly type: 'healed'; readonly wallMs: number }

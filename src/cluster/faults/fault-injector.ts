@@ -21,7 +21,7 @@ import { ownMember, partitionRules } from '../fabric/partitions.ts';
 import type { PodTarget } from '../fabric/pod-faults.ts';
 import type { Masters } from '../membership/masters.ts';
 import { apiServerPath, storePath } from '../topology/names.ts';
-import type { LinkFault, PlannedAction } from './core/actions.ts';
+import { type LinkFault, type PlannedAction, sidesText } from './core/actions.ts';
 import type { PodChoice } from './core/pod-targets.ts';
 import { chooseTargets, type Membership, type Needs, needsOf, type TargetChoice } from './core/targets.ts';
 
@@ -39,6 +39,8 @@ interface World {
 type Heal = (world: World) => Promise<void>;
 
 export interface Injection {
+  /** The sides of a partition, for traces. */
+  readonly sides?: string;
   readonly targets: readonly string[];
   readonly heal: Heal;
   /** Returns why the fault has no effect on the cluster as it is now, or null. */
@@ -170,7 +172,8 @@ export class FaultInjector {
         const targets = groups.flat();
         const rules = partitionRules(groups, action);
         const heal = await this.#disturbLinks(rules);
-        return { targets, heal, futility: (reach) => reach.ofLinks(rules, targets), ...this.#onLinks(rules) };
+        const sides = sidesText(groups, action.oneWay);
+        return { targets, sides, heal, futility: (reach) => reach.ofLinks(rules, targets), ...this.#onLinks(rules) };
       }
       case 'links':
         return this.#injectOnLinks(action, random);

@@ -298,9 +298,9 @@ export class FaultRun {
     return this.#count - 1;
   }
 
-  #tell(type: 'faultBegan' | 'faultHealed', { fault }: PlannedStep, { targets }: Injection): void {
+  #tell(type: 'faultBegan' | 'faultHealed', { fault }: PlannedStep, { targets, sides }: Injection): void {
     const { emit, fabric } = this.#sources;
-    emit({ type, wallMs: fabric.wallMs(), fault, targets });
+    emit({ type, wallMs: fabric.wallMs(), fault, targets, ...(sides !== undefined && { sides }) });
   }
 
   #note(

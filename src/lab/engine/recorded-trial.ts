@@ -8,7 +8,7 @@ import { memberOf } from '../../runtime/actor/address.ts';
 import { callSiteOf } from '../../runtime/spawned/call-sites.ts';
 import type { Coverage } from '../fuzz/core/coverage.ts';
 import { CoverageRecorder } from '../fuzz/core/coverage.ts';
-import { planText } from '../fuzz/core/report.ts';
+import { layersNote, planText } from '../fuzz/core/report.ts';
 import { MessageLog } from '../replay/core/message-log.ts';
 import { isSpawned } from '../replay/core/places.ts';
 import type { RunRecord } from '../replay/core/run-message.ts';
@@ -16,7 +16,7 @@ import type { Recording } from '../reports/core/picture/recording.ts';
 import type { StressVerdict } from '../stress/core/verdict.ts';
 import { withCallSites } from '../user-code/user-lines.ts';
 import type { RecordedDelays } from './core/recorded-delays.ts';
-import { clusterFaults, type Trial, withNeededLayers } from './core/trial.ts';
+import { clusterFaults, layersOf, type Trial, withNeededLayers } from './core/trial.ts';
 import type { TrialObserver, TrialResult } from './run-trial.ts';
 import { runTrial } from './run-trial.ts';
 
@@ -81,7 +81,8 @@ async function runRecorded(
       coverage?.happened(event, nowMs());
       if (event.type === 'actorStarted' && isSpawned(memberOf(event.path))) actors.add(event.path);
       const description = describeEvent(event);
-      if (description !== null) log?.tell(cluster.nowMs(), description.about, description.text);
+      const sides = 'sides' in event && event.targets.some(isSpawned) ? `: ${event.sides}` : '';
+      if (description !== null) log?.tell(cluster.nowMs(), description.about, description.text + sides);
     });
   };
   const result = await runTrial(trial, {
@@ -110,6 +111,7 @@ async function runRecorded(
             histories: log.histories,
             delays: log.delays,
             plan,
+            notes: result.needsAllLayers === false ? layersNote(layersOf(trial)) : [],
             ...drawn,
           },
         }),

@@ -85,9 +85,6 @@ export class Findings {
     const reduced = await reduceTrial(failed, (trial) => runner.run({ trial, record: 'coverage' }), this.#signal);
     if (this.#signal?.aborted === true || reduced.trace === null) return [reduced, []];
     const { failed: shown, recorded, notes } = await rerunFailure(reduced, runner);
-    const { source, stuck, text } = shown.violation;
-    if (recorded?.log === undefined || (source ?? stuck) === undefined) return [shown, notes];
-    const { lines } = traceOf(recorded.log, shown.violation);
-    return [shown, [...notes, ...(stuck === undefined ? [] : [text]), ...lines]];
+    return [shown, [...notes, ...(recorded?.log === undefined ? [] : traceOf(recorded.log, shown.violation).lines)]];
   }
 }

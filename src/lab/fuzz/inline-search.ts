@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { must } from '../../base/assert.ts';
 import { Random } from '../../base/random.ts';
 import { holdGlobals } from '../../platform/io/scopes/simulated-globals.ts';
-import { layersOf } from '../engine/core/trial.ts';
 import { violationsOf } from '../engine/core/violation.ts';
 import { readFailure } from '../engine/failure-file.ts';
 import { type RecordedTrial, recordTrial, type TrialRunner } from '../engine/recorded-trial.ts';
@@ -13,7 +12,7 @@ import { rerunFailure } from '../engine/rerun.ts';
 import { traceOf } from '../replay/core/trace.ts';
 import { recordedView } from '../replay/recorded-view.ts';
 import { saveTracePage } from '../replay/trace-page.ts';
-import { clusterNote, layersNote } from './core/report.ts';
+import { clusterNote } from './core/report.ts';
 import { fuzzWith } from './fuzz.ts';
 import { searchAgain } from './search-again.ts';
 import { generatorOf, type LabTest } from './setups.ts';
@@ -85,13 +84,12 @@ async function trySaved(file: string, test: LabTest, runner: TrialRunner, page: 
   const again = saved.verdict.outcome === 'violated' ? null : await searchAgain(failure, test, runner, {});
   if (again?.failing === null) return again.result.outcome === 'ok' ? null : `${file}: ${again.result.text}`;
   const trial = again?.failing ?? failure;
-  const { verdict, trace, needsAllLayers } = again?.run ?? saved;
+  const { verdict, trace } = again?.run ?? saved;
   const violation = must(violationsOf(verdict)[0], 'a run that has failed has a violation');
   const { failed, recorded, notes } = await rerunFailure({ trial, trace, violation }, runner);
   return [
     ...notes,
     recorded?.log === undefined ? violation.text : traceOf(recorded.log, failed.violation).text,
-    ...(needsAllLayers === false ? layersNote(layersOf(trial)) : []),
     `The saved failure ${file} still fails.`,
     ...(recorded === null ? [] : pageLines(page, recorded)),
   ].join('\n');

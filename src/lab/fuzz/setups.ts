@@ -4,10 +4,12 @@ import type { BugName } from '../../base/bugs.ts';
 import type { Random } from '../../base/random.ts';
 import type { FaultName } from '../../cluster/faults/core/kinds.ts';
 import { mastersOf } from '../../cluster/options/core/control-plane.ts';
+import { checkArguments } from '../common/argument-checks.ts';
 import type { Layers, Trial } from '../engine/core/trial.ts';
 import type { CrashOptions } from '../operators/options.ts';
 import { bareCluster, clusterWithNodes, paced } from '../stress/catalog.ts';
-import { mayLeaveOutLayers } from '../stress/layers.ts';
+import { hasBuiltInWorkloads, mayLeaveOutLayers } from '../stress/layers.ts';
+import { faultKindList } from '../stress/options.ts';
 import { clusterOptionsOf, type TestOptions } from '../stress/workloads-subject.ts';
 import { importOptions, type ModuleForm } from '../user-code/test-module.ts';
 import { AimingGenerator } from './core/aiming-generator.ts';
@@ -116,16 +118,27 @@ export function importTest(module: string): Promise<LabTest> {
 export function generatorOf(test: LabTest, base: Pick<Trial, 'module' | 'options'>, random: Random): FuzzGenerator {
   const { module, options } = base;
   if ('controller' in test) return new ControllerGenerator({ module, options }, random);
+  checkArguments({ excludeFaults: [test.excludeFaults ?? [], faultKindList] });
   const whole = { module, isOwn: true, options: { ...options, ...searched }, ...sizeOf(test) };
   const isLayered = mayLeaveOutLayers(clusterOptionsOf({ ...test, ...options }), { ...test, ...options });
   const setups = isLayered ? layered(whole) : [whole];
-  const cheapest = { ...(setups.at(-1) ?? whole), mayLastLonger: test.seconds === undefined };
+  const cheapest = {
+    ...(setups.at(-1) ?? whole),
+    mayLastLonger: test.seconds === undefined,
+    testsCluster: hasBuiltInWorkloads(test),
+    excluded: test.excludeFaults,
+  };
   return new AimingGenerator(new WorkloadGenerator(setups, random), cheapest, random.copy().fork('aims'));
 }
 
 /** One replica is enough for the faults of clients and actors. Several are needed for elections. */
 function layered(whole: Setup): readonly Setup[] {
-  const on = (layers: Layers): Setup => ({ ...whole, options: { ...whole.options, layers } });
+  const isWhole = (layers: Layers): boolean =>
+    !whole.parts.includes('apiserver') && (layers === 'store' || whole.masters === 1);
+  const on = (layers: Layers): Setup => ({
+    ...whole,
+    options: { ...whole.options, layers: isWhole(layers) ? 'all' : layers },
+  });
   const storeOnly = { isStoreOnly: true, nodes: 0, parts: ['store'] };
   const ofLinks = ['isolate', 'delay', 'drop'] as const;
   return [

@@ -51,10 +51,17 @@ export function mayLeaveOutLayers(
   cluster: ClusterOptions,
   test: StressOptions & { readonly wholeCluster?: boolean },
 ): boolean {
-  const { workloads = [], outageMaxMs, wholeCluster = false } = test;
+  const { outageMaxMs, wholeCluster = false } = test;
   if (wholeCluster) return false;
-  const areOwn = workloads.every((each) => typeof (typeof each === 'object' ? each.run : each) === 'function');
-  return areOwn && outageMaxMs === undefined && Object.keys(cluster).every((name) => storeOptions.has(name));
+  return (
+    !hasBuiltInWorkloads(test) &&
+    outageMaxMs === undefined &&
+    Object.keys(cluster).every((name) => storeOptions.has(name))
+  );
+}
+
+export function hasBuiltInWorkloads({ workloads = [] }: Partial<StressOptions>): boolean {
+  return workloads.some((each) => typeof (typeof each === 'object' ? each.run : each) !== 'function');
 }
 
 export function withLayers(cluster: ClusterOptions, layers: Layers): ClusterOptions {

@@ -16,6 +16,7 @@ import {
   wholeNumber,
 } from '../../base/argument-checks.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
+import { faultNames } from '../../cluster/faults/core/kinds.ts';
 import { parseFaultPlan } from '../../cluster/faults/core/parse-plan.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import type { Invariant } from '../checks/core/invariants/operators.ts';
@@ -126,6 +127,7 @@ const stressFields: Fields<StressOptions> = {
   failureFile: file,
 };
 
+export const faultKindList: Check = listOf(oneOf(...faultNames));
 export const stressOptions: Check = exactFields({}, stressFields);
 export const testOptions: Check = exactFields(
   {},
@@ -135,6 +137,7 @@ export const testOptions: Check = exactFields(
     endsEarly: trueOrFalse,
     layers: oneOf(...layerNames),
     wholeCluster: trueOrFalse,
+    excludeFaults: faultKindList,
     ...clusterFields,
   },
 );

@@ -1,9 +1,10 @@
 /** Workloads as the subject of a trial. */
 
 import { Cluster } from '../../cluster/cluster.ts';
+import type { FaultName } from '../../cluster/faults/core/kinds.ts';
 import { clusterOptions } from '../../cluster/options/core/table.ts';
 import type { ClusterOptions } from '../../cluster/options/options.ts';
-import type { Layers, Trial } from '../engine/core/trial.ts';
+import { type Layers, type Trial, withoutFaults } from '../engine/core/trial.ts';
 import type { SubjectContext, SubjectResult, TrialSubject } from '../engine/subject.ts';
 import type { ModuleForm } from '../user-code/test-module.ts';
 import { withModule } from '../user-code/test-module.ts';
@@ -24,6 +25,11 @@ interface SearchOptions {
    * store replica, whatever its `masters`.
    */
   readonly wholeCluster?: boolean;
+  /**
+   * The kinds of faults that `fuzz` must not inject, such as `['duplicate', 'reorder']` for actors that rely on
+   * at-most-once, ordered delivery.
+   */
+  readonly excludeFaults?: readonly FaultName[];
 }
 
 export type TestOptions = StressOptions & ClusterOptions & SearchOptions;
@@ -46,7 +52,10 @@ function runTest(
   test: TestOptions,
   { faults, signal, onFaultTime, scope }: SubjectContext,
 ): Promise<SubjectResult> {
-  const run = new StressRun(cluster, test, { placed: faults, onFaultTime, endsEarly: test.endsEarly ?? false });
+  // A saved failure can have faults that the test has excluded since.
+  const allowed = faults && withoutFaults(faults, test.excludeFaults);
+  const placed = allowed?.steps.length ? allowed : null;
+  const run = new StressRun(cluster, test, { placed, onFaultTime, endsEarly: test.endsEarly ?? false });
   signal.addEventListener('abort', () => run.end());
   return runWorkloads(cluster, test, run, scope);
 }

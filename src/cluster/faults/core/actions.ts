@@ -60,3 +60,9 @@ export function aimedAt(action: PlannedAction, member: string): PlannedAction {
   if (action.type === 'links') return { ...action, targets: named(action.targets), to: action.to && named(action.to) };
   return 'targets' in action ? { ...action, targets: named(action.targets) } : action;
 }
+
+/** Returns the sides of a partition, such as `a | b, c`. */
+export function sidesText(groups: readonly (string | readonly string[])[], oneWay: boolean): string {
+  const sides = groups.map((group) => [group].flat().join(', '));
+  return oneWay ? `one-way from ${sides.join(' to ')}` : sides.join(' | ');
+}

@@ -189,7 +189,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     weights: { master: 3, part: 2, node: 1, actor: 8 },
     excuses: { ...interruption, lostHeartbeats: controlPlane },
   }),
-  // Spawned actors are promised each message at most once and in order, so a search leaves theirs alone.
+  // For spawned actors, src/lab/fuzz/core/actor-faults.ts draws these two and `skewClock`.
   duplicate: messageKind('duplicate', {
     help: 'duplicates one-way messages (tells)',
     weights: { master: 2 },

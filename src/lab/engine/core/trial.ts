@@ -1,5 +1,6 @@
 /** A trial is one run of an experiment: a seed, a cluster, a subject and a fault plan. */
 
+import type { FaultName } from '../../../cluster/faults/core/kinds.ts';
 import type { FaultPlan, FaultStep } from '../../../cluster/faults/core/plan.ts';
 import type { MessageChange } from './message-change.ts';
 
@@ -53,6 +54,11 @@ export type TrialPlan = Pick<Trial, 'seed' | 'steps' | 'moments'>;
 export function clusterFaults({ seed, steps }: TrialPlan): FaultPlan | null {
   const faults = steps.filter((step): step is FaultStep => !isMessageChange(step) && !('request' in step));
   return faults.length === 0 ? null : { seed: seed ?? 1, steps: faults };
+}
+
+/** Returns a trial or a plan without its faults of these kinds. */
+export function withoutFaults<Plan extends Pick<Trial, 'steps'>>(plan: Plan, kinds: readonly FaultName[] = []): Plan {
+  return { ...plan, steps: plan.steps.filter((step) => !kinds.some((kind) => kind in step)) };
 }
 
 export function messageChanges({ steps }: Pick<Trial, 'steps'>): readonly MessageChange[] {

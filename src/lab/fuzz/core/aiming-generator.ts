@@ -1,12 +1,15 @@
 /**
  * Generates the trials for a test of the user. Between random trials, it aims each tactic at each kind of request that
  * earlier runs have shown. An aimed trial repeats such a run up to the request, so the sender is in the same state.
+ * A test with actors also gets trials with partitions among them.
  */
 
 import type { Mark } from '../../../base/marks.ts';
 import type { Random } from '../../../base/random.ts';
-import { type Trial, withNeededLayers } from '../../engine/core/trial.ts';
+import { type Trial, withNeededLayers, withoutFaults } from '../../engine/core/trial.ts';
+import { drawActorFaults, isAmongActors, peerGroups } from './actor-faults.ts';
 import type { Feedback, FuzzGenerator } from './feedback.ts';
+import { noticedBy, type RareSituation } from './rare-situations.ts';
 import { isWatch, type UserRequest } from './request-log.ts';
 import { sequenceMs, type Tactic, tactics } from './tactics.ts';
 import type { Setup } from './workload-generator.ts';
@@ -31,6 +34,8 @@ interface Aim {
 
 /** Many bugs show in the first random runs, which are short. */
 const randomFirst = 3;
+/** One of this many trials has faults among actors, if they send each other messages, and if they don't. */
+const actorFaultsEvery = { talking: 2, silent: 8 };
 /** One of this many aimed trials has no faults, and shows the requests under another seed. */
 const quietEvery = 30;
 /** The chance that an aim at a recovery is chosen while others are untried, too. */
@@ -55,7 +60,13 @@ export class AimingGenerator implements FuzzGenerator {
   readonly #tries = new Map<string, number>();
   /** The kinds of requests and the lines of code of the runs without faults. */
   readonly #usual = new Set<string>();
-  readonly #running = new Set<Trial>();
+  /** The running trials of `others`, as they were before excluded faults were removed. */
+  readonly #ofOthers = new Map<Trial, Trial>();
+  readonly #noticed = new Set<RareSituation>();
+  #peers: readonly (readonly string[])[] = [];
+  #doActorsTalk = false;
+  /** The number of all trials, and of the random and aimed ones. */
+  #count = 0;
   #begun = 0;
   #aimed = 0;
   #hasSenders = false;
@@ -69,33 +80,61 @@ export class AimingGenerator implements FuzzGenerator {
   }
 
   get aims(): readonly string[] {
-    return this.#others.aims;
+    return this.#others.aims.filter((aim) => !this.#setup.excluded?.some((fault) => aim.split(' ')[0] === fault));
   }
 
   get marks(): readonly Mark[] {
     return this.#others.marks ?? [];
   }
 
+  matters(situation: RareSituation): boolean {
+    return this.#setup.testsCluster === true || this.#noticed.has(situation);
+  }
+
   next(): Trial {
-    this.#begun += 1;
-    const aimed = this.#isDue() ? this.#aim() : null;
-    if (aimed === null) return this.#others.next();
-    this.#aimed += 1;
-    const trial = withNeededLayers(aimed, { needsAllLayers: this.#needsAllLayers });
-    this.#running.add(trial);
+    const own = this.#amongActors() ?? this.#aimIfDue();
+    const drawn = own === null ? this.#others.next() : withNeededLayers(own, { needsAllLayers: this.#needsAllLayers });
+    const trial = withoutFaults(drawn, this.#setup.excluded);
+    if (own === null) this.#ofOthers.set(trial, drawn);
     return trial;
   }
 
   learn(trial: Trial, feedback: Feedback): void {
     const { userRequests = [], hasFailed, needsAllLayers = false } = feedback;
-    if (!this.#running.delete(trial)) this.#others.learn(trial, feedback);
+    const drawn = this.#ofOthers.get(trial);
+    if (drawn !== undefined) this.#others.learn(drawn, feedback);
+    this.#ofOthers.delete(trial);
+    const peers = peerGroups(feedback.actors, userRequests);
+    if (peers.flat().length >= this.#peers.flat().length) this.#peers = peers;
+    this.#doActorsTalk ||= userRequests.some(isAmongActors);
     this.#needsAllLayers ||= needsAllLayers;
     this.#hasSenders ||= userRequests.length > 0;
+    for (const situation of userRequests.flatMap(noticedBy)) this.#noticed.add(situation);
     const isQuiet = trial.steps.length === 0;
     if (hasFailed || trial.steps.length > stepsMax || (!isQuiet && this.#usual.size === 0)) return;
     if (isQuiet) for (const request of userRequests) this.#usual.add(kindOf(request)).add(lineOf(request));
     const rivals = rivalsIn(userRequests);
     for (const request of userRequests) this.#note({ trial, request, rivals: rivals.get(request.sender) ?? [] });
+  }
+
+  #amongActors(): Trial | null {
+    this.#count += 1;
+    const every = actorFaultsEvery[this.#doActorsTalk ? 'talking' : 'silent'];
+    if (this.#peers.length === 0 || this.#count % every !== 0) return null;
+    return this.#fresh(drawActorFaults(this.#random.pick(this.#peers), this.#setup.seconds * 1_000, this.#random));
+  }
+
+  #fresh(steps: Trial['steps']): Trial {
+    const { module, options, seconds } = this.#setup;
+    const seed = this.#random.integer(1, seedMax);
+    return { seed, subject: 'workloads', module, options: { ...options, seconds }, steps };
+  }
+
+  #aimIfDue(): Trial | null {
+    this.#begun += 1;
+    const aimed = this.#isDue() ? this.#aim() : null;
+    if (aimed !== null) this.#aimed += 1;
+    return aimed;
   }
 
   /** Two of three trials are aimed until each aim was tried, and then every second one. */
@@ -122,15 +161,7 @@ export class AimingGenerator implements FuzzGenerator {
   /** Returns null until a run without faults has shown a request. */
   #aim(): Trial | null {
     const random = this.#random;
-    const { module, options, seconds } = this.#setup;
-    if (this.#aimed % quietEvery === 0)
-      return {
-        seed: random.integer(1, seedMax),
-        subject: 'workloads',
-        module,
-        options: { ...options, seconds },
-        steps: [],
-      };
+    if (this.#aimed % quietEvery === 0) return this.#fresh([]);
     const aim = this.#choose();
     if (aim === undefined) return null;
     const { trial, request, rivals } = this.#sightingOf(aim);

@@ -90,13 +90,20 @@ export function isOfActors(target: TargetType): boolean {
   return target === 'actor' || target === 'child';
 }
 
+/** Returns whether a fault can have an effect on masters with these parts. */
+export function suitsMasters(
+  { fault, target }: FaultChoice,
+  parts: readonly string[],
+  without: readonly FaultName[] = [],
+): boolean {
+  if (target === 'master') return !without.includes(fault);
+  return target !== 'part' || !linkFaults.has(fault) || parts.includes('apiserver');
+}
+
 /** Chooses by weight among the faults that have a target. */
 export function drawChoice(names: TargetNames, random: Random, among = faultChoices): FaultChoice | undefined {
   const possible = among.filter(
-    ({ fault, target }) =>
-      names[target].length > 0 &&
-      !(target === 'master' && names.without?.includes(fault)) &&
-      !(target === 'part' && linkFaults.has(fault) && !names.part.includes('apiserver')),
+    (choice) => names[choice.target].length > 0 && suitsMasters(choice, names.part, names.without),
   );
   let rest = random.fraction() * possible.reduce((sum, { weight }) => sum + weight, 0);
   return possible.find(({ weight }) => {

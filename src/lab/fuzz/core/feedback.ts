@@ -5,6 +5,7 @@ import type { TrialGenerator } from '../../engine/core/generator.ts';
 import type { Trial } from '../../engine/core/trial.ts';
 import type { RecordedRequests } from '../../operators/core/crash-point.ts';
 import type { Coverage } from './coverage.ts';
+import type { RareSituation } from './rare-situations.ts';
 
 export interface Feedback
   extends Pick<
@@ -29,4 +30,6 @@ export interface FuzzGenerator extends Required<TrialGenerator<Trial, Feedback>>
   readonly isOwn?: boolean;
   /** The marks of the components that the trials have. */
   readonly marks?: readonly Mark[];
+  /** Returns whether a situation can make a difference to the test. Default: each can. */
+  matters?(situation: RareSituation): boolean;
 }

@@ -86,11 +86,12 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
     const { all, store, replica } = this.#runsByLayers;
     const spared = this.#generator.isOwn ? [...this.#own].filter((name) => !this.#hit.has(name)).sort() : [];
     const untested = [...this.#isTested].flatMap(([workload, isTested]) => (isTested ? [] : [workload]));
+    const isMissing = (situation: RareSituation): boolean =>
+      !this.rare.has(situation) && this.#generator.matters?.(situation) !== false;
     return {
       neverTried: [...aims.filter((aim) => !this.#tried.has(aim)), ...spared.map((name) => `any fault of ${name}`)],
       runsByCluster: { wholeCluster: all, storeOnly: store, singleReplica: replica },
-      neverReached:
-        aims.length === 0 ? [] : [...rareSituations, ...marks].filter((situation) => !this.rare.has(situation)),
+      neverReached: aims.length === 0 ? [] : [...rareSituations, ...marks].filter(isMissing),
       checks: this.#checks.checks(),
       profiles: [...this.#profiles],
       warnings: [...this.#warnings],

@@ -4,6 +4,8 @@ import { type Mark } from '../../../base/marks.ts';
 import type { InputBody } from '../../../runtime/actor/input.ts';
 import { type Envelope, operation } from '../../../runtime/host/envelope.ts';
 import type { Message } from '../../../store/raft/message.ts';
+import { isApiServer, isStore } from '../../replay/core/places.ts';
+import { isWatch, type UserRequest } from './request-log.ts';
 
 export const rareSituations = [
   'a snapshot sent to a follower',
@@ -16,6 +18,15 @@ export const rareSituations = [
 
 /** Messages show the situations above. Components report marks themselves. */
 export type RareSituation = (typeof rareSituations)[number] | Mark;
+
+/** Returns the situations that the sender of a request can notice. The cluster hides the others from its clients. */
+export function noticedBy({ name, receiver, ttlMs, replyMs }: UserRequest): readonly RareSituation[] {
+  const situations: RareSituation[] = replyMs > 0 ? ['a request whose receiver died'] : [];
+  if (isStore(receiver) && ttlMs > 0) situations.push('leaseExpired');
+  if (isApiServer(receiver)) situations.push('nodeLost', 'podEvicted');
+  if (isApiServer(receiver) && isWatch({ name })) situations.push('watchExpired');
+  return situations;
+}
 
 /** `raft` is the message between replicas in the envelope, or null. */
 export function rareMessage(envelope: Envelope, raft: Message | null): RareSituation | null {

@@ -1,14 +1,20 @@
 /** The result of `fuzz`, for programs and for people. */
 
-import type { FaultPlan, FaultStep } from '../../../cluster/faults/core/plan.ts';
+import { markNames } from '../../../base/marks.ts';
+import { sidesText } from '../../../cluster/faults/core/actions.ts';
+import type { FaultAction, FaultPlan, FaultStep } from '../../../cluster/faults/core/plan.ts';
 import { replayAdvice } from '../../engine/core/failure.ts';
 import type { Layers } from '../../engine/core/trial.ts';
 import { countText, profileNote } from '../../reports/core/format.ts';
 import { outcomeOf } from '../../reports/core/outcome.ts';
 import type { TextReport } from '../../reports/core/report.ts';
 import { excerptOf, type SourceLine } from '../../stress/core/source-line.ts';
+import { assumptions } from './actor-faults.ts';
 import { type AppliedCheck, checkLines } from './check-tally.ts';
 import type { RareSituation } from './rare-situations.ts';
+
+const errorLinesMax = 10;
+const stepLinesMax = 8;
 
 export interface FuzzFailure {
   /** The violated or undecided invariant, such as `cluster: nobody has two seats`. */
@@ -28,10 +34,7 @@ export interface FuzzFailure {
   readonly error: string;
   /** The line of your code that threw the error or defined the invariant. */
   readonly source?: SourceLine | undefined;
-  /**
-   * The trace: the messages that led to the failure, one per line. Empty unless there is a `source` or something is
-   * stuck.
-   */
+  /** The trace: the messages that led to the failure, one per line. */
   readonly story: readonly string[];
   /** The name of the Vitest test that replays the file. Absent for a test in a module. */
   readonly inline?: string;
@@ -69,7 +72,7 @@ export interface FuzzReport extends FuzzGaps, TextReport {
   /** Runs in which nothing was violated, but something could not be decided. */
   readonly undecided: readonly FuzzFailure[];
   readonly runs: number;
-  /** The number of coverage points that the runs have reached. */
+  /** The coverage: how many distinct combinations of message type, sender, receiver and cluster state were seen. */
   readonly situations: number;
 }
 
@@ -79,9 +82,9 @@ export interface FuzzProgress {
   readonly runs: number;
   /** The number of runs that timed out. */
   readonly endless: number;
-  /** The number of coverage points that the runs have reached. */
+  /** The coverage so far, as in {@link FuzzReport.situations}. */
   readonly situations: number;
-  /** The time since a run last reached a new coverage point. */
+  /** The time since the coverage last grew. */
   readonly quietSeconds: number;
   /** The rare paths that some run has reached. */
   readonly rare: ReadonlySet<RareSituation>;
@@ -102,16 +105,9 @@ export function fuzzReport(
   const undecided = unknown.map((found) => failureOf(found, foundText('UNDECIDED', found, found.wrong ?? '')));
   const doubts = failures.length > 0 ? [] : gaps.doubts;
   const outcome = outcomeOf(failures, [...undecided, ...doubts]);
-  const listed = (head: string, all: readonly string[]): string[] =>
-    all.length === 0 ? [] : [`${head}: ${all.join('; ')}`];
   const text = [
-    ...failures.map((each) => each.text),
-    progressText(progress),
-    ...clusterNote(gaps),
-    ...listed('faults and setups never tried', gaps.neverTried),
-    ...listed('rare paths never reached', gaps.neverReached),
-    ...checkLines(gaps.checks),
-    ...(gaps.profiles?.length ? [profileNote(gaps.profiles)] : []),
+    ...failures.map((each) => `${each.text}\n`),
+    ...(failures.length > 0 ? [effortText(progress)] : [progressText(progress), ...gapLines(gaps)]),
     ...gaps.warnings.map((warning) => `warning: ${warning}`),
     ...doubts.map((doubt) => `UNDECIDED  ${doubt}`),
     ...undecided.map((each) => each.text),
@@ -121,23 +117,41 @@ export function fuzzReport(
   return { ok: outcome === 'ok', outcome, failures, undecided, runs, situations, ...gaps, doubts, text };
 }
 
-export function progressText({ seconds, threads, runs, situations, quietSeconds }: FuzzProgress): string {
-  const reached = `${countText(situations, 'coverage point')}, the last new one ${Math.round(quietSeconds)} s ago`;
-  return `${Math.round(seconds)} s, ${countText(threads, 'thread')}: ${countText(runs, 'run')}, ${reached}`;
+export function progressText(progress: FuzzProgress): string {
+  return `${effortText(progress)}; coverage last grew ${Math.round(progress.quietSeconds)} s ago`;
+}
+
+function effortText({ seconds, threads, runs }: FuzzProgress): string {
+  return `${Math.round(seconds)} s, ${countText(threads, 'thread')}: ${countText(runs, 'run')}`;
+}
+
+/** Says how far a search without a failure can be trusted. */
+function gapLines(gaps: FuzzGaps): readonly string[] {
+  const listed = (head: string, all: readonly string[]): string[] =>
+    all.length === 0 ? [] : [`${head}: ${all.join('; ')}`];
+  return [
+    ...clusterNote(gaps),
+    ...listed('Faults and setups never tried', gaps.neverTried),
+    ...listed('Recovery paths never reached (see docs/reference/faults.md#states-and-marks)', gaps.neverReached),
+    ...checkLines(gaps.checks),
+    ...(gaps.profiles?.length ? [profileNote(gaps.profiles)] : []),
+  ];
 }
 
 /** Returns a line about the runs that had less than the whole cluster, if there were any. */
 export function clusterNote({ runsByCluster }: Pick<FuzzGaps, 'runsByCluster'>): readonly string[] {
   const { wholeCluster = 0, storeOnly = 0, singleReplica = 0 } = runsByCluster ?? {};
-  if (storeOnly + singleReplica === 0) return [];
-  const counts = `${countText(singleReplica, 'run')} had a single store replica, ${storeOnly} the store alone, and ${wholeCluster} the whole cluster`;
-  return [`${counts}. To always keep it, set wholeCluster: true in the test, or pass --whole-cluster.`];
+  const reduced = storeOnly + singleReplica;
+  if (reduced === 0) return [];
+  const counts = `${reduced} of ${countText(reduced + wholeCluster, 'run')} left out Kubernetes, which they did not use, and ${singleReplica} of these had one master`;
+  return [`For speed, ${counts}. To turn this off, set wholeCluster: true in the test.`];
 }
 
 /** Returns a line about a failed run that had less than the whole cluster. */
 export function layersNote(layers: Layers = 'all'): readonly string[] {
   if (layers === 'all') return [];
-  return [`This run had ${layers === 'store' ? 'the store alone' : 'a single store replica'}, not the whole cluster.`];
+  const had = layers === 'store' ? 'no Kubernetes' : 'one master and no Kubernetes';
+  return [`For speed, this run had ${had}, since the test needs only the store (see the option wholeCluster).`];
 }
 
 function failureOf({ layers: _, ...found }: Found, text: string): FuzzFailure {
@@ -146,9 +160,36 @@ function failureOf({ layers: _, ...found }: Found, text: string): FuzzFailure {
 
 function violationText(found: Found): string {
   const { placed, wrong, error, source } = found;
-  const plan = placed === null ? 'It fails without any fault' : `Minimal fault plan: ${planText(placed)}`;
-  if (source === undefined) return foundText('VIOLATED', found, wrong === undefined ? plan : `Final state: ${wrong}`);
-  return [error, ...excerptOf(source), foundText('VIOLATED', found, wrong === undefined ? plan : '')].join('\n');
+  if (wrong !== undefined && source === undefined) return foundText('VIOLATED', found, `Final state: ${wrong}`);
+  const cause = wrong === undefined ? planLines(placed).join('\n') : '';
+  return [...errorLines(error), ...excerptOf(source), foundText('VIOLATED', found, cause)].join('\n');
+}
+
+/** The diff of an assertion can be longer than the rest of the report. */
+function errorLines(error: string): readonly string[] {
+  const lines = error.trimEnd().split('\n');
+  if (lines.length <= errorLinesMax) return lines;
+  const changed = error.includes('+ actual - expected') ? lines.filter((line) => /^\S/.test(line)) : lines;
+  const shown = changed.slice(0, errorLinesMax - 1);
+  return [...shown, `(${lines.length - shown.length} lines of the error omitted)`];
+}
+
+function planLines(plan: FaultPlan | null): readonly string[] {
+  if (plan === null) return ['It fails without any fault'];
+  const { steps } = plan;
+  const listed = ['Minimal fault plan:', ...steps.map((step) => `  ${stepText(step)}`)];
+  const isListed = steps.length > 1 && steps.length <= stepLinesMax;
+  return [...(isListed ? listed : [`Minimal fault plan: ${planText(plan)}`]), ...assumptionNote(plan)];
+}
+
+/** A failure under these faults is no bug if the protocol is meant to rely on their absence. */
+function assumptionNote({ steps }: FaultPlan): readonly string[] {
+  const ofActors = steps.flatMap((step) => Object.entries(step)).filter(([, target]) => /\bactor\b/.test(`${target}`));
+  const broken = Object.entries(assumptions).filter(([fault]) => ofActors.some(([name]) => name === fault));
+  if (broken.length === 0) return [];
+  const assumed = broken.map(([, assumption]) => assumption).join(' and ');
+  const faults = broken.map(([fault]) => `'${fault}'`).join(', ');
+  return [`If your actors may rely on ${assumed}, set excludeFaults: [${faults}] in the test.`];
 }
 
 function foundText(head: string, { claim, runs, story, file, inline, layers }: Found, cause: string): string {
@@ -168,10 +209,21 @@ export function planText({ steps }: FaultPlan): string {
 
 /** Returns a step as words, such as `kill master-0 for 100ms after message 4709`. */
 function stepText({ message, at, when, skip = 0, times = 1, ...fault }: FaultStep): string {
-  const words = Object.entries(fault).flat().join(' ');
+  const words = actionText(fault);
   if (message !== undefined) return `${words} after message ${message}`;
   if (when === undefined) return `${words} at ${at ?? 0}`;
-  if (!when.includes(' sends ')) return `${words} ${at ?? 0} after ${when}, up to ${times} times`;
+  const trigger = markNames.some((mark) => mark === when) ? `the mark ${when}` : when;
+  if (!when.includes(' sends ')) return `${words} ${at ?? 0} after ${trigger}, up to ${times} times`;
   const occurrences = times === 1 ? `occurrence ${skip + 1}` : `occurrences ${skip + 1} to ${skip + times}`;
   return `${words} ${at === undefined ? 'when' : `${at} after`} ${when} (${occurrences})`;
+}
+
+function actionText(fault: FaultAction): string {
+  const fieldsText = (fields: object): string =>
+    Object.entries(fields)
+      .map(([name, value]) => `${name} ${[value].flat().join(name === 'by' ? ' to ' : ', ')}`)
+      .join(' ');
+  if (!('partition' in fault)) return fieldsText(fault);
+  const { partition, oneWay = false, ...others } = fault;
+  return fieldsText({ partition: sidesText(partition, oneWay), ...others });
 }

@@ -2,6 +2,7 @@
 
 import type { Random } from '../../../base/random.ts';
 import type { FaultAction, FaultStep, FaultTiming, FaultTrigger } from '../../../cluster/faults/core/plan.ts';
+import { isAmongActors } from './actor-faults.ts';
 import { isWatch, isWrite, renewal, type UserRequest } from './request-log.ts';
 
 interface Target {
@@ -83,6 +84,7 @@ export const tactics: readonly Tactic[] = [
       return [{ at: ms(runMs - forMs), isolate: sender, for: ms(forMs) }];
     },
   },
+  { name: 'partition at a message', weight: 6, interrupts: true, fits: isAmongActors, steps: partitioned },
   {
     name: 'pause a sender',
     weight: 2,
@@ -199,6 +201,16 @@ function killedSender(target: Target): readonly FaultStep[] {
   const laterMs = random.pick([0, request.replyMs / 2, request.replyMs]);
   if (random.chance(holds(request) ? 0.5 : 0.25)) return outage(target, (kill, lasts) => ({ kill, ...lasts }), laterMs);
   return [{ ...at(request, laterMs), kill: request.sender, for: ms(random.pick([20, 300])) }];
+}
+
+/** One end of a message loses its peers in the middle of an exchange, and sometimes dies before they hear of it. */
+function partitioned(target: Target): readonly FaultStep[] {
+  const { request, tries, random } = target;
+  const victim = inTurn([request.sender, request.receiver], tries);
+  const forMs = outageMs(target);
+  const partition = { ...at(request), partition: [victim, 'every actor'], for: ms(forMs) };
+  if (random.chance(0.6)) return [partition];
+  return [partition, { ...at(request, random.fraction() * forMs), kill: victim, for: '20ms' }];
 }
 
 /** The actor goes on working with a state that is not durable yet, and then loses it. */

@@ -7,7 +7,7 @@
 import { assert, must } from '../../../base/assert.ts';
 import type { Mark } from '../../../base/marks.ts';
 import { Random } from '../../../base/random.ts';
-import type { TargetType } from '../../../cluster/faults/core/kinds.ts';
+import type { FaultName, TargetType } from '../../../cluster/faults/core/kinds.ts';
 import type { FaultStep } from '../../../cluster/faults/core/plan.ts';
 import type { Trial } from '../../engine/core/trial.ts';
 import { clusterFaults } from '../../engine/core/trial.ts';
@@ -24,6 +24,7 @@ import {
   faultLabel,
   isOfActors,
   oneBehind,
+  suitsMasters,
   targetType,
 } from './draw-faults.ts';
 import type { Feedback, FuzzGenerator } from './feedback.ts';
@@ -50,6 +51,10 @@ export interface Setup extends Pick<Trial, 'module' | 'options'>, Pick<TargetNam
   readonly seconds: number;
   /** The test has not chosen that length. */
   readonly mayLastLonger?: boolean;
+  /** The test has built-in workloads. */
+  readonly testsCluster?: boolean;
+  /** The faults that the test need not survive. */
+  readonly excluded?: readonly FaultName[] | undefined;
 }
 
 /** A run that has ended. */
@@ -129,16 +134,20 @@ export class WorkloadGenerator implements FuzzGenerator {
   }
 
   get aims(): readonly string[] {
+    // Faults of Kubernetes make no difference to a test that uses only the store.
+    const storeOnly = this.#corpora.filter(({ setup }) => setup.isStoreOnly && this.#needsAllLayers === false);
+    const used = storeOnly.length > 0 ? storeOnly : this.#corpora;
     const exists: Partial<Record<TargetType, boolean>> = {
-      node: this.#corpora.some(({ setup }) => setup.nodes > 0),
+      node: used.some(({ setup }) => setup.nodes > 0),
       client: this.#corpora.some(({ setup, clients }) => !setup.isOwn || clients.length > 0),
       actor: this.#corpora.some(({ actors }) => actors.length > 0),
       child: this.#corpora.some(({ hasChildren }) => hasChildren),
-      controller: this.#corpora.some(({ controllers }) => controllers.length > 0),
+      controller: used.some(({ controllers }) => controllers.length > 0),
     };
     const ofSizes = this.#corpora.some(({ setup }) => setup.masters === null) ? sizes : [];
     const faults = faultChoices
       .filter(({ target }) => exists[target] ?? true)
+      .filter((choice) => used.some(({ setup }) => suitsMasters(choice, setup.parts, setup.without)))
       .map(({ fault, target }) => faultLabel(fault, target));
     const ofClusters = ofSizes.flatMap(([masters, learners]) => sizeLabels({ masters, learners }));
     return [...new Set([...faults, ...ofClusters, ...(ofSizes.length > 0 ? [...clusterLabels, 'upgrade'] : [])])];

@@ -31,7 +31,8 @@ export function messageText(message: RunMessage, subject: Pick<Subject, 'has'> |
   const kind = answers !== undefined ? `${type} to ${answers}` : type === 'events' ? `watch ${watch}` : type;
   const head = kind === type || content === '' ? kind : `${kind}:`;
   const repetition = repeats === undefined ? '' : `(retry of ${repeats}, whose outcome is indeterminate)`;
-  return [head, content, repetition, faultText(message)].filter((text) => text !== '').join(' ');
+  const twice = message.isDuplicated ? '(delivered twice)' : '';
+  return [head, content, repetition, faultText(message), twice].filter((text) => text !== '').join(' ');
 }
 
 /** The writes of a transaction have the same condition, which is shown once. */
@@ -61,10 +62,12 @@ export function briefText(message: RunMessage, subject: Subject, others: readonl
   return `${placeOf(message.from)} > ${placeOf(message.to)}: ${content}`;
 }
 
-export function rowOf(each: RunMessage | RunEvent, subject: Pick<Subject, 'has'>): Row {
+export function rowOf(each: RunMessage | RunEvent, subject: Pick<Subject, 'has'>, suffix = ''): Row {
   const time = seconds(each.atMs);
+  // The sides of a partition already name its targets.
+  if (!('number' in each) && /^partition \w+:/.test(each.text)) return ['', time, '', '', each.text];
   if (!('number' in each)) return ['', time, each.about.split(', ').map(placeOf).join(', '), '', each.text];
-  const text = `${messageText(each, subject)}${each.line === undefined ? '' : `  [${each.line}]`}`;
+  const text = `${messageText(each, subject)}${suffix}${each.line === undefined ? '' : `  [${each.line}]`}`;
   return [String(each.number), time, placeOf(each.from), `> ${placeOf(each.to)}`, text];
 }
 

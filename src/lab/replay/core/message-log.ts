@@ -129,6 +129,7 @@ export class MessageLog extends Recorder {
       cause: this.#causeOf(message.from, names),
       ...(query === null ? {} : isItem ? { watch: query.number } : { answers: query.number }),
       ...(fault === null ? {} : { fault }),
+      ...(decided.copies > 1 && { isDuplicated: true }),
       ...(lateMs === 0 ? {} : { lateMs }),
       ...(repeats === undefined ? {} : { repeats }),
       ...(query !== null && atMs + lateMs > query.deadlineMs ? { isOverdue: true } : {}),

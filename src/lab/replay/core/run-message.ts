@@ -33,6 +33,8 @@ export interface RunMessage {
   readonly repeats?: number;
   /** True for a reply that arrives after the timeout of its request, so nobody reads it. Absent for others. */
   readonly isOverdue?: true;
+  /** True for a tell that a fault has delivered twice. @internal */
+  readonly isDuplicated?: true;
   /** For a request that a fault of its client has delayed until `atMs`: when the client made it. */
   readonly issuedMs?: number;
   /** The error message with which an API server rejected a request. Absent for others, and for Secrets. */
@@ -145,7 +147,14 @@ export interface RunRecord {
   readonly events: readonly RunEvent[];
   /** The faults that a search has chosen, in words. Absent if there are none. */
   readonly plan?: string | undefined;
+  /** How the cluster of the run differs from that of its test. */
+  readonly notes?: readonly string[];
   readonly histories?: KeyHistories;
+}
+
+/** Returns the lines that say under which conditions a run took place. */
+export function conditionsOf({ plan, notes = [] }: RunRecord): readonly string[] {
+  return [...(plan === undefined ? [] : [`Faults: ${plan}`]), ...notes];
 }
 
 /** Puts events between the messages. */

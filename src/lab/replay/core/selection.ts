@@ -26,6 +26,8 @@ export interface Selection {
   readonly leftOut: number;
   /** Whether faults matter even if they come long before the messages, or hit other members. */
   readonly hasAllFaults?: boolean;
+  /** What to add to the lines of some messages, by their numbers. */
+  readonly suffixes?: ReadonlyMap<number, string>;
 }
 
 /** When the trace ends. If neither is known, it ends at the first remark or with the run. */

@@ -10,7 +10,7 @@ import { aligned, remarkRow, rowOf, seconds } from './lines.ts';
 import type { FoundMoment } from './moment.ts';
 import { controllerPath, isProgram, isSpawned, isUser, memberOf, placeOf } from './places.ts';
 import { concerning } from './remarks/stuck.ts';
-import { inOrder, type Part, type RunEvent, type RunMessage, type RunRecord } from './run-message.ts';
+import { conditionsOf, inOrder, type Part, type RunEvent, type RunMessage, type RunRecord } from './run-message.ts';
 import { type Selection, select, selectStuck } from './selection.ts';
 import { Subject } from './subject.ts';
 
@@ -38,7 +38,7 @@ export function traceOf(record: RunRecord, violation: RunViolation): Trace {
   const { claim, text, atMs, names, stuck } = violation;
   const time = atMs === null ? 'found at the end' : `at ${seconds(atMs)}`;
   const detail = detailOf(violation, stuck ? Infinity : detailMax);
-  const faults = record.plan === undefined ? [] : [`Faults: ${record.plan}`];
+  const faults = conditionsOf(record);
   const head = [`VIOLATED  ${claim}, ${time}: ${detail}`, ...excerptOf(violation.source), ...faults, legend];
   const later = atMs === null ? -1 : record.messages.findIndex((message) => message.atMs >= atMs);
   if (stuck?.object !== undefined) {
@@ -126,8 +126,9 @@ function tell(
   const note = leftOut > 0 ? [`(${leftOut} earlier messages omitted)`] : [];
   const events = eventsOf(record, selection);
   const rows = inOrder(messages, events).flatMap((each) => {
-    const own = remarks.filter(({ about }) => 'number' in each && about === each.number);
-    return [rowOf('number' in each ? each : withUnanswered(each, messages, record), subject), ...own.map(remarkRow)];
+    if (!('number' in each)) return [rowOf(withUnanswered(each, messages, record), subject)];
+    const own = remarks.filter(({ about }) => about === each.number);
+    return [rowOf(each, subject, selection.suffixes?.get(each.number)), ...own.map(remarkRow)];
   });
   const lines = [...note, ...aligned(rows), ...foot];
   return { messages, events, remarks, lines, text: [...head, ...lines].join('\n') };

@@ -15,6 +15,7 @@ import { namedAmong } from './key-links.ts';
 import { sliceOf } from './slice.ts';
 import { suspicionsOf } from './suspicion.ts';
 import { isAbout, strangersOf, symptomsOf } from './symptoms.ts';
+import { overtakenTells, streaksOf, streakText } from './tells.ts';
 import { termsOf, vaguenessOf } from './terms.ts';
 
 export interface Explanation {
@@ -36,6 +37,8 @@ export function explain(record: RunRecord, violation: RunViolation, end: number,
     terms,
     suspicions: suspicionsOf(calls, events),
     strangers: strangersOf(calls, terms),
+    streaks: streaksOf(calls.all, terms),
+    overtaken: overtakenTells(calls.all),
   };
   const slice = sliceOf(graph, symptomsOf(graph, violation, revision));
   if (slice.length === 0) return null;
@@ -59,10 +62,16 @@ export function explain(record: RunRecord, violation: RunViolation, end: number,
   const shown = new Set(messages);
   const omitted = calls.all.filter(({ party, message }) => isUser(party) && !shown.has(message)).length;
   return {
-    selection: { messages, remarks, end, leftOut: 0, hasAllFaults: true },
+    selection: { messages, remarks, end, leftOut: 0, hasAllFaults: true, suffixes: new Map(slice.map((call) => [call.number, suffixOf(call, graph)])) },
     subject: { has: isOfList },
     foot: footOf(omitted, terms.find((term) => vaguenessOf(term) === 0) ?? [...keys][0]),
   };
+}
+
+function suffixOf(call: Call, { streaks, overtaken }: Graph): string {
+  const streak = streaks.get(call);
+  const faster = overtaken.get(call);
+  return `${faster ? ` (overtaken by ${faster.number})` : ''}${streak ? ` ${streakText(streak)}` : ''}`;
 }
 
 function footOf(omitted: number, name = 'NAME'): readonly string[] {

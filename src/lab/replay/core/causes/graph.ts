@@ -3,6 +3,7 @@
 import { type RunEvent } from '../run-message.ts';
 import { type Call, type Calls, isCoordination } from './calls.ts';
 import { type Suspicion } from './suspicion.ts';
+import type { Streaks } from './tells.ts';
 
 export type Link = readonly [call: Call, distance: number];
 
@@ -13,6 +14,9 @@ export interface Graph extends Calls {
   readonly terms: readonly string[];
   /** The calls about other things than the violation names, such as other orders. */
   readonly strangers: ReadonlySet<Call>;
+  readonly streaks: Streaks;
+  /** The tells that arrived out of order, each with one that overtook it. */
+  readonly overtaken: ReadonlyMap<Call, Call>;
 }
 
 /** What the first call of each class adds to a distance, and what each further one adds. */
@@ -30,7 +34,7 @@ export const reactionMax = 3;
 export function ranked(
   calls: readonly Call[],
   base: number,
-  { suspicions, strangers }: Graph,
+  { suspicions, strangers, streaks }: Graph,
   isSameKey = false,
 ): readonly Link[] {
   const counts = { suspect: 0, disturbed: 0, ordinary: 0 };
@@ -38,8 +42,9 @@ export function ranked(
   const seen = new Set<string>();
   return calls.flatMap((call): readonly Link[] => {
     const type = suspicions.get(call) ?? 'ordinary';
-    if (seen.has(`${type} ${call.series}`)) return [];
-    seen.add(`${type} ${call.series}`);
+    const place = `${type} ${streaks.get(call)?.[0]?.number ?? call.series}`;
+    if (seen.has(place)) return [];
+    seen.add(place);
     const [first, further] = steps[type];
     if (strangers.has(call) && !isSameKey) return [[call, base + first + strangeness + further * strange++]];
     counts[type] += 1;

@@ -4,9 +4,10 @@ import { isProgram, isSpawned } from '../places.ts';
 import { type Call, canChange } from './calls.ts';
 import { type Graph, isAlike, type Link, ranked, reactionMax, workOf } from './graph.ts';
 import { interruptionsOf } from './suspicion.ts';
+import { isPeerTell } from './tells.ts';
 
 export function partyLinks(call: Call, graph: Graph): readonly Link[] {
-  return [earlierWork, interrupted, reactions, handling].flatMap((links) => links(call, graph));
+  return [earlierWork, interrupted, reactions, handling, protocolSteps].flatMap((links) => links(call, graph));
 }
 
 /** What a party has read and done before. A call to an actor also depends on the state that earlier ones have left. */
@@ -80,6 +81,23 @@ function handling(call: Call, graph: Graph): readonly Link[] {
     (ask) => ask.party !== from && ask.number < call.number && until(ask) > call.number,
   );
   return watch === undefined ? [...ranked(made, 0.4, graph), ...ranked(asks, 0.4, graph)] : [];
+}
+
+/**
+ * What an actor had heard from its peers before it sent a tell or a reply: the last tell of each type, other than
+ * periodic ones. These are the steps of a protocol, such as the votes that made it the leader.
+ */
+function protocolSteps(call: Call, graph: Graph): readonly Link[] {
+  const actor = isPeerTell(call) ? call.party : call.message.to;
+  const heard = (graph.ofParty.get(actor) ?? []).filter(
+    (other) => other.number < call.number && other.party !== actor && isPeerTell(other) && !graph.streaks.has(other),
+  );
+  const lastOfTypes = new Set(new Map(heard.map((other) => [other.message.type, other])).values());
+  const faster = graph.overtaken.get(call);
+  return [
+    ...ranked(heard.filter((other) => lastOfTypes.has(other)).toReversed(), 0, graph),
+    ...ranked(faster === undefined ? [] : [faster], 0, graph),
+  ];
 }
 
 function isFromSameLine(one: Call, other: Call): boolean {

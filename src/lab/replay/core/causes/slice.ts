@@ -12,6 +12,8 @@ import { partyLinks } from './party-links.ts';
 
 /** More messages would hide the cause. */
 const messagesMax = 36;
+/** Periodic tells have no replies, and a line stands for many of them, so fewer lines say as much. */
+const foldedMessagesMax = 28;
 /** A call that is further than this from the nearest one is unlikely to matter. */
 const distanceMax = 3.2;
 /** How far inside of that limit the calls under suspicion begin, even if no link leads to them. */
@@ -39,18 +41,20 @@ export function sliceOf(graph: Graph, seen: readonly Link[]): readonly Call[] {
     return next ?? (hasSuspect ? undefined : guesses.toSorted(byDistance)[0]);
   };
   let messages = 0;
-  while (messages < messagesMax) {
+  while (messages < (graph.streaks.size > 0 ? foldedMessagesMax : messagesMax)) {
     const next = nextOf();
     if (next === undefined) break;
     const [call, distance] = next;
     chosen.set(placeOf(call, graph), call);
     messages += call.reply === undefined ? 1 : 2;
-    reach(linksOf(call, graph), distance);
+    // What has started a streak matters more than what happened during it.
+    reach(linksOf(graph.streaks.get(call)?.[0] ?? call, graph), distance);
   }
   // Of equal tells, the first one has changed the state of the receiver.
-  const firstOf = (call: Call): Call | undefined => graph.ofSeries.get(call.series)?.[0];
+  const firstOf = (call: Call): Call | undefined =>
+    (graph.streaks.get(call) ?? graph.ofSeries.get(call.series))?.find(({ series }) => series === call.series);
   const isGossip = (place: string, call: Call): boolean =>
-    place === call.series && call.message.type.startsWith('tell ');
+    place !== String(call.number) && call.message.type.startsWith('tell ');
   return [...chosen].map(([place, call]) => (isGossip(place, call) ? (firstOf(call) ?? call) : call));
 }
 
@@ -60,7 +64,9 @@ function linksOf(call: Call, graph: Graph): readonly Link[] {
 }
 
 /** One call stands for its repetitions, unless a fault has hit only some of them. */
-function placeOf(call: Call, { suspicions, ofSeries }: Graph): string {
+function placeOf(call: Call, { suspicions, ofSeries, streaks }: Graph): string {
+  const [first] = streaks.get(call) ?? [];
+  if (first !== undefined) return `streak ${first.number}`;
   const isDuplicate = canChange(call) && (ofSeries.get(call.series)?.length ?? 0) <= duplicatesMax;
   const isOwn = call.outcome === 'done' && (isDuplicate || suspicions.has(call) || isUpkeep(call));
   return isOwn ? String(call.number) : call.series;

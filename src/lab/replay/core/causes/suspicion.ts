@@ -47,6 +47,7 @@ export function suspicionsOf(calls: Calls, events: readonly RunEvent[]): Readonl
   const disturbed = [
     ...failed,
     ...slow,
+    ...calls.all.filter(({ message }) => message.isDuplicated),
     ...reopenedWatches(calls.all),
     ...interrupted,
     ...lost.flatMap(([, next]) => next ?? []),

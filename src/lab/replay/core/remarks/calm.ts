@@ -9,8 +9,8 @@ export function calmBefore(events: readonly RunEvent[] = []): (message: RunMessa
   let open = 0;
   const changes = events.flatMap(({ after, atMs, about, text }) => {
     if (about.split(', ').every(isUser)) return [];
-    if (/^(\w+ begins|paused|killed)$/.test(text)) open += 1;
-    if (/^(\w+ ends|resumed|restarted)$/.test(text)) open = Math.max(0, open - 1);
+    if (/^(\w+ begins|paused|killed)(:|$)/.test(text)) open += 1;
+    if (/^(\w+ ends|resumed|restarted)(:|$)/.test(text)) open = Math.max(0, open - 1);
     return [{ after, sinceMs: open > 0 ? Infinity : atMs }];
   });
   return ({ number, atMs }) => {

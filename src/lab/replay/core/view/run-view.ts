@@ -5,7 +5,7 @@ import type { RunViolation } from '../../../engine/core/violation.ts';
 import { placeOfLine } from '../../../stress/core/source-line.ts';
 import { messageText } from '../lines.ts';
 import { controllerPath, isProgram, placeOf } from '../places.ts';
-import { inOrder, type Part, type RunEvent, type RunMessage, type RunRecord } from '../run-message.ts';
+import { conditionsOf, inOrder, type Part, type RunEvent, type RunMessage, type RunRecord } from '../run-message.ts';
 import { conclusionOf, detailOf, type Trace, traceOf, withUnanswered } from '../trace.ts';
 import { type ObjectReference, type TraceRow, type TraceView, withViolation } from './trace-view.ts';
 
@@ -14,8 +14,8 @@ const partsMax = 50;
 const problemMax = 4_000;
 
 export function runView(record: RunRecord, violation: RunViolation | null, title: string): TraceView {
-  const { plan, histories = [] } = record;
-  const faults = plan === undefined ? [] : [`Faults: ${plan}`];
+  const { histories = [] } = record;
+  const faults = conditionsOf(record);
   if (violation === null) return { title, problem: '', notes: faults, rows: rowsOf(record, null), histories };
   const { source, stuck, atMs } = violation;
   return {

@@ -1,0 +1,3 @@
+import { raft } from './raft.mjs';
+
+export default raft(false);

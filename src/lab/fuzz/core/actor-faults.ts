@@ -1,0 +1,126 @@
+/**
+ * Draws the faults that test a protocol among the user's actors: rounds of the partitions that Jepsen uses, with kills,
+ * an unreliable network and skewed clocks. Each run has only some of these, so that the protocol still makes progress.
+ */
+
+import type { Random } from '../../../base/random.ts';
+import type { FaultName } from '../../../cluster/faults/core/kinds.ts';
+import type { FaultAction, FaultStep } from '../../../cluster/faults/core/plan.ts';
+import { groupBy } from '../../common/core/collections.ts';
+import type { UserRequest } from './request-log.ts';
+
+/** Actors as the targets of a fault plan, such as `actor n0`. */
+type Peers = readonly string[];
+
+/** Returns a fault for actors in a random order. The first one is its victim. */
+type Shape = (peers: Peers, lasts: { readonly for: string }, random: Random) => FaultAction;
+
+/** What a protocol may take for granted, by the fault that breaks it. */
+export const assumptions: Readonly<Partial<Record<FaultName, string>>> = {
+  duplicate: 'at-most-once delivery',
+  reorder: 'ordered delivery',
+  skewClock: 'synchronized clocks',
+};
+
+const oneAgainstRest: Shape = (peers, lasts) => ({ partition: split(peers, 1), ...lasts });
+const halves: Shape = (peers, lasts) => ({ partition: split(peers, peers.length >> 1), ...lasts });
+/** The last actor still reaches both sides. */
+const bridge: Shape = (peers, ...rest) => halves(peers.length > 2 ? peers.slice(0, -1) : peers, ...rest);
+const oneWay: Shape = (peers, lasts, random) => {
+  const sides = split(peers, random.integer(1, peers.length >> 1));
+  return { partition: random.shuffle(sides), oneWay: true, ...lasts };
+};
+/** The only partition that also cuts off the store. */
+const isolated: Shape = (peers, lasts) => ({ isolate: peers.slice(0, 1), ...lasts });
+const paused: Shape = (peers, lasts) => ({ pause: peers.slice(0, 1), ...lasts });
+const killed: Shape = (peers, lasts, random) => ({
+  kill: peers.slice(0, random.chance(0.75) ? 1 : random.integer(1, peers.length)),
+  ...lasts,
+});
+
+const ofOneActor = [isolated, paused, killed];
+/** The shapes of the rounds of one run. */
+const mixes: readonly (readonly Shape[])[] = [
+  [oneAgainstRest, halves],
+  [oneAgainstRest, halves],
+  [oneAgainstRest, halves, bridge, oneWay],
+  [oneAgainstRest, halves, bridge, oneWay],
+  [bridge, oneWay],
+  [oneAgainstRest, halves, oneWay, ...ofOneActor],
+];
+
+/** The timeouts of a protocol are unknown, so the length of the rounds differs from run to run. */
+const roundCounts = [2, 3, 4, 6, 8, 12];
+const killsChance = 0.4;
+
+export function isAmongActors({ sender, receiver }: UserRequest): boolean {
+  return sender !== receiver && sender.startsWith('actor ') && receiver.startsWith('actor ');
+}
+
+/** Returns the sets of actors that can form a protocol: the spawned ones, and children that talk to their siblings. */
+export function peerGroups(spawned: readonly string[], requests: readonly UserRequest[]): readonly Peers[] {
+  const parentOf = (actor: string): string => actor.slice(0, actor.lastIndexOf('/') + 1);
+  const talking = requests
+    .filter((request) => isAmongActors(request) && parentOf(request.sender) === parentOf(request.receiver))
+    .flatMap(({ sender, receiver }) => [sender, receiver]);
+  const actors = new Set([...spawned.map((name) => `actor ${name}`), ...talking]);
+  const groups = [...groupBy([...actors], parentOf).values()];
+  return groups.length > 1 ? groups.filter(({ length }) => length > 1) : groups;
+}
+
+/** Returns the faults of a run. `group` must not be empty. */
+export function drawActorFaults(group: Peers, runMs: number, random: Random): readonly FaultStep[] {
+  // Actors whose names differ only in their numbers are replicas, and the others may be their clients.
+  const roles = [...groupBy(group, (name) => name.replace(/\d+/g, '')).values()].filter(({ length }) => length > 2);
+  const peers = roles.length > 0 && random.chance(0.5) ? random.pick(roles) : group;
+  return [
+    ...(peers.length > 1 ? network(runMs, random) : []),
+    ...(random.chance(peers.length > 1 ? 0.2 : 1) ? [skewedClock(group, runMs, random)] : []),
+    ...rounds(peers, runMs, random),
+  ];
+}
+
+/** Without a gap between two rounds, an actor that has fallen behind is needed at once for a majority. */
+function rounds(peers: Peers, runMs: number, random: Random): readonly FaultStep[] {
+  const shapes = peers.length > 1 ? random.pick(mixes) : ofOneActor;
+  const usualMs = runMs / random.pick(roundCounts);
+  const gapChance = random.pick([0, 0.5, 1]);
+  const hasKills = random.chance(killsChance);
+  const steps: FaultStep[] = [];
+  let atMs = random.fraction() * 0.2 * runMs;
+  while (atMs < 0.9 * runMs) {
+    const forMs = (0.4 + random.fraction()) * usualMs;
+    steps.push({ at: ms(atMs), ...random.pick(shapes)(random.shuffle(peers), { for: ms(forMs) }, random) });
+    if (hasKills && random.chance(0.6)) {
+      const lasts = { for: ms(random.pick([20, 20, usualMs / 4, usualMs])) };
+      const at = ms(atMs + random.pick([random.fraction(), 1]) * forMs);
+      steps.push({ at, ...killed(random.shuffle(peers), lasts, random) });
+    }
+    atMs += forMs + (random.chance(gapChance) ? random.fraction() * 0.7 * usualMs : 0);
+  }
+  return steps;
+}
+
+function network(runMs: number, random: Random): readonly FaultStep[] {
+  const always = { to: 'every actor', for: ms(runMs) };
+  const delay = { delay: 'every actor', by: ['1ms', random.pick(['20ms', '60ms', '200ms'])], ...always };
+  const drop = { drop: 'every actor', chance: random.pick([0.05, 0.2]), ...always };
+  const duplicate = { duplicate: 'every actor', chance: random.pick([0.2, 0.5]), ...always };
+  // A tell can only be overtaken while it is delayed.
+  const reorder = [delay, { reorder: 'every actor', chance: 0.5, ...always }];
+  if (random.chance(0.4)) return [];
+  return random.pick<FaultStep[]>([[delay], [delay, drop], [drop], [duplicate], reorder, [...reorder, duplicate]]);
+}
+
+function skewedClock(peers: Peers, runMs: number, random: Random): FaultStep {
+  const by = `${random.pick(['', '-'])}${random.pick(['100ms', '1s', '5s'])}`;
+  return { at: ms((random.fraction() * runMs) / 2), skewClock: random.pick(peers), by, for: ms(runMs / 2) };
+}
+
+function split(peers: Peers, count: number): readonly Peers[] {
+  return [peers.slice(0, count).toSorted(), peers.slice(count).toSorted()];
+}
+
+function ms(durationMs: number): string {
+  return `${Math.ceil(durationMs)}ms`;
+}
