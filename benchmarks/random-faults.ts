@@ -21,7 +21,7 @@ export async function runsWithRandomFaults(file: string, seed: number, runsMax: 
   for (let run = 1; run <= runsMax; run += 1) {
     const steps = Array.from({ length: random.integer(1, 6) }, (): FaultStep => {
       const forMs = random.integer(100, seconds * 400);
-      return { at: random.integer(0, seconds * 850), ...random.pick(faultsFor(actors, { for: forMs })) };
+      return { at: `${random.integer(0, seconds * 850)}ms`, ...random.pick(faultsFor(actors, { for: forMs })) };
     });
     const trial = { ...withNeededLayers(quiet, first), seed: random.integer(1, 2 ** 31), steps };
     if ((await pool.run({ trial })).verdict.outcome === 'violated') return run;

@@ -112,8 +112,8 @@ test('a search counts the runs in which each check was applied', () => {
   ])
     tally.take(bareVerdict(results, 1, 0));
   expect(checkLines(tally.checks())).toEqual([
-    '3 checks: 1 always applied, 1 in part, 1 never',
-    '  applied in 0 of 1 run: web: it recovers (not applied in 1 case: it needs a node)',
-    '  applied in 2 of 4 runs: web: it answers (not applied in 6 cases: kill of a node ends containers)',
+    '3 checks (invariants and final checks): 1 evaluated in every run, 1 sometimes skipped, 1 always skipped',
+    '  evaluated in 0 of 1 run: web: it recovers (skipped in 1 case: it needs a node)',
+    '  evaluated in 2 of 4 runs: web: it answers (skipped in 6 cases: kill of a node ends containers)',
   ]);
 });

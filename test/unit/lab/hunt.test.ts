@@ -185,7 +185,7 @@ test('a report names what no run has tried or reached', () => {
   expect(neverTried).toContain('pause of a client');
   expect(neverTried).not.toContain('compact');
   expect(text).toMatch(
-    /^60 s, 2 threads: 1,240 runs, 3 coverage points.*\nfaults and setups never tried: .*\nrare paths never reached: .*\nNo failure found.$/,
+    /^60 s, 2 threads: 1,240 runs; coverage last grew 12 s ago\nFaults and setups never tried: .*\nRecovery paths never reached .*\nNo failure found.$/,
   );
 });
 

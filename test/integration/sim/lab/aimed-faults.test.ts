@@ -69,7 +69,7 @@ function lateRenewal(): LabTest {
 
 test('a leader is made to lose its leadership and regain it, also after an edit', async () => {
   const [failure] = (await search(staleCounter, 15)).failures;
-  expect(failure?.text).toMatch(/issued twice[^]*when client-\d sends [^]*This run had a single store replica/);
+  expect(failure?.text).toMatch(/issued twice[^]*when client-\d sends [^]*this run had one master/);
   const edited = () => staleCounter(true);
   const { result } = await searchAgain(await readFailure(failure.file), null, runnerOf(edited), { runs: 10 });
   expect(result.outcome).toBe('violated');
@@ -148,13 +148,14 @@ const writing = (): LabTest => {
 test('a report counts the runs with less than the whole cluster, and names only gaps that the test has', async () => {
   const { runsByCluster, neverTried, text } = await search(writing, 2);
   expect(runsByCluster).toEqual({ wholeCluster: 1, storeOnly: 1, singleReplica: 0 });
-  expect(text).toContain('0 runs had a single store replica, 1 the store alone, and 1 the whole cluster');
+  expect(text).toContain('1 of 2 runs left out Kubernetes, which they did not use, and 0 of these had one master');
   expect(neverTried).toEqual(expect.arrayContaining(['any fault of client-0', 'any fault of client-1']));
-  expect(neverTried.join()).not.toMatch(/node|deletePods/);
+  expect(neverTried.join()).not.toMatch(/node|deletePods|refuseWrites/);
+  expect(text).not.toMatch(/tornWriteCut|leaseExpired/);
 });
 
 test.each([
-  [false, [expect.stringContaining('had a single store replica')]],
+  [false, [expect.stringContaining('of these had one master')]],
   [true, []],
 ])('with wholeCluster: %s, an inline search that passes says what it left out', async (wholeCluster, expected) => {
   const notes: string[] = [];

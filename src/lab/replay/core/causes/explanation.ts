@@ -15,7 +15,7 @@ import { namedAmong } from './key-links.ts';
 import { sliceOf } from './slice.ts';
 import { suspicionsOf } from './suspicion.ts';
 import { isAbout, strangersOf, symptomsOf } from './symptoms.ts';
-import { overtakenTells, streaksOf, streakText } from './tells.ts';
+import { overtakenTells, streaksOf, streakText, withoutPeers } from './tells.ts';
 import { termsOf, vaguenessOf } from './terms.ts';
 
 export interface Explanation {
@@ -30,7 +30,10 @@ export interface Explanation {
 export function explain(record: RunRecord, violation: RunViolation, end: number, revision: number): Explanation | null {
   const events = record.events.filter(({ after }) => after <= end);
   const calls = callsOf(record, end);
-  const terms = termsOf(violation, (term) => calls.all.some((call) => isAbout(call, term)));
+  const terms = withoutPeers(
+    termsOf(violation, (term) => calls.all.some((call) => isAbout(call, term))),
+    calls.all,
+  );
   const graph = {
     ...calls,
     events,
@@ -62,7 +65,14 @@ export function explain(record: RunRecord, violation: RunViolation, end: number,
   const shown = new Set(messages);
   const omitted = calls.all.filter(({ party, message }) => isUser(party) && !shown.has(message)).length;
   return {
-    selection: { messages, remarks, end, leftOut: 0, hasAllFaults: true, suffixes: new Map(slice.map((call) => [call.number, suffixOf(call, graph)])) },
+    selection: {
+      messages,
+      remarks,
+      end,
+      leftOut: 0,
+      hasAllFaults: true,
+      suffixes: new Map(slice.map((call) => [call.number, suffixOf(call, graph)])),
+    },
     subject: { has: isOfList },
     foot: footOf(omitted, terms.find((term) => vaguenessOf(term) === 0) ?? [...keys][0]),
   };

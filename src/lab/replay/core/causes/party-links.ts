@@ -1,10 +1,11 @@
 /** Links between the calls of one client or actor, whose state connects them. */
 
+import { groupBy } from '../../../common/core/collections.ts';
 import { isProgram, isSpawned } from '../places.ts';
 import { type Call, canChange } from './calls.ts';
 import { type Graph, isAlike, type Link, ranked, reactionMax, workOf } from './graph.ts';
 import { interruptionsOf } from './suspicion.ts';
-import { isPeerTell } from './tells.ts';
+import { arrivalMs, isPeerTell } from './tells.ts';
 
 export function partyLinks(call: Call, graph: Graph): readonly Link[] {
   return [earlierWork, interrupted, reactions, handling, protocolSteps].flatMap((links) => links(call, graph));
@@ -84,20 +85,22 @@ function handling(call: Call, graph: Graph): readonly Link[] {
 }
 
 /**
- * What an actor had heard from its peers before it sent a tell or a reply: the last tell of each type, other than
- * periodic ones. These are the steps of a protocol, such as the votes that made it the leader.
+ * What an actor had heard from its peers before a call or a reply: the last tell of each type, other than periodic
+ * ones. Rare types come first, because they change its role, like the vote that makes it the leader.
  */
 function protocolSteps(call: Call, graph: Graph): readonly Link[] {
-  const actor = isPeerTell(call) ? call.party : call.message.to;
-  const heard = (graph.ofParty.get(actor) ?? []).filter(
-    (other) => other.number < call.number && other.party !== actor && isPeerTell(other) && !graph.streaks.has(other),
-  );
-  const lastOfTypes = new Set(new Map(heard.map((other) => [other.message.type, other])).values());
+  const actor = isSpawned(call.party) ? call.party : call.message.to;
+  const heard = (graph.ofParty.get(actor) ?? [])
+    .filter((other) => other.party !== actor && isPeerTell(other) && arrivalMs(other) < call.message.atMs)
+    .toSorted((one, other) => arrivalMs(other) - arrivalMs(one));
+  const lastOfTypes = [...groupBy(heard, ({ message }) => message.type).values()]
+    .toSorted((one, other) => one.length - other.length)
+    .flatMap((alike) => alike.find((other) => !graph.streaks.has(other)) ?? []);
+  const steps = lastOfTypes
+    .filter((other) => !graph.strangers.has(other))
+    .map((other, index): Link => [other, (other === heard[0] ? 0.2 : 0.4) + 0.3 * index]);
   const faster = graph.overtaken.get(call);
-  return [
-    ...ranked(heard.filter((other) => lastOfTypes.has(other)).toReversed(), 0, graph),
-    ...ranked(faster === undefined ? [] : [faster], 0, graph),
-  ];
+  return faster === undefined ? steps : [...steps, [faster, 0.2]];
 }
 
 function isFromSameLine(one: Call, other: Call): boolean {

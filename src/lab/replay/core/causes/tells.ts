@@ -21,10 +21,17 @@ export function isPeerTell({ message: { from, type } }: Call): boolean {
   return isSpawned(from) && type.startsWith('tell ');
 }
 
+/** Returns when a tell arrived, without the usual latency. */
+export function arrivalMs({ message }: Call): number {
+  return message.atMs + (message.lateMs ?? 0);
+}
+
 /** Tells are only folded if they have the same fate, and the same ones of the `terms` of the violation. */
 export function streaksOf(all: readonly Call[], terms: readonly string[]): Streaks {
   const kindOf = ({ outcome, words }: Call): string => [outcome, ...terms.map((term) => hasName(words, term))].join();
-  const links = groupBy(all.filter(isPeerTell), ({ message: { from, to, type, line } }) => [from, to, type, line].join());
+  const links = groupBy(all.filter(isPeerTell), ({ message: { from, to, type, line } }) =>
+    [from, to, type, line].join(),
+  );
   const streaks: Call[][] = [];
   for (const tells of links.values()) {
     const periodMs = periodOf(tells);
@@ -46,19 +53,19 @@ function periodOf(tells: readonly Call[]): number | undefined {
     .slice(1)
     .map(({ message }, index) => message.atMs - (tells[index]?.message.atMs ?? 0))
     .toSorted((one, other) => one - other);
-  const countNear = (usualMs: number): number => intervals.filter((ms) => Math.abs(ms - usualMs) < jitter * usualMs).length;
+  const countNear = (usualMs: number): number =>
+    intervals.filter((ms) => Math.abs(ms - usualMs) < jitter * usualMs).length;
   return [0.5, 0.75]
     .map((share) => intervals[Math.floor(share * intervals.length)] ?? 0)
     .find((usualMs) => countNear(usualMs) >= Math.max(intervalsMin, intervals.length / 3));
 }
 
 export function streakText(streak: readonly Call[]): string {
-  return `(1 of ${streak.length} until ${seconds(streak.at(-1)?.message.atMs ?? 0)})`;
+  return `(periodic, ${streak.length} times until ${seconds(streak.at(-1)?.message.atMs ?? 0)})`;
 }
 
 /** Returns the tells that arrived after a later one on their link, each with such a tell. */
 export function overtakenTells(all: readonly Call[]): ReadonlyMap<Call, Call> {
-  const arrivalMs = ({ message }: Call): number => message.atMs + (message.lateMs ?? 0);
   const delivered = all.filter((call) => isPeerTell(call) && call.outcome === 'done');
   const overtaken = new Map<Call, Call>();
   for (const tells of groupBy(delivered, ({ message: { from, to } }) => `${from} ${to}`).values()) {
@@ -73,4 +80,11 @@ export function overtakenTells(all: readonly Call[]): ReadonlyMap<Call, Call> {
     }
   }
   return overtaken;
+}
+
+/** The name of an actor is in most of its messages and keys, so it only counts if a violation names nothing else. */
+export function withoutPeers(terms: readonly string[], all: readonly Call[]): readonly string[] {
+  const peers = new Set(all.filter(isPeerTell).flatMap(({ message: { from, to } }) => [from, to]));
+  const others = terms.filter((term) => !peers.has(term));
+  return others.length > 0 ? others : terms;
 }
