@@ -1,12 +1,14 @@
 /** Links between the calls of one client or actor, whose state connects them. */
 
+import { groupBy } from '../../../common/core/collections.ts';
 import { isProgram, isSpawned } from '../places.ts';
 import { type Call, canChange } from './calls.ts';
 import { type Graph, isAlike, type Link, ranked, reactionMax, workOf } from './graph.ts';
 import { interruptionsOf } from './suspicion.ts';
+import { arrivalMs, isPeerTell } from './tells.ts';
 
 export function partyLinks(call: Call, graph: Graph): readonly Link[] {
-  return [earlierWork, interrupted, reactions, handling].flatMap((links) => links(call, graph));
+  return [earlierWork, interrupted, reactions, handling, protocolSteps].flatMap((links) => links(call, graph));
 }
 
 /** What a party has read and done before. A call to an actor also depends on the state that earlier ones have left. */
@@ -80,6 +82,25 @@ function handling(call: Call, graph: Graph): readonly Link[] {
     (ask) => ask.party !== from && ask.number < call.number && until(ask) > call.number,
   );
   return watch === undefined ? [...ranked(made, 0.4, graph), ...ranked(asks, 0.4, graph)] : [];
+}
+
+/**
+ * What an actor had heard from its peers before a call or a reply: the last tell of each type, other than periodic
+ * ones. Rare types come first, because they change its role, like the vote that makes it the leader.
+ */
+function protocolSteps(call: Call, graph: Graph): readonly Link[] {
+  const actor = isSpawned(call.party) ? call.party : call.message.to;
+  const heard = (graph.ofParty.get(actor) ?? [])
+    .filter((other) => other.party !== actor && isPeerTell(other) && arrivalMs(other) < call.message.atMs)
+    .toSorted((one, other) => arrivalMs(other) - arrivalMs(one));
+  const lastOfTypes = [...groupBy(heard, ({ message }) => message.type).values()]
+    .toSorted((one, other) => one.length - other.length)
+    .flatMap((alike) => alike.find((other) => !graph.streaks.has(other)) ?? []);
+  const steps = lastOfTypes
+    .filter((other) => !graph.strangers.has(other))
+    .map((other, index): Link => [other, (other === heard[0] ? 0.2 : 0.4) + 0.3 * index]);
+  const faster = graph.overtaken.get(call);
+  return faster === undefined ? steps : [...steps, [faster, 0.2]];
 }
 
 function isFromSameLine(one: Call, other: Call): boolean {
