@@ -90,8 +90,9 @@ async function* ticks(start: StartTimer, delayMs: unknown, value: unknown, optio
   const timer = start('setInterval', tick, delayMs, []);
   if (!ref) timer.unref();
   signal?.addEventListener('abort', abort, { once: true });
+  const isAborted = (): boolean => signal?.aborted === true;
   try {
-    while (signal?.aborted !== true) {
+    while (!isAborted()) {
       if (dueCount === 0) await new Promise<void>((resolve) => (wake = resolve));
       for (; dueCount > 0; dueCount -= 1) yield value;
     }

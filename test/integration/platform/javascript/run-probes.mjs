@@ -7,7 +7,7 @@ export async function runProbes(options) {
   try {
     const actor = await cluster.spawn('prober', prober);
     const results = Object.fromEntries(Object.keys(probes).map((name) => [name, []]));
-    for (const _ of ['before', 'after']) {
+    for (let incarnation = 1; incarnation <= 2; incarnation += 1) {
       for (const name of Object.keys(probes)) results[name].push(await actor.ask('probe', name, { timeoutMs: 60_000 }));
       const crashCount = actor.crashes.length;
       actor.tell('crash');
