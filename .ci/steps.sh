@@ -23,7 +23,7 @@ record() {
   local result=FAILED major
   if [ "$3" = 0 ]; then result=passed; fi
   major=$(node --print 'parseInt(process.versions.node)')
-  printf '%-12s %7d  %-6s  %-7s  %s\n' "$1" $((SECONDS - $2)) "$result" "$major" "$4" >> "$scratch/steps"
+  printf '%-12s %7d  %-6s  %-7s  %.120s\n' "$1" $((SECONDS - $2)) "$result" "$major" "$4" >> "$scratch/steps"
 }
 
 # step_with_network COMMAND...: runs a command and records its result. After a failure, the next step runs all the same.

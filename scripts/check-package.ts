@@ -37,13 +37,15 @@ try {
     { readonly filename: string; readonly size: number; readonly unpackedSize: number },
   ];
   say(`the archive has ${megabytes(packed.size)}, and ${megabytes(packed.unpackedSize)} when it is unpacked`);
-  tryOut('archive', join(scratch, packed.filename));
-  tryOut('git', `git+file://${root}#${run(root, 'git', 'rev-parse', 'HEAD').trim()}`);
+  runDemo(tryOut('archive', join(scratch, packed.filename), compilers));
+  // This is a second build of the same files.
+  tryOut('git', `git+file://${root}#${run(root, 'git', 'rev-parse', 'HEAD').trim()}`, compilers.slice(0, 1));
 } finally {
   rmSync(scratch, { recursive: true, force: true });
 }
 
-function tryOut(name: string, source: string): void {
+/** Returns the folder of the project. */
+function tryOut(name: string, source: string, typescripts: readonly string[]): string {
   const project = join(scratch, name);
   mkdirSync(project);
   writeFileSync(join(project, 'package.json'), JSON.stringify({ name, private: true, type: 'module' }));
@@ -54,7 +56,7 @@ function tryOut(name: string, source: string): void {
   writeFileSync(join(project, 'readme.mjs'), fileOfReadme('ts'));
   writeFileSync(join(project, 'web.yaml'), fileOfReadme('yaml'));
   cpSync('test/programs/typed.ts', join(project, 'typed.ts'));
-  for (const compiler of compilers) {
+  for (const compiler of typescripts) {
     run(project, 'npm', 'install', '--no-audit', '--no-fund', '--save-dev', compiler);
     for (const resolution of resolutions) {
       run(project, 'npx', 'tsc', ...compilerOptions, ...resolution, 'readme.ts', 'typed.ts');
@@ -65,9 +67,14 @@ function tryOut(name: string, source: string): void {
   say(`${name}: the README's program runs`);
   const help = run(project, 'npx', 'threemaster');
   if (!help.includes('Usage: threemaster')) throw new Error(`threemaster without a command printed ${help}`);
+  say(`${name}: the command runs`);
+  return project;
+}
+
+function runDemo(project: string): void {
   const summary = run(project, 'npx', 'threemaster', 'demo', '--once', '--nodes', '1').trim().split('\n').at(-1) ?? '';
   if ((JSON.parse(summary) as { readonly ok: boolean }).ok !== true) throw new Error(`the demo failed: ${summary}`);
-  say(`${name}: the command runs`);
+  say('the demo runs');
 }
 
 /** Returns the program or the manifest in the section "In a test". */

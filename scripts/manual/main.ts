@@ -123,6 +123,7 @@ function runScript(folder: string, script: string): string[] {
     KUBECONFIG,
     HOME: folder,
     NO_COLOR: '1',
+    NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'],
     npm_config_offline: 'true',
     STEP_TIMEOUT: process.env['STEP_TIMEOUT'],
   };
