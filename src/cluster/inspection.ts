@@ -6,7 +6,7 @@ import type { Inspector } from '../runtime/host/inspector.ts';
 import type { Universe } from '../runtime/sim/universe.ts';
 import type { ProgramClient } from './api/program-client.ts';
 import type { ClusterEvent, Leadership, LogEntry } from './events.ts';
-import type { AskListener } from './fabric/bridge.ts';
+import type { AskListener, CallListener } from './fabric/bridge.ts';
 import type { ActorCalls, ClientOptions } from './fabric/client-bridge.ts';
 import type { ClientFaultListener } from './fabric/core/client-faults.ts';
 import type { FaultView } from './fabric/faults.ts';
@@ -66,6 +66,8 @@ export interface ClusterView {
   onClientFault(listener: ClientFaultListener): void;
   /** Reports each request of this program, until the returned function is called. */
   onAsk(listener: AskListener): () => void;
+  /** Reports each request of a client as that client sees it, until the returned function is called. */
+  onCall(listener: CallListener): () => void;
 }
 
 /** The view, and the means to arrange an experiment. */
@@ -120,6 +122,10 @@ export function viewCluster(running: RunningCluster): ClusterView {
     senderOf: (request) => bridge.senders.get(request),
     onClientFault(listener) {
       bridge.onClientFault = listener;
+    },
+    onCall(listener) {
+      bridge.callListeners.add(listener);
+      return () => void bridge.callListeners.delete(listener);
     },
     onAsk(listener) {
       bridge.askListeners.add(listener);

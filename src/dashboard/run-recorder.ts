@@ -5,7 +5,7 @@
 
 import { Subscription } from 'rxjs';
 import type { ClusterEvent, LogEntry } from '../cluster/events.ts';
-import type { AskListener } from '../cluster/fabric/bridge.ts';
+import type { CallListener } from '../cluster/fabric/bridge.ts';
 import { faultKinds } from '../cluster/faults/core/kinds.ts';
 import type { ClusterView } from '../cluster/inspection.ts';
 import { masterParts } from '../cluster/options/core/control-plane.ts';
@@ -97,15 +97,20 @@ export class RunRecorder {
   }
 
   #listenToClients(): void {
-    const onAsk: AskListener = (to, body) => {
+    const record: CallListener = (to, body, client = `client at ${memberOf(to)}`) => {
       const atMs = this.#nowMs();
       return (outcome) => {
         const operation = operationOf(to, body, outcome);
-        const client = this.#cluster.senderOf(body.request as object) ?? `client at ${memberOf(to)}`;
         if (operation !== null) this.#builder.noteOperation(client, { atMs, untilMs: this.#nowMs(), ...operation });
       };
     };
-    this.#subscription.add(this.#cluster.onAsk(onAsk));
+    const ofClients = new WeakSet<object>();
+    const onCall: CallListener = (to, body, client) => {
+      ofClients.add(body);
+      return record(to, body, client);
+    };
+    this.#subscription.add(this.#cluster.onCall(onCall));
+    this.#subscription.add(this.#cluster.onAsk((to, body) => (ofClients.has(body) ? () => {} : record(to, body, undefined))));
   }
 
   #listenTo(universe: Universe): void {

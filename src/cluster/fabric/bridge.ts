@@ -36,8 +36,12 @@ interface BridgeEvents {
 /** Is called with a request of user code. Returns a function that takes its outcome. */
 export type AskListener = (to: string, body: Body) => (outcome: AskOutcome<unknown>) => void;
 
+/** Like AskListener, but sees the request and its outcome on the client's side of the client's own faults. */
+export type CallListener = (to: string, body: Body, client: string | undefined) => ReturnType<AskListener>;
+
 export class Bridge {
   readonly askListeners = new Set<AskListener>();
+  readonly callListeners = new Set<CallListener>();
   readonly path: string;
   /**
    * Called before a reply or an item reaches user code. The simulator then runs that code before its clock advances.

@@ -133,7 +133,21 @@ export class ClientBridge implements ActorCalls {
     return this.#process.pass(value);
   }
 
-  async ask<P extends Protocol, Type extends keyof P['asks'] & string>(
+  ask<P extends Protocol, Type extends keyof P['asks'] & string>(
+    to: ActorPath<P>,
+    body: { readonly type: Type; readonly request: RequestOf<P['asks'][Type]> },
+    timeoutMs: number,
+  ): Promise<AskOutcome<ReplyOf<P['asks'][Type]>>> {
+    const { callListeners } = this.#bridge;
+    if (callListeners.size === 0) return this.#ask(to, body, timeoutMs);
+    const listening = Array.from(callListeners, (listen) => listen(to, body, this.#options.name));
+    const outcome = this.#ask(to, body, timeoutMs);
+    // The caller gets the original Promise, because another microtask could change a simulated run.
+    for (const take of listening) void outcome.then(take, () => {});
+    return outcome;
+  }
+
+  async #ask<P extends Protocol, Type extends keyof P['asks'] & string>(
     to: ActorPath<P>,
     body: { readonly type: Type; readonly request: RequestOf<P['asks'][Type]> },
     timeoutMs: number,

@@ -41,7 +41,7 @@ test('a recording has roles, logs, operations, faults and cut links', async () =
   expect(unrecorded.traceHash()).toBe(cluster.traceHash());
 });
 
-test('a timeline draws a partition in each of its forms, and keys stay text', async () => {
+test('a timeline draws a partition as Mermaid, SVG and HTML, and escapes keys', async () => {
   await using cluster = await Cluster.start(options);
   using timeline = new Timeline(cluster);
   await splitBrain(cluster);
@@ -53,7 +53,7 @@ test('a timeline draws a partition in each of its forms, and keys stay text', as
   expect(timeline.toSvg() + timeline.toHtml()).not.toMatch(/<b>|secret/);
 });
 
-test('lanes show who leads the roles and how many pods are ready, and a dead part is never alive', async () => {
+test('lanes show role leaders and ready pods, and a killed part stays down after a pause', async () => {
   await using cluster = await Cluster.start({ masters: 5, threadsPerMaster: 1, simulated: { seed: 1 } });
   const holder = (await cluster.status()).leaders.controllers ?? '';
   const dead = cluster.masters().find((master) => master !== holder);
@@ -70,4 +70,18 @@ test('lanes show who leads the roles and how many pods are ready, and a dead par
   const successor = (await cluster.status()).leaders.controllers;
   expect(textsOf('controllers')).toEqual([holder, `${holder}, paused`, 'nobody', successor]);
   expect(textsOf('pods of web')?.join()).toMatch(/^0 of (\d) ready.*,\1 of \1 ready$/);
+});
+
+test.each(['request', 'reply'])('a write whose %s is lost is drawn as its client saw it', async (lost) => {
+  await using cluster = await Cluster.start(options);
+  const client = cluster.inspection.openClient({ name: 'client-0' }).cluster;
+  const recorder = new RunRecorder(cluster.inspection);
+  const when = lost === 'reply' ? { when: 'client-0 sends put a' } : {};
+  const faults = cluster.faults.run({ steps: [{ drop: 'client-0', chance: 1, for: '1s', ...when }] });
+  await cluster.sleep(50);
+  await expect(client.store.put('a', '', { timeoutMs: 100 })).rejects.toThrow();
+  await faults;
+  expect((await client.store.get('a')) !== undefined).toBe(lost === 'reply');
+  const { operations } = recorder.recording().clients.find(({ name }) => name === 'client-0');
+  expect(operations.map(({ result }) => result)).toEqual(['unclear', 'done']);
 });
