@@ -104,6 +104,7 @@ export class DashboardFeed {
             status,
             this.#cluster.parts.fabric.wallMs(),
             nodeOutages(this.#cluster.nodes.names(), viewCluster(this.#cluster)),
+            this.#recorder.roles,
           ),
         ),
       );

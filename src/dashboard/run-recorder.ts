@@ -20,6 +20,7 @@ import type { SentMessage } from '../runtime/host/inspector.ts';
 import { Universe } from '../runtime/sim/universe.ts';
 import type { StoreLeadership } from '../store/protocol/store.ts';
 import type { Replica } from '../store/replica/replica.ts';
+import type { ReplicaRole } from './core/messages.ts';
 import { MasterOutages } from './master-outages.ts';
 import { FactReader, type StoredFact, storedFacts$ } from './stored-facts.ts';
 
@@ -45,6 +46,7 @@ export class RunRecorder {
   readonly #outages: MasterOutages;
   /** The actor whose state the lane of each master shows: its store, if it has one. */
   readonly #masters = new Map<string, string>();
+  readonly #roles = new Map<string, ReplicaRole>();
   readonly #holders = new Map<string, Holder>();
   /** The masters that have failed the health checks of the load balancer. */
   readonly #unhealthy = new Set<string>();
@@ -60,7 +62,7 @@ export class RunRecorder {
     this.#builder.noteRules(0, faults.rules());
     if (universe !== null) this.#listenTo(universe);
     else {
-      this.#subscription.add(replicaViews$.subscribe((view) => this.#noteReplica(view.master, view)));
+      this.#subscription.add(replicaViews$.subscribe((view) => this.noteReplica(view.master, view)));
       this.#subscription.add(storedFacts$(cluster).subscribe((fact) => this.#noteFact(fact)));
     }
     this.#subscription.add(logs$.subscribe((entry) => this.#noteHealthCheck(entry)));
@@ -76,6 +78,11 @@ export class RunRecorder {
   /** Takes a message between any two actors. A simulation needs no such call. */
   noteMessage(from: string, to: string, carries: StoreMessage[3] = 0): void {
     if (isStore(from) && isStore(to)) this.#builder.noteMessage(this.#nowMs(), memberOf(from), memberOf(to), carries);
+  }
+
+  /** The role that each replica has last reported. */
+  get roles(): ReadonlyMap<string, ReplicaRole> {
+    return this.#roles;
   }
 
   recording(): Recording {
@@ -110,7 +117,9 @@ export class RunRecorder {
       return record(to, body, client);
     };
     this.#subscription.add(this.#cluster.onCall(onCall));
-    this.#subscription.add(this.#cluster.onAsk((to, body) => (ofClients.has(body) ? () => {} : record(to, body, undefined))));
+    this.#subscription.add(
+      this.#cluster.onAsk((to, body) => (ofClients.has(body) ? () => {} : record(to, body, undefined))),
+    );
   }
 
   #listenTo(universe: Universe): void {
@@ -119,7 +128,7 @@ export class RunRecorder {
       const exposed = universe.thread(thread)?.host.cellAt(path)?.context.exposed ?? [];
       for (const [replica, type] of exposed) {
         if (type !== 'replica') continue;
-        this.#noteReplica(memberOf(path), (replica as Replica).status());
+        this.noteReplica(memberOf(path), (replica as Replica).status());
         for (const fact of facts.read((replica as Replica).keyspace)) this.#noteFact(fact);
       }
     };
@@ -136,17 +145,15 @@ export class RunRecorder {
     this.#subscription.add(() => universe.messages.listeners.delete(listener));
   }
 
-  #noteReplica(
+  /** Takes the state of a replica. Without this call, a simulation notices a change with its next message. */
+  noteReplica(
     master: string,
     { role, term, lastIndex, commit }: StoreLeadership & Pick<MasterState, 'lastIndex' | 'commit'>,
   ): void {
     const log = lastIndex === undefined || commit === undefined ? {} : { lastIndex, commit };
-    this.#builder.noteReplica(master, {
-      atMs: this.#nowMs(),
-      role: role === 'preCandidate' ? 'candidate' : role,
-      term,
-      ...log,
-    });
+    const shown = role === 'preCandidate' ? 'candidate' : role;
+    this.#roles.set(master, shown);
+    this.#builder.noteReplica(master, { atMs: this.#nowMs(), role: shown, term, ...log });
   }
 
   #noteFact(fact: StoredFact): void {

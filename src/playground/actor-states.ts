@@ -63,7 +63,7 @@ export class ActorStates {
     return server?.cache.entriesOf(server.catalog.mustServe({ group, version: 'v1', resource }).stored) ?? null;
   }
 
-  /** Returns the answers that the parts of the cluster would give for its status. */
+  /** Returns the replies that the parts of the cluster would give for its status. */
   observation(): Observation {
     const ready = [...this.servers()].filter(([, server]) => readinessOf(server).isReady).map(([path]) => path);
     const nodes = this.entries('', 'nodes');

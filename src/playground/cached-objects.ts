@@ -1,4 +1,4 @@
-/** Answers the queries of a dashboard about objects from the cache of a simulated API server, without a request. */
+/** Serves the queries of a dashboard about objects from the cache of a simulated API server, without a request. */
 import { decodeServed, formOf, tableOf } from '../control-plane/apiserver/objects/calls/form.ts';
 import type { ServedResource } from '../control-plane/apiserver/objects/storage/stored-resource.ts';
 import type { RequestEnvironment } from '../control-plane/apiserver/requests/environment.ts';
@@ -76,7 +76,7 @@ export class CachedObjects {
 
   #server(): RequestEnvironment {
     const server = this.#states.newestServer();
-    if (server === undefined) throw new Error('no API server answers');
+    if (server === undefined) throw new Error('no API server responds');
     return server;
   }
 }

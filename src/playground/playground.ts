@@ -2,14 +2,16 @@
 import type { Cluster } from '../cluster/cluster.ts';
 import type { ClusterOptions } from '../cluster/options/options.ts';
 import type { DashboardCommand, Query, Update } from '../dashboard/core/source.ts';
-import { bodyTypeOf } from '../runtime/host/envelope.ts';
+import { raftMessageOf } from '../lab/engine/core/flood.ts';
+import type { SentMessage } from '../runtime/host/inspector.ts';
 import type { WaitClock } from '../waiting/deadline.ts';
 import { addressOf, type Run } from './core/address.ts';
 import { type Call, callOf } from './core/calls.ts';
 import { editableManifest } from './core/editable.ts';
+import { type Facts, type GuideView, guideView } from './core/guide.ts';
 import { playgroundRunMsMax } from './core/limits.ts';
 import type { PlaygroundControls, PlaygroundState } from './core/remote.ts';
-import { type GuideView, guideView, scenarios } from './core/scenarios.ts';
+import { scenarios } from './core/scenarios.ts';
 import { optionsOf } from './core/setup.ts';
 import { exportedTest } from './exported-test.ts';
 import { Session } from './session.ts';
@@ -46,8 +48,10 @@ export class Playground implements PlaygroundControls {
   #end: Run['end'];
   #guide: GuideView | null = null;
   #matchesLink: boolean | null = null;
-  #stepped: readonly string[] = [];
+  #stepped: readonly SentMessage[] = [];
   #isPlaying = true;
+  /** False if only a link has paused time. */
+  #isPausedByUser = false;
   #hasFrames = false;
   #speed = 1;
   /** The real time whose simulation is still due. */
@@ -78,8 +82,10 @@ export class Playground implements PlaygroundControls {
 
   play(isPlaying: boolean): void {
     this.#isPlaying = isPlaying;
-    if (isPlaying) this.#stepped = [];
-    this.#enqueue();
+    this.#isPausedByUser = !isPlaying;
+    this.#enqueue(async () => {
+      if (isPlaying) this.#stepped = [];
+    });
     if (isPlaying && !this.#hasFrames) this.#runFrames().catch(this.#ports.onFailure);
   }
 
@@ -88,11 +94,13 @@ export class Playground implements PlaygroundControls {
     this.#enqueue();
   }
 
-  step(): void {
+  step(scope: 'raft' | 'all'): void {
     this.#isPlaying = false;
+    this.#isPausedByUser = true;
     this.#enqueue(async () => {
-      const sent = await this.#session.step(Math.min(stepLimitMs, this.#replayedMs() ?? Infinity));
-      this.#stepped = sent.map(({ from, to, envelope }) => `${from} → ${to} ${bodyTypeOf(envelope)}`.trim());
+      const wantsAll = scope === 'all' || !this.#views.hasRaftTraffic();
+      const limitMs = Math.min(stepLimitMs, this.#replayedMs() ?? Infinity);
+      this.#stepped = await this.#session.step(limitMs, ({ envelope }) => wantsAll || raftMessageOf(envelope) !== null);
     });
   }
 
@@ -109,10 +117,11 @@ export class Playground implements PlaygroundControls {
       const { guide } = this.#run;
       // A second click finds the next step.
       if (guide === undefined || this.#guide?.step !== step || this.#guide.next === null) return;
-      for (const call of this.#guide.next.calls) await this.#perform(() => call);
-      this.#run = { ...this.#run, guide: { ...guide, step } };
+      const { next, isRepair } = this.#guide;
+      for (const call of next.calls) await this.#perform(() => call);
+      if (!isRepair) this.#run = { ...this.#run, guide: { ...guide, step } };
     });
-    this.play(true);
+    if (!this.#isPausedByUser) this.play(true);
   }
 
   share(done: Parameters<PlaygroundControls['share']>[0]): void {
@@ -213,7 +222,8 @@ export class Playground implements PlaygroundControls {
       this.#isPlaying = false;
       this.#end = undefined;
     }
-    await this.#updateGuide();
+    const { raft, ...facts } = await this.#views.observe(this.#session.performed);
+    this.#updateGuide(facts);
     await this.#watches.refresh(hasEnded ? 'all' : views);
     const nowMs = this.#cluster.nowMs();
     this.#ports.onState({
@@ -225,7 +235,8 @@ export class Playground implements PlaygroundControls {
       reachedSpeed: this.#isPlaying ? this.#reachedSpeed : null,
       replaysUntilMs: this.#end?.atMs ?? null,
       matchesLink: this.#matchesLink,
-      stepped: this.#stepped,
+      raft,
+      messages: this.#views.messages(this.#stepped),
       run: { ...this.#run, actions: this.#session.actions },
       performed: this.#session.performed,
       guide: this.#guide,
@@ -233,11 +244,12 @@ export class Playground implements PlaygroundControls {
   }
 
   /** The conclusion of a guide stays, whatever happens later. It says nothing while earlier actions are replayed. */
-  async #updateGuide(): Promise<void> {
+  #updateGuide(facts: Facts): void {
     const { guide } = this.#run;
-    const { performed, hasPlannedActions } = this.#session;
+    const { hasPlannedActions } = this.#session;
     const isConcluded = this.#guide?.isWaiting === false && this.#guide.next === null;
     if (guide === undefined || isConcluded || this.#end !== undefined || hasPlannedActions) return;
-    this.#guide = guideView(scenarios[guide.scenario], guide.step, await this.#views.facts(performed));
+    this.#guide = guideView(scenarios[guide.scenario], guide.step, facts);
+    this.#run = { ...this.#run, guide: { ...guide, step: this.#guide.step - 1 } };
   }
 }

@@ -11,6 +11,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 import type { SimulatedFabric } from '../cluster/fabric/simulated-fabric.ts';
 import { ClusterOptionsError } from '../cluster/options/options.ts';
 import type { SentMessage } from '../runtime/host/inspector.ts';
+import { withoutCommands } from './core/advice.ts';
 import {
   type Action,
   applyOptions,
@@ -58,11 +59,11 @@ export class Session {
     while (this.#cluster.nowMs() < atMs) await this.#runUntil(atMs);
   }
 
-  /** Runs until an event sends a message, at most for `limitMs`. Resolves with the messages of that event. */
-  async step(limitMs: number): Promise<readonly SentMessage[]> {
+  /** Runs until an event sends a wanted message, at most for `limitMs`. Resolves with its wanted messages. */
+  async step(limitMs: number, isWanted = (_message: SentMessage): boolean => true): Promise<readonly SentMessage[]> {
     const { listeners } = this.#fabric.universe.messages;
     const sent: SentMessage[] = [];
-    const listener = (message: SentMessage): void => void sent.push(message);
+    const listener = (message: SentMessage): void => void (isWanted(message) && sent.push(message));
     const untilMs = this.#cluster.nowMs() + limitMs;
     listeners.add(listener);
     while (sent.length === 0 && this.#cluster.nowMs() < untilMs) await this.#runUntil(untilMs, true);
@@ -142,7 +143,8 @@ export class Session {
     const index = this.#performed.push({ action, end: null }) - 1;
     const end = (error: string | null, prevented: string | null = null): void => {
       this.#performed[index] = { action, end: { atMs: this.#cluster.nowMs(), error } };
-      done(error ?? prevented);
+      const problem = error ?? prevented;
+      done(problem && withoutCommands(problem));
     };
     this.#invoke(action).then(
       (prevented) => end(null, prevented),

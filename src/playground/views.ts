@@ -1,9 +1,7 @@
 /** The views of a dashboard for a simulated cluster. They are read without a message, so they do not change the run. */
-import { Subject } from 'rxjs';
 import { must } from '../base/assert.ts';
 import { rolloutsIn } from '../cluster/api/rollouts.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import type { Leadership } from '../cluster/events.ts';
 import { describeKinds } from '../cluster/faults/core/typed-fault.ts';
 import { eventFeed } from '../cluster/reports/event-feed.ts';
 import type { CacheEntry } from '../control-plane/apiserver/objects/cache/cache-entry.ts';
@@ -16,12 +14,16 @@ import { MessageRates } from '../dashboard/core/rates.ts';
 import type { Query, Views } from '../dashboard/core/source.ts';
 import { nodeOutages } from '../dashboard/node-outages.ts';
 import { RunRecorder } from '../dashboard/run-recorder.ts';
-import { isStore } from '../lab/replay/core/places.ts';
-import { memberOf } from '../runtime/actor/address.ts';
+import type { SentMessage } from '../runtime/host/inspector.ts';
 import { ActorStates } from './actor-states.ts';
 import { CachedObjects } from './cached-objects.ts';
+import { withoutCommands } from './core/advice.ts';
 import type { Performed } from './core/calls.ts';
-import type { Facts } from './core/scenarios.ts';
+import type { Facts } from './core/guide.ts';
+import type { MessagesView } from './core/message-history.ts';
+import { outagesOf } from './core/outages.ts';
+import type { RaftView } from './core/raft-view.ts';
+import { RaftObserver } from './raft-observer.ts';
 
 const ratesMs = 1_000;
 
@@ -30,6 +32,7 @@ export class SimulationViews {
   readonly #states: ActorStates;
   readonly #objects: CachedObjects;
   readonly #recorder: RunRecorder;
+  readonly #raft: RaftObserver;
   readonly #board: Board;
   readonly #happenings = new Happenings();
   readonly #rates = new MessageRates();
@@ -40,12 +43,14 @@ export class SimulationViews {
   constructor(cluster: Cluster) {
     const { inspection } = cluster;
     this.#cluster = cluster;
-    this.#states = new ActorStates(inspection, must(inspection.universe, 'the cluster is simulated'));
+    const universe = must(inspection.universe, 'the cluster is simulated');
+    this.#states = new ActorStates(inspection, universe);
+    this.#raft = new RaftObserver(inspection, universe, this.#states);
     this.#objects = new CachedObjects(this.#states);
     this.#recorder = new RunRecorder(inspection, { startMs: 0 });
     this.#board = new Board(cluster.name);
     const { events$, logs$, clock } = inspection;
-    eventFeed({ events$, logs$, leadership$: this.#leadership() }).subscribe((entry) =>
+    eventFeed({ events$, logs$, leadership$: this.#raft.leadership$ }).subscribe((entry) =>
       this.#happenings.add(entry, clock.wallMs()),
     );
   }
@@ -56,7 +61,7 @@ export class SimulationViews {
       case 'board':
         return this.#boardView();
       case 'timeline':
-        return this.#happenings.after(0);
+        return this.#happenings.after(0).map((row) => ({ ...row, text: withoutCommands(row.text) }));
       case 'recording':
         this.#recorder.keepLast(recordingKeptMs);
         return this.#recorder.recording();
@@ -78,32 +83,33 @@ export class SimulationViews {
     }
   }
 
-  async facts(performed: readonly Performed[]): Promise<Facts> {
-    const { cluster } = await this.#boardView();
+  messages(stepped: readonly SentMessage[]): MessagesView {
+    return this.#raft.messages.view(stepped);
+  }
+
+  /** Returns whether enough replicas run to exchange Raft messages. */
+  hasRaftTraffic(): boolean {
+    return this.#states.stores().length > 1;
+  }
+
+  /** Resolves with the state of Raft, and with what the guide needs to know. */
+  async observe(performed: readonly Performed[]): Promise<Facts & { readonly raft: RaftView }> {
+    const board = await this.#boardView();
+    const { cluster } = board;
+    const raft = this.#raft.view(board.masters);
     const leaders = this.#states.stores().filter(({ role }) => role === 'leader');
     return {
       leaders: leaders.toSorted((one, other) => other.term - one.term),
-      masters: this.#cluster.masters(),
+      raft,
+      elected: this.#raft.elected,
+      masters: raft.replicas.map(({ name }) => name),
+      outages: outagesOf(board, raft),
       isReady: cluster.ready,
       readyPods: cluster.pods?.ready ?? 0,
       isProgramPaused: this.#cluster.inspection.isClientPaused(),
       performed,
       stored: (key) => this.#states.stored(key) ?? '',
     };
-  }
-
-  /** Emits when a replica first sends a message as the leader of a new term. */
-  #leadership(): Subject<Leadership> {
-    const { universe, clock } = this.#cluster.inspection;
-    const leadership$ = new Subject<Leadership>();
-    let knownTerm = 0;
-    universe?.messages.listeners.add(({ from }) => {
-      const { role, term = 0 } = (isStore(from) ? this.#states.replicaAt(from)?.status() : undefined) ?? {};
-      if (role !== 'leader' || term <= knownTerm) return;
-      knownTerm = term;
-      leadership$.next({ leader: memberOf(from), term, wallMs: clock.wallMs(), atMs: clock.trueMs() });
-    });
-    return leadership$;
   }
 
   async #boardView(): Promise<BoardView> {
@@ -113,7 +119,9 @@ export class SimulationViews {
       (resource) => this.#states.entries('apps', resource)?.map(({ object }) => object) ?? [],
     );
     const outages = nodeOutages(this.#cluster.nodes(), inspection);
-    this.#board.takeStatus({ ...status, rollouts }, inspection.clock.wallMs(), outages);
+    const notes = (status.notes ?? []).map(withoutCommands);
+    for (const store of this.#states.stores()) this.#recorder.noteReplica(store.name, store);
+    this.#board.takeStatus({ ...status, notes, rollouts }, inspection.clock.wallMs(), outages, this.#recorder.roles);
     for (const event of this.#changesOf('nodes')) this.#board.takeNode(event);
     for (const event of this.#changesOf('pods')) this.#board.takePod(event);
     return must(this.#board.view(), 'the board has a status');

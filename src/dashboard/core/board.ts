@@ -16,6 +16,7 @@ import type {
   NodeView,
   PodMark,
   PodsView,
+  ReplicaRole,
   Staleness,
   Tally,
 } from './messages.ts';
@@ -62,12 +63,19 @@ export class Board {
     this.#name = name;
   }
 
-  /** Takes a status, of which only the masters are used, and the nodes that do not run at that time. */
-  takeStatus(status: ClusterStatus, nowMs: number, outages: ReadonlyMap<string, NodeOutage>): void {
+  /** Takes a status, of which only the masters are used, the nodes that do not run, and the Raft roles. */
+  takeStatus(
+    status: ClusterStatus,
+    nowMs: number,
+    outages: ReadonlyMap<string, NodeOutage>,
+    roles?: ReadonlyMap<string, ReplicaRole>,
+  ): void {
     const formerMs = this.#latest?.nowMs ?? null;
     const formers = new Map(this.#masters.map((master) => [master.name, master]));
     this.#latest = { status, nowMs };
-    this.#masters = status.masters.map((each) => masterView(each, status, formers.get(each.name), formerMs));
+    this.#masters = status.masters.map((each) =>
+      masterView(each, status, formers.get(each.name), formerMs, roles?.get(each.name) ?? null),
+    );
     this.#stale = staleness(whyObjectsAreStale(status), this.#stale, formerMs);
     const before = this.#outages;
     for (const name of [...before.keys(), ...outages.keys()])

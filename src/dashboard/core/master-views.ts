@@ -2,7 +2,7 @@
 import { troubleOf } from '../../cli/core/reports.ts';
 import type { ClusterStatus, MemberStatus, PartStatus } from '../../cluster/reports/core/cluster-status.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
-import type { MasterView, PartView, Staleness } from './messages.ts';
+import type { MasterView, PartView, ReplicaRole, Staleness } from './messages.ts';
 
 /** In the order in which parts are shown. */
 const titles: ReadonlyMap<string, string> = new Map([
@@ -20,6 +20,7 @@ export function masterView(
   status: ClusterStatus,
   former: MasterView | undefined,
   formerMs: number | null,
+  role: ReplicaRole | null,
 ): MasterView {
   const trouble = troubleOf(master);
   const leads = Object.entries(status.leaders).flatMap(([role, holder]) => (holder === master.name ? [role] : []));
@@ -29,6 +30,7 @@ export function masterView(
   const stale = staleness(whyMasterIsStale(master, status), former?.stale ?? null, formerMs);
   return {
     name: master.name,
+    role: leads.includes('store') ? 'leader' : partOf(master, 'store')?.state === 'running' ? role : null,
     ready: master.ready,
     leads,
     trouble: trouble === '-' ? '' : trouble,
@@ -57,7 +59,7 @@ export function staleness(reason: string | null, former: Staleness | null, forme
 /** Returns why no API server has the current nodes and pods, or null if one has. */
 export function whyObjectsAreStale(status: ClusterStatus): string | null {
   const servers = status.masters.filter((master) => partOf(master, 'apiserver')?.state === 'running');
-  if (servers.length === 0) return 'no API server answers';
+  if (servers.length === 0) return 'no API server responds';
   if (status.leader === null) return 'the store has no leader';
   return servers.every((master) => isCutOff(master, status)) ? 'no API server reaches a majority' : null;
 }
@@ -72,7 +74,7 @@ function whyMasterIsStale(master: MemberStatus, status: ClusterStatus): string |
   const state = partOf(master, 'store')?.state;
   if (state === undefined) return null;
   if (state === 'down' || state === 'paused') return `its store is ${state}`;
-  if (master.log === undefined) return 'its store does not answer';
+  if (master.log === undefined) return 'its store is not responding';
   return isCutOff(master, status) ? 'it is cut off' : null;
 }
 

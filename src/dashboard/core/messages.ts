@@ -46,8 +46,13 @@ export interface Tally {
   readonly ready: number;
 }
 
+/** A replica in its pre-vote counts as a candidate. */
+export type ReplicaRole = 'leader' | 'follower' | 'candidate';
+
 export interface MasterView {
   readonly name: string;
+  /** The role that its replica believes it has, so a partition can have two leaders. Null if that is unknown. */
+  readonly role: ReplicaRole | null;
   readonly ready: boolean;
   /** The roles that this master leads: `store`, `controllers`, `scheduler`. */
   readonly leads: readonly string[];

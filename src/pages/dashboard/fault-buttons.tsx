@@ -50,8 +50,8 @@ function useButtons(member: string): (type: keyof typeof actions, isDisabled: bo
         type="button"
         class={type === 'kill' ? 'harm' : undefined}
         aria-label={`${label} ${member}`}
-        disabled={isDisabled}
-        onClick={() => act(command, `${doing} ${member}`, `${member} ${done}`)}
+        aria-disabled={isDisabled}
+        onClick={() => isDisabled || act(command, `${doing} ${member}`, `${member} ${done}`)}
       >
         {label}
       </button>

@@ -80,7 +80,7 @@ export class HttpSource implements DashboardSource {
 }
 
 function troubleOf({ readyState }: EventSource): string {
-  if (readyState === EventSource.OPEN) return 'the cluster does not answer';
+  if (readyState === EventSource.OPEN) return 'the cluster is not responding';
   if (readyState === EventSource.CONNECTING) return noConnection;
   return 'the cluster refuses this page; open the address that `threemaster dashboard` prints';
 }

@@ -15,11 +15,20 @@ export function Masters({ board: { cluster, masters, nowMs } }: { readonly board
   const { leader, term } = cluster;
   const killLeader = (member: string): void =>
     act({ type: 'kill', member }, `Killing ${member}`, `${member} was killed`);
+  const deposed = masters.filter(({ name, role }) => role === 'leader' && leader !== null && name !== leader);
   const beside = (
     <>
-      <p class="soft">{leader === null ? 'no leader' : `${leader} leads in term ${term}`}</p>
+      <p class="soft">
+        {leader === null ? 'no leader' : `${leader} leads in term ${term}`}
+        {deposed.map(({ name }) => `; ${name} still believes that it leads`)}
+      </p>
       <div class="buttons end">
-        <button type="button" class="harm" disabled={leader === null} onClick={() => killLeader(leader ?? '')}>
+        <button
+          type="button"
+          class="harm"
+          aria-disabled={leader === null}
+          onClick={() => leader !== null && killLeader(leader)}
+        >
           Kill the leader
         </button>
         <button type="button" onClick={() => act({ type: 'heal' }, 'Healing', 'All partitions have ended')}>
@@ -35,7 +44,7 @@ export function Masters({ board: { cluster, masters, nowMs } }: { readonly board
     <Section title="Masters" beside={beside}>
       <ul class="masters">
         {masters.map((master) => (
-          <Master key={master.name} master={master} hasLeader={leader !== null} nowMs={nowMs} />
+          <Master key={master.name} master={master} nowMs={nowMs} />
         ))}
       </ul>
     </Section>
@@ -44,17 +53,16 @@ export function Masters({ board: { cluster, masters, nowMs } }: { readonly board
 
 interface MasterProps {
   readonly master: MasterView;
-  readonly hasLeader: boolean;
   readonly nowMs: number;
 }
 
-function Master({ master, hasLeader, nowMs }: MasterProps): VNode {
-  const { name, ready, leads, trouble, isDown, isPaused, parts, log, stale } = master;
+function Master({ master, nowMs }: MasterProps): VNode {
+  const { name, ready, role, trouble, isDown, isPaused, parts, log, stale } = master;
   const [chosen, choose] = useState<string | null>(null);
   const part = parts.find(({ path }) => path === chosen);
   const state = isDown ? 'down' : isPaused ? 'paused' : ready ? 'ready' : 'not ready';
   return (
-    <li class={`card master${leads.includes('store') ? ' leads' : ''}`} aria-label={name}>
+    <li class={`card master${role === 'leader' ? ' leads' : ''}`} aria-label={name}>
       <div class="title">
         <h3>{name}</h3>
         <span class={`state ${ready ? 'good' : state === 'paused' ? 'poor' : 'bad'}`}>{state}</span>
@@ -63,7 +71,7 @@ function Master({ master, hasLeader, nowMs }: MasterProps): VNode {
         {parts.map((each) => (
           <Part
             part={each}
-            follows={hasLeader && stale === null}
+            replicaRole={role}
             isChosen={each === part}
             onClick={() => choose(each === part ? null : each.path)}
           />
@@ -98,17 +106,16 @@ function logText({ committed, applied, last }: LogPositions): string {
 
 interface PartProps {
   readonly part: PartView;
-  /** Whether the store of its master is in contact with a leader. */
-  readonly follows: boolean;
+  readonly replicaRole: MasterView['role'];
   readonly isChosen: boolean;
   readonly onClick: () => void;
 }
 
-function Part({ part: { title, state, leads }, follows, isChosen, onClick }: PartProps): VNode {
-  const notLeading = title !== 'store' ? 'standby' : follows ? 'follows' : 'running';
-  const role = leads === null ? 'running' : leads ? 'leads' : notLeading;
+function Part({ part: { title, state, leads }, replicaRole, isChosen, onClick }: PartProps): VNode {
+  const leaseRole = leads === null ? null : leads ? 'leader' : 'standby';
+  const role = (title === 'store' ? replicaRole : leaseRole) ?? 'running';
   return (
-    <button type="button" class={`part${leads ? ' leads' : ''}`} aria-expanded={isChosen} onClick={onClick}>
+    <button type="button" class={`part${role === 'leader' ? ' leads' : ''}`} aria-expanded={isChosen} onClick={onClick}>
       {title} <small class={`state ${partLooks[state]}`}>{state === 'running' ? role : state}</small>
     </button>
   );

@@ -21,7 +21,8 @@ export function connect(
   const fail = (error: unknown): void => onFailure((error as Error).message);
   worker.addEventListener('error', fail);
   const open = wrap<PlaygroundWorker<unknown>>(worker);
-  const opened = open(run, proxy(onState), proxy(fail)) as Promise<Remote<PlaygroundControls>>;
+  const perFrame = frameBatcher();
+  const opened = open(run, proxy(perFrame(onState)), proxy(fail)) as Promise<Remote<PlaygroundControls>>;
   const use: Connection['use'] = (action) => void opened.then(action).catch(fail);
   use(() => {});
   let lastId = 0;
@@ -31,7 +32,7 @@ export function connect(
       const id = lastId;
       let isOpen = true;
       const take = (update: Update<unknown>): void => void (isOpen && listener(update as Update<never>));
-      use((controls) => controls.watch(id, query, proxy(take)));
+      use((controls) => controls.watch(id, query, proxy(perFrame(take))));
       return () => {
         isOpen = false;
         use((controls) => controls.unwatch(id));
@@ -40,4 +41,21 @@ export function connect(
     send: (command, done) => use((controls) => controls.send(command, proxy(done))),
   };
   return { use, source, close: () => worker.terminate() };
+}
+
+/**
+ * Returns a function that wraps listeners, so that they all get their latest value in the same animation frame. Each
+ * listener has its own message port, and on a slow computer some parts of the page would otherwise lag behind others.
+ */
+function frameBatcher(): <Value>(listener: (value: Value) => void) => (value: Value) => void {
+  const pending = new Map<unknown, () => void>();
+  const flush = (): void => {
+    const deliveries = [...pending.values()];
+    pending.clear();
+    for (const deliver of deliveries) deliver();
+  };
+  return (listener) => (value) => {
+    if (pending.size === 0) requestAnimationFrame(flush);
+    pending.set(listener, () => listener(value));
+  };
 }

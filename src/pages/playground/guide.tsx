@@ -2,18 +2,29 @@
 
 import type { VNode } from 'preact';
 import { secondsText } from '../../lab/reports/core/format.ts';
+import { type Run, runOfScenario } from '../../playground/core/address.ts';
+import { withoutCommands } from '../../playground/core/advice.ts';
 import { describeCall, type Performed } from '../../playground/core/calls.ts';
 import type { PlaygroundState } from '../../playground/core/remote.ts';
+import { type ScenarioName, scenarios } from '../../playground/core/scenarios.ts';
 import { DataTable } from '../components/data-table.tsx';
 
 interface GuideProps {
   readonly state: PlaygroundState | null;
+  readonly scenario: ScenarioName | undefined;
+  readonly open: (run: Run) => void;
   readonly onNext: (step: number) => void;
 }
 
-export function Guide({ state, onNext }: GuideProps): VNode {
+export function Guide({ state, scenario, open, onNext }: GuideProps): VNode {
   const guide = state?.guide ?? null;
-  const isOffered = guide !== null && (guide.isWaiting || guide.next !== null);
+  const isConcluded = guide?.isWaiting === false && guide.next === null;
+  const names = Object.keys(scenarios) as ScenarioName[];
+  const following = names[names.indexOf(scenario ?? 'failover') + 1] ?? 'failover';
+  const advance = (): void => {
+    if (isConcluded) open(runOfScenario(following));
+    else if (guide?.next) onNext(guide.step);
+  };
   return (
     <section class="card guide" aria-label="Guide">
       <div role="status">
@@ -25,7 +36,10 @@ export function Guide({ state, onNext }: GuideProps): VNode {
             </span>
           </h2>
         )}
-        <p>{guide?.text ?? progressOf(state)}</p>
+        <p>
+          {guide?.text ?? progressOf(state)}
+          {guide?.isWaiting && !state?.isPlaying && ' Time is paused: choose Next message or Play.'}
+        </p>
         {typeof state?.matchesLink === 'boolean' && (
           <p class={`state ${state.matchesLink ? 'good' : 'poor'}`}>
             {state.matchesLink
@@ -34,10 +48,16 @@ export function Guide({ state, onNext }: GuideProps): VNode {
           </p>
         )}
       </div>
-      {isOffered && (
-        // The button keeps the focus while it waits.
-        <button type="button" class="primary" aria-disabled={guide.next === null} onClick={() => onNext(guide.step)}>
-          {guide.next?.label ?? 'Next'}
+      {scenario !== undefined && (
+        // One button serves all steps and is never `disabled`, so that it keeps the keyboard focus.
+        <button
+          type="button"
+          id="guide-next"
+          class="primary"
+          aria-disabled={guide?.isWaiting ?? true}
+          onClick={advance}
+        >
+          {isConcluded ? `Next scenario: ${scenarios[following].title}` : (guide?.next?.label ?? 'Next')}
         </button>
       )}
     </section>
@@ -69,6 +89,6 @@ export function Actions({ performed }: { readonly performed: readonly Performed[
 
 function resultOf({ action, end }: Performed): VNode {
   if (end === null) return <span class="state">open</span>;
-  if (end.error !== null) return <span class="state bad">{end.error}</span>;
+  if (end.error !== null) return <span class="state bad">{withoutCommands(end.error)}</span>;
   return <span class="state good">done after {Math.round(end.atMs - action.atMs)} ms</span>;
 }

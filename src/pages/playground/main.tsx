@@ -1,6 +1,6 @@
 /** The playground: a simulated cluster in a Web Worker, behind the dashboard. The address holds the run. */
 import type { VNode } from 'preact';
-import { useEffect, useMemo, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import { addressOf, parseAddress, type Run, runOfScenario } from '../../playground/core/address.ts';
 import { Page } from '../components/layout.tsx';
 import { mount } from '../components/mount.tsx';
@@ -19,6 +19,11 @@ function Playground({ worker }: { readonly worker: string }): VNode {
   };
   useEffect(() => addEventListener('popstate', openAddress), []);
   const { count, parsed } = opened;
+  // A new run replaces all elements, so the keyboard focus moves to the new element with the same id.
+  const focusedId = document.activeElement?.id;
+  useLayoutEffect(() => {
+    if (focusedId) document.getElementById(focusedId)?.focus();
+  }, [count]);
   if (parsed.type === 'run') return <RunView key={count} script={script} run={parsed.run} open={open} />;
   return (
     <Page title="threemaster playground">

@@ -1,6 +1,6 @@
-/** One run of the playground: the dashboard, with the scenarios, the time and the guide above it. */
+/** One run of the playground: the dashboard, with the scenarios, the time, the guide and the Raft panel above it. */
 import { proxy } from 'comlink';
-import type { VNode } from 'preact';
+import type { ComponentChildren, VNode } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { secondsText } from '../../lab/reports/core/format.ts';
 import { addressOf, type Run, runOfScenario } from '../../playground/core/address.ts';
@@ -10,6 +10,7 @@ import { Dashboard } from '../dashboard/dashboard.tsx';
 import { connect } from './connection.ts';
 import { Actions, Guide } from './guide.tsx';
 import { ManifestDialog } from './manifest-dialog.tsx';
+import { RaftPanel } from './raft-panel.tsx';
 import { SetupDialog } from './setup-dialog.tsx';
 import { ShareDialog, type Shared } from './share-dialog.tsx';
 import { TimeBar } from './time-bar.tsx';
@@ -42,6 +43,8 @@ export function RunView({ script, run, open }: RunViewProps): VNode {
   }, [address]);
   const edit = (manifest: string): void => show({ type: 'manifest', manifest });
   const share = (shared: Shared): void => show({ type: 'share', shared });
+  const scenario = (state?.run ?? run).guide?.scenario;
+  const follow = (step: number): void => use((controls) => controls.followGuide(step));
   const hide = (): void => show(null);
   const startWallMs = Math.round(state?.startWallMs ?? 0);
   const timeText = useMemo(() => (wallMs: number) => secondsText(wallMs - startWallMs, 3), [startWallMs]);
@@ -53,8 +56,7 @@ export function RunView({ script, run, open }: RunViewProps): VNode {
       timeText={timeText}
       onEdit={(yaml) => use((controls) => controls.editable(yaml, proxy(edit)))}
     >
-      <Scenarios chosen={(state?.run ?? run).guide?.scenario} open={open} onSetup={() => show({ type: 'setup' })} />
-      <TimeBar state={state} use={use}>
+      <Scenarios chosen={scenario} open={open} onSetup={() => show({ type: 'setup' })}>
         <button type="button" disabled={state === null} onClick={() => edit(webDeployment(6))}>
           Apply a manifest
         </button>
@@ -65,13 +67,15 @@ export function RunView({ script, run, open }: RunViewProps): VNode {
         >
           Share
         </button>
-      </TimeBar>
+      </Scenarios>
+      <TimeBar state={state} use={use} />
       {failure !== null && (
         <p class="card notice" role="alert">
           The cluster cannot run: {failure}
         </p>
       )}
-      {failure === null && <Guide state={state} onNext={(step) => use((controls) => controls.followGuide(step))} />}
+      {failure === null && <Guide state={state} scenario={scenario} onNext={follow} open={open} />}
+      {state !== null && <RaftPanel state={state} />}
       {state !== null && <Actions performed={state.performed} />}
       {dialog?.type === 'setup' && <SetupDialog setup={run.setup} open={open} onClose={hide} />}
       {dialog?.type === 'manifest' && <ManifestDialog manifest={dialog.manifest} use={use} onClose={hide} />}
@@ -84,19 +88,27 @@ interface ScenariosProps {
   readonly chosen: ScenarioName | undefined;
   readonly open: (run: Run) => void;
   readonly onSetup: () => void;
+  /** Stands at the end. */
+  readonly children: ComponentChildren;
 }
 
-function Scenarios({ chosen, open, onSetup }: ScenariosProps): VNode {
+function Scenarios({ chosen, open, onSetup, children }: ScenariosProps): VNode {
   return (
     <nav class="row scenarios" aria-label="Scenarios">
       {(Object.keys(scenarios) as ScenarioName[]).map((name) => (
-        <button type="button" aria-pressed={name === chosen} onClick={() => open(runOfScenario(name))}>
+        <button
+          type="button"
+          id={`scenario-${name}`}
+          aria-pressed={name === chosen}
+          onClick={() => open(runOfScenario(name))}
+        >
           {scenarios[name].title}
         </button>
       ))}
       <button type="button" aria-pressed={chosen === undefined} onClick={onSetup}>
         Your own cluster
       </button>
+      <span class="row end">{children}</span>
     </nav>
   );
 }

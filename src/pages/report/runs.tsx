@@ -1,7 +1,7 @@
 /** The picture of one of several runs. */
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import { type Recording, tellingMoment } from '../../lab/reports/core/picture/recording.ts';
+import { initialMoment, type Recording } from '../../lab/reports/core/picture/recording.ts';
 import type { NamedRecording } from '../../lab/reports/core/report-page.ts';
 import { RunPlayer } from '../components/run-player.tsx';
 
@@ -25,6 +25,6 @@ export function Runs({ runs }: { readonly runs: readonly NamedRecording[] }): VN
 }
 
 function Run({ recording }: { readonly recording: Recording }): VNode {
-  const [atMs, moveTo] = useState(tellingMoment(recording));
+  const [atMs, moveTo] = useState(initialMoment(recording));
   return <RunPlayer recording={recording} atMs={atMs} onMove={moveTo} />;
 }

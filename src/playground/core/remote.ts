@@ -2,7 +2,9 @@
 import type { DashboardCommand, Query, Update } from '../../dashboard/core/source.ts';
 import type { Run } from './address.ts';
 import type { Call, Performed } from './calls.ts';
-import type { GuideView } from './scenarios.ts';
+import type { GuideView } from './guide.ts';
+import type { MessagesView } from './message-history.ts';
+import type { RaftView } from './raft-view.ts';
 
 export interface PlaygroundState {
   readonly nowMs: number;
@@ -18,8 +20,8 @@ export interface PlaygroundState {
   readonly replaysUntilMs: number | null;
   /** Whether the run had the trace hash of its link. Null without a link, and before its end. */
   readonly matchesLink: boolean | null;
-  /** The messages of the last step, while time stands still after it. */
-  readonly stepped: readonly string[];
+  readonly raft: RaftView;
+  readonly messages: MessagesView;
   readonly run: Run;
   readonly performed: readonly Performed[];
   readonly guide: GuideView | null;
@@ -29,12 +31,12 @@ export interface PlaygroundControls {
   play(isPlaying: boolean): void;
   /** Simulated milliseconds for each real one. */
   setSpeed(speed: number): void;
-  /** Pauses, and runs until the next message is sent. */
-  step(): void;
+  /** Pauses, and runs until the next message is sent. `raft` skips other messages while two replicas run. */
+  step(scope: 'raft' | 'all'): void;
   /** Calls `done` when the call has ended, with the reason why it failed, or with null. */
   call(call: Call, done: (problem: string | null) => void): void;
   send(command: DashboardCommand, done: (problem: string | null) => void): void;
-  /** Makes the calls that the guide offers in this step. */
+  /** Makes the calls that the guide offers in this step. Time then passes, unless the user has paused it. */
   followGuide(step: number): void;
   /** Pauses, and reports the run up to now, as a link and as a test. */
   share(done: (shared: { readonly address: string; readonly test: string }) => void): void;

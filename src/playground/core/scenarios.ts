@@ -2,37 +2,25 @@
  * The guided scenarios. A step waits for a state of the cluster, explains it, and offers the next calls. Its text takes
  * names and results from the run, so that it stays true for another seed.
  */
-import type { Call, Performed } from './calls.ts';
+import { must } from '../../base/assert.ts';
+import type { Call } from './calls.ts';
+import {
+  availableMasters,
+  type Facts,
+  formerLeader,
+  type Guide,
+  hasMajority,
+  type Offer,
+  outageOf,
+  recovery,
+  type Step,
+} from './guide.ts';
 import type { Setup } from './setup.ts';
 
-/** What a guide knows of the run. */
-export interface Facts {
-  /** The replicas that believe that they lead, the one with the highest term first. */
-  readonly leaders: readonly { readonly name: string; readonly term: number }[];
-  readonly masters: readonly string[];
-  readonly isReady: boolean;
-  readonly readyPods: number;
-  readonly isProgramPaused: boolean;
-  readonly performed: readonly Performed[];
-  /** Returns a value of the replica that is furthest, or an empty string. */
-  stored(key: string): string;
-}
-
-interface Step {
-  /** What the step waits for, as in "Waiting for …". It also waits until the program can act. */
-  readonly awaits: string;
-  isReached(facts: Facts): boolean;
-  text(facts: Facts): string;
-  /** Absent in the last step. */
-  readonly next?: (facts: Facts) => { readonly label: string; readonly calls: readonly Call[] };
-}
-
-export interface Scenario {
-  readonly title: string;
+export interface Scenario extends Guide {
   readonly setup: Partial<Setup>;
   /** The calls with which a new run begins. */
   readonly opening: readonly Call[];
-  readonly steps: readonly Step[];
 }
 
 export function webDeployment(replicas: number): string {
@@ -51,13 +39,30 @@ spec:
 const scale = (replicas: number): Call => ({ type: 'apply', manifest: webDeployment(replicas) });
 const leaderOf = ({ leaders }: Facts): string => leaders[0]?.name ?? '';
 const termOf = ({ leaders }: Facts): number => leaders[0]?.term ?? 0;
-const hasPods = (count: number) => (facts: Facts) => facts.leaders.length > 0 && facts.readyPods >= count;
+const hasLeader = (facts: Facts): boolean => availableMasters(facts).includes(leaderOf(facts));
+const isHealed = ({ outages }: Facts): boolean => outages.every(({ type }) => type !== 'cut off');
+const hasJustApplied = ({ performed }: Facts): boolean => performed.at(-1)?.action.type === 'apply';
 
-/** Returns the members that were killed or cut off, in order. */
-function victims({ performed }: Facts): readonly string[] {
-  return performed.flatMap(({ action }) =>
-    action.type === 'kill' ? [action.member] : action.type === 'partition' ? (action.groups[0] ?? []) : [],
-  );
+function wantedPods({ stored }: Facts): number {
+  return Number(/"spec":{.*?"replicas":(\d+)/.exec(stored('/registry/deployments/default/web'))?.[1] ?? 0);
+}
+
+/** Waits for ready pods, and offers to scale up if the Deployment has too few. */
+function withPods(count: number): Pick<Step, 'awaits' | 'isReached' | 'repair'> {
+  const text = `The scenario needs ${count} pods of the Deployment web.`;
+  const next = { label: `Scale to ${count} pods`, calls: [scale(count)] };
+  return {
+    awaits: `${count} pods`,
+    isReached: (facts) => hasLeader(facts) && facts.readyPods >= count,
+    repair: (facts) =>
+      hasLeader(facts) && facts.readyPods < count && wantedPods(facts) < count ? { text, next } : null,
+  };
+}
+
+/** Offers to bring back the first unavailable master. */
+function bringBack(facts: Facts): Offer {
+  const [outage] = facts.masters.flatMap((master) => outageOf(facts, master) ?? []);
+  return recovery(must(outage, 'a step that brings back a master is done if all are available'));
 }
 
 /** Describes how the latest call that matches has ended. */
@@ -72,33 +77,35 @@ const failover: Scenario = {
   opening: [scale(6)],
   steps: [
     {
-      awaits: 'six pods',
-      isReached: hasPods(6),
+      ...withPods(6),
+      isDone: (facts) => formerLeader(facts) !== undefined,
       text: (facts) =>
-        `Each master has a replica of the store. ${leaderOf(facts)} leads them: it orders all writes, and copies each one to the followers. Six pods run on the nodes.`,
+        `Each master has a replica of the store. ${leaderOf(facts)} leads: it appends each write to its log, and commits it once a majority has a copy. To step through the election of its successor, pause time before you kill it.`,
       next: (facts) => ({ label: `Kill ${leaderOf(facts)}`, calls: [{ type: 'kill', member: leaderOf(facts) }] }),
     },
     {
       awaits: 'a new leader',
-      isReached: (facts) => facts.leaders.length > 0,
+      tolerates: 'minority',
+      needsPrevious: true,
+      isReached: hasLeader,
+      isDone: (facts) => hasJustApplied(facts) && wantedPods(facts) >= 9,
       text: (facts) =>
-        `The others held an election, and ${leaderOf(facts)} leads in term ${termOf(facts)}. The pods did not notice. Two of three masters are a majority, so the cluster still accepts writes.`,
+        `${leaderOf(facts)} won a majority of the votes and leads in term ${termOf(facts)}, so the cluster still accepts writes. A killed leader closes its connections, which can cut the election timers short. If a leader is isolated or paused, they have to run out.`,
       next: () => ({ label: 'Scale to nine pods', calls: [scale(9)] }),
     },
     {
-      awaits: 'nine pods',
-      isReached: hasPods(9),
-      text: (facts) => `Nine pods are ready. ${victims(facts)[0]} has missed all these writes.`,
-      next: (facts) => {
-        const [member = ''] = victims(facts);
-        return { label: `Restart ${member}`, calls: [{ type: 'restart', member }] };
-      },
+      ...withPods(9),
+      tolerates: 'minority',
+      isDone: (facts) => outageOf(facts, formerLeader(facts)) === undefined,
+      text: (facts) =>
+        `${facts.readyPods} pods are ready. ${formerLeader(facts)} has missed these writes: its log has no entry of term ${termOf(facts)}.`,
+      next: bringBack,
     },
     {
       awaits: 'the master to catch up',
       isReached: ({ isReady }) => isReady,
       text: (facts) =>
-        `${victims(facts)[0]} has fetched the missing entries from ${leaderOf(facts)}, and follows it. No acknowledged write was lost.`,
+        `${formerLeader(facts) ?? 'The old leader'} came back as a follower, and has fetched the missing entries from ${leaderOf(facts)}. No acknowledged write was lost.`,
     },
   ],
 };
@@ -117,10 +124,10 @@ const splitBrain: Scenario = {
   opening: [scale(6)],
   steps: [
     {
-      awaits: 'six pods',
-      isReached: hasPods(6),
+      ...withPods(6),
+      isDone: (facts) => facts.leaders.some(({ name }) => outageOf(facts, name)?.type === 'cut off'),
       text: (facts) =>
-        `${leaderOf(facts)} leads. CheckQuorum is off in this cluster, so a leader that loses its followers does not step down.`,
+        `${leaderOf(facts)} leads. CheckQuorum is off in this cluster, so a leader that loses its followers does not step down. Watch their election timers run out when its heartbeats stop arriving.`,
       next: (facts) => ({
         label: `Cut off ${leaderOf(facts)}`,
         calls: [{ type: 'partition', groups: [[leaderOf(facts)]] }],
@@ -128,7 +135,10 @@ const splitBrain: Scenario = {
     },
     {
       awaits: 'a second leader',
-      isReached: ({ leaders }) => leaders.length > 1,
+      tolerates: 'minority',
+      needsPrevious: true,
+      isReached: (facts) => facts.leaders.length > 1 && hasLeader(facts),
+      isDone: (facts) => facts.outages.length === 0 && formerLeader(facts) !== undefined,
       text: ({ leaders }) =>
         `Now two masters believe that they lead: ${leaders.map(({ name, term }) => `${name} in term ${term}`).join(' and ')}. Can both accept a write?`,
       next: (facts) => {
@@ -138,17 +148,22 @@ const splitBrain: Scenario = {
       },
     },
     {
-      awaits: 'both answers',
+      awaits: 'both replies',
+      tolerates: 'minority',
+      isDone: isHealed,
       isReached: () => true,
       text: (facts) =>
-        `Writing blue ${outcome(facts, paints('blue'))}, and writing red ${outcome(facts, paints('red'))}. A leader needs a majority for each request, and only one side can have it.`,
+        `Writing blue ${outcome(facts, paints('blue'))}, and writing red ${outcome(facts, paints('red'))}. A leader needs a majority for each request, and only one side can have it, so the old leader's new entries stay uncommitted.`,
       next: () => ({ label: 'Heal the partition', calls: [{ type: 'heal' }] }),
     },
     {
       awaits: 'the old leader to step down',
       isReached: ({ leaders, isReady }) => leaders.length === 1 && isReady,
-      text: (facts) =>
-        `${victims(facts)[0]} has seen the higher term and stepped down. The stored color is ${/"color":"(\w+)"/.exec(facts.stored(colorKey))?.[1] ?? 'missing'}. There were two leaders, but there is only one history.`,
+      text: (facts) => {
+        const color = /"color":"(\w+)"/.exec(facts.stored(colorKey))?.[1];
+        const result = color === undefined ? '' : ` The stored color is ${color}.`;
+        return `${formerLeader(facts) ?? 'The old leader'} saw the higher term and stepped down, and the new leader's entries replaced its uncommitted ones.${result} There were two leaders, but there is only one history.`;
+      },
     },
   ],
 };
@@ -159,41 +174,47 @@ const lostMajority: Scenario = {
   opening: [scale(6)],
   steps: [
     {
-      awaits: 'six pods',
-      isReached: hasPods(6),
+      ...withPods(6),
+      tolerates: 'minority',
+      isDone: (facts) => !hasMajority(facts),
       text: () => 'Three masters survive the loss of one. What happens if they lose two?',
       next: (facts) => {
-        const followers = facts.masters.filter((master) => master !== leaderOf(facts));
-        return { label: 'Kill both followers', calls: followers.map((member) => ({ type: 'kill', member })) };
+        const followers = availableMasters(facts).filter((master) => master !== leaderOf(facts));
+        const label = `Kill ${followers.length === 2 ? 'both followers' : followers.join(', ')}`;
+        return { label, calls: followers.map((member) => ({ type: 'kill', member })) };
       },
     },
     {
       awaits: 'the leader to step down',
+      tolerates: 'all',
+      needsPrevious: true,
+      isDone: hasJustApplied,
       isReached: ({ leaders }) => leaders.length === 0,
       text: () =>
-        'The last master cannot tell dead followers from a partition, so it has stepped down. The pods keep running, because nodes do not need the masters for that.',
+        'There is no leader: without a majority, a leader steps down and a candidate cannot win. The pods keep running, because nodes do not need the masters for that.',
       next: () => ({ label: 'Try to scale to nine pods', calls: [scale(9)] }),
     },
     {
       awaits: 'the request to time out',
+      tolerates: 'all',
+      isDone: hasMajority,
       isReached: () => true,
       text: (facts) =>
         `The request ${outcome(facts, ({ type }) => type === 'apply')}. Without a majority, the cluster gives up availability to keep its data consistent.`,
-      next: (facts) => {
-        const [member = ''] = victims(facts);
-        return { label: `Restart ${member}`, calls: [{ type: 'restart', member }] };
-      },
+      next: bringBack,
     },
     {
       awaits: 'a leader',
-      isReached: ({ isReady }) => isReady,
-      text: (facts) => `Two masters are a majority again, and ${leaderOf(facts)} leads in term ${termOf(facts)}.`,
+      tolerates: 'minority',
+      isReached: (facts) => hasLeader(facts) && (facts.isReady || !isHealed(facts)),
+      isDone: (facts) => hasJustApplied(facts) && wantedPods(facts) >= 9,
+      text: (facts) => `There is a majority again, and ${leaderOf(facts)} leads in term ${termOf(facts)}.`,
       next: () => ({ label: 'Scale to nine pods', calls: [scale(9)] }),
     },
     {
-      awaits: 'nine pods',
-      isReached: hasPods(9),
-      text: () => 'Nine pods are ready. One restarted master was enough, and nothing had to be restored.',
+      ...withPods(9),
+      tolerates: 'minority',
+      text: ({ readyPods }) => `${readyPods} pods became ready. A majority was enough, and nothing had to be restored.`,
     },
   ],
 };
@@ -207,6 +228,7 @@ const unfencedLock: Scenario = {
   steps: [
     {
       awaits: 'Ann to get the lock',
+      isDone: ({ isProgramPaused }) => isProgramPaused,
       isReached: () => true,
       text: () =>
         'Ann holds the lock of a printer, and renews its lease of one second. She is about to write her name, but then her process stalls, as in a long garbage collection.',
@@ -256,11 +278,18 @@ const unfencedLock: Scenario = {
 const oldVersion = '1.34';
 const newVersion = '1.35';
 
+function upgrades(call: Call, master: string): boolean {
+  const plan = call.type === 'faults' ? JSON.stringify(call.plan) : '';
+  return plan.includes(`"upgrade":"${master}"`) && plan.includes(newVersion);
+}
+
 function upgradeStep(index: number, text: string): Step {
   const master = `master-${index}`;
   const upgrade: Call = { type: 'faults', plan: { steps: [{ upgrade: master, version: newVersion, for: '1s' }] } };
   return {
+    ...withPods(6 + index),
     awaits: 'all masters to be ready',
+    isDone: ({ performed }) => performed.some(({ action, end }) => end?.error === null && upgrades(action, master)),
     isReached: (facts) => facts.isReady && facts.readyPods >= 6 + index,
     text: () => text,
     next: () => ({ label: `Upgrade ${master}, and add a pod`, calls: [upgrade, scale(7 + index)] }),
@@ -279,6 +308,7 @@ const rollingUpgrade: Scenario = {
     upgradeStep(1, `master-0 runs ${newVersion} and the others ${oldVersion}. The seventh pod was added meanwhile.`),
     upgradeStep(2, 'A master hands over its roles before it stops, so nobody waits for a lease to expire.'),
     {
+      ...withPods(9),
       awaits: 'all masters to be ready',
       isReached: (facts) => facts.isReady && facts.readyPods >= 9,
       text: ({ performed }) =>
@@ -296,29 +326,3 @@ export const scenarios = {
 } as const;
 
 export type ScenarioName = keyof typeof scenarios;
-
-export interface GuideView {
-  readonly title: string;
-  /** Counted from 1. */
-  readonly step: number;
-  readonly steps: number;
-  readonly text: string;
-  readonly isWaiting: boolean;
-  readonly next: { readonly label: string; readonly calls: readonly Call[] } | null;
-}
-
-/** Returns what the guide says after `done` steps. */
-export function guideView({ title, steps }: Scenario, done: number, facts: Facts): GuideView {
-  const index = Math.min(done, steps.length - 1);
-  const step = steps[index] as Step;
-  const isWaiting = facts.isProgramPaused || facts.performed.some(({ end }) => end === null) || !step.isReached(facts);
-  const text = isWaiting ? `Waiting for ${step.awaits} …` : step.text(facts);
-  return {
-    title,
-    step: index + 1,
-    steps: steps.length,
-    text,
-    isWaiting,
-    next: (!isWaiting && step.next?.(facts)) || null,
-  };
-}

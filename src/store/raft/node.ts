@@ -35,7 +35,7 @@ import { applyMembershipEntry } from './reconfiguration.ts';
 import { acknowledgeOwn, broadcastAppend } from './replication.ts';
 import { becomeFollower } from './roles.ts';
 import type { RaftState } from './state.ts';
-import { type RaftStatus, statusOf } from './status.ts';
+import { inspectionOf, type RaftInspection, type RaftStatus, statusOf } from './status.ts';
 import { step } from './step.ts';
 import { passQuietTicks, quietTicks, tick } from './tick.ts';
 import type { RaftTiming } from './timing.ts';
@@ -249,6 +249,10 @@ export class RaftNode {
   /** Reports that the host's state contains everything up to `index`. */
   applied(index: LogIndex): void {
     this.#state.log.applyTo(index);
+  }
+
+  inspect(): RaftInspection {
+    return inspectionOf(this.#state);
   }
 
   status(): RaftStatus {

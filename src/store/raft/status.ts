@@ -3,6 +3,7 @@ import type { LogIndex, Membership, ReplicaId, Term } from './message.ts';
 import type { ProgressState } from './progress.ts';
 import type { Role } from './ready.ts';
 import type { RaftState } from './state.ts';
+import { electionWait } from './tick.ts';
 
 interface PeerStatus {
   readonly replica: ReplicaId;
@@ -55,5 +56,26 @@ export function statusOf(state: RaftState): RaftStatus {
     membership: state.membership,
     transferee: state.transferee,
     progress: progress.sort((left, right) => left.replica - right.replica),
+  };
+}
+
+/** What a visualization needs besides the status. `termAt` reads the live log. */
+export interface RaftInspection extends RaftStatus {
+  /** The votes or pre-votes that the current campaign has won. */
+  readonly votes: number;
+  /** The length of the election timeout, and the tick at which it ends. */
+  readonly timeoutTicks: number;
+  readonly dueTick: number;
+  termAt(index: number): Term | null;
+}
+
+export function inspectionOf(state: RaftState): RaftInspection {
+  const timeoutTicks = electionWait(state);
+  return {
+    votes: [...state.votes.values()].filter(Boolean).length,
+    timeoutTicks,
+    dueTick: state.tick - state.electionElapsed + timeoutTicks,
+    termAt: (index) => state.log.termAt(index as LogIndex),
+    ...statusOf(state),
   };
 }

@@ -45,7 +45,7 @@ export function quietTicks(state: RaftState): number {
  * Returns after how many ticks of silence a follower campaigns, or a leader steps down. After the death of the leader,
  * the timeout is shorter and nobody waits for a busy machine.
  */
-function electionWait(state: RaftState): number {
+export function electionWait(state: RaftState): number {
   const { role, leader, timing, electionTimeout } = state;
   if (role === 'leader') {
     const usual = timing.electionTicks + additionalWait(state);

@@ -22,6 +22,7 @@ import { isReadOnly } from '../mvcc/transaction.ts';
 import type { PullResult, WatcherId, WatchOptions } from '../mvcc/watcher.ts';
 import type { ReplicaId } from '../raft/message.ts';
 import { noReplica } from '../raft/message.ts';
+import type { RaftInspection } from '../raft/status.ts';
 import type { Origin, Session } from './command.ts';
 import type { DiskWrite } from './disk-plan.ts';
 import { EffectQueue } from './effect-queue.ts';
@@ -299,6 +300,12 @@ export class Replica {
 
   get revision(): Revision {
     return this.#machine.mvcc.revision;
+  }
+
+  /** Returns the state of Raft for the playground, with the election timer on the clock of the replica. */
+  inspect(): RaftInspection & { readonly timeoutMs: number; readonly dueMs: number } {
+    const raft = this.#log.raft.inspect();
+    return { timeoutMs: raft.timeoutTicks * this.#tickMs, dueMs: this.#startMs + raft.dueTick * this.#tickMs, ...raft };
   }
 
   /** Returns the state of the replica, for people, metrics and tests. */

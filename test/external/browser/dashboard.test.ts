@@ -34,11 +34,12 @@ const section = (page: Page, name: string): Locator => page.getByRole('region', 
 const click = (within: Page | Locator, name: string) => within.getByRole('button', { name, exact: true }).click();
 const textOf = (place: Locator) => expect.poll(async () => (await place.allTextContents()).join('\n'));
 
-browserTest('masters and their parts are killed, paused and cut off, and what is stale says so', async () => {
+browserTest('masters and their parts are killed, paused and cut off, and stale data is marked', async () => {
   // A fault with a wrong target is refused, objects cannot be read without an API server, and nothing after the end.
   const { cluster, page } = await start({ masters: 3, nodes: 1 }, /status of (400|5\d\d)|net::ERR_/);
   const { name: leader } = await cluster.leader();
-  await textOf(card(page, leader)).toMatch(/store leadsAPI server runningcontrollers \w+scheduler \w+gateway running/);
+  await textOf(card(page, leader)).toMatch(/store leaderAPI server runningcontrollers \w+scheduler \w+gateway running/);
+  await textOf(page.locator('.master')).toContain('store follower');
   await click(page, 'Kill the leader');
   await textOf(card(page, leader)).toMatch(/store down.*committed \d+.*stale for \d+ s: its store is down/);
   await textOf(section(page, 'What happens')).toContain(`${leader} killed`);
@@ -50,7 +51,7 @@ browserTest('masters and their parts are killed, paused and cut off, and what is
   await click(master, 'Pause master-0/scheduler');
   await textOf(master).toMatch(/API server running.*scheduler paused/);
   await click(master, 'Resume master-0/scheduler');
-  await textOf(master).toMatch(/scheduler (standby|leads)/);
+  await textOf(master).toMatch(/scheduler (standby|leader)/);
   await click(master, 'Kill master-0/scheduler');
   await textOf(master).toMatch(/API server running.*scheduler down/);
   await page.getByRole('heading', { name: 'Actors', exact: true }).click();
@@ -73,7 +74,7 @@ browserTest('masters and their parts are killed, paused and cut off, and what is
   await click(page, 'Back to now');
   await click(page, 'Add a master');
   await textOf(card(page, 'master-3')).toMatch(/^master-3ready/);
-  page.once('dialog', (question) => void question.accept());
+  page.once('dialog', (dialog) => void dialog.accept());
   await click(page, 'Remove master-3');
   await card(page, 'master-3').waitFor({ state: 'detached' });
 
@@ -83,8 +84,8 @@ browserTest('masters and their parts are killed, paused and cut off, and what is
   await page.getByLabel('target').fill('[master-0/apiserver, master-1/apiserver, master-2/apiserver]');
   await page.getByLabel('for', { exact: true }).fill('10m');
   await click(page, 'Inject');
-  await textOf(section(page, 'Nodes')).toMatch(/stale for .*: no API server answers.*node-0/);
-  await textOf(section(page, 'Objects')).toContain('no API server answers');
+  await textOf(section(page, 'Nodes')).toMatch(/stale for .*: no API server responds.*node-0/);
+  await textOf(section(page, 'Objects')).toContain('no API server responds');
   await (await cluster.dashboard()).close();
   await textOf(page.getByRole('alert')).toMatch(/stale for \d+ s: no connection/);
   await look(page, 'dashboard-stale');

@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import type { Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runExported } from '../../integration/sim/playground/run-exported.ts';
-import { browserTest, look, openUrl } from './browser.ts';
+import { browserTest, look, openUrl, screens } from './browser.ts';
 
 let folder: string;
 let file: string;
@@ -29,6 +29,12 @@ const textOf = (place: Locator) =>
   expect.poll(async () => (await place.allTextContents()).join('\n'), { timeout: 60_000 });
 const guideOf = (page: Page) => page.getByRole('region', { name: 'Guide' });
 const card = (page: Page, name: string): Locator => page.getByRole('listitem', { name, exact: true });
+
+/** Checks that the guide and all replicas with their logs are visible without scrolling. */
+async function expectRaftOnScreen(page: Page): Promise<void> {
+  const bottom = await page.evaluate("document.querySelector('.logs').getBoundingClientRect().bottom + scrollY");
+  expect(bottom).toBeLessThanOrEqual(page.viewportSize().height);
+}
 
 /** Checks that the link and the exported test of the run have its trace hash. Resolves with the page of the link. */
 async function repeat(page: Page, name: string): Promise<Page> {
@@ -53,7 +59,7 @@ test('the file has at most 4 MB', async () => {
 for (const [name, title, steps, conclusion] of [
   ['failover', 'Leader failover', 4, 'has fetched the missing entries'],
   ['split-brain', 'Split brain', 4, 'The stored color is blue'],
-  ['lost-majority', 'A lost majority', 5, 'Nine pods are ready'],
+  ['lost-majority', 'A lost majority', 5, '9 pods became ready'],
   ['unfenced-lock', 'A lock without a fence', 6, `Ann's fenced write failed, and the store says "Bob"`],
   ['rolling-upgrade', 'A rolling upgrade', 4, 'Requests that failed: 0'],
 ] as const) {
@@ -63,14 +69,42 @@ for (const [name, title, steps, conclusion] of [
     await guideOf(page).getByRole('button').focus();
     for (let step = 1; step < steps; step += 1) {
       await textOf(guideOf(page)).toMatch(new RegExp(`^${title} ${step} of ${steps}(?!Waiting)`));
+      await expectRaftOnScreen(page);
+      expect(await page.locator('header').first().textContent()).not.toContain('threemaster recover');
+      if (name === 'split-brain' && step === 2)
+        await textOf(page.locator('.master')).toMatch(/store leader[^]*store leader/);
       await page.keyboard.press('Enter');
     }
     await textOf(guideOf(page)).toContain(conclusion);
+    await textOf(page.locator(':focus')).toContain('Next scenario');
     await click(page, 'Pause time');
     await look(page, name);
     await textOf(guideOf(await repeat(page, 'scenario'))).toContain(conclusion);
   });
 }
+
+browserTest('a user steps through an election on a phone, and the guide follows', async () => {
+  const page = await open();
+  await page.setViewportSize(screens.phone);
+  await textOf(guideOf(page)).toContain('Kill master-');
+  await expectRaftOnScreen(page);
+  await click(page, 'Pause time');
+  await click(page, 'Kill the leader');
+  const stepped = page.getByLabel('Messages of the last step');
+  for (let shown = ''; !shown.includes('RequestVote'); shown = await stepped.textContent()) {
+    await click(page, 'Next message');
+    await textOf(stepped).not.toBe(shown);
+  }
+  await stepped
+    .getByText(/RequestVote, term \d/)
+    .first()
+    .click();
+  expect(await stepped.innerText()).toMatch(/lastIndex \d+\s+lastTerm \d/);
+  await textOf(page.locator('.replica')).toMatch(/candidate term \d votes: 1, needs 2 election in \d+ ms/);
+  await click(page, 'Play');
+  await textOf(guideOf(page)).toMatch(/2 of 4master-\d won a majority/);
+  await textOf(page.getByLabel('Messages of the last election')).toMatch(/PreVote.*RequestVote.*Vote granted/);
+});
 
 const hostile = '</script><img src=x onerror="throw 1">';
 const longName = `a-${'very-'.repeat(9)}long-name`;
@@ -85,12 +119,13 @@ spec:
     spec: { containers: [{ name: web, image: nginx }] }
 `;
 
-browserTest('a cluster of seven masters is chosen, edited, broken and stepped through', async () => {
+browserTest('a custom cluster of seven masters supports manifests, faults, stepping and sharing', async () => {
   const page = await open('#masters=9');
   await textOf(page.getByRole('alert')).toContain('masters must be an integer from 1 to 7, not 9');
   await click(page, 'Open the first scenario');
   await click(page, 'Split brain');
   await textOf(guideOf(page)).toMatch(/^Split brain 1 of 4/);
+  await textOf(page.locator(':focus')).toBe('Split brain');
   await click(page, 'Your own cluster');
   await page.getByLabel('Masters', { exact: true }).and(page.getByRole('spinbutton')).fill('7');
   await page.getByLabel('Reads').selectOption('lease');
@@ -103,6 +138,7 @@ browserTest('a cluster of seven masters is chosen, edited, broken and stepped th
   await page.getByLabel('Election timeout').fill('400');
   await click(page, 'Start');
   await textOf(card(page, 'master-6')).toContain('ready');
+  await expectRaftOnScreen(page);
 
   await click(page, 'Apply a manifest');
   await page.getByLabel('YAML').fill(deployment.replace('replicas', 'replicsa'));
@@ -125,6 +161,7 @@ browserTest('a cluster of seven masters is chosen, edited, broken and stepped th
 
   await click(page, 'Pause time');
   await click(page, 'Kill the leader');
+  await page.getByLabel('Raft only').uncheck();
   await click(page, 'Next message');
   await textOf(page.getByLabel('Messages of the last step')).toContain(' → ');
   await click(page, 'Kill node-0');

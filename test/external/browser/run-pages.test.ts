@@ -45,7 +45,7 @@ browserTest('a timeline of seven masters can be scrubbed by keyboard, played and
   await page.getByRole('button', { name: 'Play' }).waitFor();
 });
 
-browserTest('the page of a stress test has its verdict, with the words of the user as text', async () => {
+browserTest('the page of a stress test shows its verdict and escapes user text', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'threemaster-stress-'));
   onTestFinished(() => rm(folder, { recursive: true, force: true }));
   const reportFile = join(folder, 'run.html');

@@ -38,7 +38,7 @@ async function pageOfFailure(): Promise<string> {
   return run.toHtml();
 }
 
-browserTest('the page of a failure opens on its causes, and leads to each message, object and moment', async () => {
+browserTest('the viewer opens on the causes of a failure, and navigates to messages, objects and times', async () => {
   const page = await openHtml(await pageOfFailure());
   const { details, entries, selected, heading, status, query, time } = partsOf(page);
   const source = page.getByRole('region', { name: 'Source of the violation' });
@@ -82,7 +82,7 @@ browserTest('the page of a failure opens on its causes, and leads to each messag
   expect(Number(await time.inputValue())).toBeLessThan(1_000);
 });
 
-browserTest('100,000 messages are drawn as needed, and all can be reached', async () => {
+browserTest('a list of 100,000 messages renders lazily and scrolls to each one', async () => {
   const messages = Array.from({ length: 100_000 }, (_, index): TraceRow => {
     const name = `seat/${index % 1_000}`;
     const route = { from: `master-${index % 7}/store`, to: 'client-0' };

@@ -7,7 +7,7 @@ import { actorRowsMax } from '../../../src/dashboard/core/limits.ts';
 const tree = (paths: readonly string[]) =>
   treeOf(paths.map((path) => ({ path, thread: 'a', state: 'running', restarts: 0, mailbox: 0, deadLetters: 0 })));
 
-test('a search keeps the ancestors of what it finds, below their members', () => {
+test('a search keeps the ancestors of its matches, grouped by member', () => {
   const roots = tree([
     'balancer',
     'master-0/store',

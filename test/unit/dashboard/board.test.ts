@@ -56,7 +56,7 @@ function threeMasters(...troubles: readonly (LifeState | readonly string[])[]): 
   return { ...whole, masters };
 }
 
-test('pods are counted by node, whatever becomes of them', () => {
+test('pods are counted by node across updates and deletions', () => {
   const board = new Board('a');
   board.takeStatus(status([]), 0, none);
   board.takePod(pod('early', 'node-0', true));
@@ -77,7 +77,7 @@ test('pods are counted by node, whatever becomes of them', () => {
   expect(viewOf(board).nodes[1]).toMatchObject({ ready: false, trouble: 'Because' });
 });
 
-test('a change has what differs, and applied to the former state gives the present one', () => {
+test('a board diff has only the changed entries, and reproduces the new board', () => {
   const board = new Board('a');
   board.takeStatus(status(['master-0', 'master-1']), 0, none);
   for (let index = 0; index < 100; index += 1) board.takeNode(node(`node-${index}`));
@@ -97,7 +97,7 @@ test('a change has what differs, and applied to the former state gives the prese
   expect(decode(change)).toEqual(board.view());
 });
 
-test('nodes and pods are counted when the cluster has named the first ones, or that there are none', () => {
+test('node and pod counts are unknown until the first watch event', () => {
   const board = new Board('a');
   board.takeStatus(status([]), 0, none);
   expect(viewOf(board).cluster).toMatchObject({ nodes: null, pods: null });
@@ -106,7 +106,7 @@ test('nodes and pods are counted when the cluster has named the first ones, or t
   expect(viewOf(board).cluster).toMatchObject({ nodes: { count: 1 }, pods: { count: 0 } });
 });
 
-test('what is listed again counts once', () => {
+test('a relist does not count objects twice', () => {
   const board = new Board('a');
   board.takeStatus(status([]), 0, none);
   for (let times = 0; times < 2; times += 1) {
@@ -116,7 +116,7 @@ test('what is listed again counts once', () => {
   expect(viewOf(board).cluster).toMatchObject({ nodes: { count: 1 }, pods: { count: 1 } });
 });
 
-test('messages are counted a second, nodes together, and the rest in one row', () => {
+test('message rates are per second, with one row for all nodes and one for the remainder', () => {
   const rates = new MessageRates();
   const send = (from: string, to: string, times: number): void => {
     for (let sent = 0; sent < times; sent += 1) rates.take({ from, to, bytes: 10 });
@@ -149,7 +149,7 @@ test('masters that are cut off are named, even if each of them is ready', () => 
   expect(impairedWith([], ['master-2'], ['master-1'])).toMatchObject({ impaired: ['master-1', 'master-2'] });
 });
 
-test('a pod is named where it is, in its state', () => {
+test('a pod is listed on its node with its state', () => {
   const board = new Board('a');
   board.takeStatus(status([]), 0, none);
   board.takeNode(node('node-0'));
@@ -165,7 +165,7 @@ test('a pod is named where it is, in its state', () => {
   expect(marks()).toEqual([[], [{ ...web, state: 'terminating' }]]);
 });
 
-test('of thousands of nodes and pods only a few are named, and a node with an outage is among them', () => {
+test('a large cluster lists a limited number of nodes and pods, including nodes with an outage', () => {
   const board = new Board('a');
   board.takeStatus(status([]), 0, none);
   for (let index = 0; index < 1_000; index += 1) board.takeNode(node(`node-${index}`));
@@ -181,7 +181,7 @@ test('of thousands of nodes and pods only a few are named, and a node with an ou
   expect(viewOf(board).nodes[900]).toMatchObject({ outage: null, stale: null, pods: { marks: [] } });
 });
 
-test('the parts of a master are named in one order, with those that lead', () => {
+test('the parts of a master have a fixed order, and leaders are marked', () => {
   const board = new Board('a');
   board.takeStatus(threeMasters(), 0, none);
   expect(viewOf(board).masters[0]?.parts.map(({ title, leads }) => [title, leads])).toEqual([
@@ -193,7 +193,7 @@ test('the parts of a master are named in one order, with those that lead', () =>
   ]);
 });
 
-test('a master keeps its last log while it is stale, and the time at which that was current', () => {
+test('a stale master keeps its last log positions and their time', () => {
   const board = new Board('a');
   const second = (state: LifeState, nowMs: number) => {
     board.takeStatus(threeMasters('running', state), nowMs, none);
@@ -202,7 +202,7 @@ test('a master keeps its last log while it is stale, and the time at which that 
   expect(second('down', 100)).toMatchObject({ log: null, stale: { reason: 'its store is down', sinceMs: null } });
   expect(second('running', 200)).toMatchObject({ log, stale: null });
   expect(second('paused', 300)).toMatchObject({ log, stale: { reason: 'its store is paused', sinceMs: 200 } });
-  expect(second('silent', 400)).toMatchObject({ log, stale: { reason: 'its store does not answer', sinceMs: 200 } });
+  expect(second('silent', 400)).toMatchObject({ log, stale: { reason: 'its store is not responding', sinceMs: 200 } });
 });
 
 test.each<[string, ClusterStatus, readonly string[], string | undefined]>([
@@ -225,9 +225,9 @@ test.each<[string, ClusterStatus, readonly string[], string | undefined]>([
     'all stopped',
     threeMasters('down', 'paused', 'down'),
     ['master-0', 'master-1', 'master-2'],
-    'no API server answers',
+    'no API server responds',
   ],
-])('what is stale with %s', (_, given, staleMasters, reason) => {
+])('marks stale data with %s', (_, given, staleMasters, reason) => {
   const board = new Board('a');
   board.takeStatus(given, 0, none);
   const { masters, cluster } = viewOf(board);

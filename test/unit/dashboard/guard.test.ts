@@ -36,7 +36,7 @@ test.each<readonly [string, Visit, string | number]>([
   expect(judgement.type === 'refused' ? judgement.status : judgement.type).toBe(expected);
 });
 
-test('the cookie is for this server alone, and no script reads it', () => {
+test('the cookie is scoped to this server and HttpOnly', () => {
   expect(judge(get('/?token=token', { host }), guard)).toEqual({
     type: 'entered',
     cookie: '__Host-threemaster-4000=secret; Path=/; HttpOnly; Secure; SameSite=Strict',

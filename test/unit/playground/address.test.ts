@@ -8,7 +8,7 @@ import { exportedTest } from '../../../src/playground/exported-test.ts';
 
 const withActions = (...actions: object[]): string => `seed=1&actions=${encodeURIComponent(JSON.stringify(actions))}`;
 
-test('an address gives its run back', () => {
+test('a run round-trips through its address', () => {
   const run = {
     setup: { ...usualSetup, seed: 7, masters: 5, layout: 'arbiter', preVote: false, emulatedVersion: '1.30' },
     actions: [{ atMs: 5, type: 'apply', manifest: 'a: "&=#% ü"\n' }],
@@ -56,7 +56,7 @@ test.each(["'", '`', '${1}', '\\', 'a\nb', 'a\r\n`', '\u2028', '"); throw 1; ("'
   },
 );
 
-test('an object to edit has only the fields of its user', () => {
+test('an editable manifest omits server-set fields', () => {
   const annotations = '{ kubectl.kubernetes.io/last-applied-configuration: x, a: b }';
   const stored = `metadata: { name: web, uid: u, resourceVersion: "4", annotations: ${annotations} }\nspec: 1\nstatus: 2\n`;
   expect(parse(editableManifest(stored))).toEqual({ metadata: { name: 'web', annotations: { a: 'b' } }, spec: 1 });

@@ -31,9 +31,14 @@ function follow(run: Run): Promise<string[]> {
 }
 
 const expected = {
-  failover: [/Six pods/, /leads in term [2-9]/, /Nine pods/, /master-\d has fetched .* from master-\d/],
+  failover: [
+    /leads: it appends/,
+    /leads in term [2-9]/,
+    /9 pods/,
+    /master-\d came back .* has fetched .* from master-\d/,
+  ],
   'split-brain': [/leads/, /two masters believe/, /blue succeeded, and writing red failed/, /color is blue/],
-  'lost-majority': [/lose two/, /stepped down/, /request failed/, /majority again/, /Nine pods/],
+  'lost-majority': [/lose two/, /no leader/, /request failed/, /majority again/, /9 pods/],
   'unfenced-lock': [/Ann holds/, /expired/, /Bob holds/, /says "Bob"/, /says "Ann"/, /write failed, .* says "Bob"/],
   'rolling-upgrade': [/All masters/, /seventh/, /hands over/, /Requests that failed: 0/],
 };
@@ -46,7 +51,7 @@ test.each(cases)('$name with seed $seed', async ({ name, seed, texts }) => {
   expect(said).toEqual(texts.map((text) => expect.stringMatching(text)));
 });
 
-test('a guide ends when the reader leaves the run that led to its step', async () => {
+test('an action during the replay of a link ends its guide', async () => {
   const actions = [{ atMs: 50_000, type: 'kill', member: 'master-1' }];
   const run = { ...runOfScenario('lost-majority'), actions, guide: { scenario: 'lost-majority', step: 1 } };
   const states: PlaygroundState[] = [];

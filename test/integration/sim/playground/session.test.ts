@@ -60,8 +60,9 @@ test.each(seeds)('seed %i: a link and an exported test repeat a run that was wat
   for (let round = 0; round < 14; round += 1) {
     await session.perform(drawCall(random, cluster)).catch((error) => expect(error.name).toBe('ClusterOptionsError'));
     for (let frames = random.fraction() * 12; frames > 1; frames -= 1) {
-      if (random.fraction() < 0.5) await session.step(1_000);
+      if (random.fraction() < 0.5) views.messages(await session.step(1_000));
       else await session.advanceTo(cluster.nowMs() + random.fraction() * 500);
+      await views.observe(session.performed);
       for (const query of queries)
         await views.read(query).catch(({ message }) => expect(message).toMatch(/not found|no API server/));
     }
@@ -100,7 +101,7 @@ test('time stands still between requests, also while a call is open', async () =
   expect(new Set(sent.map(({ thread, atMs }) => `${thread} ${atMs}`)).size).toBe(1);
 });
 
-test('the views show what the API and the status say', async () => {
+test('the views agree with the API and the cluster status', async () => {
   const { cluster, session } = await open(usualSetup);
   const views = new SimulationViews(cluster);
   await session.perform({ type: 'apply', manifest: webDeployment(4) });
@@ -125,4 +126,24 @@ test('the views show what the API and the status say', async () => {
   expect([onNode.length > 0, table.rows.map(({ name }) => name)]).toEqual([true, onNode]);
   expect(why.steps.map(({ what }) => what)).toEqual(explained.steps.map(({ what }) => what));
   expect(why.steps).not.toEqual([]);
+});
+
+test('a follower campaigns when its displayed timer runs out, and all views agree on the roles', async () => {
+  const { cluster, session } = await open({ ...usualSetup, nodes: 0, checkQuorum: false, profile: 'kubernetes' });
+  const views = new SimulationViews(cluster);
+  let { raft, leaders } = await views.observe([]);
+  await session.perform({ type: 'partition', groups: [[leaders[0].name]] });
+  await session.advanceTo(cluster.nowMs() + 550);
+  ({ raft } = await views.observe([]));
+  const dueMs = cluster.nowMs() + Math.min(...raft.replicas.flatMap(({ timer }) => timer?.leftMs ?? []));
+  const campaigns = [];
+  while (leaders.length < 2) {
+    const { stepped } = views.messages(await session.step(1_000));
+    campaigns.push(...stepped.filter(({ title }) => title.startsWith('PreVote,')));
+    ({ raft, leaders } = await views.observe([]));
+    const roles = raft.replicas.map(({ role }) => role);
+    expect((await views.read({ type: 'board' })).masters.map(({ role }) => role)).toEqual(roles);
+    expect((await views.read({ type: 'recording' })).masters.map(({ states }) => states.at(-1).role)).toEqual(roles);
+  }
+  expect(Math.abs(campaigns[0].atMs - dueMs)).toBeLessThan(10);
 });

@@ -21,10 +21,10 @@ export function operationOf(
   const request = describeRequestTo(to, body);
   if (request === null || administration.test(request.type)) return null;
   const { type, parts } = request;
-  const [answer, result] = resultOf(outcome, isApiServer(to), type);
+  const [summary, result] = resultOf(outcome, isApiServer(to), type);
   const isWrite = parts.some((part) => part.type === 'write');
   // Values can be secret.
-  const text = `${type} ${parts[0]?.name ?? ''} at ${memberOf(to)}: ${answer}`;
+  const text = `${type} ${parts[0]?.name ?? ''} at ${memberOf(to)}: ${summary}`;
   return { text, result: result === 'unclear' && !isWrite ? 'failed' : result };
 }
 

@@ -1,7 +1,7 @@
 /** The picture of a run as one SVG file, for slides and documents. */
 
 import { drawLanes } from './lanes.ts';
-import { type Recording, tellingMoment } from './recording.ts';
+import { initialMoment, type Recording } from './recording.ts';
 import { drawRing } from './ring.ts';
 import { moved, shape, svgText, textStyle } from './shapes.ts';
 
@@ -9,7 +9,7 @@ const lanesWidth = 720;
 const margin = 16;
 
 /** Returns the lanes, and beside them the cluster at a moment. */
-export function pictureSvg(recording: Recording, atMs = tellingMoment(recording)): string {
+export function pictureSvg(recording: Recording, atMs = initialMoment(recording)): string {
   const lanes = drawLanes(recording, lanesWidth);
   const ring = drawRing(recording, atMs);
   const width = lanes.width + ring.width + 4 * margin;

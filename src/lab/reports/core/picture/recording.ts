@@ -87,7 +87,7 @@ export function stateAt<State extends { readonly atMs: number }>(
 }
 
 /** Returns the moment that a picture shows first: shortly before the end of the longest fault. */
-export function tellingMoment({ faults, lastedMs }: Recording): number {
+export function initialMoment({ faults, lastedMs }: Recording): number {
   const [longest] = faults.toSorted((one, other) => other.untilMs - other.atMs - (one.untilMs - one.atMs));
   return longest === undefined ? lastedMs : longest.atMs + 0.9 * (longest.untilMs - longest.atMs);
 }

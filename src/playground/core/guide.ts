@@ -1,0 +1,123 @@
+/**
+ * Decides what the guide of a scenario says. It follows the state of the cluster, so it skips a step that the user has
+ * already done, and offers a repair if the user has broken something that the scenario needs.
+ */
+import type { Call, Performed } from './calls.ts';
+
+export interface Outage {
+  /** A master, one of its parts, or a node. */
+  readonly member: string;
+  readonly type: 'down' | 'paused' | 'cut off';
+}
+
+/** What a guide knows of the run. */
+export interface Facts {
+  /** The replicas that believe that they lead, the one with the highest term first. */
+  readonly leaders: readonly { readonly name: string; readonly term: number }[];
+  /** The leaders so far, the latest last. */
+  readonly elected: readonly string[];
+  /** The masters that have a replica. */
+  readonly masters: readonly string[];
+  readonly outages: readonly Outage[];
+  readonly isReady: boolean;
+  readonly readyPods: number;
+  readonly isProgramPaused: boolean;
+  readonly performed: readonly Performed[];
+  /** Returns a value of the most up-to-date replica, or an empty string. */
+  stored(key: string): string;
+}
+
+export interface Offer {
+  readonly label: string;
+  readonly calls: readonly Call[];
+}
+
+export interface Repair {
+  readonly text: string;
+  readonly next: Offer;
+}
+
+export interface Step {
+  /** What the step waits for, as in "Waiting for …". It also waits until the program can act. */
+  readonly awaits: string;
+  /** The replicas that may be unavailable. Default: none. */
+  readonly tolerates?: 'minority' | 'all';
+  isReached(facts: Facts): boolean;
+  /** Returns whether the user has done what this step offers, or something with the same effect. */
+  isDone?(facts: Facts): boolean;
+  /** True if the guide goes back when the step before is no longer done. */
+  readonly needsPrevious?: true;
+  repair?(facts: Facts): Repair | null;
+  text(facts: Facts): string;
+  /** Absent in the last step. */
+  readonly next?: (facts: Facts) => Offer;
+}
+
+export interface Guide {
+  readonly title: string;
+  readonly steps: readonly Step[];
+}
+
+export interface GuideView {
+  readonly title: string;
+  /** Counted from 1. */
+  readonly step: number;
+  readonly steps: number;
+  readonly text: string;
+  readonly isWaiting: boolean;
+  /** True if `next` leads back to this step, and not to the next one. */
+  readonly isRepair: boolean;
+  readonly next: Offer | null;
+}
+
+/** Returns what keeps the replica of a master from taking part in Raft. */
+export function outageOf({ outages }: Facts, master: string | undefined): Outage | undefined {
+  return outages.find(({ member }) => member === master || member === `${master}/store`);
+}
+
+export function availableMasters(facts: Facts): readonly string[] {
+  return facts.masters.filter((master) => outageOf(facts, master) === undefined);
+}
+
+export function hasMajority(facts: Facts): boolean {
+  return availableMasters(facts).length > facts.masters.length / 2;
+}
+
+/** Returns the latest leader that is unavailable or, failing that, the one before the current leader. */
+export function formerLeader(facts: Facts): string | undefined {
+  const { elected, masters } = facts;
+  const replaced = elected.slice(0, -1).findLast((name) => name !== elected.at(-1) && masters.includes(name));
+  return elected.findLast((name) => outageOf(facts, name) !== undefined) ?? replaced;
+}
+
+/** Returns the offer that ends an outage. */
+export function recovery({ member, type }: Outage): Offer {
+  if (type === 'cut off') return { label: 'Heal the partition', calls: [{ type: 'heal' }] };
+  if (type === 'paused') return { label: `Resume ${member}`, calls: [{ type: 'resume', member }] };
+  return { label: `Restart ${member}`, calls: [{ type: 'restart', member }] };
+}
+
+/** Returns what the guide says if `done` steps were done when it last looked. */
+export function guideView({ title, steps }: Guide, done: number, facts: Facts): GuideView {
+  const isBusy = facts.isProgramPaused || facts.performed.some(({ end }) => end === null);
+  let index = Math.min(done, steps.length - 1);
+  while (steps[index]?.isDone?.(facts)) index += 1;
+  if (!isBusy && steps[index]?.needsPrevious && !steps[index - 1]?.isDone?.(facts)) index -= 1;
+  const step = steps[index] as Step;
+  const view = { title, step: index + 1, steps: steps.length, isWaiting: false, isRepair: false };
+  const repair = isBusy ? null : (outageRepair(step, facts) ?? step.repair?.(facts));
+  if (repair) return { ...view, ...repair, isRepair: true };
+  if (isBusy || !step.isReached(facts))
+    return { ...view, text: `Waiting for ${step.awaits} …`, isWaiting: true, next: null };
+  return { ...view, text: step.text(facts), next: step.next?.(facts) ?? null };
+}
+
+function outageRepair({ tolerates }: Step, facts: Facts): Repair | null {
+  const isTolerated = tolerates === 'all' || (tolerates === 'minority' && hasMajority(facts));
+  const tolerated = isTolerated ? facts.masters.map((master) => outageOf(facts, master)) : [];
+  const others = facts.outages.filter((outage) => !tolerated.includes(outage));
+  const outage = others.find((each) => each !== outageOf(facts, formerLeader(facts))) ?? others[0];
+  if (outage === undefined) return null;
+  const reason = hasMajority(facts) ? 'The scenario needs it to continue' : 'Raft cannot continue without a majority';
+  return { text: `${outage.member} is ${outage.type}. ${reason}.`, next: recovery(outage) };
+}
