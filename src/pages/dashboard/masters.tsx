@@ -112,10 +112,15 @@ interface PartProps {
 }
 
 function Part({ part: { title, state, leads }, replicaRole, isChosen, onClick }: PartProps): VNode {
-  const leaseRole = leads === null ? null : leads ? 'leader' : 'standby';
+  const leaseRole = leads === null ? null : leads ? 'active' : 'standby';
   const role = (title === 'store' ? replicaRole : leaseRole) ?? 'running';
   return (
-    <button type="button" class={`part${role === 'leader' ? ' leads' : ''}`} aria-expanded={isChosen} onClick={onClick}>
+    <button
+      type="button"
+      class={`part${leads || role === 'leader' ? ' leads' : ''}`}
+      aria-expanded={isChosen}
+      onClick={onClick}
+    >
       {title} <small class={`state ${partLooks[state]}`}>{state === 'running' ? role : state}</small>
     </button>
   );

@@ -51,7 +51,7 @@ browserTest('masters and their parts are killed, paused and cut off, and stale d
   await click(master, 'Pause master-0/scheduler');
   await textOf(master).toMatch(/API server running.*scheduler paused/);
   await click(master, 'Resume master-0/scheduler');
-  await textOf(master).toMatch(/scheduler (standby|leader)/);
+  await textOf(master).toMatch(/scheduler (standby|active)/);
   await click(master, 'Kill master-0/scheduler');
   await textOf(master).toMatch(/API server running.*scheduler down/);
   await page.getByRole('heading', { name: 'Actors', exact: true }).click();

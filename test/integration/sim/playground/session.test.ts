@@ -59,10 +59,10 @@ test.each(seeds)('seed %i: a link and an exported test repeat a run that was wat
   const views = new SimulationViews(cluster);
   for (let round = 0; round < 14; round += 1) {
     await session.perform(drawCall(random, cluster)).catch((error) => expect(error.name).toBe('ClusterOptionsError'));
+    await views.observe(session.performed);
     for (let frames = random.fraction() * 12; frames > 1; frames -= 1) {
       if (random.fraction() < 0.5) views.messages(await session.step(1_000));
       else await session.advanceTo(cluster.nowMs() + random.fraction() * 500);
-      await views.observe(session.performed);
       for (const query of queries)
         await views.read(query).catch(({ message }) => expect(message).toMatch(/not found|no API server/));
     }
