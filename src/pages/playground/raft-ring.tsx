@@ -26,7 +26,7 @@ export function RaftRing({ replicas, messages }: RaftRingProps): VNode {
   const height = half + Math.max(-spread, ...placed.map(({ y }) => y)) + outerRadius;
   const placeOf = (path: string): Placed | undefined => placed.find(({ name }) => path === `${name}/store`);
   return (
-    <svg role="img" aria-label="The replicas and their links" viewBox={`${-half} ${-half} ${2 * half} ${height}`}>
+    <svg role="img" aria-label="The ring of replicas" viewBox={`${-half} ${-half} ${2 * half} ${height}`}>
       {placed.flatMap(({ x, y, cutFrom }, index) =>
         placed
           .slice(index + 1)

@@ -100,8 +100,7 @@ export function recovery({ member, type }: Outage): Offer {
 /** Returns what the guide says if `done` steps were done when it last looked. */
 export function guideView({ title, steps }: Guide, done: number, facts: Facts): GuideView {
   const isBusy = facts.isProgramPaused || facts.performed.some(({ end }) => end === null);
-  let index = Math.min(done, steps.length - 1);
-  while (steps[index]?.isDone?.(facts)) index += 1;
+  let index = steps.findIndex((each, at) => at === steps.length - 1 || (at >= done && !each.isDone?.(facts)));
   if (!isBusy && steps[index]?.needsPrevious && !steps[index - 1]?.isDone?.(facts)) index -= 1;
   const step = steps[index] as Step;
   const view = { title, step: index + 1, steps: steps.length, isWaiting: false, isRepair: false };

@@ -306,7 +306,10 @@ const rollingUpgrade: Scenario = {
       `All masters run Kubernetes ${oldVersion}. An upgrade takes a master away for a second. Upgrade one at a time, so that the other two stay a majority.`,
     ),
     upgradeStep(1, `master-0 runs ${newVersion} and the others ${oldVersion}. The seventh pod was added meanwhile.`),
-    upgradeStep(2, 'A master hands over its roles before it stops, so nobody waits for a lease to expire.'),
+    upgradeStep(
+      2,
+      'A master releases its controller and scheduler leases before it stops, so nobody waits for them to expire.',
+    ),
     {
       ...withPods(9),
       awaits: 'all masters to be ready',

@@ -38,7 +38,7 @@ test('lists the fields of a message', () => {
 
 test('keeps the last successful election, including late votes', () => {
   const history = new MessageHistory(() => [], new Map());
-  const failing = Array(100).fill({ type: 'preVote', term: 4 });
+  const failing = Array.from({ length: 100 }, () => ({ type: 'preVote', term: 4 }));
   const late = { type: 'voteReply', granted: true };
   for (const message of [{ type: 'vote', term: 2 }, { type: 'vote' }, append(101), late, ...failing])
     history.take(sentOf(message));

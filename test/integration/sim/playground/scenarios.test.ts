@@ -40,7 +40,7 @@ const expected = {
   'split-brain': [/leads/, /two masters believe/, /blue succeeded, and writing red failed/, /color is blue/],
   'lost-majority': [/lose two/, /no leader/, /request failed/, /majority again/, /9 pods/],
   'unfenced-lock': [/Ann holds/, /expired/, /Bob holds/, /says "Bob"/, /says "Ann"/, /write failed, .* says "Bob"/],
-  'rolling-upgrade': [/All masters/, /seventh/, /hands over/, /Requests that failed: 0/],
+  'rolling-upgrade': [/All masters/, /seventh/, /releases/, /Requests that failed: 0/],
 };
 
 const cases = Object.entries(expected).flatMap(([name, texts]) => [1, 2].map((seed) => ({ name, seed, texts })));
