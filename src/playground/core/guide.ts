@@ -32,7 +32,7 @@ export interface Offer {
   readonly calls: readonly Call[];
 }
 
-export interface Repair {
+interface Repair {
   readonly text: string;
   readonly next: Offer;
 }

@@ -17,7 +17,7 @@ import {
 } from './guide.ts';
 import type { Setup } from './setup.ts';
 
-export interface Scenario extends Guide {
+interface Scenario extends Guide {
   readonly setup: Partial<Setup>;
   /** The calls with which a new run begins. */
   readonly opening: readonly Call[];
