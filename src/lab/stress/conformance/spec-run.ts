@@ -185,14 +185,14 @@ export class SpecRun implements Scene {
 
   /** A request with an unknown result could take effect at any later step, so it ends the spec. */
   async #send(
-    complaint: string,
+    problem: string,
     request: () => Promise<unknown>,
     isFinal = ({ type }: Attempt<unknown>): boolean => type === 'done',
   ): Promise<void> {
     await this.#until(async () => {
       const outcome = await this.#around.workload.measure(request);
       if (outcome.type === 'unclear') throw new Abandoned('a request of the spec had an indeterminate outcome');
-      if (outcome.type !== 'done') this.#refusal = `${complaint}: ${outcome.error.message}`;
+      if (outcome.type !== 'done') this.#refusal = `${problem}: ${outcome.error.message}`;
       return isFinal(outcome);
     });
     this.#refusal = null;
