@@ -61,8 +61,8 @@ function transactionProblem(transaction: Transaction, depth = 0): Problem {
   const { compares, success, failure } = transaction;
   return (
     eachProblem('the compares of a transaction', compares, compareProblem) ??
-    eachProblem('the operations of a transaction', success, (each) => operationProblem(each, depth)) ??
-    eachProblem('the operations of a transaction', failure, (each) => operationProblem(each, depth))
+    eachProblem('the field success of a transaction', success, (each) => operationProblem(each, depth)) ??
+    eachProblem('the field failure of a transaction', failure, (each) => operationProblem(each, depth))
   );
 }
 
