@@ -24,6 +24,7 @@ const malformed: readonly (readonly [unknown, string])[] = [
   ],
   [{ type: 'range', query: { ...rangeQuery(everyKey), revision: 1.5 } }, 'a revision must be a non-negative integer'],
   [{ type: 'transaction', transaction: { success: [put] } }, 'the compares of a transaction must be a list'],
+  [transaction({ failure: undefined }), 'the field failure of a transaction must be a list'],
   [transaction({ success: [{ type: 'delete' }] }), 'there is no operation of the type "delete"'],
   [transaction({ success: [{ ...put, key: 'ключ' }] }), "use Buffer.from(key).toString('latin1')"],
   [transaction({ failure: [{ ...put, value: 'text' }] }), 'a value must be a Uint8Array, not "text"'],
