@@ -154,7 +154,7 @@ test('the example of a test passes', async () => {
   expect(stdout).toMatch(/Tests .*1 passed/);
 });
 
-test('time stands still for a program with a subscription while it does something else', async () => {
+test('simulated time stands still while a subscribed program does other work', async () => {
   expect(await run('test/programs/observed-time.ts')).toBe('');
 });
 

@@ -71,7 +71,7 @@ test.concurrent('a control run that ends differently leaves the outcome unknown'
   expect(report.text).toMatch(/^UNKNOWN {2}A control run.*--ignore .?configmap\/shop:data.isLate/s);
 });
 
-test.concurrent('a program with a fixed port gets one run at a time', { timeout }, async () => {
+test.concurrent('an operator with a fixed port gets one run at a time', { timeout }, async () => {
   const port = String(await nodeSystem.listenablePort('127.0.0.1', 0));
   const report = await exploreCrashes({
     ...options,

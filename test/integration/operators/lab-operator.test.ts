@@ -38,7 +38,7 @@ function bundled(example: string): readonly string[] {
 
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-test('the command tells how an old API server makes an operator delete the wrong volume', async () => {
+test('the CLI reports that a stale API server makes an operator delete the wrong volume', async () => {
   await using command = new CommandLine();
   const [create, remove] = [join(folder, 'create.yaml'), join(folder, 'delete.yaml')];
   writeFileSync(create, site);
@@ -132,7 +132,7 @@ function scripted(script: string): readonly string[] {
   return [process.execPath, '--input-type=module', '--eval', `${beginning}\n${script}`];
 }
 
-test('a fault after a requeue is found, the exit that it causes is reported, and a file repeats it', async () => {
+test('a fault after a requeue is detected, the exit that it causes is reported, and a file repeats it', async () => {
   const [module, failureFile] = [join(folder, 'prepare.mjs'), join(folder, 'key.json')];
   writeFileSync(module, `export default { prepare: (cluster) => cluster.apply('${site.replace('shop', 'ready')}') };`);
   const options = {
@@ -165,7 +165,7 @@ test('a fault after a requeue is found, the exit that it causes is reported, and
   expect(code).toBe(1);
 });
 
-test('a program that changes nothing is not tested, and one that waits for a Lease is told so', async () => {
+test('an operator without writes is reported as untested, and one that waits for a Lease as blocked', async () => {
   const options = { cluster: apiOnly, scenario: [site], quietMs: 200, settleMs: 200 };
   const report = await exploreCrashes({ program: scripted(''), ...options });
   expect(report).toMatchObject({ outcome: 'unknown', ok: false, points: 0 });
@@ -180,14 +180,14 @@ test('a program that changes nothing is not tested, and one that waits for a Lea
   );
 });
 
-test('a program that cannot be run is an error, and so is a scenario without steps', async () => {
+test('an operator that cannot start and a scenario without steps are errors', async () => {
   await expect(exploreCrashes({ program: ['./nothing'], scenario: [site] })).rejects.toThrow(
     /cannot be started: .*ENOENT/,
   );
   await expect(exploreCrashes({ program: ['node'], scenario: [] })).rejects.toThrow('scenario must have at least one');
 });
 
-test('a program ends together with the processes that it has started', async () => {
+test('an operator ends together with its child processes', async () => {
   const file = join(folder, 'pid');
   const script = `sleep 1000 & echo $! > ${file}; wait`;
   const workspace = await Workspace.open();
@@ -199,7 +199,7 @@ test('a program ends together with the processes that it has started', async () 
   await expect.poll(isThere).toBe(false);
 });
 
-test('the proxy of a program answers nobody else', async () => {
+test('the proxy of an operator refuses other clients', async () => {
   const certificates = await makeCertificates();
   const access = { url: 'https://127.0.0.1:1', token: 'secret', authority: certificates.authority };
   const taken: unknown[] = [];

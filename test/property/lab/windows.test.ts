@@ -63,7 +63,7 @@ test('writes that were found get their times without any other verdict', () => {
   expect(verdicts.get('ILLEGAL')).toBeGreaterThan(200);
 });
 
-test('long histories are judged in a time that grows with their length, and a planted read is found', () => {
+test('long histories are judged in a time that grows with their length, and a planted read is detected', () => {
   const random = new Random(1);
   const history = historyOf(30_000, random, 0.005).filter(({ op, ok }) => op !== 'cas' || ok === true);
   expect(windowsOf(history).length).toBeGreaterThan(20);

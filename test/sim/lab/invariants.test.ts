@@ -22,7 +22,7 @@ metadata: { name: ${name} }
 spec: { containers: [{ name: main, image: web:1 }] }
 `;
 
-test('what must hold in every cluster holds while leaders die', async () => {
+test('the built-in invariants hold while leaders are killed', async () => {
   await using cluster = await Cluster.start({ masters: 3, nodes: 2, simulated: { seed: 11 } });
   const watch = watchInvariants(cluster, builtInInvariants(cluster));
   for (const name of ['a', 'b', 'c']) {
@@ -36,7 +36,7 @@ test('what must hold in every cluster holds while leaders die', async () => {
   expect(await watch.violations()).toEqual([]);
 });
 
-test('a claim of one’s own is broken by the item that is named, and again with the same seed', async () => {
+test('a violated custom invariant names the item, and repeats with the same seed', async () => {
   const run = async (): Promise<unknown> => {
     await using cluster = await Cluster.start({ nodes: 1, simulated: { seed: 12 } });
     const isMany = ({ all }: ObjectsSeen<Pod>): boolean => all.size > 1;
@@ -59,7 +59,7 @@ test('a claim of one’s own is broken by the item that is named, and again with
   expect(await run()).toBe(text);
 });
 
-test('deadlines are those of the virtual clock', async () => {
+test('deadlines use the virtual clock', async () => {
   await using cluster = await Cluster.start({ nodes: 0, simulated: { seed: 13 } });
   const changes$ = keys$(cluster, 'signal/');
   const watch = watchInvariants(cluster, {

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { FaultPlan } from '../../../src/index.ts';
 import { never, type StressVerdict, shrink, stress } from '../../../src/lab/index.ts';
 
-test('the fault that breaks a claim is found among others', async () => {
+test('shrinking isolates the fault that violates an invariant', async () => {
   const run = (faults: FaultPlan): Promise<StressVerdict> =>
     stress({
       simulated: { seed: 3 },

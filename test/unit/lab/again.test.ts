@@ -36,7 +36,7 @@ const messages = [
   message(6, client, 'master-1/store', 'put', 'seat/3', 'ann'),
 ];
 
-test('a story has the messages about the violation, and says who got no answer', () => {
+test('a trace has the messages about the violation, and says who got no reply', () => {
   const events = [
     { after: 3, atMs: 3, about: 'master-0', text: 'killed' },
     { after: 3, atMs: 3, about: 'master-0', text: 'kill begins' },
@@ -78,7 +78,7 @@ test.for([
   expect(withMasterNames(error)).toContain(want);
 });
 
-test('the three likeliest preventions are told: passing runs, then messages with a remark, then late ones', () => {
+test('lists the three likeliest preventions: passing runs, then annotated messages, then late ones', () => {
   const story = { messages, remarks: [{ about: 2, cites: [], text: 'wrong' }] };
   const subject = new Subject(['ann'], messages);
   const found = [
@@ -132,7 +132,7 @@ test('a moment is a time, a message, a change of an object or an event of a memb
     expect(findMoment(record, moment)).toContain("'3.040 s'");
 });
 
-test('without names, a story is the chain of causes', () => {
+test('without names, a trace is the chain of causes', () => {
   const chain = [
     message(1, client, 'a', 'put', 'x'),
     message(2, 'c', 'd', 'put', 'y'),

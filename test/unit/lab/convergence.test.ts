@@ -242,7 +242,7 @@ function settledAt(idsAt: (look: number, isBusy: boolean) => readonly unknown[])
   });
 }
 
-test('a cluster that always has new work has converged, unless one debt stays', () => {
+test('a cluster with continuous new work has converged, unless one item stays pending', () => {
   expect(settledAt((look) => (look < 2 ? ['a'] : []))).toBe(2);
   expect(settledAt((look) => [look, look + 1])).toBe(14);
   expect(settledAt((look) => [look, 'stuck'])).toBe(-1);

@@ -16,7 +16,7 @@ const asked = {
   requests: ['list', 'update'],
 };
 
-test('a read can be cut off or fail, a write can also be done without an answer', () => {
+test('a read can be cut off or fail, a write can also be done without a reply', () => {
   const texts = crashPoints(asked).map(crashPointText);
   expect(texts).toEqual([
     'late watch 1',
@@ -31,14 +31,14 @@ test('a read can be cut off or fail, a write can also be done without an answer'
   expect(texts.map(parseCrashPoint)).toEqual(crashPoints(asked));
 });
 
-test('a read whose answer may lack two changes can be stale in two ways', () => {
+test('a read whose reply may lack two changes can be stale in two ways', () => {
   const points = crashPoints({ watches: [], requests: ['get'], behind: [2] });
   const texts = ['crash before request 1', 'refusal of request 1', 'stale answer to request 1 by 1'];
   expect(points.map(crashPointText)).toEqual([...texts, 'stale answer to request 1 by 2']);
   expect(crashGrammar.parse(crashGrammar.text(points))).toEqual(points);
 });
 
-test('the second fault comes after the first, and may be in the next life', () => {
+test('the second fault follows the first, also after a restart', () => {
   const plain = { watches: ['pods'], requests: ['list', 'update'] };
   const crashed = { watches: ['pods', 'pods'], requests: ['list', 'update', 'list'] };
   const after = (text: string, asked = crashed) =>
@@ -93,7 +93,7 @@ test('a report shows the earliest failure, and names the others', () => {
   );
 });
 
-test('of two faults the earliest pair is shown, and what was left out is said', () => {
+test('a report shows the earliest failing pair of faults, and what was skipped', () => {
   const runs = [
     runOf(null, null),
     runOf('refusal of request 1, then refusal of request 5', 'no pod'),
@@ -106,7 +106,7 @@ test('of two faults the earliest pair is shown, and what was left out is said', 
   expect(omitted).toBe(40);
 });
 
-test('a controller that fails without any fault is told apart', () => {
+test('a controller that fails without any fault is reported separately', () => {
   expect(crashReport([runOf(null, 'no pod')], 1).text).toMatch(/^The controller fails even without faults:/);
   expect(crashReport([runOf(null, null)], 1)).toMatchObject({ ok: false, outcome: 'unknown' });
 });

@@ -140,7 +140,7 @@ test('each fault explains one election', () => {
   expect(needlessElections([1_100], [{ ...kill, targets: ['node-0', 'master-0/scheduler'] }])).toBe(1);
 });
 
-test('alternatives in a set-up give one for each combination', () => {
+test('alternatives in a setup give one for each combination', () => {
   const setups = labSetups('election=200/600,preVote=true/false,delay=1-70,regions=eu/eu/us');
   expect(setups.map(({ timing, raft }) => [timing['electionTimeoutMs'], raft?.preVote].join())).toEqual([
     '200,true',

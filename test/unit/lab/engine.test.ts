@@ -38,7 +38,7 @@ test('a search ends at its limits, and at the first error', async () => {
   ).rejects.toThrow('1');
 });
 
-test('each kind of fault can be typed', () => {
+test('each kind of fault has a text form', () => {
   expect(describeKinds().map(({ name }) => name)).toEqual(faultNames);
   expect(
     planOfTyped({ kind: 'delay', target: 'random node', fields: ['by=[1ms, 9ms]', 'for=3s', 'oneWay=true'] }),

@@ -66,12 +66,12 @@ function deployment(replicas: number): Change {
   ];
 }
 
-test('a pod that is bound twice is found', () => {
+test('a pod that is bound twice is detected', () => {
   expect(checkBindings(historyOf(pod('a', ''), pod('a', 'node-1'), pod('a', 'node-1')))).toEqual([]);
   expect(checkBindings(historyOf(pod('a', 'node-1'), pod('a', 'node-2')))).toHaveLength(1);
 });
 
-test('a restart, another container and an eviction on an untouched node are found, elsewhere they are nobody’s business', () => {
+test('detects a restart, a replaced container or an eviction only on nodes without faults', () => {
   const evicted = { conditions: [{ type: 'DisruptionTarget', status: 'True', reason: 'DeletionByTaintManager' }] };
   const bad: readonly (readonly Change[])[] = [
     [pod('a', 'node-1', container('x', 0)), pod('a', 'node-1', container('x', 1))],
@@ -84,7 +84,7 @@ test('a restart, another container and an eviction on an untouched node are foun
   }
 });
 
-test('a pod too many of a ReplicaSet is found', () => {
+test('detects a surplus pod of a ReplicaSet', () => {
   const good = [set('set', 2, 0), pod('a', ''), pod('b', ''), pod('b', 'node-1')];
   expect(checkReplicaSets(historyOf(...good))).toEqual([]);
   expect(checkReplicaSets(historyOf(...good, pod('c', '')))).toHaveLength(1);
@@ -92,7 +92,7 @@ test('a pod too many of a ReplicaSet is found', () => {
   expect(checkReplicaSets(historyOf(...good, replaced, pod('c', '')))).toEqual([]);
 });
 
-test('a rollout beyond its surge, or below what must stay available, is found', () => {
+test('a rollout beyond its surge, or below what must stay available, is detected', () => {
   const begun = [deployment(3), set('old', 3, 3), set('new', 1, 0)];
   expect(checkRollouts(historyOf(...begun))).toEqual([]);
   expect(checkRollouts(historyOf(...begun, set('new', 2, 0)))).toHaveLength(1);
@@ -103,7 +103,7 @@ test('a rollout beyond its surge, or below what must stay available, is found', 
   expect(checkRollouts(historyOf(...begun, set('old', 1, 3, '1')))).toEqual([]);
 });
 
-test('a pod too many for a node is found, unless another one has ended', () => {
+test('detects an overcommitted node, unless another pod has ended', () => {
   const node: Change = [
     '/registry/nodes/node-1',
     { metadata: { name: 'node-1' }, status: { allocatable: { pods: '1' } } },
@@ -113,7 +113,7 @@ test('a pod too many for a node is found, unless another one has ended', () => {
   expect(checkRoom(historyOf(...first, pod('a', 'node-1', { phase: 'Failed' }), pod('b', 'node-1')))).toEqual([]);
 });
 
-test('a pod that is removed while its containers run is found', () => {
+test('a pod that is removed while its containers run is detected', () => {
   const state = (name: string): object => ({
     containerStatuses: [{ containerID: 'x', restartCount: 0, state: { [name]: {} } }],
   });
@@ -126,7 +126,7 @@ test('a pod that is removed while its containers run is found', () => {
   ).toEqual([]);
 });
 
-test('a second pod of a DaemonSet on one node is found, unless the first is going', () => {
+test('a second pod of a DaemonSet on one node is detected, unless the first is going', () => {
   const daemon = (name: string, metadata: object = {}): Change => {
     const ownerReferences = [{ kind: 'DaemonSet', name: 'agent', uid: 'agent', controller: true }];
     const object = { metadata: { name, uid: name, ownerReferences, ...metadata }, spec: { nodeName: 'node-1' } };
@@ -137,7 +137,7 @@ test('a second pod of a DaemonSet on one node is found, unless the first is goin
   expect(checkDaemons(historyOf(daemon('a'), daemon('b')))).toHaveLength(1);
 });
 
-test('a Job that counts backwards, too much, or what never succeeded is found', () => {
+test('a Job that counts backwards, too much, or what never succeeded is detected', () => {
   const job = (succeeded: number): Change => [
     '/registry/batch/jobs/default/work',
     { metadata: { name: 'work', uid: 'set' }, spec: { completions: 2 }, status: { succeeded } },
@@ -149,7 +149,7 @@ test('a Job that counts backwards, too much, or what never succeeded is found', 
   expect(checkJobs(historyOf(done('a'), done('b'), done('c'), job(3)))).toHaveLength(1);
 });
 
-test('an eviction that no budget granted, and an overdrawn budget, are found', () => {
+test('an eviction that no budget granted, and an overdrawn budget, are detected', () => {
   const budget = (disruptionsAllowed: number, disruptedPods: object = {}): Change => [
     '/registry/policy/poddisruptionbudgets/default/web',
     { metadata: { name: 'web' }, spec: {}, status: { disruptionsAllowed, disruptedPods } },
@@ -172,7 +172,7 @@ test('an eviction that no budget granted, and an overdrawn budget, are found', (
   expect(checkBudgets(historyOf(budget(1), terminating(ready), terminating(ready, evicted)))).toEqual([]);
 });
 
-test('a disk that is attached to two nodes, or goes from one claim to another, is found', () => {
+test('a disk that is attached to two nodes, or goes from one claim to another, is detected', () => {
   const attachment = (name: string, nodeName: string, attached: boolean): Change => [
     `/registry/storage.k8s.io/volumeattachments/${name}`,
     { metadata: { name }, spec: { nodeName, source: { persistentVolumeName: 'disk' } }, status: { attached } },
@@ -221,7 +221,7 @@ test('a Job may replace a pod that it gave up before it succeeded, but not one t
   expect(check([job, tracked('Running'), tracked('Succeeded'), ...end])).toHaveLength(1);
 });
 
-test('a pod of a StatefulSet before its turn is found, unless the set starts them in parallel', () => {
+test('detects a StatefulSet pod that starts out of order, unless the policy is Parallel', () => {
   const check = checkOf('the pods of a StatefulSet start in order');
   const setWith = (podManagementPolicy: string): Change => [
     '/registry/apps/statefulsets/default/work',
@@ -233,7 +233,7 @@ test('a pod of a StatefulSet before its turn is found, unless the set starts the
   expect(check([setWith('Parallel'), pod('work-0', ''), pod('work-1', '')])).toEqual([]);
 });
 
-test('a binding to a node that has not allowed the pod of late is found', () => {
+test('detects a binding to a node that has not recently been feasible', () => {
   const check = checkOf('a pod is bound only to a node that allows it');
   const node = (spec: object): Change => ['/registry/nodes/node-1', { metadata: { name: 'node-1' }, spec }];
   const bound = [pod('a', ''), pod('a', 'node-1')];
@@ -242,7 +242,7 @@ test('a binding to a node that has not allowed the pod of late is found', () => 
   expect(check([node({ taints: [{ key: 'own', effect: 'NoSchedule' }] }), ...bound])).toHaveLength(1);
 });
 
-test('a kubelet that refuses a pod which fits exactly is found', () => {
+test('a kubelet that refuses a pod which fits exactly is detected', () => {
   const check = checkOf('a node accepts a pod that fits exactly');
   const refused = { phase: 'Failed', reason: 'OutOfcpu' };
   expect(check([pod('a', 'node-1', refused), pod('filler-0', 'node-1', refused)])).toEqual([
@@ -250,7 +250,7 @@ test('a kubelet that refuses a pod which fits exactly is found', () => {
   ]);
 });
 
-test('a ReplicaSet that is deleted while its owner exists is found', () => {
+test('a ReplicaSet that is deleted while its owner exists is detected', () => {
   const check = checkOf('a ReplicaSet with replicas is deleted only with its owner');
   const [key, object] = set('old', 3, 3);
   const ownerReferences = [{ name: 'web', uid: 'web', controller: true }];

@@ -70,7 +70,7 @@ test('controllers that have written, and children once there were some, get each
   expect(JSON.stringify(drawn([setupWith(1_000)], 150))).not.toMatch(/child|controllers\//);
 });
 
-test('a set-up without a number of masters gets one to five, and learners', () => {
+test('a setup without a number of masters gets one to five, and learners', () => {
   const sizes = drawn([{ ...setupWith(1_000), masters: null }], 150).flatMap(({ options }) => sizeLabels(options));
   expect(new Set(sizes)).toEqual(new Set(['1 master', '2 masters', '3 masters', '4 masters', '5 masters', 'learners']));
 });
@@ -86,7 +86,7 @@ test('short runs come first', () => {
   expect(drawn([setupWith(1_000)], 3).map(({ options }) => options['seconds'])).toEqual([0.4, 1.5, 3]);
 });
 
-test('a set-up whose runs cost nine times as much gets a ninth of the runs', () => {
+test('a setup whose runs cost nine times as much gets a ninth of the runs', () => {
   const tests = drawn([setupWith(1_000), setupWith(9_000)], 100);
   expect(tests.filter(({ options }) => options['messages'] === 9_000)).toHaveLength(10);
 });
@@ -101,7 +101,7 @@ test('earlier runs get one more fault, at kinds of messages that had none yet', 
   for (const each of continued) expect(tests).toContainEqual({ ...each, steps: each.steps.slice(0, -1) });
 });
 
-test('runs that have not ended count, so that several threads do not all take the same set-up', () => {
+test('runs that have not ended count, so that several threads do not all take the same setup', () => {
   const generator = new WorkloadGenerator([setupWith(1), setupWith(2)], new Random(1));
   expect([generator.next(), generator.next()].map(({ options }) => options['messages'])).toEqual([1, 2]);
 });

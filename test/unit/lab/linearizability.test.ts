@@ -174,7 +174,7 @@ test('a line that is no operation is refused with its number', () => {
   expect(() => parseHistory('{"client":1,"op":"get","key":"x","call_ns":5,"return_ns":1}')).toThrow('before');
 });
 
-test('a search that would take too long is given up', () => {
+test('the checker gives up on a history that would take too long', () => {
   const puts = Array.from({ length: 20 }, (_, index) => ({
     call: { type: 'put', value: `v${index}` } as RegisterCall,
     called: 0,
@@ -228,7 +228,7 @@ function stretched(run: readonly Step[]): HistoryRecord[] {
   });
 }
 
-test('whatever a register did one by one is accepted, however the operations overlap and whichever answers are lost', () => {
+test('accepts any sequential execution, with overlapping operations and lost replies', () => {
   fc.assert(
     fc.property(steps, (run) => {
       expect(checkHistory(stretched(run)).type).toBe('OK');

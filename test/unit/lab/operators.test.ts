@@ -89,7 +89,7 @@ test.each(rows)('%s: %s, over %s, gives %s', (_name, stream, over, breaches, cla
   });
 });
 
-test('a breach names the item, its place, and why', () => {
+test('a violation names the item, its position and the reason', () => {
   const breaches = breachesOf((scheduler) => [
     always(new Observable<string>((subscriber) => ['g', 'b'].forEach((item) => subscriber.next(item))), isGood),
     scheduler,
@@ -97,14 +97,14 @@ test('a breach names the item, its place, and why', () => {
   expect(breaches).toEqual([{ item: 'b', number: 2, reason: 'the predicate of always() returned false' }]);
 });
 
-test('a stream that fails and a predicate that throws break the claim', () => {
+test('a failing stream and a throwing predicate violate the invariant', () => {
   const failing = throwError(() => new Error('gone'));
   expect(breachesOf((scheduler) => [never(failing, isBad), scheduler])).toMatchObject([
     { reason: 'its stream or predicate failed: Error: gone' },
   ]);
 });
 
-test('a wrong deadline is said at once', () => {
+test('an invalid deadline is refused at once', () => {
   expect(() => eventually(new Observable<string>(), isGood, { within: 'soon' })).toThrow('not soon');
 });
 

@@ -5,7 +5,7 @@ import { type Regions, regionLinks, regionsProblem } from '../../../src/lab/desi
 const known = ['master-0', 'master-1', 'node-0'];
 const members = { eu: ['master-0', 'node-0'], us: ['master-1'] };
 
-test('each way between two regions takes half of the round trip, and nothing else is slower', () => {
+test('each direction between two regions takes half of the round trip, and other links stay fast', () => {
   expect(regionLinks({ members, roundTripMs: { us: { eu: 80 } } })).toEqual([
     { from: 'master-0', to: 'master-1', delayMinMs: 40 },
     { from: 'node-0', to: 'master-1', delayMinMs: 40 },

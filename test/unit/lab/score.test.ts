@@ -7,7 +7,7 @@ import { scoreReport } from '../../../src/lab/score/core/score-report.ts';
 
 afterEach(() => switchBugs([]));
 
-test('a report is ok if each bug was seen, and nothing without one', () => {
+test('a score is ok if each bug was detected and the control runs are quiet', () => {
   const seen = { seed: 2, by: 'objects', claim: '40 operations are linearizable' };
   const planted = { bug: 'stale-api', seeds: 2, seen } as const;
   const control = { bug: null, seeds: 3, seen: null };

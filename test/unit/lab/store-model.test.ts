@@ -28,7 +28,7 @@ for (const change of changes) log.append(change);
 
 const write = (key: string, text: string): StoreRequest => transaction(putOperation(key, utf8(text)));
 
-test('a lost, a misplaced and an antedated write are found', () => {
+test('a lost, a misplaced and an antedated write are detected', () => {
   const reply = { type: 'transaction', revision: 2, succeeded: true, results: [{ type: 'put' }] } as never;
   expect(storeReplyProblem(log, write('a', 'x'), reply, 1)).toBeNull();
   expect(storeReplyProblem(log, write('a', 'lost'), reply, 1)).toContain('which the log does not have');
@@ -36,7 +36,7 @@ test('a lost, a misplaced and an antedated write are found', () => {
   expect(storeReplyProblem(log, write('a', 'x'), reply, 2)).toContain('committed before the request');
 });
 
-test('a wrong former state and a wrong count of deleted keys are found', () => {
+test('a wrong former state and a wrong count of deleted keys are detected', () => {
   const faultOf = (operation: object, result: object): string | null => {
     const reply = { type: 'transaction', revision: 4, succeeded: true, results: [result] } as never;
     return storeReplyProblem(log, transaction(operation), reply, 3);
@@ -48,7 +48,7 @@ test('a wrong former state and a wrong count of deleted keys are found', () => {
   expect(faultOf(remove, { type: 'deleteRange', deleted: 2 })).toContain('miscounts the 1 keys');
 });
 
-test('a stale and a wrong read are found', () => {
+test('a stale and a wrong read are detected', () => {
   const request = { type: 'range', query: rangeQuery(singleKey('a')), serializable: false } as const;
   const read = (revision: number, { keyValue }: Event, known: number): string | null =>
     storeReplyProblem(
@@ -62,7 +62,7 @@ test('a stale and a wrong read are found', () => {
   expect(read(4, changes[0], 1)).toContain('where the log has a of revision 4');
 });
 
-test('a watch with a gap, a repetition, a wrong order, a wrong past or false progress is found', () => {
+test('a watch with a gap, a repetition, a wrong order, a wrong past or false progress is detected', () => {
   const fault = (events: readonly Event[], throughRevision: number, revision = throughRevision): string | null => {
     const judge = storeWatchJudge(log, { range: everyKey, startRevision: 2 } as never, true);
     return (
@@ -78,7 +78,7 @@ test('a watch with a gap, a repetition, a wrong order, a wrong past or false pro
   expect(fault(changes, 4, 3)).toContain('goes back');
 });
 
-test('a write that is applied twice, or although it was refused, is found', () => {
+test('a write that is applied twice, or although it was refused, is detected', () => {
   const ledger = new StoreLedger();
   const [first, second] = [ledger.asked(write('a', 'x'), 0), ledger.asked(write('a', 'x'), 0)];
   expect(ledger.committed(changes[0], 0) ?? first(null)).toBeNull();
@@ -86,7 +86,7 @@ test('a write that is applied twice, or although it was refused, is found', () =
   expect(ledger.committed(put(3, 'a', 'x'), 0)).toContain('twice');
 });
 
-test('a lease that ends early is found, unless a client has asked for that', () => {
+test('a lease that ends early is detected, unless a client has asked for that', () => {
   const end = (atMs: number, ...requests: readonly object[]): string | null => {
     const ledger = new StoreLedger();
     ledger.asked({ type: 'leaseKeepAlive', id: 7 } as never, 500)({ type: 'leaseKept', ttlSeconds: 1 } as never);
@@ -121,7 +121,7 @@ test.for<[string | undefined, readonly object[]]>([
   expect(faults.find((each) => each !== null)).toBe(fault);
 });
 
-test('a replica that has forgotten its term or an acknowledged entry is found', () => {
+test('a replica that has forgotten its term or an acknowledged entry is detected', () => {
   const model = new RaftModel();
   for (const message of [append(2, 1), acknowledge(2, 3), append(2, 3)])
     model.sent(message as never, () => status as never);
@@ -141,7 +141,7 @@ test('a read is wrong if its leader has not asked a follower since, or had a suc
   expect(model.asked()(leader)).toBe('replies in term 2, although term 3 had a leader before the request');
 });
 
-test('a forgotten vote is found, and a vote for a candidate that lacks committed entries', () => {
+test('a forgotten vote is detected, and a vote for a candidate that lacks committed entries', () => {
   const model = new RaftModel();
   const vote = (term: number, lastIndex: number): string | null => {
     model.sent({ type: 'vote', from: 1, to: 2, term, lastIndex, lastTerm: 1 } as never, undefined as never);
@@ -154,7 +154,7 @@ test('a forgotten vote is found, and a vote for a candidate that lacks committed
   expect(vote(3, 4)).toContain('lacks the committed entry 5');
 });
 
-test('a key without a lease that vanishes is found', () => {
+test('a key without a lease that vanishes is detected', () => {
   const ledger = new StoreLedger();
   const deletion = { ...changes[2], type: 'delete', previous: changes[0].keyValue } as const;
   ledger.asked(write('a', 'x'), 0);
@@ -163,7 +163,7 @@ test('a key without a lease that vanishes is found', () => {
   expect(ledger.committed(deletion, 0)).toBeNull();
 });
 
-test('a replica that differs in more than its keys is found', () => {
+test('a replica that differs in more than its keys is detected', () => {
   const states = new ReplicaStates();
   const compare = (status: object, { keyspace, leases } = new Mvcc()): string | null => {
     const usual = { compactRevision: 3, membership: { voters: [1], learners: [2] } };

@@ -106,7 +106,7 @@ test.each<[string, readonly (readonly [number, boolean])[], string | null]>([
   expect(seen.difference(new Map([['k', 9]]))).toContain('k: the current version is 9, but');
 });
 
-test('what must hold in every cluster finds its breaks', () => {
+test('the built-in invariants detect their violations', () => {
   const leads = oneLeaderATerm();
   expect(leads({ leader: 'a', term: 1 }) ?? leads({ leader: 'b', term: 2 }) ?? leads({ leader: 'a', term: 1 })).toBe(
     null,
@@ -164,7 +164,7 @@ test('the verdict tells what a fault plan did, and leaves what a function gave t
   expect(verdictOf({ ...run, faults: { killed: 3 } }).text).toBe('OK after 2.0 s, seed 1');
 });
 
-test('the longest time without service includes the one that still lasts', () => {
+test('the longest downtime includes an ongoing outage', () => {
   const gap = new LongestGap(100);
   gap.note(150);
   gap.note(400);

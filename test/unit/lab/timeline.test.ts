@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { Cluster } from '../../../src/index.ts';
 import { Timeline } from '../../../src/lab/reports/timeline.ts';
 
-test('faults, elections and logs stand in the order in which they came', async () => {
+test('faults, elections and logs are listed in chronological order', async () => {
   await using cluster = await Cluster.start({ simulated: { seed: 3 }, masters: 3, nodes: 0 });
   using timeline = new Timeline(cluster);
   // Time is virtual: whoever leads is told by then.

@@ -34,13 +34,13 @@ afterAll(() => {
   rmSync(folder, { recursive: true });
 });
 
-test('a failed run is the same again, and its file says so', () => {
+test('a failure file replays to the same run', () => {
   expect(verdict.text).toContain(`again: threemaster lab replay ${quoted(file)}`);
   expect(run.isSame).toBe(true);
   expect(run.verdict.findings).toEqual(verdict.findings);
 });
 
-test('the story of a violation has the write without an answer, the kill, and the second write', () => {
+test('the trace of a violation has the write without a reply, the kill, and the second write', () => {
   const [, customer = '', first = '', second = ''] = /(customer-\d+) has (\S+) and (\S+)/.exec(verdict.text) ?? [];
   const { text, messages } = run.before(run.violation);
   expect(run.text).toBe(text);
@@ -58,7 +58,7 @@ test('the story of a violation has the write without an answer, the kill, and th
   expect(causes.map((row) => row.text)).toContainEqual(expect.stringContaining(`put ${one?.names.join(' = ')}`));
 });
 
-test('a run without a change is equal, and with the first write in time the customer has one seat', async () => {
+test('an unchanged replay is equal, and a timely first write prevents the violation', async () => {
   const same = await run.change();
   expect(run.compare(same)).toMatchObject({ differsAt: null });
   const { changes, text } = await run.preventions({ runsMax: 12 });
@@ -77,7 +77,7 @@ test('a member is killed when a message was sent', async () => {
   await expect(run.change({ lose: 1e6 })).rejects.toThrow('there is no message 1000000: this run has messages 1 to');
 });
 
-test('a cluster at a moment has the state of the run, and the rest of its faults', async () => {
+test('a cluster that is restored at a moment has the state and the remaining faults of the run', async () => {
   const seats = async (cluster: Cluster) => (await cluster.store.range({ start: 'seat/', end: 'seat0' })).count;
   const answers = run.messages.filter(({ parts }) =>
     parts.some(({ type, name }) => type === 'written' && name.startsWith('seat/')),
@@ -96,7 +96,7 @@ test('a cluster at a moment has the state of the run, and the rest of its faults
   await expect(run.at('100 s')).rejects.toThrow('this run ends at');
 });
 
-test('a changed run has a cluster at a moment, too, also while a fault begins', async () => {
+test('a changed run can be restored at a moment, also while a fault begins', async () => {
   const lose = run.messages.find(({ type, names }) => type === 'append' && names[0]?.startsWith('seat/'))?.number ?? 0;
   const at = run.messages.findLast(({ atMs }) => atMs < 600)?.number ?? 0;
   // The second change comes before the kill, which then keeps its time.
@@ -107,7 +107,7 @@ test('a changed run has a cluster at a moment, too, also while a fault begins', 
   expect(cluster.nowMs()).toBeGreaterThan(800);
 });
 
-test('a story can end at a moment', () => {
+test('a trace can end at a moment', () => {
   const put = run.before(run.violation).messages.findLast(({ type }) => type === 'put');
   const seat = put?.names[0] ?? '';
   const { messages } = run.until(`${seat} created`);
@@ -121,7 +121,7 @@ test('a story can end at a moment', () => {
   expect(run.about(seat, `message ${put?.number}`).messages.at(-1)).toEqual(put);
 });
 
-test('lab again --until prints the story up to the moment, and tries no changes', async () => {
+test('lab again --until prints the trace up to the moment, and tries no changes', async () => {
   const { number = 0 } = run.before(run.violation).messages.find(({ type }) => type === 'append') ?? {};
   const invocation = parseCommandLine(['lab', 'again', file, '--until', `message ${number}`], '1.0.0');
   if (invocation.type !== 'lab' || invocation.request.type !== 'again')
@@ -133,7 +133,7 @@ test('lab again --until prints the story up to the moment, and tries no changes'
   expect(lines[0]).toMatch(new RegExp(`^Until \\S+ s, message ${number}:\n[^]*\n +${number} .* append .* ms late\\)$`));
 });
 
-test('a story says that the client library repeats a write to which it got no answer', async () => {
+test('a trace says that the client library retried a write that got no reply', async () => {
   const steps = [
     { at: '200ms', drop: 'master-0/apiserver', to: 'master-0/store', chance: 1, for: '100ms' },
     { at: '300ms', kill: 'master-0', for: '100ms' },
@@ -174,7 +174,7 @@ test('the failure of a controller is repeated and explained', async () => {
   await expect(exploreCrashes({ module })).rejects.toThrow('such as { controller, scenario, check }');
 });
 
-test('a file that is changed or no failure is refused', async () => {
+test('an edited or invalid failure file is refused', async () => {
   const text = readFileSync(file, 'utf8');
   const refusal = async (changed: string): Promise<string> => {
     writeFileSync(join(folder, 'other.json'), changed);

@@ -127,7 +127,7 @@ test.each([
   expect(outcomes).toEqual(expected);
 });
 
-test('the requests of a run tell the holder of a lock from those that wait', async () => {
+test('the request log distinguishes the holder of a lock from its waiters', async () => {
   async function run({ cluster, signal }) {
     const lock = await cluster.acquireLock('a', { ttlSeconds: 2, signal });
     await cluster.store.get('guarded');

@@ -58,7 +58,7 @@ function deployment(name: string, pod: object = {}, container: object = {}, anno
   };
 }
 
-test('a list that shows the present as the past is found', async () => {
+test('detects a list at an old revision that shows the current state', async () => {
   const workloads = once(async ({ api }) => {
     const note = await api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'note' } });
     await api.delete('configmap/note');
@@ -71,7 +71,7 @@ test('a list that shows the present as the past is found', async () => {
   expect(found[agreement]).toMatch(/master-0\/apiserver returns a list at revision \d+ that lacks \S+note/);
 });
 
-test('a watch that begins an event too late is found', async () => {
+test('a watch that begins an event too late is detected', async () => {
   const { historySince } = WatchCache.prototype;
   const found = await violations({ ...bare, workloads: ['reads'], seconds: 4 }, () =>
     vi.spyOn(WatchCache.prototype, 'historySince').mockImplementation(function (this: WatchCache, stored, revision) {
@@ -81,7 +81,7 @@ test('a watch that begins an event too late is found', async () => {
   expect(found[agreement]).toMatch(/but has skipped \/registry\/configmaps\//);
 });
 
-test('an informer that does not tell of deletions is found', async () => {
+test('detects an informer that omits deletions', async () => {
   const { read } = Informer.prototype;
   const workloads = once(async ({ api }) => {
     await api.create(ownedNote);
@@ -99,7 +99,7 @@ test('an informer that does not tell of deletions is found', async () => {
   );
 });
 
-test('an informer that tells of a change twice is found', async () => {
+test('detects an informer that emits a change twice', async () => {
   const { read } = Informer.prototype;
   const workloads = once(({ api }) => api.create(ownedNote));
   const found = await violations({ ...bare, controllers: ['garbage-collector'], workloads, seconds: 0.3 }, () =>
@@ -121,7 +121,7 @@ test('the metadata of a DaemonSet may lack the annotation that stands for an old
   expect(await violations({ ...bare, workloads }, () => {})).toEqual({});
 });
 
-test('an autoscaler that does not scale, and a kubelet that does not resize, are found', async () => {
+test('an autoscaler that does not scale, and a kubelet that does not resize, are detected', async () => {
   const small = (cpu: string): object => ({ resources: { requests: { cpu } } });
   const scaleTargetRef = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web' };
   const spec = { scaleTargetRef, maxReplicas: 2, behavior: { scaleDown: { stabilizationWindowSeconds: 0 } } };
@@ -158,7 +158,7 @@ test('an autoscaler that does not scale, and a kubelet that does not resize, are
   });
 });
 
-test('a scheduler that never tries a pod again is found', async () => {
+test('a scheduler that never tries a pod again is detected', async () => {
   const workloads = once(async (cluster) => {
     await cluster.apply(deployment('web', { nodeSelector: { disk: 'ssd' } }) as never);
     await cluster.sleep(500);
@@ -172,7 +172,7 @@ test('a scheduler that never tries a pod again is found', async () => {
   });
 });
 
-test('a scheduler that counts a pod which is gone is found, although no pod of the apps has to wait', async () => {
+test('a scheduler that counts a pod which is gone is detected, although no pod of the apps has to wait', async () => {
   const { remove } = NodeInfo.prototype;
   let hasLeaked = false;
   // With this seed, the first pod to be removed is one that was deleted.
@@ -187,7 +187,7 @@ test('a scheduler that counts a pod which is gone is found, although no pod of t
   expect(found[convergenceClaims.pods]).toMatch(/filler-0-node-0 is not bound, although node-0 can run it/);
 });
 
-test('a controller that deletes a pod which it needs is found, although the cluster converges', async () => {
+test('a controller that deletes a pod which it needs is detected, although the cluster converges', async () => {
   const { by } = Indexer.prototype;
   let isWrong = true;
   const workloads = once(async (cluster) => {
@@ -209,7 +209,7 @@ test('a controller that deletes a pod which it needs is found, although the clus
   });
 });
 
-test('a replica that has other sessions after a restart is found, although it has all keys', async () => {
+test('a replica that has other sessions after a restart is detected, although it has all keys', async () => {
   const faults = { steps: [{ at: '500ms', kill: 'follower', for: '50ms' }] };
   const options = {
     ...bare,
@@ -227,7 +227,7 @@ test('a replica that has other sessions after a restart is found, although it ha
   expect(found[agreement]).toMatch(/has hash \S+ after entry/);
 });
 
-test('controllers that stop working are found', async () => {
+test('controllers that stop working are detected', async () => {
   const workloads = once(async (cluster) => {
     for (const name of ['one', 'two']) await cluster.apply(deployment(name) as never);
     await cluster.settled();
@@ -241,7 +241,7 @@ test('controllers that stop working are found', async () => {
   });
 });
 
-test('a majority that waits for its paused leader is found, but only with liveness', async () => {
+test('a majority that waits for its paused leader is detected, but only with liveness', async () => {
   const faults = { steps: [{ at: '200ms', pause: 'leader', for: '1h' }] };
   const options = { ...bare, masters: 3, faults, workloads: once((cluster) => cluster.store.put('key', 'value')) };
   const noElections = (): unknown => vi.spyOn(Replica.prototype, 'tick').mockReturnValue();
@@ -320,7 +320,7 @@ test('without controllers, requests reach a deleted pod until its end cuts them 
   );
 });
 
-test('a status that is wrong only for a moment is found under any workload, unless a client has written it', async () => {
+test('a status that is wrong only for a moment is detected under any workload, unless a client has written it', async () => {
   const changes = 'no commit writes an impossible state';
   const workloads = once((cluster) => cluster.apply(deployment('web') as never));
   const { by } = Indexer.prototype;
@@ -347,7 +347,7 @@ test('a status that is wrong only for a moment is found under any workload, unle
   ]);
 });
 
-test('an informer that misses a change is found, although the next change repairs its cache', async () => {
+test('an informer that misses a change is detected, although the next change repairs its cache', async () => {
   const { set } = Indexer.prototype;
   const workloads = once(async (cluster) => {
     for (const step of ['first', 'missed', 'last']) {
@@ -365,7 +365,7 @@ test('an informer that misses a change is found, although the next change repair
   });
 });
 
-test('a key whose lease a replica does not know is found', async () => {
+test('a key whose lease a replica does not know is detected', async () => {
   await using cluster = await Cluster.start({ ...bare, simulated: { seed: 1 } });
   const request = cluster.store.request.bind(cluster.store);
   cluster.store.request = async (asked, ...rest) =>

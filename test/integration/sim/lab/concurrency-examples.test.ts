@@ -39,6 +39,6 @@ test('a search that is aborted reports what it has found', async () => {
   });
 });
 
-test('the former names are the same functions', () => {
+test('the deprecated names are aliases', () => {
   expect([hunt, again]).toEqual([fuzz, replay]);
 });

@@ -45,7 +45,7 @@ test('each spec fails if no object ever changes after its creation', async () =>
   expect(Object.keys(specs).filter((claim) => !failed.has(claim))).toEqual([]);
 });
 
-test('a state that does not come and a forbidden one violate their specs, also after faults that cannot explain them', async () => {
+test('a missing or forbidden state violates its spec, also after unrelated faults', async () => {
   await using cluster = await startForgetful();
   const steps = [{ skewClock: 'master-0', by: '1s', for: '1s' }, { deletePods: 'random pod' }];
   await cluster.api.create({

@@ -27,7 +27,7 @@ test.for([
   { example: forgottenChild, found: 'crash after request 1', wrong: 'the shop has 2 pages, not 1' },
   { example: staleCache, found: 'late watch 2', wrong: 'disk-2 alone is claimed, and there are: none' },
   { example: missedEvent, found: 'crash after request 2', wrong: 'the site is gone, and 1 page is left' },
-])('an operator is found that does not survive: $found', async ({ example, found, wrong }) => {
+])('detects an operator that does not survive: $found', async ({ example, found, wrong }) => {
   const report = await explore(example, example.wrong);
   expect(report.text).toContain(`does not survive: ${found}`);
   expect(report.failures[0]?.wrong).toBe(wrong);
@@ -58,11 +58,11 @@ test('a controller that fails is started again, and one that always fails is lef
   expect(told).toEqual([]);
 });
 
-test('a point that no run has is refused', async () => {
+test('an injection point that no run reaches is refused', async () => {
   await expect(explore(forgottenChild, forgottenChild.right, 'crash at noon')).rejects.toThrow('is not a valid fault');
 });
 
-test('an operator that takes a conflict for success is found', async () => {
+test('an operator that takes a conflict for success is detected', async () => {
   const { failures } = await exploreCrashes({
     cluster,
     prepare: ({ api }) => api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'count' } }),
@@ -79,7 +79,7 @@ test('an operator that takes a conflict for success is found', async () => {
   expect(failures.map(({ point }) => point)).toEqual([{ type: 'conflict', number: 2 }]);
 });
 
-test('an operator that survives every single fault is found by two: a crash, and a stale read afterwards', async () => {
+test('an operator that survives every single fault is detected by two: a crash, and a stale read afterwards', async () => {
   const { wrong, right } = reusedName;
   expect(await explore(reusedName, wrong)).toMatchObject({ ok: true, hit: 19, points: 19 });
   const found = 'crash after request 5, then stale answer to request 6 by 2';
@@ -114,7 +114,7 @@ test('pairs of faults are tried when single ones are survived, and the shortest 
   await expect(exploreWith({ faultsPerRun: 3 as never })).rejects.toThrow('faultsPerRun must be 1 or 2, not 3');
 });
 
-test('only a read that takes what a cache has is answered as things were before', async () => {
+test('only reads that allow cached data get stale replies', async () => {
   const countBy = (options: ReadOptions) =>
     exploreCrashes({
       cluster,

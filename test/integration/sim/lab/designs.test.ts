@@ -58,7 +58,7 @@ function differences(report: DesignReport, one: string, other: string): readonly
   });
 }
 
-test('the medians are the sums of the links, and each number of masters survives what was tried', async () => {
+test('median latencies add up the link delays, and fault tolerance matches the number of masters', async () => {
   const report = await compare(
     {
       one: { masters: 1 },
@@ -147,7 +147,7 @@ test('wrong designs and options are refused before the first run', async () => {
   await expect(compare(designs, { workload: () => Promise.reject(new TypeError('a bug')) })).rejects.toThrow('a bug');
 });
 
-test('the time without service follows the election timeout, and a design without a leader is a result', async () => {
+test('downtime follows the election timeout, and a design without a leader is reported', async () => {
   const links = [{ from: '*', to: '*', delayMinMs: 20, delayMaxMs: 120 }];
   const faults = { steps: [{ at: '1s', pause: 'leader', for: '4s' }] };
   const load = { faults, workload, seconds: 5, seeds: 1, clients: { here: 3 } };

@@ -37,7 +37,7 @@ test('phases follow each other, no request to a Service is lost, and equal seeds
     expect(picture).toMatch(/leader, term \d.*<title>the scheduler has bound a pod after /s);
 });
 
-test('a lone master is started again, and nobody else notices', async () => {
+test('a single master is restarted, and has no detection phase', async () => {
   const { rounds } = await measureFailover({ masters: [1], faults: ['kill', 'pause'], rounds: 1, cluster });
   const [killed, paused] = rounds.map(({ phases }) => phases);
   expect(killed?.noticed).toBeNull();
@@ -93,7 +93,7 @@ test('own timings, learners and regions show in a comparison', async () => {
   await expect(compare(plain, lost)).rejects.toThrow('regions.members names master-9');
 });
 
-test('a master without a vote serves, and the store neither needs it nor is led by it', async () => {
+test('a learner serves requests, but neither counts for the quorum nor leads', async () => {
   await using started = await Cluster.start({ ...cluster, masters: 5, learners: 2 });
   const voters = async () => (await started.storeStatuses()).map(({ membership }) => membership.voters);
   expect(new Set((await voters()).flat())).toEqual(new Set([1, 2, 3]));

@@ -40,7 +40,7 @@ test('a fork has the state and the future of the original, another seed another 
   expect(late.traceHash()).toBe(otherFuture.at(-1));
 });
 
-test('who is down, paused or cut off is so in the fork, and comes back there as it would have', async () => {
+test('killed, paused and isolated members keep their faults in a fork, and recover there', async () => {
   await using original = await Cluster.start({ masters: 3, nodes: 2, simulated: { seed: 6 } });
   await original.removeNode('node-0');
   await original.addNode();
@@ -64,7 +64,7 @@ test('who is down, paused or cut off is so in the fork, and comes back there as 
   expect(await states(fork)).toEqual(await states(original));
 });
 
-test('what a program had under way stays with the original', async () => {
+test('pending calls of the program stay with the original cluster', async () => {
   await using original = await Cluster.start({ simulated: { seed: 8 } });
   const seen: string[] = [];
   const following = original.api.watch('configmaps').subscribe(({ object }) => seen.push(object.metadata?.name ?? ''));
@@ -82,7 +82,7 @@ test('what a program had under way stays with the original', async () => {
   following.unsubscribe();
 });
 
-test('a program that acts from within an event is repeated at the same place', async () => {
+test('a call from an event handler is replayed at the same point', async () => {
   // With a subscription, time would pass in the original when the program has left it alone for 20 ms of real time.
   const withoutTimers = { ...nodePlatform, after: () => () => {} };
   await using original = await Cluster.startOn(withoutTimers, { masters: 3, simulated: { seed: 9 } });
@@ -111,7 +111,7 @@ function counter(expression: string): string {
   return `data:text/javascript,${encodeURIComponent(text)}`;
 }
 
-test('an actor of one’s own is forked, too, unless it depends on more than the cluster', async () => {
+test('a spawned actor is forked, unless it depends on state outside the cluster', async () => {
   await using original = await Cluster.start({ simulated: { seed: 11 } });
   const actor = await original.spawn('honest', counter('++count'));
   expect(await actor.ask('count')).toBe(1);
@@ -123,7 +123,7 @@ test('an actor of one’s own is forked, too, unless it depends on more than the
   expect(await actor.ask('count')).toBe(3);
 });
 
-test('a function in the place of a webhook is not asked again, and answers forks from then on', async () => {
+test('a fork replays the recorded replies of a webhook function, and calls it for new requests', async () => {
   await using original = await Cluster.start({ nodes: 0, simulated: { seed: 12 } });
   const seen: string[] = [];
   const reply = { apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', response: {} };

@@ -14,7 +14,7 @@ import { bareVerdict, findingOf } from '../../../../src/lab/stress/core/verdict.
 
 const module = new URL('seats.mjs', import.meta.url);
 
-test('a hunt finds a write without a reply, and its file repeats the failure', async () => {
+test('fuzz finds a write without a reply, and its file repeats the failure', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'hunt-'));
   try {
     const report = await hunt(module, { minutes: 5, runsMax: 20, threads: 1, folder });
@@ -34,7 +34,7 @@ test('a hunt finds a write without a reply, and its file repeats the failure', a
   }
 });
 
-test('a hunt finds the fault that a controller does not survive, and its file repeats the failure', async () => {
+test('fuzz finds the fault that a controller does not survive, and its file repeats the failure', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'hunt-'));
   try {
     const report = await hunt(new URL('pages.mjs', import.meta.url), { runsMax: 5, threads: 1, folder });
@@ -83,7 +83,7 @@ test('a run of a search ends at its first violation, and its clients do nothing 
   expect(calls).toBe(3);
 });
 
-test('a hunt with the built-in workloads finds a write without a fence', async () => {
+test('fuzz with the built-in workloads finds a write without a fence', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'hunt-'));
   try {
     const { failures } = await hunt(null, { bugs: ['no-fence'], runsMax: 99, failuresMax: 1, threads: 1, folder });
@@ -93,7 +93,7 @@ test('a hunt with the built-in workloads finds a write without a fence', async (
   }
 });
 
-test('a hunt refuses unknown bugs, and modules without a test', async () => {
+test('fuzz refuses unknown bugs, and modules without a test', async () => {
   await expect(hunt(null, { bugs: ['nosuch' as 'lost-event'] })).rejects.toThrow(
     'bugs[0] must be one of stale-follower,',
   );

@@ -147,7 +147,7 @@ const lies: readonly (readonly [string, WorkloadName, Lie, string])[] = [
   ['a watch with a gap', 'watchers', watchWithGap, 'came after'],
 ];
 
-test.each(lies)('%s is found by %s', async (_lie, workload, lie, detail) => {
+test.each(lies)('%s is detected by %s', async (_lie, workload, lie, detail) => {
   await using cluster = await Cluster.start({ nodes: 1, simulated: { seed: 31 } });
   await expectOkWithoutLie(cluster, workload, { workloads: [workload], seconds: 1 });
   lie(cluster);
@@ -175,14 +175,14 @@ async function violationsOfLocks(lie: Lie, steps: object[], seed = 31): Promise<
 
 const toldInTime = 'a holder is told of its loss before the next one takes over';
 
-test('a lock with two holders is found by locks', async () => {
+test('a lock with two holders is detected by locks', async () => {
   expect(await violationsOfLocks(twoHolders, [])).toEqual({
     'one holder at a time': expect.stringContaining('held it until'),
     [toldInTime]: expect.stringContaining('still believed it held it'),
   });
 });
 
-test('a holder that is told too late is found by locks, unless it is paused', async () => {
+test('a holder that is told too late is detected by locks, unless it is paused', async () => {
   const toldLate: Lie = () => {
     const { acquireLock } = Cluster.prototype;
     vi.spyOn(Cluster.prototype, 'acquireLock').mockImplementation(async function lie(this: Cluster, name, options) {
@@ -422,7 +422,7 @@ const denser = {
   leases: [{ run: 'leases', rate: 5 }],
 };
 
-test.each(brokenPromises)('%s is found by %s', async (_lie, workload, lie, claim) => {
+test.each(brokenPromises)('%s is detected by %s', async (_lie, workload, lie, claim) => {
   await using cluster = await Cluster.start({ masters: 2, nodes: 1, simulated: { seed: 31 } });
   const options = { workloads: denser[workload] ?? paced([workload]), seconds: 2 };
   await expectOkWithoutLie(cluster, workload, options);
@@ -433,7 +433,7 @@ test.each(brokenPromises)('%s is found by %s', async (_lie, workload, lie, claim
   expect(violated).toMatchObject([{ about: workload, claim, outcome: 'violated' }]);
 });
 
-test('a lost request is found by service under faults that do not explain it, and is undecided under unknown ones', async () => {
+test('a lost request is detected by service under faults that do not explain it, and is undecided under unknown ones', async () => {
   await using cluster = await Cluster.start({ masters: 3, nodes: 1, simulated: { seed: 31 } });
   const { get } = ServiceClient.prototype;
   let isLie = nowAndThen(10);
@@ -450,7 +450,7 @@ test('a lost request is found by service under faults that do not explain it, an
   expect(await judged(undefined)).toEqual(['violated', 'violated', 'unknown']);
 });
 
-test('an election with two leaders and without a fence is found by elections', async () => {
+test('an election with two leaders and without a fence is detected by elections', async () => {
   const { winElection } = Cluster.prototype;
   let candidates = 0;
   vi.spyOn(Cluster.prototype, 'winElection').mockImplementation(function lie(this: Cluster, name, ...rest) {

@@ -22,7 +22,7 @@ test.each([
   ['actors/shards.ts', /create configmaps.*shard\.ts:\d+]/],
   ['actors/replicas.ts', /tell merge.*replica\.ts:\d+]/],
   ['operators/finalizer.ts', /create secrets.*finalizer\.ts:\d+]/],
-])('the bug of %s is found, again after an edit, and not after its correction', async (example, request) => {
+])('the bug of %s is detected, again after an edit, and not after its correction', async (example, request) => {
   const folder = newFolder();
   cpSync('examples', folder, { recursive: true });
   const module = join(folder, example);
@@ -50,7 +50,7 @@ test.each(['0.2.0', '0.3.0', '0.3.0-ccece23b', '0.4.0'].flatMap((version) => [`$
   },
 );
 
-test('one different run is no pass', async () => {
+test('a replay with a single passing rerun is undecided', async () => {
   const folder = newFolder();
   const [module, failureFile] = [join(folder, 'test.mjs'), join(folder, 'failure.json')];
   writeFileSync(module, 'export default { workloads: [{ rate: 1, run: () => null.length }] };');
@@ -85,7 +85,7 @@ test('a scenario that needs its controller between two steps is no failure of a 
   expect([ok, hit < points]).toEqual([true, true]);
 });
 
-test('a story does not call a released election expired', async () => {
+test('a trace does not call a released election expired', async () => {
   const folder = newFolder();
   const [module, failureFile] = [join(folder, 'turns.mjs'), join(folder, 'failure.json')];
   writeFileSync(

@@ -34,7 +34,7 @@ async function killLeaders(cluster: Cluster, signal: AbortSignal): Promise<numbe
   }
 }
 
-test('a cluster whose leaders die keeps every promise', async () => {
+test('all checks hold while leaders are killed', async () => {
   const workloads = ['counters', 'registers', 'locks', 'elections', 'pods', 'rollouts', 'watchers'] as const;
   const simulated = { seed: 21 };
   const faults = { steps: [{ at: '300ms', times: 2, every: '600ms', kill: 'leader', for: '300ms' }] };
@@ -45,7 +45,7 @@ test('a cluster whose leaders die keeps every promise', async () => {
   expect(verdict.workloads.map(({ workload }) => workload)).toEqual(workloads);
 });
 
-test('a simulated run comes again with its seed, and differs with another one', async () => {
+test('a simulated run repeats with its seed, and differs with another one', async () => {
   const run = async (seed: number): Promise<string> => {
     await using cluster = await Cluster.start({ masters: 3, nodes: 0, simulated: { seed: 22 } });
     const { text } = await stress(cluster, {
@@ -61,7 +61,7 @@ test('a simulated run comes again with its seed, and differs with another one', 
   expect(await run(2)).not.toBe(first);
 });
 
-test('clients and claims of one’s own are judged, and everything is written down on request', async () => {
+test('custom workloads and invariants are checked, and their history is saved on request', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'threemaster-stress-'));
   const historyFile = join(folder, 'history');
   const told: StressProgress[] = [];
@@ -101,7 +101,7 @@ test('clients and claims of one’s own are judged, and everything is written do
   rmSync(folder, { recursive: true });
 });
 
-test('a second run finds the keys of the first one, and takes them as they are', async () => {
+test('a second run accepts the keys that the first one left', async () => {
   await using cluster = await Cluster.start({ nodes: 0, simulated: { seed: 27 } });
   const touch: OwnWorkload = async ({ random, record }) => {
     const value = String(random.uint32());
@@ -114,7 +114,7 @@ test('a second run finds the keys of the first one, and takes them as they are',
   }
 });
 
-test('what cannot be decided is said to be unknown, never ok', async () => {
+test('an undecidable check is reported as unknown, never as ok', async () => {
   await using cluster = await Cluster.start({ masters: 3, nodes: 0, simulated: { seed: 24 } });
   const killMajority = async (): Promise<void> => {
     await cluster.sleep(300);
@@ -125,7 +125,7 @@ test('what cannot be decided is said to be unknown, never ok', async () => {
   expect(verdict.text).toContain('UNKNOWN   counters: no acknowledged increase is lost');
 });
 
-test('a workload without service for too long is a violation on request', async () => {
+test('downtime above the configured limit is a violation', async () => {
   const faults = { steps: [{ at: '500ms', pause: 'majority of masters', for: '1s' }] };
   const outcomeWith = async (outageMaxMs: number): Promise<unknown> => {
     const simulated = { seed: 28 };
@@ -170,7 +170,7 @@ test('a value of `objects` is written in a way that the client does not repeat a
   expect(new Set(sent.map((request) => mayRetry(request, 'abandoned')))).toEqual(new Set([false]));
 });
 
-test('wrong options are said in a line', async () => {
+test('invalid options get a one-line error', async () => {
   await using cluster = await Cluster.start({ nodes: 0, simulated: { seed: 25 } });
   const refused = (options: unknown): Promise<unknown> =>
     stress(cluster, options as never).then(

@@ -119,7 +119,7 @@ test('a kubelet that writes no status, while a workload waits for its Deployment
   );
 });
 
-test('the story of a failed check is about the object that it names', async () => {
+test('the trace of a failed check is about the object that it names', async () => {
   const work = async ({ api }: Cluster) => {
     for (const name of ['menu', 'prices']) await api.create({ apiVersion: 'v1', kind: 'Secret', metadata: { name } });
   };

@@ -30,7 +30,7 @@ async function storyWith(bug: BugName): Promise<string> {
   throw new Error(`none of ${seedsMax} seeds fails`);
 }
 
-test.for(bugNames)('the story of %s shows what went wrong', async (bug) => {
+test.for(bugNames)('the trace of %s shows what went wrong', async (bug) => {
   const story = await storyWith(bug);
   expect(story).toMatch(atSwitch[bug]);
   expect(story.split('\n').length).toBeLessThan(linesMax);

@@ -105,7 +105,7 @@ const values = fc.constantFrom<unknown>(
   'Master-0', ['master-0', 'follower'], [], [['leader'], 'every master'], ['10ms', '20ms'], ['10ms'], true, null, {}, 'first', 'killed',
 ); // biome-ignore format: a table
 
-test('the schema takes what the parser takes', () => {
+test('the schema accepts the plans that the parser accepts', () => {
   const fields = Object.values(faultKinds).flatMap(({ needs, may }) => Object.keys({ ...needs, ...may }));
   const names = [...new Set([...fields, 'name', 'at', 'when', 'after', 'times', 'every', 'within', 'other'])];
   const step = fc.record({
@@ -219,7 +219,7 @@ describe('targets', () => {
       expect(readTarget(text)).toBeUndefined();
     },
   );
-  test('shares are rounded up, and nobody is chosen twice', () => {
+  test('shares are rounded up, and no member is chosen twice', () => {
     expect(chosen('30% of nodes')).toHaveLength(2);
     expect(chosen('majority of masters')).toHaveLength(2);
     expect(new Set(chosen('random master', 'random master', 'random master') as string[]).size).toBe(3);

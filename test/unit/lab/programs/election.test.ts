@@ -80,7 +80,7 @@ test('a standby may write what replicas write at their start, and nothing else',
   expect(election.standbyErrors).toEqual([`replica 2 began to ${request} while the other one was the leader`]);
 });
 
-test('a renewal that arrives after it has expired does not make the takeover a theft', () => {
+test('a late renewal of an expired Lease does not make the takeover a violation', () => {
   const election = led();
   election.leaseWritten(1, lease, { holder: 'id-1', durationMs: 15_000, ageMs: 16_000 }, 28_000);
   renew(election, 2, 29);

@@ -220,7 +220,7 @@ test('a random value may be renewed in place if the fault has hidden the deletio
   expect(textsFor('')[0]).toMatch(/^the random value/);
 });
 
-test('what is left out is counted, and each excused difference is told', () => {
+test('omitted fields are counted, and each excused difference is reported', () => {
   const run = (key: string) =>
     historyOf([
       [1, 'login', { data: { key, made: '2026-01-01T00:00:00Z' } }],
@@ -268,7 +268,7 @@ test('the gravest difference comes first, and patterns leave some out', () => {
   expect(left('Secret')).toEqual([]);
 });
 
-test('polling, and a field that counts or flaps, soon are no progress any more', () => {
+test('polling, counters and flapping fields stop counting as progress', () => {
   const lastProgress = (beatAt: (turn: number) => number): number => {
     const activity = new Activity();
     const { changes } = historyOf(
@@ -283,7 +283,7 @@ test('polling, and a field that counts or flaps, soon are no progress any more',
   expect([lastProgress((turn) => turn), lastProgress((turn) => turn % 2)]).toEqual([8, 2]);
 });
 
-test('an object that is deleted while it should stay has lost its content', () => {
+test('an unexpected deletion is reported as data loss', () => {
   const usual: Step[] = [
     [1, 'volume', {}],
     [2, 'volume', null],
@@ -332,7 +332,7 @@ test('what differs between clusters is ignored, also if it appears after the sta
   expect(compare(historyOf([[0, 'root', { data: { ca: 'z' } }]]).changes)).toHaveLength(1);
 });
 
-test('an old list still has deleted objects, and lacks new ones', () => {
+test('a stale list still has deleted objects, and lacks new ones', () => {
   const deletionTimestamp = '2026-01-01T00:00:00Z';
   const history = historyOf([
     [1, 'shop', {}],

@@ -48,7 +48,7 @@ test('equal requests in one step are counted, and the next step begins anew', ()
   ]);
 });
 
-test('a restart at an old cache that shows a deletion comes first, then crashes after writes', () => {
+test('a restart at a stale cache that shows a deletion comes first, then crashes after writes', () => {
   const record = recordOf(
     [asked(1, 'create secrets default/a'), asked(2, 'delete secrets default/a')],
     [nothing, created, deleted],

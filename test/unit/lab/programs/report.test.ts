@@ -66,7 +66,7 @@ test.each<[string, readonly OperatorResult[], number, string]>([
   expect(report.text).not.toContain('survives');
 });
 
-test('a long trace keeps its faults, and tells a repeated request once', () => {
+test('a long trace keeps its faults, and folds repeated requests', () => {
   const trace = new Trace();
   trace.note('the program crashed');
   for (let turn = 0; turn < 84; turn += 1) trace.request(`create secrets ${turn % 42}`);

@@ -50,14 +50,17 @@ test.each([{ failed: 1 }, { excuses: ['noise'] }])('a result with %j is not take
   expect(resumed(() => {}, result).results).toEqual([]);
 });
 
-test.each(['../shared/rule.mjs', 'rules.yaml', 'package/rule.py', 'step.sh'])('a change of %s voids them', (name) => {
-  expect(resumed((write) => write(name, 'x'))).toEqual({ results: [], notes: [expect.stringContaining(join(name))] });
-});
+test.each(['../shared/rule.mjs', 'rules.yaml', 'package/rule.py', 'step.sh'])(
+  'a change of %s discards saved results',
+  (name) => {
+    expect(resumed((write) => write(name, 'x'))).toEqual({ results: [], notes: [expect.stringContaining(join(name))] });
+  },
+);
 
 test.each([
   ['the options', { isolate: true }],
   ['a Secret', { manifests: [{ kind: 'Secret', stringData: { mode: 'fast' } }] }],
-])('a change of %s voids them', (name, changed) => {
+])('a change of %s discards saved results', (name, changed) => {
   expect(resumed(() => changed)).toEqual({ results: [], notes: [expect.stringContaining(name)] });
 });
 
