@@ -226,8 +226,9 @@ export class SpawnedActors {
     const holder = this.#spawned.get(name);
     if (!launcher.retired.has(name) && this.#isReachable(name)) {
       const outcome = await withinTime(fabric, askStart(messenger, name), stopTimeoutMs, undefined);
-      // The report of its thread has been sent by now, but on another port.
-      if (outcome?.type === 'failed') await fabric.whileStill(fabric.environment.nextTurn);
+      // The report of its thread has been sent by now, but on another port. Only a whole turn polls all ports.
+      const { nextTurn } = fabric.environment;
+      if (outcome?.type === 'failed') await fabric.whileStill(() => nextTurn().then(nextTurn));
     }
     if (this.#spawned.get(name) === holder && launcher.retired.has(name)) await fabric.drive(this.#remove(name));
   }

@@ -55,9 +55,11 @@ function worldOf(assignment: ThreadAssignment, roles: readonly Role[]): ThreadWo
   const report = (event: ThreadEvent): void => {
     if (waiting.length === 0) setImmediate(flush);
     waiting.push(event);
+    // The program can reuse the name as soon as a message shows it the actor's end, so this report must go first.
+    if (event.type === 'retired') flush();
   };
   const flush = (): void => {
-    reports.postMessage(waiting);
+    if (waiting.length > 0) reports.postMessage(waiting);
     waiting = [];
   };
   return new ThreadWorld({ thread, clusterSeed, roles, report, state: new Int32Array(state), clock });

@@ -93,6 +93,13 @@ describe.each([
     });
   });
 
+  test('a name is free at once after each of many stops', async () => {
+    for (let round = 0; round < 300; round += 1) {
+      const job = await cluster.spawn('reused', worker, { thread: 'pool' });
+      expect(await Promise.all([job.ask('quit'), isAlive(job)])).toEqual([undefined, false]);
+    }
+  });
+
   test('an object with 70,000 keys arrives as a request and as a reply', async () => {
     const value = Object.fromEntries(Array.from({ length: 70_000 }, (_, index) => [`key-${index}`, index]));
     const echo = await cluster.actor('keeps-the-thread').ask('echo', value, patient);
