@@ -9,6 +9,11 @@ function testsIn(...folders: readonly string[]): string[] {
 
 const simulated = testsIn('integration/sim', 'integration/property');
 
+/** Vite turns each use of an import into a call, which slows simulations. Node.js 24 can run the sources as they are. */
+const withoutVite = Number.parseInt(process.versions.node, 10) >= 24 && {
+  experimental: { viteModuleRunner: false, nodeLoader: false },
+};
+
 const onThreads = {
   globalSetup: ['test/etcd-for-all.ts', 'test/fixture-networks.ts'],
   setupFiles: ['test/on-etcd.ts'],
@@ -18,10 +23,22 @@ const onThreads = {
 };
 
 /** Some files of a few lines run for long. By size they would come last, and the other CPUs would wait for them. */
+const longFiles = [
+  'test/smoke/',
+  'test/sim/corpus',
+  'faults/real-failovers',
+  'faults/every-fault',
+  'examples/programs',
+  'operators/lab-operator-ci',
+  'operators/kubernetes',
+  'etcd/runbooks',
+  'browser/playground',
+];
+
 class LongFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const sorted = await super.sort(files);
-    const isLong = ({ moduleId }: TestSpecification): boolean => /\/test\/(smoke\/|sim\/corpus)/.test(moduleId);
+    const isLong = ({ moduleId }: TestSpecification): boolean => longFiles.some((part) => moduleId.includes(part));
     return [...sorted.filter(isLong), ...sorted.filter((file) => !isLong(file))];
   }
 }
@@ -52,7 +69,7 @@ export default defineConfig({
         extends: true,
         test: { name: 'fast', include: ['test/**/*.test.ts'], exclude: testsIn('integration', 'external') },
       },
-      { extends: true, test: { name: 'sim', include: simulated, testTimeout: 1_200_000 } },
+      { extends: true, test: { ...withoutVite, name: 'sim', include: simulated, testTimeout: 1_200_000 } },
       {
         extends: true,
         test: { ...onThreads, name: 'threads', include: testsIn('integration', 'external'), exclude: simulated },
