@@ -233,6 +233,7 @@ test('the commands that a demo suggests work as typed, even if its name is alrea
   await using commands = new CommandLine();
   await commands.start('--name demo --masters 1 --nodes 0');
   const demo = commands.begin('demo --nodes 1', 'pipe');
+  const exited = once(demo, 'exit');
   const suggested: string[] = [];
   for await (const line of createInterface({ input: demo.stdout as Readable })) {
     if (line.startsWith('  ')) suggested.push(line.trim());
@@ -244,6 +245,7 @@ test('the commands that a demo suggests work as typed, even if its name is alrea
   expect(suggested.map((line) => line.split(' ').slice(0, 3).join(' '))).toContain('node dist/command.js kill');
   expect((await commands.run('pause node-0 --for 100ms --name demo-2')).stdout).toBe('paused node-0 for 100 ms\n');
   expect((await commands.run('stop --name demo-2')).code).toBe(0);
+  expect(await exited).toEqual([0, null]);
   await expect.poll(() => commands.json('list')).toMatchObject({ clusters: [{ name: 'demo', state: 'running' }] });
 });
 
