@@ -8,7 +8,7 @@ import type { Figure } from './statistics.ts';
 
 const crowds: Readonly<Record<string, Crowd>> = {
   '10 on their own threads': { actors: 10 },
-  '10,000 on 2 threads': { actors: 10_000, threads: 2 },
+  '10,000 on 2 threads': { actors: 10_000, threads: 2, measuresIdle: true },
   '10,000 on 2 threads, 500 at once': { actors: 10_000, threads: 2, atOnce: 500 },
   '500 simulated': { actors: 500, isSimulated: true },
   '5,000 simulated': { actors: 5_000, isSimulated: true },

@@ -29,13 +29,10 @@ async function newHome(root = '.') {
 }
 
 /** Returns the time from the call of `threemaster start` until it prints that 3 masters and 3 nodes are ready. */
-export async function commandStartMs(way: {
-  readonly isDetached: boolean;
-  readonly hasStandby: boolean;
-}): Promise<number> {
+export async function commandStartMs(way: { readonly hasStandby: boolean }): Promise<number> {
   const { env, command, remove } = await newHome();
   if (way.hasStandby) await command('standby on');
-  const words = ['dist/command.js', 'start', ...(way.isDetached ? ['--detach'] : [])];
+  const words = ['dist/command.js', 'start'];
   const beganMs = performance.now();
   const child = spawn(process.execPath, words, { env, stdio: ['ignore', 'pipe', 'ignore'] });
   const closed = once(child, 'close');

@@ -15,7 +15,7 @@ const program = `
 import(process.argv[1]).then(async ({ Cluster }) => {
   const figures = [];
   for (const order of ['first', 'second']) {
-    const cluster = await Cluster.start({ masters: 3, nodes: 3, mastersPerThread: Number(process.argv[2]) });
+    const cluster = await Cluster.start({ masters: 3, nodes: 3 });
     await cluster.sleep(${settleMs});
     const before = process.resourceUsage();
     await cluster.sleep(${idleMs});
@@ -30,10 +30,10 @@ import(process.argv[1]).then(async ({ Cluster }) => {
 });
 `;
 
-export async function benchIdle(mastersPerThread: number): Promise<Figure[]> {
+export async function benchIdle(): Promise<Figure[]> {
   return compareReleases((root) => {
     const entry = pathToFileURL(join(resolve(root), 'dist/index.js')).href;
-    const words = ['--eval', program, entry, String(mastersPerThread)];
+    const words = ['--eval', program, entry];
     return JSON.parse(execFileSync(process.execPath, words, { encoding: 'utf8' })) as Figure[];
   });
 }

@@ -2,24 +2,20 @@
 import { cpus } from 'node:os';
 import { benchActors } from './actors.ts';
 import { benchApiPeer } from './api-peer.ts';
-import { benchChurn } from './churn.ts';
 import { benchCounts } from './counts.ts';
-import { benchDefinitionCount } from './definitions.ts';
 import { benchElections } from './elections.ts';
 import { benchEnvtest } from './envtest.ts';
 import { benchEtcd } from './etcd.ts';
 import { benchFailover } from './failover.ts';
-import { benchHunt, benchHuntRate } from './hunt.ts';
+import { benchFuzzRate } from './fuzz-rate.ts';
 import { benchIdle } from './idle.ts';
 import { benchLongTurns } from './long-turns.ts';
 import { benchDemoMemory, benchMemory } from './memory.ts';
-import { benchPlayground } from './playground.ts';
 import { benchPodConnections } from './pod-connections.ts';
 import { benchPodsAgain } from './pods.ts';
 import { benchPodCost, benchScale } from './scale.ts';
-import { benchScheduler } from './scheduler.ts';
 import { benchSimulation } from './simulation.ts';
-import { benchStartup, benchStartupOfCommand } from './startup.ts';
+import { benchStartup, benchStartupOfCommand, benchWithoutKubernetes } from './startup.ts';
 import { type Figure, printFigures } from './statistics.ts';
 import { benchUserBugs, userBugNames } from './user-bugs.ts';
 
@@ -27,8 +23,8 @@ const benchmarks: Readonly<Record<string, () => Promise<Figure[]>>> = {
   counts: benchCounts,
   actors: benchActors,
   startup: () => benchStartup(),
-  idle: () => benchIdle(1),
-  'idle-shared-thread': () => benchIdle(3),
+  'without-kubernetes': () => benchWithoutKubernetes(),
+  idle: benchIdle,
   'startup-command': () => benchStartupOfCommand(),
   failover: () => benchFailover(),
   elections: benchElections,
@@ -36,24 +32,19 @@ const benchmarks: Readonly<Record<string, () => Promise<Figure[]>>> = {
   envtest: benchEnvtest,
   etcd: () => benchEtcd(true),
   'etcd-memory': () => benchEtcd(false),
-  'definition-count': benchDefinitionCount,
   'long-turns': benchLongTurns,
   simulation: benchSimulation,
-  hunt: benchHunt,
-  'hunt-rate': benchHuntRate,
+  'fuzz-rate': benchFuzzRate,
   memory: () => benchMemory(),
   'memory-demo': () => benchDemoMemory(),
   'pod-cost': benchPodCost,
   'pod-connections': benchPodConnections,
   'pods-again': () => benchPodsAgain(100, 1_000),
-  scheduler: async () => benchScheduler(),
 };
 
 /** These take so long that they run only if they are named. */
 const onRequest: typeof benchmarks = {
   scale: benchScale,
-  churn: benchChurn,
-  playground: benchPlayground,
   'user-bugs': () => benchUserBugs(names),
 };
 

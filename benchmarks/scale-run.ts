@@ -1,5 +1,4 @@
 /** One cluster of the benchmark `scale`: `scale-run.ts FOLDER SCENARIO`. Prints each figure as a line of JSON. */
-import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { catchError, EMPTY, firstValueFrom, from, interval, mergeMap, startWith } from 'rxjs';
@@ -9,12 +8,10 @@ import { processorMsOf } from './statistics.ts';
 
 export interface ScaleScenario {
   readonly nodes: number;
-  readonly profile?: 'kubernetes';
   /** The cluster rests for this time, and is then measured for as long. */
   readonly idleSeconds?: number;
   /** The sizes of a Deployment, one after another. */
   readonly pods?: readonly number[];
-  readonly configMaps?: number;
   readonly failsOver?: boolean;
 }
 
@@ -23,10 +20,9 @@ const podMsMax = 40;
 /** The time in which the other controllers finish their lists. */
 const listsMs = 15_000;
 const handOverMs = 30_000;
-const writesAtOnce = 50;
 
 const [root = '', given = ''] = process.argv.slice(2);
-const { idleSeconds, pods = [], configMaps, failsOver, ...options } = JSON.parse(given) as ScaleScenario;
+const { idleSeconds, pods = [], failsOver, ...options } = JSON.parse(given) as ScaleScenario;
 const { Cluster }: typeof import('../src/index.ts') = await import(pathToFileURL(join(root, 'dist/index.js')).href);
 
 function report(name: string, value: number, unit: string): void {
@@ -54,16 +50,6 @@ async function idle(seconds: number): Promise<void> {
   await cluster.sleep(seconds * 1_000);
   report('idle, processor', (await processorMsOf(() => cluster.sleep(seconds * 1_000))) / seconds / 10, '% of a core');
   report('idle, memory', process.memoryUsage.rss() / 1e6, 'MB');
-}
-
-/** Their data are random, so they have nothing in common. */
-async function createConfigMaps(count: number): Promise<void> {
-  const create = (): Promise<unknown> => {
-    const data = { payload: randomBytes(512).toString('hex') };
-    return cluster.api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { generateName: 'object-' }, data });
-  };
-  for (let done = 0; done < count; done += writesAtOnce)
-    await Promise.all(Array.from({ length: Math.min(count, writesAtOnce) }, create));
 }
 
 async function scaleTo(replicas: number, former: number): Promise<void> {
@@ -103,9 +89,11 @@ async function failOver(): Promise<void> {
   const seconds = stopwatch();
   await cluster.kill(leaders.scheduler ?? '');
   // A write that is lost with the leader takes seconds to fail, so the next one does not wait for it.
+  const write = (): Promise<unknown> =>
+    cluster.api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { generateName: 'object-' } });
   const writes = interval(100).pipe(
     startWith(0),
-    mergeMap(() => from(createConfigMaps(1)).pipe(catchError(() => EMPTY))),
+    mergeMap(() => from(write()).pipe(catchError(() => EMPTY))),
   );
   await firstValueFrom(writes);
   report('failover, next write', seconds(), 's');
@@ -133,12 +121,6 @@ const cluster = await Cluster.start({ masters: 3, ...options });
 clearTimeout(giveUp);
 report('start', startSeconds(), 's');
 if (idleSeconds !== undefined) await idle(idleSeconds);
-if (configMaps !== undefined) {
-  await createConfigMaps(configMaps);
-  const bytes = process.memoryUsage.rss();
-  await createConfigMaps(configMaps);
-  report('memory of one more ConfigMap of 1.2 KB', (process.memoryUsage.rss() - bytes) / configMaps / 1_000, 'KB');
-}
 for (const [index, replicas] of pods.entries()) await scaleTo(replicas, pods[index - 1] ?? 0);
 if (failsOver === true) await failOver();
 await cluster.stop();

@@ -9,12 +9,8 @@ import type { ScaleScenario } from './scale-run.ts';
 import type { Figure } from './statistics.ts';
 
 const scenarios: readonly ScaleScenario[] = [
-  { nodes: 1, configMaps: 10_000 },
-  { nodes: 100, pods: [1_000, 4_000] },
   { nodes: 500, idleSeconds: 10, pods: [1_000] },
-  { nodes: 1_000, idleSeconds: 10, pods: [1_000, 3_000] },
-  { nodes: 5_000, profile: 'kubernetes', idleSeconds: 25 },
-  { nodes: 5_000, pods: [10_000], failsOver: true },
+  { nodes: 5_000, idleSeconds: 10, pods: [10_000], failsOver: true },
 ];
 
 export async function benchScale(): Promise<Figure[]> {
@@ -26,7 +22,7 @@ export async function benchScale(): Promise<Figure[]> {
       const other = former?.find(({ name }) => name === figure.name)?.value.toFixed(1) ?? 'not reached';
       return {
         ...figure,
-        name: `${scenario.nodes} nodes, ${scenario.profile ?? 'fast'}: ${figure.name}`,
+        name: `${scenario.nodes} nodes: ${figure.name}`,
         ...(former && { note: `base: ${other}` }),
       };
     });
@@ -48,9 +44,9 @@ export async function benchPodCost(): Promise<Figure[]> {
 function growthOf(figures: readonly Figure[]): Figure[] {
   const at = (name: string): number => figures.find((figure) => figure.name === name)?.value ?? Number.NaN;
   const ratio = (name: string): number =>
-    at(`5000 nodes, fast: pods 0 to 10000, ${name}`) / at(`500 nodes, fast: pods 0 to 1000, ${name}`);
+    at(`5000 nodes: pods 0 to 10000, ${name}`) / at(`500 nodes: pods 0 to 1000, ${name}`);
   const ratios = {
-    start: at('5000 nodes, fast: start') / at('500 nodes, fast: start'),
+    start: at('5000 nodes: start') / at('500 nodes: start'),
     'processor time of all pods': 10 * ratio('processor time of each'),
     'time until all pods run': 10 / ratio('started'),
     'memory with all pods': ratio('memory afterwards'),

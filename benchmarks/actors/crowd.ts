@@ -11,13 +11,20 @@ export interface Crowd {
   /** The number of spawns that are under way at a time. Default: 1. */
   readonly atOnce?: number;
   readonly isSimulated?: boolean;
+  readonly measuresIdle?: boolean;
 }
 
 /** The median of several periods leaves out the few full collections with which V8 cleans up after the spawns. */
 const idlePeriods = 11;
 const periodMs = 3_000;
 
-export async function measureCrowd({ actors, threads, atOnce = 1, isSimulated = false }: Crowd): Promise<Figure[]> {
+export async function measureCrowd({
+  actors,
+  threads,
+  atOnce = 1,
+  isSimulated = false,
+  measuresIdle = false,
+}: Crowd): Promise<Figure[]> {
   await using cluster = await Cluster.start({ ...smallCluster, ...(isSimulated && { simulated: { seed: 1 } }) });
   // The first actor starts the compiler.
   await (await cluster.spawn('first', counterModule)).stop();
@@ -30,7 +37,7 @@ export async function measureCrowd({ actors, threads, atOnce = 1, isSimulated = 
     figures.push({ name, value: processorMs / 1_000, unit: 's of CPU time', note });
   };
   const idle = async (name: string): Promise<void> => {
-    if (isSimulated) return;
+    if (!measuresIdle) return;
     const processorMs = await medianOf(idlePeriods, () => processorMsOf(() => cluster.sleep(periodMs)));
     figures.push({ name, value: (100 * processorMs) / periodMs, unit: '% of a core' });
   };
