@@ -9,11 +9,6 @@ function testsIn(...folders: readonly string[]): string[] {
 
 const simulated = testsIn('integration/sim', 'integration/property');
 
-/** Vite turns each use of an import into a call, which slows simulations. Node.js 24 can run the sources as they are. */
-const withoutVite = Number.parseInt(process.versions.node, 10) >= 24 && {
-  experimental: { viteModuleRunner: false, nodeLoader: false },
-};
-
 const onThreads = {
   globalSetup: ['test/etcd-for-all.ts', 'test/fixture-networks.ts'],
   setupFiles: ['test/on-etcd.ts'],
@@ -69,7 +64,7 @@ export default defineConfig({
         extends: true,
         test: { name: 'fast', include: ['test/**/*.test.ts'], exclude: testsIn('integration', 'external') },
       },
-      { extends: true, test: { ...withoutVite, name: 'sim', include: simulated, testTimeout: 1_200_000 } },
+      { extends: true, test: { name: 'sim', include: simulated, testTimeout: 1_200_000 } },
       {
         extends: true,
         test: { ...onThreads, name: 'threads', include: testsIn('integration', 'external'), exclude: simulated },
