@@ -9,6 +9,7 @@ import { blocksOf, fileNameOf } from '../../../scripts/manual/page.ts';
 import { repositoryText } from '../../../scripts/repository-text.ts';
 import { findPackaged } from '../../installed.ts';
 import { has } from '../../needs.ts';
+import { withSecondRuns } from '../../second-runs.ts';
 import { kubectlBinaries } from './binaries.ts';
 import { isReadableByUser, UserShell } from './user-shell.ts';
 
@@ -64,7 +65,7 @@ spec:
       livenessProbe: { exec: { command: ['false'] }, periodSeconds: 1, failureThreshold: 1 }
 `;
 
-describe.runIf(canRun).each(['simulated', 'worker'])('with %s pods', (runtime) => {
+describe.runIf(canRun).each(withSecondRuns(['simulated', 'worker']))('with %s pods', (runtime) => {
   const isSimulated = runtime === 'simulated';
   const answerOf = (pod: string) =>
     isSimulated ? `simulated container \\S+ of pod default/${pod}` : 'Welcome to nginx';
