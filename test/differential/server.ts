@@ -1,7 +1,7 @@
 /** An etcd and a kube-apiserver from a folder of programs: the real ones, or those of `threemaster envtest`. */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, openSync, readFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, openSync, readFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { Agent, request as requestHttps } from 'node:https';
 import { tmpdir } from 'node:os';
@@ -116,7 +116,9 @@ export class Server implements AsyncDisposable {
   }
 
   #log(name: string): string {
-    return readFileSync(join(this.folder, `${name}.log`), 'utf8').slice(-1_000);
+    const file = join(this.folder, `${name}.log`);
+    // Requests still fail after the disposal, and must not hide the error that led to it.
+    return existsSync(file) ? readFileSync(file, 'utf8').slice(-1_000) : 'the server was disposed';
   }
 
   /** Sends a request as it is. */

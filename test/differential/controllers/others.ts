@@ -122,8 +122,10 @@ export const services: ScenarioGenerator = (random, place) => {
     }),
   };
   const change = (body: () => Tree) => (): Step => step(place.patch('Service', 'web', body()));
-  const status = (body: () => Tree) => (): Step =>
-    step(place.patch('Pod', `${random.pick(names)}/status`, { status: body() }));
+  const statuses = (bodies: () => Tree[]) => (): Step => {
+    const name = random.pick(names);
+    return step(...bodies().map((status) => place.patch('Pod', `${name}/status`, { status })));
+  };
   const subsets = [
     {
       addresses: [{ ip: '10.2.0.1' }],
@@ -136,8 +138,9 @@ export const services: ScenarioGenerator = (random, place) => {
     () => step(place.remove('Pod', random.pick(names))),
     () =>
       step(place.patch('Pod', random.pick(names), { metadata: { labels: { app: random.pick(['web', 'other']) } } })),
-    status(() => readiness(random.chance(0.5))),
-    status(() => ending(0)),
+    statuses(() => [readiness(random.chance(0.5))]),
+    // The real controllers notice the end of a pod only if its readiness changes with it (differences.md).
+    statuses(() => [readiness(true), ending(0)]),
     change(() => ({ spec: { ports: ports() } })),
     change(() => ({ metadata: { labels: { tier: random.pick(['a', null]) } } })),
     change(() => ({ spec: { publishNotReadyAddresses: random.chance(0.5) } })),

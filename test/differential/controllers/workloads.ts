@@ -240,7 +240,7 @@ export const jobs: ScenarioGenerator = (random, place) => {
   const onRunning =
     (act: (name: string) => Request): Action =>
     (objects) =>
-      place.onPod('ready-a', act)(objects.filter(({ status }) => status.phase === 'Running'));
+      place.onPod('ready-a', act)(objects.filter(({ status }) => status?.phase === 'Running'));
   const end = (code: number) => (): Step => ({
     title: `a running pod ends with ${code}`,
     actions: [onRunning((name) => place.patch('Pod', `${name}/status`, { status: ending(code) }))],
