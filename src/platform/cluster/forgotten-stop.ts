@@ -8,8 +8,8 @@ import { isMainThread } from 'node:worker_threads';
 import { clearInterval, setInterval } from '../../waiting/real-timers.ts';
 
 interface WatchedCluster {
-  /** Returns whether the program has an open call or subscription. */
-  isInUse(): boolean;
+  /** Returns the time since the program last had an open call or subscription. */
+  unusedMs(): number;
   /** Returns the resources of the cluster itself, as `process.getActiveResourcesInfo` names them. */
   resources(): readonly string[];
 }
@@ -54,7 +54,7 @@ class ForgottenStop {
 export const forgottenStop = new ForgottenStop();
 
 function isProgramIdle(clusters: readonly WatchedCluster[]): boolean {
-  if (clusters.some((cluster) => cluster.isInUse())) return false;
+  if (clusters.some((cluster) => cluster.unusedMs() < checkMs)) return false;
   const own = clusters.flatMap((cluster) => cluster.resources());
   const others = without(process.getActiveResourcesInfo(), own);
   return others.every((type) => streamTypes.has(type)) && !hasActiveStream();

@@ -87,6 +87,7 @@ export class WorkerFabric implements Fabric {
   #isObserving = false;
   /** The number of calls and subscriptions that are open. */
   #uses = 0;
+  #usedAtMs = Number.NEGATIVE_INFINITY;
   /** The timers of the cluster's own tasks, as opposed to those of the program's calls. */
   readonly #taskTimers = new Set<() => void>();
   #unwatch = (): void => {};
@@ -109,7 +110,8 @@ export class WorkerFabric implements Fabric {
 
   /** From now until `close`, the program gets a hint if nothing but this fabric keeps it running. */
   watchForForgottenStop(): void {
-    this.#unwatch = forgottenStop.watch({ isInUse: () => this.#uses > 0, resources: () => this.#ownResources() });
+    const unusedMs = (): number => (this.#uses > 0 ? 0 : performance.now() - this.#usedAtMs);
+    this.#unwatch = forgottenStop.watch({ unusedMs, resources: () => this.#ownResources() });
   }
 
   async startThread(plan: ThreadPlan): Promise<void> {
@@ -354,6 +356,7 @@ export class WorkerFabric implements Fabric {
 
   readonly #endUse = (): void => {
     this.#uses -= 1;
+    this.#usedAtMs = performance.now();
   };
 
   /** Each worker has one port for calls and one for reports. */

@@ -10,13 +10,14 @@ const program = (steps: string): string => `
   import { Cluster } from 'threemaster';
   const cluster = await Cluster.start({ nodes: 0, controllers: [], scheduler: false });
   const stepMs = 3_500;
-  const step = () => new Promise((resolve) => setTimeout(resolve, stepMs).unref());
+  const step = (ms = stepMs) => new Promise((resolve) => setTimeout(resolve, ms).unref());
   ${steps}
   console.error('done');`;
 
 test.concurrent.for([
   ['a timer', 'await new Promise((resolve) => setTimeout(resolve, stepMs));'],
   ['a call', "await cluster.waitFor('pod/web', 'Ready', { timeoutMs: stepMs }).catch(() => {});"],
+  ['a series of calls', "for (let i = 0; i < 7; i++) { await cluster.store.get('a'); await step(stepMs / 7); }"],
   ['a subscription', 'const open = cluster.events$.subscribe(); await step(); open.unsubscribe();'],
   [
     'a thread that can send messages',
