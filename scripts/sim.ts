@@ -29,6 +29,8 @@ interface Options {
   readonly threads: number;
 }
 
+/** Only a search on one thread is deterministic, so this many run side by side. */
+const searchesAtOnce = 2;
 const searchesMax = 8;
 
 const program = new Command('npm run sim --')
@@ -81,13 +83,16 @@ async function applyChecks({ from, runs }: { readonly from: number; readonly run
       (name) => ![...listed].some((claim) => claim.startsWith(`${name}: `)) && name !== 'ranges',
     ),
   ];
-  for (let seed = from; seed < from + searchesMax && missing().length > 0; seed += 1) {
-    // Only a search on one thread is deterministic.
-    const report = await fuzz(null, { seed, runs, threads: 1, folder: `test-results/search-${seed}` });
-    console.log([report.text, ...report.failures.map(({ error }) => error)].join('\n'));
-    if (!report.ok) process.exitCode = 1;
-    for (const check of report.checks) listed.add(check.claim);
-    for (const check of report.checks) if (check.applied > 0) applied.add(check.claim);
+  for (let first = from; first < from + searchesMax && missing().length > 0; first += searchesAtOnce) {
+    const searches = Array.from({ length: searchesAtOnce }, (_, index) =>
+      fuzz(null, { seed: first + index, runs, threads: 1, folder: `test-results/search-${first + index}` }),
+    );
+    for (const report of await Promise.all(searches)) {
+      console.log([report.text, ...report.failures.map(({ error }) => error)].join('\n'));
+      if (!report.ok) process.exitCode = 1;
+      for (const check of report.checks) listed.add(check.claim);
+      for (const check of report.checks) if (check.applied > 0) applied.add(check.claim);
+    }
   }
   for (const claim of missing()) console.error(`never applied: ${claim}`);
   if (missing().length > 0) process.exitCode = 1;
