@@ -3,12 +3,13 @@
 scratch=$(mktemp -d)
 # Some tests run Node.js from here as another user.
 chmod 755 "$scratch"
-touch "$scratch/steps"
+touch "$scratch/steps" "$scratch/failed"
 
 finish() {
   local code=$?
   if [ -n "$(jobs -pr)" ]; then kill -- -$!; fi
   if grep --quiet FAILED "$scratch/steps"; then code=1; fi
+  repeat_failures
   printf '\n%-12s %7s  %-6s  %-7s  %s\n' STAGE SECONDS RESULT NODE.JS STEP
   cat "$scratch/steps"
   record all 0 "$code" "SEED=$seed"
@@ -17,6 +18,16 @@ finish() {
   exit "$code"
 }
 trap finish EXIT
+
+# Prints the end of each failed step again, and the names of its failed tests. Long logs are often cut from the top.
+repeat_failures() {
+  local log text
+  while read -r log text; do
+    printf '\nFAILED: %.120s\n' "$text"
+    sed --in-place --regexp-extended 's/\x1b\[[0-9;]*m//g; /^\s*$/d' "$log"
+    { tail --lines 50 "$log"; sed --quiet '/^ *FAIL /{N;p}' "$log" | tail --lines 20; } | cut --bytes -300
+  done < "$scratch/failed"
+}
 
 # record STAGE START EXIT_CODE TEXT
 record() {
@@ -28,10 +39,13 @@ record() {
 
 # step_with_network COMMAND...: runs a command and records its result. After a failure, the next step runs all the same.
 step_with_network() {
-  local start=$SECONDS code=0 text="$*"
+  local start=$SECONDS code=0 text="$*" log
+  log=$(mktemp --tmpdir="$scratch")
   text=${text#.ci/alone }
   echo "+ $text"
-  ${priority:-} "$@" || code=$?
+  # A pipeline would wait for each process that the step leaves behind.
+  ${priority:-} "$@" &> >(tee "$log") || code=$?
+  [ "$code" = 0 ] || echo "$log $text" >> "$scratch/failed"
   record "$stage" "$start" "$code" "$text"
 }
 
