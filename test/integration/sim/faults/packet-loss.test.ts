@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
 
-test.each([1, 2, 3])('10 %% of lost packets only delay the writes of seed %i', async (seed) => {
+test.each([1, 2, 3])('the loss of a tenth of the packets only delays writes: seed %i', async (seed) => {
   await using cluster = await Cluster.start({ masters: 3, nodes: 0, profile: 'kubernetes', simulated: { seed } });
   const steps = [{ drop: 'every master', to: 'every master', chance: 0.1, for: '25s' }];
   const plan = cluster.faults.run({ seed, steps });
