@@ -34,7 +34,7 @@ import type { Faults } from '../fabric/faults.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import { compileModule } from '../options/user-module.ts';
 import type { MemberList } from '../topology/member-list.ts';
-import { apiServerPath, ownThread, storePath } from '../topology/names.ts';
+import { apiServerPath, storePath } from '../topology/names.ts';
 import { findTarget } from '../topology/targets.ts';
 
 export interface SpawnOptions<Args = unknown> extends ChildOptions<Args> {
@@ -90,7 +90,7 @@ export class SpawnedActors {
 
   constructor(parts: SpawnedActorsParts) {
     this.#parts = parts;
-    this.#drains = new ThreadDrains(parts.fabric, parts.launcher, ownThread);
+    this.#drains = new ThreadDrains(parts.fabric, parts.launcher);
     parts.events$.subscribe((event) => this.#follow(event));
   }
 

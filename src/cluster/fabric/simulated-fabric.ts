@@ -153,8 +153,8 @@ export class SimulatedFabric implements Fabric {
     this.#perform(({ universe }) => universe.directory.set(null, paths));
   }
 
-  drainThread(name: string, peers: readonly string[]): void {
-    this.#perform(({ universe }) => universe.thread(name)?.host.drain(peers));
+  drainThread(name: string): void {
+    this.#perform(({ universe }) => universe.thread(name)?.host.drain([...universe.pausedThreads]));
   }
 
   unlinkThread(name: string): boolean {
@@ -189,7 +189,7 @@ export class SimulatedFabric implements Fabric {
   }
 
   isPaused(name: string): boolean {
-    return this.universe.thread(name)?.isPaused ?? false;
+    return this.universe.pausedThreads.has(name);
   }
 
   threads(): readonly string[] {

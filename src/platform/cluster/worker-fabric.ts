@@ -198,8 +198,8 @@ export class WorkerFabric implements Fabric {
     this.#mesh.setRoutes(null, paths);
   }
 
-  drainThread(name: string, peers: readonly string[]): void {
-    this.#mesh.command(name, { type: 'drain', peers });
+  drainThread(name: string): void {
+    this.#mesh.command(name, { type: 'drain', paused: [...this.#paused] });
   }
 
   unlinkThread(name: string): boolean {

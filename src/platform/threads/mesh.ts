@@ -18,7 +18,7 @@ export type MeshChange =
   | { readonly type: 'link'; readonly peer: string; readonly port: MessagePort }
   | { readonly type: 'unlink'; readonly peer: string }
   | { readonly type: 'placements'; readonly known: readonly (readonly [path: string, placement: Placement])[] }
-  | { readonly type: 'drain'; readonly peers: readonly string[] }
+  | { readonly type: 'drain'; readonly paused: readonly string[] }
   | { readonly type: 'routes'; readonly thread: string | null; readonly paths: readonly string[] }
   | ActorCommand;
 

@@ -234,7 +234,7 @@ export class ThreadWorld implements HostWorld {
       case 'placements':
         return this.#placements?.open(change.known);
       case 'drain':
-        return host.drain(change.peers);
+        return host.drain(change.paused);
       case 'routes':
         return this.directory.set(change.thread, change.paths);
       case 'start':

@@ -77,8 +77,8 @@ export interface Fabric {
    */
   addRoutes(thread: string, paths: readonly string[]): void;
   removeRoutes(paths: readonly string[]): void;
-  /** Lets a thread of spawned actors report `drained` when its links with `peers` are empty. */
-  drainThread(name: string, peers: readonly string[]): void;
+  /** Lets a thread of spawned actors report `drained` when its links are empty, except those to paused threads. */
+  drainThread(name: string): void;
   /**
    * Closes the links of a thread of spawned actors that is about to be removed, so that further children wait for its
    * successor. Returns false, and does nothing, if a child runs there or is on its way.

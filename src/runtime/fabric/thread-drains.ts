@@ -7,13 +7,11 @@ import type { Launcher } from './launcher.ts';
 export class ThreadDrains {
   readonly #fabric: Fabric;
   readonly #launcher: Launcher;
-  readonly #ownThread: string;
   readonly #drains = new Map<string, { readonly done: Promise<void>; readonly finish: () => void }>();
 
-  constructor(fabric: Fabric, launcher: Launcher, ownThread: string) {
+  constructor(fabric: Fabric, launcher: Launcher) {
     this.#fabric = fabric;
     this.#launcher = launcher;
-    this.#ownThread = ownThread;
   }
 
   /** Takes the event `drained`. */
@@ -43,9 +41,8 @@ export class ThreadDrains {
     const reported = new Promise<void>((resolve) => (finish = resolve));
     const done = waitAtMost(fabric, reported, stopGraceMs, outlastsPause).then(() => void this.#drains.delete(thread));
     this.#drains.set(thread, { done, finish });
-    const peers = fabric.threads().filter((peer) => this.#launcher.isUp(peer) && !fabric.isPaused(peer));
     fabric.resumeThread(thread);
-    fabric.drainThread(thread, [this.#ownThread, ...peers]);
+    fabric.drainThread(thread);
     await done;
   }
 }

@@ -9,8 +9,8 @@ import type { Transport } from './transport.ts';
 export class Drain {
   readonly #transport: Transport;
   readonly #childChanges: () => number;
-  /** The threads that can answer. Null unless the thread is draining. */
-  #peers: readonly string[] | null = null;
+  /** The threads that cannot answer. Null unless the thread is draining. */
+  #paused: ReadonlySet<string> | null = null;
   /** The peers that have not returned their marker. */
   readonly #awaited = new Set<string>();
   /** The value of `childChanges` when the markers were sent. */
@@ -22,8 +22,8 @@ export class Drain {
     this.#childChanges = childChanges;
   }
 
-  begin(peers: readonly string[]): void {
-    this.#peers = peers;
+  begin(paused: readonly string[]): void {
+    this.#paused = new Set(paused);
     this.#markedAt = -1;
   }
 
@@ -35,16 +35,15 @@ export class Drain {
   /** Must be called at the end of each turn. Returns true once, when the links are empty. */
   advance(): boolean {
     const transport = this.#transport;
-    if (this.#peers === null || this.#awaited.size > 0 || transport.nextReleaseAtMs() !== undefined) return false;
+    if (this.#paused === null || this.#awaited.size > 0 || transport.nextReleaseAtMs() !== undefined) return false;
     if (this.#markedAt !== this.#childChanges()) {
       this.#markedAt = this.#childChanges();
       // A paused or blocked peer grants no credit.
       transport.sendWaiting();
-      for (const peer of this.#peers)
-        if (peer !== transport.thread && transport.isConnected(peer)) this.#awaited.add(peer);
+      for (const peer of transport.connectedPeers()) if (!this.#paused.has(peer)) this.#awaited.add(peer);
       for (const peer of this.#awaited) transport.pass(peer, [operation.marker, false]);
     }
-    if (this.#awaited.size === 0) this.#peers = null;
-    return this.#peers === null;
+    if (this.#awaited.size === 0) this.#paused = null;
+    return this.#paused === null;
   }
 }

@@ -188,9 +188,9 @@ export class Host implements Kernel {
     this.#world.wake();
   }
 
-  /** Reports `drained` when the links with `peers` are empty; see drain.ts. */
-  drain(peers: readonly string[]): void {
-    this.#dispatch.drain.begin(peers);
+  /** Reports `drained` when all links except those to `paused` threads are empty; see drain.ts. */
+  drain(paused: readonly string[]): void {
+    this.#dispatch.drain.begin(paused);
     this.#world.wake();
   }
 

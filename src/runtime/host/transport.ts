@@ -109,6 +109,10 @@ export class Transport {
     return this.#links.get(peer)?.isOpen === true;
   }
 
+  connectedPeers(): readonly string[] {
+    return [...this.#links.keys()].filter((peer) => peer !== this.thread && this.isConnected(peer));
+  }
+
   /** Returns the thread of `path`, or undefined if no open link leads there. That of a child can be starting. */
   routeOf(path: string): string | undefined {
     const peer = this.#routes.get(path) ?? this.#directory.threadOf(path);

@@ -63,7 +63,6 @@ export class SimulatedThread implements HostWorld {
   readonly directory: DirectoryView;
   readonly place: HostWorld['place'];
   readonly reach: Reach;
-  isPaused = false;
   readonly #universe: ThreadEnvironment;
   readonly #links = new Map<string, SimulatedLink>();
   /** Each ends the following of a path in the directory, which outlives this thread. */

@@ -52,6 +52,7 @@ export class Universe implements ThreadEnvironment {
   /** All threads are in one heap, so they can share what they have parsed. */
   readonly memo = new Memo();
   readonly #threads = new Map<string, SimulatedThread>();
+  readonly #paused = new Set<string>();
   /** The threads that wait for the start of another one, by its name. */
   readonly #awaiting = new Map<string, Set<SimulatedThread>>();
   readonly #disks = new Map<string, SimulatedDisk>();
@@ -118,6 +119,11 @@ export class Universe implements ThreadEnvironment {
     return this.#events.nextAtMs();
   }
 
+  /** The threads that are paused by themselves, and not with the whole universe. */
+  get pausedThreads(): ReadonlySet<string> {
+    return this.#paused;
+  }
+
   threads(): readonly SimulatedThread[] {
     return [...this.#threads.values()];
   }
@@ -166,6 +172,7 @@ export class Universe implements ThreadEnvironment {
     const thread = this.#threads.get(name);
     if (thread === undefined) return;
     this.#threads.delete(name);
+    this.#paused.delete(name);
     thread.die();
     for (const [path, disk] of this.#disks) if (thread.host.cellAt(path) !== undefined) disk.crash();
     thread.host.abandon();
@@ -192,14 +199,12 @@ export class Universe implements ThreadEnvironment {
 
   /** Pauses a thread until `resumeThread`. Messages to it wait. */
   pauseThread(name: string): void {
-    const thread = this.#threads.get(name);
-    if (thread !== undefined) thread.isPaused = true;
+    if (this.#threads.has(name)) this.#paused.add(name);
   }
 
   resumeThread(name: string): void {
     const thread = this.#threads.get(name);
-    if (thread === undefined || !thread.isPaused) return;
-    thread.isPaused = false;
+    if (thread === undefined || !this.#paused.delete(name)) return;
     thread.host.continues();
     thread.wake();
   }
@@ -229,8 +234,7 @@ export class Universe implements ThreadEnvironment {
   }
 
   isPaused(name: string): boolean {
-    const thread = this.#threads.get(name);
-    return thread !== undefined && (thread.isPaused || (this.#pausedAtMs !== null && name !== this.#observer));
+    return this.#paused.has(name) || (this.#pausedAtMs !== null && name !== this.#observer && this.#threads.has(name));
   }
 
   restMs(name: string): number {

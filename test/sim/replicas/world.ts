@@ -83,7 +83,7 @@ export class StoreWorld {
   }
 
   isPaused(id: number): boolean {
-    return this.universe.thread(replicaPath(id))?.isPaused ?? false;
+    return this.universe.pausedThreads.has(replicaPath(id));
   }
 
   /** The replica that leads in the newest term, as far as anybody can tell from outside. */
