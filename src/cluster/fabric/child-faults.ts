@@ -66,7 +66,7 @@ export class ChildFaults {
     const root = memberOf(path);
     const isHeld = hosts.hostFaults().actors.some((hold) => hold.path === path);
     if (!isSpawned(root) || launcher.children.at(path) || isHeld) return;
-    // The report of a start can arrive after a reply that tells of it.
+    // Only the hosts know the children that wait for their start or restart.
     const designs = [...launcher.topology.threads.values()].filter(({ entry }) => entry === spawnedEntry);
     const reports = await Promise.all(designs.map(({ name }) => fabric.inspect(name)));
     const paths = reports.flatMap((report) => (report ? [...report.actors, ...report.absent, ...report.remote] : []));

@@ -74,6 +74,7 @@ export class WorkerFabric implements Fabric {
   readonly #mesh: Mesh;
   readonly #placements = { name: `threemaster-${randomUUID()}`, posted: new Int32Array(new SharedArrayBuffer(4)) };
   readonly #workers = new Map<string, WorkerThread>();
+  readonly #spawnedWorkers = new Set<WorkerThread>();
   readonly #clocks = new ThreadClocks();
   readonly #podPorts = new PortTable();
   readonly #starvation = new StarvationMeter();
@@ -100,6 +101,9 @@ export class WorkerFabric implements Fabric {
       clusterSeed,
       roles: ownRoles,
       report: (event) => options.onEvent(ownThread, event),
+      catchUpWithReports: () => {
+        for (const { reports } of this.#spawnedWorkers) reports.catchUp();
+      },
       clock: this.#clocks.take(),
     });
     this.#own = new OwnThread(this.#world);
@@ -128,6 +132,7 @@ export class WorkerFabric implements Fabric {
       onEvent: (event) => this.#options.onEvent(name, event),
       onExit: (exit) => {
         this.#clocks.giveBack(clock);
+        this.#spawnedWorkers.delete(worker);
         if (this.#workers.get(name) === worker) {
           this.#workers.delete(name);
           this.#paused.delete(name);
@@ -142,6 +147,7 @@ export class WorkerFabric implements Fabric {
       },
     });
     this.#workers.set(name, worker);
+    if (entry === spawnedEntry) this.#spawnedWorkers.add(worker);
     await worker.call((control) => control.setFaults(this.#rules));
     if (this.#hostFaults !== noHostFaults) await worker.call((control) => control.setHostFaults(this.#hostFaults));
     if (this.#podFaults !== noPodFaults) await worker.call((control) => control.setPodFaults(this.#podFaults));

@@ -71,7 +71,7 @@ export function employWorker(shape: WorkerShape, assignment: ThreadAssignment): 
   spare.remove();
   spare.worker.ref();
   // If the worker ends now, each later call fails, too.
-  spare.control.begin(transfer(assignment, [assignment.reports as never])).catch(() => {});
+  spare.control.begin(transfer(assignment, [assignment.reports.port as never])).catch(() => {});
   return { worker: spare.worker, control: spare.control, fingerprint };
 }
 
@@ -107,7 +107,7 @@ function newWorker(
   const worker = new Worker(pathToFileURL(require.resolve('#workers/worker-entry')), {
     name: assignment.thread,
     workerData,
-    transferList: [assignment.reports],
+    transferList: [assignment.reports.port],
     resourceLimits,
     ...(sharesEnvironment ? { env: SHARE_ENV } : {}),
   });

@@ -13,6 +13,7 @@ import type { HostReport } from '../../runtime/host/host-report.ts';
 import type { PodFaults, RealPod } from '../../runtime/ports/pod-faults.ts';
 import type { MeshEnd } from './mesh.ts';
 import type { PlacementAddress } from './placement-channel.ts';
+import type { ReportEnd } from './report-channel.ts';
 
 export interface ThreadControl {
   /**
@@ -67,7 +68,7 @@ export interface ThreadAssignment {
   readonly clock: ClockShare;
   /** The memory of the cluster's PortTable. Null for a thread outside of a cluster. */
   readonly podPorts: SharedArrayBuffer | null;
-  readonly reports: MessagePort;
+  readonly reports: ReportEnd;
 }
 
 /** The initial data of a worker thread. */

@@ -23,6 +23,9 @@ export interface ThreadWorldOptions extends Omit<HostOptions, 'world'> {
   /** Default: a clock for this thread alone. */
   readonly clock?: ClockShare;
   readonly report: (event: ThreadEvent) => void;
+  /** A worker thread has the first, and the main thread the second; see report-channel.ts. */
+  readonly flushReports?: () => void;
+  readonly catchUpWithReports?: () => void;
   /** A shared cell with one of `threadStates`. Absent on the main thread, which is never paused. */
   readonly state?: Int32Array;
 }
@@ -53,7 +56,7 @@ export class ThreadWorld implements HostWorld {
   readonly sharesHeap = false;
   readonly directory = new Directory();
   place: HostWorld['place'];
-  readonly #report: (event: ThreadEvent) => void;
+  readonly #options: ThreadWorldOptions;
   readonly #state: Int32Array | undefined;
   readonly #share: ClockShare;
   readonly #clock: ProcessClock;
@@ -76,7 +79,7 @@ export class ThreadWorld implements HostWorld {
   #isClosed = false;
 
   constructor(options: ThreadWorldOptions) {
-    this.#report = options.report;
+    this.#options = options;
     this.#state = options.state;
     this.#share = options.clock ?? { memory: processClockMemory(), thread: 0 };
     this.#clock = new ProcessClock(this.#share.memory, this.#share.thread);
@@ -128,11 +131,12 @@ export class ThreadWorld implements HostWorld {
 
   post(peer: string, batch: Uint8Array): void {
     const port = this.#ports.get(peer);
+    if (this.#mesh !== undefined) this.#options.flushReports?.();
     if (port !== undefined) postBatch(port, batch);
   }
 
   report(event: HostEvent): void {
-    this.#report(event);
+    this.#options.report(event);
   }
 
   connect(peer: string, paths: readonly string[], port: MessagePort): void {
@@ -294,6 +298,7 @@ export class ThreadWorld implements HostWorld {
     this.#rest();
     this.#mesh?.catchUp();
     this.#placements?.catchUp();
+    this.#options.catchUpWithReports?.();
     this.#turnAtMs = trueMs();
     this.#clock.turnBegins(this.#turnAtMs);
     this.host.turn();
@@ -324,6 +329,6 @@ export class ThreadWorld implements HostWorld {
   }
 
   #observed(from: string, to: string, envelope: Envelope, bytes: number): void {
-    this.#report({ type: 'messageSent', from, to, operation: envelope[0], body: bodyTypeOf(envelope), bytes });
+    this.#options.report({ type: 'messageSent', from, to, operation: envelope[0], body: bodyTypeOf(envelope), bytes });
   }
 }

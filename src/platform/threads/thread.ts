@@ -11,6 +11,7 @@ import type { ThreadEvent } from '../../runtime/host/thread-event.ts';
 import { clearTimeout, lateValue, setTimeout } from '../../waiting/real-timers.ts';
 import { PortTable } from '../system/port-table.ts';
 import type { MeshEnd } from './mesh.ts';
+import { ReportReceiver } from './report-channel.ts';
 import { type ControlledWorker, employWorker, keepWorker } from './spare-workers.ts';
 import { type ClockShare, type ThreadControl, threadStates } from './thread-control.ts';
 import { ThreadWorld } from './thread-world.ts';
@@ -65,6 +66,7 @@ const finishWaitMs = 500;
 export class WorkerThread implements Thread {
   readonly name: string;
   readonly exited: Promise<ThreadExit>;
+  readonly reports: ReportReceiver;
   readonly #entry: string;
   readonly #employed: ControlledWorker;
   readonly #state: Int32Array;
@@ -84,21 +86,19 @@ export class WorkerThread implements Thread {
     this.#entry = entry;
     const state = new SharedArrayBuffer(4);
     this.#state = new Int32Array(state);
-    const { port1: reports, port2 } = new MessageChannel();
+    this.reports = new ReportReceiver(options.onEvent);
+    const reports = this.reports.senderEnd;
     const clock = options.clock ?? { memory: processClockMemory(), thread: 0 };
-    const assignment = { thread, clusterSeed, bugs, state, clock, podPorts: podPorts?.memory ?? null, reports: port2 };
+    const assignment = { thread, clusterSeed, bugs, state, clock, podPorts: podPorts?.memory ?? null, reports };
     this.#employed = employWorker({ entry, resourceLimits }, assignment);
     const { threadId } = this.#employed.worker;
-    reports.on('message', (events: readonly ThreadEvent[]) => {
-      for (const event of events) options.onEvent(event);
-    });
     let resolve = (_exit: ThreadExit): void => {};
     this.exited = new Promise((settle) => {
       resolve = settle;
     });
     this.#onExit = () => {
       this.#hasEnded = true;
-      reports.close();
+      this.reports.close();
       podPorts?.forgetThread(threadId);
       const exit = this.#describeExit();
       resolve(exit);

@@ -9,13 +9,12 @@ import nodeEndpoint from 'comlink/dist/esm/node-adapter.mjs';
 import { must } from '../../base/assert.ts';
 import { switchBugs } from '../../base/bugs.ts';
 import type { Role } from '../../runtime/actor/role.ts';
-import type { ThreadEvent } from '../../runtime/host/thread-event.ts';
 import { noPodFaults } from '../../runtime/ports/pod-faults.ts';
 import { setPodFaults } from '../pod-fault-board.ts';
 import { mapPodPorts } from '../system/port-mapping.ts';
 import { PortTable } from '../system/port-table.ts';
-import { setImmediate } from '../system/real-immediates.ts';
 import { isIdle } from './is-idle.ts';
+import { ReportSender } from './report-channel.ts';
 import type { ThreadAssignment, ThreadBirth, WorkerControl } from './thread-control.ts';
 import { ThreadWorld } from './thread-world.ts';
 
@@ -51,16 +50,6 @@ function worldOf(assignment: ThreadAssignment, roles: readonly Role[]): ThreadWo
   const { thread, clusterSeed, bugs, state, clock, podPorts, reports } = assignment;
   if (podPorts !== null) mapPodPorts(new PortTable(podPorts));
   switchBugs(bugs);
-  let waiting: ThreadEvent[] = [];
-  const report = (event: ThreadEvent): void => {
-    if (waiting.length === 0) setImmediate(flush);
-    waiting.push(event);
-    // The program can reuse the name as soon as a message shows it the actor's end, so this report must go first.
-    if (event.type === 'retired') flush();
-  };
-  const flush = (): void => {
-    if (waiting.length > 0) reports.postMessage(waiting);
-    waiting = [];
-  };
-  return new ThreadWorld({ thread, clusterSeed, roles, report, state: new Int32Array(state), clock });
+  const { report, flush: flushReports } = new ReportSender(reports);
+  return new ThreadWorld({ thread, clusterSeed, roles, report, flushReports, state: new Int32Array(state), clock });
 }

@@ -119,6 +119,17 @@ describe.each([
     }
   });
 
+  test('the start and the crash of a child are known as soon as a message shows them', async () => {
+    for (let round = 0; round < ('simulated' in options ? 10 : 300); round += 1) {
+      const job = await boss.ask('spawn', [`new-${round}`, 'pool'], patient);
+      const { faults } = await cluster.faults.run({ steps: [{ pause: `actor ${job.name}`, for: '1ms' }] });
+      expect(faults).toMatchObject([{ targets: [job.name], prevented: null }]);
+      await job.ask('ping');
+      await boss.ask('crashAndStop', job.name, patient);
+      expect(job.crashes).toHaveLength(1);
+    }
+  });
+
   test('an object with 70,000 keys arrives as a request and as a reply', async () => {
     const value = Object.fromEntries(Array.from({ length: 70_000 }, (_, index) => [`key-${index}`, index]));
     const echo = await cluster.actor('keeps-the-thread').ask('echo', value, patient);
