@@ -61,6 +61,8 @@ export class ThreadWorld implements HostWorld {
   readonly #share: ClockShare;
   readonly #clock: ProcessClock;
   readonly #ports = new Map<string, MessagePort>();
+  /** Node.js crashes the process with SIGSEGV if `receiveMessageOnPort` reads a port during its `close` event. */
+  readonly #closedPorts = new WeakSet<MessagePort>();
   readonly #peerClocks = new Map<string, ProcessClock>();
   #mesh: MeshMember | undefined;
   #placements: PlacementChannel | undefined;
@@ -151,6 +153,7 @@ export class ThreadWorld implements HostWorld {
       else this.#peerClocks.set(peer, new ProcessClock(message.memory, message.thread));
     });
     port.on('close', () => {
+      this.#closedPorts.add(port);
       this.#mesh?.catchUp();
       if (this.#ports.get(peer) === port) this.#disconnect(peer);
     });
@@ -255,6 +258,7 @@ export class ThreadWorld implements HostWorld {
   #unlink(peer: string): void {
     const port = this.#ports.get(peer);
     if (port === undefined) return;
+    if (this.#closedPorts.has(port)) return this.#disconnect(peer);
     for (let next = receiveMessageOnPort(port); next !== undefined; next = receiveMessageOnPort(port)) {
       const message = next.message as PostedBatch | ClockShare;
       if (typeof message === 'string' || ArrayBuffer.isView(message)) this.host.receive(peer, batchOf(message));
