@@ -150,6 +150,8 @@ test('a killed kubelet leaves its containers running; a killed node has its pods
         (pod as unknown as { status: { containerStatuses: { restartCount: number }[] } }).status.containerStatuses[0]
           ?.restartCount ?? -1,
     );
+  // Three of the four pods make the Deployment available.
+  await expect.poll(restarts).toEqual([0, 0, 0, 0]);
   await cluster.kill('node-0/kubelet');
   await cluster.restart('node-0/kubelet');
   await cluster.ready();

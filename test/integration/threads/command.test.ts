@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { parse } from 'yaml';
 import type { ClusterStatus } from '../../../src/cluster/reports/core/cluster-status.ts';
 import { CommandLine, type Started } from '../../command.ts';
@@ -24,6 +24,7 @@ async function statusOf(command: CommandLine): Promise<ClusterStatus> {
   return JSON.parse((await command.run('status --name lab --output json')).stdout) as ClusterStatus;
 }
 
+/** No other test file may give this name to a cluster with a temporary folder. */
 const folders = (): readonly string[] => readdirSync(tmpdir()).filter((name) => name.startsWith('threemaster-lab-'));
 
 test('a detached cluster can be controlled from anywhere, and leaves nothing behind when deleted', async () => {
@@ -73,10 +74,13 @@ test('a detached cluster can be controlled from anywhere, and leaves nothing beh
     expect.stringContaining('no member master-9; the members are master-0'),
   ]);
 
-  const { stdout: log } = await command.run('logs --name lab');
-  expect(log).toContain('elected to run the scheduler');
-  const { stdout: ofMaster } = await command.run('logs master-0 --name lab');
-  expect(ofMaster.trimEnd().split('\n')).toEqual(log.split('\n').filter((line) => line.includes(' from master-0/')));
+  // The log can grow between the two commands.
+  await vi.waitFor(async () => {
+    const { stdout: log } = await command.run('logs --name lab');
+    expect(log).toContain('elected to run the scheduler');
+    const { stdout: ofMaster } = await command.run('logs master-0 --name lab');
+    expect(ofMaster.trimEnd().split('\n')).toEqual(log.split('\n').filter((line) => line.includes(' from master-0/')));
+  }, 60_000);
   expect(JSON.parse((await command.run('logs --name lab --tail 1 --output json')).stdout)).toHaveProperty('actor');
   const members = 'master-0\t\nmaster-1\t\nmaster-2\t\n:4\n';
   expect((await command.run('complete -- kill --name lab m')).stdout).toBe(members);

@@ -8,9 +8,9 @@ steps:
   - {name: killed, kill: leader, for: 300ms}
   - {when: leaderElected, isolate: leader, for: 500ms}
   - {name: paused, after: killed, at: 500ms, pause: random master, for: 300ms}
-  - {name: slow, after: paused, at: 500ms, slowDisk: every master, by: 300ms, for: 2s}
+  - {name: slow, after: paused, at: 500ms, slowDisk: every master, by: 300ms, for: 1m, until: configmap/slow is deleted}
   - {name: full, after: slow, fullDisk: follower, for: 500ms}
-  - {name: wrong, after: full, at: 500ms, skewClock: random master, by: 1h, for: 2s}
+  - {name: wrong, after: full, at: 500ms, skewClock: random master, by: 1h, for: 1m, until: configmap/wrong is deleted}
   - {after: slow, delay: random node, by: [1ms, 5ms], for: 500ms}
 `;
 
@@ -19,41 +19,41 @@ const noDisk = process.env['TEST_ETCD'] === undefined ? null : expect.stringCont
 
 test('a plan runs on threads, and the cluster is healthy afterwards', async () => {
   await using cluster = await Cluster.start({ masters: 3, nodes: 1 });
-  const running = cluster.faults.run(plan);
+  const configMap = (metadata: object) => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata });
+  for (const name of ['slow', 'wrong']) await cluster.api.create(configMap({ name }));
+  const begun = new Set<string>();
+  const over = new AbortController();
+  const running = cluster.faults.run(plan, { onFault: ({ fault }) => begun.add(fault) }).finally(() => over.abort());
   const slow: number[] = [];
   const clocks: number[] = [];
-  const over = new AbortController();
-  const looking = (async () => {
-    while (!over.signal.aborted) {
-      const beganMs = cluster.nowMs();
-      await cluster.store.put('key', 'value').catch(() => {});
-      slow.push(cluster.nowMs() - beganMs);
-      for (const master of cluster.masters()) {
-        const object = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { generateName: 'made-' } };
-        const made = await cluster
-          .apiOf(master)
-          .create(object)
-          .catch(() => null);
-        if (made !== null) clocks.push(Date.parse(made.metadata.creationTimestamp ?? '') - Date.now());
-      }
-    }
-  })();
-  const { faults } = await running;
-  over.abort();
-  await looking;
+  // Two faults last until a whole round of writes has met them.
+  while (!over.signal.aborted) {
+    const [isSlow, isWrong] = [begun.has('slowDisk'), begun.has('skewClock')];
+    const beganMs = cluster.nowMs();
+    await cluster.store.put('key', 'value').catch(() => {});
+    if (isSlow) slow.push(cluster.nowMs() - beganMs);
+    const writes = cluster
+      .masters()
+      .map((master) => cluster.apiOf(master).create(configMap({ generateName: 'made-' })));
+    const made = await Promise.all(writes).catch(() => []);
+    clocks.push(...made.map(({ metadata }) => Date.parse(metadata.creationTimestamp ?? '') - Date.now()));
+    if (isSlow) await cluster.api.delete('configmap/slow').catch(() => {});
+    if (isWrong && made.length > 0) await cluster.api.delete('configmap/wrong').catch(() => {});
+  }
+  const faults = (await running).faults.toSorted((left, right) => left.step - right.step);
   expect(faults.map(({ fault, prevented }) => [fault, prevented])).toEqual([
     ['kill', null],
     ['isolate', null],
     ['pause', null],
     ['slowDisk', noDisk],
     ['fullDisk', noDisk],
-    ['delay', null],
     ['skewClock', null],
+    ['delay', null],
   ]);
   if (noDisk === null) expect(Math.max(...slow)).toBeGreaterThan(300);
   expect(Math.max(...clocks)).toBeGreaterThan(3_500_000);
   await cluster.ready();
-  const made = await cluster.api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'after' } });
+  const made = await cluster.api.create(configMap({ name: 'after' }));
   expect(Math.abs(Date.parse(made.metadata.creationTimestamp ?? '') - Date.now())).toBeLessThan(60_000);
 });
 
