@@ -191,6 +191,7 @@ export class Lifecycle {
   /** Ends an actor that threw an error. Its supervision decides what follows. */
   fail(cell: Cell, phase: ActorFault['phase'], inputType: string, error: unknown): void {
     if (cell.status === 'ended') return;
+    this.#performLastEffects(cell);
     const decision = this.#decide(cell);
     const status = decision.type === 'restart' && cell.role.isSpawned === true ? 'restarting' : 'terminated';
     this.#close(cell, 'failed', { isKilled: false, status, cause: describeError(error) });
@@ -200,7 +201,7 @@ export class Lifecycle {
   /** Ends an incarnation and its children. Informs its counterparts, and closes its ports. */
   #close(cell: Cell, reason: EndReason, { isKilled, status, cause }: Ending): void {
     const { asks, streams, watches, report } = this.#options;
-    if (cell.role.isSpawned === true) this.#options.perform(cell, lastWordsOf(cell));
+    this.#performLastEffects(cell);
     cell.status = 'ended';
     this.#cells.delete(cell.self.path);
     for (const child of cell.children.values()) this.#options.children().end(child, isKilled);
@@ -217,6 +218,14 @@ export class Lifecycle {
       this.#discard(cell, queued.input);
     }
     report({ type: 'ended', ...cell.self, reason });
+  }
+
+  /** Carries out what an actor has sent after its last step, as after an `await`, and its call of `stop()`. */
+  #performLastEffects(cell: Cell): void {
+    if (cell.role.isSpawned !== true) return;
+    const isKept = (effect: Effect): boolean =>
+      sending.has(effect.type) || (effect.type === 'stop' && effect.path === cell.self.path);
+    this.#options.perform(cell, cell.incarnation?.takeEffects?.().filter(isKept) ?? []);
   }
 
   /** The senders of asks and subscriptions get a failure instead. A `send` may have been confirmed already. */
@@ -363,9 +372,4 @@ export class Lifecycle {
     }
     if (!this.#restarting.has(path)) this.#options.releaseHeld(path);
   }
-}
-
-/** Returns what an actor has sent after its last step, as after an `await`. */
-function lastWordsOf({ incarnation }: Cell): readonly Effect[] {
-  return incarnation?.takeEffects?.().filter(({ type }) => sending.has(type)) ?? [];
 }
