@@ -224,12 +224,8 @@ export class SpawnedActors {
   async #vacate(name: string, messenger: Messenger): Promise<void> {
     const { fabric, launcher } = this.#parts;
     const holder = this.#spawned.get(name);
-    if (!launcher.retired.has(name) && this.#isReachable(name)) {
-      const outcome = await withinTime(fabric, askStart(messenger, name), stopTimeoutMs, undefined);
-      // The report of its thread has been sent by now, but on another port. Only a whole turn polls all ports.
-      const { nextTurn } = fabric.environment;
-      if (outcome?.type === 'failed') await fabric.whileStill(() => nextTurn().then(nextTurn));
-    }
+    if (!launcher.retired.has(name) && this.#isReachable(name))
+      await withinTime(fabric, askStart(messenger, name), stopTimeoutMs, undefined);
     if (this.#spawned.get(name) === holder && launcher.retired.has(name)) await fabric.drive(this.#remove(name));
   }
 
