@@ -40,7 +40,7 @@ export class Drain {
       this.#markedAt = this.#childChanges();
       // A paused or blocked peer grants no credit.
       transport.sendWaiting();
-      for (const peer of transport.connectedPeers()) if (!this.#paused.has(peer)) this.#awaited.add(peer);
+      for (const peer of transport.peers()) if (!this.#paused.has(peer)) this.#awaited.add(peer);
       for (const peer of this.#awaited) transport.pass(peer, [operation.marker, false]);
     }
     if (this.#awaited.size === 0) this.#paused = null;

@@ -109,8 +109,10 @@ export class Transport {
     return this.#links.get(peer)?.isOpen === true;
   }
 
-  connectedPeers(): readonly string[] {
-    return [...this.#links.keys()].filter((peer) => peer !== this.thread && this.isConnected(peer));
+  /** Returns the other threads that are connected, or for whose start messages are waiting. */
+  peers(): readonly string[] {
+    const used = [...this.#links].filter(([, link]) => link !== this.#own && (link.isOpen || link.outbound.hasBatch()));
+    return used.map(([peer]) => peer);
   }
 
   /** Returns the thread of `path`, or undefined if no open link leads there. That of a child can be starting. */

@@ -15,9 +15,9 @@ test('the process survives if a peer is unlinked while its port closes', async (
     Atomics.add(posted, 0, 1);
   });
   world.connect('other', [], link.port1);
-  expect(world.host.transport.connectedPeers()).toEqual(['other']);
+  expect(world.host.transport.peers()).toEqual(['other']);
 
   link.port2.close();
   await once(link.port1, 'close');
-  expect(world.host.transport.connectedPeers()).toEqual([]);
+  expect(world.host.transport.peers()).toEqual([]);
 });

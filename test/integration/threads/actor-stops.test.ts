@@ -2,7 +2,7 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { Cluster } from '../../../src/index.ts';
 import { stress } from '../../../src/lab/index.ts';
-import { boss as bossActor, doomed, hasty, worker } from './stopping-actors.ts';
+import { boss as bossActor, doomed, hasty, quitter, worker } from './stopping-actors.ts';
 
 const patient = { timeoutMs: 60_000 };
 
@@ -199,6 +199,31 @@ test('a pause of the whole cluster during a stop loses no delayed tell', async (
   await job.ask('report', 3);
   await Promise.all([job.stop(), cluster.faults.run({ steps: [{ at: '100ms', pause: 'cluster', for: '10s' }] })]);
   await until(cluster, async () => (await boss.ask('results')) === 3);
+});
+
+test('a tell to a child whose thread has yet to start outlasts the thread of its sender', async () => {
+  await using cluster = await Cluster.start({ kubernetes: false, simulated: { seed: 1 } });
+  const [boss, sender] = [await cluster.spawn('boss', bossActor), await cluster.spawn('sender', bossActor)];
+  await cluster.spawn('job', worker, { thread: 'pool' });
+  await cluster.kill('thread.pool');
+  await cluster.spawn('hasty', hasty, { args: 'pool' });
+  await sender.ask('finish', 'hasty/far');
+  await Promise.all([sender.stop(), cluster.sleep(500).then(() => cluster.restart('thread.pool'))]);
+  await until(cluster, async () => (await boss.ask('results')) === 1);
+});
+
+test('an actor that has called stop() is not restarted for the crash of its child', async () => {
+  await using cluster = await Cluster.start({ kubernetes: false, simulated: { seed: 1 } });
+  const boss = await cluster.spawn('boss', bossActor);
+  for (let round = 0; round < 200; round += 1) {
+    const before = await boss.ask('results');
+    const parent = await cluster.spawn('quitter', quitter);
+    parent.tell('quit', 2);
+    await cluster.sleep(200);
+    const hasQuit = (await boss.ask('results')) > before;
+    expect(await isAlive(cluster.actor('quitter/child')), `round ${round}`).toBe(!hasQuit);
+    await parent.stop();
+  }
 });
 
 test('the workload actors finds nothing on threads', async () => {

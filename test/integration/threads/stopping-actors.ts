@@ -31,6 +31,7 @@ export const boss = defineActor(import.meta.url, ({ actor, spawn }) => {
     asks: {
       spawn: ([name, thread]: [string, string?]) => spawn(name, worker, thread === undefined ? {} : { thread }),
       stop: (path: string) => actor(path).stop(),
+      finish: (path: string) => actor(path).tell('finish', 1),
       results: () => results,
       async crashAndStop(path: string) {
         actor(path).tell('crash');
@@ -68,4 +69,19 @@ export const doomed = defineActor(import.meta.url, async ({ actor, name, sleep, 
   actor(`${name}/child`).tell('crash');
   await sleep(10);
   return {};
+});
+
+/** Calls `stop()` between two turns of its host, while the crash of its child is on its way. */
+export const quitter = defineActor(import.meta.url, async ({ actor, spawn, sleep, stop }) => {
+  const child = await spawn('child', worker, { supervision: 'escalate', thread: 'pool' });
+  return {
+    tells: {
+      async quit(afterMs: number) {
+        child.tell('crash');
+        await sleep(afterMs);
+        stop();
+        actor('boss').tell('result');
+      },
+    },
+  };
 });
