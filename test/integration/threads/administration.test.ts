@@ -168,6 +168,13 @@ test('older copies stop the start even with their own watermarks, and the advice
   expect((await run(data, ({ store }) => store.range({ start: 'la', end: 'lb' }))).count).toBe(3);
 });
 
+/** A snapshot counts only when the log has its mark, which is written after its file. */
+async function untilSnapshot(cluster: Cluster): Promise<void> {
+  const status = async () => (await cluster.storeStatuses()).find(({ name }) => name === 'master-1');
+  await expect.poll(async () => (await status())?.snapshotIndex).toBeGreaterThan(1);
+  await cluster.store.put('later', '', { replica: 'master-1/store' });
+}
+
 test('the status names a master whose data differ', async () => {
   const folder = await onceFull();
   const other = await onceFull();
@@ -176,15 +183,11 @@ test('the status names a master whose data differ', async () => {
     [folder, 2e6],
     [other, 2e7],
   ] as const) {
-    const hasSnapshot = () => readdirSync(join(data, 'master-1')).some((name) => name.endsWith('.state'));
-    await run(data, async () => await expect.poll(hasSnapshot).toBe(true), {
-      store: { formerQuotaBytes, snapshotEveryEntries: 20 },
-    });
+    await run(data, untilSnapshot, { store: { formerQuotaBytes, snapshotEveryEntries: 20 } });
   }
-  await run(folder, async ({ store }) => {
-    for (const value of 'abcdefgh') await store.put('later', value);
-  });
-  replace(folder, other, 'master-1', 'watermark.2');
+  // The two logs have had their own elections since, so only the snapshots can be exchanged.
+  const snapshots = readdirSync(join(folder, 'master-1')).filter((name) => name.endsWith('.state'));
+  replace(join(folder, 'master-1'), join(other, 'master-1'), ...snapshots);
   await run(folder, async (cluster) => {
     await expect
       .poll(async () => (await cluster.status()).missing)
