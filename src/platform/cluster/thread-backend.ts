@@ -16,11 +16,11 @@ import { persistentFolder, temporaryFolder } from '../data-directory/data-folder
 import type { EtcdClaim } from '../data-directory/etcd-claim.ts';
 import { openEtcdAccess } from '../data-directory/etcd-files.ts';
 import type { EtcdHold } from '../data-directory/etcd-hold.ts';
-import { explainFullDisk, fullMessage } from '../data-directory/full-disk.ts';
+import { explainFullDisk } from '../data-directory/full-disk.ts';
 import { certificateKeyOf, readIdentityIn, saveIdentity } from '../data-directory/identity.ts';
 import { checkLogs } from '../data-directory/log-checks.ts';
 import { replicaFilesIn } from '../data-directory/replica-files.ts';
-import { isNoSpace } from '../io/disk/no-space.ts';
+import { fullMessage, isNoSpace } from '../io/disk/no-space.ts';
 import { machineResolver } from '../io/names/machine-resolver.ts';
 import { writeCodeCaches } from '../threads/code-cache.ts';
 import { authorityHashOf, checkFirst, checkJoined } from './machines/common-trust.ts';

@@ -90,6 +90,7 @@ function intercept(call, args) {
       real.writeFileSync(join(output, `operation-${number}`), JSON.stringify(record));
       return null;
     }
+    if (full.only !== undefined && operation !== full.only) return null;
     if (number < full.from || number >= full.from + (full.count ?? Number.POSITIVE_INFINITY)) return null;
     real.appendFileSync(join(output, 'failed'), `${operation}\n`);
     const message = `ENOSPC: no space left on device, ${call} '${path}'`;

@@ -97,7 +97,7 @@ export async function recordOperations(program: Program): Promise<readonly FileO
 /** Runs a program on a disk that is full for `count` operations, or for good. `failed` lists these operations. */
 export function runOnFullDisk(
   program: Program,
-  full: { readonly from: number; readonly count?: number | undefined },
+  full: { readonly from: number; readonly count?: number | undefined; readonly only?: string },
 ): Promise<Outcome & { readonly failed: string }> {
   return runWith(program, full, (output, outcome) => {
     const list = join(output, 'failed');

@@ -138,6 +138,15 @@ test.for(scenarios.filter(({ isNightly }) => isFullSweep || !isNightly))(
   },
 );
 
+test('a master without room for its folder says that the disk is full', { timeout }, async () => {
+  await using command = new CommandLine();
+  const folder = join(command.folder, 'data');
+  await makeSample(folder, 1, join(command.folder, 'saved.db'));
+  const program = { folder, words: [clusterCall, folder, 'addMaster'] };
+  const { code, stderr } = await runOnFullDisk(program, { from: 0, only: 'mkdir master-1' });
+  expect([code, stderr]).toEqual([1, expect.stringMatching(fullDiskMessage)]);
+});
+
 test('the pre-upgrade backup is complete if it exists', { timeout }, async () => {
   await using command = new CommandLine();
   const folder = join(command.folder, 'data');

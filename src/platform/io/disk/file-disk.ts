@@ -16,7 +16,7 @@ import type { Port } from '../../../runtime/actor/port.ts';
 import type { DiskCommand, DiskEvent } from '../../../runtime/ports/disk-port.ts';
 import { replaceFile } from '../../system/files.ts';
 import { DiskReserve, reserveFile } from './disk-reserve.ts';
-import { isNoSpace } from './no-space.ts';
+import { fullMessage, isNoSpace } from './no-space.ts';
 import { syncFolder } from './sync-folder.ts';
 
 /** The arguments that every actor with a disk must have. */
@@ -52,7 +52,12 @@ export function openFileDisk(
   _self: unknown,
   { folder, isDurable }: DiskArgs,
 ): Port<DiskCommand> {
-  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  try {
+    mkdirSync(folder, { recursive: true, mode: 0o700 });
+  } catch (error) {
+    // An error loses its code on the way to the main thread.
+    throw isNoSpace(error) ? new Error(fullMessage(folder), { cause: error }) : error;
+  }
   const disk = new FileDisk(folder, isDurable, emit);
   return { handle: (command) => disk.handle(command), close: () => disk.close() };
 }
