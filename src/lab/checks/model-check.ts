@@ -82,6 +82,8 @@ export class ModelCheck {
   /** By the thread of the client and its number for the exchange. */
   readonly #asks = new Map<string, Exchange>();
   readonly #streams = new Map<string, Exchange>();
+  /** The requests that have had an interim response, by server and ticket. */
+  readonly #slowCalls = new Map<string, Judges>();
 
   /** `confirmsReads` is false if leaders trust their leases. */
   constructor(universe: Universe, claims: Claims, confirmsReads: boolean) {
@@ -222,12 +224,17 @@ export class ModelCheck {
   }
 
   #apiJudges(server: string, body: Body, isNew: boolean): Judges | null {
+    if (body.type === 'collect' && isApiServer(server)) return this.#takeSlowCall(`${server} ${body.request}`);
     const known = this.log.revision;
     const asked = apiRequestIn(server, body);
     if (asked?.type !== 'resource') return null;
     const settle = this.#deletions.asked(asked);
     this.#commits.asked(asked);
     const judgeReply = (response: ApiResponse): string | null => {
+      if (response.ticket !== undefined) {
+        this.#slowCalls.set(`${server} ${response.ticket}`, { judge: judgeReply });
+        return null;
+      }
       if (response.status < 500) settle?.();
       return this.#api.replyProblem(asked, response, known);
     };
@@ -242,6 +249,12 @@ export class ModelCheck {
       return faults.find((problem) => problem !== null) ?? null;
     };
     return { judge };
+  }
+
+  #takeSlowCall(key: string): Judges | null {
+    const judges = this.#slowCalls.get(key) ?? null;
+    this.#slowCalls.delete(key);
+    return judges;
   }
 }
 

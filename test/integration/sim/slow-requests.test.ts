@@ -2,8 +2,10 @@
  * Goal: components and the library wait for a slow request as long as the clients of Kubernetes do, and still leave a
  * silent API server soon. Method: webhooks that never answer and whose failure is ignored delay requests by their timeout.
  */
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Cluster, type ClusterOptions } from '../../../src/index.ts';
+import { ApiModel } from '../../../src/lab/checks/core/api-model.ts';
+import { ModelCheck } from '../../../src/lab/checks/model-check.ts';
 
 const labels = { app: 'web' };
 const spec = { containers: [{ name: 'web', image: 'web' }] };
@@ -134,3 +136,22 @@ test.each([
     await until(cluster, hasPods(cluster, 1), 30_000);
   },
 );
+
+test('the checks of the lab follow a slow deletion to its final response', async () => {
+  const cluster = await start({ nodes: 0 });
+  const claim = { note: vi.fn(), skip: vi.fn() };
+  const check = new ModelCheck(
+    cluster.inspection.universe,
+    { agreement: claim, deletions: claim, changes: claim },
+    true,
+  );
+  const judged = vi.spyOn(ApiModel.prototype, 'replyProblem');
+  onTestFinished(() => judged.mockRestore());
+  await cluster.api.create(deployment);
+  await until(cluster, hasPods(cluster, 2), 5_000);
+  await delay(cluster, 'DELETE', 'pods', [12]);
+  await cluster.api.patch('deployment/web', { spec: { replicas: 1 } });
+  await until(cluster, hasPods(cluster, 1), 20_000);
+  expect([claim.note.mock.calls, check.failure]).toEqual([[], null]);
+  expect(judged.mock.calls.flatMap(([{ verb }, { status }]) => (verb === 'delete' ? [status] : []))).toEqual([200]);
+});
