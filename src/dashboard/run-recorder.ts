@@ -22,6 +22,7 @@ import type { StoreLeadership } from '../store/protocol/store.ts';
 import type { Replica } from '../store/replica/replica.ts';
 import type { ReplicaRole } from './core/messages.ts';
 import { MasterOutages } from './master-outages.ts';
+import { joinSlowCalls } from './slow-calls.ts';
 import { FactReader, type StoredFact, storedFacts$ } from './stored-facts.ts';
 
 /** The master that has the key of an elected role. If its actor has died since, a restart does not make it lead. */
@@ -104,13 +105,13 @@ export class RunRecorder {
   }
 
   #listenToClients(): void {
-    const record: CallListener = (to, body, client = `client at ${memberOf(to)}`) => {
+    const record = joinSlowCalls((to, body, client = `client at ${memberOf(to)}`) => {
       const atMs = this.#nowMs();
       return (outcome) => {
         const operation = operationOf(to, body, outcome);
         if (operation !== null) this.#builder.noteOperation(client, { atMs, untilMs: this.#nowMs(), ...operation });
       };
-    };
+    });
     const ofClients = new WeakSet<object>();
     const onCall: CallListener = (to, body, client) => {
       ofClients.add(body);

@@ -3,6 +3,7 @@
  * silent API server soon. Method: webhooks that never answer and whose failure is ignored delay requests by their timeout.
  */
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { RunRecorder } from '../../../src/dashboard/run-recorder.ts';
 import { Cluster, type ClusterOptions } from '../../../src/index.ts';
 import { ApiModel } from '../../../src/lab/checks/core/api-model.ts';
 import { ModelCheck } from '../../../src/lab/checks/model-check.ts';
@@ -154,4 +155,16 @@ test('the checks of the lab follow a slow deletion to its final response', async
   await until(cluster, hasPods(cluster, 1), 20_000);
   expect([claim.note.mock.calls, check.failure]).toEqual([[], null]);
   expect(judged.mock.calls.flatMap(([{ verb }, { status }]) => (verb === 'delete' ? [status] : []))).toEqual([200]);
+});
+
+test('a run diagram draws a slow request until its final response', async () => {
+  const cluster = await start({ masters: 3, nodes: 0 });
+  await delay(cluster, 'CREATE', 'pods', [20]);
+  const recorder = new RunRecorder(cluster.inspection);
+  await cluster.api.create(pod);
+  recorder.close();
+  const drawn = recorder.recording().clients.flatMap(({ operations }) => operations);
+  expect(drawn.filter(({ text }) => text.startsWith('create'))).toMatchObject([
+    { text: expect.stringMatching(/: 201$/), untilMs: expect.closeTo(20_000, -3) },
+  ]);
 });

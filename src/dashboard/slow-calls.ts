@@ -1,0 +1,24 @@
+/** A slow API request is a series of asks, of which all but the last get an interim response. */
+import type { CallListener } from '../cluster/fabric/bridge.ts';
+import { collected, ticketIn } from '../kubernetes/client/exchange.ts';
+import type { ApiResponse } from '../kubernetes/protocol/apiserver.ts';
+import { isApiServer } from '../lab/replay/core/places.ts';
+import type { AskOutcome } from '../runtime/actor/flow.ts';
+
+/** Lets a listener see each request as one call, with its final outcome. */
+export function joinSlowCalls(listener: CallListener): CallListener {
+  const waiting = new Map<string, ReturnType<CallListener>>();
+  return (to, body, client) => {
+    const isCollect = body.type === 'collect';
+    if (!isApiServer(to) || !(isCollect || body.type === 'call')) return listener(to, body, client);
+    const key = isCollect ? `${to} ${body.request}` : '';
+    const onOutcome = waiting.get(key) ?? listener(to, body, client);
+    waiting.delete(key);
+    return (given) => {
+      const outcome = given as AskOutcome<ApiResponse>;
+      const ticket = ticketIn(outcome);
+      if (ticket === undefined) onOutcome(isCollect ? collected(outcome) : outcome);
+      else waiting.set(`${to} ${ticket}`, onOutcome);
+    };
+  };
+}
