@@ -126,9 +126,7 @@ test.for(scenarios.filter(({ isNightly }) => isFullSweep || !isNightly))(
       const { code, stderr, failed } = await runOnFullDisk(program, { from: point, count });
       await judge(readImage(folder));
       // A failed sync of its log stops a replica, like any failure of the disk. Then `status` has the reason.
-      // The first sync of a segment includes its folder.
-      const isLogSync = failed.includes('fdatasync') || (count !== undefined && /^sync master-\d+$/m.test(failed));
-      if (code !== 0 && !isLogSync) expect(stderr, failed).toMatch(fullDiskMessage);
+      if (code !== 0 && !failed.includes('fdatasync')) expect(stderr, failed).toMatch(fullDiskMessage);
     };
     await checkAll([
       ...operations.map(
