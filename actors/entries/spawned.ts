@@ -1,8 +1,8 @@
 /** The thread of spawned actors. */
 
 import { threadExports } from '../../src/cluster/actor-api/thread-exports.ts';
-import { makeConnectionsSafe } from '../../src/platform/io/safe-connections.ts';
 import { provideExports } from '../../src/platform/io/user-modules/packages.ts';
+import { makeConnectionsSafe } from '../../src/platform/nodejs/sockets/safe-connections.ts';
 import { runWorker } from '../../src/platform/threads/worker-main.ts';
 import { role } from '../spawned/main.ts';
 

@@ -2,7 +2,7 @@
 
 import { openClusterAccess } from '../../src/cluster/actor-api/cluster-access.ts';
 import { openModules } from '../../src/platform/io/modules.ts';
-import { threadScopes } from '../../src/platform/io/scopes/thread-scopes.ts';
+import { threadScopes } from '../../src/platform/nodejs/scopes/thread-scopes.ts';
 import { spawnedRole } from '../../src/runtime/spawned/spawned-role.ts';
 
 export const role = spawnedRole(openModules, threadScopes(), openClusterAccess);

@@ -1,5 +1,5 @@
 /** A worker thread of Piscina for simulated trials. It shares its code with the modules of users' tests. */
-import { holdGlobals } from '../platform/io/scopes/simulated-globals.ts';
+import { holdGlobals } from '../platform/nodejs/scopes/simulated-globals.ts';
 
 export { runDesign } from './designs/compare-designs.ts';
 export { recordTrial } from './engine/recorded-trial.ts';

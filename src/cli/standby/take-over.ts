@@ -1,6 +1,7 @@
 /** Makes the waiting process what the process of a command would have been, and runs the command. */
 
 import { closeSync, openSync } from 'node:fs';
+import { redirectOutput } from '../../platform/nodejs/output.ts';
 import { releaseWorkers } from '../../platform/threads/spare-workers.ts';
 import type { Invocation } from '../core/invocation.ts';
 import { visibleText } from '../core/visible-text.ts';
@@ -11,8 +12,6 @@ import { type Start, startedText, titleOf } from '../start.ts';
 import { printResult } from '../terminal.ts';
 import type { CommandChannel } from './messages.ts';
 import { type Call, type Output } from './messages.ts';
-
-const streams = ['stdout', 'stderr'] as const;
 
 /** A command that this process can run. */
 export interface Wanted {
@@ -57,16 +56,13 @@ function enterForeground(channel: CommandChannel): () => void {
   const report = (error: unknown): void => console.error(error);
   channel.socket.on('close', die);
   process.on('uncaughtExceptionMonitor', report);
-  for (const stream of streams) {
-    process[stream]._write = (bytes: Buffer, _encoding, done) => {
-      channel.send({ type: 'output', stream, bytes: bytes.toString('latin1') });
-      done();
-    };
-  }
+  const restore = redirectOutput((stream, bytes) =>
+    channel.send({ type: 'output', stream, bytes: bytes.toString('latin1') }),
+  );
   return () => {
     channel.socket.off('close', die);
     process.off('uncaughtExceptionMonitor', report);
-    for (const stream of streams) Reflect.deleteProperty(process[stream], '_write');
+    restore();
   };
 }
 

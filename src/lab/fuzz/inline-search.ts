@@ -4,7 +4,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { must } from '../../base/assert.ts';
 import { Random } from '../../base/random.ts';
-import { holdGlobals } from '../../platform/io/scopes/simulated-globals.ts';
+import { holdGlobals } from '../../platform/nodejs/scopes/simulated-globals.ts';
 import { violationsOf } from '../engine/core/violation.ts';
 import { readFailure } from '../engine/failure-file.ts';
 import { type RecordedTrial, recordTrial, type TrialRunner } from '../engine/recorded-trial.ts';

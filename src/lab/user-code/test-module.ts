@@ -3,10 +3,10 @@
 import { resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
-import { emptyScope, scopes } from '../../platform/io/scopes/scope.ts';
-import { enterSimulation } from '../../platform/io/scopes/simulated-globals.ts';
 import { compileModule } from '../../platform/io/user-modules/compile.ts';
 import { instantiateModule } from '../../platform/io/user-modules/instantiate.ts';
+import { emptyScope, scopes } from '../../platform/nodejs/scopes/scope.ts';
+import { enterSimulation } from '../../platform/nodejs/scopes/simulated-globals.ts';
 
 export interface TestModule {
   /** An ES module whose default export has the options: a path, or a `file:` URL. */

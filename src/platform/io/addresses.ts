@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
-import { isMapped } from '../system/port-mapping.ts';
+import { isMapped } from '../nodejs/sockets/port-mapping.ts';
 import { system } from '../system/system.ts';
 
 const own = '127.0.0.1';

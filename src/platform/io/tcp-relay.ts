@@ -6,10 +6,10 @@ import { isClusterAddress } from '../../base/pod-network.ts';
 import type { Port, PortFaults } from '../../runtime/actor/port.ts';
 import { cutLink, healthyLink, isBroken, type Link, PodLinks } from '../../runtime/ports/pod-faults.ts';
 import type { RelayCommand, RelayEvent } from '../../runtime/ports/relay-port.ts';
+import { reset } from '../nodejs/sockets/resets.ts';
 import { currentPodFaults, followPodFaults } from '../pod-fault-board.ts';
 import { disturbSockets, joinSockets } from './forwarding/joined-sockets.ts';
 import { closeAfterAccepting, type Listening, listenAt } from './listening.ts';
-import { reset } from './resets.ts';
 import { WaitingPort } from './waiting-port.ts';
 
 type Emit = (event: RelayEvent) => void;

@@ -1,21 +1,14 @@
 /** Runs in the thread of a container: creates its Container object and starts its program. */
 
-import { syncBuiltinESMExports } from 'node:module';
-import os, { getPriority, setPriority } from 'node:os';
+import { getPriority, setPriority } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { parentPort, workerData } from 'node:worker_threads';
 import { must } from '../../base/assert.ts';
-import { allowPrivilegedPorts, mapPodPorts } from '../../platform/system/port-mapping.ts';
-import { PortTable } from '../../platform/system/port-table.ts';
+import { becomePod } from '../../platform/nodejs/worker-pods/pod-thread.ts';
 import { system } from '../../platform/system/system.ts';
 import type { ContainerBirth, FromContainer } from '../../runtime/ports/container-thread.ts';
 import { Container, type ContainerMain } from '../container/container.ts';
 import { ContainerFaults } from '../container/container-faults.ts';
-import { mountVolumes } from '../container/pod-files.ts';
-import { confineToPod } from '../container/pod-network.ts';
-import { resolveAsPod } from '../container/pod-resolver.ts';
-import { leadToServices } from '../container/service-connections.ts';
-import { ServiceRoutes } from '../container/service-routes.ts';
 import { builtIns } from './built-ins.ts';
 import { missingTool, runTool } from './run-tool.ts';
 
@@ -33,25 +26,8 @@ export function runContainer(load: ImportProgram): void {
   const port = must(parentPort, 'a container runs in a worker thread');
   const container = new Container(birth, { ...env }, port);
   const faults = new ContainerFaults(birth, port);
-  captureOutput(container);
-  // This comes first, so that all other redirections see the addresses of pods.
-  if (birth.podPorts !== undefined) mapPodPorts(new PortTable(birth.podPorts.memory), birth.podPorts.nodeThread);
-  if (birth.hasOwnNetwork) {
-    allowPrivilegedPorts(birth.address);
-    confineToPod(birth.address, birth.hostname);
-  }
-  leadToServices(new ServiceRoutes(birth, port), faults);
-  resolveAsPod(birth, faults);
-  if (birth.start.type === 'module') showPod(birth, birth.start.url);
-  (globalThis as { container?: Container }).container = container;
+  becomePod(birth, container, port, faults);
   void start(birth, container, faults, load);
-}
-
-/** Gives a module and its packages the volumes and the host name of the pod. */
-function showPod(birth: ContainerBirth, moduleUrl: string): void {
-  mountVolumes(birth, moduleUrl);
-  os.hostname = (): string => birth.hostname;
-  syncBuiltinESMExports();
 }
 
 /** Lowers the priority of this thread. Only Linux has priorities for single threads. */
@@ -90,19 +66,4 @@ async function mainOf(url: string, load: ImportProgram): Promise<ContainerMain |
   if (url.startsWith('file:')) process.argv[1] = fileURLToPath(url);
   const exports = await load(url);
   return typeof exports.default === 'function' ? (exports.default as ContainerMain) : undefined;
-}
-
-/** Redirects `console` and `process.stdout` to the container's streams, with back-pressure. */
-function captureOutput({ stdout, stderr }: Container): void {
-  for (const [stream, output] of [
-    [process.stdout, stdout],
-    [process.stderr, stderr],
-  ] as const) {
-    stream.write = ((chunk: string | Uint8Array, ...rest: unknown[]) => {
-      output.write(chunk);
-      const callback = rest.at(-1);
-      if (typeof callback === 'function') process.nextTick(callback as () => void);
-      return true;
-    }) as typeof stream.write;
-  }
 }

@@ -6,7 +6,7 @@ import { isIPv4 } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { defaultServiceNetwork } from '../../base/service-network.ts';
 import { timerDelayMs } from '../../base/timer-limit.ts';
-import { isMapped } from '../../platform/system/port-mapping.ts';
+import { isMapped } from '../../platform/nodejs/sockets/port-mapping.ts';
 import type { Container } from '../container/container.ts';
 
 export interface Query {

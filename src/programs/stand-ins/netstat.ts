@@ -1,7 +1,7 @@
 /** The tool `netstat`. It reads the sockets of the machine from /proc, and shows those at the address of the pod. */
 
 import { readFile } from 'node:fs/promises';
-import { showPod } from '../../platform/system/port-mapping.ts';
+import { showPod } from '../../platform/nodejs/sockets/port-mapping.ts';
 import { system } from '../../platform/system/system.ts';
 import { optionTable, readOptions } from '../shell/options.ts';
 import { UnsupportedError } from '../shell/tool.ts';

@@ -5,9 +5,9 @@ import { once } from 'node:events';
 import { MessageChannel } from 'node:worker_threads';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { readRelayedDatagram, relayHeader } from '../../../src/node/network/relayed-datagram.ts';
-import { tcpPrototype, udpPrototype } from '../../../src/platform/system/socket-handles.ts';
+import { tcpPrototype, udpPrototype } from '../../../src/platform/nodejs/sockets/socket-handles.ts';
+import { leadToServices } from '../../../src/platform/nodejs/worker-pods/service-connections.ts';
 import { ContainerFaults } from '../../../src/programs/container/container-faults.ts';
-import { leadToServices } from '../../../src/programs/container/service-connections.ts';
 import { ServiceRoutes } from '../../../src/programs/container/service-routes.ts';
 import { noPodFaults } from '../../../src/runtime/ports/pod-faults.ts';
 

@@ -14,8 +14,8 @@ import type {
   SessionItem,
 } from '../../../src/kubernetes/protocol/runtime.ts';
 import type { RuntimeHandler } from '../../../src/kubernetes/protocol/runtime-handlers.ts';
+import { mapPodPorts } from '../../../src/platform/nodejs/sockets/port-mapping.ts';
 import { removeTreeSync } from '../../../src/platform/system/files.ts';
-import { mapPodPorts } from '../../../src/platform/system/port-mapping.ts';
 import { PortTable } from '../../../src/platform/system/port-table.ts';
 import { system } from '../../../src/platform/system/system.ts';
 import { OwnThread } from '../../../src/platform/threads/thread.ts';

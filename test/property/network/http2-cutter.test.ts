@@ -4,7 +4,7 @@
 import { expect, test } from 'vitest';
 import { concatBytes, equalBytes } from '../../../src/base/bytes.ts';
 import { Random } from '../../../src/base/random.ts';
-import { Http2Cutter } from '../../../src/node/network/http2-cutter.ts';
+import { Http2Cutter } from '../../../src/platform/nodejs/sockets/http2-cutter.ts';
 
 const [data, headers, settings, continuation] = [0, 1, 4, 9];
 const preface = new TextEncoder().encode('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');

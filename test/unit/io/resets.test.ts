@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { expect, test } from 'vitest';
-import { reset } from '../../../src/platform/io/resets.ts';
+import { reset } from '../../../src/platform/nodejs/sockets/resets.ts';
 
 async function pair(): Promise<readonly [Socket, Socket]> {
   const server = createServer({ allowHalfOpen: true }).listen(0, '127.0.0.1');

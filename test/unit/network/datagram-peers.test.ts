@@ -1,6 +1,6 @@
 /** Which datagrams of a pod count as answers, whatever the NetworkPolicies say. */
 import { expect, test } from 'vitest';
-import { DatagramPeers } from '../../../src/programs/container/datagram-peers.ts';
+import { DatagramPeers } from '../../../src/platform/nodejs/worker-pods/datagram-peers.ts';
 
 const client = { host: '127.16.0.2', port: 40_000 };
 

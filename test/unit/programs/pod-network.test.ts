@@ -7,7 +7,7 @@ import { createSocket, Socket as Datagrams } from 'node:dgram';
 import { once } from 'node:events';
 import { type AddressInfo, createConnection, Server, Socket } from 'node:net';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { confineToPod, PodNetwork } from '../../../src/programs/container/pod-network.ts';
+import { confineToPod, PodNetwork } from '../../../src/platform/nodejs/worker-pods/pod-network.ts';
 import { has } from '../../needs.ts';
 
 const own = '127.77.0.2';

@@ -14,8 +14,8 @@ import { createServer as createTlsServer, type TLSSocket, type Server as TlsServ
 import { unreachable } from '../../../base/assert.ts';
 import type { Port } from '../../../runtime/actor/port.ts';
 import type { GrpcCommand, GrpcEvent } from '../../../runtime/ports/grpc-port.ts';
-import { readByStream } from '../http/http1-servers.ts';
-import { readInPieces } from '../http/http2-servers.ts';
+import { readByStream } from '../../nodejs/sockets/http1-servers.ts';
+import { readInPieces } from '../../nodejs/sockets/http2-servers.ts';
 import { listenAt, OpenSockets } from '../listening.ts';
 import { organizationsOf } from '../organizations.ts';
 import { GrpcCall, statusCodes } from './grpc-call.ts';

@@ -5,7 +5,7 @@ import { threadId } from 'node:worker_threads';
 import { emptyBytes, ownBytes } from '../../../base/bytes.ts';
 import type { Port } from '../../../runtime/actor/port.ts';
 import type { DialerCommand, DialerEvent } from '../../../runtime/ports/dialer-port.ts';
-import { portTable } from '../../system/port-mapping.ts';
+import { portTable } from '../../nodejs/sockets/port-mapping.ts';
 import { listenAt, OpenSockets } from '../listening.ts';
 import { connectionsMax, dialerHost } from './limits.ts';
 

@@ -7,7 +7,7 @@ import { type RequestOptions, request } from 'node:https';
 import { connect, type Socket } from 'node:net';
 import { type SocketAddress, waysTo } from '../../../runtime/ports/routes.ts';
 import type { TunnelCredentials } from '../../../runtime/ports/tunnel-port.ts';
-import { portTable } from '../../system/port-mapping.ts';
+import { portTable } from '../../nodejs/sockets/port-mapping.ts';
 import { dialerHost, endpointConnectMs } from './limits.ts';
 
 type Connected = (socket: Socket) => void;

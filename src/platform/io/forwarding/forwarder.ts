@@ -14,7 +14,7 @@ import {
 } from '../../../runtime/ports/forward-port.ts';
 import { type Route, type RouteChanges, routeKey } from '../../../runtime/ports/routes.ts';
 import type { TunnelCredentials } from '../../../runtime/ports/tunnel-port.ts';
-import { reset } from '../resets.ts';
+import { reset } from '../../nodejs/sockets/resets.ts';
 import { HealthListener } from './health-listener.ts';
 import { listenersMax } from './limits.ts';
 import type { Listener } from './listener.ts';

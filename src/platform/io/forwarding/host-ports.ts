@@ -1,7 +1,7 @@
 /** Listens at the `hostPort`s of pods and forwards connections and datagrams to them. */
 import type { Socket } from 'node:net';
 import { type HostPortPlace, hostPortRefusal } from '../../../node/network/host-ports.ts';
-import { reset } from '../resets.ts';
+import { reset } from '../../nodejs/sockets/resets.ts';
 import type { Listener, ListenerOptions } from './listener.ts';
 import { TcpListener } from './tcp-listener.ts';
 import { UdpListener } from './udp-listener.ts';

@@ -5,7 +5,7 @@
  */
 import type { Socket } from 'node:net';
 import { isHealthy, type Link, type PacketFault } from '../../../runtime/ports/pod-faults.ts';
-import { reset } from '../resets.ts';
+import { reset } from '../../nodejs/sockets/resets.ts';
 import { FaultyDirection } from './faulty-direction.ts';
 import { halfOpenSilenceMs } from './limits.ts';
 

@@ -1,7 +1,7 @@
 /** Listens at one address of a Service and connects each client to an endpoint. */
 import { createServer, type Server, type Socket } from 'node:net';
 import type { SocketAddress } from '../../../runtime/ports/routes.ts';
-import { reset } from '../resets.ts';
+import { reset } from '../../nodejs/sockets/resets.ts';
 import { connectEndpoint } from './endpoint-connection.ts';
 import { joinSockets } from './joined-sockets.ts';
 import { connectionsMax } from './limits.ts';

@@ -2,8 +2,8 @@
 import type { Server as HttpServer } from 'node:http';
 import { createSecureServer, type Http2SecureServer, type ServerHttp2Session } from 'node:http2';
 import { Server } from 'node:net';
+import { readInPieces } from '../../nodejs/sockets/http2-servers.ts';
 import { closeAfterAccepting, OpenSockets } from '../listening.ts';
-import { readInPieces } from './http2-servers.ts';
 import { SilentServer } from './silent-server.ts';
 
 /** In PEM. */

@@ -8,8 +8,8 @@ import { unreachable } from '../../../base/assert.ts';
 import { switchedProtocols } from '../../../kubernetes/http/switched-protocols.ts';
 import type { Port } from '../../../runtime/actor/port.ts';
 import type { HostCertificate, IngressCommand, IngressEvent } from '../../../runtime/ports/ingress-port.ts';
+import { readInPieces } from '../../nodejs/sockets/http2-servers.ts';
 import { OpenSockets } from '../listening.ts';
-import { readInPieces } from './http2-servers.ts';
 import {
   hostOf,
   type IngressExchange,

@@ -8,10 +8,10 @@ import type { Dial } from '../../../runtime/ports/container-thread.ts';
 import { type Link, type PodFaults, PodLinks, type PodPlace } from '../../../runtime/ports/pod-faults.ts';
 import type { SocketAddress } from '../../../runtime/ports/routes.ts';
 import type { TunnelCredentials } from '../../../runtime/ports/tunnel-port.ts';
+import { reset } from '../../nodejs/sockets/resets.ts';
 import { connectEndpoint } from '../forwarding/endpoint-connection.ts';
 import { disturbSockets } from '../forwarding/joined-sockets.ts';
 import { LocalEnds } from '../forwarding/local-ends.ts';
-import { reset } from '../resets.ts';
 
 interface Connection {
   readonly from: PodPlace;

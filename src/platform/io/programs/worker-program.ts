@@ -14,7 +14,7 @@ import {
 } from '../../../runtime/ports/container-thread.ts';
 import type { PodFaults } from '../../../runtime/ports/pod-faults.ts';
 import type { RouteChanges, SocketAddress } from '../../../runtime/ports/routes.ts';
-import { portTable } from '../../system/port-mapping.ts';
+import { portTable } from '../../nodejs/sockets/port-mapping.ts';
 import { endpointConnectMs } from '../forwarding/limits.ts';
 import { faultWaitMs, firstTurnWaitMs, killWaitMs, measureWaitMs, workerHeapMbMin } from './limits.ts';
 import { exitCodes, type ProgramListener, type ProgramUsage } from './program.ts';

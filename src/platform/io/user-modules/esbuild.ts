@@ -2,7 +2,7 @@
 
 import { createRequire } from 'node:module';
 import type { TransformOptions, TransformResult } from 'esbuild';
-import { unscoped } from '../scopes/scope.ts';
+import { unscoped } from '../../nodejs/scopes/scope.ts';
 
 /** Yields each code that it needs transformed. A failure of esbuild is thrown into it. */
 export type Transforming<Result> = Generator<readonly [string, TransformOptions], Result, TransformResult>;

@@ -2,14 +2,14 @@
 import { createRequire } from 'node:module';
 import timers from 'node:timers';
 import timerPromises from 'node:timers/promises';
-import { guardedMicrotask, scopes } from '../scopes/scope.ts';
+import { guardedMicrotask, scopes } from '../../nodejs/scopes/scope.ts';
 import {
   type Callback,
   callbackTimers,
   promiseTimers,
   type StartTimer,
   timerScheduler,
-} from '../scopes/timer-functions.ts';
+} from '../../nodejs/scopes/timer-functions.ts';
 
 /** The globals that each file of the user has as variables. */
 export const timerNames = ['setTimeout', 'setInterval', 'setImmediate', 'queueMicrotask'] as const;

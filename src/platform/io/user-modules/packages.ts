@@ -4,8 +4,8 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import type { Link, StaticImport } from '../../../runtime/ports/modules-port.ts';
+import { emptyScope, scopes } from '../../nodejs/scopes/scope.ts';
 import { loadModule } from '../load-module.ts';
-import { emptyScope, scopes } from '../scopes/scope.ts';
 import { asNamespace, type Exports } from './interop.ts';
 
 const library = 'threemaster';

@@ -2,7 +2,7 @@
 
 import { randomUUID } from 'node:crypto';
 import { BroadcastChannel, receiveMessageOnPort } from 'node:worker_threads';
-import { unscoped } from '../../../../platform/io/scopes/scope.ts';
+import { unscoped } from '../../../../platform/nodejs/scopes/scope.ts';
 import type { Note } from '../../core/actors/journal.ts';
 
 /** `by` is the incarnation that writes. */

@@ -4,8 +4,9 @@
  */
 import crypto from 'node:crypto';
 import type { Random } from '../../../base/random.ts';
-import { patch, type Restore, type Simulate } from './patch.ts';
+import type { Restore } from '../patch.ts';
 import { type Simulated, unscoped } from './scope.ts';
+import { patch, type Simulate } from './scoped-patch.ts';
 import type { Callback } from './timer-functions.ts';
 
 type Bytes = ArrayBufferView | ArrayBufferLike;

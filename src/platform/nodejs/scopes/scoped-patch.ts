@@ -1,11 +1,11 @@
-/** Two ways to replace a member of a global object or a built-in module, until the returned function is called. */
+/** Patches whose effect depends on the scope of their caller. */
+
+import { type Restore, redefine, replace } from '../patch.ts';
 import { currentSimulation, type Simulated, scopes } from './scope.ts';
 import type { Callback } from './timer-functions.ts';
 
-export type Restore = () => void;
-
 /** Replaces a function for callers in a simulation. `real` calls the original. */
-export type Simulate = (simulated: Simulated, args: unknown[], real: () => unknown) => unknown;
+export type Simulate = (simulated: Simulated, args: unknown[], real: () => unknown, self: never) => unknown;
 
 /** Returns a function that looks like `real`, and calls it unless the caller is in a simulation. */
 export function simulating<Real extends object>(real: Real, simulate: Simulate): Real {
@@ -13,24 +13,15 @@ export function simulating<Real extends object>(real: Real, simulate: Simulate):
     apply(target, self, args) {
       const simulated = currentSimulation();
       if (simulated === undefined) return Reflect.apply(target as Callback, self, args);
-      return simulate(simulated, args, () => Reflect.apply(target as Callback, self, args));
+      return simulate(simulated, args, () => Reflect.apply(target as Callback, self, args), self as never);
     },
   });
 }
 
-/** Replaces a function by assignment. It stays an ordinary property, so a test can still spy on it. */
+/** Replaces a function for callers in a simulation. */
 export function patch(holder: object, name: string, simulate: Simulate): Restore {
   const members = holder as Record<string, object>;
-  const isOwn = Object.hasOwn(holder, name);
-  const real = members[name] as object;
-  const patched = simulating(real, simulate);
-  members[name] = patched;
-  return () => {
-    // A later patch must stay.
-    if (members[name] !== patched) return;
-    if (isOwn) members[name] = real;
-    else delete members[name];
-  };
+  return replace(members, name, simulating(members[name] as object, simulate));
 }
 
 /**
@@ -49,11 +40,10 @@ export function route(holder: object, name: string, inScope: (assigned: never) =
     if (this === holder) assigned = value;
     else Object.defineProperty(this, name, { ...ordinary, value });
   }
-  Object.defineProperty(holder, name, { get, set, configurable: true, enumerable: ordinary.enumerable });
+  const restore = redefine(holder, name, { get, set });
   return () => {
-    if (Object.getOwnPropertyDescriptor(holder, name)?.get !== get) return;
-    if (assigned !== first) Object.defineProperty(holder, name, { ...ordinary, value: assigned });
-    else if (former === undefined) Reflect.deleteProperty(holder, name);
-    else Object.defineProperty(holder, name, former);
+    const isCurrent = Object.getOwnPropertyDescriptor(holder, name)?.get === get;
+    restore();
+    if (isCurrent && assigned !== first) redefine(holder, name, { ...ordinary, value: assigned });
   };
 }

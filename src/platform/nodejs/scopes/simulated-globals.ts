@@ -1,24 +1,25 @@
 /** Replaces the globals of this thread while it runs simulated code. All other callers get the real ones. */
-import { syncBuiltinESMExports } from 'node:module';
-import { patch, type Restore, route } from './patch.ts';
+
+import { publishPatches, type Restore, restoreAll, whileUsed } from '../patch.ts';
 import { noticeRealIo } from './real-io.ts';
 import { emptyScope, guardedMicrotask, scopes } from './scope.ts';
+import { patch, route } from './scoped-patch.ts';
 import { simulateChance } from './simulated-chance.ts';
 import { simulateTime } from './simulated-time.ts';
 import type { Callback } from './timer-functions.ts';
 
 /** Keeps the replacements until the result is called. A search holds them, because each change is slow. */
-export const holdGlobals = shared(() => {
+export const holdGlobals = whileUsed(() => {
   const restores = [...simulateTime(), ...simulateChance(), ...noticeRealIo(), ...catchUncaught()];
-  scopes.run(emptyScope, syncBuiltinESMExports);
+  scopes.run(emptyScope, publishPatches);
   return () => {
-    for (const restore of restores) restore();
-    scopes.run(undefined, syncBuiltinESMExports);
+    restoreAll(restores);
+    scopes.run(undefined, publishPatches);
   };
 });
 
 /** Must be called before code runs in a simulated scope, and the result afterwards. */
-export const enterSimulation = shared(() => {
+export const enterSimulation = whileUsed(() => {
   const release = holdGlobals();
   return () => {
     release();
@@ -26,20 +27,6 @@ export const enterSimulation = shared(() => {
     scopes.disable();
   };
 });
-
-/** Returns a function that calls `apply` for its first user. The last user to end undoes that. */
-function shared(apply: () => Restore): () => Restore {
-  let users = 0;
-  let restore: Restore;
-  return () => {
-    users += 1;
-    if (users === 1) restore = apply();
-    return () => {
-      users -= 1;
-      if (users === 0) restore();
-    };
-  };
-}
 
 /** A listener would not do, because that of a test runner would still fail the test. */
 function catchUncaught(): readonly Restore[] {

@@ -6,13 +6,13 @@
  */
 
 import dns, { type LookupAddress, type LookupOptions } from 'node:dns';
-import { syncBuiltinESMExports } from 'node:module';
 import { isIP } from 'node:net';
-import type { ContainerBirth } from '../../runtime/ports/container-thread.ts';
-import type { ContainerFaults } from './container-faults.ts';
-import { ContainerPaths } from './container-paths.ts';
+import type { ContainerFaults } from '../../../programs/container/container-faults.ts';
+import { ContainerPaths } from '../../../programs/container/container-paths.ts';
+import { type AskServers, type Family, PodNames } from '../../../programs/container/pod-names.ts';
+import type { ContainerBirth } from '../../../runtime/ports/container-thread.ts';
+import { publishPatches, replace } from '../patch.ts';
 import { FaultyQueries } from './faulty-queries.ts';
-import { type AskServers, type Family, PodNames } from './pod-names.ts';
 
 type Callback = (error: Error | null, found?: string | readonly LookupAddress[], family?: number) => void;
 type Functions = Record<string, (...args: unknown[]) => unknown>;
@@ -36,13 +36,13 @@ export function resolveAsPod(birth: ContainerBirth, faults: ContainerFaults): vo
   if (names.servers.servers.length === 0) return;
   leadLookups(names);
   leadResolvers(names, queries);
-  syncBuiltinESMExports();
+  publishPatches();
 }
 
 function leadLookups(names: PodNames): void {
   const { lookup, promises } = dns;
   const { lookup: lookupLater } = promises;
-  dns.lookup = ((hostname: unknown, ...rest: [unknown, unknown?]): unknown => {
+  replace(dns, 'lookup', ((hostname: unknown, ...rest: [unknown, unknown?]): unknown => {
     const callback = rest.at(-1) as Callback;
     const asked = askedFor(hostname, rest.length > 1 ? rest[0] : undefined);
     // The original function reports invalid arguments and handles addresses.
@@ -58,13 +58,13 @@ function leadLookups(names: PodNames): void {
       (error: Error) => process.nextTick(callback, error),
     );
     return {};
-  }) as typeof lookup;
-  promises.lookup = (async (hostname: unknown, options?: unknown): Promise<unknown> => {
+  }) as typeof lookup);
+  replace(promises, 'lookup', (async (hostname: unknown, options?: unknown): Promise<unknown> => {
     const asked = askedFor(hostname, options);
     if (asked === null) return Reflect.apply(lookupLater, promises, [hostname, options]);
     const sorted = inOrder(await names.find(asked.name, asked.family), asked.isSixFirst);
     return asked.isAll ? sorted : sorted[0];
-  }) as typeof lookupLater;
+  }) as typeof lookupLater);
 }
 
 interface Asked {
@@ -100,35 +100,43 @@ function leadResolvers(names: PodNames, queries: FaultyQueries): void {
     queries.add(new OwnResolver());
     // `setServers` also restores the original functions, which then use these servers.
     setServers(names.servers.servers);
-    syncBuiltinESMExports();
+    publishPatches();
   };
   // The types of Node.js have no common signature for these functions.
   for (const module of [dns, dns.promises] as unknown as Functions[]) {
     for (const name of [...sharedResolver, 'setServers']) {
       const own = module[name];
       if (own === undefined) continue;
-      module[name] = (...args) => {
+      replace(module, name, (...args) => {
         lead();
         const current = name === 'setServers' ? own : module[name];
         return current?.(...args);
-      };
+      });
     }
   }
   const serversOf = (): readonly string[] => names.servers.servers;
-  dns.Resolver = class extends dns.Resolver {
-    constructor(...args: ConstructorParameters<typeof dns.Resolver>) {
-      super(...args);
-      queries.add(this, ...args);
-      this.setServers(serversOf());
-    }
-  };
-  dns.promises.Resolver = class extends dns.promises.Resolver {
-    constructor(...args: ConstructorParameters<typeof dns.promises.Resolver>) {
-      super(...args);
-      queries.add(this, ...args);
-      this.setServers(serversOf());
-    }
-  };
+  replace(
+    dns,
+    'Resolver',
+    class extends dns.Resolver {
+      constructor(...args: ConstructorParameters<typeof dns.Resolver>) {
+        super(...args);
+        queries.add(this, ...args);
+        this.setServers(serversOf());
+      }
+    },
+  );
+  replace(
+    dns.promises,
+    'Resolver',
+    class extends dns.promises.Resolver {
+      constructor(...args: ConstructorParameters<typeof dns.promises.Resolver>) {
+        super(...args);
+        queries.add(this, ...args);
+        this.setServers(serversOf());
+      }
+    },
+  );
 }
 
 const OwnResolver = dns.promises.Resolver;

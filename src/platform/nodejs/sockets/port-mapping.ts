@@ -8,9 +8,11 @@
  * see those of pods. Only the threads of a cluster do this, not the thread of the user.
  */
 import { threadId } from 'node:worker_threads';
-import { isInDefaultPodNetwork } from '../../base/pod-network.ts';
-import type { PodPort, PortTable, Protocol } from './port-table.ts';
-import { setImmediate } from './real-immediates.ts';
+import { isInDefaultPodNetwork } from '../../../base/pod-network.ts';
+import type { PodPort, PortTable, Protocol } from '../../system/port-table.ts';
+import { setImmediate } from '../../system/real-immediates.ts';
+import { system } from '../../system/system.ts';
+import { replace } from '../patch.ts';
 import {
   type BoundHandle,
   errorNumber,
@@ -20,7 +22,6 @@ import {
   type UdpHandle,
   udpPrototype,
 } from './socket-handles.ts';
-import { system } from './system.ts';
 
 const loopback = '127.0.0.1';
 /** An IPv4 address has this prefix in the notation of IPv6. */
@@ -96,7 +97,7 @@ function mapOwnEnd(protocol: Protocol, prototype: BoundHandle): void {
   const removals = new WeakMap<BoundHandle, () => void>();
   for (const name of ['bind', 'bind6'] as const) {
     const bind = prototype[name];
-    prototype[name] = function (this: BoundHandle, host, port, flags): number {
+    replace(prototype, name, function (this: BoundHandle, host, port, flags): number {
       if (table === null) return bind.call(this, host, port, flags);
       if (!isMapped(host)) {
         const result = bind.call(this, host, port, flags);
@@ -112,61 +113,61 @@ function mapOwnEnd(protocol: Protocol, prototype: BoundHandle): void {
       if (typeof added === 'string') return errorNumber(added);
       removals.set(this, added);
       return 0;
-    };
+    });
   }
-  prototype.close = function (this: BoundHandle, ...args): void {
+  replace(prototype, 'close', function (this: BoundHandle, ...args): void {
     removals.get(this)?.();
     removals.delete(this);
     close.apply(this, args);
-  };
+  });
   for (const name of ['getsockname', 'getpeername'] as const) {
     const get = prototype[name];
-    prototype[name] = function (this: BoundHandle, end): number {
+    replace(prototype, name, function (this: BoundHandle, end): number {
       const error = get.call(this, end);
       if (error === 0) showPod(protocol, end);
       return error;
-    };
+    });
   }
 }
 
 function mapConnections(prototype: TcpHandle): void {
   for (const name of ['connect', 'connect6'] as const) {
     const connect = prototype[name];
-    prototype[name] = function (this: TcpHandle, request, host, port): number {
+    replace(prototype, name, function (this: TcpHandle, request, host, port): number {
       const to = onMachine('tcp', host, port);
       if (to !== null) return connect.call(this, request, to.host, to.port);
       setImmediate(() => request.oncomplete(errorNumber('ECONNREFUSED'), this, request, false, false));
       return 0;
-    };
+    });
   }
 }
 
 function mapDatagrams(prototype: UdpHandle): void {
   for (const name of ['connect', 'connect6'] as const) {
     const connect = prototype[name];
-    prototype[name] = function (this: UdpHandle, host, port): number {
+    replace(prototype, name, function (this: UdpHandle, host, port): number {
       const to = onMachine('udp', host, port);
       return to === null ? errorNumber('ECONNREFUSED') : connect.call(this, to.host, to.port);
-    };
+    });
   }
   for (const name of ['send', 'send6'] as const) {
     const send = prototype[name];
-    prototype[name] = function (this: UdpHandle, request, list, count, ...rest): number {
+    replace(prototype, name, function (this: UdpHandle, request, list, count, ...rest): number {
       const [port, host, hasCallback] = rest;
       if (typeof port !== 'number' || typeof host !== 'string') return send.call(this, request, list, count, ...rest);
       const to = onMachine('udp', host, port);
       // A datagram that nobody takes counts as sent.
       if (to === null) return list.reduce((sum, { length }) => sum + length, 1);
       return send.call(this, request, list, count, to.port, to.host, hasCallback);
-    };
+    });
   }
   const { recvStart } = prototype;
-  prototype.recvStart = function (this: UdpHandle): number {
+  replace(prototype, 'recvStart', function (this: UdpHandle): number {
     const { onmessage } = this;
     this.onmessage = (bytes, handle, buffer, from): void => {
       if (from !== undefined) showPod('udp', from);
       onmessage.call(this, bytes, handle, buffer, from);
     };
     return recvStart.call(this);
-  };
+  });
 }

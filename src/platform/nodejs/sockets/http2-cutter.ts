@@ -7,7 +7,7 @@
  * then the data have no reader. A thread that has ended takes no more pieces. So data in a separate piece never arrive
  * at a stream without a reader.
  */
-import { assert } from '../../base/assert.ts';
+import { assert } from '../../../base/assert.ts';
 
 /** RFC 9113 §3.4: the client's first 24 bytes are no frame. */
 const prefaceBytes = 24;

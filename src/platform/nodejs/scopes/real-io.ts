@@ -6,8 +6,9 @@ import dns from 'node:dns';
 import fs from 'node:fs';
 import net from 'node:net';
 import zlib from 'node:zlib';
-import { patch, type Restore } from './patch.ts';
+import type { Restore } from '../patch.ts';
 import { unscoped } from './scope.ts';
+import { patch } from './scoped-patch.ts';
 
 export function noticeRealIo(): readonly Restore[] {
   const notice = (holder: object, name: string, call = name): Restore =>

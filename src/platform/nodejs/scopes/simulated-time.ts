@@ -3,8 +3,9 @@ import { performance } from 'node:perf_hooks';
 import timers from 'node:timers';
 import timerPromises from 'node:timers/promises';
 import { original } from '../../../waiting/real-timers.ts';
-import { patch, type Restore, route, type Simulate, simulating } from './patch.ts';
+import type { Restore } from '../patch.ts';
 import { currentSimulation, type Simulated } from './scope.ts';
+import { patch, route, type Simulate, simulating } from './scoped-patch.ts';
 import { SimulatedTimer } from './simulated-timer.ts';
 import { callbackTimers, promiseTimers, type StartTimer, timerScheduler } from './timer-functions.ts';
 

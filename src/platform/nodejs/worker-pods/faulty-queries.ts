@@ -3,8 +3,9 @@
  * past all sockets, so they wait before they are handed to it.
  */
 import type { ResolverOptions } from 'node:dns';
-import { nameServerEnd } from '../../runtime/ports/pod-faults.ts';
-import type { ContainerFaults } from './container-faults.ts';
+import type { ContainerFaults } from '../../../programs/container/container-faults.ts';
+import { nameServerEnd } from '../../../runtime/ports/pod-faults.ts';
+import { replace } from '../patch.ts';
 
 interface Query {
   oncomplete(error: string): void;
@@ -40,11 +41,11 @@ export class FaultyQueries {
     const waiting = this.#waiting;
     for (const [name, own] of Object.entries(prototype)) {
       if (!/^(query|getHostByAddr$|cancel$)/.test(name)) continue;
-      prototype[name] = function (query, asked): number {
+      replace(prototype, name, function (query, asked): number {
         if (name !== 'cancel') return hold(this, query, () => own.call(this, query, asked));
         for (const fail of waiting.get(this) ?? []) fail('ECANCELLED');
         return own.call(this, query, asked);
-      };
+      });
     }
   }
 

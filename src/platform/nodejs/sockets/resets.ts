@@ -4,6 +4,7 @@
  * instead.
  */
 import { Socket } from 'node:net';
+import { replace } from '../patch.ts';
 
 /** Resets a connection. One with TLS cannot send a reset, but its other side misses the end of the data. */
 export function reset(socket: Socket): void {
@@ -15,9 +16,9 @@ export function reset(socket: Socket): void {
 /** Does this for all connections that programs of this thread reset. */
 export function closeFailingResets(): void {
   const { resetAndDestroy } = Socket.prototype;
-  Socket.prototype.resetAndDestroy = function resetOrClose(this: Socket): Socket {
+  replace(Socket.prototype, 'resetAndDestroy', function resetOrClose(this: Socket): Socket {
     return isSendingEnd(this) ? this.destroy() : resetAndDestroy.call(this);
-  };
+  });
 }
 
 function isSendingEnd({ writableEnded, writableFinished, writableLength }: Socket): boolean {

@@ -3,7 +3,7 @@
 import { createSocket } from 'node:dgram';
 import { Socket } from 'node:net';
 import { getSystemErrorMap } from 'node:util';
-import { must } from '../../base/assert.ts';
+import { must } from '../../../base/assert.ts';
 
 /**
  * The request object that Node.js passes to the operating system for a connection. `oncomplete` receives 0 or a

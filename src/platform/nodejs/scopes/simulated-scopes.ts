@@ -2,9 +2,9 @@
 import type { Random } from '../../../base/random.ts';
 import type { ActorScope, ActorScopes, ScopeOwner } from '../../../runtime/ports/actor-scopes.ts';
 import { setImmediate } from '../../system/real-immediates.ts';
+import type { Restore } from '../patch.ts';
 import { busyClock } from './busy-clock.ts';
 import { Delays } from './delays.ts';
-import type { Restore } from './patch.ts';
 import { type Scope, scopes, unscoped } from './scope.ts';
 import { enterSimulation } from './simulated-globals.ts';
 import { simulatedTimers, type TimerOwner } from './simulated-timer.ts';

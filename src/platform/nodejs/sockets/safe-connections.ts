@@ -1,5 +1,5 @@
-import { readAllByStream } from './http/http1-servers.ts';
-import { readAllInPieces } from './http/http2-servers.ts';
+import { readAllByStream } from './http1-servers.ts';
+import { readAllInPieces } from './http2-servers.ts';
 import { closeFailingResets } from './resets.ts';
 
 /**

@@ -6,9 +6,10 @@
 import fs from 'node:fs';
 import { dirname, posix, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { ContainerPath, mountAt } from '../../platform/system/container-path.ts';
-import { errorNumber } from '../../platform/system/socket-handles.ts';
-import type { ContainerBirth } from '../../runtime/ports/container-thread.ts';
+import type { ContainerBirth } from '../../../runtime/ports/container-thread.ts';
+import { ContainerPath, mountAt } from '../../system/container-path.ts';
+import { replace } from '../patch.ts';
+import { errorNumber } from '../sockets/socket-handles.ts';
 
 type Call = (...args: unknown[]) => unknown;
 type Mount = Omit<ContainerBirth['mounts'][number], 'containerPath'> & { readonly containerPath: ContainerPath };
@@ -35,23 +36,23 @@ const uses: Readonly<Record<string, readonly Use[]>> = {
 /** These calls return a path. */
 const returnsPath: ReadonlySet<string> = new Set(['realpath', 'readlink', 'mkdtemp', 'mkdir']);
 
-/** Changes `node:fs` for this thread. The caller must then call `syncBuiltinESMExports`. */
+/** Changes `node:fs` for this thread. The caller must then call `publishPatches`. */
 export function mountVolumes(birth: ContainerBirth, moduleUrl: string): void {
   if (birth.mounts.length === 0) return;
   const volumes = new Volumes(birth, moduleUrl);
-  const replace = (holder: object, key: string, name: string, style: Style): void => {
+  const redirectMember = (holder: object, key: string, name: string, style: Style): void => {
     const own = Reflect.get(holder, key) as (Call & { readonly native?: Call }) | undefined;
     if (own === undefined) return;
     const redirected = redirect(own, name, style, volumes);
     // Such as `native`, and the symbols of `util.promisify`.
     Object.defineProperties(redirected, Object.getOwnPropertyDescriptors(own));
     if (own.native !== undefined) Reflect.set(redirected, 'native', redirect(own.native, name, style, volumes));
-    Reflect.set(holder, key, redirected);
+    replace(holder as Record<string, Call>, key, redirected);
   };
   for (const name of Object.keys(uses)) {
-    replace(fs.promises, name, name, 'promise');
-    replace(fs, name, name, 'callback');
-    replace(fs, `${name}Sync`, name, 'sync');
+    redirectMember(fs.promises, name, name, 'promise');
+    redirectMember(fs, name, name, 'callback');
+    redirectMember(fs, `${name}Sync`, name, 'sync');
   }
 }
 

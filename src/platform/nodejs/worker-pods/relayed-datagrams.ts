@@ -2,34 +2,35 @@
  * Lets the UDP sockets of this thread exchange datagrams with pods of other machines, through the relay of the node.
  * The program sees the addresses of the pods.
  */
-import { readRelayedDatagram, relayHeader, relayHeaderBytes } from '../../node/network/relayed-datagram.ts';
-import type { SendRequest, UdpHandle } from '../../platform/system/socket-handles.ts';
-import type { SocketAddress } from '../../runtime/ports/routes.ts';
-import type { ServiceRoutes } from './service-routes.ts';
+import { readRelayedDatagram, relayHeader, relayHeaderBytes } from '../../../node/network/relayed-datagram.ts';
+import type { ServiceRoutes } from '../../../programs/container/service-routes.ts';
+import type { SocketAddress } from '../../../runtime/ports/routes.ts';
+import { replace } from '../patch.ts';
+import type { SendRequest, UdpHandle } from '../sockets/socket-handles.ts';
 
 /** Changes the handles of all sockets. */
 export function relayDatagrams(prototype: UdpHandle, routes: ServiceRoutes): void {
   const { connect, disconnect, getpeername, recvStart, send } = prototype;
   /** The pods to which sockets are connected. The system has connected these sockets to the relay. */
   const connected = new WeakMap<UdpHandle, SocketAddress>();
-  prototype.connect = function (this: UdpHandle, host, port): number {
+  replace(prototype, 'connect', function (this: UdpHandle, host, port): number {
     const relay = routes.relayFor(host);
     if (relay === null) return connect.call(this, host, port);
     const error = connect.call(this, relay.host, relay.port);
     if (error === 0) connected.set(this, { host, port });
     return error;
-  };
-  prototype.disconnect = function (this: UdpHandle): number {
+  });
+  replace(prototype, 'disconnect', function (this: UdpHandle): number {
     connected.delete(this);
     return disconnect.call(this);
-  };
-  prototype.getpeername = function (this: UdpHandle, end): number {
+  });
+  replace(prototype, 'getpeername', function (this: UdpHandle, end): number {
     const error = getpeername.call(this, end);
     const pod = connected.get(this);
     if (error === 0 && pod !== undefined) Object.assign(end, { address: pod.host, port: pod.port });
     return error;
-  };
-  prototype.send = function (this: UdpHandle, request, list, count, ...rest): number {
+  });
+  replace(prototype, 'send', function (this: UdpHandle, request, list, count, ...rest): number {
     const [port, host, hasCallback] = rest;
     const isAddressed = typeof port === 'number' && typeof host === 'string';
     const pod = isAddressed ? { host, port } : connected.get(this);
@@ -39,8 +40,8 @@ export function relayDatagrams(prototype: UdpHandle, routes: ServiceRoutes): voi
     const to = relay === null ? rest : [relay.port, relay.host, hasCallback];
     const result = send.call(this, withoutHeader(request, relayed), relayed, count + 1, ...to);
     return result > 0 ? result - relayHeaderBytes : result;
-  };
-  prototype.recvStart = function (this: UdpHandle): number {
+  });
+  replace(prototype, 'recvStart', function (this: UdpHandle): number {
     const { onmessage } = this;
     this.onmessage = (bytes, handle, buffer, from): void => {
       const isRelayed = from !== undefined && routes.isRelay({ host: from.address, port: from.port });
@@ -51,7 +52,7 @@ export function relayDatagrams(prototype: UdpHandle, routes: ServiceRoutes): voi
       return onmessage.call(this, datagram.bytes.length, handle, datagram.bytes, { ...from, address, port });
     };
     return recvStart.call(this);
-  };
+  });
 }
 
 /** A connected socket receives datagrams only from the other side. */

@@ -1,15 +1,15 @@
 /**
  * Makes HTTP/2 servers safe in threads that can end at any time. Node.js would abort the process if such a thread ended
- * while it reads the body of a request; src/node/network/http2-cutter.ts explains the reason. So sessions do not read
+ * while it reads the body of a request; src/platform/nodejs/sockets/http2-cutter.ts explains the reason. So sessions do not read
  * from their sockets themselves, but receive the data in safe pieces. This costs about 10 us for each request.
  */
 import http2, { type Http2SecureServer, type Http2Server, type Http2Session } from 'node:http2';
-import { syncBuiltinESMExports } from 'node:module';
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { must } from '../../../base/assert.ts';
-import { Http2Cutter } from '../../../node/network/http2-cutter.ts';
+import { publishPatches, replace } from '../patch.ts';
 import { readByStream } from './http1-servers.ts';
+import { Http2Cutter } from './http2-cutter.ts';
 
 type Server = Http2Server | Http2SecureServer;
 type Listener = (...args: unknown[]) => void;
@@ -40,9 +40,9 @@ export function readInPieces<S extends Server>(server: S, describe = describeAs)
 export function readAllInPieces(): void {
   for (const name of ['createServer', 'createSecureServer'] as const) {
     const create = http2[name] as (...args: unknown[]) => Server;
-    Object.assign(http2, { [name]: (...args: unknown[]) => readInPieces(create(...args), describeAsTls) });
+    replace(http2, name, ((...args: unknown[]) => readInPieces(create(...args), describeAsTls)) as never);
   }
-  syncBuiltinESMExports();
+  publishPatches();
 }
 
 /** A socket without a native handle, as the HTTP/2 module accepts it. It has the data of the real socket, in pieces. */

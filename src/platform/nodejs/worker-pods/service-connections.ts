@@ -12,7 +12,14 @@
  */
 
 import { performance } from 'node:perf_hooks';
-import { defaultServiceNetwork } from '../../base/service-network.ts';
+import { defaultServiceNetwork } from '../../../base/service-network.ts';
+import type { ContainerFaults } from '../../../programs/container/container-faults.ts';
+import { connectTimeoutMs, type ServiceRoutes } from '../../../programs/container/service-routes.ts';
+import { inUsualNotation } from '../../../runtime/ports/connection-rules.ts';
+import type { Dial } from '../../../runtime/ports/container-thread.ts';
+import type { Link, PodLinks } from '../../../runtime/ports/pod-faults.ts';
+import { routeKey, type SocketAddress } from '../../../runtime/ports/routes.ts';
+import { replace } from '../patch.ts';
 import {
   type ConnectRequest,
   errorNumber,
@@ -21,16 +28,10 @@ import {
   tcpPrototype,
   type UdpHandle,
   udpPrototype,
-} from '../../platform/system/socket-handles.ts';
-import { inUsualNotation } from '../../runtime/ports/connection-rules.ts';
-import type { Dial } from '../../runtime/ports/container-thread.ts';
-import type { Link, PodLinks } from '../../runtime/ports/pod-faults.ts';
-import { routeKey, type SocketAddress } from '../../runtime/ports/routes.ts';
-import type { ContainerFaults } from './container-faults.ts';
+} from '../sockets/socket-handles.ts';
 import { DatagramPeers } from './datagram-peers.ts';
 import { disturbDatagrams } from './faulty-datagrams.ts';
 import { relayDatagrams } from './relayed-datagrams.ts';
-import { connectTimeoutMs, type ServiceRoutes } from './service-routes.ts';
 
 const refused = errorNumber('ECONNREFUSED');
 const timedOut = errorNumber('ETIMEDOUT');
@@ -63,7 +64,7 @@ function leadStreams(routes: ServiceRoutes, faults: ContainerFaults): void {
     const isRelayed = routes.isPeer(host) || routes.isApi(endpoint);
     return isRelayed ? throughNode.call(this, request, endpoint) : open.call(this, request, host, port);
   };
-  prototype.connect = function (this: TcpHandle, request, host, port): number {
+  replace(prototype, 'connect', function (this: TcpHandle, request, host, port): number {
     const key = routeKey({ protocol: 'tcp', host, port });
     const known = routes.choose(key);
     const others = isForServices(host) ? [] : [{ host, port }];
@@ -73,14 +74,14 @@ function leadStreams(routes: ServiceRoutes, faults: ContainerFaults): void {
     if (known !== undefined) begin(known);
     else routes.ask(key, begin);
     return 0;
-  };
+  });
   // An address such as `::ffff:127.0.0.1` is one of IPv4, for which the same rules apply.
-  prototype.connect6 = function (this: TcpHandle, request, host, port): number {
+  replace(prototype, 'connect6', function (this: TcpHandle, request, host, port): number {
     const usual = inUsualNotation(host);
     if (usual !== null) return this.connect(request, usual, port);
     const isPermitted = host === '::1' || routes.permits('TCP', { host, port });
     return isPermitted ? open6.call(this, request, host, port) : refuse(this, request);
-  };
+  });
 }
 
 /** Returns the function that waits until a handshake could cross the link to a peer, and lets the node connect. */
@@ -189,14 +190,14 @@ function leadDatagrams(routes: ServiceRoutes, faults: ContainerFaults): void {
   disturbDatagrams(prototype, routes, faults);
   const { connect, send, recvStart } = prototype;
   const peers = new DatagramPeers();
-  prototype.recvStart = function (this: UdpHandle): number {
+  replace(prototype, 'recvStart', function (this: UdpHandle): number {
     const { onmessage } = this;
     this.onmessage = (bytes, handle, buffer, from): void => {
       if (from !== undefined) peers.note(this, { host: from.address, port: from.port }, performance.now());
       onmessage.call(this, bytes, handle, buffer, from);
     };
     return recvStart.call(this);
-  };
+  });
   const flows = new WeakMap<UdpHandle, Map<string, SocketAddress>>();
   /**
    * Returns the endpoint for the datagrams of this socket. Returns null if the Service does not accept connections from
@@ -218,12 +219,12 @@ function leadDatagrams(routes: ServiceRoutes, faults: ContainerFaults): void {
   };
   const isForbidden = (endpoint: SocketAddress): boolean =>
     !routes.permits('UDP', endpoint) || isForServices(endpoint.host);
-  prototype.connect = function (this: UdpHandle, host, port): number {
+  replace(prototype, 'connect', function (this: UdpHandle, host, port): number {
     const endpoint = lead(this, host, port);
     if (endpoint === null || isForbidden(endpoint)) return refused;
     return connect.call(this, endpoint.host, endpoint.port);
-  };
-  prototype.send = function (this: UdpHandle, request, list, count, ...rest): number {
+  });
+  replace(prototype, 'send', function (this: UdpHandle, request, list, count, ...rest): number {
     const [port, host, hasCallback] = rest;
     // For a connected socket, the arguments contain no address.
     if (typeof port !== 'number' || typeof host !== 'string') return send.call(this, request, list, count, ...rest);
@@ -234,7 +235,7 @@ function leadDatagrams(routes: ServiceRoutes, faults: ContainerFaults): void {
       endpoint === null || (isForbidden(endpoint) && !peers.canReply(this, endpoint, performance.now()));
     if (isDropped) return bytesOf(list) + 1;
     return send.call(this, request, list, count, endpoint.port, endpoint.host, hasCallback);
-  };
+  });
 }
 
 /**

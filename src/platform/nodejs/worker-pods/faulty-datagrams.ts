@@ -1,9 +1,11 @@
 /** Loses and delays the datagrams of this thread as the faults of its pod say. */
-import type { SocketEnd, UdpHandle } from '../../platform/system/socket-handles.ts';
-import { inUsualNotation } from '../../runtime/ports/connection-rules.ts';
-import { healthyLink, isHealthy, type Link } from '../../runtime/ports/pod-faults.ts';
-import type { ContainerFaults } from './container-faults.ts';
-import type { ServiceRoutes } from './service-routes.ts';
+
+import type { ContainerFaults } from '../../../programs/container/container-faults.ts';
+import type { ServiceRoutes } from '../../../programs/container/service-routes.ts';
+import { inUsualNotation } from '../../../runtime/ports/connection-rules.ts';
+import { healthyLink, isHealthy, type Link } from '../../../runtime/ports/pod-faults.ts';
+import { replace } from '../patch.ts';
+import type { SocketEnd, UdpHandle } from '../sockets/socket-handles.ts';
 
 /** Changes the handles of all sockets. */
 export function disturbDatagrams(prototype: UdpHandle, routes: ServiceRoutes, faults: ContainerFaults): void {
@@ -13,7 +15,7 @@ export function disturbDatagrams(prototype: UdpHandle, routes: ServiceRoutes, fa
   };
   for (const name of ['send', 'send6'] as const) {
     const send = prototype[name];
-    prototype[name] = function (this: UdpHandle, request, list, count, ...rest): number {
+    replace(prototype, name, function (this: UdpHandle, request, list, count, ...rest): number {
       const [, host] = rest;
       const link = linkTo(typeof host === 'string' ? host : endOf(this, 'getpeername').address);
       if (isHealthy(link)) return send.call(this, request, list, count, ...rest);
@@ -26,10 +28,10 @@ export function disturbDatagrams(prototype: UdpHandle, routes: ServiceRoutes, fa
       }
       // The number of sent bytes plus one means that the operation is complete.
       return list.reduce((sum, { length }) => sum + length, 1);
-    };
+    });
   }
   const { recvStart } = prototype;
-  prototype.recvStart = function (this: UdpHandle): number {
+  replace(prototype, 'recvStart', function (this: UdpHandle): number {
     const { onmessage } = this;
     this.onmessage = (bytes, handle, buffer, from): void => {
       const deliver = (): void => onmessage.call(this, bytes, handle, buffer, from);
@@ -44,7 +46,7 @@ export function disturbDatagrams(prototype: UdpHandle, routes: ServiceRoutes, fa
       return undefined;
     };
     return recvStart.call(this);
-  };
+  });
 }
 
 /** Returns an end of a socket. It is empty if there is none, or if the socket is closed. */

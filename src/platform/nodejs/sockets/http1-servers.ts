@@ -6,6 +6,7 @@
  */
 import { Server } from 'node:https';
 import type { Duplex } from 'node:stream';
+import { replace } from '../patch.ts';
 
 /** Must be called after the server has accepted the connection. */
 export function readByStream(connection: Duplex): void {
@@ -18,11 +19,15 @@ export function readByStream(connection: Duplex): void {
 /** Does this for all HTTPS servers that programs of this thread create. */
 export function readAllByStream(): void {
   const emit = Server.prototype.emit as (...args: unknown[]) => boolean;
-  Server.prototype.emit = function emitAndRead(this: Server, event: string | symbol, ...args: unknown[]): boolean {
-    const isHeard = emit.call(this, event, ...args);
-    if (event === 'secureConnection') readByStream(args[0] as Duplex);
-    return isHeard;
-  };
+  replace(
+    Server.prototype,
+    'emit',
+    function emitAndRead(this: Server, event: string | symbol, ...args: unknown[]): boolean {
+      const isHeard = emit.call(this, event, ...args);
+      if (event === 'secureConnection') readByStream(args[0] as Duplex);
+      return isHeard;
+    },
+  );
 }
 
 function ignore(): void {}

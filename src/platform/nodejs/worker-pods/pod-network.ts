@@ -14,6 +14,7 @@
  */
 import { Socket as Datagrams } from 'node:dgram';
 import { Server, Socket } from 'node:net';
+import { replace } from '../patch.ts';
 
 const anywhere: ReadonlySet<string> = new Set(['', '0.0.0.0', '::']);
 const machine = '127.0.0.1';
@@ -142,14 +143,14 @@ function confineStreams(network: PodNetwork): void {
     const bound = this.address();
     if (typeof bound === 'object' && bound !== null) this.once('close', network.opened(bound.port));
   }
-  Server.prototype.listen = function (this: Server, ...args: unknown[]): Server {
+  replace(Server.prototype, 'listen', function (this: Server, ...args: unknown[]): Server {
     onceListening(this, notePort);
     return Reflect.apply(listen, this, network.listenArguments(args)) as Server;
-  } as typeof listen;
+  } as typeof listen);
   const { connect } = Socket.prototype;
-  Socket.prototype.connect = function (this: Socket, ...args: unknown[]): Socket {
+  replace(Socket.prototype, 'connect', function (this: Socket, ...args: unknown[]): Socket {
     return Reflect.apply(connect, this, network.connectArguments(args)) as Socket;
-  } as typeof connect;
+  } as typeof connect);
 }
 
 /** Sockets have this property, but the types of Node.js do not. */
@@ -160,16 +161,16 @@ function confineDatagrams(network: PodNetwork): void {
   function notePort(this: Typed): void {
     this.once('close', network.opened(this.address().port));
   }
-  Datagrams.prototype.bind = function (this: Typed, ...args: unknown[]): Datagrams {
+  replace(Datagrams.prototype, 'bind', function (this: Typed, ...args: unknown[]): Datagrams {
     onceListening(this, notePort);
     return Reflect.apply(bind, this, network.bindArguments(args, this.type)) as Datagrams;
-  } as typeof bind;
-  Datagrams.prototype.connect = function (this: Typed, ...args: unknown[]): void {
+  } as typeof bind);
+  replace(Datagrams.prototype, 'connect', function (this: Typed, ...args: unknown[]): void {
     Reflect.apply(connect, this, network.datagramConnectArguments(args, this.type));
-  } as typeof connect;
-  Datagrams.prototype.send = function (this: Typed, ...args: unknown[]): void {
+  } as typeof connect);
+  replace(Datagrams.prototype, 'send', function (this: Typed, ...args: unknown[]): void {
     Reflect.apply(send, this, network.sendArguments(args, this.type));
-  } as typeof send;
+  } as typeof send);
 }
 
 /** Calls `note` when the server listens. A server that fails to listen and tries again gets the listener only once. */

@@ -1,0 +1,55 @@
+/** Makes Node.js in the thread of a container look like that of a pod. The patches end with the thread. */
+import os from 'node:os';
+import type { MessagePort } from 'node:worker_threads';
+import type { Container } from '../../../programs/container/container.ts';
+import type { ContainerFaults } from '../../../programs/container/container-faults.ts';
+import { ServiceRoutes } from '../../../programs/container/service-routes.ts';
+import type { ContainerBirth } from '../../../runtime/ports/container-thread.ts';
+import { PortTable } from '../../system/port-table.ts';
+import { publishPatches, replace } from '../patch.ts';
+import { allowPrivilegedPorts, mapPodPorts } from '../sockets/port-mapping.ts';
+import { mountVolumes } from './pod-files.ts';
+import { confineToPod } from './pod-network.ts';
+import { resolveAsPod } from './pod-resolver.ts';
+import { leadToServices } from './service-connections.ts';
+
+export function becomePod(
+  birth: ContainerBirth,
+  container: Container,
+  port: MessagePort,
+  faults: ContainerFaults,
+): void {
+  captureOutput(container);
+  // This comes first, so that all other redirections see the addresses of pods.
+  if (birth.podPorts !== undefined) mapPodPorts(new PortTable(birth.podPorts.memory), birth.podPorts.nodeThread);
+  if (birth.hasOwnNetwork) {
+    allowPrivilegedPorts(birth.address);
+    confineToPod(birth.address, birth.hostname);
+  }
+  leadToServices(new ServiceRoutes(birth, port), faults);
+  resolveAsPod(birth, faults);
+  if (birth.start.type === 'module') showPod(birth, birth.start.url);
+  replace(globalThis as { container?: Container }, 'container', container);
+}
+
+/** Gives a module and its packages the volumes and the host name of the pod. */
+function showPod(birth: ContainerBirth, moduleUrl: string): void {
+  mountVolumes(birth, moduleUrl);
+  replace(os, 'hostname', () => birth.hostname);
+  publishPatches();
+}
+
+/** Redirects `console` and `process.stdout` to the container's streams, with back-pressure. */
+function captureOutput({ stdout, stderr }: Container): void {
+  for (const [stream, output] of [
+    [process.stdout, stdout],
+    [process.stderr, stderr],
+  ] as const) {
+    replace(stream, 'write', ((chunk: string | Uint8Array, ...rest: unknown[]) => {
+      output.write(chunk);
+      const callback = rest.at(-1);
+      if (typeof callback === 'function') process.nextTick(callback as () => void);
+      return true;
+    }) as typeof stream.write);
+  }
+}
