@@ -3,6 +3,7 @@ import type { Observable } from 'rxjs';
 import type { Clock } from '../runtime/fabric/fabric.ts';
 import { type ReachedMark } from '../runtime/host/host-world.ts';
 import type { Inspector } from '../runtime/host/inspector.ts';
+import type { Leak } from '../runtime/ports/actor-scopes.ts';
 import type { Universe } from '../runtime/sim/universe.ts';
 import type { ProgramClient } from './api/program-client.ts';
 import type { ClusterEvent, Leadership, LogEntry } from './events.ts';
@@ -37,8 +38,8 @@ export interface ClusterView {
   actorPaths(thread?: string): readonly string[];
   /** The threads, disks and messages of the simulation. Null on real threads. */
   readonly universe: Universe | null;
-  /** Until the result is called, passes the warnings about real I/O in simulated actors to `listener`. */
-  takeWarnings(listener: (warning: string) => void): () => void;
+  /** Until the result is called, passes what simulated actors use of the real world to `listener`. */
+  takeLeaks(listener: (leak: Leak) => void): () => void;
   /** Null for a simulated cluster. */
   readonly identity: ClusterIdentity | null;
   readonly roster: Pick<
@@ -106,7 +107,7 @@ export function viewCluster(running: RunningCluster): ClusterView {
         .filter(({ name }) => name === (thread ?? name))
         .flatMap(({ actors }) => actors.map(({ path }) => path)),
     universe: fabric instanceof SimulatedFabric ? fabric.universe : null,
-    takeWarnings: (listener) => (fabric instanceof SimulatedFabric ? fabric.userCode.takeWarnings(listener) : () => {}),
+    takeLeaks: (listener) => (fabric instanceof SimulatedFabric ? fabric.userCode.takeLeaks(listener) : () => {}),
     identity,
     roster,
     faults,

@@ -377,7 +377,9 @@ export class ApiClient {
       const to = this.#server();
       return to === undefined ? EMPTY : this.#bridge.stream(to, { type: 'open', request });
     });
-    return this.#fabric.observable(this.#gate.watch(request.resource, items$.pipe(catchError(() => EMPTY))));
+    return this.#fabric.observable(
+      this.#gate.watch(request.resource, items$.pipe(catchError(() => EMPTY)), request.verb === 'watch'),
+    );
   }
 
   /** Sends any typed request. Resolves with the object in the response, or rejects with StatusError. */

@@ -8,8 +8,12 @@ import type { ApiRequest, ApiResponse } from '../../kubernetes/protocol/apiserve
 export interface ApiGate {
   /** Answers a request of the program. `send` sends it to an API server. */
   call(request: ApiRequest, send: () => Promise<ApiResponse>): Promise<ApiResponse>;
-  /** Returns the items of a watch of `resource` that the program receives. */
-  watch<Item extends { readonly type: string }>(resource: string, items$: Observable<Item>): Observable<Item>;
+  /** Returns the items of a watch of `resource` that the program receives. A plain one ends with its connection. */
+  watch<Item extends { readonly type: string }>(
+    resource: string,
+    items$: Observable<Item>,
+    isPlain?: boolean,
+  ): Observable<Item>;
 }
 
 export const openGate: ApiGate = {

@@ -5,7 +5,7 @@ import { dirname, join, relative, resolve, sep } from 'node:path';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import { prepareOutputFile } from '../../platform/io/output-file.ts';
 import { readTextFile, type TextFileError } from '../../platform/io/text-file.ts';
-import { packageFolder } from '../../platform/io/user-modules/library-files.ts';
+import { packageFolder } from '../../platform/system/library-files.ts';
 import { writeOrKeep } from '../common/write-or-keep.ts';
 import { pathOfModule, type TestModule } from '../user-code/test-module.ts';
 import { type Failure, FailureFileError, failureText, parseFailure } from './core/failure.ts';

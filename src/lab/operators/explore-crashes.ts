@@ -14,6 +14,7 @@ import { explore } from '../engine/explore.ts';
 import { checkSavable, testOf, writeFailure } from '../engine/failure-file.ts';
 import { runTrial, type TrialResult } from '../engine/run-trial.ts';
 import { profileNote } from '../reports/core/format.ts';
+import { escapesOf } from '../stress/core/leaks.ts';
 import { withCallSites } from '../user-code/user-lines.ts';
 import { type CrashPoint, crashGrammar, crashPoints, pointsAfter } from './core/crash-point.ts';
 import { type CrashReport, crashReport } from './core/crash-report.ts';
@@ -70,8 +71,11 @@ async function exploreController(given: CrashOptions | CrashModuleOptions): Prom
     onProgress,
   });
   const byRun = new Map([first, ...results].map((result) => [result.run, result]));
-  const report = crashReport([...byRun.keys()], seed, omitted);
-  const warnings = [...byRun.values()].flatMap(({ verdict: { warning } }) => (warning ? [`warning: ${warning}`] : []));
+  const escapes = new Set([...byRun.values()].flatMap(({ verdict }) => escapesOf(verdict)));
+  const report = crashReport([...byRun.keys()], seed, omitted, [...escapes]);
+  const warnings = [...byRun.values()].flatMap(({ verdict: { warning } }) =>
+    warning && !escapes.has(warning) ? [`warning: ${warning}`] : [],
+  );
   const lines = [report.text, profileNote([first.verdict.profile]), ...new Set(warnings)];
   const shortest = report.failures[0] && byRun.get(report.failures[0]);
   const violation = shortest && violationsOf(shortest.verdict)[0];

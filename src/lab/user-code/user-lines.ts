@@ -1,7 +1,7 @@
 /** Finds the lines of the user at which errors are thrown and requests are made. */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { existsSync, readFileSync } from 'node:fs';
-import { userFrames } from '../../platform/io/user-modules/user-frames.ts';
+import { userFrames } from '../../platform/system/stack-frames.ts';
 import { setCallTracer } from '../../runtime/spawned/call-sites.ts';
 import type { SourceLine } from '../stress/core/source-line.ts';
 

@@ -4,6 +4,9 @@
  * program makes no call to the cluster, and has no timer, file or socket open that it opened since its last call. Then
  * time passes until something changes: a call, a subscription, or work of the program itself. So the clock stands still
  * while a program with an open subscription reads a file, and equal seeds give equal runs.
+ *
+ * The guess was right if the program goes on in reaction to the simulation. If something real wakes it instead, real
+ * time has decided how much virtual time has passed, and the program gets a warning.
  */
 
 import type { FabricEnvironment } from './environment.ts';
@@ -16,6 +19,7 @@ export interface IdleProgramOptions {
   readonly isSimulating: () => boolean;
   /** Lets time pass until the returned function is called. */
   readonly letTimePass: () => () => void;
+  readonly warn: (text: string) => void;
 }
 
 /** How often the program is checked, in real milliseconds. */
@@ -26,6 +30,9 @@ const quietMs = 20;
  */
 const maxWaitMs = 1_000;
 
+const realTimeWarning =
+  'virtual time has passed while your program waited for something real, because it had a subscription or a watch open. So the seed will not repeat this run, and leases may have expired. Subscribe after the real work, or wait with cluster.sleep';
+
 export class IdleProgram {
   readonly #options: IdleProgramOptions;
   #subscriptions = 0;
@@ -33,6 +40,9 @@ export class IdleProgram {
   #known: ReadonlyMap<string, number> = new Map();
   #cancelLook: (() => void) | undefined;
   #stopTime: (() => void) | null = null;
+  /** Set when time passes, until the program goes on: whether it was idle then, or had other work for too long. */
+  #guess: 'idle' | 'overdue' | null = null;
+  #isReacting = false;
 
   constructor(options: IdleProgramOptions) {
     this.#options = options;
@@ -55,15 +65,25 @@ export class IdleProgram {
 
   /** Must be called when the program has called the cluster, or when such a call has ended. */
   changed(): void {
+    if (this.#guess !== null && !this.#isReacting) this.#options.warn(realTimeWarning);
+    this.#guess = null;
     this.#halt();
     if (this.#subscriptions === 0 || this.#options.isCalling()) return;
     this.#known = activeResources(this.#options.environment);
     this.#lookIn(maxWaitMs);
   }
 
+  /** Must be called before the simulation calls the program. */
+  mayReact(): void {
+    if (this.#guess === null || this.#isReacting) return;
+    this.#isReacting = true;
+    this.#options.environment.afterMicrotasks?.(() => (this.#isReacting = false));
+  }
+
   /** Must be called when the program has reacted to a reply or an item. */
   reacted(): void {
     if (!this.isWaiting || !this.#isWorking()) return;
+    if (this.#guess === 'idle') this.#guess = null;
     this.#halt();
     this.#lookIn(maxWaitMs);
   }
@@ -75,7 +95,10 @@ export class IdleProgram {
       if (this.#options.isSimulating()) this.#lookIn(leftMs);
       // The timer that runs this function still counts until the function returns.
       else if (leftMs > 0 && this.#isWorking(1)) this.#lookIn(leftMs - quietMs);
-      else this.#stopTime = this.#options.letTimePass();
+      else {
+        this.#guess ??= leftMs > 0 ? 'idle' : 'overdue';
+        this.#stopTime = this.#options.letTimePass();
+      }
     });
   }
 

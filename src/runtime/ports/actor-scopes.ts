@@ -33,8 +33,27 @@ export interface ActorScopes {
 export interface ScopeSimulation {
   /** Calls `run` after virtual time, outside of any actor. Returns a function that cancels the call. */
   readonly after: (delayMs: number, run: () => void) => () => void;
-  /** Takes a warning about code that the seed does not control. */
-  readonly warn: (text: string) => void;
+  readonly nowMs: () => number;
+  /** Stands for the simulation in tables of the platform. */
+  readonly machine: object;
+  /** Announces code that runs in the next turn of the event loop, so that the next event waits for it. */
+  readonly willRun: () => void;
+  readonly onLeak: (leak: Leak) => void;
+}
+
+/** Something real that simulated code has used. */
+export interface Leak {
+  /** With `timing` and `randomness`, a seed may not repeat its run. An `escape` is also out of the reach of faults. */
+  readonly type: 'timing' | 'randomness' | 'escape';
+  /** Names the line, and says what to use instead. */
+  readonly text: string;
+}
+
+/** Follows the real timers of the program around a simulation. */
+export interface TimerWatch {
+  /** Returns a warning about a timer that is long overdue in virtual time, if there is a new one. */
+  takeOutrun(): string | null;
+  close(): void;
 }
 
 /** For platforms that cannot follow code. */

@@ -25,8 +25,10 @@ export interface Link {
   readonly specifier: string;
   readonly loader: 'own' | 'import' | 'require';
   readonly url: string;
-  /** Set for a file of a package of which each simulation has its own instance. */
+  /** Set for a file of a package of which each simulated thread has its own instance. */
   readonly isPerSimulation?: true;
+  /** Set for a file of one of the user's `sharedPackages`. */
+  readonly isShared?: true;
 }
 
 /** One file of the user, as the source of a function that creates an instance of it. */

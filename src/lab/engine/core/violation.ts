@@ -1,5 +1,6 @@
 /** The violations in a verdict, each with its time and the names that lead to its messages. */
 
+import { isEscape } from '../../stress/core/leaks.ts';
 import { namesInText } from '../../stress/core/names.ts';
 import type { SourceLine } from '../../stress/core/source-line.ts';
 import type { Finding, StressVerdict, Stuck } from '../../stress/core/verdict.ts';
@@ -29,9 +30,11 @@ export function violationsOf({ findings }: Pick<StressVerdict, 'findings'>): rea
   return violated.flatMap(ofFinding).toSorted((left, right) => (left.atMs ?? Infinity) - (right.atMs ?? Infinity) || 0);
 }
 
-/** Returns the claims that could not be decided, except those that only say that a workload was not tested. */
+/** Returns the claims that could not be decided, except those that only say that something was not tested. */
 export function undecidedOf({ findings }: Pick<StressVerdict, 'findings'>): readonly RunViolation[] {
-  return findings.filter((finding) => finding.outcome === 'unknown' && !isUntested(finding)).flatMap(ofFinding);
+  return findings
+    .filter((finding) => finding.outcome === 'unknown' && !isUntested(finding) && !isEscape(finding))
+    .flatMap(ofFinding);
 }
 
 /** Faults can leave a workload no time for its work. Other runs of a search can make up for that. */

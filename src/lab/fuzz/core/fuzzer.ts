@@ -5,6 +5,7 @@ import { layersOf, type Trial, withNeededLayers } from '../../engine/core/trial.
 import { isUntested, undecidedOf } from '../../engine/core/violation.ts';
 import type { RecordedRequests } from '../../operators/core/crash-point.ts';
 import type { CrashRun } from '../../operators/core/crash-report.ts';
+import { escapesOf } from '../../stress/core/leaks.ts';
 import type { StressVerdict } from '../../stress/core/verdict.ts';
 import { CheckTally } from './check-tally.ts';
 import type { Coverage } from './coverage.ts';
@@ -43,6 +44,7 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
   /** Whether any run has tested each workload. */
   readonly #isTested = new Map<string, boolean>();
   readonly #warnings = new Set<string>();
+  readonly #escapes = new Set<string>();
   readonly #profiles = new Set<string>();
   readonly #runsByLayers = { all: 0, store: 0, replica: 0 };
   /** The clients and actors of the test, and the targets of all faults. */
@@ -71,6 +73,7 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
     this.#checks.take(verdict);
     if (verdict.profile !== undefined) this.#profiles.add(verdict.profile);
     if (verdict.warning !== undefined) this.#warnings.add(verdict.warning);
+    for (const reason of escapesOf(verdict)) this.#escapes.add(reason);
     for (const { workload } of verdict.workloads) {
       const isTested = !verdict.findings.some((finding) => finding.about === workload && isUntested(finding));
       this.#isTested.set(workload, isTested || this.#isTested.get(workload) === true);
@@ -96,6 +99,7 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
       profiles: [...this.#profiles],
       warnings: [...this.#warnings],
       doubts: [
+        ...this.#escapes,
         ...(this.#hasFaults || !needsFaults ? [] : ['no fault was injected']),
         ...untested.map(
           (workload) =>

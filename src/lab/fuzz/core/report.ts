@@ -108,7 +108,7 @@ export function fuzzReport(
   const text = [
     ...failures.map((each) => `${each.text}\n`),
     ...(failures.length > 0 ? [effortText(progress)] : [progressText(progress), ...gapLines(gaps)]),
-    ...gaps.warnings.map((warning) => `warning: ${warning}`),
+    ...gaps.warnings.filter((warning) => !doubts.includes(warning)).map((warning) => `warning: ${warning}`),
     ...doubts.map((doubt) => `UNKNOWN  ${doubt}`),
     ...undecided.map((each) => each.text),
     ...(outcome === 'ok' ? ['No failure found.'] : []),

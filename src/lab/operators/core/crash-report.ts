@@ -127,7 +127,12 @@ export function atMost(count: number, lines: readonly string[]): readonly string
   return lines.length <= count ? lines : [...lines.slice(0, count), `and ${lines.length - count} more`];
 }
 
-export function crashReport(runs: readonly CrashRun[], seed: number, omitted = 0): CrashReport {
+export function crashReport(
+  runs: readonly CrashRun[],
+  seed: number,
+  omitted = 0,
+  doubts: readonly string[] = [],
+): CrashReport {
   const numberOf = ({ points }: CrashRun, index: number): number => points.at(index)?.number ?? 0;
   // Fewer faults come first, and then earlier ones.
   const sorted = runs.toSorted(
@@ -140,7 +145,7 @@ export function crashReport(runs: readonly CrashRun[], seed: number, omitted = 0
     return { faults: crashGrammar.text(points), errors: wrong === null ? [] : [wrong], ...run };
   });
   const advice = ({ faults }: Tested): string => `Run it again: ${callWith(faults)}`;
-  const summary = summaryOf('controller', { results, omitted }, advice, [`Seed ${seed}.`]);
+  const summary = summaryOf('controller', { results, omitted, doubts }, advice, [`Seed ${seed}.`]);
   return { ...summary, failures: sorted.filter(({ wrong }) => wrong !== null) };
 }
 

@@ -140,10 +140,6 @@ export function bareVerdict(findings: readonly CheckResult[], seed: number, endM
   return verdictOf({ seed, seconds: endMs / 1_000, findings, ...nothing });
 }
 
-export function withWarning(verdict: StressVerdict, warning: string): StressVerdict {
-  return withAdvice({ ...verdict, warning }, `warning: ${warning}`);
-}
-
 /** Adds what the user can do next. */
 export function withAdvice(verdict: StressVerdict, advice: string): StressVerdict {
   return { ...verdict, text: `${verdict.text}\n${advice}` };

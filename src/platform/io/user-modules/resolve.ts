@@ -5,8 +5,8 @@ import { createRequire, isBuiltin } from 'node:module';
 import { dirname, extname, isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Link } from '../../../runtime/ports/modules-port.ts';
+import { isLibraryFile, isThreemasterFile } from '../../system/library-files.ts';
 import { libraries } from './libraries.ts';
-import { isLibraryFile, isThreemasterFile } from './library-files.ts';
 import { isInline, pathOf } from './module-url.ts';
 import { aliasesOf, isEsModule, sharedPackagesOf } from './project.ts';
 
@@ -49,15 +49,21 @@ export function resolveLink(specifier: string, parent: string, kind: ImportKind)
   if (!isPackage) return { specifier, loader: 'own', url };
   const isImported = kind === 'import' || (kind === 'import as require' && isEsModule(path));
   const link = { specifier, loader: isImported ? 'import' : 'require', url } as const;
-  return isSharedBySimulations(name, path, pathOf(parent)) ? link : { ...link, isPerSimulation: true };
+  const importer = pathOf(parent);
+  if (isThreemasterFile(path) || isThreemasterFile(importer) || isAmong(alwaysShared, name, path)) return link;
+  return isAmong(sharedPackagesOf(importer), name, path)
+    ? { ...link, isShared: true }
+    : { ...link, isPerSimulation: true };
 }
 
-function isSharedBySimulations(name: string, path: string, importer: string): boolean {
-  if (isThreemasterFile(path) || isThreemasterFile(importer)) return true;
+function isAmong(packages: readonly string[], name: string, path: string): boolean {
   const installed = path.replaceAll('\\', '/').split('/node_modules/').at(-1) ?? '';
-  return [...alwaysShared, ...sharedPackagesOf(importer)].some((shared) =>
-    [name, installed].some((each) => `${each}/`.startsWith(`${shared}/`)),
-  );
+  return packages.some((shared) => [name, installed].some((each) => `${each}/`.startsWith(`${shared}/`)));
+}
+
+/** Returns whether a file belongs to a package that no simulated thread has for itself, although nobody lists it. */
+export function isAlwaysShared(path: string): boolean {
+  return isThreemasterFile(path) || isAmong(alwaysShared, '', path);
 }
 
 function find(name: string, importer: string, kind: ImportKind): Found | undefined {

@@ -1,6 +1,6 @@
 /** The pending delays of some timers. They can move to another scheduler, and keep their due times. */
 import { clearTimeout, setTimeout } from '../../../waiting/real-timers.ts';
-import { currentLoading } from './loading.ts';
+import { pendingWork } from './real-work.ts';
 import type { TimerOwner } from './simulated-timer.ts';
 
 type After = TimerOwner['after'];
@@ -67,7 +67,7 @@ export class Delays {
 
   /** The time that compiling takes does not count, because it differs from run to run. */
   #standIn(delay: Delay, delayMs: number): void {
-    delay.real = setTimeout(() => (currentLoading() ? this.#standIn(delay, delayMs) : this.#end(delay)), delayMs);
+    delay.real = setTimeout(() => (pendingWork() ? this.#standIn(delay, delayMs) : this.#end(delay)), delayMs);
   }
 
   #end(delay: Delay): void {

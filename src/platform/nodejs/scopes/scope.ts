@@ -5,25 +5,54 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Random } from '../../../base/random.ts';
 import type { ClockReading } from '../../../runtime/actor/input.ts';
+import type { Leak } from '../../../runtime/ports/actor-scopes.ts';
+import type { Origin } from './origin.ts';
+import type { SimulatedProcess } from './simulated-process.ts';
 import type { StartTimer } from './timer-functions.ts';
 
 export interface Scope {
   /** Starts the timers of the user's files that are loaded in this scope. They end with it. */
   readonly startOwnTimer?: StartTimer;
   /** Takes uncaught errors and unhandled rejections. */
-  readonly onUncaught?: (error: unknown) => void;
+  readonly onUncaught?: (error: unknown, event?: 'uncaughtException' | 'unhandledRejection') => void;
+  /** Takes the real resources that the code uses, although it is part of a simulation. */
+  readonly onLeak?: (leak: Leak) => void;
+  /** The call on whose behalf Node.js works in this scope. */
+  readonly origin?: () => Origin | null;
   readonly simulated?: Simulated;
+}
+
+/** What the actors of a simulation share, or the clients of a test. */
+export interface Realm {
+  readonly isOver: boolean;
+  /** The same object for a test and the actors of its cluster. */
+  readonly machine: object;
+  readonly nowMs: () => number;
 }
 
 /** What code in a simulation gets in place of the machine. */
 export interface Simulated {
-  /** The same object for all scopes that share their instances of packages. */
-  readonly realm: { readonly isOver: boolean };
+  readonly realm: Realm;
+  /** Absent for the code of a test, which has the globals of the real process. */
+  readonly process?: SimulatedProcess;
   readonly now: () => ClockReading;
   readonly random: () => Random;
   readonly startTimer: StartTimer;
-  /** Is called when the code starts work that the simulation does not wait for, such as `readFile`. */
-  readonly onRealIo: (call: string) => void;
+  readonly isAlive: () => boolean;
+  /** Calls `release` when the code dies, unless the result is called before. */
+  readonly atDeath: (release: () => void) => () => void;
+  /** Takes a call of `process.exit`, which then throws the error. */
+  readonly exit: (error: ProcessExit) => void;
+}
+
+/** Unwinds the code that has called `process.exit`, because that call must not return. */
+export class ProcessExit extends Error {
+  readonly exitCode: number;
+
+  constructor(exitCode: number) {
+    super(`process.exit(${exitCode}) was called`);
+    this.exitCode = exitCode;
+  }
 }
 
 export const scopes = new AsyncLocalStorage<Scope | undefined>();
@@ -41,15 +70,18 @@ export function unscoped<T>(run: () => T): T {
   return scopes.getStore() === undefined ? run() : scopes.run(undefined, run);
 }
 
+/** Runs a callback, and passes its error to the current scope. */
+export function attempt(callback: () => unknown): void {
+  try {
+    callback();
+  } catch (error) {
+    const onUncaught = scopes.getStore()?.onUncaught;
+    if (onUncaught !== undefined) onUncaught(error);
+    else if (!(error instanceof ProcessExit)) throw error;
+  }
+}
+
 /** Node.js before 24 leaves the scope of a microtask before it reports its error. */
 export function guardedMicrotask(callback: unknown): unknown {
-  const onUncaught = scopes.getStore()?.onUncaught;
-  if (onUncaught === undefined || typeof callback !== 'function') return callback;
-  return () => {
-    try {
-      callback();
-    } catch (error) {
-      onUncaught(error);
-    }
-  };
+  return typeof callback === 'function' ? () => attempt(callback as () => unknown) : callback;
 }

@@ -26,9 +26,15 @@ export function patch(holder: object, name: string, simulate: Simulate): Restore
 
 /**
  * Replaces a member that others replace, too, as fake timers and exit hooks do. Code outside of all scopes reads and
- * assigns it as ever, and code in a scope reads the result of `inScope`, whatever was assigned.
+ * assigns it as ever, and code in a scope reads the result of `inScope`, whatever was assigned. `takes` can keep an
+ * assignment to its scope.
  */
-export function route(holder: object, name: string, inScope: (assigned: never) => unknown): Restore {
+export function route(
+  holder: object,
+  name: string,
+  inScope: (assigned: never) => unknown,
+  takes?: (value: unknown) => boolean,
+): Restore {
   const first: unknown = Reflect.get(holder, name);
   const former = Object.getOwnPropertyDescriptor(holder, name);
   const ordinary = { configurable: true, writable: true, enumerable: former?.enumerable ?? true };
@@ -37,8 +43,8 @@ export function route(holder: object, name: string, inScope: (assigned: never) =
   const get = (): unknown => (scopes.getStore() === undefined ? read() : inScope(read() as never));
   function set(this: object, value: unknown): void {
     // Other objects can inherit this property, or copy its descriptor.
-    if (this === holder) assigned = value;
-    else Object.defineProperty(this, name, { ...ordinary, value });
+    if (this !== holder) Object.defineProperty(this, name, { ...ordinary, value });
+    else if (takes?.(value) !== true) assigned = value;
   }
   const restore = redefine(holder, name, { get, set });
   return () => {

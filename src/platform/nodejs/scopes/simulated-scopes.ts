@@ -1,30 +1,30 @@
 /** The scopes of the actors of one simulation. */
+import { must } from '../../../base/assert.ts';
 import type { Random } from '../../../base/random.ts';
-import type { ActorScope, ActorScopes, ScopeOwner } from '../../../runtime/ports/actor-scopes.ts';
-import { setImmediate } from '../../system/real-immediates.ts';
-import type { Restore } from '../patch.ts';
+import type { ThreadLife } from '../../../runtime/actor/actor.ts';
+import type { ActorScope, ActorScopes, ScopeOwner, ScopeSimulation } from '../../../runtime/ports/actor-scopes.ts';
+import { type Restore, restoreAll } from '../patch.ts';
 import { busyClock } from './busy-clock.ts';
 import { Delays } from './delays.ts';
-import { type Scope, scopes, unscoped } from './scope.ts';
+import { inNextTurn } from './real-work.ts';
+import { attempt, ProcessExit, type Realm, type Scope, scopes, unscoped } from './scope.ts';
 import { enterSimulation } from './simulated-globals.ts';
+import { SimulatedProcess } from './simulated-process.ts';
 import { simulatedTimers, type TimerOwner } from './simulated-timer.ts';
+import type { StartTimer } from './timer-functions.ts';
 
-/** What the actors of a simulation share. */
-interface Realm {
-  isOver: boolean;
-  /** Runs the timers of packages after their actor has ended. */
-  readonly after: TimerOwner['after'];
-  readonly onRealIo: (call: string) => void;
-}
+type Simulation = ScopeSimulation & Realm;
+
+const processes = new WeakMap<ThreadLife, SimulatedProcess>();
 
 /** Replaces no global until the first scope opens. */
-export function simulatedScopes(after: Realm['after'], onRealIo: Realm['onRealIo']): ActorScopes {
-  const realm: Realm = { isOver: false, after, onRealIo };
+export function simulatedScopes(given: ScopeSimulation): ActorScopes {
+  const simulation = { isOver: false, ...given };
   let leave: Restore | undefined;
   return {
     open(owner) {
       leave ??= enterSimulation();
-      return new SimulatedScope(owner, realm);
+      return new SimulatedScope(owner, simulation);
     },
     unscoped,
     close() {
@@ -32,48 +32,59 @@ export function simulatedScopes(after: Realm['after'], onRealIo: Realm['onRealIo
       leave = undefined;
       if (restore === undefined) return;
       // Work that the end of the actors has aborted rejects before the next turn.
-      setImmediate(() => {
-        realm.isOver = true;
+      inNextTurn(() => {
+        simulation.isOver = true;
         restore();
       });
     },
   };
 }
 
+/** A timer lives as long as the code that has started it: an incarnation, a thread, or the whole simulation. */
 class SimulatedScope implements ActorScope {
   readonly #scope: Scope;
-  readonly #realm: Realm;
+  readonly #owner: ScopeOwner;
+  readonly #simulation: Simulation;
   readonly #ownDelays: Delays;
-  /** A package can share a timer among its callers, so it must outlive the one that has started it. */
   readonly #packageDelays: Delays;
-  /** The simulation waits for all that a module does while it loads. */
-  #warnsOfIo = false;
+  readonly #sharedDelays: Delays;
+  #isLoading = true;
   #isClosed = false;
 
-  constructor({ host, random, after, onError }: ScopeOwner, realm: Realm) {
+  constructor(owner: ScopeOwner, simulation: Simulation) {
+    const { host, random, after, onError } = owner;
+    const thread = must(host.life, 'a simulated thread has a life');
+    const process = processes.get(thread) ?? new SimulatedProcess();
+    processes.set(thread, process);
     const nowMs = (): number => host.now().monotonicMs;
-    // An immediate runs before the next event of the simulation, and after the microtasks of earlier timers.
-    const dispatch = (fire: () => unknown): void => void setImmediate(() => attempt(fire, onError));
     let generator: Random | undefined;
-    this.#realm = realm;
+    this.#owner = owner;
+    this.#simulation = simulation;
     this.#ownDelays = new Delays(nowMs, after);
-    this.#packageDelays = new Delays(nowMs, after);
+    this.#packageDelays = new Delays(nowMs, evenWhileHeld(owner));
+    this.#sharedDelays = new Delays(simulation.nowMs, simulation.after);
+    const ofPackages = this.#timers(this.#packageDelays, thread.isAlive);
+    const ofSharedPackages = this.#timers(this.#sharedDelays, () => true);
     this.#scope = {
-      startOwnTimer: simulatedTimers({
-        after: this.#ownDelays.after,
-        dispatch: (fire) => dispatch(() => this.#isClosed || fire()),
-      }),
-      onUncaught: onError,
+      startOwnTimer: this.#timers(this.#ownDelays, () => !this.#isClosed && thread.isAlive()),
+      onUncaught(error, event = 'uncaughtException') {
+        if (error instanceof ProcessExit || !thread.isAlive()) return;
+        onError(error);
+        try {
+          process.events.emit(event, error, event);
+        } catch {
+          thread.exit();
+        }
+      },
+      // The simulation waits for all that a module does while it loads.
+      onLeak: (leak) => (this.#isLoading && leak.type === 'timing' ? undefined : simulation.onLeak(leak)),
       simulated: {
-        realm,
+        realm: simulation,
+        process,
         now: busyClock(host.now, host.spend),
         random: () => (generator ??= generatorOf(random, nowMs())),
-        startTimer: simulatedTimers({ after: this.#packageDelays.after, dispatch }),
-        onRealIo: (call) => {
-          if (!this.#warnsOfIo) return;
-          this.#warnsOfIo = false;
-          realm.onRealIo(call);
-        },
+        startTimer: (...timer) => (process.isSharedCall?.() ? ofSharedPackages : ofPackages)(...timer),
+        ...thread,
       },
     };
   }
@@ -83,17 +94,35 @@ class SimulatedScope implements ActorScope {
   }
 
   loaded(): void {
-    this.#warnsOfIo = true;
-    this.#ownDelays.loaded();
-    this.#packageDelays.loaded();
+    this.#isLoading = false;
+    for (const delays of [this.#ownDelays, this.#packageDelays, this.#sharedDelays]) delays.loaded();
   }
 
   close(): void {
+    const { host } = this.#owner;
     this.loaded();
     this.#isClosed = true;
     this.#ownDelays.close();
-    this.#packageDelays.moveTo(this.#realm.after);
+    if (host.life?.isAlive()) this.#packageDelays.moveTo(host.after);
+    else this.#packageDelays.close();
   }
+
+  #timers({ after }: Delays, isAlive: () => boolean): StartTimer {
+    // A timer runs before the next event of the simulation, and after the microtasks of earlier timers.
+    const dispatch = (fire: () => unknown): void => {
+      this.#simulation.willRun();
+      inNextTurn(() => isAlive() && this.run(() => attempt(fire)));
+    };
+    return simulatedTimers({ after, dispatch });
+  }
+}
+
+/** The timers of packages keep their order among those of the actor, but wait only if the whole thread is paused. */
+function evenWhileHeld({ host, after }: ScopeOwner): TimerOwner['after'] {
+  return (delayMs, run) => {
+    const cancels = [after(delayMs, run), host.after(delayMs, () => host.isHeld() && run())];
+    return () => restoreAll(cancels);
+  };
 }
 
 /** An actor that is spawned again under its name has the same seed, but must not repeat its UUIDs. */
@@ -101,12 +130,4 @@ function generatorOf(random: Random, nowMs: number): Random {
   const generator = random.fork('globals');
   generator.divert(Math.round(nowMs * 1_000));
   return generator;
-}
-
-function attempt(run: () => unknown, onError: (error: unknown) => void): void {
-  try {
-    run();
-  } catch (error) {
-    onError(error);
-  }
 }

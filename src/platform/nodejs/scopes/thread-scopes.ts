@@ -1,18 +1,14 @@
 /** The scopes of the actors of a worker thread. They replace no global, and their timers are those of Node.js. */
 import { AsyncResource } from 'node:async_hooks';
 import type { ActorScope, ActorScopes, ScopeOwner } from '../../../runtime/ports/actor-scopes.ts';
+import { type NativeTimer, requireInternals } from '../internals.ts';
 import { type Scope, scopes, unscoped } from './scope.ts';
-import type { StartTimer, Timer } from './timer-functions.ts';
-
-/** Node.js has no public way to tell whether a timer has fired, or whether somebody has cleared it. */
-interface NativeTimer extends Timer {
-  readonly _destroyed: boolean;
-  readonly _onTimeout?: unknown;
-}
+import type { StartTimer } from './timer-functions.ts';
 
 const sweepMin = 64;
 
 export function threadScopes(): ActorScopes {
+  requireInternals('timers');
   const onUncaught = (error: unknown): void => {
     const take = scopes.getStore()?.onUncaught;
     // This ends the thread, as it would without a listener.

@@ -43,10 +43,6 @@ export function mapPodPorts(ports: PortTable, creator = threadId): void {
   if (!isFirst) return;
   const streams = tcpPrototype();
   const datagrams = udpPrototype();
-  if (streams === null || datagrams === null) {
-    if (system.hasLoopbackNetwork) return;
-    throw new Error(`Node.js ${process.version} cannot map the ports of pods`);
-  }
   mapOwnEnd('tcp', streams);
   mapOwnEnd('udp', datagrams);
   mapConnections(streams);

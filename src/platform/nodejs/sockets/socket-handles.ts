@@ -1,9 +1,8 @@
 /** The objects with which Node.js passes the calls of sockets on to the operating system. */
 
-import { createSocket } from 'node:dgram';
-import { Socket } from 'node:net';
 import { getSystemErrorMap } from 'node:util';
 import { must } from '../../../base/assert.ts';
+import { requireInternals } from '../internals.ts';
 
 /**
  * The request object that Node.js passes to the operating system for a connection. `oncomplete` receives 0 or a
@@ -57,28 +56,12 @@ export interface SendRequest {
   oncomplete?(status: number, bytes: number): void;
 }
 
-/**
- * Returns the prototype of all TCP handles. Returns null if this version of Node.js has it elsewhere. Then connections
- * use the listeners of the machine's proxy.
- */
-export function tcpPrototype(): TcpHandle | null {
-  const socket = new Socket();
-  socket.on('error', () => {});
-  // The socket is destroyed before it connects.
-  socket.connect(1, '127.0.0.1');
-  const { _handle: handle } = socket as { readonly _handle?: TcpHandle };
-  socket.destroy();
-  return prototypeOf(handle);
+export function tcpPrototype(): TcpHandle {
+  return requireInternals('TCP handles') as TcpHandle;
 }
 
-/** Returns the prototype of the handles of all IPv4 sockets for datagrams; null as above. */
-export function udpPrototype(): UdpHandle | null {
-  const socket = createSocket('udp4');
-  const state = Object.getOwnPropertySymbols(socket).find(({ description }) => description === 'state symbol');
-  const handle =
-    state === undefined ? undefined : (Reflect.get(socket, state) as { readonly handle?: UdpHandle }).handle;
-  socket.close();
-  return prototypeOf(handle);
+export function udpPrototype(): UdpHandle {
+  return requireInternals('UDP handles') as UdpHandle;
 }
 
 /** Returns the negative number that handles use for an error. Windows has other numbers than `os.constants`. */
@@ -88,8 +71,3 @@ export function errorNumber(code: string): number {
 }
 
 let errorNumbers: ReadonlyMap<string, number> | undefined;
-
-function prototypeOf<Handle extends object>(handle: Handle | null | undefined): Handle | null {
-  const prototype = handle === null || handle === undefined ? null : (Object.getPrototypeOf(handle) as Handle);
-  return prototype !== null && 'connect' in prototype ? prototype : null;
-}

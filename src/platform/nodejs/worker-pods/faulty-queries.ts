@@ -5,6 +5,7 @@
 import type { ResolverOptions } from 'node:dns';
 import type { ContainerFaults } from '../../../programs/container/container-faults.ts';
 import { nameServerEnd } from '../../../runtime/ports/pod-faults.ts';
+import { requireInternals } from '../internals.ts';
 import { replace } from '../patch.ts';
 
 interface Query {
@@ -32,8 +33,9 @@ export class FaultyQueries {
   add(resolver: object, { timeout = -1, tries = 4 }: ResolverOptions = {}): void {
     const { _handle: channel } = resolver as { readonly _handle: Channel };
     if (timeout >= 0) this.#timeoutsMs.set(channel, timeout * tries);
-    if (!this.#isInstalled) this.#install(Object.getPrototypeOf(channel) as Channel);
+    if (this.#isInstalled) return;
     this.#isInstalled = true;
+    this.#install(requireInternals('DNS channels') as Channel);
   }
 
   #install(prototype: Channel): void {

@@ -49,7 +49,6 @@ export function leadToServices(routes: ServiceRoutes, faults: ContainerFaults): 
 
 function leadStreams(routes: ServiceRoutes, faults: ContainerFaults): void {
   const prototype = tcpPrototype();
-  if (prototype === null) return;
   const { connect: open, connect6: open6 } = prototype;
   // A connection that a NetworkPolicy forbids fails with a timeout, but at once, so that the program does not have to
   // wait.
@@ -184,7 +183,6 @@ class Attempt {
 
 function leadDatagrams(routes: ServiceRoutes, faults: ContainerFaults): void {
   const prototype = udpPrototype();
-  if (prototype === null) return;
   // What follows sees the addresses of pods, not that of the relay.
   relayDatagrams(prototype, routes);
   disturbDatagrams(prototype, routes, faults);

@@ -8,7 +8,7 @@ import { Script } from 'node:vm';
 import type { CompiledFile, Link } from '../../../../runtime/ports/modules-port.ts';
 import { isInline } from '../module-url.ts';
 import { resolveLink } from '../resolve.ts';
-import { moduleHead, timerVariables } from '../transform.ts';
+import { fileVariables, moduleHead } from '../transform.ts';
 import type { VitestWorker } from './vitest-worker.ts';
 
 const staticImport = /await __vite_ssr_import__\("(?:[^"\\]|\\.)*"(?:, \{.*?\})?\)/g;
@@ -20,7 +20,7 @@ const viteScope = `
   const __vite_ssr_exports__ = (__host.exports = { __proto__: null }), __vite_ssr_import_meta__ = __host.meta;
   const __vite_ssr_exportName__ = (name, get) => Object.defineProperty(__vite_ssr_exports__, name, { get, enumerable: true });
   const __vite_ssr_exportAll__ = () => {}, __vite_ssr_dynamic_import__ = __load;
-  ${timerVariables}`;
+  ${fileVariables}`;
 
 /** Returns the file with Vite's code, or unchanged if that does not fit into our module graph. */
 export async function coveredFile(file: CompiledFile, vitest: VitestWorker): Promise<CompiledFile> {

@@ -1,0 +1,139 @@
+/**
+ * Notices each asynchronous resource that simulated code creates. Those that are known to be harmless or finite are
+ * listed here, and all others are reported, including those of native add-ons and of later versions of Node.js.
+ */
+import { AsyncResource, createHook, executionAsyncResource, type HookCallbacks } from 'node:async_hooks';
+import { Socket as DatagramSocket } from 'node:dgram';
+import fs from 'node:fs';
+import { Socket } from 'node:net';
+import type { Leak } from '../../../runtime/ports/actor-scopes.ts';
+import { type CapturedStack, captureStack, userFrames } from '../../system/stack-frames.ts';
+import { type Restore, replace } from '../patch.ts';
+import { adoptCryptoJob, adoptZlibHandle, awaitCallback, awaitImmediate } from './finite-work.ts';
+import { framesMax, type Origin, originOf } from './origin.ts';
+import { currentSimulation, type Scope, scopes, unscoped } from './scope.ts';
+import { patch } from './scoped-patch.ts';
+import type { Callback } from './timer-functions.ts';
+
+/** For each kind of leak: what it is, what it does to a run, and what to use instead. */
+const kinds = {
+  file: 'real I/O: files outlive a run and no fault reaches them, so a seed may not repeat its run. Use a synchronous call for fixed data, and the store for state',
+  timer:
+    'a real timer: virtual time does not wait for it, so a seed may not repeat its run. Put the test into a module, and do not list the package in sharedPackages',
+  port: 'a real message port: virtual time does not wait for its messages. Use setImmediate or an EventEmitter',
+  key: 'real randomness, so a seed may not repeat its run. Import a fixed key instead',
+  outside:
+    'real I/O: no fault or partition reaches it, and the simulation does not wait for it. Use ask, tell or the store instead, or run the code in a worker pod',
+  unknown:
+    'real I/O or native work: no fault reaches it, and the simulation does not wait for it. Use a synchronous call, or run the test on threads',
+} as const;
+
+type Kind = keyof typeof kinds;
+
+const leakTypes: Partial<Record<Kind, Leak['type']>> = { key: 'randomness', outside: 'escape', unknown: 'escape' };
+
+/** These do nothing by themselves, or only as a part of a resource that is reported. */
+const harmless =
+  /^(BLOBREADER|(DIR|FILE)HANDLE|DNSCHANNEL|ELDHISTOGRAM|HTTP.*|JSSTREAM|(WRITE|SHUTDOWN|TLS|TTY|SIGNAL|.*CONNECT|UDPSEND)WRAP)$/;
+const kindsByType: readonly (readonly [RegExp, Kind])[] = [
+  [/^(FSREQ|FILEHANDLECLOSE)/, 'file'],
+  [/^Timeout$/, 'timer'],
+  [/^MESSAGEPORT$/, 'port'],
+  [/^(TCP|UDP|PIPE|QUIC|GET(ADDR|NAME)INFO|QUERY)/, 'outside'],
+];
+
+/** `listen` and file streams create their resources a few ticks after the user's call. */
+const ticksMax = 3;
+const tickFramesMax = 14;
+const stacksOfTicks = new WeakMap<object, readonly CapturedStack[]>();
+
+/** Versions of Node.js that know this option do not slow down promises for the hook. */
+const hook = createHook({ init: onResource, trackPromises: false } as HookCallbacks);
+
+export function watchResources(): Restore {
+  hook.enable();
+  return () => void hook.disable();
+}
+
+/** Patches the calls that reach the outside without creating a resource, such as those of a socket from `setup`. */
+export function watchCalls(): readonly Restore[] {
+  return [
+    watchCall(Socket.prototype, 'write', 'outside', (socket) => (socket as Socket).remotePort !== undefined),
+    watchCall(DatagramSocket.prototype, 'send', 'outside'),
+    watchCall(Atomics, 'waitAsync', 'unknown'),
+    // All callers of fetch share its timers and connections, so those must not belong to a simulation.
+    patch(globalThis, 'fetch', function fetch(_, _args, real) {
+      const { onLeak } = scopes.getStore() as Scope;
+      const stack = captureStack(framesMax, fetch);
+      return scopes.run(onLeak && { onLeak, origin: () => fetchOrigin(stack) }, real);
+    }),
+    // Loggers write to the standard output and error, and do not wait for that.
+    ...['write', 'writev', 'fsync'].map((name) =>
+      watchCall(fs, name, 'file', (_, [descriptor]) => descriptor !== 1 && descriptor !== 2),
+    ),
+  ];
+}
+
+function onResource(id: number, type: string, _trigger: number, resource: object): void {
+  if (type === 'PROMISE' || resource instanceof AsyncResource) return;
+  const scope = scopes.getStore();
+  if (scope === undefined || harmless.test(type)) return;
+  if (type === 'TickObject') {
+    if (scope.onLeak) stacksOfTicks.set(resource, stacksBelow(onResource, tickFramesMax).slice(0, ticksMax));
+    return;
+  }
+  const kind = adopt(id, type, resource);
+  if (kind !== null && scope.onLeak) report(scope, kind, scope.origin?.() ?? originOf(stacksBelow(onResource)));
+}
+
+/** Makes the simulation wait for a resource if it is finite. Returns the kind of leak that remains, if any. */
+function adopt(id: number, type: string, resource: object): Kind | null {
+  const simulated = currentSimulation();
+  const kind = kindsByType.find(([types]) => types.test(type))?.[1] ?? 'unknown';
+  if (simulated === undefined) return kind === 'outside' ? kind : null;
+  if (type === 'Immediate') return awaitImmediate(simulated) ? null : 'timer';
+  if (type === 'ZLIB') {
+    adoptZlibHandle(resource);
+    return null;
+  }
+  if (type.endsWith('REQUEST') && 'run' in resource) {
+    adoptCryptoJob(simulated, resource);
+    return /GEN|RANDOM/.test(type) ? 'key' : null;
+  }
+  if (kind === 'file') awaitCallback(simulated, id);
+  return kind;
+}
+
+function watchCall(
+  holder: object,
+  name: string,
+  kind: Kind,
+  leaks = (_self: unknown, _args: unknown[]): boolean => true,
+): Restore {
+  const members = holder as Record<string, Callback>;
+  function apply(real: Callback, self: unknown, args: unknown[]): unknown {
+    const scope = scopes.getStore();
+    if (scope?.onLeak !== undefined && leaks(self, args)) {
+      const origin = originOf(stacksBelow(apply));
+      report(scope, kind, scope.origin?.() ?? (origin && { ...origin, call: name }));
+    }
+    return Reflect.apply(real, self, args);
+  }
+  return replace(members, name, new Proxy(members[name] as Callback, { apply }));
+}
+
+function stacksBelow(call: (...args: never[]) => unknown, frames = framesMax): readonly CapturedStack[] {
+  return [captureStack(frames, call), ...(stacksOfTicks.get(executionAsyncResource()) ?? [])];
+}
+
+function fetchOrigin(stack: CapturedStack): Origin {
+  const [frame] = userFrames(String(stack.stack));
+  return { caller: frame === undefined ? 'a package' : `${frame.file}:${frame.line}`, call: 'fetch' };
+}
+
+function report({ onLeak }: Scope, given: Kind, origin: Origin | null): void {
+  if (origin === null) return;
+  const kind = origin.call.includes('BroadcastChannel') ? 'outside' : given;
+  const text = `${origin.caller} calls ${origin.call}, which is ${kinds[kind]}`;
+  unscoped(() => onLeak?.({ text, type: leakTypes[kind] ?? 'timing' }));
+}

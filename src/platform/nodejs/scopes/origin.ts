@@ -1,0 +1,37 @@
+/** Finds the call of the user's code that has made Node.js create an asynchronous resource. */
+import { isAbsolute, relative } from 'node:path';
+import { isThreemasterFile } from '../../system/library-files.ts';
+import { type CallFrame, type CapturedStack, framesOf, isUserFrame } from '../../system/stack-frames.ts';
+
+export interface Origin {
+  /** The line of the user, or else that of a package. */
+  readonly caller: string;
+  /** The function of Node.js, such as `readFile`. */
+  readonly call: string;
+}
+
+/** Packages can put many frames between the user's line and a call of Node.js. */
+export const framesMax = 50;
+
+/** Loading modules and writing to the standard streams have no effect on a run. */
+const plumbing = /^node:internal\/(modules\/|console\/|bootstrap\/switches\/|worker\/io$)/;
+const testRunner = /[/\\]node_modules[/\\](@?vitest|vite|vite-node|tinypool)[/\\]/;
+
+/**
+ * `stacks` are that of the creation, and those that have scheduled the ticks before it. Returns null if Node.js, this
+ * library or the test runner needs the resource for itself.
+ */
+export function originOf(stacks: readonly CapturedStack[]): Origin | null {
+  const frames = stacks.flatMap(framesOf).filter(({ file }) => file !== 'node:internal/async_hooks');
+  const index = frames.findIndex(({ file }) => isAbsolute(file));
+  const first = frames[index];
+  if (first === undefined || isThreemasterFile(first.file) || testRunner.test(first.file)) return null;
+  if (frames.slice(0, index).some(isPlumbing)) return null;
+  const { file, line } = frames.find(isUserFrame) ?? first;
+  const call = frames[index - 1]?.name.replace(/ \[as .*|^.*?\.(?=[^.]*$)/g, '');
+  return { caller: `${relative('', file)}:${line}`, call: call || 'native code' };
+}
+
+function isPlumbing({ file, name }: CallFrame): boolean {
+  return plumbing.test(file) && !name.includes('BroadcastChannel');
+}

@@ -1,0 +1,87 @@
+/** Gives each simulated process its own `process.exit`, environment and listeners, as a worker thread has them. */
+import type { Restore } from '../patch.ts';
+import { currentSimulation, guardedMicrotask, ProcessExit, type Simulated, scopes } from './scope.ts';
+import { patch, route } from './scoped-patch.ts';
+import type { Callback } from './timer-functions.ts';
+
+const listenerMethods = [
+  'on',
+  'once',
+  'off',
+  'addListener',
+  'prependListener',
+  'prependOnceListener',
+  'removeListener',
+  'removeAllListeners',
+  'listeners',
+  'rawListeners',
+  'listenerCount',
+] as const;
+
+export function separateProcess(): readonly Restore[] {
+  return [
+    patch(process, 'exit', exit),
+    route(process, 'env', ownEnvironment, replaceEnvironment),
+    route(process, 'emit', emitting),
+    ...listenerMethods.map((name) =>
+      patch(process, name, ({ process: own }, args, real) => {
+        if (own === undefined) return real();
+        const result: unknown = Reflect.apply(own.events[name], own.events, args);
+        return result === own.events ? process : result;
+      }),
+    ),
+    patch(globalThis, 'queueMicrotask', (_, args, real) => {
+      args[0] = guardedMicrotask(args[0]);
+      return real();
+    }),
+  ];
+}
+
+function exit(simulated: Simulated, [code]: unknown[]): never {
+  const error = new ProcessExit(Number(code ?? 0));
+  const { process: own } = simulated;
+  try {
+    if (own?.isExiting === false && simulated.isAlive()) {
+      own.isExiting = true;
+      own.events.emit('exit', error.exitCode);
+    }
+  } finally {
+    simulated.exit(error);
+  }
+  throw error;
+}
+
+function ownEnvironment(real: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  const own = currentSimulation()?.process;
+  if (own === undefined) return real;
+  own.env ??= environmentOf(real);
+  return own.env;
+}
+
+function replaceEnvironment(variables: unknown): boolean {
+  const own = currentSimulation()?.process;
+  if (own !== undefined) own.env = variables as NodeJS.ProcessEnv;
+  return own !== undefined;
+}
+
+/** Returns a copy that holds only strings, like `process.env`. */
+function environmentOf(variables: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  return new Proxy({ ...variables }, { set: (own, name, value) => Reflect.set(own, name, String(value)) });
+}
+
+/** Passes uncaught errors to their scope. A listener would not do, because that of a test runner would fail the test. */
+function emitting(emit: Callback): Callback {
+  return function (this: unknown, ...args) {
+    const [event, error] = args;
+    const isFatal = event === 'uncaughtException' || event === 'unhandledRejection';
+    const isAboutError = isFatal || event === 'uncaughtExceptionMonitor';
+    if (isAboutError && error instanceof ProcessExit) return true;
+    const take = isAboutError ? scopes.getStore()?.onUncaught : undefined;
+    if (take === undefined) {
+      const isHeard = currentSimulation()?.process?.events.emit(...(args as [string])) === true;
+      return emit.apply(this, args) === true || isHeard;
+    }
+    if (isFatal) take(error, event);
+    return true;
+  };
+}
