@@ -45,6 +45,8 @@ export interface ScopeSimulation {
 export interface Leak {
   /** With `timing` and `randomness`, a seed may not repeat its run. An `escape` is also out of the reach of faults. */
   readonly type: 'timing' | 'randomness' | 'escape';
+  /** The file and line of the call. */
+  readonly caller: string;
   /** Names the line, and says what to use instead. */
   readonly text: string;
 }

@@ -68,9 +68,11 @@ export function watchCalls(): readonly Restore[] {
       return scopes.run(onLeak && { onLeak, origin: () => fetchOrigin(stack) }, real);
     }),
     // Loggers write to the standard output and error, and do not wait for that.
-    ...['write', 'writev', 'fsync'].map((name) =>
-      watchCall(fs, name, 'file', (_, [descriptor]) => descriptor !== 1 && descriptor !== 2),
-    ),
+    ...(['write', 'writev', 'fsync'] as const).map((name) => {
+      const apply = (real: Callback, self: unknown, args: unknown[]): unknown =>
+        args[0] === 1 || args[0] === 2 ? unscoped(() => real.apply(self, args)) : real.apply(self, args);
+      return replace(fs, name, new Proxy(fs[name] as Callback, { apply }) as never);
+    }),
   ];
 }
 
@@ -104,16 +106,11 @@ function adopt(id: number, type: string, resource: object): Kind | null {
   return kind;
 }
 
-function watchCall(
-  holder: object,
-  name: string,
-  kind: Kind,
-  leaks = (_self: unknown, _args: unknown[]): boolean => true,
-): Restore {
+function watchCall(holder: object, name: string, kind: Kind, leaks = (_self: unknown): boolean => true): Restore {
   const members = holder as Record<string, Callback>;
   function apply(real: Callback, self: unknown, args: unknown[]): unknown {
     const scope = scopes.getStore();
-    if (scope?.onLeak !== undefined && leaks(self, args)) {
+    if (scope?.onLeak !== undefined && leaks(self)) {
       const origin = originOf(stacksBelow(apply));
       report(scope, kind, scope.origin?.() ?? (origin && { ...origin, call: name }));
     }
@@ -135,5 +132,5 @@ function report({ onLeak }: Scope, given: Kind, origin: Origin | null): void {
   if (origin === null) return;
   const kind = origin.call.includes('BroadcastChannel') ? 'outside' : given;
   const text = `${origin.caller} calls ${origin.call}, which is ${kinds[kind]}`;
-  unscoped(() => onLeak?.({ text, type: leakTypes[kind] ?? 'timing' }));
+  unscoped(() => onLeak?.({ text, caller: origin.caller, type: leakTypes[kind] ?? 'timing' }));
 }

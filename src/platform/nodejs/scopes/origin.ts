@@ -22,7 +22,7 @@ const testRunner = /[/\\]node_modules[/\\](@?vitest|vite|vite-node|tinypool)[/\\
  * library or the test runner needs the resource for itself.
  */
 export function originOf(stacks: readonly CapturedStack[]): Origin | null {
-  const frames = stacks.flatMap(framesOf).filter(({ file }) => file !== 'node:internal/async_hooks');
+  const frames = stacks.flatMap(framesOf).filter((frame) => !isTransparent(frame));
   const index = frames.findIndex(({ file }) => isAbsolute(file));
   const first = frames[index];
   if (first === undefined || isThreemasterFile(first.file) || testRunner.test(first.file)) return null;
@@ -30,6 +30,11 @@ export function originOf(stacks: readonly CapturedStack[]): Origin | null {
   const { file, line } = frames.find(isUserFrame) ?? first;
   const call = frames[index - 1]?.name.replace(/ \[as .*|^.*?\.(?=[^.]*$)/g, '');
   return { caller: `${relative('', file)}:${line}`, call: call || 'native code' };
+}
+
+/** A patched function is a proxy, which passes calls on. */
+function isTransparent({ file, name }: CallFrame): boolean {
+  return file === 'node:internal/async_hooks' || (name === 'Object.apply' && isThreemasterFile(file));
 }
 
 function isPlumbing({ file, name }: CallFrame): boolean {

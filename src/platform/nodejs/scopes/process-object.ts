@@ -69,7 +69,7 @@ function environmentOf(variables: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   return new Proxy({ ...variables }, { set: (own, name, value) => Reflect.set(own, name, String(value)) });
 }
 
-/** Passes uncaught errors to their scope. A listener would not do, because that of a test runner would fail the test. */
+/** Passes uncaught errors to their scope. With a listener, that of a test runner would still fail the test. */
 function emitting(emit: Callback): Callback {
   return function (this: unknown, ...args) {
     const [event, error] = args;

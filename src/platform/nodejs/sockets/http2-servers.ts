@@ -1,6 +1,6 @@
 /**
  * Makes HTTP/2 servers safe in threads that can end at any time. Node.js would abort the process if such a thread ended
- * while it reads the body of a request; src/platform/nodejs/sockets/http2-cutter.ts explains the reason. So sessions do not read
+ * while it reads the body of a request; http2-cutter.ts explains the reason. So sessions do not read
  * from their sockets themselves, but receive the data in safe pieces. This costs about 10 us for each request.
  */
 import http2, { type Http2SecureServer, type Http2Server, type Http2Session } from 'node:http2';

@@ -71,12 +71,12 @@ async function countsIn(folder: string): Promise<unknown[]> {
 }
 
 test.each([
-  ['start afresh', [], [1, 2]],
-  ['keep their state if package.json shares them', ['counter'], [3, 4]],
-])('the actors of a simulation share their packages, which %s', async (_, sharedPackages, second) => {
+  ['start afresh on each thread', [], [1, 1, 1, 1]],
+  ['keep their state if package.json shares them', ['counter'], [1, 2, 3, 4]],
+])('the packages of simulated actors %s', async (_, sharedPackages, counts) => {
   const manifest = JSON.stringify({ type: 'module', threemaster: { sharedPackages } });
   const folder = project({ ...counting, 'package.json': manifest, 'node_modules/counter/package.json': '{}' });
-  expect([await countsIn(folder), await countsIn(folder)]).toEqual([[1, 2], second]);
+  expect([await countsIn(folder), await countsIn(folder)].flat()).toEqual(counts);
 });
 
 test('a wrong list of shared packages is refused', async () => {

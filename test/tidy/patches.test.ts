@@ -1,0 +1,14 @@
+/** Only src/platform/nodejs changes Node.js or uses its private names. */
+import { code, fileRule, matches } from './rule.ts';
+
+fileRule('patches are installed through patch.ts', {
+  files: /^(?!src\/platform\/nodejs\/patch\.ts$)(src|actors)\/.*\.ts$/,
+  problems: ({ text }) => matches(code(text), /\bsyncBuiltinESMExports\b|\bprototype(?:\.\w+|\[\w+\]) = /g),
+  bad: ['src/platform/nodejs/new.ts', 'Socket.prototype.connect = connect;', 'syncBuiltinESMExports();'],
+});
+
+fileRule('patches and private names stay in one folder', {
+  files: /^(?!src\/platform\/nodejs\/)(src|actors)\/.*\.ts$/,
+  problems: ({ text }) => matches(code(text), /nodejs\/patch\.ts|\b_(?:handle|destroyed|onTimeout)\b/g),
+  bad: ['src/platform/io/new.ts', "import { replace } from '../nodejs/patch.ts';", 'socket._handle.close();'],
+});
