@@ -8,7 +8,7 @@ import type { MonotonicMs } from '../../base/brand.ts';
 import { ScheduledAction, type Timers } from '../../runtime/actor/actor-scheduler.ts';
 import type { AskOutcome, Flow, FlowStep } from '../../runtime/actor/flow.ts';
 import { type AnyProtocol, actorAt } from '../../runtime/actor/protocol.ts';
-import { invalidRequest, isTransient, StoreRequestError } from '../../store/client/store-request-error.ts';
+import { invalidRequest } from '../../store/client/store-request-error.ts';
 import type { ContenderContext } from '../../store/coordination/hedged-requests.ts';
 import type { StoreRef } from '../../store/protocol/store.ts';
 import { requestProblem } from '../../store/replica/request-shape.ts';
@@ -67,16 +67,10 @@ function results$<Result>(client: ProgramClient, flow: Flow<Result>): Observable
   });
 }
 
-/** A contender retries every failure. A program has a caller to tell, so it rejects if no retry can succeed. */
 async function ask(client: ProgramClient, step: FlowStep): Promise<AskOutcome<StoreReply>> {
   assert(step.type === 'ask', 'a contender with a fixed TTL only sends requests', { type: step.type });
   const body = step.body as { readonly type: 'request'; readonly request: StoreRequest };
   const problem = requestProblem(body.request);
   if (problem !== null) throw invalidRequest(problem);
-  const outcome = await client.parts.bridge.ask(step.to as StoreRef, body, step.timeoutMs);
-  if (outcome.type === 'failed' || outcome.reply.type !== 'failed' || body.request.type === 'leaseKeepAlive')
-    return outcome;
-  const { error } = outcome.reply;
-  if (error.definite && !isTransient(error.code) && error.code !== 'leaseNotFound') throw new StoreRequestError(error);
-  return outcome;
+  return client.parts.bridge.ask(step.to as StoreRef, body, step.timeoutMs);
 }

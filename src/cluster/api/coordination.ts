@@ -25,7 +25,12 @@ import { utf8Text } from '../../base/bytes.ts';
 import { majorityAdvice, timedOutText } from '../../base/wait-messages.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import { putTransaction, type StoreClient, type StoreReplyOf } from '../../store/client/store-client.ts';
-import { lockLost, StoreRequestError, storeCancelled } from '../../store/client/store-request-error.ts';
+import {
+  lockLost,
+  StoreRequestError,
+  storeCancelled,
+  throwIfPermanent,
+} from '../../store/client/store-request-error.ts';
 import { Contender, type HoldEvent } from '../../store/coordination/contender.ts';
 import { type Contest, electionKey } from '../../store/coordination/contest.ts';
 import type { ContenderContext } from '../../store/coordination/hedged-requests.ts';
@@ -119,7 +124,8 @@ class ProgramHold {
     this.#title = contest.title;
     this.#context = contenderContext(client);
     const replicas = client.store.refreshReplicas();
-    this.#contender = new Contender(contest, { ttlSeconds, isTtlFixed: true, replicas }, this.#context);
+    const settings = { ttlSeconds, isTtlFixed: true, replicas, checkFailure: throwIfPermanent };
+    this.#contender = new Contender(contest, settings, this.#context);
     this.acquired = new Promise((resolve, reject) => {
       merge(this.#stopped$(`the ${this.#title}`), this.#givenUp$(options), this.#events$())
         .pipe(

@@ -17,6 +17,7 @@ import {
   map,
   merge,
   mergeMap,
+  NEVER,
   type Observable,
   Subject,
   startWith,
@@ -31,6 +32,7 @@ import { type Contest, electionContest, lockContest } from '../coordination/cont
 import type { Fence } from '../replica/recipes/election.ts';
 import { type FencedWrites, fencedWrites } from './fenced-writes.ts';
 import type { StoreClient } from './store-client.ts';
+import { throwIfPermanent } from './store-request-error.ts';
 
 /** A lock or leadership that an actor holds. */
 export interface ActorHold extends FencedWrites {
@@ -55,12 +57,14 @@ export class ActorLocks {
   /** Releases outlive the subscriptions that cause them. */
   readonly #releases$ = new Subject<Observable<unknown>>();
   readonly #refused$ = new Subject<object>();
+  #isStopping = false;
 
   constructor(store: StoreClient, context: StreamContext, stop$: Observable<unknown>) {
     this.#context = context;
     this.#stop$ = stop$;
     this.#store = store;
     this.upkeep$ = merge(
+      stop$.pipe(tap(() => (this.#isStopping = true))),
       context.args$.pipe(tap(() => store.refreshReplicas())),
       this.#releases$.pipe(mergeMap((release$) => this.#counted$(release$))),
     ).pipe(ignoreElements());
@@ -114,10 +118,13 @@ export class ActorLocks {
         map(() => 'the store has refused a write'),
       );
     return defer(() => {
+      // It does not complete, because `repeat` would subscribe again without end.
+      if (this.#isStopping) return NEVER.pipe(startWith(null));
       const options = {
         ttlSeconds: leaseSeconds,
         isTtlFixed: false,
         replicas: this.#store.refreshReplicas(),
+        checkFailure: throwIfPermanent,
         stepDown$,
       };
       const contender = new Contender(contest, options, context);

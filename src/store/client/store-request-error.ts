@@ -36,3 +36,9 @@ export function storeCancelled(what: string): StoreRequestError {
 export function isTransient(code: string): boolean {
   return ['noLeader', 'proposalDropped', 'timeout', 'tooManyRequests', 'noSuchActor', 'mailboxFull'].includes(code);
 }
+
+/** Throws a failure that neither a retry nor another replica can overcome. */
+export function throwIfPermanent(failure: ConstructorParameters<typeof StoreRequestError>[0]): void {
+  if (failure.definite && !isTransient(failure.code) && failure.code !== 'notMember')
+    throw new StoreRequestError(failure);
+}

@@ -41,7 +41,7 @@ import type { StoreRef } from '../protocol/store.ts';
 import type { Fence } from '../replica/recipes/election.ts';
 import type { StoreReply } from '../replica/store-request.ts';
 import { type Contest, type ContestOutcome, keyQuery, type Steps } from './contest.ts';
-import { type ContenderContext, HedgedRequests } from './hedged-requests.ts';
+import { type CheckFailure, type ContenderContext, HedgedRequests } from './hedged-requests.ts';
 import { deletion$ } from './key-deletion.ts';
 import { type Granted, LeaseHolder } from './lease-holder.ts';
 import { renewUntilLost$ } from './lease-renewal.ts';
@@ -54,6 +54,8 @@ export interface ContenderOptions {
   readonly isTtlFixed: boolean;
   /** The replicas to ask. The caller keeps the list up to date. */
   readonly replicas: FailoverList<StoreRef>;
+  /** Its error ends the competition. Default: every failure is retried. */
+  readonly checkFailure?: CheckFailure;
   /** Emits a reason for the holder to give up. `renewed$` emits the time that each renewal took. */
   readonly stepDown$?: (fence: Fence, renewed$: Observable<number>) => Observable<string>;
 }
@@ -84,7 +86,7 @@ export class Contender {
     this.#context = context;
     const nowMs = () => context.now().monotonicMs;
     this.#holder = new LeaseHolder({ name: contest.value, nowMs, ...options });
-    this.#requests = new HedgedRequests(this.#holder, context);
+    this.#requests = new HedgedRequests(this.#holder, context, options.checkFailure);
   }
 
   /**

@@ -3,7 +3,7 @@
  * steps, and the contender carries them out, with retries. So each write has a comparison that makes a repeat harmless.
  */
 import { assert } from '../../base/assert.ts';
-import { utf8 } from '../../base/bytes.ts';
+import { binaryText, utf8 } from '../../base/bytes.ts';
 import { singleKey } from '../mvcc/key-range.ts';
 import type { KeyValue, LeaseId, Revision } from '../mvcc/key-value.ts';
 import { type RangeQuery, rangeQuery, type Transaction } from '../mvcc/transaction.ts';
@@ -45,7 +45,7 @@ export interface Contest {
 
 /** Without `waits`, a contender does not join a queue that has anybody in it. */
 export function lockContest(name: string, { waits }: { readonly waits: boolean }): Contest {
-  const queue = `lock/${name}`;
+  const queue = keyOf(`lock/${name}`);
   return {
     title: `lock ${JSON.stringify(name)}`,
     value: '',
@@ -62,7 +62,7 @@ export function lockContest(name: string, { waits }: { readonly waits: boolean }
 export function electionContest(name: string, candidate: string): Contest {
   const key = electionKey(name);
   // The queue of the election `a` must not contain that of `a/b`.
-  const queue = `election-queue/${name.replaceAll('%', '%25').replaceAll('/', '%2F')}`;
+  const queue = keyOf(`election-queue/${name.replaceAll('%', '%25').replaceAll('/', '%2F')}`);
   return {
     title: `leadership of ${JSON.stringify(name)}`,
     value: candidate,
@@ -106,7 +106,12 @@ export function raceContest(key: string, candidate: string): Contest {
 
 /** Returns the key that has the name of an election's leader. */
 export function electionKey(name: string): string {
-  return `election/${name}`;
+  return keyOf(`election/${name}`);
+}
+
+/** A name is text, which etcd clients send as UTF-8, whereas a key has one character for each byte. */
+function keyOf(text: string): string {
+  return binaryText(utf8(text));
 }
 
 /** Returns the query that tells whether a key exists, and with which lease. */

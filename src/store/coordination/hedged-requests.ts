@@ -10,17 +10,22 @@ import type { StreamContext } from '../../runtime/actor/actor.ts';
 import type { Flow } from '../../runtime/actor/flow.ts';
 import type { StoreRef } from '../protocol/store.ts';
 import type { StoreRequest } from '../replica/store-request.ts';
-import type { Granted, LeaseHolder, StoreResponse } from './lease-holder.ts';
+import type { FailedRequest, Granted, LeaseHolder, StoreResponse } from './lease-holder.ts';
 import { electionAskTimeoutMs, electionRetryMs, hedgedAskTimeoutMs, refusedRetryMs } from './limits.ts';
 
 /** An actor has all of this. A program builds it from its connection to the cluster. */
 export type ContenderContext = Pick<StreamContext, 'run$' | 'stream$' | 'scheduler' | 'now'>;
 
+/** Throws if a request must not be retried after this failure. */
+export type CheckFailure = (failure: FailedRequest) => void;
+
 export class HedgedRequests {
   readonly context: ContenderContext;
   readonly #holder: LeaseHolder;
+  readonly #checkFailure: CheckFailure;
 
-  constructor(holder: LeaseHolder, context: ContenderContext) {
+  constructor(holder: LeaseHolder, context: ContenderContext, checkFailure: CheckFailure = () => {}) {
+    this.#checkFailure = checkFailure;
     this.#holder = holder;
     this.context = context;
   }
@@ -31,16 +36,22 @@ export class HedgedRequests {
 
   /** Emits a new lease. Those of other attempts have no keys, and expire. */
   grant$(): Observable<Granted> {
-    return this.#first$(() => this.#holder.grant(hedgedAskTimeoutMs));
+    return this.#first$(
+      () => this.#holder.grant(hedgedAskTimeoutMs),
+      (result) => 'lease' in result,
+    );
   }
 
   /** Emits the reply to a request, or the failure that says that its lease has ended. */
   reply$(request: StoreRequest): Observable<StoreResponse> {
-    return this.#first$(() => conclusive(this.#holder.send(request, hedgedAskTimeoutMs)));
+    return this.#first$(() => this.#holder.send(request, hedgedAskTimeoutMs), isConclusive);
   }
 
-  /** Emits the first result of `attempt` that is not null. */
-  #first$<Result>(attempt: () => Flow<Result | null>): Observable<Result> {
+  /** Emits the first result of `attempt` that is final. */
+  #first$<Result>(
+    attempt: () => Flow<Result | FailedRequest>,
+    isFinal: (result: Result | FailedRequest) => result is Result,
+  ): Observable<Result> {
     const { run$, scheduler } = this.context;
     const { replicas } = this;
     return defer(() => {
@@ -53,7 +64,8 @@ export class HedgedRequests {
         pauseMs$.next(electionAskTimeoutMs);
         return run$(attempt).pipe(
           mergeMap((result) => {
-            if (result !== null) return of(result);
+            if (isFinal(result)) return of(result);
+            this.#checkFailure(result);
             asked = null;
             pauseMs$.next(backoffMs(failures, refusedRetryMs, electionRetryMs));
             failures += 1;
@@ -67,8 +79,6 @@ export class HedgedRequests {
   }
 }
 
-/** Returns null for a failure that a retry can overcome. */
-function* conclusive(sending: Flow<StoreResponse>): Flow<StoreResponse | null> {
-  const reply = yield* sending;
-  return reply.type === 'failed' && reply.code !== 'leaseNotFound' ? null : reply;
+function isConclusive(reply: StoreResponse): reply is StoreResponse {
+  return reply.type !== 'failed' || reply.code === 'leaseNotFound';
 }

@@ -1,5 +1,6 @@
 /** The leases of one contender. They get longer while the store is slow (lease-renewal.ts). */
 
+import { assert } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import { utf8 } from '../../base/bytes.ts';
 import type { FailoverList } from '../../base/failover-list.ts';
@@ -10,10 +11,15 @@ import { attach, type Fence, isAttached } from '../replica/recipes/election.ts';
 import type { StoreReply, StoreRequest } from '../replica/store-request.ts';
 import { electionAskTimeoutMs, electionRetryMs, renewalsPerLease, stretchedLeaseSecondsMax } from './limits.ts';
 
-export type StoreResponse =
-  | Exclude<StoreReply, { type: 'failed' }>
-  /** `definite`: the request had no effect. */
-  | { readonly type: 'failed'; readonly code: string; readonly definite: boolean };
+export type StoreResponse = Exclude<StoreReply, { type: 'failed' }> | FailedRequest;
+
+export interface FailedRequest {
+  readonly type: 'failed';
+  readonly code: string;
+  /** The request had no effect. */
+  readonly definite: boolean;
+  readonly message: string;
+}
 
 export interface LeaseHolderOptions {
   /** The value of the holder's key, which others can read. */
@@ -59,14 +65,15 @@ export class LeaseHolder {
     if (reply.type !== 'failed') return reply;
     const { code, definite } = reply.error;
     if (code !== 'leaseNotFound') this.replicas.next(replica);
-    return { type: 'failed', code, definite };
+    return { type: 'failed', code, definite, message: 'message' in reply.error ? reply.error.message : code };
   }
 
-  /** Takes a new lease. Returns null if there is no reply. */
-  *grant(timeoutMs: number): Flow<Granted | null> {
+  /** Takes a new lease. */
+  *grant(timeoutMs: number): Flow<Granted | FailedRequest> {
     const sinceMs = this.#options.nowMs();
     const granted = yield* this.send({ type: 'leaseGrant', id: noLease, ttlSeconds: this.#ttlMs / 1000 }, timeoutMs);
-    if (granted.type !== 'leaseGranted') return null;
+    if (granted.type === 'failed') return granted;
+    assert(granted.type === 'leaseGranted', 'a reply has the type of its request', { actual: granted.type });
     const lifetimeMs = granted.ttlSeconds * 1000;
     // An etcd has a minimum, which follows from its election timeout.
     if (lifetimeMs > this.#ttlMs) this.#usualMs = lifetimeMs;
@@ -82,7 +89,7 @@ export class LeaseHolder {
   *moveLease(fence: Fence, from: LeaseId): Flow<Granted | 'unknown' | null> {
     const { name, nowMs } = this.#options;
     const granted = yield* this.grant(Math.max(electionAskTimeoutMs, this.#ttlMs / renewalsPerLease));
-    if (granted === null) return null;
+    if ('code' in granted) return null;
     const transaction = attach(fence, utf8(name), from, granted.lease);
     this.leases = [from, granted.lease];
     let isUnknown = false;
