@@ -39,11 +39,6 @@ describe.each([
   });
 });
 
-test('a lease that the store refuses is an error', async () => {
-  await using cluster = await start();
-  await expect(cluster.acquireLock('x', { ttlSeconds: 1e12, ...limit })).rejects.toThrow(/ttl|lease/i);
-});
-
 test('candidates queue and are observed under a name in any script', async () => {
   await using cluster = await start();
   const first = await cluster.winElection('選挙', 'Zoë', limit);

@@ -155,7 +155,7 @@ export class WorkerFabric implements Fabric {
     if (entry !== spawnedEntry) return;
     // Children can start as soon as the thread has links, so it gets its faults and the placements first.
     await worker.call((control) => control.followPlacements(this.#placements));
-    await worker.joinMesh(this.#mesh.join(name));
+    await worker.joinMesh(this.#mesh.join(name, plan.expected));
   }
 
   async startActors(thread: string, specs: readonly ActorSpec[]): Promise<void> {
@@ -217,6 +217,7 @@ export class WorkerFabric implements Fabric {
   }
 
   async killThread(name: string): Promise<void> {
+    if (this.#mesh.endSupervision(name)) this.#world.host.giveUp(name);
     await this.#workers.get(name)?.kill();
   }
 

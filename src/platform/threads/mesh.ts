@@ -12,7 +12,7 @@ import { ScriptReceiver, ScriptSender } from './sent-scripts.ts';
 export type ActorCommand =
   | { readonly type: 'start'; readonly spec: ActorSpec }
   | { readonly type: 'reconfigure'; readonly path: string; readonly args: unknown }
-  | { readonly type: 'stop' | 'kill' | 'suspend' | 'resume'; readonly path: string };
+  | { readonly type: 'expect' | 'stop' | 'kill' | 'suspend' | 'resume'; readonly path: string };
 
 export type MeshChange =
   | { readonly type: 'link'; readonly peer: string; readonly port: MessagePort }
@@ -20,6 +20,8 @@ export type MeshChange =
   | { readonly type: 'placements'; readonly known: readonly (readonly [path: string, placement: Placement])[] }
   | { readonly type: 'drain'; readonly paused: readonly string[] }
   | { readonly type: 'routes'; readonly thread: string | null; readonly paths: readonly string[] }
+  | { readonly type: 'supervised'; readonly threads: readonly string[] }
+  | { readonly type: 'unsupervised'; readonly thread: string }
   | ActorCommand;
 
 export interface MeshEnd {
@@ -45,16 +47,19 @@ export class Mesh {
   }
 
   /** Links a new thread, which must follow the placements, with all others. Returns the end for its `MeshMember`. */
-  join(thread: string): MeshEnd {
+  join(thread: string, expected: readonly string[] = []): MeshEnd {
     const { port1, port2 } = new MessageChannel();
     const own = { port: port1, posted: new Int32Array(new SharedArrayBuffer(4)), scripts: new ScriptSender() };
     this.#placements.catchUp();
     post(own, { type: 'placements', known: this.#directory.placements() });
+    for (const path of expected) post(own, { type: 'expect', path });
     for (const [peer, other] of this.#members) {
       const link = new MessageChannel();
       post(own, { type: 'link', peer, port: link.port1 });
       post(other, { type: 'link', peer: thread, port: link.port2 });
+      post(other, { type: 'supervised', threads: [thread] });
     }
+    post(own, { type: 'supervised', threads: [...this.#directory.supervised.add(thread)] });
     for (const [peer, paths] of this.#directory.paths()) post(own, { type: 'routes', thread: peer, paths });
     this.#members.set(thread, own);
     return { port: port2, posted: own.posted };
@@ -67,10 +72,18 @@ export class Mesh {
     for (const [path, change] of this.#directory.withdrawalsFor(thread)) this.#placements.place(path, change);
   }
 
+  /** Must be called before a thread is killed. Returns false if it was not supervised. */
+  endSupervision(thread: string): boolean {
+    if (!this.#directory.supervised.delete(thread)) return false;
+    for (const member of this.#members.values()) post(member, { type: 'unsupervised', thread });
+    return true;
+  }
+
   /** See Fabric.unlinkThread. */
   unlink(thread: string): boolean {
     this.#placements.catchUp();
     if (this.#directory.hasChildrenOn(thread)) return false;
+    this.endSupervision(thread);
     this.#close(thread);
     for (const member of this.#members.values()) post(member, { type: 'unlink', peer: thread });
     return true;

@@ -244,6 +244,12 @@ export class ThreadWorld implements HostWorld {
         return host.drain(change.paused);
       case 'routes':
         return this.directory.set(change.thread, change.paths);
+      case 'supervised':
+        for (const thread of change.threads) this.directory.supervised.add(thread);
+        return;
+      case 'unsupervised':
+        this.directory.supervised.delete(change.thread);
+        return host.giveUp(change.thread);
       case 'start':
         // The user and the supervisor can restart an actor at the same time.
         return host.cellAt(change.spec.path) === undefined ? host.start(change.spec) : undefined;

@@ -43,6 +43,8 @@ export function runWorker(roles: readonly Role[]): void {
     // Until its next turn, the sockets of a paused thread would still answer.
     if (message === null) world?.wake();
   });
+  // After a kill or `process.exit`, the host gets no further turn, so nothing that the actors send here can leave.
+  process.on('exit', () => world?.host.abandon());
   expose(control, nodeEndpoint(creator));
 }
 

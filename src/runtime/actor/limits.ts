@@ -21,6 +21,9 @@ export const retransmissionMs = 200;
 /** Inputs that can wait for one actor. The windows of the links keep the number far below this limit. */
 export const mailboxInputsMax = 131_072;
 
+/** Bytes that can wait for one actor outside the windows of the links: while it is busy, paused or restarting. */
+export const mailboxBytesMax = 128 * 1024 * 1024;
+
 /** Inputs that one actor handles before other actors of its thread run. */
 export const inputsPerShare = 128;
 

@@ -16,7 +16,7 @@ export type Supervision =
       readonly backoffMaxMs: number;
       /** The random share of the delay, from 0 to 1. */
       readonly jitter: number;
-      /** After this time without a fault, the delay starts again at its minimum. */
+      /** After an actor has run for this time without a fault, the delay starts again at its minimum. */
       readonly resetAfterMs: number;
       /** After more restarts than this within `windowMs`, the fault is escalated. */
       readonly restartsMax: number;
@@ -45,6 +45,8 @@ export class FaultRecord {
   readonly #policy: Supervision;
   #times: MonotonicMs[] = [];
   #consecutive = 0;
+  /** The time of the last restart. The delay before it is no quiet period, because nothing could fail. */
+  #quietSinceMs = Number.NEGATIVE_INFINITY;
 
   constructor(policy: Supervision) {
     this.#policy = policy;
@@ -55,6 +57,7 @@ export class FaultRecord {
     const copy = new FaultRecord(this.#policy);
     copy.#times = this.#times;
     copy.#consecutive = this.#consecutive;
+    copy.#quietSinceMs = this.#quietSinceMs;
     return copy;
   }
 
@@ -69,11 +72,13 @@ export class FaultRecord {
     if (policy.type !== 'restart') return { type: policy.type };
     const last = this.#times.at(-1);
     assert(last === undefined || last <= nowMs, 'faults come in the order of time', { last, nowMs });
-    if (last === undefined || nowMs - last >= policy.resetAfterMs) this.#consecutive = 0;
+    if (Math.max(0, nowMs - this.#quietSinceMs) >= policy.resetAfterMs) this.#consecutive = 0;
     this.#times = [...this.#times.filter((atMs) => nowMs - atMs < policy.windowMs), nowMs];
     this.#consecutive += 1;
     if (this.#times.length > policy.restartsMax) return { type: policy.stopsAtLimit === true ? 'stop' : 'escalate' };
     const fullMs = backoffMs(this.#consecutive - 1, policy.backoffMinMs, policy.backoffMaxMs);
-    return { type: 'restart', afterMs: fullMs * (1 - policy.jitter * random.fraction()) };
+    const afterMs = fullMs * (1 - policy.jitter * random.fraction());
+    this.#quietSinceMs = nowMs + afterMs;
+    return { type: 'restart', afterMs };
   }
 }

@@ -26,6 +26,8 @@ export interface ThreadPlan {
   /** The number of masters or nodes whose actors the thread runs. */
   readonly members: number;
   readonly memoryLimitMb?: number;
+  /** Spawned actors whose messages wait on the thread until `startActors` or `killActor`. */
+  readonly expected?: readonly string[];
 }
 
 export interface LinkEnd {
@@ -91,7 +93,7 @@ export interface Fabric {
   traceHash(): string | null;
   /** Returns the time until all messages that a thread has sent have arrived. Those of real threads arrive at once. */
   transitMs(thread: string): number;
-  /** Ends a thread at once, like `kill -9`. Ignores unknown names. */
+  /** Ends a thread at once, like `kill -9`. If it has crashed, messages stop waiting for its restart. */
   killThread(name: string): Promise<void>;
   pauseThread(name: string): void;
   resumeThread(name: string): void;

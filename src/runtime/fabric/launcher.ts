@@ -180,7 +180,9 @@ export class Launcher {
     const { fabric } = this.#options;
     const design = this.#table.thread(name);
     this.#downOnPurpose.delete(name);
-    await fabric.startThread(planOf(design));
+    const paths = design.entry === spawnedEntry && start === 'again' ? design.actors.map(({ path }) => path) : [];
+    const expected = paths.filter((path) => !this.isActorKilled(path) && !this.retired.has(path));
+    await fabric.startThread({ expected, ...planOf(design) });
     this.#up.add(name);
     try {
       const open = this.#linksOf(design).filter((pair) => pair.every((end) => this.#isThere(end)));
@@ -196,7 +198,10 @@ export class Launcher {
       for (const { path } of design.actors)
         if (this.#actorsDown.get(path) === 'suspended') this.#actorsDown.delete(path);
       this.#addRoutes(design);
-      await fabric.startActors(name, this.#specs(design, start));
+      const specs = this.#specs(design, start);
+      await fabric.startActors(name, specs);
+      const started = new Set(specs.map(({ path }) => path));
+      for (const path of expected) if (!started.has(path)) await fabric.killActor(name, path);
     } catch (error) {
       this.#up.delete(name);
       throw error;

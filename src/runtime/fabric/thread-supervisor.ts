@@ -5,9 +5,10 @@
 
 import type { MonotonicMs } from '../../base/brand.ts';
 import { Random } from '../../base/random.ts';
-import { FaultRecord, restartByDefault } from '../actor/supervision.ts';
+import { FaultRecord, restartByDefault, type Supervision } from '../actor/supervision.ts';
 import type { Fabric } from './fabric.ts';
 import type { Launcher } from './launcher.ts';
+import { spawnedEntry } from './topology.ts';
 
 export class ThreadSupervisor {
   readonly #fabric: Fabric;
@@ -29,9 +30,11 @@ export class ThreadSupervisor {
   onCrash(thread: string): void {
     if (!this.#isKept(thread)) return;
     this.#launcher.noteCrash(thread);
-    const delayMs = this.#delayOf(thread);
-    if (delayMs === null) this.#onGivenUp(thread);
-    else this.#fabric.after(delayMs, () => this.startAgain(thread), { type: 'startThread', thread });
+    const delayMs = this.#delayOf(thread, this.#policyOf(thread));
+    if (delayMs === null) return this.#giveUp(thread);
+    // The thread of an actor that stays down returns at once, because its host refuses the messages that wait.
+    const waitMs = this.#launcher.retired.has(thread) ? 0 : delayMs;
+    this.#fabric.after(waitMs, () => this.startAgain(thread), { type: 'startThread', thread });
   }
 
   /** Restarts a spawned actor that has escalated a crash. */
@@ -84,9 +87,22 @@ export class ThreadSupervisor {
     this.#random.divert(seed);
   }
 
+  #giveUp(thread: string): void {
+    void this.#fabric.killThread(thread);
+    this.#onGivenUp(thread);
+  }
+
+  /** The own thread of a spawned actor has its name and its backoff. An actor at a final limit is retired instead. */
+  #policyOf(thread: string): Supervision {
+    const { thread: design, plan } = this.#launcher.topology.actorAt(thread) ?? {};
+    const own = design?.entry === spawnedEntry ? plan?.supervision : undefined;
+    if (own?.type !== 'restart') return restartByDefault;
+    return own.stopsAtLimit === true ? { ...own, restartsMax: Infinity } : own;
+  }
+
   /** Records a crash. Returns the delay of the restart, or null after too many crashes. */
-  #delayOf(name: string): number | null {
-    const record = this.#records.get(name) ?? new FaultRecord(restartByDefault);
+  #delayOf(name: string, policy: Supervision = restartByDefault): number | null {
+    const record = this.#records.get(name) ?? new FaultRecord(policy);
     this.#records.set(name, record);
     const decision = record.decide(this.#fabric.monotonicMs() as MonotonicMs, this.#random);
     if (decision.type === 'restart') this.#givenUp.delete(name);

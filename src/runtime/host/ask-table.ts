@@ -5,6 +5,7 @@
 
 import { assert } from '../../base/assert.ts';
 import type { CancelTimer } from '../../base/timer-queue.ts';
+import { parentOf } from '../actor/address.ts';
 import { isStart, isStopRequest } from '../actor/control.ts';
 import type { Effect } from '../actor/effect.ts';
 import { type SendFailureCode, sendFailures } from '../actor/failure.ts';
@@ -57,7 +58,7 @@ export class AskTable {
   ask(cell: Cell, effect: AskEffect): void {
     assert(effect.timeoutMs >= 0, 'an ask needs a deadline');
     const peer = this.#kernel.routeOf(effect.to);
-    if (peer === undefined) return this.#refuse(cell, effect, 'noSuchActor');
+    if (peer === undefined || this.#isForSupervisor(effect, peer)) return this.#refuse(cell, effect, 'noSuchActor');
     this.#lastAsk += 1;
     const askId = this.#lastAsk;
     const { path, incarnation } = cell.self;
@@ -171,6 +172,11 @@ export class AskTable {
       this.failRequest(request, 'peerFailed', isUnrelated ? undefined : cause);
     }
     assert(cell.asks.size === 0 && cell.requests.size === 0, 'an actor that is gone neither asks nor answers');
+  }
+
+  /** Only its supervisor can cancel the restart of a top-level actor whose thread is down. */
+  #isForSupervisor({ to, body }: AskEffect, peer: string): boolean {
+    return isStopRequest(body) && parentOf(to) === undefined && this.#kernel.transport.isRestarting(peer);
   }
 
   #send(peer: string, from: string, { to, body }: AskEffect, envelope: Envelope): Offer {

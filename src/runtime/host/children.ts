@@ -115,24 +115,30 @@ export class Children {
   }
 
   peerConnected(peer: string): void {
-    for (const child of this.remote) {
-      if (child.thread !== peer || !child.isLost) continue;
-      child.isLost = false;
-      child.spec = { ...child.spec, incarnation: child.spec.incarnation + 1 };
-      this.#start(child);
-    }
+    for (const child of this.remote) if (child.thread === peer && child.isLost) this.#startAgain(child);
   }
 
   peerGone(peer: string): void {
     this.hosted.peerGone(peer);
     const lost = [...this.remote].filter(({ thread, isLost }) => thread === peer && !isLost);
     for (const child of lost) {
-      child.isLost = true;
       child.wasKilled = true;
+      // The child keeps a placement, so messages wait for it.
+      if (!child.isStopping && this.#world.directory.isSupervised(peer)) {
+        this.#startAgain(child);
+        continue;
+      }
+      child.isLost = true;
       this.#world.place?.(child.spec.path, { id: child.id });
       if (child.isStopping) this.#forget(child);
     }
     if (lost.some(({ isStopping }) => !isStopping)) this.#world.report({ type: 'threadNeeded', name: peer });
+  }
+
+  #startAgain(child: Child): void {
+    child.isLost = false;
+    child.spec = { ...child.spec, incarnation: child.spec.incarnation + 1 };
+    this.#start(child);
   }
 
   #start(child: Child): void {

@@ -23,6 +23,8 @@ export type Lineage = readonly (readonly [path: string, id: string])[];
 export interface DirectoryView {
   threadOf(path: string): string | undefined;
   placementOf(path: string): Placement | undefined;
+  /** Returns whether a thread is restarted if it ends, so that messages can wait for it. A killed one is not. */
+  isSupervised(thread: string): boolean;
   /** Calls `listener` when the entry of `path` or of an ancestor is set or withdrawn, until the result is called. */
   follow(path: string, listener: () => void): () => void;
 }
@@ -33,6 +35,8 @@ export function isCurrent(directory: DirectoryView, lineage: Lineage = []): bool
 }
 
 export class Directory implements DirectoryView {
+  /** See `isSupervised`. */
+  readonly supervised = new Set<string>();
   readonly #threads = new Map<string, string>();
   readonly #placements = new Map<string, Placement>();
   readonly #listeners = new Map<string, Set<() => void>>();
@@ -43,6 +47,10 @@ export class Directory implements DirectoryView {
 
   placementOf(path: string): Placement | undefined {
     return this.#placements.size === 0 ? undefined : this.#placements.get(path);
+  }
+
+  isSupervised(thread: string): boolean {
+    return this.supervised.has(thread);
   }
 
   placements(): readonly (readonly [path: string, placement: Placement])[] {

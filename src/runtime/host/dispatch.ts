@@ -12,11 +12,14 @@ import type { Drain } from './drain.ts';
 import { type Envelope, operation } from './envelope.ts';
 import type { HeldMessages } from './held-messages.ts';
 import type { Arrival, Kernel } from './kernel.ts';
+import type { Lifecycle } from './lifecycle.ts';
 import { type InboundLink, noteConsumed } from './mailbox.ts';
 import type { Stops } from './stops.ts';
 import type { StreamTable } from './stream-table.ts';
 import type { Transport } from './transport.ts';
 import type { WatchTable } from './watch-table.ts';
+
+type Addressed = Extract<Envelope, readonly [(typeof operation)['tell' | 'ask' | 'subscribe'], ...unknown[]]>;
 
 export interface Dispatch {
   readonly kernel: Kernel;
@@ -26,6 +29,7 @@ export interface Dispatch {
   readonly watches: WatchTable;
   readonly held: HeldMessages;
   readonly children: Children;
+  readonly lifecycle: Lifecycle;
   readonly stops: Stops;
   readonly drain: Drain;
 }
@@ -35,7 +39,7 @@ export function dispatchEnvelope(tables: Dispatch, link: InboundLink, envelope: 
   const { kernel, transport, asks, streams, watches, children } = tables;
   const arrival: Arrival = { link, bytes };
   const { peer } = link;
-  if (intercept(tables, peer, envelope)) return consume(arrival);
+  if (intercept(tables, peer, envelope, bytes)) return consume(arrival);
   switch (envelope[0]) {
     case operation.tell:
       return deliverTell(kernel, arrival, envelope);
@@ -67,7 +71,7 @@ export function dispatchEnvelope(tables: Dispatch, link: InboundLink, envelope: 
       consume(arrival);
       return asks.receiveCancel(peer, envelope[1]);
     case operation.watch:
-      return watches.watchers.receiveWatch(peer, envelope[1], envelope[2], children.hosted.isExpected(envelope[1]));
+      return watches.watchers.receiveWatch(peer, envelope[1], envelope[2], isAboutToStart(tables, envelope[1]));
     case operation.unwatch:
       return watches.watchers.receiveUnwatch(peer, envelope[1], envelope[2]);
     case operation.watchedAck:
@@ -94,8 +98,13 @@ export function dispatchEnvelope(tables: Dispatch, link: InboundLink, envelope: 
   }
 }
 
+function isAboutToStart({ children, lifecycle }: Dispatch, path: string): boolean {
+  return children.hosted.isExpected(path) || lifecycle.isExpected(path);
+}
+
 /** Returns whether the host keeps an envelope for a later incarnation, or answers it itself. */
-function intercept({ kernel, held, children, stops }: Dispatch, peer: string, envelope: Envelope): boolean {
+function intercept(tables: Dispatch, peer: string, envelope: Envelope, bytes: number): boolean {
+  const { kernel, held, children, stops } = tables;
   const isAddressed =
     envelope[0] === operation.tell || envelope[0] === operation.ask || envelope[0] === operation.subscribe;
   if (isAddressed && children.hosted.isExpected(envelope[1])) children.hosted.holdMessages(envelope[1]);
@@ -106,13 +115,24 @@ function intercept({ kernel, held, children, stops }: Dispatch, peer: string, en
     stops.receive(peer, envelope, envelope[6]);
     return true;
   }
-  return held.take(peer, envelope);
+  const isFull = isAddressed && (kernel.cellAt(envelope[1])?.mailbox.isOverLimit ?? held.isOverLimit(envelope[1]));
+  if (isFull) refuse(tables, peer, envelope);
+  return isFull || held.take(peer, envelope, bytes);
+}
+
+/** Turns a message for a full mailbox into a dead letter, and tells its sender if that waits for an outcome. */
+function refuse({ kernel, streams }: Dispatch, peer: string, envelope: Addressed): void {
+  const [, to, from] = envelope;
+  const body = envelope[0] === operation.tell ? envelope[4] : envelope[6];
+  kernel.addDeadLetter('mailboxFull', to, from, body.type);
+  if (envelope[0] === operation.ask) kernel.send(peer, to, from, [operation.askFailed, envelope[4], 'mailboxFull']);
+  else if (envelope[0] === operation.subscribe) streams.reject(peer, envelope);
 }
 
 /** Dispatches the messages that have waited for the actor at `path`. Their links have their credit back already. */
 export function dispatchHeld(tables: Dispatch, path: string): void {
-  for (const { peer, envelope } of tables.held.release(path))
-    dispatchEnvelope(tables, { peer, messages: 0, bytes: 0 }, envelope, 0);
+  for (const { peer, envelope, bytes } of tables.held.release(path))
+    dispatchEnvelope(tables, { peer, messages: 0, bytes: 0 }, envelope, bytes);
 }
 
 function deliverTell(

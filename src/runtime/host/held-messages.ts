@@ -3,16 +3,18 @@
  * restart, as with Akka's backoff supervision, or a child for its spawn. They do not count in the windows of their
  * links, so they hold up no other actor of the thread.
  */
-import { mailboxInputsMax } from '../actor/limits.ts';
+import { mailboxBytesMax, mailboxInputsMax } from '../actor/limits.ts';
 import { type Envelope, operation } from './envelope.ts';
 
 interface HeldMessage {
   readonly peer: string;
   readonly envelope: Envelope;
+  readonly bytes: number;
 }
 
 interface Queue {
   messages: HeldMessage[];
+  bytes: number;
   /** The asks and subscriptions among the messages. Their cancellations and credit must wait behind them. */
   readonly exchanges: Set<string>;
 }
@@ -26,16 +28,24 @@ export class HeldMessages {
   /** Holds the messages to `path` from now on. Returns false if they are held already. */
   hold(path: string): boolean {
     if (this.#queues.has(path)) return false;
-    this.#queues.set(path, { messages: [], exchanges: new Set() });
+    this.#queues.set(path, { messages: [], bytes: 0, exchanges: new Set() });
     return true;
   }
 
   /** Returns whether the message has to wait, and keeps it in that case. */
-  take(peer: string, envelope: Envelope): boolean {
+  take(peer: string, envelope: Envelope, bytes: number): boolean {
     if (this.#queues.size === 0) return false;
     const queue = this.#queueOf(peer, envelope);
-    queue?.messages.push({ peer, envelope });
-    return queue !== undefined;
+    if (queue === undefined) return false;
+    queue.messages.push({ peer, envelope, bytes });
+    queue.bytes += bytes;
+    return true;
+  }
+
+  /** See Mailbox.isOverLimit. */
+  isOverLimit(path: string): boolean {
+    const queue = this.#queues.get(path);
+    return queue !== undefined && (queue.messages.length >= heldMax || queue.bytes >= mailboxBytesMax);
   }
 
   countOf(path: string): number {
@@ -53,6 +63,7 @@ export class HeldMessages {
   peerGone(peer: string): void {
     for (const queue of this.#queues.values()) {
       queue.messages = queue.messages.filter((held) => held.peer !== peer || held.envelope[0] === operation.tell);
+      queue.bytes = queue.messages.reduce((sum, { bytes }) => sum + bytes, 0);
       for (const key of queue.exchanges) if (key.startsWith(`${peer} `)) queue.exchanges.delete(key);
     }
   }
@@ -63,7 +74,7 @@ export class HeldMessages {
       case operation.ask:
       case operation.subscribe: {
         const queue = this.#queues.get(envelope[1]);
-        if (queue === undefined || queue.messages.length >= heldMax) return undefined;
+        if (queue === undefined) return undefined;
         if (envelope[0] !== operation.tell) queue.exchanges.add(`${peer} ${envelope[0]} ${envelope[4]}`);
         return queue;
       }

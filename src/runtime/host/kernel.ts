@@ -21,6 +21,7 @@ export interface Kernel {
     readonly inspector: object | null;
     inbound(peer: string): InboundLink | undefined;
     isConnected(peer: string): boolean;
+    isRestarting(peer: string): boolean;
     isCut(from: string, to: string): boolean;
   };
   readonly thread: string;

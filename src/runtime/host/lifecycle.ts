@@ -90,6 +90,8 @@ export class Lifecycle {
   readonly #cells = new Map<string, Cell>();
   /** Actors that wait for their restart, by path. */
   readonly #restarting = new Map<string, { readonly cell: Cell; readonly cancelRestart: CancelTimer }>();
+  /** The paths of the actors that are about to start with this thread. */
+  readonly #expected = new Set<string>();
   /** See Kernel.crashOf. */
   readonly #crashes = new Map<string, { readonly error: ThrownError; readonly isLate: boolean }>();
   #clusterSeed: number;
@@ -135,13 +137,25 @@ export class Lifecycle {
     for (const { context } of this.#cells.values()) context.random.divert(seed);
   }
 
+  /** See Host.expect. */
+  expect(path: string): void {
+    this.#expected.add(path);
+    this.#options.held.hold(path);
+  }
+
+  isExpected(path: string): boolean {
+    return this.#expected.has(path);
+  }
+
   /** Starts an actor. Throws the error of its `init`, or InvariantError if the path is taken or the role is unknown. */
   start(spec: ActorSpec): void {
     assertPath(spec.path);
     assert(!this.#cells.has(spec.path), 'actor path is taken', { path: spec.path });
+    const wasExpected = this.#expected.delete(spec.path);
     this.#cancelRestart(spec.path);
     this.#crashes.delete(spec.path);
     this.#launch({ ...spec, args: copyArgs(spec.args) }, new FaultRecord(spec.supervision ?? restartByDefault));
+    if (wasExpected) this.#options.releaseHeld(spec.path);
   }
 
   /** Replaces the arguments of an actor, for this incarnation and later ones. Ignores unknown paths. */
@@ -347,6 +361,7 @@ export class Lifecycle {
   }
 
   #cancelRestart(path: string): void {
+    if (this.#expected.delete(path)) this.#options.releaseHeld(path);
     const waiting = this.#restarting.get(path);
     if (waiting === undefined) return;
     const { cell, cancelRestart } = waiting;

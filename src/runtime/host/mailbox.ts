@@ -6,7 +6,8 @@
  */
 import { RingBuffer } from '../../base/ring-buffer.ts';
 import type { InputBody } from '../actor/input.ts';
-import { mailboxInputsMax } from '../actor/limits.ts';
+import { mailboxBytesMax, mailboxInputsMax } from '../actor/limits.ts';
+import { Stash } from '../actor/stash.ts';
 
 /** The messages of one link that were consumed since its window was last refilled. */
 export interface InboundLink {
@@ -34,7 +35,7 @@ export function noteConsumed(link: InboundLink, bytes: number): void {
 
 export interface Queued {
   readonly input: InputBody;
-  /** The link that brought the input, or null for inputs that the host made itself. */
+  /** The link in whose window the input counts, or null, as for inputs that the host made itself. */
   readonly link: InboundLink | null;
   readonly bytes: number;
 }
@@ -42,13 +43,15 @@ export interface Queued {
 /** Holds the waiting inputs of one actor. */
 export class Mailbox {
   /** Stashed messages do not count in the windows of their links, because replies must be able to pass them. */
-  readonly stash = new RingBuffer<InputBody>(mailboxInputsMax);
+  readonly stash = new Stash<InputBody>();
   readonly #keepsOrder: boolean;
   readonly #messages = new RingBuffer<Queued>(mailboxInputsMax);
   /** The statuses among the messages whose watches have not ended. */
   #statuses: Set<Queued> | undefined;
   #supervision: Queued[] = [];
   #stop: Queued | null = null;
+  /** The bytes of the queued messages that count in no window. */
+  #ownBytes = 0;
 
   constructor(keepsOrder: boolean) {
     this.#keepsOrder = keepsOrder;
@@ -59,9 +62,15 @@ export class Mailbox {
     return this.#messages.length + this.#supervision.length + (this.#stop === null ? 0 : 1);
   }
 
+  /** True if further tells, asks and subscriptions must be refused. */
+  get isOverLimit(): boolean {
+    return this.#ownBytes + this.stash.bytes >= mailboxBytesMax;
+  }
+
   /** Adds an input to the lane for its type. Returns false if the lane is full. */
   push(queued: Queued): boolean {
     const { type } = queued.input;
+    if (queued.link === null && !this.#messages.isFull()) this.#ownBytes += queued.bytes;
     if (type !== 'stop' && type !== 'watched' && type !== 'reconfigured') return this.#messages.push(queued);
     if (this.#keepsOrder && type !== 'reconfigured' && this.#messages.push(queued)) {
       if (type === 'watched') this.#statuses = (this.#statuses ?? new Set<Queued>()).add(queued);
@@ -89,6 +98,8 @@ export class Mailbox {
 
   /** Removes the input that `peek` has returned. */
   remove(next: Queued): void {
+    if (next.link === null) this.#ownBytes -= next.bytes;
+    this.stash.inputBytes = next.bytes;
     if (next === this.#stop) this.#stop = null;
     else if (this.#supervision.length > 0) this.#supervision.shift();
     else this.#messages.shift();

@@ -106,6 +106,10 @@ export class StreamTable {
     );
   }
 
+  reject(peer: string, [, to, from, , subscription, , , isReliable]: SubscribeEnvelope): void {
+    this.#sender(peer, to, from, isReliable === true)(ended(subscription, 0, 'rejected'));
+  }
+
   receiveCredit(peer: string, subscription: number, messages: number, arrival: Arrival): boolean {
     const stream = this.#streamOf.get(peer)?.get(subscription);
     const entry = stream === undefined ? undefined : this.#publications.get(stream);

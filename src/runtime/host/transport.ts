@@ -101,6 +101,15 @@ export class Transport {
     this.#linkTo(peer);
   }
 
+  isExpected(peer: string): boolean {
+    return this.#links.get(peer)?.isOpen === false;
+  }
+
+  /** Returns whether a thread of spawned actors has crashed, and waits for its restart. */
+  isRestarting(peer: string): boolean {
+    return !this.isConnected(peer) && this.#directory.isSupervised(peer);
+  }
+
   disconnect(peer: string): void {
     this.#links.delete(peer);
   }
@@ -115,11 +124,11 @@ export class Transport {
     return used.map(([peer]) => peer);
   }
 
-  /** Returns the thread of `path`, or undefined if no open link leads there. That of a child can be starting. */
+  /** Returns the thread of `path`, or undefined if no link leads there. It can be starting or restarting. */
   routeOf(path: string): string | undefined {
     const peer = this.#routes.get(path) ?? this.#directory.threadOf(path);
     if (peer === undefined || this.isConnected(peer)) return peer;
-    if (this.#directory.placementOf(path) === undefined) return undefined;
+    if (this.#directory.placementOf(path) === undefined && !this.isRestarting(peer)) return undefined;
     this.expect(peer);
     return peer;
   }

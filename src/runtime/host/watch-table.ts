@@ -10,9 +10,11 @@
 import { assert } from '../../base/assert.ts';
 import { untilBeat } from '../../base/beats.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
+import { parentOf } from '../actor/address.ts';
 import type { ActorStatus } from '../actor/failure.ts';
 import { livenessPingMs, livenessTimeoutMs } from '../actor/limits.ts';
 import type { Cell } from './cell.ts';
+import type { DirectoryView } from './directory.ts';
 import { type Envelope, operation, type StatusReport } from './envelope.ts';
 import type { Kernel } from './kernel.ts';
 import { WatcherTable } from './watcher-table.ts';
@@ -42,6 +44,7 @@ export class WatchTable {
   /** The threads that watch actors of this host. */
   readonly watchers: WatcherTable;
   readonly #kernel: Kernel;
+  readonly #directory: DirectoryView;
   /** The paths that actors of this host watch. */
   readonly #interests = new Map<string, Interest>();
   /** The same by the thread that was asked. */
@@ -50,7 +53,8 @@ export class WatchTable {
   #isPinging = false;
   #lastId = 0;
 
-  constructor(kernel: Kernel, isOrdered: boolean) {
+  constructor(kernel: Kernel, directory: DirectoryView, isOrdered: boolean) {
+    this.#directory = directory;
     this.#kernel = kernel;
     this.watchers = new WatcherTable(kernel, isOrdered);
   }
@@ -80,8 +84,9 @@ export class WatchTable {
     };
     this.#interests.set(path, interest);
     const peer = this.#kernel.routeOf(path);
-    if (peer === undefined) this.#change(path, interest, 0, 'terminated');
-    else this.#askAfter(path, interest, peer);
+    if (peer === undefined) return this.#change(path, interest, 0, 'terminated');
+    if (parentOf(path) === undefined && this.#restartsWith(peer, path)) this.#change(path, interest, 0, 'restarting');
+    this.#askAfter(path, interest, peer);
   }
 
   unwatch(cell: Cell, path: string): void {
@@ -135,8 +140,10 @@ export class WatchTable {
     for (const interest of this.#interestsOf(peer)) {
       this.#setPeer(interest, null);
       interest.statusWhenHeard = 'terminated';
-      this.#change(interest.path, interest, interest.incarnation, 'terminated');
-      if (interest.isMoving) this.#moveSoon(interest);
+      const hadEnded = interest.isKnown && interest.status === 'terminated';
+      const restarts = !hadEnded && this.#restartsWith(peer, interest.path);
+      this.#change(interest.path, interest, interest.incarnation, restarts ? 'restarting' : 'terminated');
+      if (interest.isMoving || restarts) this.#moveSoon(interest);
     }
   }
 
@@ -163,7 +170,10 @@ export class WatchTable {
   /** A watch stays with the former thread until that has reported the end, which follows the actor's last messages. */
   #routeChanged(interest: Interest): void {
     const { path, id } = interest;
-    const peer = this.#interests.get(path) === interest ? this.#kernel.routeOf(path) : undefined;
+    if (this.#interests.get(path) !== interest) return;
+    const peer = this.#kernel.routeOf(path);
+    const awaitsThread = interest.status === 'restarting' && interest.statusWhenHeard === 'terminated';
+    if (peer === undefined && awaitsThread) this.#change(path, interest, interest.incarnation, 'terminated');
     if (peer === undefined) return;
     const former = interest.peer === peer ? null : interest.peer;
     const hasEnded = interest.askedAtMs === null && interest.statusWhenHeard === 'terminated';
@@ -171,6 +181,12 @@ export class WatchTable {
     if (former !== null && interest.isMoving) return this.#askAfter(path, interest, former);
     if (former !== null) this.#send(former, path, [operation.unwatch, path, id]);
     this.#askAfter(path, interest, peer);
+  }
+
+  /** A child on the thread of its parent ends with that parent. */
+  #restartsWith(peer: string, path: string): boolean {
+    const hasOwnRoute = parentOf(path) === undefined || this.#directory.placementOf(path)?.thread === peer;
+    return hasOwnRoute && this.#kernel.transport.isRestarting(peer);
   }
 
   #moveSoon(interest: Interest): void {

@@ -3,17 +3,20 @@
  * not returned, while as many handlers are in progress as its behaviour allows, and after it has begun to stop.
  */
 import { assert } from '../../base/assert.ts';
-import type { RingBuffer } from '../../base/ring-buffer.ts';
 import { isSend } from '../actor/control.ts';
 import type { Effect } from '../actor/effect.ts';
 import type { Input, RequestId } from '../actor/input.ts';
+import { mailboxBytesMax } from '../actor/limits.ts';
+import type { Stash } from '../actor/stash.ts';
 import type { Handlers, Message } from './handlers.ts';
 
 /** `send` waits while more messages than this are waiting or in progress. */
 const roomMessages = 256;
+/** It also waits while this many bytes are waiting, so that its next message finds room. */
+const roomBytes = mailboxBytesMax / 2;
 
 export class Admission {
-  readonly #stash: RingBuffer<Message>;
+  readonly #stash: Stash<Message>;
   readonly #handlers: Handlers;
   readonly #emit: (effect: Effect) => void;
   /** The waiting asks that their senders still wait for. */
@@ -26,7 +29,7 @@ export class Admission {
   #isDraining = false;
   #isClosed = false;
 
-  constructor(stash: RingBuffer<Message>, handlers: Handlers, emit: (effect: Effect) => void) {
+  constructor(stash: Stash<Message>, handlers: Handlers, emit: (effect: Effect) => void) {
     this.#stash = stash;
     this.#handlers = handlers;
     this.#emit = emit;
@@ -103,6 +106,7 @@ export class Admission {
 
   /** The message of a sender that still waits does not count, so that many senders cannot block each other. */
   #admitSenders(): void {
+    if (this.#stash.bytes >= roomBytes) return;
     for (const request of this.#senders) {
       if (this.#stash.length + this.#inProgress - this.#senders.size >= roomMessages) return;
       this.#senders.delete(request);

@@ -23,7 +23,7 @@ export interface RestartOptions {
   readonly backoffMaxMs?: number;
   /** The randomized fraction of the delay, from 0 to 1. Default: 0.2. */
   readonly jitter?: number;
-  /** After this time without a crash, the delay is reset to its minimum. Default: 30,000. */
+  /** The delay is reset to its minimum once an incarnation has run for this long. Default: 30,000. */
   readonly resetAfterMs?: number;
   /**
    * After more restarts than this within `windowMs`, the crash of a child is escalated, and a top-level actor

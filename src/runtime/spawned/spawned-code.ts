@@ -7,11 +7,11 @@
  */
 import { concat, defer, EMPTY, from, map, type Observable, Subscription } from 'rxjs';
 import { must } from '../../base/assert.ts';
-import type { RingBuffer } from '../../base/ring-buffer.ts';
 import type { StreamContext } from '../actor/actor.ts';
 import type { SpawnedBody } from '../actor/control.ts';
 import type { Effect } from '../actor/effect.ts';
 import type { Input, RequestId } from '../actor/input.ts';
+import type { Stash } from '../actor/stash.ts';
 import type { ModulesEvent } from '../ports/modules-port.ts';
 import { contextFor, outgoing } from './actor-context.ts';
 import { actorMessenger } from './actor-messenger.ts';
@@ -51,7 +51,7 @@ export class SpawnedCode {
     this.#emit = emit;
     this.#handlers = new Handlers(host);
     this.#admission = new Admission(
-      must(context.stash, 'a host gives a stash') as RingBuffer<Message>,
+      must(context.stash, 'a host gives a stash') as Stash<Message>,
       this.#handlers,
       emit,
     );

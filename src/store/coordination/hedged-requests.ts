@@ -44,7 +44,7 @@ export class HedgedRequests {
 
   /** Emits the reply to a request, or the failure that says that its lease has ended. */
   reply$(request: StoreRequest): Observable<StoreResponse> {
-    return this.#first$(() => this.#holder.send(request, hedgedAskTimeoutMs), isConclusive);
+    return this.#first$<StoreResponse>(() => this.#holder.send(request, hedgedAskTimeoutMs), isConclusive);
   }
 
   /** Emits the first result of `attempt` that is final. */

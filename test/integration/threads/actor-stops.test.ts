@@ -3,16 +3,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } fr
 import { Cluster } from '../../../src/index.ts';
 import { stress } from '../../../src/lab/index.ts';
 import { boss as bossActor, doomed, hasty, quitter, worker } from './stopping-actors.ts';
-
-const patient = { timeoutMs: 60_000 };
-
-async function until(cluster: Cluster, holds: () => unknown): Promise<void> {
-  const deadlineMs = cluster.nowMs() + patient.timeoutMs;
-  while (!(await holds())) {
-    expect(cluster.nowMs(), String(holds)).toBeLessThan(deadlineMs);
-    await cluster.sleep(10);
-  }
-}
+import { patient, until } from './until.ts';
 
 const isAlive = (actor) =>
   actor.ask('ping').then(

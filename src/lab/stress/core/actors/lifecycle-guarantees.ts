@@ -2,10 +2,7 @@
 import { groupBy } from '../../../../base/group-by.ts';
 import { isWithin, parentOf } from '../../../../runtime/actor/address.ts';
 import type { Call, Entry, Facts, Guarantee, Journal } from './journal.ts';
-import { type Expected, SupervisorModel } from './supervisor-model.ts';
-
-/** A thread takes a moment to run a timer, and an actor to load its module. */
-const slackMs = 2;
+import { type Expected, SupervisorModel, slackMs } from './supervisor-model.ts';
 
 export const lifecycleGuarantees: readonly Guarantee[] = [
   { claim: 'after stop() has resolved, the actor is gone', violations: stopIsFinal },
@@ -126,7 +123,8 @@ function* supervision(journal: Journal, facts: Facts): Iterable<string> {
   for (const spawn of journal.calls('spawn')) {
     const incarnations = bySpawn.get(spawn.id) ?? [];
     const model = new SupervisorModel(journal.settingsOf(spawn.path).supervision, parentOf(spawn.path) === undefined);
-    for (const [index, { by }] of incarnations.entries()) {
+    for (const [index, { by, atMs }] of incarnations.entries()) {
+      model.started(atMs);
       const crash = journal.first(by, 'failed');
       const next = incarnations[index + 1];
       if (crash === undefined) {

@@ -9,6 +9,7 @@ export type Step =
   | { readonly type: 'spawn'; readonly to: string; readonly thread: string | null }
   | { readonly type: 'sleep'; readonly ms: number }
   | { readonly type: 'timer'; readonly ms: number; readonly script: Script }
-  | { readonly type: 'quit' | 'crash' | 'write' };
+  /** `exit` ends the thread, which other episodes can share, so no random script has it. */
+  | { readonly type: 'quit' | 'crash' | 'exit' | 'write' };
 
 export type Script = readonly Step[];

@@ -107,6 +107,7 @@ class Incarnation {
     }
     this.#note({ type: step.type === 'quit' ? 'quit' : 'crashing' });
     if (step.type === 'quit') return stop();
+    if (step.type === 'exit') process.exit(1);
     throw Object.assign(new Error('as scripted'), { name: scriptedCrash });
   }
 
