@@ -12,6 +12,7 @@ import { ProcessClock, processClockMemory } from '../../runtime/host/process-clo
 import { type ProcessorFault, restMs } from '../../runtime/host/slow-processor.ts';
 import type { ThreadEvent } from '../../runtime/host/thread-event.ts';
 import { clearTimeout, original, performance, setTimeout, wallClockMs } from '../../waiting/real-timers.ts';
+import { killThisThread } from '../nodejs/kill.ts';
 import { setPodFaults } from '../pod-fault-board.ts';
 import { clearImmediate, nextTick, setImmediate } from '../system/real-immediates.ts';
 import { batchOf, type PostedBatch, postBatch } from './batch-post.ts';
@@ -228,7 +229,7 @@ export class ThreadWorld implements HostWorld {
   }
 
   endIfKilled(): void {
-    if (this.#state !== undefined && Atomics.load(this.#state, 0) === threadStates.killed) process.exit();
+    if (this.#state !== undefined && Atomics.load(this.#state, 0) === threadStates.killed) killThisThread();
   }
 
   #apply(change: MeshChange): void {

@@ -15,7 +15,12 @@ import type { StartTimer } from './timer-functions.ts';
 
 type Simulation = ScopeSimulation & Realm;
 
-const processes = new WeakMap<ThreadLife, SimulatedProcess>();
+interface Thread {
+  readonly process: SimulatedProcess;
+  readonly running: Set<ActorScope>;
+}
+
+const threads = new WeakMap<ThreadLife, Thread>();
 
 /** Replaces no global until the first scope opens. */
 export function simulatedScopes(given: ScopeSimulation): ActorScopes {
@@ -48,14 +53,15 @@ class SimulatedScope implements ActorScope {
   readonly #ownDelays: Delays;
   readonly #packageDelays: Delays;
   readonly #sharedDelays: Delays;
+  readonly #running: Set<ActorScope>;
   #isLoading = true;
   #isClosed = false;
 
   constructor(owner: ScopeOwner, simulation: Simulation) {
     const { host, random, after, onError } = owner;
     const thread = must(host.life, 'a simulated thread has a life');
-    const process = processes.get(thread) ?? new SimulatedProcess();
-    processes.set(thread, process);
+    const { process, running } = threads.get(thread) ?? this.#startProcess(thread);
+    this.#running = running.add(this);
     const nowMs = (): number => host.now().monotonicMs;
     let generator: Random | undefined;
     this.#owner = owner;
@@ -102,9 +108,21 @@ class SimulatedScope implements ActorScope {
     const { host } = this.#owner;
     this.loaded();
     this.#isClosed = true;
+    this.#running.delete(this);
     this.#ownDelays.close();
     if (host.life?.isAlive()) this.#packageDelays.moveTo(host.after);
     else this.#packageDelays.close();
+  }
+
+  /** As on a real thread, `exit` listeners run after the last actor has stopped, but not at a kill. */
+  #startProcess(life: ThreadLife): Thread {
+    const process = new SimulatedProcess();
+    const running = new Set<ActorScope>();
+    life.atDeath(() => {
+      if (running.size === 0 && !process.isExiting) this.run(() => attempt(() => process.events.emit('exit', 0)));
+    });
+    threads.set(life, { process, running });
+    return { process, running };
   }
 
   #timers({ after }: Delays, isAlive: () => boolean): StartTimer {

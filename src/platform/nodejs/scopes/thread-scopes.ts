@@ -2,6 +2,7 @@
 import { AsyncResource } from 'node:async_hooks';
 import type { ActorScope, ActorScopes, ScopeOwner } from '../../../runtime/ports/actor-scopes.ts';
 import { type NativeTimer, requireInternals } from '../internals.ts';
+import { skipLaterExitListeners } from '../kill.ts';
 import { type Scope, scopes, unscoped } from './scope.ts';
 import type { StartTimer } from './timer-functions.ts';
 
@@ -16,18 +17,26 @@ export function threadScopes(): ActorScopes {
     take(error);
   };
   process.on('uncaughtException', onUncaught).on('unhandledRejection', onUncaught);
-  return { open: (owner) => new ThreadScope(owner), unscoped, close: () => {} };
+  let running: Set<ActorScope> | undefined;
+  const open = (owner: ScopeOwner): ActorScope => {
+    if (running === undefined) skipLaterExitListeners(() => running?.size !== 0);
+    running ??= new Set();
+    return new ThreadScope(owner, running);
+  };
+  return { open, unscoped, close: () => {} };
 }
 
 class ThreadScope implements ActorScope {
   readonly #owner: ScopeOwner;
   readonly #scope: Scope;
+  readonly #running: Set<ActorScope>;
   /** The timers that may be active. A sweep removes the others whenever their number has doubled. */
   #timers: NativeTimer[] = [];
   #sweepAt = sweepMin;
   #isClosed = false;
 
-  constructor(owner: ScopeOwner) {
+  constructor(owner: ScopeOwner, running: Set<ActorScope>) {
+    this.#running = running.add(this);
     this.#owner = owner;
     this.#scope = { startOwnTimer: this.#start, onUncaught: owner.onError };
   }
@@ -40,6 +49,7 @@ class ThreadScope implements ActorScope {
 
   close(): void {
     this.#isClosed = true;
+    this.#running.delete(this);
     for (const timer of this.#timers.splice(0)) timer[Symbol.dispose]();
   }
 
