@@ -46,7 +46,10 @@ export const dnsActor: Actor<DnsArgs, AnyProtocol, { readonly names: NameServerE
     map((attempt) => failureLog(attempt, args)),
   );
   const publishedPort$ = wellKnown$.pipe(map(({ type }) => (type === 'listening' ? wellKnownPort : port)));
-  const reported$ = published$({ address: host, port$: publishedPort$, balancer: args.balancer }, api, context);
+  const reported$ =
+    args.balancer === undefined
+      ? EMPTY
+      : published$({ address: host, port$: publishedPort$, balancer: args.balancer }, api, context);
   const listens = (hasOwnAddress ? [wellKnownPort, port] : [port]).map(listen);
   return merge(api.upkeep$, answered$, listensAgain$, problems$, reported$, stopsAtOnce(inputs$), of(listens));
 };

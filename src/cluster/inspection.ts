@@ -4,6 +4,7 @@ import type { Clock } from '../runtime/fabric/fabric.ts';
 import { type ReachedMark } from '../runtime/host/host-world.ts';
 import type { Inspector } from '../runtime/host/inspector.ts';
 import type { Leak } from '../runtime/ports/actor-scopes.ts';
+import type { ClientSockets } from '../runtime/ports/simulated-pods.ts';
 import type { Universe } from '../runtime/sim/universe.ts';
 import type { ProgramClient } from './api/program-client.ts';
 import type { ClusterEvent, Leadership, LogEntry } from './events.ts';
@@ -81,6 +82,8 @@ export interface Inspection<Cluster> extends ClusterView {
   /** Resolves as soon as the client of this `Cluster` is not paused. */
   whenRunning(): Promise<void>;
   isClientPaused(): boolean;
+  /** Returns the way of this client to simulated pods, or undefined if no simulated pod runs a program. */
+  sockets(): ClientSockets | undefined;
   /** Forks a cluster whose messages an inspector has changed. `inspector` must change them in the same way. */
   fork(inspector: Inspector): Promise<Cluster>;
   /** Lets the API servers fail `/readyz`, and resolves when their shutdown delay is over. */
@@ -153,6 +156,7 @@ export function inspectCluster<Cluster>(
       return { cluster: wrap(running, opened.client), close: opened.close };
     },
     whenRunning: () => client.whenRunning(),
+    sockets: () => client.sockets(),
     isClientPaused: () => client.isPaused,
     fork: async (inspector) => wrap(await forkCluster(running, {}, inspector)),
     announceShutdown: () => running.graceful.announce([...launcher.topology.threads.values()]),

@@ -4,11 +4,13 @@ import type { Random } from '../../base/random.ts';
 import type { ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
 import type { ClientLinks } from '../../runtime/fabric/client-links.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
+import type { ClientSockets } from '../../runtime/ports/simulated-pods.ts';
 import { StoreClient } from '../../store/client/store-client.ts';
 import type { StoreRef } from '../../store/protocol/store.ts';
 import type { Bridge } from '../fabric/bridge.ts';
 import type { ClientOptions } from '../fabric/client-bridge.ts';
 import { ClientBridge } from '../fabric/client-bridge.ts';
+import { SimulatedFabric } from '../fabric/simulated-fabric.ts';
 import type { Environment } from '../options/environment.ts';
 import type { CheckedOptions } from '../options/options.ts';
 import { apiServerPath, storePath } from '../topology/names.ts';
@@ -95,6 +97,11 @@ export class ProgramClient {
   /** Resolves as soon as the client is not paused. */
   whenRunning(): Promise<void> {
     return this.#bridge.whenRunning(undefined);
+  }
+
+  sockets(): ClientSockets | undefined {
+    const fabric = this.#fabric;
+    return fabric instanceof SimulatedFabric ? this.#bridge.socketsIn((name) => fabric.clientSockets(name)) : undefined;
   }
 
   /** Resolves after this time. If the client is paused then, it notices the time after its pause. */

@@ -12,6 +12,7 @@ import type { ActorPath, ItemOf, Protocol, ReplyOf, RequestOf } from '../../runt
 import { ClientLinks } from '../../runtime/fabric/client-links.ts';
 import type { FabricEnvironment } from '../../runtime/fabric/environment.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
+import type { ClientSockets } from '../../runtime/ports/simulated-pods.ts';
 import type { Bridge, Pacing } from './bridge.ts';
 
 /** What clients of the store and of the API servers use. */
@@ -64,6 +65,8 @@ class Gate {
 
 /** A client returns to a server that could not serve after this number of timeouts. */
 const avoidedTimeouts = 3;
+
+const retransmissionMs = 200;
 
 const timedOut = { type: 'failed', failure: sendFailures.deadlineExceeded } as const;
 
@@ -126,6 +129,28 @@ export class ClientBridge implements ActorCalls {
     const leastMs = Math.min(...all.map(place.delayMs));
     const nearest = all.filter((path) => place.delayMs(path) === leastMs);
     return [nearest[place.number % nearest.length] as Path];
+  }
+
+  /** Puts the faults of this client between its sockets and the network of simulated pods. */
+  socketsIn(open: (name: string) => ClientSockets | undefined): ClientSockets | undefined {
+    const sockets = open(this.#options.name ?? 'test');
+    return sockets && ((receive) => this.#carrying(true, sockets(this.#carrying(false, receive))));
+  }
+
+  /** Returns a function that passes packets to `take` in their order. Lost ones are sent again, as by TCP. */
+  #carrying<Packet>(isRequest: boolean, take: (packet: Packet) => void): (packet: Packet) => void {
+    const sleep = (delayMs: number): Promise<void> =>
+      new Promise((resolve) => void this.#fabric.after(delayMs, resolve));
+    const travel = async (): Promise<void> => {
+      await this.#network.pass(null);
+      const delayMs = this.links.delayMs('pods', isRequest);
+      if (delayMs === Infinity) await sleep(retransmissionMs).then(travel);
+      else if (delayMs > 0) await sleep(delayMs);
+    };
+    let last: Promise<unknown> = Promise.resolve();
+    return (packet) => {
+      last = Promise.all([last, travel()]).then(async () => take(await this.whenRunning(packet)));
+    };
   }
 
   /** Resolves with `value` as soon as the client is not paused. */

@@ -15,7 +15,7 @@ import { bridgePath } from '../topology/names.ts';
 import { composeCluster } from './compose-cluster.ts';
 import { ForkError } from './fork-error.ts';
 import type { RunningCluster } from './running-cluster.ts';
-import { simulatedFabric } from './simulated-backend.ts';
+import { podsFor, simulatedFabric } from './simulated-backend.ts';
 
 export interface ForkOptions {
   /**
@@ -77,7 +77,15 @@ async function copy(
     onCrash: (thread, reason) => cluster?.onThreadCrash(thread, reason),
   };
   const bridge = new Bridge(bridgePath);
-  const fabric = simulatedFabric(platform, from.simulatedRoles, firstSeed, bridge, events, inspector);
+  const fabric = simulatedFabric(
+    platform,
+    from.simulatedRoles,
+    firstSeed,
+    bridge,
+    events,
+    inspector,
+    await podsFor(platform, options),
+  );
   if (!(await fabric.follow(history, (task) => cluster?.run(task)))) {
     throw new ForkError(
       'diverged',

@@ -7,7 +7,10 @@ import type { BugName } from '../../base/bugs.ts';
 import type { AnyObject } from '../../kubernetes/api/object-meta.ts';
 import type { ImageContent, PushedImage } from '../../node/images/content.ts';
 import type { Inspector } from '../../runtime/host/inspector.ts';
+import type { ScopeSimulation } from '../../runtime/ports/actor-scopes.ts';
+import type { SimulatedPods } from '../../runtime/ports/simulated-pods.ts';
 import type { SimulatedRoles } from '../../runtime/sim/simulated-roles.ts';
+import type { Universe } from '../../runtime/sim/universe.ts';
 import type { Dashboard, DashboardOptions } from '../api/dashboard.ts';
 import type { ApiServerOptions } from '../options/api-server-options.ts';
 import type { Environment } from '../options/environment.ts';
@@ -21,6 +24,8 @@ import type { RunningCluster } from './running-cluster.ts';
 export interface Platform extends Environment {
   /** Resolves with the code of simulated actors, in which these known bugs are switched on. */
   loadRoles(bugs: readonly BugName[]): Promise<SimulatedRoles>;
+  /** Loads the ports for `worker` pods in a simulation. Absent without Node.js. */
+  readonly loadPods?: () => Promise<OpenPods>;
   /** Is called when a simulated cluster has stopped. */
   onSimulationEnd?(): void;
   /** Null in a browser. */
@@ -70,3 +75,5 @@ export interface Serving {
   readonly port: number;
   readonly apiServer: ApiServerOptions;
 }
+
+export type OpenPods = (universe: Universe, simulation: ScopeSimulation) => SimulatedPods;

@@ -114,8 +114,8 @@ async function withConfigFile(platform: Platform, given: StartOptions): Promise<
 }
 
 async function openBackend(platform: Platform, options: CheckedOptions, variant: StartVariant): Promise<Backend> {
-  const { simulatedSeed, bugs } = options;
-  if (simulatedSeed !== null) return simulatedBackend(platform, simulatedSeed, bugs, variant.inspector);
+  const { simulatedSeed } = options;
+  if (simulatedSeed !== null) return simulatedBackend(platform, simulatedSeed, options, variant.inspector);
   const services = needed(platform.services, 'a cluster without the option simulated');
   return variant.openThreadBackend?.(options) ?? services.openThreadBackend(options);
 }

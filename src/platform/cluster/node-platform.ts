@@ -3,6 +3,7 @@
 import { registryOwner } from '../../cluster/access.ts';
 import { Cluster } from '../../cluster/cluster.ts';
 import type { Platform } from '../../cluster/lifecycle/platform.ts';
+import { unscoped } from '../nodejs/scopes/scope.ts';
 import { writeSimulationCache } from '../threads/code-cache.ts';
 import { joinCluster, makeToken, rejoiningStart } from './machines/join.ts';
 import { nodeEnvironment } from './node-system.ts';
@@ -13,6 +14,7 @@ import { openThreadBackend } from './thread-backend.ts';
 export const nodePlatform: Platform = {
   ...nodeEnvironment,
   loadRoles: async (bugs) => (await import('./load-simulated-roles.ts')).loadSimulatedRoles(bugs),
+  loadPods: async () => (await unscoped(() => import('../simulated-pods/simulated-pods.ts'))).openSimulatedPods,
   onSimulationEnd: writeSimulationCache,
   services: {
     openThreadBackend,

@@ -3,13 +3,39 @@
  * version without one gets an error instead of a wrong result.
  */
 import { createHook, type HookCallbacks } from 'node:async_hooks';
+import type { Socket } from 'node:net';
 import { clearTimeout, setTimeout } from '../../waiting/real-timers.ts';
 
 /** Node.js has no public way to tell whether a timer has fired, or whether somebody has cleared it. */
 export interface NativeTimer extends NodeJS.Timeout {
   readonly _destroyed: boolean;
   readonly _idleTimeout: number;
+  readonly _repeat: number | null;
+  readonly _timerArgs?: readonly unknown[];
 }
+
+export interface InternalSocket extends Socket {
+  _handle: object | null;
+  _pendingData: unknown;
+  parser?: HttpParser | null;
+  _reset(): void;
+  _undestroy(): void;
+  _unrefTimer(): void;
+}
+
+export interface HttpParser {
+  readonly socket: Socket | null;
+  readonly incoming: { readonly complete: boolean } | null;
+  remove(): void;
+  close(): void;
+}
+
+interface HttpConnections {
+  active(): readonly HttpParser[];
+  expired(headersMs: number, requestMs: number): readonly HttpParser[];
+}
+
+type ConnectArguments = [{ readonly path?: string; readonly autoSelectFamily?: boolean }, (() => void) | null];
 
 interface Internal {
   /** What does not work without it. */
@@ -26,7 +52,7 @@ const boundNames = ['bind', 'bind6', 'connect', 'connect6', 'getsockname', 'getp
 export const internals = {
   timers: {
     neededFor: 'the timers of actors',
-    names: ['_destroyed', '_onTimeout', '_idleTimeout'],
+    names: ['_destroyed', '_onTimeout', '_idleTimeout', '_repeat', '_timerArgs'],
     sample() {
       const timer = setTimeout(() => {}, 1);
       clearTimeout(timer);
@@ -59,8 +85,7 @@ export const internals = {
     names: [...boundNames, 'disconnect', 'send', 'send6', 'recvStart'],
     sample() {
       const socket = builtIn('node:dgram').createSocket('udp4');
-      const state = Object.getOwnPropertySymbols(socket).find(({ description }) => description === 'state symbol');
-      const handle: unknown = state && Reflect.get(socket, state).handle;
+      const handle = datagramStateOf(socket)?.handle;
       socket.close();
       return handle;
     },
@@ -70,9 +95,36 @@ export const internals = {
     names: ['queryA', 'queryAaaa', 'getHostByAddr', 'cancel'],
     sample: () => Reflect.get(new (Object.getPrototypeOf(builtIn('node:dns').Resolver))(), '_handle'),
   },
+  sockets: {
+    neededFor: 'simulated pods',
+    names: ['_handle', '_pendingData', '_reset', '_undestroy', '_unrefTimer', '_writeGeneric'],
+    sample: () => new (builtIn('node:net').Socket)(),
+  },
+  'HTTP messages': {
+    neededFor: 'simulated pods',
+    names: ['_header', '_storeHeader'],
+    sample: () => new (builtIn('node:http').OutgoingMessage)(),
+  },
+  'network modules': {
+    neededFor: 'simulated pods',
+    names: ['_normalizeArgs', '_listen2', 'addRequest', 'owner_symbol', 'expired', 'undici'],
+    sample() {
+      const server = builtIn('node:http').createServer();
+      server.emit('listening');
+      const found = {
+        _normalizeArgs: Reflect.get(builtIn('node:net'), '_normalizeArgs'),
+        _listen2: Reflect.get(server.close(), '_listen2'),
+        addRequest: Reflect.get(builtIn('node:http').globalAgent, 'addRequest'),
+        owner_symbol: ownerSymbol(),
+        expired: connectionsOf(server)?.expired,
+        undici: undiciSource(),
+      };
+      return Object.fromEntries(Object.entries(found).filter(([, value]) => value !== undefined));
+    },
+  },
 } as const satisfies Record<string, Internal>;
 
-export class UnsupportedNodeError extends Error {
+class UnsupportedNodeError extends Error {
   override readonly name = 'UnsupportedNodeError';
 }
 
@@ -92,6 +144,53 @@ export function checkedPrototype(kind: string, { neededFor, sample, names }: Int
   throw new UnsupportedNodeError(
     `the ${kind} of Node.js ${process.version} lack ${missing.join(', ')}, which Threemaster needs for ${neededFor}. Use Node.js 20, 22 or 24, or a newer version of Threemaster`,
   );
+}
+
+export function setHandle(owner: object, handle: object): void {
+  Object.assign(owner, { _handle: Object.assign(handle, { [ownerSymbol()]: owner }) });
+}
+
+/** Closes the native handle of a socket for datagrams, and gives it another one. */
+export function setDatagramHandle(owner: object, handle: object): void {
+  const state = datagramStateOf(owner);
+  state?.handle.close();
+  Object.assign(state ?? {}, { handle: Object.assign(handle, { [ownerSymbol()]: owner }) });
+}
+
+export function ownerOf(handle: object): InternalSocket {
+  return Reflect.get(handle, ownerSymbol());
+}
+
+/** Returns undefined unless the server speaks HTTP/1.1 and listens. */
+export function connectionsOf(server: object): HttpConnections | undefined {
+  return Reflect.get(server, symbolOf(server, 'http.server.connections'));
+}
+
+export function normalizeConnectArguments(args: readonly unknown[]): ConnectArguments {
+  return Array.isArray(args[0]) ? (args[0] as never) : Reflect.get(builtIn('node:net'), '_normalizeArgs')(args);
+}
+
+export function undiciSource(): string {
+  return binding?.('natives')['internal/deps/undici/undici'] as string;
+}
+
+const { binding } = process as { readonly binding?: (name: string) => Readonly<Record<string, string>> };
+let knownOwner: symbol | undefined;
+
+function ownerSymbol(): symbol {
+  if (knownOwner !== undefined) return knownOwner;
+  const handle = {};
+  Reflect.construct(builtIn('node:net').Socket, [{ handle, manualStart: true }]);
+  knownOwner = symbolOf(handle, 'owner_symbol');
+  return knownOwner;
+}
+
+function datagramStateOf(socket: object): { readonly handle: { close(): void } } | undefined {
+  return Reflect.get(socket, symbolOf(socket, 'state symbol'));
+}
+
+function symbolOf(holder: object, name: string): symbol {
+  return Object.getOwnPropertySymbols(holder).find(({ description }) => description === name) as symbol;
 }
 
 function resourceOf(type: string, create: () => unknown): object | undefined {

@@ -40,16 +40,16 @@ const timeoutSecondsDefault = 5;
 const attemptsDefault = 2;
 
 export class PodNames {
-  readonly #pathOf: (path: string) => string;
+  readonly #textOf: (path: string) => string;
   readonly #nameServer: NameServerPlace | undefined;
   readonly #ask: AskServers;
   readonly #kept = new Map<string, Kept>();
   readonly #hosts: FileView<HostsFile>;
   readonly #resolver: FileView<ResolverSettings>;
 
-  /** `pathOf` returns the path on the machine for a file of the container. */
-  constructor(pathOf: (path: string) => string, nameServer: NameServerPlace | undefined, ask: AskServers) {
-    this.#pathOf = pathOf;
+  /** `textOf` returns the content of a file of the container. */
+  constructor(textOf: (path: string) => string, nameServer: NameServerPlace | undefined, ask: AskServers) {
+    this.#textOf = textOf;
     this.#nameServer = nameServer;
     this.#ask = ask;
     this.#hosts = new FileView((text) => new HostsFile(text));
@@ -77,7 +77,7 @@ export class PodNames {
    * answered.
    */
   async find(name: string, family: Family): Promise<readonly LookupAddress[]> {
-    const listed = this.#hosts.read(this.#pathOf('/etc/hosts')).addressesOf(name).map(withFamily);
+    const listed = this.#hosts.read(this.#textOf('/etc/hosts')).addressesOf(name).map(withFamily);
     const own = listed.filter((found) => family === 0 || found.family === family);
     if (own.length > 0) return own;
     const key = `${family} ${name}`;
@@ -110,14 +110,14 @@ export class PodNames {
   }
 
   #settings(): ResolverSettings {
-    return this.#resolver.read(this.#pathOf('/etc/resolv.conf'));
+    return this.#resolver.read(this.#textOf('/etc/resolv.conf'));
   }
 }
 
-/** The parsed content of a file. It is read again when the file has changed. */
+/** The parsed content of a file. It is parsed again when the file has changed. */
 class FileView<Content> {
   readonly #parse: (text: string) => Content;
-  #state = '';
+  #text = '';
   #content: Content;
 
   constructor(parse: (text: string) => Content) {
@@ -125,19 +125,18 @@ class FileView<Content> {
     this.#content = parse('');
   }
 
-  read(path: string): Content {
-    const stats = statSync(path, { throwIfNoEntry: false });
-    const state = `${path} ${stats?.mtimeMs} ${stats?.size}`;
-    if (state === this.#state) return this.#content;
-    this.#state = state;
-    this.#content = this.#parse(stats?.isFile() === true ? beginningOf(path, stats.size) : '');
+  read(text: string): Content {
+    if (text !== this.#text) this.#content = this.#parse(text);
+    this.#text = text;
     return this.#content;
   }
 }
 
-/** Reads a file that programs of the pod can make as large as they like. */
-function beginningOf(path: string, sizeBytes: number): string {
-  const bytes = Buffer.alloc(Math.min(sizeBytes, fileBytesMax));
+/** Reads the beginning of a file that programs of the pod can make as large as they like. */
+export function readNameFile(path: string): string {
+  const stats = statSync(path, { throwIfNoEntry: false });
+  if (stats?.isFile() !== true) return '';
+  const bytes = Buffer.alloc(Math.min(stats.size, fileBytesMax));
   const file = openSync(path, 'r');
   try {
     return bytes.toString('utf8', 0, readSync(file, bytes, 0, bytes.length, 0));

@@ -12,7 +12,7 @@ export interface Port<Command = unknown> {
    */
   handle(command: Command): void;
   /** The actor has ended. The port must release everything and emit no more events. */
-  close(): void;
+  close(isKilled?: boolean): void;
   /** Is called when the port opens, and when the faults may have changed. For ports whose sockets act by themselves. */
   noteFaults?(faults: PortFaults): void;
 }

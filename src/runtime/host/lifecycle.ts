@@ -220,7 +220,7 @@ export class Lifecycle {
     this.#cells.delete(cell.self.path);
     for (const child of cell.children.values()) this.#options.children().end(child, isKilled);
     cell.incarnation?.end?.(isKilled);
-    for (const port of cell.ports.values()) port.close();
+    for (const port of cell.ports.values()) port.close(isKilled);
     for (const timer of cell.timers.values()) timer.cancel();
     asks.actorGone(cell, cause);
     streams.actorGone(cell, cause);
@@ -305,9 +305,9 @@ export class Lifecycle {
         wake();
       };
       const opened = this.#withFaults(port, open)(emit, cell.self, spec.args);
-      const close = (): void => {
+      const close = (isKilled?: boolean): void => {
         isOpen = false;
-        opened.close();
+        opened.close(isKilled);
       };
       const noteFaults = opened.noteFaults?.bind(opened);
       cell.ports.set(port, { handle: (command) => opened.handle(command), close, ...(noteFaults && { noteFaults }) });

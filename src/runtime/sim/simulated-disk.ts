@@ -11,6 +11,7 @@ import { concatBytes, lengthOfParts } from '../../base/bytes.ts';
 import type { Random } from '../../base/random.ts';
 import type { Port } from '../actor/port.ts';
 import type { DiskCommand, DiskEvent } from '../ports/disk-port.ts';
+import { tear } from './tearing.ts';
 
 export interface DiskFaults {
   readonly latencyMinMs: number;
@@ -22,8 +23,6 @@ export interface DiskFaults {
   /** True if the disk is full. Writes wait, except for optional ones, which fail. */
   readonly isFull: boolean;
 }
-
-const sectorBytes = 512;
 /** How often a write to a full disk is tried again. */
 const fullRetryMs = 20;
 
@@ -136,20 +135,12 @@ export class SimulatedDisk {
     for (const file of this.#files.values()) {
       if (file.volatile.length === 0) continue;
       const durableBytes = file.durable.reduce((total, { length }) => total + length, 0);
-      file.durable.push(this.#torn(concatBytes(file.volatile), durableBytes));
+      file.durable.push(tear(concatBytes(file.volatile), durableBytes, this.#random, this.faults.tornZeros));
       file.volatile = [];
     }
     const undone = this.#deleted.slice(this.#random.integer(0, this.#deleted.length));
     for (const { name, file } of undone) if (!this.#files.has(name)) this.#files.set(name, file);
     this.#deleted = [];
-  }
-
-  #torn(pending: Uint8Array, durableBytes: number): Uint8Array {
-    const kept = pending.slice(0, this.#random.integer(0, pending.length));
-    if (!this.#random.chance(this.faults.tornZeros)) return kept;
-    const sectors = Math.ceil((durableBytes + kept.length) / sectorBytes);
-    const unwrittenFrom = this.#random.integer(Math.floor(durableBytes / sectorBytes), sectors) * sectorBytes;
-    return kept.fill(0, Math.max(0, unwrittenFrom - durableBytes));
   }
 
   /** Deletes everything, as when the machine is replaced. */

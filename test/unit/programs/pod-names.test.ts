@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { type AskServers, PodNames } from '../../../src/programs/container/pod-names.ts';
+import { type AskServers, PodNames, readNameFile } from '../../../src/programs/container/pod-names.ts';
 
 let folder: string;
 let asked: string[];
@@ -31,7 +31,7 @@ function podNames(known: Readonly<Record<string, string | readonly string[]>>): 
     return found.map((address) => ({ address, ttl: 5 }));
   };
   const place = { serviceAddress: '10.96.0.10', address: '127.200.0.10', port: 10_053 };
-  return new PodNames((path) => join(folder, path.replace('/etc/', '')), place, ask);
+  return new PodNames((path) => readNameFile(join(folder, path.replace('/etc/', ''))), place, ask);
 }
 
 test('a short name is found in the search domains, and the cluster is asked where it really listens', async () => {

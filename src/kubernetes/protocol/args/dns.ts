@@ -7,6 +7,6 @@ import type { BalancerRef } from '../balancer.ts';
 /** `port` is the port that pods know. It was free a moment ago. */
 export interface DnsArgs extends NameServerPlace {
   readonly apiServers: readonly ApiServerRef[];
-  /** The path of the balancer, which knows when an API server is available for writes. */
-  readonly balancer: BalancerRef;
+  /** The balancer knows when an API server takes writes. Without it, the name server publishes no Service. */
+  readonly balancer?: BalancerRef;
 }

@@ -53,6 +53,7 @@ export class Own extends Workload {
     const cluster = this.#clusters[client] as Cluster;
     const record: OwnWorkloadContext['record'] = (call, run) => histories.record(`${name}-${client}`, call, run);
     const owner: Client = {
+      cluster,
       whenRunning: () => cluster.inspection.whenRunning(),
       onError: (error) => void attempt(() => Promise.reject(error)).then((outcome) => this.#take(outcome)),
     };

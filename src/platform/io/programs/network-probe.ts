@@ -8,8 +8,12 @@ import { Deadline } from '../http/deadline.ts';
 import { type ProbeVerdict, probeHttp } from './http-probe.ts';
 
 /** Runs a probe within `timeoutMs`. Never rejects. `address` is the address of the pod. */
-export function probeNetwork(probe: ProbeAction, address: string | null, timeoutMs: number): Promise<ProbeVerdict> {
-  const own = boundAddress(address);
+export function probeNetwork(
+  probe: ProbeAction,
+  address: string | null,
+  timeoutMs: number,
+  own = boundAddress(address),
+): Promise<ProbeVerdict> {
   // The address of the pod is replaced with the one at which its programs really listen.
   const host = probe.type === 'grpc' || probe.host === '' || probe.host === address ? own : probe.host;
   switch (probe.type) {

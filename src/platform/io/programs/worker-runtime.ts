@@ -8,7 +8,7 @@ import type { ContainerBirth } from '../../../runtime/ports/container-thread.ts'
 import type { MountedImage, ProgramSpec, SandboxSpec } from '../../../runtime/ports/programs-port.ts';
 import { withPathAsText } from '../../system/container-path.ts';
 import type { ImageStore, StoredImage } from '../images/image-store.ts';
-import { environmentOf } from './environment.ts';
+import { environmentOf, imagePath } from './environment.ts';
 import { filesOf, layOutFiles } from './image-files.ts';
 import { nodeImage, startOfImage, withImageVolumes } from './image-launch.ts';
 import { findImage } from './images.ts';
@@ -17,9 +17,6 @@ import type { FindImage, FoundImage, MakeFolder, NodeParts, ProgramRuntime } fro
 import { SharedMemory } from './shared-memory.ts';
 import { startWithTerminal } from './terminal-program.ts';
 import { WorkerProgram } from './worker-program.ts';
-
-/** The default PATH of a container, if neither its image nor its pod sets one. */
-const imagePath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
 export class WorkerRuntime implements ProgramRuntime {
   readonly #node: NodeParts;

@@ -50,9 +50,10 @@ export function resolveLink(specifier: string, parent: string, kind: ImportKind)
   const isImported = kind === 'import' || (kind === 'import as require' && isEsModule(path));
   const link = { specifier, loader: isImported ? 'import' : 'require', url } as const;
   const importer = pathOf(parent);
-  if (isThreemasterFile(path) || isThreemasterFile(importer) || isAmong(alwaysShared, name, path)) return link;
+  if (isThreemasterFile(path) || isThreemasterFile(importer) || isAmong(['threemaster'], name, path)) return link;
+  if (isAmong(alwaysShared, name, path)) return { ...link, isPerPod: true };
   return isAmong(sharedPackagesOf(importer), name, path)
-    ? { ...link, isShared: true }
+    ? { ...link, isShared: true, isPerPod: true }
     : { ...link, isPerSimulation: true };
 }
 

@@ -8,6 +8,7 @@ import fs from 'node:fs';
 import { Socket } from 'node:net';
 import type { Leak } from '../../../runtime/ports/actor-scopes.ts';
 import { type CapturedStack, captureStack, userFrames } from '../../system/stack-frames.ts';
+import type { InternalSocket } from '../internals.ts';
 import { type Restore, replace } from '../patch.ts';
 import { adoptCryptoJob, adoptZlibHandle, awaitCallback, awaitImmediate } from './finite-work.ts';
 import { framesMax, type Origin, originOf } from './origin.ts';
@@ -34,7 +35,7 @@ const leakTypes: Partial<Record<Kind, Leak['type']>> = { key: 'randomness', outs
 
 /** These do nothing by themselves, or only as a part of a resource that is reported. */
 const harmless =
-  /^(BLOBREADER|(DIR|FILE)HANDLE|DNSCHANNEL|ELDHISTOGRAM|HTTP.*|JSSTREAM|(WRITE|SHUTDOWN|TLS|TTY|SIGNAL|.*CONNECT|UDPSEND)WRAP)$/;
+  /^(BLOBREADER|(DIR|FILE)HANDLE|DNSCHANNEL|ELDHISTOGRAM|HTTP(?!2).*|JSSTREAM|(WRITE|SHUTDOWN|TLS|TTY|SIGNAL|.*CONNECT|UDPSEND)WRAP)$/;
 const kindsByType: readonly (readonly [RegExp, Kind])[] = [
   [/^(FSREQ|FILEHANDLECLOSE)/, 'file'],
   [/^Timeout$/, 'timer'],
@@ -58,8 +59,8 @@ export function watchResources(): Restore {
 /** Patches the calls that reach the outside without creating a resource, such as those of a socket from `setup`. */
 export function watchCalls(): readonly Restore[] {
   return [
-    watchCall(Socket.prototype, 'write', 'outside', (socket) => (socket as Socket).remotePort !== undefined),
-    watchCall(DatagramSocket.prototype, 'send', 'outside'),
+    watchCall(Socket.prototype, 'write', 'outside', isRealConnection),
+    watchCall(DatagramSocket.prototype, 'send', 'outside', () => currentSimulation()?.process?.isPod !== true),
     watchCall(Atomics, 'waitAsync', 'unknown'),
     // All callers of fetch share its timers and connections, so those must not belong to a simulation.
     patch(globalThis, 'fetch', function fetch(_, _args, real) {
@@ -79,7 +80,7 @@ export function watchCalls(): readonly Restore[] {
 function onResource(id: number, type: string, _trigger: number, resource: object): void {
   if (type === 'PROMISE' || resource instanceof AsyncResource) return;
   const scope = scopes.getStore();
-  if (scope === undefined || harmless.test(type)) return;
+  if (scope === undefined || scope.simulated?.network?.adopt(type, resource) || harmless.test(type)) return;
   if (type === 'TickObject') {
     if (scope.onLeak) stacksOfTicks.set(resource, stacksBelow(onResource, tickFramesMax).slice(0, ticksMax));
     return;
@@ -93,7 +94,8 @@ function adopt(id: number, type: string, resource: object): Kind | null {
   const simulated = currentSimulation();
   const kind = kindsByType.find(([types]) => types.test(type))?.[1] ?? 'unknown';
   if (simulated === undefined) return kind === 'outside' ? kind : null;
-  if (type === 'Immediate') return awaitImmediate(simulated) ? null : 'timer';
+  // HTTP/2 sends its frames in a native immediate.
+  if (type === 'Immediate' || type.startsWith('HTTP2')) return awaitImmediate(simulated) ? null : 'timer';
   if (type === 'ZLIB') {
     adoptZlibHandle(resource);
     return null;
@@ -117,6 +119,10 @@ function watchCall(holder: object, name: string, kind: Kind, leaks = (_self: unk
     return Reflect.apply(real, self, args);
   }
   return replace(members, name, new Proxy(members[name] as Callback, { apply }));
+}
+
+function isRealConnection(socket: unknown): boolean {
+  return 'fd' in ((socket as InternalSocket)._handle ?? {}) && (socket as Socket).remotePort !== undefined;
 }
 
 function stacksBelow(call: (...args: never[]) => unknown, frames = framesMax): readonly CapturedStack[] {

@@ -2,7 +2,7 @@
  * Gives each simulated process the globals that its code adds or replaces. Its files get a view as `globalThis`. Bare
  * names are served by a prototype of the real global object, which a lookup reaches only for an unknown name.
  */
-import { type Restore, restoreAll } from '../patch.ts';
+import type { Restore } from '../patch.ts';
 import { currentSimulation, unscoped } from './scope.ts';
 import { route } from './scoped-patch.ts';
 import type { SimulatedProcess } from './simulated-process.ts';
@@ -14,11 +14,11 @@ const enumerableBuiltIn =
   /^((set|clear)(Timeout|Interval|Immediate)|queueMicrotask|structuredClone|atob|btoa|performance|fetch|crypto|navigator|(local|session)Storage|gc|global)$/;
 
 /** The real globals for which some process has its own value. Null while the patch is not installed. */
-let routes: Map<Key, Restore> | null = null;
+let routes: { readonly keys: Set<Key>; readonly restores: Restore[] } | null = null;
 
-export function separateGlobals(): Restore {
+/** Later patches are added to `restores`. */
+export function separateGlobals(restores: Restore[]): Restore {
   const real = Object.getPrototypeOf(globalThis) as object;
-  const routed = new Map<Key, Restore>();
   const added = new Proxy(Object.create(real) as object, {
     has: (target, key) => key in (holderOf(key) ?? target),
     get: (target, key, receiver) => Reflect.get(holderOf(key) ?? target, key, receiver),
@@ -27,11 +27,10 @@ export function separateGlobals(): Restore {
       return own === undefined ? Reflect.set(target, key, value, receiver) : Reflect.set(own, key, value);
     },
   });
-  routes = routed;
+  routes = { keys: new Set(), restores };
   Object.setPrototypeOf(globalThis, added);
   return () => {
     routes = null;
-    restoreAll([...routed.values()]);
     Object.setPrototypeOf(globalThis, real);
   };
 }
@@ -39,8 +38,8 @@ export function separateGlobals(): Restore {
 /** Returns the global object as the files of a process see it. It lacks what the main program has added. */
 export function globalViewOf(process: SimulatedProcess): typeof globalThis {
   // Shared packages are loaded outside of any process, and their globals look like those of the main program.
-  const isVisible = (key: Key): boolean => process.isSharedCall !== undefined || !isOfMainProgram(key);
-  const target = (key: Key): object => (isProcessWide(key) ? globalThis : process.globals);
+  const isVisible = (key: Key): boolean => process.isSharedCall !== undefined || !isOfMainProgram(key, process);
+  const target = (key: Key): object => (isProcessWide(key, process) ? globalThis : process.globals);
   const view: object = new Proxy(process.globals, {
     has: (own, key) => key in own || (isVisible(key) && key in globalThis),
     get(own, key) {
@@ -75,25 +74,24 @@ function holderOf(key: Key): SimulatedProcess['globals'] | undefined {
 }
 
 function routeBareName(key: Key): void {
-  if (typeof key === 'symbol' || routes === null || routes.has(key)) return;
+  if (typeof key === 'symbol' || routes === null || routes.keys.has(key)) return;
   if (Reflect.getOwnPropertyDescriptor(globalThis, key)?.configurable !== true) return;
   const read = (real: unknown): unknown => (holderOf(key) ?? { [key]: real })[key];
   const write = (value: unknown): boolean => {
     const own = holderOf(key);
     return own !== undefined && Reflect.set(own, key, value);
   };
-  routes.set(
-    key,
-    unscoped(() => route(globalThis, key, read, write)),
-  );
+  routes.keys.add(key);
+  routes.restores.push(unscoped(() => route(globalThis, key, read, write)));
 }
 
-/** The loader and the `fetch` of Node.js keep their state in globals, and serve all simulated processes. */
-function isProcessWide(key: Key): boolean {
-  return typeof key === 'symbol' && /^(threemaster|undici|Symbol)\./.test(key.description ?? '');
+/** The loader and the `fetch` of Node.js keep their state in globals, and serve all simulated threads. */
+function isProcessWide(key: Key, process?: SimulatedProcess): boolean {
+  const owner = typeof key === 'symbol' ? key.description?.split('.')[0] : undefined;
+  return owner === 'threemaster' || owner === 'Symbol' || (owner === 'undici' && process?.isPod !== true);
 }
 
-function isOfMainProgram(key: Key): boolean {
-  if (typeof key === 'symbol') return !isProcessWide(key);
+function isOfMainProgram(key: Key, process: SimulatedProcess): boolean {
+  if (typeof key === 'symbol') return !isProcessWide(key, process);
   return Object.prototype.propertyIsEnumerable.call(globalThis, key) && !enumerableBuiltIn.test(key);
 }

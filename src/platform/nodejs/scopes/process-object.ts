@@ -24,10 +24,10 @@ export function separateProcess(): readonly Restore[] {
     route(process, 'env', ownEnvironment, replaceEnvironment),
     route(process, 'emit', emitting),
     ...listenerMethods.map((name) =>
-      patch(process, name, ({ process: own }, args, real) => {
+      patch(process, name, ({ process: own }, args, real, self) => {
         if (own === undefined) return real();
         const result: unknown = Reflect.apply(own.events[name], own.events, args);
-        return result === own.events ? process : result;
+        return result === own.events ? self : result;
       }),
     ),
     patch(globalThis, 'queueMicrotask', (_, args, real) => {
@@ -54,7 +54,7 @@ function exit(simulated: Simulated, [code]: unknown[]): never {
 function ownEnvironment(real: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   const own = currentSimulation()?.process;
   if (own === undefined) return real;
-  own.env ??= environmentOf(real);
+  own.env ??= asEnvironment(real);
   return own.env;
 }
 
@@ -65,14 +65,14 @@ function replaceEnvironment(variables: unknown): boolean {
 }
 
 /** Returns a copy that holds only strings, like `process.env`. */
-function environmentOf(variables: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+export function asEnvironment(variables: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   return new Proxy({ ...variables }, { set: (own, name, value) => Reflect.set(own, name, String(value)) });
 }
 
 /** Passes uncaught errors to their scope. With a listener, that of a test runner would still fail the test. */
 function emitting(emit: Callback): Callback {
   return function (this: unknown, ...args) {
-    const [event, error] = args;
+    const [event, error, promise] = args;
     const isFatal = event === 'uncaughtException' || event === 'unhandledRejection';
     const isAboutError = isFatal || event === 'uncaughtExceptionMonitor';
     if (isAboutError && error instanceof ProcessExit) return true;
@@ -81,7 +81,7 @@ function emitting(emit: Callback): Callback {
       const isHeard = currentSimulation()?.process?.events.emit(...(args as [string])) === true;
       return emit.apply(this, args) === true || isHeard;
     }
-    if (isFatal) take(error, event);
+    if (isFatal) take(error, event === 'unhandledRejection' ? promise : undefined);
     return true;
   };
 }

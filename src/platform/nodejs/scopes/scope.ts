@@ -13,8 +13,8 @@ import type { StartTimer } from './timer-functions.ts';
 export interface Scope {
   /** Starts the timers of the user's files that are loaded in this scope. They end with it. */
   readonly startOwnTimer?: StartTimer;
-  /** Takes uncaught errors and unhandled rejections. */
-  readonly onUncaught?: (error: unknown, event?: 'uncaughtException' | 'unhandledRejection') => void;
+  /** Takes uncaught errors and unhandled rejections with their promises. */
+  readonly onUncaught?: (error: unknown, rejected?: unknown) => void;
   /** Takes the real resources that the code uses, although it is part of a simulation. */
   readonly onLeak?: (leak: Leak) => void;
   /** The call on whose behalf Node.js works in this scope. */
@@ -35,6 +35,8 @@ export interface Simulated {
   readonly realm: Realm;
   /** Absent for the code of a test, which has the globals of the real process. */
   readonly process?: SimulatedProcess;
+  /** Only for pods, and for the test of a cluster that has them. */
+  readonly network?: SimulatedNetwork | undefined;
   readonly now: () => ClockReading;
   readonly random: () => Random;
   readonly startTimer: StartTimer;
@@ -43,6 +45,11 @@ export interface Simulated {
   readonly atDeath: (release: () => void) => () => void;
   /** Takes a call of `process.exit`, which then throws the error. */
   readonly exit: (error: ProcessExit) => void;
+}
+
+export interface SimulatedNetwork {
+  /** Sees each new resource of Node.js. Returns whether it has taken care of it. */
+  adopt(type: string, resource: object): boolean;
 }
 
 /** Unwinds the code that has called `process.exit`, because that call must not return. */

@@ -11,7 +11,13 @@ import { simulateChance } from './simulated-chance.ts';
 import { simulateTime } from './simulated-time.ts';
 import { simulateWebLocks } from './web-locks.ts';
 
-const patches: readonly (() => Restore | readonly Restore[])[] = [
+/** The argument takes the patches that it installs later. */
+type Install = (restores: Restore[]) => Restore | readonly Restore[];
+
+const installed = new Set<Install>();
+const stack: Restore[] = [];
+
+const patches: readonly Install[] = [
   simulateTime,
   simulateDerivedClocks,
   simulateChance,
@@ -26,13 +32,23 @@ const patches: readonly (() => Restore | readonly Restore[])[] = [
 export const holdGlobals = whileUsed(() => {
   requireInternals('crypto jobs');
   requireInternals('zlib handles');
-  const restores = unscoped(() => patches.flatMap((install) => install()));
-  scopes.run(emptyScope, publishPatches);
+  addPatches(patches);
   return () => {
-    restoreAll(restores);
+    installed.clear();
+    restoreAll(stack.splice(0));
     scopes.run(undefined, publishPatches);
   };
 });
+
+/** Installs patches that only some simulations need, for as long as the others are held. */
+export function addPatches(wanted: readonly Install[]): void {
+  const missing = wanted.filter((install) => !installed.has(install));
+  for (const install of missing) {
+    installed.add(install);
+    stack.push(...[unscoped(() => install(stack))].flat());
+  }
+  if (missing.length > 0) scopes.run(emptyScope, publishPatches);
+}
 
 /** Must be called before code runs in a simulated scope, and the result afterwards. */
 export const enterSimulation = whileUsed(() => {

@@ -1,4 +1,4 @@
-/** What belongs to one simulated thread and ends with it. The loader finds its instances of packages by this object. */
+/** What belongs to one simulated thread or container, and ends with it. */
 import { EventEmitter } from 'node:events';
 
 export class SimulatedProcess {
@@ -11,4 +11,13 @@ export class SimulatedProcess {
   /** Set once it has imported one of `sharedPackages`. Returns whether such a package is making the current call. */
   isSharedCall: (() => boolean) | undefined;
   isExiting = false;
+  /** A pod shares no package with others, and not even the `fetch` of Node.js. */
+  readonly isPod: boolean;
+  /** Returns what its files get for a built-in module or an add-on, or undefined for the real one. */
+  readonly builtIn: (url: string) => object | undefined;
+
+  constructor({ isPod = false, builtIn = () => undefined }: Partial<Pick<SimulatedProcess, 'isPod' | 'builtIn'>> = {}) {
+    this.isPod = isPod;
+    this.builtIn = builtIn;
+  }
 }

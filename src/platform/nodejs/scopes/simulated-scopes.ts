@@ -73,11 +73,12 @@ class SimulatedScope implements ActorScope {
     const ofSharedPackages = this.#timers(this.#sharedDelays, () => true);
     this.#scope = {
       startOwnTimer: this.#timers(this.#ownDelays, () => !this.#isClosed && thread.isAlive()),
-      onUncaught(error, event = 'uncaughtException') {
+      onUncaught(error, rejected) {
         if (error instanceof ProcessExit || !thread.isAlive()) return;
         onError(error);
         try {
-          process.events.emit(event, error, event);
+          if (rejected === undefined) process.events.emit('uncaughtException', error, 'uncaughtException');
+          else process.events.emit('unhandledRejection', error, rejected);
         } catch {
           thread.exit();
         }

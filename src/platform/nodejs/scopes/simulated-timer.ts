@@ -10,6 +10,8 @@ export interface TimerOwner {
   readonly dispatch: (fire: () => unknown) => void;
   /** Lets virtual time pass until the returned function is called. Absent if others see to that. */
   readonly letTimePass?: () => () => void;
+  /** Keeps the owner's process alive until the returned function is called. */
+  readonly hold?: () => () => void;
 }
 
 /** An immediate takes a little time, so that a loop of them does not stop the clock. */
@@ -109,8 +111,8 @@ export class SimulatedTimer implements Timer {
 
   /** A timeout that would keep a process alive is awaited by somebody. */
   #updateWait(): this {
-    if (this.#cancel !== null && this.#hasRef && !this.#repeats) {
-      this.#stopTime ??= this.#owner.letTimePass?.();
+    if (this.#cancel !== null && this.#hasRef) {
+      this.#stopTime ??= this.#owner.hold?.() ?? (this.#repeats ? undefined : this.#owner.letTimePass?.());
     } else {
       this.#stopTime?.();
       this.#stopTime = undefined;

@@ -9,7 +9,7 @@ import dns, { type LookupAddress, type LookupOptions } from 'node:dns';
 import { isIP } from 'node:net';
 import type { ContainerFaults } from '../../../programs/container/container-faults.ts';
 import { ContainerPaths } from '../../../programs/container/container-paths.ts';
-import { type AskServers, type Family, PodNames } from '../../../programs/container/pod-names.ts';
+import { type AskServers, type Family, PodNames, readNameFile } from '../../../programs/container/pod-names.ts';
 import type { ContainerBirth } from '../../../runtime/ports/container-thread.ts';
 import { publishPatches, replace } from '../patch.ts';
 import { FaultyQueries } from './faulty-queries.ts';
@@ -32,7 +32,11 @@ const sharedResolver = [
 export function resolveAsPod(birth: ContainerBirth, faults: ContainerFaults): void {
   const paths = new ContainerPaths(birth);
   const queries = new FaultyQueries(faults, () => names.servers.timeoutMs * names.servers.attempts);
-  const names: PodNames = new PodNames((path) => paths.find('/', path).host, birth.nameServer, askingServers(queries));
+  const names: PodNames = new PodNames(
+    (path) => readNameFile(paths.find('/', path).host),
+    birth.nameServer,
+    askingServers(queries),
+  );
   if (names.servers.servers.length === 0) return;
   leadLookups(names);
   leadResolvers(names, queries);
@@ -40,31 +44,44 @@ export function resolveAsPod(birth: ContainerBirth, faults: ContainerFaults): vo
 }
 
 function leadLookups(names: PodNames): void {
-  const { lookup, promises } = dns;
-  const { lookup: lookupLater } = promises;
-  replace(dns, 'lookup', ((hostname: unknown, ...rest: [unknown, unknown?]): unknown => {
-    const callback = rest.at(-1) as Callback;
-    const asked = askedFor(hostname, rest.length > 1 ? rest[0] : undefined);
-    // The original function reports invalid arguments and handles addresses.
-    if (asked === null || typeof callback !== 'function') return Reflect.apply(lookup, dns, [hostname, ...rest]);
-    names.find(asked.name, asked.family).then(
-      (found) => {
-        const sorted = inOrder(found, asked.isSixFirst);
-        // An error in the callback belongs to the program, not to this promise.
-        process.nextTick(() =>
-          asked.isAll ? callback(null, sorted) : callback(null, sorted[0]?.address, sorted[0]?.family),
-        );
-      },
-      (error: Error) => process.nextTick(callback, error),
-    );
-    return {};
-  }) as typeof lookup);
-  replace(promises, 'lookup', (async (hostname: unknown, options?: unknown): Promise<unknown> => {
-    const asked = askedFor(hostname, options);
-    if (asked === null) return Reflect.apply(lookupLater, promises, [hostname, options]);
-    const sorted = inOrder(await names.find(asked.name, asked.family), asked.isSixFirst);
-    return asked.isAll ? sorted : sorted[0];
-  }) as typeof lookupLater);
+  for (const [module, find] of [
+    [dns, lookUp],
+    [dns.promises, lookUpLater],
+  ] as const) {
+    const apply = (real: Functions[string], _: unknown, args: unknown[]): unknown =>
+      find(names, args, () => real(...args));
+    replace(module, 'lookup', new Proxy(module.lookup as Functions[string], { apply }) as never);
+  }
+}
+
+/** Does what `dns.lookup` does. The `real` function reports invalid arguments and handles addresses. */
+export function lookUp(names: PodNames, [hostname, ...rest]: unknown[], real: () => unknown): unknown {
+  const callback = rest.at(-1) as Callback;
+  const asked = askedFor(hostname, rest.length > 1 ? rest[0] : undefined);
+  if (asked === null || typeof callback !== 'function') return real();
+  names.find(asked.name, asked.family).then(
+    (found) => {
+      const sorted = inOrder(found, asked.isSixFirst);
+      // An error in the callback belongs to the program, not to this promise.
+      process.nextTick(() =>
+        asked.isAll ? callback(null, sorted) : callback(null, sorted[0]?.address, sorted[0]?.family),
+      );
+    },
+    (error: Error) => process.nextTick(callback, error),
+  );
+  return {};
+}
+
+/** Does the same for `dns.promises.lookup`. */
+export async function lookUpLater(
+  names: PodNames,
+  [hostname, options]: unknown[],
+  real: () => unknown,
+): Promise<unknown> {
+  const asked = askedFor(hostname, options);
+  if (asked === null) return real();
+  const sorted = inOrder(await names.find(asked.name, asked.family), asked.isSixFirst);
+  return asked.isAll ? sorted : sorted[0];
 }
 
 interface Asked {

@@ -1,0 +1,40 @@
+/** The rules by which the module of a container is a process, on a thread and in simulation. */
+import { constants } from 'node:os';
+
+/** By default, these do not end Node.js. */
+const ignoredSignals = new Set(['SIGCHLD', 'SIGCONT', 'SIGPIPE', 'SIGURG', 'SIGUSR1', 'SIGWINCH']);
+const numbers: Readonly<Record<string, number>> = constants.signals;
+
+export interface SignalTarget {
+  readonly events: NodeJS.EventEmitter;
+  /** Ends the process at once, without its `exit` listeners. */
+  readonly die: (exitCode: number) => void;
+}
+
+/** Returns the name of a signal, or null for 0, which only asks whether a process exists. */
+export function signalName(signal: string | number = 'SIGTERM'): string | null {
+  if (signal === 0) return null;
+  const name = Object.keys(numbers).find((each) => each === signal || numbers[each] === signal);
+  if (name !== undefined) return name;
+  throw Object.assign(new TypeError(`Unknown signal: ${signal}`), { code: 'ERR_UNKNOWN_SIGNAL' });
+}
+
+export function isFatal(signal: string, events: NodeJS.EventEmitter): boolean {
+  return signal === 'SIGKILL' || (events.listenerCount(signal) === 0 && !ignoredSignals.has(signal));
+}
+
+export function deliverSignal(signal: string, { events, die }: SignalTarget): void {
+  if (isFatal(signal, events)) die(128 + (numbers[signal] ?? 0));
+  else events.emit(signal, signal, numbers[signal]);
+}
+
+/** Returns the default export if it is a function for the container, and not a class, an app or a request handler. */
+export function mainFunctionOf({
+  default: main,
+}: {
+  readonly default?: unknown;
+}): ((container: never) => unknown) | undefined {
+  const isMain =
+    typeof main === 'function' && main.length <= 1 && !('listen' in main) && !/^class\b/.test(String(main));
+  return isMain ? (main as (container: never) => unknown) : undefined;
+}

@@ -1,0 +1,148 @@
+/** The built-in modules that a simulated container has for itself, because they would reach the real machine. */
+import { Console } from 'node:console';
+import os from 'node:os';
+import { Readable, Writable } from 'node:stream';
+import { signalName } from '../pod-process.ts';
+import { type ContainerFiles } from './files/container-files.ts';
+import { Descriptors, type FileListener } from './files/descriptors.ts';
+import { FsCalls } from './files/fs-calls.ts';
+import { type FsTiming, fsModule } from './files/fs-module.ts';
+import { datagramModule } from './net/datagrams.ts';
+import { systemError } from './net/handles.ts';
+import { dnsModule } from './net/names.ts';
+import type { ProcessNetwork } from './net/process-network.ts';
+import { notSimulated } from './not-simulated.ts';
+
+export interface ContainerParts extends FileListener, FsTiming {
+  readonly hostname: string;
+  readonly address: string;
+  readonly argv: string[];
+  readonly files: ContainerFiles;
+  readonly network: ProcessNetwork;
+  /** Sends a signal to the process itself. */
+  readonly raise: (signal: string) => void;
+}
+
+type Create = (parts: ContainerParts) => object;
+
+const realProcess = process;
+const mebibyte = 1024 * 1024;
+const spawning = ['exec', 'execFile', 'execFileSync', 'execSync', 'fork', 'spawn', 'spawnSync', 'ChildProcess'];
+const inAnotherPod = 'run that code in another container, or leave out the option simulated';
+
+const modules: Readonly<Record<string, Create>> = {
+  'node:process': processOf,
+  'node:os': osOf,
+  'node:console'(parts) {
+    const { stdout, stderr } = builtInOf(parts, 'node:process') as NodeJS.Process;
+    return Object.assign(new Console({ stdout, stderr, colorMode: false, ignoreErrors: false }), { Console });
+  },
+  'node:fs': (parts) => fsModule(new FsCalls(parts.files, new Descriptors(parts.files, parts)), parts),
+  'node:fs/promises': (parts) => Reflect.get(builtInOf(parts, 'node:fs') ?? {}, 'promises'),
+  'node:dns': ({ network }) => dnsModule(network),
+  'node:dns/promises': (parts) => Reflect.get(builtInOf(parts, 'node:dns') ?? {}, 'promises'),
+  'node:dgram': ({ network }) => datagramModule(network),
+  'node:tty': () => ({ ...realProcess.getBuiltinModule('node:tty'), isatty: () => false }),
+  'node:child_process': () => refusing('node:child_process', spawning, 'child processes', inAnotherPod),
+  'node:cluster': () => refusing('node:cluster', ['fork'], 'child processes', 'give the Deployment more replicas'),
+  'node:sqlite': () =>
+    refusing('node:sqlite', ['DatabaseSync'], 'SQLite', 'use sql.js, or leave out the option simulated'),
+  'node:worker_threads': () => ({
+    ...refusing('node:worker_threads', ['Worker'], 'threads', inAnotherPod),
+    isMainThread: true,
+    threadId: 0,
+    parentPort: null,
+    workerData: null,
+  }),
+};
+
+/** Returns undefined if the real module will do. */
+export function builtInOf(parts: ContainerParts, url: string): object | undefined {
+  if (url.endsWith('.node'))
+    throw notSimulated(
+      'native add-ons',
+      'use a package in JavaScript or WebAssembly, or leave out the option simulated',
+    );
+  const create = modules[url];
+  return create && parts.network.singleton(url, () => create(parts));
+}
+
+function refusing(url: string, names: readonly string[], what: string, instead: string): object {
+  const real = realProcess.getBuiltinModule(url) as object;
+  function refuse(): never {
+    throw notSimulated(what, instead);
+  }
+  const refused = Object.fromEntries(names.map((name) => [name, refuse]));
+  return Object.assign(Object.create(Object.getPrototypeOf(real)), real, refused);
+}
+
+/** It inherits the members that all simulated code has for itself, such as `env` and `on`. */
+function processOf(parts: ContainerParts): object {
+  const { argv, files, output, raise } = parts;
+  const startMs = performance.now();
+  const memory = {
+    rss: 64 * mebibyte,
+    heapTotal: 32 * mebibyte,
+    heapUsed: 16 * mebibyte,
+    external: 0,
+    arrayBuffers: 0,
+  };
+  const stream = (name: 'stdout' | 'stderr', fd: number): Writable => {
+    const write = (bytes: Buffer, _: unknown, done: () => void): void => {
+      output(name, bytes);
+      done();
+    };
+    return Object.assign(new Writable({ write }), { fd });
+  };
+  const own = {
+    argv,
+    execArgv: [],
+    pid: 1,
+    ppid: 0,
+    title: 'node',
+    exitCode: undefined as number | undefined,
+    send: undefined,
+    stdin: Object.assign(Readable.from([], { objectMode: false }), { fd: 0 }),
+    stdout: stream('stdout', 1),
+    stderr: stream('stderr', 2),
+    cwd: () => files.workingDirectory,
+    chdir: (path: string) => void (files.workingDirectory = files.find(path).path),
+    umask: () => 0o022,
+    uptime: () => (performance.now() - startMs) / 1_000,
+    memoryUsage: Object.assign(() => ({ ...memory }), { rss: () => memory.rss }),
+    cpuUsage: () => ({ user: 0, system: 0 }),
+    emitWarning: (warning: unknown) => output('stderr', Buffer.from(`(node:1) Warning: ${warning}\n`)),
+    exit: (code?: number): never => realProcess.exit((own.exitCode = code ?? own.exitCode)),
+    abort: () => raise('SIGABRT'),
+    kill(pid: number, signal?: string | number): true {
+      const name = signalName(signal);
+      if (Math.abs(pid) > 1) throw systemError('kill', 'ESRCH');
+      if (name !== null) raise(name);
+      return true;
+    },
+    dlopen: () => builtInOf(parts, '.node'),
+    getBuiltinModule: (name: string) =>
+      builtInOf(parts, name.replace(/^(node:)?/, 'node:')) ?? realProcess.getBuiltinModule(name),
+  };
+  return Object.setPrototypeOf(own, realProcess);
+}
+
+/** The same on every machine, so that a run is, too. */
+function osOf({ hostname, address }: ContainerParts): object {
+  const card = (ip: string, internal: boolean): object[] => [
+    { address: ip, netmask: '255.255.255.0', family: 'IPv4', mac: '00:00:00:00:00:00', internal, cidr: `${ip}/24` },
+  ];
+  return {
+    ...os,
+    hostname: () => hostname,
+    homedir: () => process.env['HOME'],
+    tmpdir: () => process.env['TMPDIR'] ?? '/tmp',
+    userInfo: () => ({ uid: 0, gid: 0, username: 'root', homedir: '/root', shell: null }),
+    networkInterfaces: () => ({ lo: card('127.0.0.1', true), eth0: card(address, false) }),
+    availableParallelism: () => 1,
+    cpus: () => [{ model: 'simulated', speed: 0, times: { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 } }],
+    loadavg: () => [0, 0, 0],
+    totalmem: () => 4_096 * mebibyte,
+    freemem: () => 2_048 * mebibyte,
+  };
+}

@@ -1,0 +1,140 @@
+/** The process of a simulated container, from the loading of its main module to its exit code. */
+import { fileURLToPath } from 'node:url';
+import { inspect } from 'node:util';
+import type { CompiledModule } from '../../../runtime/ports/modules-port.ts';
+import type { ProgramSpec } from '../../../runtime/ports/programs-port.ts';
+import { environmentOf, imagePath } from '../../io/programs/environment.ts';
+import { compileModule } from '../../io/user-modules/compile.ts';
+import { instantiateModule } from '../../io/user-modules/instantiate.ts';
+import { deliverSignal, isFatal, mainFunctionOf } from '../pod-process.ts';
+import { globalViewOf } from '../scopes/process-globals.ts';
+import { asEnvironment } from '../scopes/process-object.ts';
+import { deliverAfter } from '../scopes/real-work.ts';
+import { ProcessExit, unscoped } from '../scopes/scope.ts';
+import { SimulatedProcess } from '../scopes/simulated-process.ts';
+import { builtInOf, type ContainerParts } from './built-ins.ts';
+import { containerObject } from './container-object.ts';
+import { EventLoop, type LoopOptions } from './event-loop.ts';
+import type { ContainerFiles } from './files/container-files.ts';
+import type { FileListener } from './files/descriptors.ts';
+import { NoFinalization } from './net/fetch.ts';
+
+export interface ContainerOptions extends LoopOptions, FileListener {
+  readonly spec: ProgramSpec;
+  /** The URL of its main module. */
+  readonly url: string;
+  readonly files: ContainerFiles;
+  readonly exited: (exitCode: number) => void;
+}
+
+/** The exit codes of Node.js. */
+const exitCodes = { uncaught: 1, inHandler: 7, unsettledAwait: 13 };
+const syncMs = { min: 1, max: 5 };
+
+export class ContainerProcess {
+  readonly loop: EventLoop;
+  readonly #options: ContainerOptions;
+  readonly #process = new SimulatedProcess({ isPod: true, builtIn: (url) => builtInOf(this.#parts, url) });
+  readonly #parts: ContainerParts;
+  #isLoaded = false;
+
+  constructor(options: ContainerOptions) {
+    const { spec, url, files, station, random, output, synced } = options;
+    this.#options = options;
+    this.#process.env = asEnvironment(environmentOf(spec, imagePath, '/root'));
+    this.loop = new EventLoop(options, {
+      process: this.#process,
+      readFile: (path) => files.text(path),
+      onUncaught: (error, rejected) => this.#uncaught(error, rejected),
+      onExit: (code) => this.#die(Number(process.exitCode ?? code) & 0xff),
+      onIdle: () => this.#finish(),
+    });
+    const { isAlive } = this.loop.simulated;
+    this.#parts = {
+      files,
+      synced,
+      hostname: spec.hostname,
+      address: station.address,
+      network: this.loop.network,
+      argv: ['node', fileURLToPath(url), ...spec.command, ...spec.args],
+      output: (stream, bytes) => isAlive() && output(stream, bytes),
+      raise: (signal) => {
+        this.signal(signal);
+        this.#parts.assertAlive();
+      },
+      // Concurrent calls end in any order, as they do on the threads of libuv.
+      wait: (isSync) =>
+        new Promise((resolve) => {
+          if (isSync) setTimeout(resolve, random.integer(syncMs.min, syncMs.max));
+          else setImmediate(random.chance(0.5) ? resolve : () => void setImmediate(resolve));
+        }),
+      assertAlive() {
+        if (!isAlive()) throw new ProcessExit(0);
+      },
+    };
+    this.loop.post(() => this.#load());
+  }
+
+  /** A signal without a listener ends even a paused process. */
+  signal(signal: string): void {
+    const target = { events: this.#process.events, die: (code: number) => this.#die(code) };
+    if (isFatal(signal, target.events)) deliverSignal(signal, target);
+    else this.loop.post(() => deliverSignal(signal, target));
+  }
+
+  #load(): void {
+    const { url, spec, station } = this.#options;
+    const global = globalViewOf(this.#process);
+    Object.assign(global, {
+      process: this.#process.builtIn('node:process'),
+      console: this.#process.builtIn('node:console'),
+      FinalizationRegistry: NoFinalization,
+    });
+    const container = containerObject(spec, station.address);
+    Object.assign(global, { container });
+    const compiled = unscoped(() => compileModule(url));
+    deliverAfter(this.loop.simulated, compiled, () => {
+      // The end of this immediate makes the loop look whether the module has started anything.
+      setImmediate(() => {});
+      this.#run(compiled, container).catch((error: unknown) => this.#uncaught(error));
+    });
+  }
+
+  async #run(compiled: Promise<CompiledModule>, container: object): Promise<void> {
+    const { exports } = await instantiateModule(await compiled, true).finally(() => (this.#isLoaded = true));
+    const code = await mainFunctionOf(exports)?.(container as never);
+    if (typeof code === 'number') process.exit(code);
+  }
+
+  #finish(): void {
+    this.#process.events.emit('beforeExit', process.exitCode ?? 0);
+    const code = (): number | string => process.exitCode ?? (this.#isLoaded ? 0 : exitCodes.unsettledAwait);
+    this.loop.post(() => this.loop.isIdle && process.exit(code()));
+  }
+
+  #uncaught(error: unknown, rejected?: unknown): void {
+    const origin = rejected === undefined ? 'uncaughtException' : 'unhandledRejection';
+    const { events } = this.#process;
+    if (error instanceof ProcessExit) return;
+    try {
+      if (rejected !== undefined && events.emit(origin, error, rejected)) return;
+      events.emit('uncaughtExceptionMonitor', error, origin);
+      if (events.emit('uncaughtException', error, origin)) return;
+      this.#print(error);
+      process.exit(exitCodes.uncaught);
+    } catch (second) {
+      this.#print(second);
+      this.#die(exitCodes.inHandler);
+    }
+  }
+
+  #print(error: unknown): void {
+    if (this.loop.simulated.isAlive()) this.#parts.output('stderr', Buffer.from(`${inspect(error)}\n`));
+  }
+
+  #die(exitCode: number): void {
+    if (!this.loop.simulated.isAlive()) return;
+    this.loop.end();
+    this.#options.exited(exitCode);
+  }
+}

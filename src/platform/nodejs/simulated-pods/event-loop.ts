@@ -1,0 +1,154 @@
+/** The event loop of a simulated process with a network: a container, the prober of a kubelet, or a gateway. */
+import type { Random } from '../../../base/random.ts';
+import type { Network, Station } from '../../../node/network/simulated/network.ts';
+import { type Binding, type Router, SocketStack } from '../../../node/network/simulated/socket-stack.ts';
+import type { HostAccess } from '../../../runtime/actor/actor.ts';
+import type { ClockReading } from '../../../runtime/actor/input.ts';
+import type { ScopeSimulation } from '../../../runtime/ports/actor-scopes.ts';
+import { busyClock } from '../scopes/busy-clock.ts';
+import { Delays } from '../scopes/delays.ts';
+import { awaitImmediate } from '../scopes/finite-work.ts';
+import { inNextTurn } from '../scopes/real-work.ts';
+import { attempt, ProcessExit, type Scope, type Simulated, scopes } from '../scopes/scope.ts';
+import { SimulatedProcess } from '../scopes/simulated-process.ts';
+import { simulatedTimers } from '../scopes/simulated-timer.ts';
+import { namesOf } from './net/names.ts';
+import { ProcessNetwork } from './net/process-network.ts';
+
+/** What all processes of a simulation share. */
+export interface Kernel extends ScopeSimulation {
+  readonly network: Network<Binding>;
+  /** Code runs between two events of the simulation. This carries out its calls in the next one, in their order. */
+  readonly defer: (call: () => void) => void;
+}
+
+export interface LoopOptions {
+  readonly kernel: Kernel;
+  /** That of its machine, with the faults. */
+  readonly clock: Pick<HostAccess, 'now' | 'after'>;
+  readonly random: Random;
+  readonly station: Station;
+  readonly router: Router;
+}
+
+/** What a container adds. */
+export interface LoopProgram {
+  readonly process: SimulatedProcess;
+  readonly readFile: (path: string) => string;
+  readonly onUncaught: NonNullable<Scope['onUncaught']>;
+  readonly onExit: (code: number) => void;
+  /** Is called when nothing keeps the loop alive. */
+  readonly onIdle: () => void;
+}
+
+export class EventLoop {
+  readonly network: ProcessNetwork;
+  readonly simulated: Simulated;
+  readonly #kernel: Kernel;
+  readonly #scope: Scope;
+  readonly #stack: SocketStack;
+  readonly #delays: Delays;
+  readonly #onIdle: (() => void) | undefined;
+  /** The tasks that wait for the end of a pause. Null while it runs. */
+  #backlog: (() => unknown)[] | null = null;
+  #holds = 0;
+  #busyUntilMs = 0;
+  #isAlive = true;
+
+  constructor({ kernel, clock, random, station, router }: LoopOptions, program?: LoopProgram) {
+    const stack = new SocketStack(kernel.network, station, router, (event) =>
+      this.#task(() => this.network.receive(event)),
+    );
+    const read = (): ClockReading => {
+      const { monotonicMs, wallMs } = clock.now();
+      const leadMs = Math.max(0, this.#busyUntilMs - monotonicMs);
+      return { monotonicMs: monotonicMs + leadMs, wallMs: wallMs + leadMs } as ClockReading;
+    };
+    this.#kernel = kernel;
+    this.#stack = stack;
+    this.#onIdle = program?.onIdle;
+    this.#delays = new Delays(() => read().monotonicMs, deferred(kernel, clock));
+    this.#delays.loaded();
+    this.network = new ProcessNetwork({
+      send: (command) => this.#isAlive && kernel.defer(() => stack.handle(command)),
+      hold: this.hold,
+      names: (network) => namesOf(network, program?.readFile ?? (() => '')),
+      ports: {
+        bind: (...port) => (this.#isAlive ? stack.bind(...port) : null),
+        unbind: (socket) => stack.unbind(socket),
+      },
+    });
+    this.simulated = {
+      // It is never over, so that what is left of a dead process cannot reach the real machine.
+      realm: { isOver: false, machine: this, nowMs: kernel.nowMs },
+      process: program?.process ?? new SimulatedProcess({ isPod: true }),
+      network: this.network,
+      now: busyClock(read, (durationMs) => (this.#busyUntilMs = read().monotonicMs + durationMs)),
+      random: () => random,
+      startTimer: simulatedTimers({ after: this.#delays.after, dispatch: (fire) => this.#task(fire), hold: this.hold }),
+      isAlive: () => this.#isAlive,
+      // It shares no locks with other processes.
+      atDeath: () => () => {},
+      exit: ({ exitCode }) => program?.onExit(exitCode),
+    };
+    const onUncaught: Scope['onUncaught'] = (error, rejected) => {
+      if (this.#isAlive && !(error instanceof ProcessExit)) program?.onUncaught(error, rejected);
+    };
+    this.#scope = { simulated: this.simulated, onLeak: kernel.onLeak, ...(program && { onUncaught }) };
+  }
+
+  get isIdle(): boolean {
+    return this.#holds === 0;
+  }
+
+  /** Keeps the loop alive until the result is called. */
+  readonly hold = (): (() => void) => {
+    this.#holds += 1;
+    return () => {
+      this.#holds -= 1;
+      if (this.isIdle && this.#onIdle !== undefined) this.post(() => this.isIdle && this.#onIdle?.());
+    };
+  };
+
+  /** Runs code in a task of the process, at the current virtual time. */
+  post(run: () => unknown): void {
+    this.#kernel.defer(() => this.#task(run));
+  }
+
+  setPaused(isPaused: boolean): void {
+    const backlog = this.#backlog ?? [];
+    this.#backlog = isPaused ? backlog : null;
+    if (!isPaused) for (const run of backlog) this.post(run);
+  }
+
+  /** Ends its timers and closes its sockets, without running any of its code. */
+  end(): void {
+    this.network.abandon();
+    this.#isAlive = false;
+    this.#delays.close();
+    this.#kernel.defer(() => this.#stack.close());
+  }
+
+  #task(run: () => unknown): void {
+    if (!this.#isAlive) return;
+    this.#kernel.willRun();
+    inNextTurn(() => {
+      if (this.#backlog !== null) this.#backlog.push(run);
+      else if (this.#isAlive) scopes.run(this.#scope, attempt, run);
+      if (this.network.usesHttp2) awaitImmediate(this.simulated);
+    });
+  }
+}
+
+/** A timer wakes the thread of its machine, which draws a random number. So it starts in an event, too. */
+function deferred({ defer }: Kernel, { after }: LoopOptions['clock']): HostAccess['after'] {
+  return (delayMs, run) => {
+    let cancel: (() => void) | undefined;
+    let isCancelled = false;
+    defer(() => isCancelled || (cancel = after(delayMs, run)));
+    return () => {
+      isCancelled = true;
+      cancel?.();
+    };
+  };
+}

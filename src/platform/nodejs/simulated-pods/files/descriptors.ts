@@ -1,0 +1,121 @@
+/** The open files of one simulated container. */
+import { constants } from 'node:fs';
+import type { MemoryFile } from '../../../../programs/shell/memory-tree.ts';
+import { type ContainerFiles, Errno, type Found, writable } from './container-files.ts';
+import { fileBytesMax } from './volume.ts';
+
+interface OpenFile extends Found {
+  readonly flags: number;
+  position: number;
+}
+
+export interface FileListener {
+  readonly output: (stream: 'stdout' | 'stderr', bytes: Uint8Array) => void;
+  readonly synced: (path: string) => void;
+}
+
+const { O_RDONLY, O_WRONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC, O_APPEND } = constants;
+/** Windows has no such flags. */
+const syncFlags = (constants.O_SYNC ?? 0x101000) | (constants.O_DSYNC ?? 0);
+const flagsOfLetters: Readonly<Record<string, number>> = {
+  r: O_RDONLY,
+  w: O_WRONLY | O_CREAT | O_TRUNC,
+  a: O_WRONLY | O_CREAT | O_APPEND,
+  x: O_EXCL,
+  s: syncFlags,
+  '+': O_RDWR,
+};
+const standardStreams = ['/dev/null', '/dev/stdout', '/dev/stderr'];
+const umask = 0o022;
+
+export class Descriptors {
+  readonly #files: ContainerFiles;
+  readonly #listener: FileListener;
+  readonly #open = new Map<number, OpenFile>();
+  #last = -1;
+
+  constructor(files: ContainerFiles, listener: FileListener) {
+    this.#files = files;
+    this.#listener = listener;
+    for (const path of standardStreams) this.open(path, 'a+');
+  }
+
+  open(path: string, given: string | number, mode = 0o666): number {
+    const flags = typeof given === 'number' ? given : flagsOf(given);
+    const located = this.#files.locate(path);
+    const mustCreate = flags & O_CREAT && (located.node === undefined || flags & O_EXCL);
+    const found = mustCreate ? this.#files.createFile(located, mode & ~umask) : this.#files.find(path);
+    if (flags & (O_WRONLY | O_RDWR)) {
+      const file = fileOf(found);
+      const volume = writable(found);
+      if (flags & O_TRUNC) volume.truncate(file, found.path, 0);
+    }
+    this.#last += 1;
+    this.#open.set(this.#last, { flags, position: 0, ...found });
+    return this.#last;
+  }
+
+  at(descriptor: number): OpenFile {
+    const open = this.#open.get(descriptor);
+    if (open === undefined) throw new Errno('EBADF');
+    return open;
+  }
+
+  close(descriptor: number): void {
+    if (!this.#open.delete(descriptor)) throw new Errno('EBADF');
+  }
+
+  /** Returns a view of the file. With `position` null, the call begins where the last one has ended. */
+  read(descriptor: number, length: number, position: number | null): Uint8Array {
+    const open = this.at(descriptor);
+    if (open.flags & O_WRONLY) throw new Errno('EBADF');
+    const { bytes, size } = fileOf(open);
+    const from = position ?? open.position;
+    const read = bytes.subarray(from, Math.min(size, from + length));
+    if (position === null) open.position += read.length;
+    return read;
+  }
+
+  write(descriptor: number, bytes: Uint8Array, position: number | null): number {
+    const open = this.#writing(descriptor, 'EBADF');
+    const stream = standardStreams.indexOf(open.path);
+    if (stream > 0) this.#listener.output(stream === 1 ? 'stdout' : 'stderr', bytes);
+    if (stream >= 0 || bytes.length === 0) return bytes.length;
+    const file = fileOf(open);
+    const at = open.flags & O_APPEND ? file.size : (position ?? open.position);
+    if (at + bytes.length > fileBytesMax) throw new Errno('EFBIG');
+    open.volume.write(file, open.path, at, bytes);
+    if (position === null) open.position = at + bytes.length;
+    if (open.flags & syncFlags) this.sync(descriptor);
+    return bytes.length;
+  }
+
+  truncate(descriptor: number, size: number): void {
+    const open = this.#writing(descriptor, 'EINVAL');
+    if (size > fileBytesMax) throw new Errno('EFBIG');
+    open.volume.truncate(fileOf(open), open.path, Math.max(0, size));
+  }
+
+  sync(descriptor: number): void {
+    const { volume, node, path } = this.at(descriptor);
+    volume.sync(node);
+    if (!standardStreams.includes(path)) this.#listener.synced(path);
+  }
+
+  #writing(descriptor: number, code: string): OpenFile {
+    const open = this.at(descriptor);
+    if (!(open.flags & (O_WRONLY | O_RDWR))) throw new Errno(code);
+    return open;
+  }
+}
+
+function fileOf({ node }: Found): MemoryFile {
+  if (node.type !== 'file') throw new Errno('EISDIR');
+  return node;
+}
+
+function flagsOf(letters: string): number {
+  if (!/^[xs]?[rwa][xs]?\+?$/.test(letters)) throw new Errno('EINVAL');
+  const flags = [...letters].reduce((all, letter) => all | (flagsOfLetters[letter] ?? 0), 0);
+  return flags & O_RDWR ? flags & ~O_WRONLY : flags;
+}

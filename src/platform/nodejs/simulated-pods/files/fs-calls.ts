@@ -1,0 +1,260 @@
+/** Each call of `node:fs` once, in its synchronous form. The other styles are derived from these. */
+import { constants, type Dirent, type Stats } from 'node:fs';
+import { dirname, join } from 'node:path';
+import type { MemoryNode } from '../../../../programs/shell/memory-tree.ts';
+import { type ContainerFiles, Errno, type Found, writable } from './container-files.ts';
+import type { Descriptors } from './descriptors.ts';
+import { bytesOf, entryOf, optionsOf, pathOf, positionOf, rangeOf, statsOf } from './fs-values.ts';
+
+/** A method throws `Errno`, which the caller turns into the error of Node.js. A `target` is a path or a descriptor. */
+export class FsCalls {
+  readonly #files: ContainerFiles;
+  readonly #open: Descriptors;
+  readonly #inodes = new WeakMap<MemoryNode, number>();
+  #lastInode = 0;
+
+  constructor(files: ContainerFiles, descriptors: Descriptors) {
+    this.#files = files;
+    this.#open = descriptors;
+  }
+
+  open(path: unknown, flags?: string | number | null, mode?: number | null): number {
+    return this.#open.open(pathOf(path), flags ?? 'r', mode ?? undefined);
+  }
+
+  close(descriptor: number): void {
+    this.#open.close(descriptor);
+  }
+
+  read(descriptor: number, buffer: unknown, ...rest: unknown[]): number {
+    const [into, position] = rangeOf(buffer, rest);
+    const bytes = this.#open.read(descriptor, into.length, position);
+    into.set(bytes);
+    return bytes.length;
+  }
+
+  readv(descriptor: number, buffers: readonly unknown[], given?: unknown): number {
+    const at = positionOf(given);
+    return buffers.reduce<number>(
+      (sum, each) => sum + this.read(descriptor, each, { position: at === null ? null : at + sum }),
+      0,
+    );
+  }
+
+  write(descriptor: number, data: unknown, ...rest: unknown[]): number {
+    if (typeof data === 'string') return this.#open.write(descriptor, bytesOf(data, rest[1]), positionOf(rest[0]));
+    return this.#open.write(descriptor, ...rangeOf(data, rest));
+  }
+
+  writev(descriptor: number, buffers: readonly unknown[], position?: unknown): number {
+    return this.#open.write(descriptor, Buffer.concat(buffers.map((each) => bytesOf(each))), positionOf(position));
+  }
+
+  fsync(descriptor: number): void {
+    this.#open.sync(descriptor);
+  }
+
+  truncate(target: unknown, size = 0): void {
+    this.#using(target, 'r+', (descriptor) => this.#open.truncate(descriptor, size));
+  }
+
+  readFile(target: unknown, given?: unknown): Buffer | string {
+    const { encoding, flag = 'r' } = optionsOf(given);
+    const bytes = this.#using(target, flag, (descriptor) => Buffer.from(this.#open.read(descriptor, Infinity, null)));
+    return encoding && encoding !== 'buffer' ? bytes.toString(encoding) : bytes;
+  }
+
+  writeFile(target: unknown, data: unknown, given?: unknown): void {
+    const { encoding, flag = 'w', mode, flush } = optionsOf(given);
+    const bytes = bytesOf(data, encoding);
+    const write = (descriptor: number): void => {
+      this.#open.write(descriptor, bytes, null);
+      if (flush) this.fsync(descriptor);
+    };
+    this.#using(target, flag, write, mode);
+  }
+
+  appendFile(target: unknown, data: unknown, given?: unknown): void {
+    this.writeFile(target, data, { flag: 'a', ...optionsOf(given) });
+  }
+
+  copyFile(from: unknown, to: unknown, mode = 0): void {
+    const flag = mode & constants.COPYFILE_EXCL ? 'wx' : 'w';
+    this.writeFile(to, this.readFile(from), { flag, mode: this.#find(from).node.mode });
+  }
+
+  cp(from: unknown, to: unknown, given?: unknown): void {
+    const { node } = this.#find(from);
+    const { recursive, force = true } = optionsOf(given);
+    if (node.type === 'folder' && !recursive) throw new Errno('EISDIR');
+    this.mkdir(node.type === 'folder' ? to : dirname(pathOf(to)), { recursive: true });
+    if (node.type !== 'folder') return force || !this.#exists(to) ? this.copyFile(from, to) : undefined;
+    if (`${this.realpath(to)}/`.startsWith(`${this.realpath(from)}/`)) throw new Errno('EINVAL');
+    for (const name of node.children.keys()) this.cp(join(pathOf(from), name), join(pathOf(to), name), given);
+  }
+
+  stat(target: unknown, given?: unknown): Stats | undefined {
+    return this.#stats(target, given, true);
+  }
+
+  lstat(path: unknown, given?: unknown): Stats | undefined {
+    return this.#stats(path, given, false);
+  }
+
+  access(path: unknown, mode = 0): void {
+    const found = this.#find(path);
+    if (mode & constants.W_OK) writable(found);
+  }
+
+  chmod(target: unknown, mode: number | string): void {
+    this.#changing(target).mode = (typeof mode === 'string' ? Number.parseInt(mode, 8) : mode) & 0o7777;
+  }
+
+  /** All files belong to root. */
+  chown(target: unknown): void {
+    this.#changing(target);
+  }
+
+  utimes(target: unknown, _accessed: unknown, modified: Date | number | string): void {
+    this.#changing(target).modifiedAtMs = typeof modified === 'object' ? modified.getTime() : Number(modified) * 1_000;
+  }
+
+  /** With `recursive`, returns the first folder that it has created. */
+  mkdir(given: unknown, options?: unknown): string | undefined {
+    const path = pathOf(given);
+    const { recursive, mode = typeof options === 'number' ? options : 0o777 } = optionsOf(options);
+    const first = recursive && !this.#exists(dirname(path)) ? this.mkdir(dirname(path), options) : undefined;
+    const located = this.#files.locate(path);
+    if (recursive && located.node?.type === 'folder') return first;
+    this.#files.createFolder(located, mode & 0o755);
+    return recursive ? (first ?? path) : undefined;
+  }
+
+  mkdtemp(prefix: unknown): string {
+    const path = pathOf(prefix) + crypto.randomUUID().slice(0, 6);
+    this.mkdir(path, 0o700);
+    return path;
+  }
+
+  readdir(given: unknown, options?: unknown): readonly (string | Dirent)[] {
+    const { recursive, withFileTypes } = optionsOf(options);
+    const found: (string | Dirent)[] = [];
+    const folders = [''];
+    for (const inner of folders) {
+      const path = inner === '' ? pathOf(given) : join(pathOf(given), inner);
+      const { node } = this.#find(path);
+      if (node.type !== 'folder') throw new Errno('ENOTDIR');
+      for (const [name, child] of [...node.children].sort(([one], [other]) => (one < other ? -1 : 1))) {
+        found.push(withFileTypes ? entryOf(name, child, path) : join(inner, name));
+        if (recursive && child.type === 'folder') folders.push(join(inner, name));
+      }
+    }
+    return found;
+  }
+
+  opendir(path: unknown, options?: unknown): object {
+    const entries = this.readdir(path, { ...optionsOf(options), withFileTypes: true }).values();
+    const readSync = (): unknown => entries.next().value ?? null;
+    const later = (run: () => unknown) => (callback?: (...results: unknown[]) => void) =>
+      callback === undefined ? Promise.resolve(run()) : process.nextTick(callback, null, run());
+    return {
+      path,
+      readSync,
+      read: later(readSync),
+      closeSync() {},
+      close: later(() => {}),
+      async *[Symbol.asyncIterator]() {
+        yield* entries;
+      },
+    };
+  }
+
+  rename(from: unknown, to: unknown): void {
+    this.#files.rename(this.#find(from, false), this.#files.locate(pathOf(to), false));
+  }
+
+  unlink(path: unknown): void {
+    this.#files.remove(this.#find(path, false), false);
+  }
+
+  rmdir(path: unknown, options?: unknown): void {
+    if (optionsOf(options).recursive) this.rm(path, options);
+    else this.#files.remove(this.#find(path, false), true);
+  }
+
+  rm(path: unknown, options?: unknown): void {
+    const { force, recursive } = optionsOf(options);
+    if (force && !this.#exists(path, false)) return;
+    const { node } = this.#find(path, false);
+    if (node.type !== 'folder' || !recursive) return this.unlink(path);
+    for (const name of node.children.keys()) this.rm(join(pathOf(path), name), options);
+    this.rmdir(path);
+  }
+
+  link(from: unknown, to: unknown): void {
+    const { node } = this.#find(from, false);
+    if (node.type === 'folder') throw new Errno('EPERM');
+    this.#files.add(this.#files.locate(pathOf(to), false), node);
+  }
+
+  symlink(target: unknown, path: unknown): void {
+    const at = this.#files.locate(pathOf(path), false);
+    const { store } = at.folder;
+    this.#files.add(at, {
+      type: 'link',
+      store,
+      target: pathOf(target),
+      mode: 0o777,
+      modifiedAtMs: this.#files.wallMs(),
+    });
+  }
+
+  readlink(path: unknown): string {
+    const { node } = this.#find(path, false);
+    if (node.type !== 'link') throw new Errno('EINVAL');
+    return node.target;
+  }
+
+  realpath(path: unknown): string {
+    return this.#find(path).path;
+  }
+
+  #find(target: unknown, follows = true): Found {
+    return typeof target === 'number' ? this.#open.at(target) : this.#files.find(pathOf(target), follows);
+  }
+
+  #exists(path: unknown, follows = true): boolean {
+    try {
+      this.#find(path, follows);
+      return true;
+    } catch (error) {
+      if (error instanceof Errno) return false;
+      throw error;
+    }
+  }
+
+  #changing(target: unknown): MemoryNode {
+    const found = this.#find(target);
+    writable(found);
+    return found.node;
+  }
+
+  #stats(target: unknown, given: unknown, follows: boolean): Stats | undefined {
+    const options = optionsOf(given);
+    if (options.throwIfNoEntry === false && !this.#exists(target, follows)) return undefined;
+    const { node } = this.#find(target, follows);
+    const inode = this.#inodes.get(node) ?? ++this.#lastInode;
+    this.#inodes.set(node, inode);
+    return statsOf(node, inode, options);
+  }
+
+  #using<Result>(target: unknown, flag: string | number, use: (descriptor: number) => Result, mode?: number): Result {
+    if (typeof target === 'number') return use(target);
+    const descriptor = this.open(target, flag, mode);
+    try {
+      return use(descriptor);
+    } finally {
+      this.close(descriptor);
+    }
+  }
+}

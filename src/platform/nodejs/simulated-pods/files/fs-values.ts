@@ -1,0 +1,103 @@
+/** The arguments, results and errors of `node:fs`. */
+import fs, { type Dirent, type Stats } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { getSystemErrorMap, inspect } from 'node:util';
+import type { MemoryNode } from '../../../../programs/shell/memory-tree.ts';
+import { errorNumber } from '../../sockets/socket-handles.ts';
+
+export interface FsOptions {
+  readonly encoding?: BufferEncoding | 'buffer' | null;
+  readonly flag?: string | number;
+  readonly mode?: number;
+  readonly flush?: boolean;
+  readonly force?: boolean;
+  readonly bigint?: boolean;
+  readonly recursive?: boolean;
+  readonly withFileTypes?: boolean;
+  readonly throwIfNoEntry?: boolean;
+  readonly signal?: AbortSignal;
+}
+
+const { S_IFREG, S_IFDIR, S_IFLNK } = fs.constants;
+const typeBits = { file: S_IFREG, folder: S_IFDIR, link: S_IFLNK };
+const entryTypes = { file: 1, folder: 2, link: 3 };
+let descriptions: ReturnType<typeof getSystemErrorMap> | undefined;
+
+export function optionsOf(given: unknown): FsOptions {
+  return typeof given === 'string' ? { encoding: given as BufferEncoding } : ((given ?? {}) as FsOptions);
+}
+
+export function isPath(given: unknown): given is string | Buffer | URL {
+  return typeof given === 'string' || given instanceof URL || Buffer.isBuffer(given);
+}
+
+export function pathOf(given: unknown): string {
+  if (!isPath(given)) throw invalidArgument('path', 'Buffer or URL', given);
+  return given instanceof URL ? fileURLToPath(given) : String(given);
+}
+
+export function bytesOf(data: unknown, encoding?: unknown): Buffer {
+  if (typeof data === 'string') return Buffer.from(data, (encoding ?? 'utf8') as BufferEncoding);
+  if (!ArrayBuffer.isView(data)) throw invalidArgument('data', 'Buffer, TypedArray, or DataView', data);
+  return Buffer.from(data.buffer, data.byteOffset, data.byteLength);
+}
+
+/** Returns the part of a buffer and the position that `read` or `write` gets, as arguments or as options. */
+export function rangeOf(buffer: unknown, rest: readonly unknown[]): readonly [Buffer, number | null] {
+  const [first] = rest as [Record<string, unknown> | number | null];
+  const [offset, length, position] =
+    typeof first === 'object' && first !== null ? [first['offset'], first['length'], first['position']] : rest;
+  return [
+    bytesOf(buffer)
+      .subarray(Number(offset ?? 0))
+      .subarray(0, Number(length ?? Infinity)),
+    positionOf(position),
+  ];
+}
+
+export function positionOf(given: unknown): number | null {
+  return (typeof given === 'number' || typeof given === 'bigint') && given >= 0 ? Number(given) : null;
+}
+
+export function statsOf(node: MemoryNode, ino: number, { bigint }: FsOptions): Stats {
+  const size = node.type === 'folder' ? 4_096 : node.type === 'file' ? node.size : node.target.length;
+  const mode = typeBits[node.type] | node.mode;
+  const numbers = {
+    dev: 1,
+    mode,
+    nlink: 1,
+    uid: 0,
+    gid: 0,
+    rdev: 0,
+    blksize: 4_096,
+    ino,
+    size,
+    blocks: Math.ceil(size / 512),
+  };
+  const stats: Record<string, unknown> = {};
+  const convert = (value: number): unknown => (bigint ? BigInt(Math.floor(value)) : value);
+  for (const [name, value] of Object.entries(numbers)) stats[name] = convert(value);
+  for (const time of ['atime', 'mtime', 'ctime', 'birthtime'])
+    Object.assign(stats, { [time]: new Date(node.modifiedAtMs), [`${time}Ms`]: convert(node.modifiedAtMs) });
+  // The methods compute with numbers.
+  const methods = Object.assign(Object.create(fs.Stats.prototype), { mode });
+  for (const name in methods) if (name.startsWith('is')) methods[name] = methods[name].bind(methods);
+  return Object.setPrototypeOf(stats, methods);
+}
+
+export function entryOf(name: string, { type }: MemoryNode, parent: string): Dirent {
+  return Reflect.construct(fs.Dirent, [name, entryTypes[type], parent]);
+}
+
+export function fsError(code: string, syscall: string, paths: readonly string[]): Error {
+  descriptions ??= getSystemErrorMap();
+  const errno = errorNumber(code);
+  const [path, dest] = paths;
+  const message = `${code}: ${descriptions.get(errno)?.[1]}, ${syscall} ${paths.map((each) => `'${each}'`).join(' -> ')}`;
+  return Object.assign(new Error(message.trimEnd()), { errno, code, syscall }, path && { path }, dest && { dest });
+}
+
+function invalidArgument(name: string, types: string, given: unknown): TypeError {
+  const message = `The "${name}" argument must be of type string or an instance of ${types}. Received ${inspect(given)}`;
+  return Object.assign(new TypeError(message), { code: 'ERR_INVALID_ARG_TYPE' });
+}

@@ -1,0 +1,84 @@
+/** `node:dgram` of a simulated pod: the real class on a simulated handle. There is no multicast or broadcast. */
+import dgram from 'node:dgram';
+import dns from 'node:dns';
+import type { SocketAddress } from '../../../../runtime/ports/routes.ts';
+import type { SocketEvent } from '../../../../runtime/ports/simulated-pods.ts';
+import { setDatagramHandle } from '../../internals.ts';
+import { unscoped } from '../../scopes/scope.ts';
+import { errorNumber } from '../../sockets/socket-handles.ts';
+import { notSimulated } from '../not-simulated.ts';
+import { describe, Handle, succeed } from './handles.ts';
+import type { ProcessNetwork } from './process-network.ts';
+
+const datagramBytesMax = 65_507;
+
+export function datagramModule(network: ProcessNetwork): object {
+  const createSocket = (...args: Parameters<typeof dgram.createSocket>): dgram.Socket => {
+    const socket = unscoped(() => dgram.createSocket(...args));
+    setDatagramHandle(socket, new DatagramHandle(network));
+    return socket;
+  };
+  return { createSocket, Socket: new Proxy(dgram.Socket, { construct: (_, args) => createSocket(args[0], args[1]) }) };
+}
+
+class DatagramHandle extends Handle {
+  /** Node.js sets this. */
+  onmessage: (...args: unknown[]) => void = () => {};
+  readonly recvStart = succeed;
+  readonly recvStop = succeed;
+  readonly setTTL = succeed;
+  readonly bufferSize = (): number => 212_992;
+  readonly setBroadcast = refuseGroups;
+  readonly addMembership = refuseGroups;
+  #local: SocketAddress | undefined;
+  #peer: SocketAddress | undefined;
+
+  lookup(host: string | undefined, done: (error: Error | null, address: string) => void): void {
+    dns.lookup(host || '127.0.0.1', 4, done);
+  }
+
+  bind(host: string, asked: number): number {
+    const port = this.network.access.ports?.bind(this.socket, 'udp', Number(asked)) ?? null;
+    if (port === null) return errorNumber('EADDRINUSE');
+    this.#local = { host, port };
+    return 0;
+  }
+
+  connect(host: string, port: number): number {
+    this.#peer = { host, port };
+    return 0;
+  }
+
+  disconnect(): number {
+    this.#peer = undefined;
+    return 0;
+  }
+
+  /** The number of sent bytes plus one tells Node.js that the call is complete. */
+  send(_request: object, list: readonly Uint8Array[], _count: number, port: number, host: string): number {
+    const bytes = Buffer.concat(list);
+    if (bytes.length > datagramBytesMax) return errorNumber('EMSGSIZE');
+    const to = this.#peer ?? { host, port };
+    this.network.access.send({ type: 'datagram', socket: this.socket, fromPort: this.#local?.port ?? 0, to, bytes });
+    return bytes.length + 1;
+  }
+
+  getsockname(out: object): number {
+    return describe(out, this.#local);
+  }
+
+  getpeername(out: object): number {
+    return describe(out, this.#peer);
+  }
+
+  protected take(event: SocketEvent): void {
+    if (event.type !== 'datagram') return;
+    const sender = {};
+    describe(sender, event.from);
+    this.onmessage(event.bytes.length, this, Buffer.from(event.bytes), sender);
+  }
+}
+
+function refuseGroups(): never {
+  throw notSimulated('multicast or broadcast', 'send to the addresses of a headless Service');
+}

@@ -1,0 +1,262 @@
+/** What the real `net.Socket` and `net.Server` of a simulated process have in place of their native handles. */
+import { AsyncResource } from 'node:async_hooks';
+import type { SocketEnds, SocketEvent } from '../../../../runtime/ports/simulated-pods.ts';
+import { type InternalSocket, ownerOf } from '../../internals.ts';
+import { inNextTurn } from '../../scopes/real-work.ts';
+import { type ConnectRequest, errorNumber } from '../../sockets/socket-handles.ts';
+import type { ProcessNetwork, Receiver } from './process-network.ts';
+
+type Done = (error?: Error) => void;
+
+/** The buffers of both kernels together. */
+const windowBytes = 512 * 1024;
+const keepAliveDefaultMs = 7_200_000;
+
+export abstract class Handle implements Receiver {
+  protected readonly network: ProcessNetwork;
+  protected readonly socket: number;
+  readonly #context = new AsyncResource('SimulatedHandle');
+  #release: (() => void) | undefined;
+
+  constructor(network: ProcessNetwork, socket = network.nextSocket()) {
+    this.network = network;
+    this.socket = socket;
+    network.receivers.set(socket, this);
+    this.ref();
+  }
+
+  protected abstract take(event: SocketEvent): void;
+
+  protected get isOpen(): boolean {
+    return this.network.receivers.has(this.socket);
+  }
+
+  receive(event: SocketEvent): void {
+    this.#context.runInAsyncScope(this.take, this, event);
+  }
+
+  ref(): void {
+    if (this.isOpen) this.#release ??= this.network.access.hold();
+  }
+
+  unref(): void {
+    this.#release?.();
+    this.#release = undefined;
+  }
+
+  hasRef(): boolean {
+    return this.#release !== undefined;
+  }
+
+  getAsyncId(): number {
+    return this.#context.asyncId();
+  }
+
+  close(done?: () => void): void {
+    if (done !== undefined) setImmediate(done);
+    this.network.receivers.delete(this.socket);
+    this.network.access.ports?.unbind(this.socket);
+    this.unref();
+  }
+}
+
+export class ListenHandle extends Handle {
+  /** Node.js sets this. */
+  onconnection: (status: number, handle: StreamHandle) => void = () => {};
+  readonly #host: string;
+  #port: number;
+
+  constructor(network: ProcessNetwork, host: string, port: number) {
+    super(network);
+    this.#host = host;
+    this.#port = port;
+  }
+
+  listen(): number {
+    this.#port = this.network.access.ports?.bind(this.socket, 'tcp', this.#port) ?? 0;
+    return this.#port === 0 ? errorNumber('EADDRINUSE') : 0;
+  }
+
+  getsockname(out: object): number {
+    return describe(out, { host: this.#host, port: this.#port });
+  }
+
+  protected take(event: SocketEvent): void {
+    if (event.type !== 'accepted') return;
+    const handle = new StreamHandle(this.network, event.accepted);
+    this.onconnection(0, Object.assign(handle, { ends: event.ends, alpn: event.alpn }));
+  }
+}
+
+export class StreamHandle extends Handle {
+  /** Node.js sets this, and reads the two counts. */
+  reading = false;
+  bytesRead = 0;
+  bytesWritten = 0;
+  ends: SocketEnds | undefined;
+  alpn: string | false = false;
+  #connecting: ConnectRequest | undefined;
+  /** What has arrived, and waits for the socket to read. */
+  readonly #unread: SocketEvent[] = [];
+  #unreportedBytes = 0;
+  #unsent: { bytes: Uint8Array; readonly done: Done } | undefined;
+  #roomBytes = windowBytes;
+  #hasReadEnd = false;
+  #isBroken = false;
+  #idleMs = 0;
+
+  connect(request: ConnectRequest, host: string, port: number): number {
+    this.#connecting = request;
+    this.network.access.send({ type: 'connect', socket: this.socket, to: { host, port }, alpn: this.alpn });
+    return 0;
+  }
+
+  readonly connect6 = this.connect;
+  readonly bind = succeed;
+  readonly bind6 = succeed;
+  readonly setNoDelay = succeed;
+  readonly readStop = succeed;
+
+  setKeepAlive(isOn: boolean, idleSeconds = 0): number {
+    this.#idleMs = isOn ? idleSeconds * 1_000 || this.#idleMs || keepAliveDefaultMs : 0;
+    this.network.access.send({ type: 'keepAlive', socket: this.socket, idleMs: this.#idleMs });
+    return 0;
+  }
+
+  readStart(): number {
+    if (this.#unread.length > 0) setImmediate(() => this.#read());
+    return 0;
+  }
+
+  write(bytes: Uint8Array, done: Done): void {
+    if (this.#isBroken) return done(systemError('write', 'EPIPE'));
+    this.bytesWritten += bytes.length;
+    this.#unsent = { bytes, done };
+    this.#flush();
+  }
+
+  /** 1 tells Node.js that the call is complete. */
+  shutdown(): number {
+    this.network.access.send({ type: 'shutdown', socket: this.socket });
+    return 1;
+  }
+
+  getsockname(out: object): number {
+    return describe(out, this.ends?.local);
+  }
+
+  getpeername(out: object): number {
+    return describe(out, this.ends?.remote);
+  }
+
+  reset(done: () => void): number {
+    this.network.access.send({ type: 'reset', socket: this.socket });
+    this.close(done);
+    return 0;
+  }
+
+  override close(done?: () => void): void {
+    this.#hangUp();
+    if (this.#unsent !== undefined) setImmediate(this.#unsent.done, systemError('write', 'ECANCELED'));
+    this.#unsent = undefined;
+    super.close(done);
+  }
+
+  abandon(): void {
+    this.#hangUp();
+    const owner = ownerOf(this);
+    // A native parser is never collected, and would keep the whole dead process.
+    inNextTurn(() => {
+      const { parser } = owner;
+      owner.parser = null;
+      parser?.remove();
+      parser?.close();
+    });
+  }
+
+  protected take(event: SocketEvent): void {
+    const request = this.#connecting;
+    this.#connecting = undefined;
+    if (event.type === 'connected') this.ends = event.ends;
+    if (request !== undefined)
+      return request.oncomplete(
+        event.type === 'failed' ? errorNumber(event.code) : 0,
+        this as never,
+        request,
+        true,
+        true,
+      );
+    if (event.type === 'window') {
+      this.#roomBytes += event.length;
+      return this.#flush();
+    }
+    if (event.type === 'failed') this.#break(event.code);
+    if (!this.#hasReadEnd) this.#unread.push(event);
+    this.#read();
+  }
+
+  /** Unread bytes turn the end of a connection into a reset. */
+  #hangUp(): void {
+    const type = this.#unread.some((event) => event.type === 'data') ? 'reset' : 'close';
+    this.network.access.send({ type, socket: this.socket });
+  }
+
+  #break(code: string): void {
+    const unsent = this.#unsent;
+    this.#isBroken = true;
+    this.#unsent = undefined;
+    unsent?.done(systemError('write', code));
+  }
+
+  #flush(): void {
+    const unsent = this.#unsent;
+    if (unsent === undefined) return;
+    const bytes = unsent.bytes.subarray(0, this.#roomBytes);
+    this.#roomBytes -= bytes.length;
+    unsent.bytes = unsent.bytes.subarray(bytes.length);
+    if (bytes.length > 0) this.network.access.send({ type: 'write', socket: this.socket, bytes });
+    if (unsent.bytes.length > 0) return;
+    this.#unsent = undefined;
+    unsent.done();
+  }
+
+  #read(): void {
+    const event = this.reading && this.isOpen && !this.#hasReadEnd ? this.#unread.shift() : undefined;
+    if (event === undefined) return;
+    const owner = ownerOf(this);
+    owner._unrefTimer();
+    this.readStart();
+    if (event.type === 'failed') owner.destroy(systemError('read', event.code));
+    else if (event.type === 'data') this.#push(owner, event.bytes);
+    else {
+      this.#hasReadEnd = true;
+      owner.push(null);
+      owner.read(0);
+    }
+  }
+
+  #push(owner: InternalSocket, bytes: Uint8Array): void {
+    this.bytesRead += bytes.length;
+    this.#unreportedBytes += bytes.length;
+    if (this.#unreportedBytes >= windowBytes / 4) {
+      this.network.access.send({ type: 'read', socket: this.socket, length: this.#unreportedBytes });
+      this.#unreportedBytes = 0;
+    }
+    // The receiver may change its buffer, and a fork sends the bytes of a client again.
+    if (!owner.push(Buffer.from(bytes))) this.reading = false;
+  }
+}
+
+export function systemError(syscall: string, code: string): Error {
+  return Object.assign(new Error(`${syscall} ${code}`), { errno: errorNumber(code), code, syscall });
+}
+
+export function succeed(): number {
+  return 0;
+}
+
+export function describe(out: object, end: SocketEnds['local'] | undefined): number {
+  if (end === undefined) return errorNumber('ENOTCONN');
+  Object.assign(out, { address: end.host, family: end.host.includes(':') ? 'IPv6' : 'IPv4', port: end.port });
+  return 0;
+}

@@ -1,0 +1,70 @@
+/** The few places where the real `node:http` and `node:http2` read the real clock, or share state among processes. */
+import http from 'node:http';
+import type { ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
+import https from 'node:https';
+import type { Server } from 'node:net';
+import { connectionsOf, type HttpParser } from '../../internals.ts';
+import type { Restore } from '../../patch.ts';
+import { onNetwork } from './sockets.ts';
+
+type Agent = http.Agent & { addRequest(...args: unknown[]): void };
+
+export function simulateHttp(): readonly Restore[] {
+  return [
+    onNetwork<Agent>(http.Agent.prototype, 'addRequest', (network, args, real, agent) => {
+      const module = [http, https].find(({ globalAgent }) => globalAgent === agent);
+      if (module === undefined) return real();
+      const own = network.singleton(module, () => new module.Agent({ keepAlive: true, timeout: 5_000 }) as Agent);
+      Object.assign(args[0] as object, { agent: own });
+      return own.addRequest(...args);
+    }),
+    onNetwork<http.OutgoingMessage & { _header: string }>(
+      http.OutgoingMessage.prototype,
+      '_storeHeader',
+      (_, _args, real, message) => {
+        const { sendDate } = message;
+        message.sendDate = false;
+        real();
+        message.sendDate = sendDate;
+        if (sendDate && !/\r\ndate:/i.test(message._header))
+          message._header = `${message._header.slice(0, -2)}Date: ${new Date().toUTCString()}\r\n\r\n`;
+      },
+    ),
+  ];
+}
+
+export function adaptHttpServer(server: Server): void {
+  server.once('listening', () => expireInVirtualTime(server));
+  server.prependListener('session', (session: ServerHttp2Session) => session.prependListener('stream', dateReplies));
+}
+
+/** A slow request counts from the first periodic check that sees it. */
+function expireInVirtualTime(server: Server): void {
+  const connections = connectionsOf(server);
+  if (connections === undefined) return;
+  const seen = new WeakMap<object, { readonly written: number; readonly atMs: number }>();
+  const ageMs = ({ socket }: HttpParser): number => {
+    if (socket === null) return 0;
+    const { bytesWritten: written } = socket;
+    if (seen.get(socket)?.written !== written) seen.set(socket, { written, atMs: performance.now() });
+    return performance.now() - (seen.get(socket)?.atMs ?? 0);
+  };
+  connections.expired = (headersMs, requestMs) =>
+    connections.active().filter((parser) => {
+      const limitMs = parser.incoming?.complete === false ? requestMs : headersMs || requestMs;
+      return limitMs > 0 && ageMs(parser) >= limitMs;
+    });
+}
+
+function dateReplies(stream: ServerHttp2Stream): void {
+  const respond = stream.respond.bind(stream);
+  stream.respond = (
+    headers = {},
+    options: { readonly sendDate?: boolean; readonly endStream?: boolean } = {},
+  ): void => {
+    const isDated =
+      options.sendDate === false || Array.isArray(headers) || Object.keys(headers).some((name) => /^date$/i.test(name));
+    const dated = isDated ? headers : { ...headers, date: new Date().toUTCString() };
+    respond(dated as never, { ...options, sendDate: false } as never);
+  };
+}

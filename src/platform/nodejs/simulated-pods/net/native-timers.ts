@@ -1,0 +1,44 @@
+/** Moves the timers that Node.js starts for itself, such as the timeout of a socket, into virtual time. */
+import { clearTimeout as clearRealTimeout } from '../../../../waiting/real-timers.ts';
+import type { NativeTimer } from '../../internals.ts';
+
+const neverMs = 2 ** 31 - 1;
+
+export class NativeTimers {
+  /** True during a call that starts such a timer. */
+  isExpected = false;
+  readonly #timers = new Set<NativeTimer>();
+
+  /** Must be called before Node.js has scheduled the timer. */
+  adopt(resource: object): void {
+    const timer = resource as NativeTimer;
+    const delayMs = timer._idleTimeout;
+    let dueMs = 0;
+    let isWaiting = false;
+    const wait = (): void => {
+      isWaiting = true;
+      setTimeout(fire, Math.ceil(dueMs - performance.now() - 1e-6)).unref();
+    };
+    // A socket refreshes its timer at each read and write, so that only moves the due time.
+    const refresh = (): NativeTimer => {
+      dueMs = performance.now() + delayMs;
+      if (!isWaiting && !timer._destroyed) wait();
+      return timer;
+    };
+    const fire = (): void => {
+      isWaiting = false;
+      if (timer._destroyed) return void this.#timers.delete(timer);
+      if (dueMs - performance.now() > 1e-3) return wait();
+      if (timer._repeat !== null) refresh();
+      timer._onTimeout(...(timer._timerArgs ?? []));
+    };
+    this.#timers.add(Object.assign(timer.unref(), { _idleTimeout: neverMs, refresh }));
+    // Node.js would otherwise reuse the object, and schedule it before the hook sees it.
+    timer[Symbol.toPrimitive]();
+    refresh();
+  }
+
+  close(): void {
+    for (const timer of this.#timers) clearRealTimeout(timer);
+  }
+}

@@ -1,0 +1,134 @@
+/**
+ * Leads `node:net` and `node:tls` of a simulated process to the simulated network. TLS sends its plain text, because a
+ * handshake has randomness that no seed reaches.
+ */
+import net from 'node:net';
+import tls from 'node:tls';
+import { type InternalSocket, normalizeConnectArguments, setHandle } from '../../internals.ts';
+import type { Restore } from '../../patch.ts';
+import { patch } from '../../scopes/scoped-patch.ts';
+import { notSimulated } from '../not-simulated.ts';
+import { ListenHandle, StreamHandle } from './handles.ts';
+import type { ProcessNetwork } from './process-network.ts';
+
+interface Chunk {
+  readonly chunk: string | Uint8Array;
+  readonly encoding: BufferEncoding;
+}
+
+type Call<Self> = (network: ProcessNetwork, args: unknown[], real: () => unknown, self: Self) => unknown;
+
+const adaptedServers = new WeakSet<net.Server>();
+
+/** Replaces a function for callers that have a simulated network. */
+export function onNetwork<Self>(holder: object, name: string, call: Call<Self>): Restore {
+  return patch(holder, name, ({ network }, args, real, self) =>
+    network === undefined ? real() : call(network as ProcessNetwork, args, real, self),
+  );
+}
+
+/** `adapt` is called with each server before it first listens. */
+export function simulateSockets(adapt: (server: net.Server) => void): readonly Restore[] {
+  const sockets = net.Socket.prototype;
+  return [
+    onNetwork(sockets, 'connect', connect),
+    onNetwork(sockets, '_writeGeneric', write),
+    onNetwork<InternalSocket>(sockets, 'resetAndDestroy', (_, _args, real, socket) => {
+      if (!(socket._handle instanceof StreamHandle)) return real();
+      return socket.connecting ? socket.once('connect', () => socket._reset()) : socket._reset();
+    }),
+    onNetwork(sockets, 'setTimeout', ({ timers }, _, real) => {
+      timers.isExpected = true;
+      try {
+        return real();
+      } finally {
+        timers.isExpected = false;
+      }
+    }),
+    onNetwork<net.Server>(net.Server.prototype, '_listen2', (network, [host, port, family], real, server) => {
+      if (family === -1) throw notSimulated('Unix sockets', 'listen at a port');
+      if (network.access.ports === undefined) throw notSimulated('a server of its test', 'run that server in a pod');
+      if (!adaptedServers.has(server)) {
+        if (server instanceof tls.Server) acceptWithoutHandshake(server);
+        adapt(server);
+      }
+      adaptedServers.add(server);
+      setHandle(server, new ListenHandle(network, (host as string | null) ?? '::', port as number));
+      return real();
+    }),
+    onNetwork(tls, 'connect', (_, args) => connectWithoutHandshake(args)),
+  ];
+}
+
+function connect(network: ProcessNetwork, args: unknown[], real: () => unknown, socket: InternalSocket): unknown {
+  const normalized = normalizeConnectArguments(args);
+  if (normalized[0].path) throw notSimulated('Unix sockets', 'connect to a port');
+  // For a second address, Node.js would create a real handle.
+  normalized[0] = { ...normalized[0], autoSelectFamily: false };
+  args.splice(0, args.length, normalized);
+  socket._undestroy();
+  const handle = socket._handle ?? new StreamHandle(network);
+  setHandle(socket, handle);
+  try {
+    return real();
+  } catch (error) {
+    (handle as StreamHandle).unref();
+    throw error;
+  }
+}
+
+function write(_: ProcessNetwork, args: unknown[], real: () => unknown, socket: InternalSocket): unknown {
+  const [isList, data, encoding, done] = args;
+  const { _handle: handle } = socket;
+  // Node.js waits for the connection, and then calls this again.
+  if (socket.connecting || !(handle instanceof StreamHandle)) return real();
+  const chunks = (isList ? data : [{ chunk: data, encoding }]) as readonly Chunk[];
+  socket._pendingData = null;
+  socket._unrefTimer();
+  return handle.write(Buffer.concat(chunks.map(bytesOf)), done as () => void);
+}
+
+function bytesOf({ chunk, encoding }: Chunk): Uint8Array {
+  return typeof chunk === 'string' ? Buffer.from(chunk, encoding) : chunk;
+}
+
+function connectWithoutHandshake(args: unknown[]): net.Socket {
+  const [first, onSecure] = normalizeConnectArguments(args);
+  const options: tls.ConnectionOptions = Object.assign(
+    {},
+    first,
+    ...args.slice(1).filter((each) => typeof each === 'object'),
+  );
+  const socket = (options.socket ?? net.connect({ ...options, path: undefined } as never)) as InternalSocket;
+  // A client that also speaks HTTP/1.1 gets that.
+  const alpn = String(options.ALPNProtocols) === 'h2' && 'h2';
+  if (socket._handle instanceof StreamHandle) socket._handle.alpn = alpn;
+  if (onSecure !== null) socket.once('secureConnect', onSecure);
+  const announce = (): void => process.nextTick(() => socket.emit('secureConnect'));
+  if (socket.connecting) socket.once('connect', announce);
+  else announce();
+  return asSecure(socket, alpn, options.servername);
+}
+
+function acceptWithoutHandshake(server: net.Server): void {
+  server.off('connection', server.listeners('connection')[0] as () => void);
+  server.on('connection', (socket: InternalSocket) =>
+    server.emit('secureConnection', asSecure(socket, (socket._handle as StreamHandle).alpn, undefined)),
+  );
+}
+
+function asSecure(socket: net.Socket, alpnProtocol: string | false, servername: string | undefined): net.Socket {
+  const nothing = (): void => {};
+  return Object.assign(socket, {
+    encrypted: true,
+    authorized: true,
+    alpnProtocol,
+    servername,
+    getPeerCertificate: () => ({}),
+    getProtocol: () => 'TLSv1.3',
+    isSessionReused: () => false,
+    getSession: nothing,
+    setServername: nothing,
+    disableRenegotiation: nothing,
+  });
+}

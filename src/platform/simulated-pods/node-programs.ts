@@ -1,0 +1,276 @@
+/** The Programs port of one simulated node. */
+import { existsSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { must } from '../../base/assert.ts';
+import { utf8 } from '../../base/bytes.ts';
+import { Random } from '../../base/random.ts';
+import type { Station } from '../../node/network/simulated/network.ts';
+import { podEnd, type RealPod } from '../../runtime/ports/pod-faults.ts';
+import {
+  messageBytesMax,
+  type ProgramSpec,
+  type ProgramsCommand,
+  type ProgramsEvent,
+  type ProgramsSettings,
+} from '../../runtime/ports/programs-port.ts';
+import { ConnectionProgram } from '../io/programs/connection-program.ts';
+import { findImage } from '../io/programs/images.ts';
+import { probeNetwork } from '../io/programs/network-probe.ts';
+import { ContainerProcess } from '../nodejs/simulated-pods/container-process.ts';
+import { EventLoop, type LoopOptions } from '../nodejs/simulated-pods/event-loop.ts';
+import { ContainerFiles, putFile } from '../nodejs/simulated-pods/files/container-files.ts';
+import { makeFolders, partsOf } from '../nodejs/simulated-pods/files/project-files.ts';
+import { notSimulated } from '../nodejs/simulated-pods/not-simulated.ts';
+import { NodeRoutes } from './node-routes.ts';
+import type { PodWorld } from './pod-world.ts';
+
+type Command<Type> = Extract<ProgramsCommand, { readonly type: Type }>;
+
+export interface NodeOptions {
+  readonly name: string;
+  readonly settings: ProgramsSettings;
+  readonly clock: LoopOptions['clock'];
+  readonly emit: (event: ProgramsEvent) => void;
+}
+
+export class NodePrograms {
+  readonly #world: PodWorld;
+  readonly #node: NodeOptions;
+  readonly #address: string;
+  readonly #routes: NodeRoutes;
+  /** The kubelet's side of probes and forwarded ports. */
+  readonly #kubelet: EventLoop;
+  /** By the uid of the pod. */
+  readonly #stations = new Map<string, Station>();
+  readonly #roots = new Map<string, { readonly podUid: string; readonly files: ContainerFiles }>();
+  readonly #running = new Map<number, { readonly process: ContainerProcess; readonly spec: ProgramSpec }>();
+  readonly #connections = new Map<number, ConnectionProgram>();
+  #isClosed = false;
+
+  constructor(world: PodWorld, node: NodeOptions) {
+    this.#world = world;
+    this.#node = node;
+    this.#address = must(node.settings.hostAddress, 'a simulated node has an address');
+    this.#routes = new NodeRoutes(world.random, world.kernel.nowMs);
+    const options = this.#loopOptions({ address: this.#address, end: null, name: null });
+    this.#kubelet = new EventLoop({ ...options, router: (_, to, found) => found([to]) });
+  }
+
+  running(): readonly RealPod[] {
+    const pods = [...this.#running.values()].map(({ spec: { podUid: uid, pod, address } }): [string, RealPod] => {
+      const reach = { runtime: 'worker', networkObstacle: null, pauseObstacle: null } as const;
+      return [uid, { uid, namespace: '', name: '', ...pod, node: this.#node.name, address, ...reach }];
+    });
+    return [...new Map(pods).values()];
+  }
+
+  applyPauses(): void {
+    const { paused } = this.#world.faults;
+    for (const { process, spec } of this.#running.values())
+      process.loop.setPaused(paused.includes(this.#node.name) || paused.includes(spec.podUid));
+  }
+
+  handle(command: ProgramsCommand): void {
+    try {
+      if (this.#change(command) && 'id' in command) this.#emit({ type: 'done', id: command.id });
+    } catch (error) {
+      const { message } = error as Error;
+      if ('id' in command) this.#emit({ type: 'failed', id: command.id, message });
+      else if (command.type === 'start') this.#emit({ type: 'startFailed', program: command.program, message });
+      else throw error;
+    }
+  }
+
+  /** Ends all programs. Unless that is orderly, the node has lost its power. */
+  close(isOrderly: boolean): void {
+    const { volumes, random, announcer, kernel } = this.#world;
+    this.#isClosed = true;
+    this.#kubelet.end();
+    for (const { process } of this.#running.values()) process.signal('SIGKILL');
+    for (const station of this.#stations.values()) station.isGone = true;
+    for (const [uid, loss] of volumes.shutDown(this.#node.name, isOrderly, random))
+      kernel.defer(() => announcer.note(this.#stations.get(uid), 'lost', loss));
+  }
+
+  /** Returns true if the command is done, and false if it has another event or none. */
+  #change(command: ProgramsCommand): boolean {
+    const { volumes } = this.#world;
+    if (command.type === 'setVolume') volumes.set(this.#node.name, command.podUid, command.name, command.content);
+    else if (command.type === 'removeVolumes') volumes.remove(command.podUid);
+    else if (command.type === 'makeFolder')
+      this.#roots.set(command.container, { podUid: command.podUid, files: this.#filesOf(command) });
+    else if (command.type === 'removeFolder') this.#removeRoot(command.container);
+    else if (command.type !== 'makeSandbox' && command.type !== 'removeSandbox') {
+      this.#perform(command);
+      return false;
+    }
+    return true;
+  }
+
+  #perform(command: ProgramsCommand): void {
+    switch (command.type) {
+      case 'setRoutes':
+        this.#world.latestRoutes = this.#routes;
+        return this.#routes.apply(command.changes);
+      case 'findImage':
+        this.#moduleOf(command.image);
+        return this.#emit({ type: 'image', id: command.id, imageId: '', sizeBytes: 0, note: '' });
+      case 'readVolumeFile': {
+        const mounts = [{ volume: command.volume, containerPath: '/volume', subPath: '', isReadOnly: true }];
+        const text = this.#filesOf({ podUid: command.podUid, mounts, files: [] }).text(`/volume/${command.path}`);
+        return this.#emit({ type: 'text', id: command.id, text });
+      }
+      case 'checkContainers':
+        throw notSimulated('Linux containers');
+      case 'start':
+        return this.#start(command);
+      case 'measure':
+        return this.#emit({ type: 'measured', id: command.id, readings: [] });
+      case 'probe':
+        return this.#kubelet.post(async () => {
+          const { id, probe, address, timeoutMs } = command;
+          this.#emit({
+            type: 'probed',
+            id,
+            ...(await probeNetwork(probe, address, timeoutMs, address ?? this.#address)),
+          });
+        });
+      case 'signal':
+        this.#running.get(command.program)?.process.signal(command.signal);
+        return this.#kubelet.post(() => this.#forward(command));
+      case 'taken':
+        return this.#running.has(command.program) ? undefined : this.#kubelet.post(() => this.#forward(command));
+      case 'connect':
+      case 'write':
+        return this.#kubelet.post(() => this.#forward(command));
+      default:
+        // A simulated container has no limits and no terminal.
+        return undefined;
+    }
+  }
+
+  #stationOf({ podUid, pod, address: own }: ProgramSpec): Station {
+    const address = own ?? this.#address;
+    const known = this.#stations.get(podUid);
+    if (known?.address === address && known.isGone !== true) return known;
+    const name = `pod/${pod?.name}${pod?.namespace === 'default' ? '' : ` in ${pod?.namespace}`}`;
+    const station = { address, end: podEnd(this.#node.name, address), name };
+    this.#stations.set(podUid, station);
+    this.#world.kernel.network.stations.set(address, station);
+    return station;
+  }
+
+  /** The network of a pod ends with its last container. */
+  #removeRoot(container: string): void {
+    const uid = this.#roots.get(container)?.podUid ?? '';
+    const station = this.#stations.get(uid);
+    this.#roots.delete(container);
+    if (station !== undefined) station.isGone = ![...this.#roots.values()].some(({ podUid }) => podUid === uid);
+  }
+
+  #filesOf({
+    podUid,
+    mounts,
+    files: extra,
+  }: Pick<Command<'makeFolder'>, 'podUid' | 'mounts' | 'files'>): ContainerFiles {
+    const { volumes, wallMs } = this.#world;
+    const files = new ContainerFiles(wallMs);
+    for (const { path, head = '', text } of extra) putFile(files.root, path, utf8(head + text), wallMs());
+    for (const { volume: name, containerPath, subPath, isReadOnly } of mounts) {
+      const volume = volumes.get(podUid, name);
+      if (volume === undefined) throw this.#refusal(`the volume "${name}"`, 'use a ConfigMap, an emptyDir or a claim');
+      files.mount(containerPath, volume, subPath, isReadOnly);
+    }
+    return files;
+  }
+
+  #moduleOf(image: string | null): string {
+    if (image === null) throw this.#refusal('exec', 'use httpGet or tcpSocket for probes and hooks');
+    const found = findImage(image, this.#node.settings.images);
+    if (found.type !== 'module')
+      throw this.#refusal(`the image "${image}"`, 'map it to a JavaScript module with the option images');
+    if (!existsSync(fileURLToPath(found.url))) throw new Error(`no module at ${found.url}`);
+    return found.url;
+  }
+
+  /** The status of the pod has the reason, but a test that waits for something else would not show it. */
+  #refusal(what: string, instead: string): Error {
+    const error = notSimulated(what, `${instead}, or leave out the option simulated`);
+    this.#world.kernel.onLeak({ type: 'timing', caller: what, text: error.message });
+    return error;
+  }
+
+  #start({ program, spec }: Command<'start'>): void {
+    const { announcer, kernel } = this.#world;
+    if (spec.type !== 'worker') throw this.#refusal(`the runtime "${spec.type}"`, 'use "worker"');
+    const url = this.#moduleOf(spec.image);
+    const { files } = must(this.#roots.get(spec.container), 'a container has a root');
+    const station = this.#stationOf(spec);
+    const note = (type: 'log' | 'sync' | 'start' | 'exit', text: string): void =>
+      kernel.defer(() => announcer.note(station, type, text));
+    files.showProject(fileURLToPath(url));
+    files.isRootReadOnly = spec.isRootReadOnly;
+    files.workingDirectory = spec.workingDirectory || process.cwd();
+    makeFolders(files.root, partsOf(files.workingDirectory));
+    const started = new ContainerProcess({
+      spec,
+      url,
+      files,
+      ...this.#loopOptions(station),
+      synced: (path) => note('sync', path),
+      output: (stream, bytes) => {
+        note('log', Buffer.from(bytes).toString().trimEnd());
+        this.#emit({ type: 'output', program, stream, bytes: new Uint8Array(bytes) });
+      },
+      exited: (exitCode) => {
+        const message = files.text(spec.messagePath).slice(0, messageBytesMax);
+        this.#running.delete(program);
+        note('exit', `with code ${exitCode}`);
+        this.#emit({ type: 'exited', program, exitCode, isOutOfMemory: false, message });
+      },
+    });
+    this.#running.set(program, { process: started, spec });
+    this.applyPauses();
+    note('start', `on ${this.#node.name}`);
+    this.#emit({ type: 'started', program });
+  }
+
+  /** Serves a forwarded port. */
+  #forward(command: Command<'connect' | 'write' | 'taken' | 'signal'>): void {
+    const { program } = command;
+    const connection = this.#connections.get(program);
+    if (command.type === 'taken') return connection?.taken(command.bytes);
+    if (command.type === 'signal') return connection?.signal();
+    if (command.type === 'write') {
+      const { id } = command;
+      const done = (isTaken: boolean): void =>
+        this.#emit(isTaken ? { type: 'done', id } : { type: 'failed', id, message: 'the program takes no input' });
+      return connection === undefined ? done(false) : connection.write(command.bytes, command.isEnd, done);
+    }
+    const end = (event: ProgramsEvent): void => {
+      this.#connections.delete(program);
+      this.#emit(event);
+    };
+    const opened = new ConnectionProgram(command.host ?? this.#address, command.port, {
+      started: () => this.#emit({ type: 'started', program }),
+      startFailed: (message) => end({ type: 'startFailed', program, message }),
+      output: (stream, bytes) => this.#emit({ type: 'output', program, stream, bytes }),
+      exited: (exitCode) => end({ type: 'exited', program, exitCode, isOutOfMemory: false, message: '' }),
+    });
+    this.#connections.set(program, opened);
+  }
+
+  #loopOptions(station: Station): LoopOptions {
+    const { kernel, random } = this.#world;
+    const { clock, settings } = this.#node;
+    const router: LoopOptions['router'] = (protocol, to, found) =>
+      to.host === settings.apiService
+        ? found(this.#world.gatewaysFor(station))
+        : this.#routes.route(station.address, protocol, to, found);
+    return { kernel, clock, station, router, random: new Random(random.uint32(), station.address) };
+  }
+
+  #emit(event: ProgramsEvent): void {
+    this.#world.kernel.defer(() => this.#isClosed || this.#node.emit(event));
+  }
+}

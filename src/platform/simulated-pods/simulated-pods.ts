@@ -1,0 +1,176 @@
+/**
+ * The ports with which `worker` pods run in a simulation. The actors above them are those of real threads. See
+ * docs/internals/adr/0040-simulated-pods.md.
+ */
+import { must } from '../../base/assert.ts';
+import { Random } from '../../base/random.ts';
+import { Network, type Station } from '../../node/network/simulated/network.ts';
+import { type Binding, type Router, SocketStack } from '../../node/network/simulated/socket-stack.ts';
+import { memberOf } from '../../runtime/actor/address.ts';
+import type { Port } from '../../runtime/actor/port.ts';
+import type { ScopeSimulation } from '../../runtime/ports/actor-scopes.ts';
+import { isBroken, noPodFaults, type PodFaults, type RealPod } from '../../runtime/ports/pod-faults.ts';
+import type { SocketAddress } from '../../runtime/ports/routes.ts';
+import type { SimulatedPods, SocketClient, SocketCommand } from '../../runtime/ports/simulated-pods.ts';
+import type { SimulatedThread } from '../../runtime/sim/simulated-thread.ts';
+import type { Universe } from '../../runtime/sim/universe.ts';
+import { inNextTurn } from '../nodejs/scopes/real-work.ts';
+import { unscoped } from '../nodejs/scopes/scope.ts';
+import type { Kernel } from '../nodejs/simulated-pods/event-loop.ts';
+import { enterPodSimulation } from '../nodejs/simulated-pods/install.ts';
+import { Announcer } from './announcer.ts';
+import { GatewayListener, gatewayPort } from './gateway-listener.ts';
+import { SimulatedNameServer } from './name-server.ts';
+import { NodePrograms } from './node-programs.ts';
+import type { NodeRoutes } from './node-routes.ts';
+import { PodVolumes } from './pod-volumes.ts';
+import type { PodWorld } from './pod-world.ts';
+
+export function openSimulatedPods(universe: Universe, simulation: ScopeSimulation): SimulatedPods {
+  return new Pods(universe, simulation);
+}
+
+class Pods implements SimulatedPods, PodWorld {
+  readonly kernel: Kernel;
+  readonly random: Random;
+  readonly announcer: Announcer;
+  readonly wallMs = (): number => this.#universe.wallMs;
+  readonly volumes = new PodVolumes(this.wallMs);
+  faults = noPodFaults;
+  latestRoutes: NodeRoutes | undefined;
+  toClient: SimulatedPods['toClient'] = () => {};
+  readonly #universe: Universe;
+  readonly #names = new SimulatedNameServer();
+  readonly #nodes = new Set<NodePrograms>();
+  readonly #gateways = new Map<string, Station>();
+  readonly #clients = new Map<number, SocketStack>();
+  /** The calls since the last event. A fork repeats those of clients first, so they have their own list. */
+  readonly #calls = { ofClients: [] as (() => void)[], ofPods: [] as (() => void)[] };
+  #lastClient = 0;
+  #leave: (() => void) | undefined = enterPodSimulation();
+
+  constructor(universe: Universe, simulation: ScopeSimulation) {
+    this.#universe = universe;
+    this.random = universe.random;
+    this.announcer = new Announcer(universe);
+    const network = new Network<Binding>({
+      random: this.random,
+      nowMs: simulation.nowMs,
+      schedule: (delayMs, run) => universe.schedule(delayMs, run),
+      latencyMs: (from, to) => universe.latencyMs(from, to),
+      observe: this.announcer.observe,
+      resolve: this.#names.resolve,
+    });
+    this.kernel = { network, defer: (call) => void this.#calls.ofPods.push(call), ...simulation };
+  }
+
+  readonly openNames = this.#names.open;
+
+  readonly openPrograms: SimulatedPods['openPrograms'] = (emit, { path }, args) => {
+    const thread = this.#threadOf(path);
+    const settings = must(args?.programs, 'a node with this port has programs');
+    const node = new NodePrograms(this, { name: memberOf(path), settings, clock: thread.host.clock, emit });
+    this.#nodes.add(node);
+    return endingWith(thread, {
+      handle: (command) => unscoped(() => node.handle(command as never)),
+      close: (isKilled) => this.#nodes.delete(node) && node.close(isKilled !== true),
+    });
+  };
+
+  readonly openListener: SimulatedPods['openListener'] = (emit, { path }) => {
+    const { kernel } = this;
+    const thread = this.#threadOf(path);
+    const address = this.#gateways.get(path)?.address ?? addressIn('10.1', this.#gateways.size + 1);
+    const station = { address, end: `${memberOf(path)}/apiserver`, name: path };
+    this.#gateways.set(path, station);
+    kernel.network.stations.set(address, station);
+    const random = new Random(this.#universe.seed, path);
+    return endingWith(
+      thread,
+      new GatewayListener({ kernel, station, random, clock: thread.host.clock, router: nowhere }, emit),
+    );
+  };
+
+  /** As with the balancer, a new connection goes to a master that works and that the pod can reach. */
+  gatewaysFor(client: Station): readonly SocketAddress[] {
+    const all = this.random.shuffle([...this.#gateways]);
+    const isRunning = (path: string): boolean =>
+      this.#universe
+        .threads()
+        .some(({ name, host }) => host.cellAt(path)?.status === 'running' && !this.#universe.isPaused(name));
+    const usable = all.filter(
+      ([path, gateway]) => isRunning(path) && !isBroken(this.kernel.network.link(client, gateway)),
+    );
+    return (usable.length > 0 ? usable : all).map(([, { address }]) => ({ host: address, port: gatewayPort }));
+  }
+
+  running(): readonly RealPod[] {
+    return [...this.#nodes].flatMap((node) => node.running());
+  }
+
+  setFaults(faults: PodFaults): void {
+    this.faults = faults;
+    this.kernel.network.setRules(faults.rules);
+    for (const node of this.#nodes) node.applyPauses();
+  }
+
+  nextClient(): number {
+    this.#lastClient += 1;
+    return this.#lastClient;
+  }
+
+  fromClient(client: SocketClient, command: SocketCommand): void {
+    const stack = this.#clients.get(client.number) ?? this.#addClient(client);
+    this.#calls.ofClients.push(() => stack.handle(command));
+  }
+
+  deliver(): void {
+    const { ofClients, ofPods } = this.#calls;
+    if (ofClients.length + ofPods.length === 0) return;
+    const calls = [...ofClients.splice(0), ...ofPods.splice(0)];
+    this.#universe.schedule(0, () => {
+      for (const call of calls) call();
+    });
+  }
+
+  close(): void {
+    if (this.#leave !== undefined) inNextTurn(this.#leave);
+    this.#leave = undefined;
+  }
+
+  #addClient(client: SocketClient): SocketStack {
+    const { number, name } = client;
+    const station = { address: addressIn('10.2', number), end: name, name };
+    const router: Router = (...query) =>
+      this.latestRoutes === undefined ? nowhere(...query) : this.latestRoutes.route(station.address, ...query);
+    const stack = new SocketStack(this.kernel.network, station, router, (event) => this.toClient(client, event));
+    this.#lastClient = Math.max(this.#lastClient, number);
+    this.#clients.set(number, stack);
+    return stack;
+  }
+
+  #threadOf(path: string): SimulatedThread {
+    return must(
+      this.#universe.threads().find(({ host }) => host.cellAt(path) !== undefined),
+      'a port has a running actor',
+    );
+  }
+}
+
+const nowhere: Router = (_protocol, _to, found) => found([]);
+
+function addressIn(network: string, number: number): string {
+  return `${network}.${Math.floor(number / 256)}.${number % 256}`;
+}
+
+/** A thread that dies closes no ports. */
+function endingWith({ life }: SimulatedThread, port: Port): Port {
+  const forget = life.atDeath(() => port.close(true));
+  return {
+    handle: (command) => port.handle(command),
+    close(isKilled) {
+      forget();
+      port.close(isKilled);
+    },
+  };
+}

@@ -1,0 +1,67 @@
+/** What a simulation with the runtime `worker` has in place of the machine's threads, sockets and name server. */
+import type { OpenPort } from '../actor/port.ts';
+import type { ListenerEvent } from './listener-port.ts';
+import type { NameAnswer, NameServerEvent, Question } from './name-server-port.ts';
+import type { PodFaults, RealPod } from './pod-faults.ts';
+import type { ProgramsArgs, ProgramsEvent } from './programs-port.ts';
+import type { SocketAddress } from './routes.ts';
+
+export interface SimulatedPods {
+  readonly openPrograms: OpenPort<ProgramsEvent, ProgramsArgs | null>;
+  readonly openListener: OpenPort<ListenerEvent>;
+  readonly openNames: OpenPort<NameServerEvent>;
+  /** Returns the pods that run a program. */
+  running(): readonly RealPod[];
+  setFaults(faults: PodFaults): void;
+  /** Takes a call of a client of the test. It is plain data, so that a fork can repeat it. */
+  fromClient(client: SocketClient, command: SocketCommand): void;
+  /** Gets the events of the clients' sockets. */
+  toClient: (client: SocketClient, event: SocketEvent) => void;
+  /** Returns the number for a new client. */
+  nextClient(): number;
+  /** Must be called before each event of the simulation. */
+  deliver(): void;
+  close(): void;
+}
+
+/** Connects a client to the network, and returns the function for its calls. */
+export type ClientSockets = (receive: (event: SocketEvent) => void) => (command: SocketCommand) => void;
+
+export interface SocketClient {
+  readonly number: number;
+  /** Its name in fault plans and traces. */
+  readonly name: string;
+}
+
+/** A call of a process to its network stack. The process numbers its sockets from 1. */
+export type SocketCommand = { readonly socket: number } /** `alpn` stands in for the handshake of TLS. */ & (
+  | { readonly type: 'connect'; readonly to: SocketAddress; readonly alpn: string | false }
+  | { readonly type: 'write'; readonly bytes: Uint8Array }
+  /** The process has consumed this many bytes, so the other side may send as many more. */
+  | { readonly type: 'read'; readonly length: number }
+  | { readonly type: 'shutdown' | 'close' | 'reset' }
+  /** 0 turns the probes off. */
+  | { readonly type: 'keepAlive'; readonly idleMs: number }
+  | { readonly type: 'query'; readonly question: Question }
+  | { readonly type: 'datagram'; readonly fromPort: number; readonly to: SocketAddress; readonly bytes: Uint8Array }
+);
+
+export interface SocketEnds {
+  readonly local: SocketAddress;
+  readonly remote: SocketAddress;
+}
+
+export type SocketEvent = { readonly socket: number } & SocketEventBody;
+
+export type SocketEventBody =
+  | { readonly type: 'connected'; readonly ends: SocketEnds }
+  /** For a listener. The new socket has the negative number `accepted`. */
+  | { readonly type: 'accepted'; readonly accepted: number; readonly ends: SocketEnds; readonly alpn: string | false }
+  | { readonly type: 'data'; readonly bytes: Uint8Array }
+  /** The other side has consumed this many bytes. */
+  | { readonly type: 'window'; readonly length: number }
+  | { readonly type: 'end' }
+  /** `code` is one of the operating system, such as ECONNRESET. */
+  | { readonly type: 'failed'; readonly code: string }
+  | { readonly type: 'answer'; readonly answer: NameAnswer }
+  | { readonly type: 'datagram'; readonly from: SocketAddress; readonly bytes: Uint8Array };

@@ -1,0 +1,28 @@
+/** Each is a whole process, of which the exit code and the output count. */
+import { createServer } from 'node:net';
+import { host } from './tools.mjs';
+
+const fail = () => {
+  throw new Error('planted');
+};
+const sayExit = () => process.on('exit', (code) => console.log('exit', code));
+
+export default {
+  'empty loop': () => void setTimeout(sayExit, 5),
+  unref: () => void [setInterval(fail, 60_000).unref(), createServer().listen(0, host).unref()],
+  exitCode: () => void (sayExit().exitCode = 4),
+  exit: () => void setTimeout(() => console.log(sayExit().exit(3), 'too late')),
+  beforeExit: () => void process.once('beforeExit', () => setTimeout(console.log, 5, 'more work')),
+  exception: () => void setTimeout(fail, 1, sayExit()),
+  rejection: () => void Promise.reject(new Error('planted')),
+  'handled exception': () =>
+    void setTimeout(
+      fail,
+      1,
+      process.on('uncaughtException', ({ message }) => console.log(message)),
+    ),
+  'handled rejection': () =>
+    void Promise.reject(process.on('unhandledRejection', (...args) => console.log(args.join())) && 'reason'),
+  'endless await': () => new Promise(() => {}),
+  'fatal signal': () => void setTimeout(fail, 60_000, sayExit().kill(process.pid, 'SIGTERM')),
+};

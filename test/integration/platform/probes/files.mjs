@@ -1,0 +1,128 @@
+import { once } from 'node:events';
+import fs from 'node:fs';
+import promises from 'node:fs/promises';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { pipeline } from 'node:stream/promises';
+import { promisify } from 'node:util';
+import { codeOf } from './tools.mjs';
+
+const at = (name) => join(process.env.FOLDER, name);
+const read = (name) => fs.readFileSync(at(name), 'utf8');
+
+function file(name, content = 'abcdef') {
+  fs.mkdirSync(join(at(name), '..'), { recursive: true });
+  fs.writeFileSync(at(name), content);
+  return at(name);
+}
+
+export default {
+  async append() {
+    fs.appendFileSync(at('log'), 'a');
+    await promises.appendFile(at('log'), Buffer.from('b'), { flush: true });
+    await new Promise((resolve) => fs.appendFile(at('log'), '63', 'hex', resolve));
+    return read('log');
+  },
+  positions() {
+    const descriptor = fs.openSync(file('positions'), 'r+');
+    const bytes = Buffer.alloc(4);
+    const counts = [
+      fs.writeSync(descriptor, 'X', 8),
+      fs.readSync(descriptor, bytes, 1, 2),
+      fs.writevSync(descriptor, [bytes]),
+    ];
+    return [counts, read('positions')];
+  },
+  truncate() {
+    fs.truncateSync(file('cut'), 2);
+    fs.truncateSync(at('cut'), 4);
+    return read('cut');
+  },
+  async handle() {
+    const handle = await promises.open(at('handle'), 'a+');
+    const { bytesWritten } = await handle.write('one\ntwo');
+    await handle.datasync();
+    const { bytesRead } = await handle.read({ position: 4 });
+    const lines = [(await handle.stat()).size];
+    for await (const line of handle.readLines({ start: 0 })) lines.push(line);
+    await handle.close();
+    return [bytesWritten, bytesRead, lines, await codeOf(() => handle.sync())];
+  },
+  async callbacks() {
+    const descriptor = await promisify(fs.open)(file('callbacks'), 'r');
+    return [await promisify(fs.read)(descriptor, Buffer.alloc(2), 0, 2, 1), await promisify(fs.exists)(at('none'))];
+  },
+  async streams() {
+    await pipeline(fs.createReadStream(file('source', 'xy'.repeat(1e5))), fs.createWriteStream(at('copy')));
+    return [read('copy').length, await text(fs.createReadStream(at('copy'), { start: 1, end: 3 }))];
+  },
+  iterable: () => promises.writeFile(at('parts'), ['a', 'b']).then(() => read('parts')),
+  rename() {
+    const descriptor = fs.openSync(file('old', 'old'), 'r');
+    fs.renameSync(file('new', 'new'), at('old'));
+    return [read('old'), fs.readFileSync(descriptor, 'utf8'), fs.existsSync(at('new'))];
+  },
+  async folders() {
+    file('tree/b/c');
+    file('tree/a');
+    const names = [];
+    for await (const entry of await promises.opendir(at('tree'))) names.push(`${entry.name} ${entry.isFile()}`);
+    fs.cpSync(at('tree'), at('twin'), { recursive: true });
+    fs.rmSync(at('tree'), { recursive: true });
+    return [names.sort(), fs.readdirSync(at('twin'), { recursive: true }).sort(), fs.existsSync(at('tree'))];
+  },
+  links() {
+    fs.linkSync(file('target'), at('hard'));
+    fs.symlinkSync('target', at('soft'));
+    fs.appendFileSync(at('soft'), '!');
+    return [
+      read('hard'),
+      fs.readlinkSync(at('soft')),
+      fs.lstatSync(at('soft')).isSymbolicLink(),
+      fs.realpathSync(at('soft')).slice(-6),
+    ];
+  },
+  stats() {
+    fs.utimesSync(file('stats'), 5, 7);
+    fs.chmodSync(at('stats'), 0o600);
+    const stats = fs.statSync(at('stats'));
+    const big = fs.statSync(at('stats'), { bigint: true });
+    return [
+      stats instanceof fs.Stats,
+      stats.isDirectory(),
+      stats.size,
+      stats.mode,
+      stats.mtime,
+      typeof big.size,
+      big.isFile(),
+    ];
+  },
+  errors: () =>
+    Promise.all(
+      [
+        () => fs.readFileSync(at('')),
+        () => fs.openSync(file('taken'), 'wx'),
+        () => fs.mkdirSync(at('taken')),
+        () => fs.readdirSync(at('taken')),
+        () => fs.statSync(at('taken/inner')),
+        () => fs.rmdirSync(join(file('full/a'), '..')),
+        () => fs.renameSync(at('full'), at('full/inner')),
+        () => fs.writeSync(fs.openSync(at('taken')), 'x'),
+        () => fs.closeSync(9_999),
+        () => fs.writeFileSync(at('taken'), {}),
+        () => promises.writeFile(at('no/folder'), ''),
+        () => promises.rm(at('none'), { force: true }),
+      ].map(codeOf),
+    ),
+  message: () =>
+    promises
+      .readFile(at('none'))
+      .catch(({ message, errno, syscall }) => [message.replace(/'.*none/, ''), errno, syscall]),
+  mkdtemp: async () => (await promises.mkdtemp(at('temp-'))).slice(at('').length).length,
+  'own file': () => fs.readFileSync(new URL('tools.mjs', import.meta.url), 'utf8').slice(0, 20),
+  async watch() {
+    const changed = once(fs.watch(file('watched')), 'change');
+    fs.appendFileSync(at('watched'), '!');
+    return changed;
+  },
+};

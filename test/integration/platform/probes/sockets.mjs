@@ -1,0 +1,133 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { createSocket } from 'node:dgram';
+import { lookup } from 'node:dns/promises';
+import { once } from 'node:events';
+import { connect, createServer } from 'node:net';
+import { buffer, text } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { codeOf, errorOf, host, listening } from './tools.mjs';
+
+async function pair(options = {}) {
+  const server = createServer(options);
+  const client = connect({ host, port: await listening(server), ...options });
+  const [[peer]] = await Promise.all([once(server, 'connection'), once(client, 'connect')]);
+  return { server, client, peer };
+}
+
+export default {
+  async order() {
+    const { client, peer } = await pair();
+    for (let index = 0; index < 200; index += 1) client.write(`${index},`);
+    client.end();
+    return text(peer);
+  },
+  async encodings() {
+    const { client, peer } = await pair();
+    client.cork();
+    client.write('ff00', 'hex');
+    client.write(new Uint8Array([1]));
+    client.end('é');
+    return [(await buffer(peer)).toString('hex'), client.bytesWritten, peer.bytesRead];
+  },
+  async 'half-close'() {
+    const { client, peer } = await pair({ allowHalfOpen: true });
+    client.end('question');
+    await once(peer.resume(), 'end');
+    peer.end('reply');
+    return text(client);
+  },
+  async 'events of a close'() {
+    const { client, peer } = await pair();
+    const seen = [];
+    for (const event of ['data', 'end', 'finish', 'close']) client.on(event, () => seen.push(event));
+    peer.end('x');
+    await once(client, 'close');
+    return seen;
+  },
+  async reset() {
+    const { client, peer } = await pair();
+    peer.resetAndDestroy();
+    return errorOf(client);
+  },
+  async 'close with unread data'() {
+    const { client, peer } = await pair({ pauseOnConnect: true });
+    client.write('unread');
+    await sleep(50);
+    peer.destroy();
+    return errorOf(client);
+  },
+  async 'write to a closed peer'() {
+    const { client, peer } = await pair({ allowHalfOpen: true });
+    peer.destroy();
+    await once(client.resume(), 'end');
+    const writing = setInterval(() => client.write('x'), 5);
+    return errorOf(client).finally(() => clearInterval(writing));
+  },
+  async backpressure() {
+    const { client, peer } = await pair();
+    const hasRoom = client.write(Buffer.alloc(16 << 20));
+    await sleep(50);
+    const isWaiting = client.writableLength > 0;
+    client.once('drain', () => client.end());
+    return [hasRoom, isWaiting, (await buffer(peer)).length];
+  },
+  async refused() {
+    const server = createServer();
+    const port = await listening(server);
+    server.close();
+    return errorOf(connect(port, host));
+  },
+  'port in use': async () => errorOf(createServer().listen(await listening(createServer()), host)),
+  'bad port': () => codeOf(() => connect(70_000)),
+  async 'write before the connection'() {
+    const port = await listening(createServer((peer) => peer.pipe(peer)));
+    return text(connect(port, host).end('early'));
+  },
+  async 'connect again'() {
+    const port = await listening(createServer((peer) => peer.end('hello')));
+    const client = connect(port, host).resume();
+    await once(client, 'close');
+    await once(client.connect(port, host).resume(), 'close');
+    return client.bytesRead;
+  },
+  async 'idle timeout'() {
+    const { client } = await pair();
+    const sinceMs = performance.now();
+    await once(client.setTimeout(5).setTimeout(60), 'timeout');
+    return [performance.now() - sinceMs > 30, client.destroyed];
+  },
+  async addresses() {
+    const { server, client, peer } = await pair();
+    return [client.remotePort === server.address().port, peer.remotePort === client.localPort, client.remoteFamily];
+  },
+  async 'a server waits for its connections'() {
+    const { server, client } = await pair();
+    const count = await new Promise((resolve) => server.close().getConnections((_, open) => resolve(open)));
+    client.end();
+    await once(server, 'close');
+    return [count, server.listening];
+  },
+  async maxConnections() {
+    const { server } = await pair();
+    server.maxConnections = 1;
+    return text(connect(server.address().port, host));
+  },
+  async abort() {
+    return errorOf(connect({ host, port: await listening(createServer()), signal: AbortSignal.timeout(20) }));
+  },
+  async 'async context'() {
+    const storage = new AsyncLocalStorage();
+    const port = await listening(createServer((peer) => peer.end('x')));
+    return new Promise((resolve) =>
+      storage.run('kept', () => connect(port, host).on('data', () => resolve(storage.getStore()))),
+    );
+  },
+  localhost: () => lookup('localhost', 4),
+  async datagrams() {
+    const [server, client] = [createSocket('udp4'), createSocket('udp4')];
+    server.on('message', (bytes, { port, address, size }) => server.send(`${bytes} ${size}`, port, address));
+    await once(server.bind(0, host), 'listening');
+    client.send(['a', 'b'], server.address().port, host);
+    return String((await once(client, 'message'))[0]);
+  },
+};
