@@ -22,6 +22,7 @@ export class NodeRoutes {
     const waiting = this.#waiting ?? [];
     this.#table.apply(changes);
     if (changes.limits !== undefined) this.#limits = changes.limits;
+    if (!changes.isWhole) return;
     this.#waiting = null;
     for (const retry of waiting) retry();
   }

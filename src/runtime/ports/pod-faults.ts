@@ -48,6 +48,8 @@ export interface RealPod {
   readonly networkObstacle: string | null;
   /** Why it runs although it is paused. Null if it does not. */
   readonly pauseObstacle: string | null;
+  /** Set in simulation, where the clock faults of its node reach it. */
+  readonly hasClockOfNode?: true;
 }
 
 /** The faults between a pod and a peer: those of the packets that the pod sends, and of those that it receives. */

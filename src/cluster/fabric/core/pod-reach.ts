@@ -67,6 +67,7 @@ function missOf(effect: PodEffect, pod: RealPod, scene: PodScene): string | null
   }
   if (!effect.of.includes(pod.node) && !effect.of.includes(pod.uid)) return null;
   if (effect.type === 'pause') return pod.pauseObstacle;
+  if (effect.type === 'clock' && pod.hasClockOfNode) return null;
   return effect.type === 'slow'
     ? 'programs in pods keep their speed: use short pauses'
     : 'programs in pods read the clock of the machine: use pause to make them late';
