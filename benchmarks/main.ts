@@ -14,6 +14,7 @@ import { benchDemoMemory, benchMemory } from './memory.ts';
 import { benchPodConnections } from './pod-connections.ts';
 import { benchPodsAgain } from './pods.ts';
 import { benchPodCost, benchScale } from './scale.ts';
+import { benchSimulatedPods, benchSimulatedPodsMemory } from './simulated-pods.ts';
 import { benchSimulation } from './simulation.ts';
 import { benchStartup, benchStartupOfCommand, benchWithoutKubernetes } from './startup.ts';
 import { type Figure, printFigures } from './statistics.ts';
@@ -34,6 +35,7 @@ const benchmarks: Readonly<Record<string, () => Promise<Figure[]>>> = {
   'etcd-memory': () => benchEtcd(false),
   'long-turns': benchLongTurns,
   simulation: benchSimulation,
+  'simulated-pods': benchSimulatedPods,
   'fuzz-rate': benchFuzzRate,
   memory: () => benchMemory(),
   'memory-demo': () => benchDemoMemory(),
@@ -45,6 +47,7 @@ const benchmarks: Readonly<Record<string, () => Promise<Figure[]>>> = {
 /** These take so long that they run only if they are named. */
 const onRequest: typeof benchmarks = {
   scale: benchScale,
+  'simulated-pods-memory': benchSimulatedPodsMemory,
   'user-bugs': () => benchUserBugs(names),
 };
 

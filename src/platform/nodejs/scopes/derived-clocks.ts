@@ -1,6 +1,7 @@
 /** Simulates the functions that read a clock natively, without going through `Date` or `performance.now`. */
 import os from 'node:os';
 import { type PerformanceEntry, performance } from 'node:perf_hooks';
+import { original } from '../../../waiting/real-timers.ts';
 import { type Restore, redefine } from '../patch.ts';
 import { currentSimulation, type Simulated, unscoped } from './scope.ts';
 import { patch, route, type Simulate, simulating } from './scoped-patch.ts';
@@ -21,8 +22,10 @@ const withDate: Simulate = ({ now }, args, real) => {
 };
 
 export function simulateDerivedClocks(): readonly Restore[] {
-  const dates = Intl.DateTimeFormat.prototype;
+  const intl = original(globalThis, 'Intl');
+  const dates = intl.DateTimeFormat.prototype;
   return [
+    route(globalThis, 'Intl', () => intl),
     patchGetter(dates, 'format', (_, _args, real) => simulating(real() as object, withDate)),
     patch(dates, 'formatToParts', withDate),
     // An event takes its time when that is first read, which is normally in a listener.
@@ -44,8 +47,9 @@ export function simulateDerivedClocks(): readonly Restore[] {
 }
 
 function patchGetter(holder: object, name: string, simulate: Simulate): Restore {
-  const get = Object.getOwnPropertyDescriptor(holder, name)?.get as () => unknown;
-  return redefine(holder, name, { get: simulating(get, simulate) });
+  const get = Object.getOwnPropertyDescriptor(holder, name)?.get;
+  // A test environment such as happy-dom has its own classes, which read the clocks in JavaScript.
+  return get === undefined ? () => {} : redefine(holder, name, { get: simulating(get, simulate) });
 }
 
 /** Adds defaults to the options of a global class, which are its argument with this index. */

@@ -10,7 +10,7 @@ const server = `import { createServer } from 'node:http';
   let count = 0;
   createServer((request, response) => response.end(String(request.url === '/ready' || ++count))).listen(80);`;
 const sink = `import { createServer } from 'node:net';
-  createServer((peer) => peer.on('error', () => {}).pipe(process.stdout, { end: false })).listen(80);`;
+  createServer((peer) => peer.on('error', () => {}).on('data', (bytes) => console.log(...String(bytes)))).listen(80);`;
 
 /** Runs each module as a pod of that name behind a Service, on a node of its own. */
 async function start(modules: Record<string, string>, { seed = 1, container = {}, masters = 1 } = {}) {
@@ -63,14 +63,14 @@ test('a partition holds bytes in silence, and they arrive in order after the hea
   await cluster.isolate('pod/sink');
   expect([await after(20_000), await after(0, 'sink')]).toEqual(['', '']);
   await cluster.heal();
-  expect(await after(100, 'sink')).toBe('123');
+  expect(await after(100, 'sink')).toBe('1\n2\n3');
 });
 
 test.each([
-  ['killed', (cluster) => cluster.kill('pod/writing'), 'late'],
+  ['killed', (cluster) => cluster.kill('pod/writing'), 'x'],
   ['deleted', (cluster) => cluster.api.delete('pod/writing'), ''],
 ])('the held bytes of a %s pod', async (_, end, arrived) => {
-  const writing = client(`if (Date.now() % 1e6 < 2000) setTimeout(() => socket.write('late'), 1000);`);
+  const writing = client(`if (Date.now() % 1e6 < 2000) setTimeout(() => socket.write('x'), 1000);`);
   const { cluster, after } = await start({ sink, writing });
   await cluster.isolate('pod/sink');
   await cluster.sleep(2_000);
