@@ -65,7 +65,8 @@ async function run(services: readonly Service[], requests: number): Promise<void
     },
     workloads: [{ rate: requests / seconds, run: order }],
   });
-  assert(verdict.ok && (verdict.workloads[0]?.outcomes.done?.count ?? 0) >= requests - 1, verdict.text);
+  // The last requests are not sent if the client is behind at the end.
+  assert(verdict.ok && (verdict.workloads[0]?.outcomes.done?.count ?? 0) >= 0.95 * requests, verdict.text);
 }
 
 function manifestOf({ name, replicas, next = '' }: Service): string {
