@@ -34,8 +34,8 @@ export interface ClusterRecord {
     /** The address for commands, and the token that it requires. */
     readonly controlUrl: string;
     readonly controlToken: string;
-    /** The address of the Kubernetes API. */
-    readonly url: string;
+    /** The address of the Kubernetes API, or null without Kubernetes. */
+    readonly url: string | null;
     /** The address of the registry. Absent or null if there is none. */
     readonly registry?: string | null;
     /** How clients of etcd reach it; absent or null: they do not. */
@@ -142,7 +142,7 @@ export class Home {
       nodes,
       pid: isRunning ? running.process.pid : null,
       url: isRunning ? running.url : null,
-      kubeconfig: this.kubeconfigPath(name),
+      kubeconfig: options.kubernetes === false ? null : this.kubeconfigPath(name),
       etcd: isRunning ? (running.etcd ?? null) : null,
       dataDirectory,
     };

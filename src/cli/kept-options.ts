@@ -29,7 +29,8 @@ type Values = Readonly<Record<string, unknown>>;
 
 /** Returns the options of the command line. Missing ones come from the last start, or else from the defaults. */
 export function keptOptions(request: StartRequest, earlier: KeptOptions | undefined): KeptOptions {
-  const chosen: Values = { ...defaults, ...inherited(request, earlier), ...withAbsolutePaths(startOptions, request) };
+  const before = inherited(request, earlier);
+  const chosen: Values = { ...defaults, ...before, ...resetNodes(request, before), ...withAbsolutePaths(startOptions, request) };
   const kept = collect(startOptions, (row, name) => {
     const isRemoved = chosen[name] === null || chosen[name] === '' || (chosen[name] === false && row.default === false);
     return isRemoved || row.flag?.isTransient ? undefined : chosen[name];
@@ -38,6 +39,12 @@ export function keptOptions(request: StartRequest, earlier: KeptOptions | undefi
   const server = request.join?.server ?? earlier?.joined;
   const joined = server === undefined ? {} : { joined: server };
   return { dataDirectory: null, kubeconfigFile: null, ...joined, ...kept, masters } as KeptOptions;
+}
+
+/** Returns the default number of nodes if this start turns Kubernetes on or off. */
+function resetNodes({ kubernetes }: StartRequest, before: Values | undefined): Values {
+  if (kubernetes === false) return { nodes: 0 };
+  return kubernetes === true && before?.['kubernetes'] === false ? { nodes: defaults.nodes } : {};
 }
 
 /** Returns the options of the last start that apply to this one. */

@@ -2,14 +2,13 @@
  * Registers a cluster of this process under its name, so that `threemaster list`, `status` and the other commands find
  * it.
  */
-import { copyFile } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { copyFile, rm } from 'node:fs/promises';
 import { filter } from 'rxjs';
 import type { Cluster } from '../cluster/cluster.ts';
 import { addToFile } from '../platform/data-directory/kubeconfig-file.ts';
 import { ownProcess } from '../platform/data-directory/process-identity.ts';
 import { serveControl } from './control-server.ts';
-import type { Home } from './home.ts';
+import type { Home, Running } from './home.ts';
 import type { KeptOptions } from './kept-options.ts';
 
 export interface Registration {
@@ -34,17 +33,16 @@ export async function register(
   let update = async (): Promise<void> => {};
   const control = await serveControl(cluster, { onStop: askForEnd, onNodesChanged: () => update() });
   try {
-    await copyFile(cluster.kubeconfigPath, home.kubeconfigPath(name));
+    if (options.kubernetes === false) await rm(home.kubeconfigPath(name), { force: true });
+    else await copyFile(cluster.kubeconfigPath, home.kubeconfigPath(name));
     if (options.kubeconfigFile !== null) await addToFile(options.kubeconfigFile, cluster.access.config);
     const running = {
       process: ownProcess(),
       controlUrl: control.url,
       controlToken: control.token,
-      url: cluster.access.url,
-      registry: cluster.access.registry,
-      etcd: cluster.access.etcd,
-      token: cluster.access.token,
-      temporaryFolder: options.dataDirectory === null ? dirname(cluster.kubeconfigPath) : null,
+      ...addressesOf(cluster),
+      ...(options.kubernetes !== false && { token: cluster.access.token }),
+      temporaryFolder: options.dataDirectory === null ? cluster.inspection.folder : null,
     };
     await home.write(name, { options: asItIs(options, cluster), running });
     let written = Promise.resolve();
@@ -64,6 +62,13 @@ export async function register(
     control.close();
     throw error;
   }
+}
+
+/** Returns the addresses of what the cluster serves. */
+export function addressesOf(cluster: Cluster): Required<Pick<Running, 'url' | 'registry' | 'etcd'>> {
+  const { kubernetes, serveEtcd } = cluster.inspection.options;
+  const { url = null, registry = null } = kubernetes ? cluster.access : {};
+  return { url, registry, etcd: serveEtcd ? cluster.access.etcd : null };
 }
 
 /** Updates the masters and the number of nodes, which can have changed since the start. */

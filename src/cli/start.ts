@@ -1,5 +1,6 @@
 /** `threemaster start`: runs a named cluster in this process. */
 
+import { assertKubernetes } from '../cluster/options/without-kubernetes.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { exportLine } from '../base/shell-word.ts';
 import type { EtcdAccess } from '../cluster/access.ts';
@@ -21,7 +22,7 @@ import { checkKeptDirectory } from './kept-directory.ts';
 import { type KeptOptions, keepsObjects, keptOptions } from './kept-options.ts';
 import { libraryOptions } from './library-options.ts';
 import { logLifecycle } from './lifecycle-log.ts';
-import { asItIs, type Registration, register } from './registration.ts';
+import { addressesOf, asItIs, type Registration, register } from './registration.ts';
 import { beginRespawn, respawnWhenQuiet } from './standby/respawn.ts';
 import { startOrJoin } from './start-or-join.ts';
 import { printResult } from './terminal.ts';
@@ -37,12 +38,13 @@ export interface Started {
   readonly nodes: number;
   /** The nodes run no programs, unless a pod has a RuntimeClass. */
   readonly simulatesPods: boolean;
-  readonly url: string;
+  /** Null without Kubernetes, like `kubeconfig`. */
+  readonly url: string | null;
   /** The address of the image registry, or null. */
   readonly registry: string | null;
   /** How clients of etcd reach the store; null: they do not. */
   readonly etcd: EtcdAccess | null;
-  readonly kubeconfig: string;
+  readonly kubeconfig: string | null;
   readonly dataDirectory: string | null;
   /** False if a stop loses the objects. */
   readonly keepsObjects: boolean;
@@ -125,7 +127,7 @@ export async function serve(
     if (earlier !== null) await home.clearAfterCrash(earlier);
     const options = await withMastersHeld(keptOptions(request, earlier?.options), request);
     if (request.dataDirectory === undefined) await checkKeptDirectory(name, options.dataDirectory);
-    if (options.kubeconfigFile !== null) await checkFile(options.kubeconfigFile);
+    await checkKubeconfigFile(options);
     const beganMs = performance.now();
     progress(`starting cluster ${name}: ${count(options.masters, 'master')}, ${count(options.nodes, 'node')}`);
     const all = { name, log, progress, ...(await libraryOptions(options, request)) };
@@ -139,7 +141,7 @@ export async function serve(
     logLifecycle(cluster.inspection, log);
     await runUntilStopped({ home, name, options, cluster, signals }, (pid) => {
       isRegistered = true;
-      const { url, registry, etcd } = cluster.access;
+      const { url, registry, etcd } = addressesOf(cluster);
       const { masters, nodes, dataDirectory } = asItIs(options, cluster);
       onReady({
         name,
@@ -152,7 +154,7 @@ export async function serve(
         url,
         registry,
         etcd,
-        kubeconfig: home.kubeconfigPath(name),
+        kubeconfig: url === null ? null : home.kubeconfigPath(name),
         dataDirectory,
         keepsObjects: keepsObjects(options),
       });
@@ -167,6 +169,12 @@ export async function serve(
     await locked.lock.release();
     if (!isRegistered && earlier === null) await home.remove(name);
   }
+}
+
+async function checkKubeconfigFile({ kubeconfigFile, kubernetes = true }: KeptOptions): Promise<void> {
+  if (kubeconfigFile === null) return;
+  assertKubernetes({ kubernetes }, '--kubeconfig');
+  await checkFile(kubeconfigFile);
 }
 
 interface Run {
@@ -206,10 +214,11 @@ async function withMastersHeld(options: KeptOptions, { masters }: StartRequest):
 
 export function startedText(started: Started): string {
   const { name, startMs, masters, nodes, kubeconfig, url, registry, etcd } = started;
+  const served = url === null ? 'without Kubernetes' : `${count(nodes, 'node')}, ${url}`;
   return [
-    `cluster ${name} is ready after ${startMs} ms: ${count(masters, 'master')}, ${count(nodes, 'node')}, ${url}`,
-    `  ${exportLine({ KUBECONFIG: kubeconfig }, userShell())}`,
-    '  kubectl get nodes',
+    `cluster ${name} is ready after ${startMs} ms: ${count(masters, 'master')}, ${served}`,
+    ...(kubeconfig === null ? [] : [`  ${exportLine({ KUBECONFIG: kubeconfig }, userShell())}`, '  kubectl get nodes']),
+    ...(url === null && etcd === null ? ['To use the store with etcdctl, start with --serve-etcd'] : []),
     ...(started.simulatesPods ? [`Pods are ${simulatedPodsText}`] : []),
     ...(started.keepsObjects
       ? []

@@ -204,7 +204,10 @@ export class Cluster implements AsyncDisposable {
     return (await import('./api/why.ts')).explain(this.api, this.#fabric, reference, options);
   }
 
-  /** The address and credentials for clients outside this process. Throws for a simulated cluster: it has no HTTP. */
+  /**
+   * The address and credentials for clients outside this process. Throws for a simulated cluster: it has no HTTP.
+   * Without Kubernetes it needs `serveEtcd`, and the members for the Kubernetes API throw.
+   */
   get access(): Access {
     return this.#running.mustHaveAccess();
   }

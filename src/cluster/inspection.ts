@@ -43,6 +43,8 @@ export interface ClusterView {
   takeLeaks(listener: (leak: Leak) => void): () => void;
   /** Null for a simulated cluster. */
   readonly identity: ClusterIdentity | null;
+  /** The path of the data directory, or of the temporary folder. */
+  readonly folder: string;
   readonly roster: Pick<
     MemberList,
     'members' | 'present' | 'replicas' | 'withPart' | 'voters' | 'has' | 'optionsOf' | 'beganAsLearner'
@@ -112,6 +114,7 @@ export function viewCluster(running: RunningCluster): ClusterView {
     universe: fabric instanceof SimulatedFabric ? fabric.universe : null,
     takeLeaks: (listener) => (fabric instanceof SimulatedFabric ? fabric.userCode.takeLeaks(listener) : () => {}),
     identity,
+    folder: parts.folder.path,
     roster,
     faults,
     status,

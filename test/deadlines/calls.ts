@@ -1,6 +1,6 @@
 /**
  * Every public call that returns a Promise, and how it must end when the cluster is in trouble. A tidy test fails for a
- * call without a row. `run.ts` runs the rows.
+ * call without a row. `run.ts` runs the rows, and `modes.ts` makes the same calls in each kind of healthy cluster.
  */
 
 import { buildRequest, objectIn } from '../../src/cluster/api/build-request.ts';
@@ -144,22 +144,22 @@ export const rows: Readonly<Record<string, Row>> = {
   'Cluster.addNode': local(({ cluster }) => cluster.addNode(), alone),
   'Cluster.removeNode': api(30_000)(({ cluster }) => cluster.removeNode('node-0'), alone),
 
-  'Cluster.kill': anyTime(({ cluster }) => cluster.kill('node-0'), { inTurn: true }),
-  'Cluster.restart': local(({ cluster }) => cluster.restart('node-0'), { inTurn: true }),
-  'Cluster.pause': anyTime(({ cluster }) => cluster.pause('node-0'), { inTurn: true }),
-  'Cluster.slow': anyTime(({ cluster }) => cluster.slow('node-0', { runMs: 10, ofMs: 20 }), { inTurn: true }),
-  'Cluster.resume': anyTime(({ cluster }) => cluster.resume('node-0'), { inTurn: true }),
-  'Member.kill': anyTime(({ node }) => node.kill(), { inTurn: true }),
-  'Member.restart': local(({ node }) => node.restart(), { inTurn: true }),
-  'Member.pause': anyTime(({ node }) => node.pause(), { inTurn: true }),
-  'Member.slow': anyTime(({ node }) => node.slow({ runMs: 10, ofMs: 20 }), { inTurn: true }),
-  'Member.resume': anyTime(({ node }) => node.resume(), { inTurn: true }),
-  'Cluster.partition': anyTime(({ cluster }) => cluster.partition(['node-0']), { inTurn: true }),
-  'Cluster.isolate': anyTime(({ cluster }) => cluster.isolate('node-0'), { inTurn: true }),
-  'Cluster.disturb': anyTime(({ cluster }) => cluster.disturb({ from: 'node-0', to: '*', drop: 1 }), { inTurn: true }),
+  'Cluster.kill': anyTime(({ cluster, member }) => cluster.kill(member.name), { inTurn: true }),
+  'Cluster.restart': local(({ cluster, member }) => cluster.restart(member.name), { inTurn: true }),
+  'Cluster.pause': anyTime(({ cluster, member }) => cluster.pause(member.name), { inTurn: true }),
+  'Cluster.slow': anyTime(({ cluster, member }) => cluster.slow(member.name, { runMs: 10, ofMs: 20 }), { inTurn: true }),
+  'Cluster.resume': anyTime(({ cluster, member }) => cluster.resume(member.name), { inTurn: true }),
+  'Member.kill': anyTime(({ member }) => member.kill(), { inTurn: true }),
+  'Member.restart': local(({ member }) => member.restart(), { inTurn: true }),
+  'Member.pause': anyTime(({ member }) => member.pause(), { inTurn: true }),
+  'Member.slow': anyTime(({ member }) => member.slow({ runMs: 10, ofMs: 20 }), { inTurn: true }),
+  'Member.resume': anyTime(({ member }) => member.resume(), { inTurn: true }),
+  'Cluster.partition': anyTime(({ cluster, member }) => cluster.partition([member.name]), { inTurn: true }),
+  'Cluster.isolate': anyTime(({ cluster, member }) => cluster.isolate(member.name), { inTurn: true }),
+  'Cluster.disturb': anyTime(({ cluster, member }) => cluster.disturb({ from: member.name, to: '*', drop: 1 }), { inTurn: true }),
   'Cluster.heal': anyTime(({ cluster }) => cluster.heal(), { inTurn: true }),
   'FaultPlans.run': local(
-    ({ cluster }, options) => cluster.faults.run({ steps: [{ pause: 'node-0', for: '500ms' }] }, options),
+    ({ cluster, member }, options) => cluster.faults.run({ steps: [{ pause: member.name, for: '500ms' }] }, options),
     {
       inTurn: true,
       aborted: 'resolves',

@@ -34,7 +34,7 @@ export function configMap(name: string, data = {}) {
   return { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name }, data };
 }
 
-async function prepare(cluster: Cluster) {
+async function createObjects(cluster: Cluster): Promise<void> {
   const containers = [{ name: 'web', image: 'web' }];
   const labels = { app: 'web' };
   const spec = { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: { containers } } };
@@ -44,12 +44,18 @@ async function prepare(cluster: Cluster) {
     { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'evicted' }, spec: { containers } },
     ...['scaled', 'web'].map((name) => ({ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name }, spec })),
   ]);
+}
+
+export async function prepare(cluster: Cluster) {
+  const { kubernetes } = cluster.inspection.options;
+  if (kubernetes) await createObjects(cluster);
   const module = new URL('./silent-actor.ts', import.meta.url);
   return {
     cluster,
     module,
     actor: await cluster.spawn('silent', module),
-    node: cluster.member('node-0'),
+    /** The target of faults. */
+    member: cluster.member(kubernetes ? 'node-0' : 'master-2'),
     leader: await cluster.leader(),
     leases: [await cluster.store.grantLease(600), await cluster.store.grantLease(600)],
     locks: await Promise.all(['kept', 'released'].map((name) => cluster.acquireLock(name, { ttlSeconds: 600 }))),
@@ -123,7 +129,7 @@ export async function violationsOfSignals(rows: Record<string, Row>, setting: Se
   return found;
 }
 
-function start({ options }: Setting): Promise<Cluster> {
+export function start({ options }: Pick<Setting, 'options'>): Promise<Cluster> {
   return Cluster.start({ masters: 3, nodes: 1, controllers: [], scheduler: false, ...options });
 }
 

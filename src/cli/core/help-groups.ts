@@ -17,7 +17,7 @@ export const startFlagGroups: Groups = {
   'The cluster:':
     'config name masters nodes node-group apply dedicated-threads detach kubeconfig port token output help',
   'Data:': 'data-dir cut-damaged-log',
-  'The Kubernetes API:': 'emulated-version feature-gates runtime-config controllers',
+  'The Kubernetes API:': 'kubernetes emulated-version feature-gates runtime-config controllers',
   'Failover and Raft:': 'profile fence pre-vote check-quorum read-mode serve-fault-plans bug',
   'Containers and their network:': 'runtime stages registry registry-mirror publish cni-conf-dir cni-bin-dir',
   'etcd and multi-machine clusters:': 'serve-etcd etcd-servers etcd-cafile etcd-certfile etcd-keyfile etcd-prefix bind',

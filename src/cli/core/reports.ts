@@ -23,7 +23,7 @@ export interface ClusterSummary {
   /** Null if the cluster does not run. */
   readonly pid: number | null;
   readonly url: string | null;
-  readonly kubeconfig: string;
+  readonly kubeconfig: string | null;
   /** How clients of etcd reach the store; null: they do not. */
   readonly etcd: {
     readonly endpoints: readonly string[];
@@ -65,7 +65,7 @@ export function statusReport({ name, url, kubeconfig, status }: NamedStatus): st
   return [
     `cluster ${name}: ${readinessOf(status)}`,
     `  address     ${url ?? '-'}`,
-    `  kubeconfig  ${kubeconfig}`,
+    `  kubeconfig  ${kubeconfig ?? '-'}`,
     `  store       ${storeText(status)}, term ${term}, commit index ${commitIndex}, revision ${revision}`,
     ...(status.simulatesPods === true ? [`  pods        ${simulatedPodsText}`] : []),
     ...(deadLetters === 0

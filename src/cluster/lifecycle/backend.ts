@@ -29,7 +29,7 @@ export interface Backend {
 
 /** The parts that only a cluster on threads has. */
 export interface MachineParts {
-  /** Null without Kubernetes, because nothing listens then. */
+  /** Null if the cluster serves neither the Kubernetes API nor that of etcd. */
   readonly identity: ClusterIdentity | null;
   /** Saves the identity with its current ports, if the cluster has a data directory. */
   readonly saveIdentity: () => Promise<void>;

@@ -95,7 +95,7 @@ async function copy(
   // Subscribers of messages observe the original, not the fork.
   void fabric.observeMessages(false);
   const folder = simulatedFolder(firstSeed);
-  const ownRoster = new MemberList(roster.record, folder.saveRoster);
+  const ownRoster = new MemberList(roster.record, folder.saveRoster, options.kubernetes);
   cluster = composeCluster({
     platform,
     options,

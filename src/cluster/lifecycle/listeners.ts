@@ -9,7 +9,7 @@ import { Deadline, realTime, type WaitClock } from '../../waiting/deadline.ts';
 import { waitUntil } from '../../waiting/wait-until.ts';
 import type { Bridge } from '../fabric/bridge.ts';
 import type { ClusterIdentity } from '../topology/identity.ts';
-import { balancerPath, gatewayPath } from '../topology/names.ts';
+import { gatewayPath } from '../topology/names.ts';
 
 export type ListenerRef = ActorPath<ListenerProtocol>;
 
@@ -43,7 +43,7 @@ export class Listeners {
   }
 
   /**
-   * Waits for the listeners of these masters, for those at the paths in `others`, and for the balancer. Rejects if one
+   * Waits for the listeners of these masters, and then for those at the paths in `others`. Rejects if one
    * cannot listen, or takes `maxWaitMs` longer than the normal time limit on `clock`.
    */
   async openAll(
@@ -52,7 +52,7 @@ export class Listeners {
     maxWaitMs = 0,
     clock: WaitClock = realTime,
   ): Promise<void> {
-    const paths = [...masters.flatMap(this.#pathsOf), ...others, balancerPath];
+    const paths = [...masters.flatMap(this.#pathsOf), ...others];
     for (const path of paths) await this.#learn(path, new Deadline(clock, listenTimeoutMs + maxWaitMs));
     await this.#keep();
     await this.#reconfigureAt(paths);

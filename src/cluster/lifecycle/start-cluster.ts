@@ -21,7 +21,7 @@ import {
 } from '../options/options.ts';
 import type { DataFolder } from '../topology/data-folder.ts';
 import { foundersOf } from '../topology/masters.ts';
-import { firstMemberList, MemberList, type MemberListRecord } from '../topology/member-list.ts';
+import { firstMemberList, lacksKubernetes, MemberList, type MemberListRecord } from '../topology/member-list.ts';
 import { bridgePath, firstOfMachine, ownThread } from '../topology/names.ts';
 import { areNodesSaved } from '../topology/nodes.ts';
 import type { Backend } from './backend.ts';
@@ -70,8 +70,8 @@ export async function startCluster(
     asked.log?.({ wallMs: fabric.wallMs(), actor: 'main/stages', level: 'warn', message, fields: {} });
   }
   try {
-    const roster = new MemberList(rosterOf(asked, options.masters, folder), folder.saveRoster);
-    if (folder.isExisting) checkKubernetes(asked, roster, folder);
+    const roster = new MemberList(rosterOf(asked, options.masters, folder), folder.saveRoster, asked.kubernetes);
+    if (folder.isExisting) await adoptKubernetes(asked, roster, folder);
     if (folder.isExisting && options.controlPlane) await adoptControlPlane(asked.controlPlane, roster, folder);
     if (asked.cutDamagedLog && roster.replicas().length > 1) throw new ClusterOptionsError(cutDamagedLogError);
     const machine = (await backend.claim?.(roster)) ?? null;
@@ -181,11 +181,18 @@ function rosterOf(
   );
 }
 
-/** The parts of the masters are saved with the cluster, so it cannot gain or lose Kubernetes at a later start. */
-function checkKubernetes({ kubernetes }: CheckedOptions, roster: MemberList, { path }: DataFolder): void {
-  if (kubernetes === roster.withPart('apiserver').length > 0) return;
+/**
+ * A cluster cannot gain or lose Kubernetes once it has served. Snapshots and logs do not say which kind it was, so the
+ * first start of a directory that was made from them decides.
+ */
+async function adoptKubernetes({ kubernetes }: CheckedOptions, roster: MemberList, folder: DataFolder): Promise<void> {
+  if (kubernetes !== lacksKubernetes(roster.record)) return;
+  const areReplicas = roster.present().every((name) => roster.has(name, 'store'));
+  if (!kubernetes && folder.hasKubeconfig === false && areReplicas) return roster.adoptUsualParts();
   const advice = kubernetes ? 'without Kubernetes: start it with' : 'with Kubernetes: omit';
-  throw new ClusterOptionsError(`${path} holds a cluster ${advice} kubernetes: false, or use another directory`);
+  throw new ClusterOptionsError(
+    `${folder.path} holds a cluster ${advice} kubernetes: false (--no-kubernetes), or use another directory`,
+  );
 }
 
 /** Gives the masters of an existing cluster the versions of the option. Throws if their parts differ from it. */

@@ -115,9 +115,9 @@ export class Masters {
    * Adds a master and resolves with its name when it serves. With `isLearner`, its replica has no vote until `promote`.
    */
   add(given: NewMaster = {}): Promise<string> {
-    const master: NewMaster = this.#sources.options.kubernetes ? given : { parts: ['store'], ...given };
     return this.inTurn(async () => {
       const { roster, emit, fabric } = this.#sources;
+      const master: NewMaster = { ...given, ...roster.optionsOfNew(given) };
       this.#assertValid(master);
       if (master.isLearner) this.#assertReplica(master);
       const excess = sizeProblem([...roster.present().map((name) => roster.optionsOf(name)), master]);

@@ -1,4 +1,5 @@
 /** The option `kubernetes: false`: a cluster of store replicas, for spawned actors, locks and elections. */
+import { usualMaster } from './core/control-plane.ts';
 import type { ClusterOptions } from './options.ts';
 import { ClusterOptionsError } from './options-error.ts';
 
@@ -20,6 +21,7 @@ const storeOptions: ReadonlySet<string> = new Set<keyof ClusterOptions>([
   'bugs',
   'seed',
   'store',
+  'serveEtcd',
   'simulated',
   'log',
   'progress',
@@ -37,7 +39,7 @@ export function storeOnly(given: ClusterOptions): ClusterOptions {
     // The thread of a store alone loads the least code.
     ...(mastersPerThread === 1 && { threadsPerMaster: 3 }),
     ...given,
-    controlPlane: [{ count: masters, parts: ['store'] }],
+    controlPlane: [{ count: masters, ...usualMaster(false) }],
     nodes: 0,
     controllers: [],
     scheduler: false,

@@ -3,6 +3,7 @@
  * Service, to a port of this machine. The certificate authority of the cluster signs their certificate. In a simulated
  * cluster, a function replaces the server.
  */
+import { assertKubernetes } from '../options/without-kubernetes.ts';
 import { encodeBase64 } from '../../base/base64.ts';
 import { utf8 } from '../../base/bytes.ts';
 import { extensionsFolder } from '../../base/data-layout.ts';
@@ -40,6 +41,7 @@ export class ClusterExtensions {
    */
   async install(files: InstallFiles, options: InstallOptions = {}): Promise<InstalledServer> {
     const { identity } = this.#running.parts;
+    assertKubernetes(this.#running.parts.options, 'extensions.install');
     if (identity === null) {
       throw new ClusterOptionsError(
         'a simulated cluster has no sockets: use extensions.handle to replace the server with a function',

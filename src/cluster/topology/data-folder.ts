@@ -12,6 +12,8 @@ export interface DataFolder {
   readonly roster: MemberListRecord | null;
   /** The replicas have logs from an earlier run. */
   readonly isExisting: boolean;
+  /** An earlier start of this data directory has served the Kubernetes API, and left its kubeconfig. */
+  readonly hasKubeconfig?: boolean;
   /** How often the cluster was started, including this time. */
   readonly starts: number;
   /** The quota for entries of the logs that record none; see src/store/replica/former-quota.ts. */

@@ -7,7 +7,7 @@
  *      \___________\_____________________/________^
  */
 import { BehaviorSubject, type Observable } from 'rxjs';
-import { hasPart, type MasterOptions, type MasterPart, mastersOf } from '../options/core/control-plane.ts';
+import { hasPart, type MasterOptions, type MasterPart, mastersOf, usualMaster } from '../options/core/control-plane.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 
 /**
@@ -62,13 +62,20 @@ export function firstMemberList(masters: number | readonly MasterOptions[], firs
   return { masters: entries, next: first + all.length };
 }
 
+/** Returns whether these masters belong to a cluster without Kubernetes. An empty record does not say so. */
+export function lacksKubernetes({ masters }: MemberListRecord): boolean {
+  return masters.length > 0 && !masters.some((master) => hasPart(master, 'apiserver'));
+}
+
 export class MemberList {
+  readonly #usual: MasterOptions;
   readonly #keep: (record: MemberListRecord) => Promise<void>;
   readonly #record$: BehaviorSubject<MemberListRecord>;
   #retiring: readonly string[] = [];
 
   /** `keep` saves a record. It resolves when the record is as durable as the logs of the cluster. */
-  constructor(record: MemberListRecord, keep: (record: MemberListRecord) => Promise<void>) {
+  constructor(record: MemberListRecord, keep: (record: MemberListRecord) => Promise<void>, kubernetes = true) {
+    this.#usual = usualMaster(kubernetes);
     this.#record$ = new BehaviorSubject(record);
     this.#keep = keep;
   }
@@ -123,7 +130,18 @@ export class MemberList {
 
   /** A master that is not listed yet has the defaults. */
   optionsOf(name: string): MasterOptions {
-    return givenOptions(this.record.masters.find((entry) => entry.name === name) ?? {});
+    return givenOptions(this.record.masters.find((entry) => entry.name === name) ?? this.#usual);
+  }
+
+  /** Returns the options of a master that joins the cluster or replaces its masters. */
+  optionsOfNew(given: MasterOptions = {}): MasterOptions {
+    return { ...this.#usual, ...this.#inheritedVersion(), ...givenOptions(given) };
+  }
+
+  /** Gives all masters the usual parts of this cluster, in a single write. */
+  adoptUsualParts(): Promise<void> {
+    const masters = this.record.masters.map((entry) => ({ ...entry, ...this.#usual }));
+    return this.#change({ ...this.record, masters });
   }
 
   in(...phases: readonly MasterPhase[]): string[] {
@@ -167,8 +185,7 @@ export class MemberList {
       phase: 'joining',
       ...(isLearner ? { isLearner } : {}),
       ...(peerUrls && { peerUrls }),
-      ...this.#inheritedVersion(),
-      ...givenOptions(master),
+      ...this.optionsOfNew(master),
     };
     await this.#change({ ...this.record, masters: [...masters, entry], next: next + 1 });
     return name;
@@ -186,7 +203,7 @@ export class MemberList {
     const { masters, next, replaced = [] } = this.record;
     const former = masters.map((entry) => entry.name);
     await this.#change({
-      masters: [{ name, phase: 'member', ...this.#inheritedVersion() }],
+      masters: [{ name, phase: 'member', ...this.optionsOfNew() }],
       next,
       replaced: [...replaced, ...former],
     });

@@ -1,4 +1,6 @@
 /** The address and credentials of a cluster that listens. */
+import { ClusterOptionsError } from '../../cluster/options/options-error.ts';
+import { needsKubernetes } from '../../cluster/options/without-kubernetes.ts';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Access, contextName } from '../../cluster/access.ts';
@@ -47,6 +49,19 @@ export async function openAccess(
       return formatKubeconfig(kubeconfig({ ...place, userName: user, clientCertificate: certificate, clientKey: key }));
     },
   };
+}
+
+/** Returns the access to a cluster without Kubernetes. The members for its API throw ClusterOptionsError. */
+export function etcdOnlyAccess({ certificates, ports }: ClusterIdentity, etcd: Access['etcd']): Access {
+  const refuse = (name: string): never => {
+    throw new ClusterOptionsError(needsKubernetes(name));
+  };
+  const kubeconfigFor = async (): Promise<string> => refuse('kubeconfigFor');
+  const access: Partial<Access> = { etcd, ports, authority: certificates.authority, machineUrl: null, registry: null, kubeconfigFor };
+  // They are not enumerable, so that the rest can be copied and printed.
+  for (const name of ['url', 'token', 'kubeconfigPath', 'config'] satisfies (keyof Access)[])
+    Object.defineProperty(access, name, { get: () => refuse(`access.${name}`) });
+  return access as Access;
 }
 
 /** Returns the address for clients of this machine. A server at 0.0.0.0 listens at all addresses. */

@@ -1,5 +1,8 @@
 /** Opens the identity of a cluster for a start: certificates, tokens, and the ports of this machine. */
 
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { etcdFolder } from '../../base/data-layout.ts';
 import { apiServerAddress } from '../../base/service-network.ts';
 import type { CheckedOptions } from '../../cluster/options/options.ts';
 import type { DataFolder } from '../../cluster/topology/data-folder.ts';
@@ -70,7 +73,9 @@ async function ownIdentity(
 ): Promise<ClusterIdentity> {
   const { bind, port, progress } = options;
   const tellMade = (path: string): void => {
-    if (folder.isExisting) reportLostIdentity(path, progress);
+    // Without Kubernetes, a cluster gets its identity when it first serves etcd's API.
+    const hadIdentity = options.kubernetes || existsSync(join(folder.path, etcdFolder));
+    if (folder.isExisting && hadIdentity) reportLostIdentity(path, progress);
   };
   const { certificateFolder } = options.apiServer;
   const made = (): Promise<ClusterIdentity> =>

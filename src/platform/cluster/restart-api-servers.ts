@@ -28,7 +28,7 @@ export async function restartApiServers(cluster: RunningCluster, { port, apiServ
   // The former gateways may not have closed their ports yet.
   for (const name of roster.members()) identity.ports[gatewayPath(name)] = 0;
   await launcher.replaceActors(redesign(checked), ({ role }) => roles.has(role));
-  await listeners.openAll(roster.members(), []);
+  await listeners.openAll(roster.members(), [balancerPath]);
   const changed = { ...options, apiServer: checked };
   cluster.access = { ...(await openAccess(changed, dirname(kubeconfigPath), identity, cluster.api)), etcd };
 }

@@ -10,7 +10,7 @@ import { ClusterOptionsError } from '../../cluster/options/options-error.ts';
 import type { DataFolder } from '../../cluster/topology/data-folder.ts';
 import type { ClusterIdentity } from '../../cluster/topology/identity.ts';
 import { MemberList } from '../../cluster/topology/member-list.ts';
-import { etcdPath, listenHost, machineOf, ownThread, registryPath } from '../../cluster/topology/names.ts';
+import { balancerPath, etcdPath, listenHost, machineOf, ownThread, registryPath } from '../../cluster/topology/names.ts';
 import type { StarvationClock } from '../../waiting/starvation-clock.ts';
 import { persistentFolder, temporaryFolder } from '../data-directory/data-folder.ts';
 import type { EtcdClaim } from '../data-directory/etcd-claim.ts';
@@ -25,7 +25,7 @@ import { machineResolver } from '../io/names/machine-resolver.ts';
 import { writeCodeCaches } from '../threads/code-cache.ts';
 import { authorityHashOf, checkFirst, checkJoined } from './machines/common-trust.ts';
 import type { AcceptedInvitation } from './machines/read-invitation.ts';
-import { openAccess } from './open-access.ts';
+import { etcdOnlyAccess, openAccess } from './open-access.ts';
 import { openIdentity } from './open-identity.ts';
 import { WorkerFabric } from './worker-fabric.ts';
 
@@ -56,6 +56,7 @@ export async function openThreadBackend(options: CheckedOptions, given: MachineO
     throw error;
   });
   const seed = seedOf(options, folder);
+  const listens = options.kubernetes || options.serveEtcd;
   let fabric: WorkerFabric | undefined;
   return {
     folder,
@@ -73,7 +74,7 @@ export async function openThreadBackend(options: CheckedOptions, given: MachineO
       return fabric;
     },
     async claim(roster) {
-      if (!options.kubernetes)
+      if (!listens)
         return {
           identity: null,
           saveIdentity: async () => {},
@@ -91,7 +92,7 @@ export async function openThreadBackend(options: CheckedOptions, given: MachineO
       claim?.close();
       return machineParts(options, folder, identity, keptIn);
     },
-    ...(options.kubernetes && {
+    ...(listens && {
       serve: (cluster: RunningCluster, clock: StarvationClock) => serve(cluster, folder, clock),
     }),
     onReady() {
@@ -139,12 +140,12 @@ async function serve(cluster: RunningCluster, folder: DataFolder, clock: Starvat
   const identity = must(cluster.parts.identity, 'a cluster on threads has an identity');
   const status = cluster.status.forStart(clock);
   await status.untilLeader();
-  const others = options.registry === null ? [] : [registryPath];
+  const others = [...(options.registry === null ? [] : [registryPath]), ...(options.kubernetes ? [balancerPath] : [])];
   await listeners.openAll(roster.members(), others, await status.maxWaitMs(), clock);
   const endpoints = (): string[] =>
     roster.withPart('store').map((name) => `https://${listenHost}:${identity.ports[etcdPath(name)]}`);
   const etcd = options.serveEtcd ? await openEtcdAccess(folder.path, identity, endpoints) : null;
-  cluster.access = { ...(await openAccess(options, folder.path, identity, cluster.api)), etcd };
+  cluster.access = options.kubernetes ? { ...(await openAccess(options, folder.path, identity, cluster.api)), etcd } : etcdOnlyAccess(identity, etcd);
 }
 
 /**

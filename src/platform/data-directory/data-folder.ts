@@ -12,6 +12,7 @@ import { join } from 'node:path';
 import {
   clusterFileName,
   clusterRemains,
+  kubeconfigFileName,
   nodesFolder,
   ownFile,
   ownFolders,
@@ -159,6 +160,7 @@ export async function persistentFolder(path: string, options: FolderOptions = {}
       clusterId,
       roster: isExisting ? rosterOf(known) : null,
       isExisting,
+      hasKubeconfig: existsSync(join(path, kubeconfigFileName)),
       starts,
       found: async (masters, membership) => {
         if (etcd === null) await writeBootstrapLogs(path, clusterId, membership);

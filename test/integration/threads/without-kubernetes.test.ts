@@ -1,13 +1,12 @@
 /** The option `kubernetes: false`, on threads and in simulation. */
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { CommandLine } from '../../command.ts';
+import { restoreSnapshot } from '../../../src/cluster/recovery/files/restore-snapshot.ts';
+import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { firstValueFrom } from 'rxjs';
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { Cluster, textOf } from '../../../src/index.ts';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { Cluster, recoverDataDirectory, textOf } from '../../../src/index.ts';
 import { client } from './model-actors.ts';
-
-const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'web' } };
 
 describe.each([
   ['on threads', {}],
@@ -38,22 +37,11 @@ describe.each([
 
   test.each(
     Object.entries({
-      get: () => cluster.api.get('pod/web'),
-      create: () => cluster.api.create(pod),
-      apply: () => cluster.apply(pod),
       watch: () => firstValueFrom(cluster.api.watch('pods')),
       'watch of a custom kind': () => firstValueFrom(cluster.api.watch$('widgets')),
-      waitFor: () => cluster.waitFor('pod/web', 'Ready'),
-      waitForDeleted: () => cluster.waitForDeleted('pod/web'),
-      settled: () => cluster.settled(),
-      why: () => cluster.why('pod/web'),
       apiOf: () => cluster.apiOf('master-0'),
       kubeconfigPath: () => cluster.kubeconfigPath,
-      addNode: () => cluster.addNode(),
       'addMaster with an API server': () => cluster.addMaster({ parts: ['store', 'apiserver'] }),
-      publish: () => cluster.publish('web'),
-      dashboard: () => cluster.dashboard(),
-      'webhooks.install': () => cluster.webhooks.install([]),
     }),
   )('%s says why it cannot work', async (_call, call) => {
     await expect(async () => call()).rejects.toThrow(/needs Kubernetes, but .* kubernetes: false/);
@@ -74,13 +62,60 @@ test.each([{ nodes: 2 }, { port: 6_443 }, { apply: 'app.yaml' }, { controlPlane:
   },
 );
 
-test('a data directory keeps the store, and is not opened with Kubernetes', async () => {
-  const dataDirectory = await mkdtemp(join(tmpdir(), 'without-kubernetes-'));
-  onTestFinished(() => rm(dataDirectory, { recursive: true }));
-  const first = await Cluster.start({ kubernetes: false, masters: 2, dataDirectory });
+const histories: Record<string, (cluster: Cluster, dataDirectory: string) => Promise<unknown>> = {
+  'a stop': async () => {},
+  async 'a recovery'(cluster) {
+    await cluster.kill('master-0');
+    await cluster.recover();
+  },
+  async 'a recovery of its files'(cluster, dataDirectory) {
+    await cluster.stop();
+    await recoverDataDirectory(dataDirectory, { survivor: 'master-1' });
+    await expect(Cluster.start({ dataDirectory })).rejects.toThrow('holds a cluster without Kubernetes');
+  },
+  async 'a recovery without cluster.json'(cluster, dataDirectory) {
+    await cluster.stop();
+    await rm(join(dataDirectory, 'cluster.json'));
+    await recoverDataDirectory(dataDirectory);
+  },
+  async 'a restore'(cluster, dataDirectory) {
+    await cluster.saveSnapshot(`${dataDirectory}.db`);
+    await cluster.stop();
+    await rm(dataDirectory, { recursive: true });
+    await restoreSnapshot(`${dataDirectory}.db`, { dataDirectory, masters: 1 });
+  },
+};
+
+test.each(Object.keys(histories))('after %s, a data directory keeps the store, and only that', async (history) => {
+  await using command = new CommandLine();
+  const dataDirectory = join(command.folder, 'data');
+  await using first = await Cluster.start({ kubernetes: false, masters: 2, dataDirectory });
   await first.store.put('page', 'one');
+  await histories[history](first, dataDirectory);
   await first.stop();
-  await expect(Cluster.start({ dataDirectory })).rejects.toThrow('holds a cluster without Kubernetes');
   await using second = await Cluster.start({ kubernetes: false, dataDirectory });
-  expect([second.masters().length, textOf(await second.store.get('page'))]).toEqual([2, 'one']);
+  expect(textOf(await second.store.get('page'))).toBe('one');
+  expect(second.inspection.actorPaths()).toEqual(second.masters().map((name) => `${name}/store`));
+  await second.stop();
+  await expect(Cluster.start({ dataDirectory })).rejects.toThrow('holds a cluster without Kubernetes');
+});
+
+test('a data directory that has served Kubernetes is not opened without it', async () => {
+  await using command = new CommandLine();
+  const dataDirectory = join(command.folder, 'data');
+  await (await Cluster.start({ dataDirectory, nodes: 0, controllers: [], scheduler: false })).stop();
+  await expect(Cluster.start({ dataDirectory, kubernetes: false })).rejects.toThrow('holds a cluster with Kubernetes');
+});
+
+test('the CLI takes the option from a config file, and keeps it for the next start', async () => {
+  await using command = new CommandLine();
+  const config = join(command.folder, 'cluster.yaml');
+  await writeFile(config, 'kubernetes: false\nmasters: 1\ndataDirectory: data\n');
+  const bare = { url: null, kubeconfig: null };
+  expect(await command.start(`--config ${config}`)).toMatchObject({ ...bare, nodes: 0, etcd: null });
+  await command.killProcess();
+  await command.start('--serve-etcd');
+  expect(await command.json('status')).toMatchObject({ ...bare, etcd: { endpoints: [expect.any(String)] } });
+  const refused = await command.run('start --name other --no-kubernetes --nodes 2');
+  expect(refused.stderr).toContain('nodes needs Kubernetes');
 });

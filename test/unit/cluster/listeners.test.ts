@@ -23,7 +23,7 @@ test("a listener's port is pinned so that a restart reuses it", async () => {
     async () => {},
     async (paths) => void told.push([...paths]),
   );
-  await listeners.openAll(['master-0'], ['registry']);
+  await listeners.openAll(['master-0'], ['registry', 'balancer']);
   expect(identity.ports).toEqual({ 'master-0/gateway': 4001, registry: 4002, balancer: 4003 });
   expect(told).toEqual([['master-0/gateway', 'registry', 'balancer']]);
 });

@@ -73,7 +73,7 @@ test.each([
   const identity = { ports: {} } as ClusterIdentity;
   const nothing = async (): Promise<void> => {};
   const listeners = new Listeners({ ask } as unknown as Bridge, identity, nothing, nothing);
-  const outcome = listeners.openAll([], [], 0, startClock).then(
+  const outcome = listeners.openAll([], ['balancer'], 0, startClock).then(
     () => identity.ports,
     ({ message }: Error) => message,
   );

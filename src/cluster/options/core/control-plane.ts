@@ -46,6 +46,11 @@ export const masterGroups: Check = listOf(
   "a list of groups of masters, such as [{ count: 3, parts: ['store'] }, { count: 2 }]",
 );
 
+/** Returns the options of a master for which the user has chosen none, however it gets into the cluster. */
+export function usualMaster(kubernetes: boolean): MasterOptions {
+  return kubernetes ? {} : { parts: ['store'] };
+}
+
 export function hasPart({ parts = masterParts }: MasterOptions, part: MasterPart): boolean {
   return parts.includes(part);
 }

@@ -231,11 +231,15 @@ export const clusterOptions = {
     flag: { usage: '--read-mode <mode>' },
   },
   kubernetes: {
-    check: onOrOff.check,
+    ...onOrOff,
     default: true,
-    help: '`false` starts only the store replicas, for actors, locks and elections',
+    help: '`false` starts only the store replicas, for actors, locks, elections and the etcd API',
     page: 'library.md#without-kubernetes',
-    isForPrograms: true,
+    flag: {
+      usage: '--kubernetes',
+      help: 'runs Kubernetes on the store (default)',
+      negation: { value: false, help: 'starts only the store replicas; with --serve-etcd, they act as an etcd cluster' },
+    },
   },
   controllers: {
     ...commaList({ ...anyText, parse: (name) => (name === 'all' ? '*' : name) }),

@@ -12,7 +12,7 @@ import { replicaFilesIn } from '../../../platform/data-directory/replica-files.t
 import { recoveryChecks } from '../../cluster-calls.ts';
 import { ClusterOptionsError } from '../../options/options.ts';
 import type { RecoveryOptions, RecoveryReport } from '../../reports/core/recovery-report.ts';
-import { MemberList } from '../../topology/member-list.ts';
+import { lacksKubernetes, MemberList, type MemberListRecord } from '../../topology/member-list.ts';
 import { replicaIdOf } from '../../topology/names.ts';
 import { chooseFormerQuota } from '../quota-choice.ts';
 import { readLogs } from '../stored-logs.ts';
@@ -48,9 +48,10 @@ export async function recoverDataDirectory(
     const isTrusted = unlisted.length === 0 && record.masters.length > 0;
     // A guessed roster must not start, because it can mix masters from before and after an earlier recovery. So it is
     // saved only when the new master has replaced them all.
-    const roster = new MemberList({ ...record, masters, next }, async (changed) => {
+    const keep = async (changed: MemberListRecord): Promise<void> => {
       if (isTrusted || changed.replaced !== record.replaced) await saveRoster(changed);
-    });
+    };
+    const roster = new MemberList({ ...record, masters, next }, keep, !lacksKubernetes(record));
     const stored = await readLogs(files, clusterId, roster.replicas());
     if (survivor === undefined && isTrusted) refuseIfStartable(stored);
     const quota = chooseFormerQuota(formerQuotaBytes, options, [...stored.logs.values()]);
