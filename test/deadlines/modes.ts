@@ -4,7 +4,7 @@ import { rows, rowsOnThreads } from './calls.ts';
 import { prepare, start } from './run.ts';
 
 const needsKubernetes =
-  /^(ApiClient|ClusterWebhooks|ClusterExtensions|Published|Dashboard|Access|MetricPublisher)\.|^Cluster\.(apply|why|waitFor|waitForDeleted|settled|addNode|removeNode|pushImage|publish|dashboard|kubeconfigFor)$/;
+  /^(ApiClient|ClusterWebhooks|ClusterExtensions|Published|Dashboard|Access)\.|^Cluster\.(apply|why|waitFor|waitForDeleted|settled|addNode|removeNode|pushImage|publish|dashboard|kubeconfigFor)$/;
 
 /** These rows wait for something that never happens. */
 const unfulfilled = /^(Cluster\.(waitFor|waitForDeleted|settled)|SpawnedActor\.ask)$/;
@@ -16,15 +16,16 @@ const last = 'removeNode addMaster removeMaster waitForNewLeader recover ready s
 const preconditions: Record<string, (cluster: Cluster) => Promise<unknown>> = {
   async 'Cluster.waitForNewLeader'(cluster) {
     const leader = await cluster.leader();
-    await cluster.kill(leader);
+    await leader.kill();
     return { leader };
   },
-  'Cluster.recover': async (cluster) => cluster.kill(await cluster.leader()),
+  'Cluster.recover': async (cluster) => (await cluster.leader()).kill(),
 };
 
 /** Returns the error that a call must have, or null if it must work. */
 function expectedError(name: string, { kubernetes = true, simulated }: ClusterOptions): RegExp | null {
   if (!kubernetes && needsKubernetes.test(name)) return /^ClusterOptionsError: .*needs Kubernetes/;
+  if (simulated && name === 'Cluster.pushImage') return /^ClusterOptionsError: .*names no registry/;
   if (simulated && name in rowsOnThreads && name !== 'Cluster.saveSnapshot') return /^ClusterOptionsError: .*simulated/;
   if (!simulated && name === 'Cluster.fork') return /^ForkError: .*simulated/;
   if (name === 'ApiClient.referenceOf') return /^StatusError: .*widgets/;

@@ -142,7 +142,8 @@ export class Nodes {
 
   /** Removes a node and its Node object permanently. If that has failed halfway, another call finishes it. */
   async remove(name: string): Promise<void> {
-    const { launcher, faults } = this.#sources;
+    const { launcher, faults, options } = this.#sources;
+    assertKubernetes(options, 'removeNode');
     if (!this.#list.nodes.some(({ index }) => nodeName(index) === name)) return this.#removeForeign(name);
     if (this.#groupOf.has(name)) {
       const target = faults.target(name);
