@@ -9,6 +9,7 @@
  * succeeds.
  */
 
+import type { Refusals } from './refusals.ts';
 import { backoffMs } from '../../base/backoff.ts';
 import { timedOutText } from '../../base/wait-messages.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
@@ -47,6 +48,7 @@ export interface MastersSources {
   readonly launcher: Launcher;
   readonly store: StoreClient;
   readonly status: StatusReader;
+  readonly refusals: Refusals;
   readonly design: (master: string) => MasterDesign;
   /** False if an etcd has the data. Then masters join and leave without a change of the store. */
   readonly hasReplicas: boolean;
@@ -278,11 +280,16 @@ export class Masters {
     const what = `${name} to join`;
     const { store, api, control, others } = design(name);
     const nextStep = roster.beganAsLearner(name) ? learnerStep : joinStep;
+    const plan: Planner = (statuses) => {
+      const [failure] = this.#sources.refusals.diskFailures([name]);
+      if (failure !== undefined) throw new Error(failure);
+      return nextStep(replicaIdOf(name), statuses);
+    };
     try {
       if (!launcher.holds(...pathsOf(store))) await launcher.add(store);
       await launcher.reconfigure('replicas');
       if (roster.has(name, 'store'))
-        await this.#carryOut((statuses) => nextStep(replicaIdOf(name), statuses), {
+        await this.#carryOut(plan, {
           what,
           deadline,
           // The phase is saved first, because the replica may get a vote even if the request seems to fail.
@@ -438,7 +445,8 @@ export class Masters {
       return last === null;
     };
     if (await waitUntil(deadline, check)) return;
-    throw new MembershipError(code, timedOutText(deadline.timeoutMs, what, last ?? ''));
+    const reasons = [last ?? '', ...this.#sources.refusals.diskFailures()];
+    throw new MembershipError(code, timedOutText(deadline.timeoutMs, what, reasons.join('; ')));
   }
 
   #deadline(timeoutMs: number): Deadline {

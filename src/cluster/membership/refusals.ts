@@ -37,7 +37,7 @@ export class Refusals {
     this.#roster = roster;
   }
 
-  /** Awaits `start`. Rejects as soon as so many replicas refuse to start that no majority is possible. */
+  /** Awaits `start`. Rejects as soon as so many replicas refuse or stop that no majority is possible. */
   failIfUnstartable<Result>(start: () => Promise<Result>): Promise<Result> {
     const refused = firstValueFrom(this.#unstartable$).then((problem): never => {
       throw new ClusterOptionsError(problem);
@@ -47,12 +47,26 @@ export class Refusals {
 
   /** Processes a log entry. Returns whether the entry says that a replica does not start. */
   take(entry: LogEntry): boolean {
-    if (isStoreReport(entry, stopMessage)) this.#stopped.set(memberOf(entry.actor), entry.fields.error);
+    if (isStoreReport(entry, stopMessage)) this.#noteStop(memberOf(entry.actor), entry.fields.error);
     if (!isStoreReport(entry, refusalMessage)) return false;
     this.#refused.set(memberOf(entry.actor), entry.fields);
     const problem = this.#problem();
     if (problem !== null) this.#unstartable$.next(problem);
     return true;
+  }
+
+  #noteStop(master: string, reason: string): void {
+    this.#stopped.set(master, reason);
+    const replicas = this.#roster.replicas();
+    const running = replicas.filter((name) => !this.#stopped.has(name) && !this.#refused.has(name));
+    if (running.length * 2 <= replicas.length) this.#unstartable$.next(this.diskFailures([master]).join());
+  }
+
+  /** Returns the reason for each of these masters whose replica has stopped because of its disk. */
+  diskFailures(masters: readonly string[] = this.#roster.replicas()): string[] {
+    return masters
+      .filter((master) => this.#stopped.has(master) && !this.#refused.has(master))
+      .map((master) => `the store of ${master} has stopped, because its disk has failed: ${this.#stopped.get(master)}`);
   }
 
   /** Takes over the state of `former`, when this cluster is a fork of its cluster. */
@@ -105,19 +119,12 @@ export class Refusals {
     const name = `--name ${this.#cluster}`;
     const replicas = this.#roster.replicas();
     const refused = replicas.filter((master) => this.#refused.has(master));
-    const stopped = replicas.flatMap((master) => {
-      const reason = this.#stopped.get(master);
-      return reason === undefined || this.#refused.has(master) ? [] : [{ master, reason }];
-    });
     return [
       ...refused.map(
         (master) =>
           `${this.#describe(master)}. The cluster runs without this replica; replace the master with: ${inSequence(`threemaster remove-master ${master} ${name}`, `threemaster add-master ${name}`, this.#shell)}`,
       ),
-      ...stopped.map(
-        ({ master, reason }) =>
-          `the store of ${master} has stopped, because its disk has failed: ${reason}. When the disk works again: threemaster restart ${master} ${name}`,
-      ),
+      ...replicas.flatMap((master) => this.diskFailures([master]).map((failure) => `${failure}. When the disk works again: threemaster restart ${master} ${name}`)),
     ];
   }
 

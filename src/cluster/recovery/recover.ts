@@ -39,7 +39,7 @@ export async function recoverRunning(
     return committed;
   });
   if (dryRun) return report;
-  await cluster.status.withoutNodes().untilReady(() => {});
+  await cluster.refusals.failIfUnstartable(() => cluster.status.withoutNodes().untilReady(() => {}));
   // The survivor can have missed that a node was added or removed.
   await cluster.nodes.save();
   return report;

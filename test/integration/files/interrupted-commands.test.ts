@@ -138,12 +138,12 @@ test.for(scenarios.filter(({ isNightly }) => isFullSweep || !isNightly))(
   },
 );
 
-test('a master without room for its folder says that the disk is full', { timeout }, async () => {
+test.for(['mkdir master-1', 'sync master-1'])('a join names the full disk at %s', { timeout }, async (only) => {
   await using command = new CommandLine();
   const folder = join(command.folder, 'data');
   await makeSample(folder, 1, join(command.folder, 'saved.db'));
   const program = { folder, words: [clusterCall, folder, 'addMaster'] };
-  const { code, stderr } = await runOnFullDisk(program, { from: 0, only: 'mkdir master-1' });
+  const { code, stderr } = await runOnFullDisk(program, { from: 0, only });
   expect([code, stderr]).toEqual([1, expect.stringMatching(fullDiskMessage)]);
 });
 

@@ -149,7 +149,8 @@ class FileDisk {
       return events;
     } catch (error) {
       this.#broken ??= brokenError;
-      return group.map(({ id }) => failed(id, error));
+      // A second sync could succeed without having written anything, so this one does not wait for space.
+      return group.map(({ id }) => failed(id, isNoSpace(error) ? fullMessage(this.#folder) : error));
     }
   }
 
