@@ -1,5 +1,6 @@
 /** A client in this program: its access to the store and the API servers, and its pauses. */
 
+import { buildRequest } from './build-request.ts';
 import type { Random } from '../../base/random.ts';
 import type { ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
 import type { ClientLinks } from '../../runtime/fabric/client-links.ts';
@@ -30,6 +31,8 @@ export interface ProgramClientParts {
   readonly settings: Pick<CheckedOptions, 'loadBalancer' | 'apiServer'>;
 }
 
+const namespaces = { group: '', version: 'v1', resource: 'namespaces', isNamespaced: false };
+
 export class ProgramClient {
   readonly store: StoreClient;
   readonly api: ApiClient;
@@ -44,7 +47,10 @@ export class ProgramClient {
     this.#bridge = new ClientBridge(bridge, fabric, options);
     this.#fabric = fabric;
     this.parts = { bridge: this.#bridge, fabric, environment, random };
-    this.store = new StoreClient(this.#bridge, fabric, () => this.#bridge.usable(replicas()));
+    const probeMs = options.place?.timeoutMs ?? 0;
+    const probeReplica = (to: StoreRef): Promise<unknown> => this.#bridge.ask(to, { type: 'request', request: { type: 'readRevision' } }, probeMs);
+    const probeServer = (to: ApiServerRef): Promise<unknown> => this.#bridge.ask(to, { type: 'call', request: buildRequest('get', namespaces, {}, { name: 'default' }) }, probeMs);
+    this.store = new StoreClient(this.#bridge, fabric, () => this.#bridge.usable(replicas(), probeReplica));
     const { loadBalancer, apiServer } = settings;
     const kept =
       loadBalancer && new KeptConnections(loadBalancer.connections, apiServer.flags.goawayChance ?? 0, random);
@@ -52,7 +58,7 @@ export class ProgramClient {
       ? new ApiClient({ ...this.parts, bridge: balancedCalls(this.#bridge, fabric, kept, bridge) }, () => [
           balancedAddress,
         ])
-      : new ApiClient(this.parts, () => this.#bridge.usable(apiServers()));
+      : new ApiClient(this.parts, () => this.#bridge.usable(apiServers(), probeServer));
   }
 
   /** Begins with the same servers as `former`, so that equal calls have equal effects. */

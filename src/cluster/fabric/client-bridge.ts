@@ -63,7 +63,7 @@ class Gate {
   }
 }
 
-/** A client returns to a server that could not serve after this number of timeouts. */
+/** A client avoids a server that could not serve until it serves again, or for this number of timeouts. */
 const avoidedTimeouts = 3;
 
 const retransmissionMs = 200;
@@ -79,6 +79,7 @@ export class ClientBridge implements ActorCalls {
   readonly #network = new Gate();
   /** The time until which the client avoids each server that could not serve. */
   readonly #avoidedUntilMs = new Map<string, number>();
+  readonly #probed = new Set<string>();
   #cuts = 0;
 
   constructor(bridge: Bridge, fabric: Pick<Fabric, 'after' | 'monotonicMs' | 'environment'>, options: ClientOptions) {
@@ -118,12 +119,19 @@ export class ClientBridge implements ActorCalls {
     if (this.#cuts === 0) this.#network.open();
   }
 
-  /** Returns the servers that this client uses. With a place, that is the nearest one that it does not avoid. */
-  usable<Path extends string>(servers: readonly Path[]): readonly Path[] {
+  /**
+   * Returns the servers that this client uses. With a place, that is the nearest one that it does not avoid. During an
+   * election healthy servers fail too, so `probe` sends a read through `ask` to each avoided one, one at a time.
+   */
+  usable<Path extends string>(servers: readonly Path[], probe: (server: Path) => Promise<unknown>): readonly Path[] {
     const { place } = this.#options;
     if (place === undefined || servers.length === 0) return servers;
     const nowMs = this.#fabric.monotonicMs();
     const usableAtMs = (path: string): number => Math.max(nowMs, this.#avoidedUntilMs.get(path) ?? 0);
+    for (const path of servers.filter((each) => usableAtMs(each) > nowMs && !this.#probed.has(each))) {
+      this.#probed.add(path);
+      void probe(path).finally(() => this.#probed.delete(path));
+    }
     const soonestMs = Math.min(...servers.map(usableAtMs));
     const all = servers.filter((path) => usableAtMs(path) === soonestMs);
     const leastMs = Math.min(...all.map(place.delayMs));
@@ -195,6 +203,7 @@ export class ClientBridge implements ActorCalls {
     const outcome = await send(Math.min(remainingMs, place?.timeoutMs ?? Infinity));
     if (place !== undefined && cannotServe(outcome))
       this.#avoidedUntilMs.set(to, this.#fabric.monotonicMs() + avoidedTimeouts * place.timeoutMs);
+    else if (place !== undefined && outcome.type === 'reply') this.#avoidedUntilMs.delete(to);
     if (delayMs > 0) await this.#travel(delayMs);
     const replyMs = this.links.delayMs(to, false);
     if (replyMs > 0 && outcome.type === 'reply') {
