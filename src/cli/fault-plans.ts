@@ -1,5 +1,6 @@
 /** `threemaster faults`: runs fault plans against a cluster in another process. */
 
+import { documentCharactersMax } from '../cluster/options/yaml-file.ts';
 import { alignedColumns } from '../base/aligned-columns.ts';
 import type { FaultPlan } from '../cluster/faults/core/plan.ts';
 import { FaultPlanError } from '../cluster/faults/core/plan-error.ts';
@@ -69,7 +70,7 @@ export async function faultPlanNamed(wanted: string): Promise<FaultPlan> {
 }
 
 async function planIn(path: string): Promise<FaultPlan> {
-  const text = await readTextFile(path).catch((error: Error) => {
+  const text = await readTextFile(path, documentCharactersMax).catch((error: Error) => {
     const ready = [...readyPlans.keys()].join(', ');
     throw new CommandError(`${path} is neither a built-in plan (${ready}) nor a readable file: ${error.message}`);
   });

@@ -1,4 +1,5 @@
 /** Turns the options of the CLI into those of the library. Options from a config file have that form already. */
+import { documentCharactersMax } from '../cluster/options/yaml-file.ts';
 import { clusterOptions } from '../cluster/options/core/table.ts';
 import type { EtcdOptions } from '../cluster/options/etcd-options.ts';
 import type { ClusterOptions } from '../cluster/options/options.ts';
@@ -26,7 +27,7 @@ async function etcdOptions(etcd: EtcdRequest | EtcdOptions): Promise<EtcdOptions
 }
 
 function readStages(path: string): Promise<string> {
-  return readTextFile(path).catch((error: Error) => {
+  return readTextFile(path, documentCharactersMax).catch((error: Error) => {
     throw new CommandError(`cannot read the --stages file: ${error.message}`);
   });
 }

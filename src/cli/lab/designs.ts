@@ -1,6 +1,6 @@
 /** `threemaster lab compare` with designs: runs them under the same load and faults, and prints a row for each. */
 
-import { SingleDocument } from '../../cluster/options/yaml-file.ts';
+import { documentCharactersMax, SingleDocument } from '../../cluster/options/yaml-file.ts';
 import { masterName } from '../../cluster/topology/member-list.ts';
 import { compare } from '../../lab/designs/compare.ts';
 import type { DesignRegions } from '../../lab/designs/core/regions.ts';
@@ -55,7 +55,7 @@ export function delayedLinks({ masters, delayMs, delayMaxMs = delayMs }: LabSetu
 
 /** `compare` checks the contents. */
 async function regionsIn(path: string): Promise<DesignRegions> {
-  const text = await readTextFile(path).catch((error: Error) => {
+  const text = await readTextFile(path, documentCharactersMax).catch((error: Error) => {
     throw new CommandError(`${path} cannot be read: ${error.message}`);
   });
   const document = new SingleDocument(text, (problem) => new CommandError(`${path}: ${problem}`));

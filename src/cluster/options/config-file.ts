@@ -8,7 +8,7 @@ import { configShape } from './config-schema.ts';
 import { type Environment, needed, type OperatingSystem } from './environment.ts';
 import { isFile } from './manifest.ts';
 import { type ClusterOptions, ClusterOptionsError, checkOptions } from './options.ts';
-import { keysNamedIn, SingleDocument } from './yaml-file.ts';
+import { documentCharactersMax, keysNamedIn, SingleDocument } from './yaml-file.ts';
 
 type Values = Readonly<Record<string, unknown>>;
 
@@ -59,7 +59,7 @@ export async function readConfig(
 }
 
 function readText(path: string | URL, failure: string, os: OperatingSystem): Promise<string> {
-  return os.readTextFile(path).catch(({ message }: Error) => {
+  return os.readTextFile(path, documentCharactersMax).catch(({ message }: Error) => {
     throw new ClusterOptionsError(`${failure}: ${message}`);
   });
 }

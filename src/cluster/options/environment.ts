@@ -31,8 +31,8 @@ export interface OperatingSystem {
   kustomize(folder: string): Promise<string | null>;
   /** Returns why nothing may be written to a path that belongs to a data directory, or null. */
   dataFileProblem(path: string): string | null;
-  /** Rejects with TextFileError. */
-  readTextFile(place: string | URL): Promise<string>;
+  /** Rejects with TextFileError, also for a file of more than `bytesMax`, which is not read. */
+  readTextFile(place: string | URL, bytesMax: number): Promise<string>;
   /** Resolves with `port`, or with a free port if it is 0. Rejects if nothing can listen there. */
   listenablePort(host: string, port: number): Promise<number>;
 }

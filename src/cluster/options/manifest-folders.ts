@@ -1,4 +1,5 @@
 /** Reads manifests that can also be folders, as `kubectl apply` does with `-f` and `-k`. */
+import { manifestCharactersMax } from './yaml-file.ts';
 import { quoted } from '../../base/shell-word.ts';
 import type { AnyObject } from '../../kubernetes/api/object-meta.ts';
 import { badRequest } from '../../kubernetes/api/status-errors.ts';
@@ -52,7 +53,7 @@ async function objectsInFolder(folder: string, os: OperatingSystem): Promise<rea
   if (files.length === 0)
     throw new ClusterOptionsError(`${folder} has no manifests: expected files ending in .yaml or .json`);
   const objects: AnyObject[][] = [];
-  for (const file of files) objects.push(parseManifestFile(await os.readTextFile(file), file));
+  for (const file of files) objects.push(parseManifestFile(await os.readTextFile(file, manifestCharactersMax), file));
   return objects.flat().toSorted((one, other) => rankOf(one) - rankOf(other));
 }
 

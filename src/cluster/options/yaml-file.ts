@@ -5,7 +5,7 @@ import { readDocument, YamlError } from '../../kubernetes/api/yaml/read-document
 import { readStream } from '../../kubernetes/api/yaml/read-stream.ts';
 import { foreignSpaceText, yamlErrorText } from './yaml-error-text.ts';
 
-/** Parsing takes about a second for each MiB. A longer text is refused before that. */
+/** Parsing takes about a second for each MiB. A longer text is refused before that, and a larger file unread. */
 export const manifestCharactersMax = 32 * 1024 * 1024;
 export const documentCharactersMax = 8 * 1024 * 1024;
 
@@ -46,8 +46,8 @@ export class SingleDocument {
   /** Throws if a part of the text would have no effect: another document, or a key that occurs twice. */
   assertUnambiguous(remedy: string): this {
     if (this.#count > 1) throw this.#refusal(`the file has several documents; ${remedy}`);
-    const [repeated] = explained(this.#text, this.#refusal, () => readDocument(withoutSeparators(this.#text)).repeated);
-    if (repeated !== undefined) throw this.#refusal(repeated);
+    const { ineffective } = explained(this.#text, this.#refusal, () => readDocument(withoutSeparators(this.#text)));
+    if (ineffective !== undefined) throw this.#refusal(ineffective);
     return this;
   }
 

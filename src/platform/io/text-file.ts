@@ -1,5 +1,6 @@
 /** Reads text files from users. All of them are read here, so that all encodings are supported everywhere. */
-import { readFile } from 'node:fs/promises';
+import { createReadStream } from 'node:fs';
+import { readFile, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { decodeText } from '../../base/text-file.ts';
@@ -15,6 +16,9 @@ export class TextFileError extends Error {
   }
 }
 
+/** About the longest string that V8 can hold. */
+const textBytesMax = 511 * 2 ** 20;
+
 const reasons: Readonly<Record<string, string>> = {
   ENOENT: 'there is no such file',
   EISDIR: 'is a folder, not a file',
@@ -27,12 +31,24 @@ export function unreadableText(path: string, { code = '', message }: NodeJS.Errn
 }
 
 /** Resolves with the text of a file. Rejects with TextFileError. Its message begins with the full path. */
-export async function readTextFile(place: string | URL): Promise<string> {
+export async function readTextFile(place: string | URL, bytesMax = textBytesMax): Promise<string> {
   const path = place instanceof URL ? fileURLToPath(place) : resolve(place);
-  const bytes = await readFile(path).catch((error: NodeJS.ErrnoException) => {
+  const bytes = await readAtMost(path, bytesMax).catch((error: NodeJS.ErrnoException) => {
     throw new TextFileError(unreadableText(path, error), error.code);
   });
   const decoded = decodeText(bytes);
   if (decoded.type === 'refused') throw new TextFileError(`${path} ${decoded.reason}`);
   return decoded.text;
+}
+
+async function readAtMost(path: string, bytesMax: number): Promise<Buffer> {
+  const mebibytes = (bytes: number): string => `${Math.ceil(bytes / 2 ** 20)} MiB`;
+  const tooLarge = (actual: string): Error => new Error(`expected at most ${mebibytes(bytesMax)}, but got ${actual}; split or shorten it`);
+  const found = await stat(path);
+  if (found.size > bytesMax) throw tooLarge(mebibytes(found.size));
+  if (found.isFile()) return readFile(path);
+  // A pipe has no size.
+  const bytes = Buffer.concat(await createReadStream(path, { end: bytesMax }).toArray());
+  if (bytes.length > bytesMax) throw tooLarge('more');
+  return bytes;
 }

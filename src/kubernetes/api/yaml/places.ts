@@ -1,5 +1,5 @@
 /** Finds where the values of a YAML document are written, for error messages. */
-import { isMap, isScalar, isSeq, LineCounter, type Node } from 'yaml';
+import { isAlias, isMap, isNode, isScalar, isSeq, LineCounter, type Node } from 'yaml';
 import { parsedDocument } from './read-document.ts';
 
 export interface Place {
@@ -7,20 +7,29 @@ export interface Place {
   readonly line: number;
   /** A scalar as it is written, such as `1.30`. */
   readonly source: string | undefined;
-  /** By key or by index. Empty for scalars and aliases. */
+  /** By key or by index. Those of an alias or a merge are where their anchor is. */
   readonly children: ReadonlyMap<string, Place>;
 }
 
 /** Returns the place of the only document of a string. Empty documents do not count. Throws YamlError. */
 export function placesIn(text: string): Place {
   const lines = new LineCounter();
-  const placeOf = (node: unknown, head: unknown): Place => ({
-    line: lines.linePos((head as Node | null | undefined)?.range?.[0] ?? 0).line,
-    source: isScalar(node) ? String(node.value) : undefined,
-    children: new Map(childrenOf(node)),
-  });
+  const anchors = new Map<string, Place>();
+  const placeOf = (node: unknown, head: unknown): Place => {
+    const place = {
+      source: isScalar(node) ? String(node.value) : undefined,
+      children: new Map(childrenOf(node)),
+      ...(isAlias(node) && anchors.get(node.source)),
+      line: lines.linePos((head as Node | null | undefined)?.range?.[0] ?? 0).line,
+    };
+    if (isNode(node) && node.anchor !== undefined) anchors.set(node.anchor, place);
+    return place;
+  };
+  const mergedBy = (node: unknown): readonly (readonly [string, Place])[] =>
+    isSeq(node) ? node.items.map(mergedBy).toReversed().flat() : [...placeOf(node, node).children];
   const childrenOf = (node: unknown): readonly (readonly [string, Place])[] => {
-    if (isMap(node)) return node.items.map(({ key, value }) => [String(key), placeOf(value, key)]);
+    if (isMap(node))
+      return node.items.flatMap(({ key, value }) => (String(key) === '<<' ? mergedBy(value) : [[String(key), placeOf(value, key)]]));
     return isSeq(node) ? node.items.map((item, index) => [String(index), placeOf(item, item)]) : [];
   };
   const root = parsedDocument(withoutSeparators(text), lines)?.contents;

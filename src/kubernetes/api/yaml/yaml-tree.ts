@@ -45,6 +45,8 @@ export class YamlTreeError extends Error {
 export interface YamlTree {
   readonly tree: Json;
   readonly repeated: readonly string[];
+  /** Describes the first value that has no effect. To override a merged key is no such case. */
+  readonly ineffective?: string | undefined;
 }
 
 /**
@@ -53,7 +55,7 @@ export interface YamlTree {
  */
 export function treeOf(document: Document.Parsed, lines: LineCounter, depthMax: number): YamlTree {
   const converter = new Converter(anchoredNodes(document), lines, depthMax);
-  return { tree: converter.value(document.contents), repeated: converter.repeated };
+  return { tree: converter.value(document.contents), repeated: converter.repeated, ineffective: converter.ineffective };
 }
 
 /** Returns the node for which each alias stands: the last one before it that has the anchor. */
@@ -74,6 +76,7 @@ function anchoredNodes(document: Document.Parsed): ReadonlyMap<Node, Node> {
 
 class Converter {
   readonly repeated: string[] = [];
+  ineffective: string | undefined;
   readonly #anchored: ReadonlyMap<Node, Node>;
   readonly #lines: LineCounter;
   readonly #depthMax: number;
@@ -114,21 +117,31 @@ class Converter {
 
   /** Adds the fields of a map to `result`. `keys` are the texts and types of those that it already has. */
   #addFields(map: YAMLMap, result: JsonObject, keys: Set<string>): void {
+    const written = new Map<string, Json>();
+    let merge: Node | undefined;
     for (const { key, value } of map.items as readonly { readonly key: Node; readonly value: Node | null }[]) {
       if (isMergeKey(key)) {
         this.#merge(value, key, result, keys);
+        merge = key;
         continue;
       }
       const { name, type } = this.#key(key);
       const content = this.value(value);
       const identity = `${type} ${name}`;
-      if (keys.has(identity) && this.repeated.length < repeatedMax) {
+      if (keys.has(identity)) {
         const shown = type === 'string' ? JSON.stringify(name) : name;
-        this.repeated.push(`line ${this.#lineOf(value ?? key)}: key ${shown} already set in map`);
+        const message = `line ${this.#lineOf(value ?? key)}: key ${shown} already set in map`;
+        if (this.repeated.length < repeatedMax) this.repeated.push(message);
+        if (written.has(name)) this.ineffective ??= message;
       }
+      written.set(name, content);
       keys.add(identity);
       setField(result, name, content);
     }
+    if (merge === undefined) return;
+    const [lost] = [...written].find(([name, content]) => result[name] !== content) ?? [];
+    if (lost !== undefined)
+      this.ineffective ??= `line ${this.#lineOf(merge)}: the merge replaces the key "${lost}" before it; put << first`;
   }
 
   #merge(value: Node | null, key: Node, result: JsonObject, keys: Set<string>): void {
