@@ -1,5 +1,8 @@
 /** `cluster.apply` and Events without outside programs. external/kubectl/apply.test.ts compares with kubectl. */
-import { expect, test } from 'vitest';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
 import { Cluster } from '../../src/index.ts';
 
 const simulated = { seed: 1 };
@@ -49,4 +52,37 @@ test('Events report the requests of a controller that succeed and those that fai
   for (const { metadata } of await events()) await cluster.api.delete(`event/${metadata.name}`);
   await cluster.sleep(60_000);
   expect(await reasons()).toEqual(['FailedCreate']);
+});
+
+test('apply removes fields of an object that outgrows the annotation of kubectl, and of one that shrinks', async () => {
+  await using cluster = await Cluster.start({ nodes: 0, controllers: [], simulated });
+  const large = 'é'.repeat(140_000);
+  for (const [values, change] of [
+    [{ a: large, b: '1' }, 'created'],
+    [{ a: large, b: '1' }, 'unchanged'],
+    [{ a: large, c: '1' }, 'configured'],
+    [{ d: '1', e: '1' }, 'configured'],
+    [{ a: large, d: '1' }, 'configured'],
+    [{ a: large }, 'configured'],
+  ]) {
+    const env = Object.entries(values).map(([name, value]) => ({ name, value }));
+    const wanted = structuredClone(workload('Deployment', 0));
+    wanted.spec.template.spec.containers[0].env = env;
+    const [map, deployment] = await cluster.apply([object('ConfigMap', 'web', { data: values }), wanted]);
+    expect([map.change, deployment.change]).toEqual([change, change]);
+    expect([map.object.data, deployment.object.spec.template.spec.containers[0].env]).toEqual([values, env]);
+    expect(Object.keys(map.object.metadata.annotations)).toHaveLength(1);
+  }
+});
+
+test('an error names the object and its file, and keeps the status', async () => {
+  await using cluster = await Cluster.start({ nodes: 0, controllers: [], simulated });
+  const folder = mkdtempSync(join(tmpdir(), 'apply-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, 'b.json');
+  for (const kind of ['ConfigMap', 'Unknown']) {
+    writeFileSync(file, JSON.stringify(object(kind, 'culprit', { data: { port: 8080 } })));
+    const { message, status } = await cluster.apply(folder).catch((error) => error);
+    expect(message).toBe(`cannot apply ${kind} culprit of ${file}: ${status.message}`);
+  }
 });

@@ -55,7 +55,7 @@ import { Deadline } from '../../waiting/deadline.ts';
 import { type RetryPolicy, retry } from '../../waiting/retry.ts';
 import type { ActorCalls } from '../fabric/client-bridge.ts';
 import type { Environment } from '../options/environment.ts';
-import type { Manifest } from '../options/manifest.ts';
+import { describeObject, type Manifest } from '../options/manifest.ts';
 import { objectsToApply } from '../options/manifest-folders.ts';
 import { apiCalls } from './api-calls.ts';
 import { type ApiGate, openGate } from './api-gate.ts';
@@ -71,7 +71,7 @@ import {
   type UpdateOptions,
   type WatchOptions,
 } from './api-options.ts';
-import { type Applied, type ApplyOptions, applyObject, quotaStatusTimeoutMs } from './apply-manifest.ts';
+import { type Applied, type ApplyOptions, applyError, applyObject, quotaStatusTimeoutMs } from './apply-manifest.ts';
 import { attempt } from './attempt.ts';
 import { buildRequest, objectIn, pathDefaults, requestDefaults } from './build-request.ts';
 import { KnownKinds } from './known-kinds.ts';
@@ -317,8 +317,12 @@ export class ApiClient {
         new Deadline(this.#fabric, Math.min(quotaStatusTimeoutMs, deadline?.remainingMs ?? Infinity)),
     };
     for (const object of await objectsToApply(manifest, environment.os)) {
-      const info = await this.#kinds.find(findKindOf, object, deadline);
-      applied.push(await applyObject(object, { info, ...client }, options));
+      try {
+        const info = await this.#kinds.find(findKindOf, object, deadline);
+        applied.push(await applyObject(object, { info, ...client }, options));
+      } catch (error) {
+        throw applyError(error, describeObject(object, manifest));
+      }
     }
     return applied;
   }

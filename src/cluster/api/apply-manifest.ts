@@ -4,11 +4,11 @@ import { equalJson, type JsonObject } from '../../kubernetes/api/json/json.ts';
 import { textOfProgram } from '../../kubernetes/api/json/json-for-programs.ts';
 import { readJson } from '../../kubernetes/api/json/json-text.ts';
 import type { KubernetesObject } from '../../kubernetes/api/kubernetes-object.ts';
-import { asLastApplied, lastApplied } from '../../kubernetes/api/managed-fields/last-applied.ts';
+import { recordIn, withRecord } from './applied-record.ts';
 import type { AnyObject } from '../../kubernetes/api/object-meta.ts';
 import { applyMergePatch } from '../../kubernetes/api/patch/merge-patch.ts';
 import { threeWayPatch } from '../../kubernetes/api/patch/three-way-patch.ts';
-import { StatusError } from '../../kubernetes/api/status.ts';
+import { StatusError, statusErrorOf } from '../../kubernetes/api/status.ts';
 import { findKindOf } from '../../kubernetes/client/find-kind.ts';
 import { builtInSchemas } from '../../kubernetes/kinds/decoding/schema.ts';
 import { builtInRegistry, type ResourceInfo } from '../../kubernetes/kinds/registry.ts';
@@ -69,6 +69,13 @@ export async function applyObject(object: AnyObject, target: ApplyTarget, option
   return (await waitUntil(deadline, attempt)) ?? createOrPatch(object, target, options);
 }
 
+/** Returns an error whose message names the refused object. Its `status` remains that of the API server. */
+export function applyError(error: unknown, object: string): unknown {
+  if (!(error instanceof StatusError)) return error;
+  const { status } = error;
+  return Object.assign(statusErrorOf({ ...status, message: `cannot apply ${object}: ${error.message}` }), { status });
+}
+
 /** Returns whether the controller has copied the limits of a quota into its status, which admission reads. */
 async function isInForce(
   name: string,
@@ -97,7 +104,9 @@ async function createOrPatch(object: AnyObject, target: ApplyTarget, options: Ap
   const send = (verb: 'get' | 'create' | 'patch', details: RequestDetails): Promise<ApiResponse> =>
     target.send(buildRequest(verb, info, { namespace }, details));
   const metadata = { ...object.metadata, namespace: info.isNamespaced ? namespace : undefined };
-  const wanted = asLastApplied(exactTree({ ...object, metadata }));
+  const schema = builtInSchemas.kind(info);
+  const shape = schema === undefined ? null : builtInSchemas.patchShape(schema);
+  const wanted = withRecord(exactTree({ ...object, metadata }), shape);
   const parameters = { fieldValidation: validationModes[options.validate ?? 'warn'] };
   const found = await send('get', { name });
   if (found.status === 404) {
@@ -107,9 +116,7 @@ async function createOrPatch(object: AnyObject, target: ApplyTarget, options: Ap
   }
   const current = objectIn(found);
   const live = exactTree(current);
-  const schema = builtInSchemas.kind(info);
-  const shape = schema === undefined ? null : builtInSchemas.patchShape(schema);
-  const body = threeWayPatch({ last: lastApplied(live) ?? {}, wanted, live }, shape);
+  const body = threeWayPatch({ last: recordIn(live), wanted, live }, shape);
   if (Object.keys(body).length === 0) return applied(found, current, target);
   const patch = shape === null ? 'merge' : 'strategic';
   return applied(await send('patch', { name, body, patch, parameters }), current, target);

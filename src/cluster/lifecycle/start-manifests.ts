@@ -37,9 +37,7 @@ export async function applyStartManifests(
   for (const { name, objects } of manifests) {
     for (const object of objects) {
       await api.apply(object, { validate: 'strict' }).catch((cause: unknown) => {
-        if (!(cause instanceof StatusError)) throw cause;
-        const refused = `${object.kind} ${object.metadata.name} of ${name}`;
-        throw new ClusterOptionsError(`cannot apply ${refused}: ${cause.message}`, { cause });
+        throw cause instanceof StatusError ? new ClusterOptionsError(cause.message, { cause }) : cause;
       });
     }
     progress(`applied ${objects.length} ${objects.length === 1 ? 'object' : 'objects'} of ${name}`);

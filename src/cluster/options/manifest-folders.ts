@@ -4,7 +4,7 @@ import { quoted } from '../../base/shell-word.ts';
 import type { AnyObject } from '../../kubernetes/api/object-meta.ts';
 import { badRequest } from '../../kubernetes/api/status-errors.ts';
 import type { OperatingSystem } from './environment.ts';
-import { isFile, type Manifest, parseManifest, parseManifestFile, readManifest } from './manifest.ts';
+import { isFile, type Manifest, parseManifestFile, readManifest } from './manifest.ts';
 import { ClusterOptionsError } from './options-error.ts';
 
 const kustomization = /^(kustomization\.ya?ml|Kustomization)$/;
@@ -63,7 +63,7 @@ function rankOf({ kind = '' }: AnyObject): number {
 
 async function kustomized(folder: string, os: OperatingSystem): Promise<readonly AnyObject[]> {
   const built = await os.kustomize(folder);
-  if (built !== null) return parseManifest(built);
+  if (built !== null) return parseManifestFile(built, folder);
   const problem = `${folder} has a kustomization, but neither kustomize nor kubectl is installed`;
   throw unrendered(problem, `kustomize build ${quoted(folder, os.shell())}`);
 }

@@ -18,6 +18,15 @@ export type Manifest = string | URL | Uint8Array | ManifestObject | readonly Man
 /** An object of any kind, also with the types of @kubernetes/client-node. */
 type ManifestObject = NewObject | TypedObject;
 
+/** The file from which an object was read. It stays with the object while callers sort and filter them. */
+const files = new WeakMap<object, string>();
+
+/** Names an object of a manifest for an error: `ConfigMap web of /app/web.yaml`. */
+export function describeObject(object: AnyObject, manifest: Manifest): string {
+  const file = files.get(object) ?? files.get(manifest as object);
+  return `${object.kind} ${object.metadata.name ?? 'without a name'}${file === undefined ? '' : ` of ${file}`}`;
+}
+
 /** Resolves with the objects of a manifest; see `parseManifest`. An error in a file begins with its path. */
 export async function readManifest(
   manifest: Manifest,
@@ -34,7 +43,9 @@ export async function readManifest(
 /** Does the same as `parseManifest`, but an error begins with the path. */
 export function parseManifestFile(text: string, path: string, kinds: readonly string[] = []): AnyObject[] {
   try {
-    return parseManifest(text, kinds);
+    const objects = parseManifest(text, kinds);
+    for (const object of objects) files.set(object, path);
+    return objects;
   } catch (error: unknown) {
     throw isBadRequest(error) ? badRequest(`${path}: ${error.message}`) : error;
   }

@@ -12,13 +12,13 @@ import type { TypeShape } from './type-shape.ts';
 
 /** The manager that can take over these fields. The annotation is updated only for this manager. */
 export const upgradingManager = 'kubectl';
-const annotation = 'kubectl.kubernetes.io/last-applied-configuration';
+export const lastAppliedAnnotation = 'kubectl.kubernetes.io/last-applied-configuration';
 /** The maximum size of all annotations of an object. */
-const annotationBytesMax = 256 * 1024;
+export const annotationBytesMax = 256 * 1024;
 
 /** Returns the configuration of the last client-side apply, or undefined if the object has none that can be read. */
-export function lastApplied(live: JsonObject): JsonObject | undefined {
-  const text = noteOf(live);
+export function lastApplied(live: JsonObject, annotation = lastAppliedAnnotation): JsonObject | undefined {
+  const text = noteOf(live, annotation);
   const applied = text === undefined ? undefined : parsed(text);
   return isJsonObject(applied) ? applied : undefined;
 }
@@ -31,7 +31,7 @@ export function asLastApplied(configuration: JsonObject): JsonObject {
     metadata: { ...metadata, annotations: { ...(metadata['annotations'] as JsonObject), ...more } },
   });
   const escape = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
-  return annotated({ [annotation]: `${sortedJson(annotated({})).replace(/[<>&\u2028\u2029]/g, escape)}\n` });
+  return annotated({ [lastAppliedAnnotation]: `${sortedJson(annotated({})).replace(/[<>&\u2028\u2029]/g, escape)}\n` });
 }
 
 /** Returns the fields that still have the values of the last client-side apply. */
@@ -48,12 +48,12 @@ export function withNote(object: JsonObject, configuration: JsonObject): JsonObj
   const metadata = object['metadata'] as JsonObject;
   const annotations = { ...(metadata['annotations'] as JsonObject) };
   const text = `${sortedJson(withoutNote(configuration))}\n`;
-  if (text.length > annotationBytesMax) delete annotations[annotation];
-  else annotations[annotation] = text;
+  if (text.length > annotationBytesMax) delete annotations[lastAppliedAnnotation];
+  else annotations[lastAppliedAnnotation] = text;
   return { ...object, metadata: { ...metadata, annotations } };
 }
 
-function noteOf(object: JsonObject): string | undefined {
+function noteOf(object: JsonObject, annotation = lastAppliedAnnotation): string | undefined {
   const metadata = fieldOf(object, 'metadata');
   const annotations = isJsonObject(metadata) ? fieldOf(metadata, 'annotations') : undefined;
   const text = isJsonObject(annotations) ? fieldOf(annotations, annotation) : undefined;
@@ -67,7 +67,7 @@ function withoutNote(configuration: JsonObject): JsonObject {
   const annotations = fieldOf(metadata, 'annotations');
   if (!isJsonObject(annotations)) return configuration;
   const rest = { ...annotations };
-  delete rest[annotation];
+  delete rest[lastAppliedAnnotation];
   return { ...configuration, metadata: { ...metadata, annotations: rest } };
 }
 

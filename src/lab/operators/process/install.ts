@@ -59,14 +59,11 @@ async function applyAll(context: RunContext, objects: readonly AnyObject[], name
   const { cluster } = context;
   for (const object of objects) {
     throwIfEnded(context);
-    const reference = `${object.kind.toLowerCase()}/${nameOf(object)}`;
-    const isDefinition = object.kind === 'CustomResourceDefinition';
-    const apply = (): Promise<unknown> => cluster.api.apply(object, { namespace });
-    // Many CRDs are too large for the annotation in which `apply` keeps a copy.
-    await (isDefinition ? cluster.api.create(object).catch(apply) : apply()).catch((error: unknown) => {
-      throw new ClusterOptionsError(`${reference} cannot be applied: ${errorText(error)}`);
+    await cluster.api.apply(object, { namespace }).catch((cause: Error) => {
+      throw new ClusterOptionsError(cause.message, { cause });
     });
-    if (isDefinition) await cluster.waitFor(reference, 'Established');
+    if (object.kind === 'CustomResourceDefinition')
+      await cluster.waitFor(`customresourcedefinition/${nameOf(object)}`, 'Established');
   }
 }
 
