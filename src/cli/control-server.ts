@@ -192,7 +192,8 @@ async function carryOut(cluster: Cluster, command: PlainCommand): Promise<object
 
 async function readStatus(cluster: Cluster, hasRollouts: boolean): Promise<object> {
   const { options, observer } = cluster.inspection;
-  if (hasRollouts) return { ...(await cluster.status()), rollouts: options.kubernetes ? await rolloutsOf(observer.api) : [] };
+  if (hasRollouts)
+    return { ...(await cluster.status()), rollouts: options.kubernetes ? await rolloutsOf(observer.api) : [] };
   // The time of a paused cluster stands still, so the response would come only after `resume`. A watch can wait.
   if (!cluster.inspection.faults.isClusterPaused) return cluster.status();
   throw new ClusterOptionsError(pausedText(cluster));

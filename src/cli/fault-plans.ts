@@ -1,6 +1,5 @@
 /** `threemaster faults`: runs fault plans against a cluster in another process. */
 
-import { documentCharactersMax } from '../cluster/options/yaml-file.ts';
 import { alignedColumns } from '../base/aligned-columns.ts';
 import type { FaultPlan } from '../cluster/faults/core/plan.ts';
 import { FaultPlanError } from '../cluster/faults/core/plan-error.ts';
@@ -8,6 +7,7 @@ import { readyFaultPlans } from '../cluster/faults/core/ready-plans.ts';
 import { type FaultReport, faultProblem } from '../cluster/faults/core/report.ts';
 import { describeKinds } from '../cluster/faults/core/typed-fault.ts';
 import { readFaultPlan } from '../cluster/faults/plan-text.ts';
+import { documentCharactersMax } from '../cluster/options/yaml-file.ts';
 import { readTextFile } from '../platform/io/text-file.ts';
 import { CommandError } from './command-error.ts';
 import { ask, type CommandContext } from './control.ts';

@@ -30,7 +30,12 @@ type Values = Readonly<Record<string, unknown>>;
 /** Returns the options of the command line. Missing ones come from the last start, or else from the defaults. */
 export function keptOptions(request: StartRequest, earlier: KeptOptions | undefined): KeptOptions {
   const before = inherited(request, earlier);
-  const chosen: Values = { ...defaults, ...before, ...resetNodes(request, before), ...withAbsolutePaths(startOptions, request) };
+  const chosen: Values = {
+    ...defaults,
+    ...before,
+    ...resetNodes(request, before),
+    ...withAbsolutePaths(startOptions, request),
+  };
   const kept = collect(startOptions, (row, name) => {
     const isRemoved = chosen[name] === null || chosen[name] === '' || (chosen[name] === false && row.default === false);
     return isRemoved || row.flag?.isTransient ? undefined : chosen[name];

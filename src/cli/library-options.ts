@@ -1,8 +1,9 @@
 /** Turns the options of the CLI into those of the library. Options from a config file have that form already. */
-import { documentCharactersMax } from '../cluster/options/yaml-file.ts';
+
 import { clusterOptions } from '../cluster/options/core/table.ts';
 import type { EtcdOptions } from '../cluster/options/etcd-options.ts';
 import type { ClusterOptions } from '../cluster/options/options.ts';
+import { documentCharactersMax } from '../cluster/options/yaml-file.ts';
 import { readTextFile } from '../platform/io/text-file.ts';
 import { CommandError } from './command-error.ts';
 import type { EtcdRequest, StartRequest } from './core/invocation.ts';

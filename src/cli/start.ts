@@ -1,11 +1,11 @@
 /** `threemaster start`: runs a named cluster in this process. */
 
-import { assertKubernetes } from '../cluster/options/without-kubernetes.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { exportLine } from '../base/shell-word.ts';
 import type { EtcdAccess } from '../cluster/access.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { simulatesPods } from '../cluster/options/machines.ts';
+import { assertKubernetes } from '../cluster/options/without-kubernetes.ts';
 import { logLine, plainLine, warningSink } from '../cluster/reports/log-lines.ts';
 import { mastersIn } from '../platform/data-directory/data-folder.ts';
 import { checkFile } from '../platform/data-directory/kubeconfig-file.ts';

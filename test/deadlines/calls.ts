@@ -147,7 +147,9 @@ export const rows: Readonly<Record<string, Row>> = {
   'Cluster.kill': anyTime(({ cluster, member }) => cluster.kill(member.name), { inTurn: true }),
   'Cluster.restart': local(({ cluster, member }) => cluster.restart(member.name), { inTurn: true }),
   'Cluster.pause': anyTime(({ cluster, member }) => cluster.pause(member.name), { inTurn: true }),
-  'Cluster.slow': anyTime(({ cluster, member }) => cluster.slow(member.name, { runMs: 10, ofMs: 20 }), { inTurn: true }),
+  'Cluster.slow': anyTime(({ cluster, member }) => cluster.slow(member.name, { runMs: 10, ofMs: 20 }), {
+    inTurn: true,
+  }),
   'Cluster.resume': anyTime(({ cluster, member }) => cluster.resume(member.name), { inTurn: true }),
   'Member.kill': anyTime(({ member }) => member.kill(), { inTurn: true }),
   'Member.restart': local(({ member }) => member.restart(), { inTurn: true }),
@@ -156,7 +158,9 @@ export const rows: Readonly<Record<string, Row>> = {
   'Member.resume': anyTime(({ member }) => member.resume(), { inTurn: true }),
   'Cluster.partition': anyTime(({ cluster, member }) => cluster.partition([member.name]), { inTurn: true }),
   'Cluster.isolate': anyTime(({ cluster, member }) => cluster.isolate(member.name), { inTurn: true }),
-  'Cluster.disturb': anyTime(({ cluster, member }) => cluster.disturb({ from: member.name, to: '*', drop: 1 }), { inTurn: true }),
+  'Cluster.disturb': anyTime(({ cluster, member }) => cluster.disturb({ from: member.name, to: '*', drop: 1 }), {
+    inTurn: true,
+  }),
   'Cluster.heal': anyTime(({ cluster }) => cluster.heal(), { inTurn: true }),
   'FaultPlans.run': local(
     ({ cluster, member }, options) => cluster.faults.run({ steps: [{ pause: member.name, for: '500ms' }] }, options),

@@ -10,7 +10,9 @@ const needsKubernetes =
 const unfulfilled = /^(Cluster\.(waitFor|waitForDeleted|settled)|SpawnedActor\.ask)$/;
 
 /** These calls take away what others need, so they come last, in this order. */
-const last = 'removeNode addMaster removeMaster waitForNewLeader recover ready stop'.split(' ').map((name) => `Cluster.${name}`);
+const last = 'removeNode addMaster removeMaster waitForNewLeader recover ready stop'
+  .split(' ')
+  .map((name) => `Cluster.${name}`);
 
 /** What must have happened for a call to succeed. */
 const preconditions: Record<string, (cluster: Cluster) => Promise<unknown>> = {

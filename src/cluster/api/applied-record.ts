@@ -4,7 +4,12 @@
  */
 import { utf8 } from '../../base/bytes.ts';
 import { isJsonObject, type Json, type JsonObject, sortedJson } from '../../kubernetes/api/json/json.ts';
-import { annotationBytesMax, asLastApplied, lastApplied, lastAppliedAnnotation } from '../../kubernetes/api/managed-fields/last-applied.ts';
+import {
+  annotationBytesMax,
+  asLastApplied,
+  lastApplied,
+  lastAppliedAnnotation,
+} from '../../kubernetes/api/managed-fields/last-applied.ts';
 import type { PatchField, PatchShape } from '../../kubernetes/api/patch/strategic-merge-patch.ts';
 
 const outlineAnnotation = 'threemaster.dev/last-applied-fields';
@@ -34,7 +39,10 @@ function outline(object: JsonObject, shape: PatchShape | null | undefined, merge
     return value.map((item) => (isJsonObject(item) ? outline(item, field.shape, field.mergeKey) : item));
   };
   return Object.fromEntries(
-    Object.entries(object).map(([name, value]) => [name, name === mergeKey ? value : shortened(value, shape?.field(name))]),
+    Object.entries(object).map(([name, value]) => [
+      name,
+      name === mergeKey ? value : shortened(value, shape?.field(name)),
+    ]),
   );
 }
 

@@ -4,7 +4,6 @@ import { equalJson, type JsonObject } from '../../kubernetes/api/json/json.ts';
 import { textOfProgram } from '../../kubernetes/api/json/json-for-programs.ts';
 import { readJson } from '../../kubernetes/api/json/json-text.ts';
 import type { KubernetesObject } from '../../kubernetes/api/kubernetes-object.ts';
-import { recordIn, withRecord } from './applied-record.ts';
 import type { AnyObject } from '../../kubernetes/api/object-meta.ts';
 import { applyMergePatch } from '../../kubernetes/api/patch/merge-patch.ts';
 import { threeWayPatch } from '../../kubernetes/api/patch/three-way-patch.ts';
@@ -18,6 +17,7 @@ import type { Deadline } from '../../waiting/deadline.ts';
 import { waitUntil } from '../../waiting/wait-until.ts';
 import type { Environment } from '../options/environment.ts';
 import { type CallOptions } from './api-options.ts';
+import { recordIn, withRecord } from './applied-record.ts';
 import { buildRequest, objectIn, type RequestDetails } from './build-request.ts';
 
 export interface ApplyOptions extends CallOptions {

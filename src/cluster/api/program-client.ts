@@ -1,6 +1,5 @@
 /** A client in this program: its access to the store and the API servers, and its pauses. */
 
-import { buildRequest } from './build-request.ts';
 import type { Random } from '../../base/random.ts';
 import type { ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
 import type { ClientLinks } from '../../runtime/fabric/client-links.ts';
@@ -17,6 +16,7 @@ import type { CheckedOptions } from '../options/options.ts';
 import { apiServerPath, storePath } from '../topology/names.ts';
 import { ApiClient, type ApiClientParts } from './api-client.ts';
 import { balancedAddress, balancedCalls } from './balanced-calls.ts';
+import { buildRequest } from './build-request.ts';
 import { JoinQueue } from './join-queue.ts';
 import { KeptConnections } from './kept-connections.ts';
 
@@ -48,8 +48,14 @@ export class ProgramClient {
     this.#fabric = fabric;
     this.parts = { bridge: this.#bridge, fabric, environment, random };
     const probeMs = options.place?.timeoutMs ?? 0;
-    const probeReplica = (to: StoreRef): Promise<unknown> => this.#bridge.ask(to, { type: 'request', request: { type: 'readRevision' } }, probeMs);
-    const probeServer = (to: ApiServerRef): Promise<unknown> => this.#bridge.ask(to, { type: 'call', request: buildRequest('get', namespaces, {}, { name: 'default' }) }, probeMs);
+    const probeReplica = (to: StoreRef): Promise<unknown> =>
+      this.#bridge.ask(to, { type: 'request', request: { type: 'readRevision' } }, probeMs);
+    const probeServer = (to: ApiServerRef): Promise<unknown> =>
+      this.#bridge.ask(
+        to,
+        { type: 'call', request: buildRequest('get', namespaces, {}, { name: 'default' }) },
+        probeMs,
+      );
     this.store = new StoreClient(this.#bridge, fabric, () => this.#bridge.usable(replicas(), probeReplica));
     const { loadBalancer, apiServer } = settings;
     const kept =

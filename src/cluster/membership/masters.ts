@@ -9,7 +9,6 @@
  * succeeds.
  */
 
-import type { Refusals } from './refusals.ts';
 import { backoffMs } from '../../base/backoff.ts';
 import { timedOutText } from '../../base/wait-messages.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
@@ -40,6 +39,7 @@ import { type MasterDesign } from '../topology/masters.ts';
 import { type MemberList, type NewMaster } from '../topology/member-list.ts';
 import { replicaIdOf, storePath } from '../topology/names.ts';
 import { MembershipError, type MembershipErrorCode } from './membership-error.ts';
+import type { Refusals } from './refusals.ts';
 
 export interface MastersSources {
   readonly options: CheckedOptions;

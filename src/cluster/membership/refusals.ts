@@ -124,7 +124,11 @@ export class Refusals {
         (master) =>
           `${this.#describe(master)}. The cluster runs without this replica; replace the master with: ${inSequence(`threemaster remove-master ${master} ${name}`, `threemaster add-master ${name}`, this.#shell)}`,
       ),
-      ...replicas.flatMap((master) => this.diskFailures([master]).map((failure) => `${failure}. When the disk works again: threemaster restart ${master} ${name}`)),
+      ...replicas.flatMap((master) =>
+        this.diskFailures([master]).map(
+          (failure) => `${failure}. When the disk works again: threemaster restart ${master} ${name}`,
+        ),
+      ),
     ];
   }
 

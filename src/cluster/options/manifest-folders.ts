@@ -1,11 +1,12 @@
 /** Reads manifests that can also be folders, as `kubectl apply` does with `-f` and `-k`. */
-import { manifestCharactersMax } from './yaml-file.ts';
+
 import { quoted } from '../../base/shell-word.ts';
 import type { AnyObject } from '../../kubernetes/api/object-meta.ts';
 import { badRequest } from '../../kubernetes/api/status-errors.ts';
 import type { OperatingSystem } from './environment.ts';
 import { isFile, type Manifest, parseManifestFile, readManifest } from './manifest.ts';
 import { ClusterOptionsError } from './options-error.ts';
+import { manifestCharactersMax } from './yaml-file.ts';
 
 const kustomization = /^(kustomization\.ya?ml|Kustomization)$/;
 /** Other objects are refused until these exist. The names of files say nothing about that order. */

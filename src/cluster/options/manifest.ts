@@ -70,7 +70,8 @@ export async function manifestText(manifest: Manifest, os: OperatingSystem | nul
     if (decoded.type === 'refused') throw badRequest(`the manifest ${decoded.reason}`);
     return decoded.text;
   }
-  const read = (file: string | URL): Promise<string> => needed(os, 'a manifest in a file').readTextFile(file, manifestCharactersMax);
+  const read = (file: string | URL): Promise<string> =>
+    needed(os, 'a manifest in a file').readTextFile(file, manifestCharactersMax);
   if (typeof manifest === 'string') return isPath(manifest) ? read(manifest) : plainText(manifest);
   return manifest instanceof URL ? read(manifest) : textOfObjects(manifest);
 }

@@ -3,7 +3,7 @@
  * Service, to a port of this machine. The certificate authority of the cluster signs their certificate. In a simulated
  * cluster, a function replaces the server.
  */
-import { assertKubernetes } from '../options/without-kubernetes.ts';
+
 import { encodeBase64 } from '../../base/base64.ts';
 import { utf8 } from '../../base/bytes.ts';
 import { extensionsFolder } from '../../base/data-layout.ts';
@@ -17,6 +17,7 @@ import { SimulatedFabric } from '../fabric/simulated-fabric.ts';
 import type { RunningCluster } from '../lifecycle/running-cluster.ts';
 import type { InstalledServer, InstallFiles, InstallOptions } from '../options/install-options.ts';
 import { ClusterOptionsError } from '../options/options.ts';
+import { assertKubernetes } from '../options/without-kubernetes.ts';
 import { untilKnown } from './until-known.ts';
 
 interface ServiceName {

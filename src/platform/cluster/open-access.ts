@@ -1,11 +1,12 @@
 /** The address and credentials of a cluster that listens. */
-import { ClusterOptionsError } from '../../cluster/options/options-error.ts';
-import { needsKubernetes } from '../../cluster/options/without-kubernetes.ts';
+
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Access, contextName } from '../../cluster/access.ts';
 import type { ApiClient } from '../../cluster/api/api-client.ts';
 import type { CheckedOptions } from '../../cluster/options/options.ts';
+import { ClusterOptionsError } from '../../cluster/options/options-error.ts';
+import { needsKubernetes } from '../../cluster/options/without-kubernetes.ts';
 import type { ClusterIdentity } from '../../cluster/topology/identity.ts';
 import { balancerPath, listenHost, registryPath } from '../../cluster/topology/names.ts';
 import { formatKubeconfig, kubeconfig } from '../../kubernetes/http/kubeconfig.ts';
@@ -57,7 +58,14 @@ export function etcdOnlyAccess({ certificates, ports }: ClusterIdentity, etcd: A
     throw new ClusterOptionsError(needsKubernetes(name));
   };
   const kubeconfigFor = async (): Promise<string> => refuse('kubeconfigFor');
-  const access: Partial<Access> = { etcd, ports, authority: certificates.authority, machineUrl: null, registry: null, kubeconfigFor };
+  const access: Partial<Access> = {
+    etcd,
+    ports,
+    authority: certificates.authority,
+    machineUrl: null,
+    registry: null,
+    kubeconfigFor,
+  };
   // They are not enumerable, so that the rest can be copied and printed.
   for (const name of ['url', 'token', 'kubeconfigPath', 'config'] satisfies (keyof Access)[])
     Object.defineProperty(access, name, { get: () => refuse(`access.${name}`) });

@@ -10,7 +10,14 @@ import { ClusterOptionsError } from '../../cluster/options/options-error.ts';
 import type { DataFolder } from '../../cluster/topology/data-folder.ts';
 import type { ClusterIdentity } from '../../cluster/topology/identity.ts';
 import { MemberList } from '../../cluster/topology/member-list.ts';
-import { balancerPath, etcdPath, listenHost, machineOf, ownThread, registryPath } from '../../cluster/topology/names.ts';
+import {
+  balancerPath,
+  etcdPath,
+  listenHost,
+  machineOf,
+  ownThread,
+  registryPath,
+} from '../../cluster/topology/names.ts';
 import type { StarvationClock } from '../../waiting/starvation-clock.ts';
 import { persistentFolder, temporaryFolder } from '../data-directory/data-folder.ts';
 import type { EtcdClaim } from '../data-directory/etcd-claim.ts';
@@ -145,7 +152,9 @@ async function serve(cluster: RunningCluster, folder: DataFolder, clock: Starvat
   const endpoints = (): string[] =>
     roster.withPart('store').map((name) => `https://${listenHost}:${identity.ports[etcdPath(name)]}`);
   const etcd = options.serveEtcd ? await openEtcdAccess(folder.path, identity, endpoints) : null;
-  cluster.access = options.kubernetes ? { ...(await openAccess(options, folder.path, identity, cluster.api)), etcd } : etcdOnlyAccess(identity, etcd);
+  cluster.access = options.kubernetes
+    ? { ...(await openAccess(options, folder.path, identity, cluster.api)), etcd }
+    : etcdOnlyAccess(identity, etcd);
 }
 
 /**

@@ -43,7 +43,8 @@ export async function readTextFile(place: string | URL, bytesMax = textBytesMax)
 
 async function readAtMost(path: string, bytesMax: number): Promise<Buffer> {
   const mebibytes = (bytes: number): string => `${Math.ceil(bytes / 2 ** 20)} MiB`;
-  const tooLarge = (actual: string): Error => new Error(`expected at most ${mebibytes(bytesMax)}, but got ${actual}; split or shorten it`);
+  const tooLarge = (actual: string): Error =>
+    new Error(`expected at most ${mebibytes(bytesMax)}, but got ${actual}; split or shorten it`);
   const found = await stat(path);
   if (found.size > bytesMax) throw tooLarge(mebibytes(found.size));
   if (found.isFile()) return readFile(path);

@@ -1,11 +1,12 @@
 /** The option `kubernetes: false`, on threads and in simulation. */
-import { CommandLine } from '../../command.ts';
-import { restoreSnapshot } from '../../../src/cluster/recovery/files/restore-snapshot.ts';
+
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { firstValueFrom } from 'rxjs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { restoreSnapshot } from '../../../src/cluster/recovery/files/restore-snapshot.ts';
 import { Cluster, recoverDataDirectory, textOf } from '../../../src/index.ts';
+import { CommandLine } from '../../command.ts';
 import { client } from './model-actors.ts';
 
 describe.each([

@@ -238,7 +238,10 @@ export const clusterOptions = {
     flag: {
       usage: '--kubernetes',
       help: 'runs Kubernetes on the store (default)',
-      negation: { value: false, help: 'starts only the store replicas; with --serve-etcd, they act as an etcd cluster' },
+      negation: {
+        value: false,
+        help: 'starts only the store replicas; with --serve-etcd, they act as an etcd cluster',
+      },
     },
   },
   controllers: {

@@ -29,7 +29,9 @@ export function placesIn(text: string): Place {
     isSeq(node) ? node.items.map(mergedBy).toReversed().flat() : [...placeOf(node, node).children];
   const childrenOf = (node: unknown): readonly (readonly [string, Place])[] => {
     if (isMap(node))
-      return node.items.flatMap(({ key, value }) => (String(key) === '<<' ? mergedBy(value) : [[String(key), placeOf(value, key)]]));
+      return node.items.flatMap(({ key, value }) =>
+        String(key) === '<<' ? mergedBy(value) : [[String(key), placeOf(value, key)]],
+      );
     return isSeq(node) ? node.items.map((item, index) => [String(index), placeOf(item, item)]) : [];
   };
   const root = parsedDocument(withoutSeparators(text), lines)?.contents;
