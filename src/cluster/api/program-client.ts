@@ -28,7 +28,7 @@ export interface ProgramClientParts {
   /** Return the paths of the servers that accept connections, the preferred one first. */
   readonly replicas: () => readonly StoreRef[];
   readonly apiServers: () => readonly ApiServerRef[];
-  readonly settings: Pick<CheckedOptions, 'loadBalancer' | 'apiServer'>;
+  readonly settings: Pick<CheckedOptions, 'kubernetes' | 'loadBalancer' | 'apiServer'>;
 }
 
 const namespaces = { group: '', version: 'v1', resource: 'namespaces', isNamespaced: false };
@@ -41,11 +41,13 @@ export class ProgramClient {
   readonly parts: ApiClientParts;
   readonly #bridge: ClientBridge;
   readonly #fabric: Fabric;
+  readonly #hasKubernetes: boolean;
 
   constructor(parts: ProgramClientParts, options: ClientOptions) {
     const { bridge, fabric, environment, random, replicas, apiServers, settings } = parts;
     this.#bridge = new ClientBridge(bridge, fabric, options);
     this.#fabric = fabric;
+    this.#hasKubernetes = settings.kubernetes;
     this.parts = { bridge: this.#bridge, fabric, environment, random };
     const probeMs = options.place?.timeoutMs ?? 0;
     const probeReplica = (to: StoreRef): Promise<unknown> =>
@@ -76,7 +78,7 @@ export class ProgramClient {
   /** Sends the next requests to this master, as far as it has the servers for them. */
   prefer(master: string): void {
     this.store.prefer(storePath(master));
-    this.api.prefer(apiServerPath(master));
+    if (this.#hasKubernetes) this.api.prefer(apiServerPath(master));
   }
 
   get isPaused(): boolean {

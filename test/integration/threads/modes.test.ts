@@ -11,7 +11,7 @@ test.each([
   { registry: true },
   { simulated },
   { kubernetes: false },
-  { kubernetes: false, serveEtcd: true },
+  { kubernetes: false, serveEtcd: true, profile: 'kubernetes', mastersPerThread: 3 },
   { kubernetes: false, simulated },
 ])('with %j, each call works or says what it needs', async (options) => {
   const folder = mkdtempSync(join(tmpdir(), 'modes-'));
