@@ -18,6 +18,7 @@ export class ObserveCall implements StreamCall {
   #subscription: number | null = null;
   /** The revision of the leader's key that was sent last. */
   #reportedRevision = 0;
+  #hasRequest = false;
 
   constructor(call: number, store: StoreAccess, check: StreamCheck) {
     this.#call = call;
@@ -26,9 +27,10 @@ export class ObserveCall implements StreamCall {
   }
 
   received(bytes: Uint8Array): readonly Effect[] {
+    if (this.#hasRequest) return [];
+    this.#hasRequest = true;
     const request = tryDecode(leaderRequest, bytes);
     if (request === null) return [finish(this.#call, failures.malformed)];
-    if (this.#subscription !== null) return [];
     const query = contendersQuery(request.name);
     return this.#check(needsOf(query), (refusal) =>
       refusal === null ? this.#follow(query) : [finish(this.#call, refusal)],
@@ -50,9 +52,9 @@ export class ObserveCall implements StreamCall {
     return [];
   }
 
-  /** Does nothing: the client sends one request and then only reads. */
+  /** The client sends one request and then only reads. */
   finished(): readonly Effect[] {
-    return [];
+    return this.#hasRequest ? [] : [finish(this.#call, failures.noRequest)];
   }
 
   closed(): readonly Effect[] {

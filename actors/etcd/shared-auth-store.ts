@@ -61,6 +61,7 @@ export class SharedAuthStore {
       if ('code' in book) return then(book);
       const edited = edit(book);
       if ('code' in edited) return then(edited);
+      if (edited === book) return then(null);
       const value = encodeAuthStore({ ...edited, revision: book.revision + 1 });
       const isUnchanged = {
         type: 'modRevision',

@@ -1,8 +1,11 @@
 /** A stream that sends the whole state as a database file of etcd, followed by its hash. */
+
 import { concatBytes } from '../../src/base/bytes.ts';
 import { Sha256 } from '../../src/base/sha256.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { needsOfMethod } from '../../src/store/etcd/auth/permission.ts';
+import { isMessage } from '../../src/store/etcd/codec.ts';
+import { failures } from '../../src/store/etcd/failure.ts';
 import { snapshotResponse } from '../../src/store/etcd/maintenance-messages.ts';
 import { snapshotFile } from '../../src/store/etcd/snapshot-file.ts';
 import { type Backup, type BackupSteps, readBackup } from '../../src/store/replica/backup.ts';
@@ -25,6 +28,7 @@ export class SnapshotCall implements StreamCall {
   #blobs: Iterator<Uint8Array> | null = null;
   #leftBytes = 0;
   #isClosed = false;
+  #hasRequest = false;
 
   constructor(call: number, store: StoreAccess, check: StreamCheck) {
     this.#call = call;
@@ -32,7 +36,10 @@ export class SnapshotCall implements StreamCall {
     this.#check = check;
   }
 
-  received(): readonly Effect[] {
+  received(bytes: Uint8Array): readonly Effect[] {
+    if (this.#hasRequest) return [];
+    this.#hasRequest = true;
+    if (!isMessage(bytes)) return [finish(this.#call, failures.malformed)];
     return this.#check(needsOfMethod(snapshotMethod), (refusal) => {
       if (refusal !== null) return [finish(this.#call, refusal)];
       const steps = readBackup(this.#store.leader === null);
@@ -48,9 +55,9 @@ export class SnapshotCall implements StreamCall {
     return [grpc({ type: 'write', call: this.#call, bytes })];
   }
 
-  /** Does nothing: the client sends one request and then only reads. */
+  /** The client sends one request and then only reads. */
   finished(): readonly Effect[] {
-    return [];
+    return this.#hasRequest ? [] : [finish(this.#call, failures.noRequest)];
   }
 
   closed(): readonly Effect[] {

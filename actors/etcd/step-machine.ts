@@ -13,14 +13,16 @@ import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { Input } from '../../src/runtime/actor/input.ts';
 import type { GrpcEvent } from '../../src/runtime/ports/grpc-port.ts';
 import type { PasswordEvent } from '../../src/runtime/ports/password-port.ts';
-import { type Need, needsOf, needsOfMethod } from '../../src/store/etcd/auth/permission.ts';
+import { type Need, needsOf, needsOfMethod, reads } from '../../src/store/etcd/auth/permission.ts';
 import { callMethods, isForLearners, readCall } from '../../src/store/etcd/calls.ts';
-import type { Contest } from '../../src/store/etcd/concurrency.ts';
-import { failures } from '../../src/store/etcd/failure.ts';
+import { isMessage } from '../../src/store/etcd/codec.ts';
+import { type Contest, isConcurrency, relayed } from '../../src/store/etcd/concurrency.ts';
+import { type EtcdFailure, failures } from '../../src/store/etcd/failure.ts';
 import { memberChangeMethods } from '../../src/store/etcd/member-changes.ts';
 import { type PageStep, readPage } from '../../src/store/etcd/pages.ts';
 import type { StoreCall } from '../../src/store/etcd/store-call.ts';
-import type { LeaseId } from '../../src/store/mvcc/key-value.ts';
+import { prefixRange } from '../../src/store/mvcc/key-range.ts';
+import { type LeaseId, noLease } from '../../src/store/mvcc/key-value.ts';
 import { requestBytesMax } from '../../src/store/replica/limits.ts';
 import { AccessControl, authMethods, type Visitor } from './access-control.ts';
 import { finish, grpc } from './grpc-effects.ts';
@@ -212,24 +214,32 @@ function listenElsewhere(state: EtcdState, error: string): readonly Effect[] {
 
 function called(state: EtcdState, event: CalledEvent, visitor: Visitor): readonly Effect[] {
   const { call, method, bytes } = event;
+  if (!isMessage(bytes)) return [finish(call, failures.malformed)];
   if (state.store.isLearner && !isForLearners(method, bytes)) return [finish(call, failures.notForLearner)];
+  if (event.requiresLeader && state.store.leader === null) return [finish(call, failures.noLeader)];
   if (authMethods.includes(method)) return state.access.called(event, visitor);
   const read = ownMethods.includes(method) ? null : readCall(method, bytes);
-  if (read !== null && 'code' in read) return [finish(call, read)];
+  const end = (response: Uint8Array | EtcdFailure): readonly Effect[] => [
+    finish(call, isConcurrency(method) ? relayed(response) : response),
+  ];
+  if (read !== null && 'code' in read) return end(read);
   const needs = [...needsOfMethod(method), ...(read === null ? [] : needsOfCall(read))];
   state.checked.add(call);
   return state.access.check(visitor, needs, (refusal) => {
     if (!state.checked.delete(call)) return [];
-    if (refusal !== null) return [finish(call, refusal)];
+    if (refusal !== null) return end(refusal);
     if (method === moveLeaderMethod) return state.moves.called(call, bytes);
     if (read === null) return state.members.called(call, method, bytes);
     if ('join' in read) return state.contenders.called(call, read);
-    return [state.store.carryOut(read, (response) => [finish(call, response)])];
+    return [state.store.carryOut(read, end)];
   });
 }
 
 function needsOfCall(read: StoreCall | Contest): readonly Need[] {
   if ('request' in read) return needsOf(read.request);
+  // Without a lease, the contender's key is not known yet, and can be any key of the queue.
+  const range = prefixRange(`${read.name}/`);
+  if (read.lease === noLease) return [reads(range), { type: 'range', access: 'write', range }];
   return needsOf({ type: 'transaction', transaction: read.join(read.lease as LeaseId) });
 }
 

@@ -26,8 +26,6 @@ const makers: Readonly<Record<string, (call: number, store: StoreAccess, check: 
 /** The paths of the methods in gRPC. */
 export const streamMethods: readonly string[] = Object.keys(makers);
 
-/** The metadata of clients that want to be disconnected. */
-const leaderKey = 'hasleader';
 /** Three election timeouts of etcd. */
 const leaderlessMs = 3_000;
 export const leaderlessTimer = 'leaderless';
@@ -38,23 +36,22 @@ export class Streams {
   readonly #open = new Map<number, StreamCall>();
   /** The streams of clients that want to be disconnected if there is no leader. */
   readonly #dependent = new Set<number>();
-  /** True if there has been no leader for a while. Until then, a new stream can wait for the next one. */
-  #isLeaderless = false;
+  /** `lost` if there has been no leader for a while. Until then, a new stream can wait for the next one. */
+  #leader: 'known' | 'awaited' | 'lost' = 'known';
 
   constructor(store: StoreAccess, access: AccessControl) {
     this.#store = store;
     this.#access = access;
   }
 
-  opened({ call, method, metadata }: OpenedEvent, visitor: Visitor): readonly Effect[] {
-    const needsLeader = metadata[leaderKey] === 'true';
-    if (needsLeader && this.#isLeaderless) return [finish(call, failures.noLeader)];
+  opened({ call, method, requiresLeader }: OpenedEvent, visitor: Visitor): readonly Effect[] {
+    if (requiresLeader && this.#leader === 'lost') return [finish(call, failures.noLeader)];
     const make = makers[method];
     if (make === undefined) return [];
     const check: StreamCheck = (needs, then) =>
       this.#access.check(visitor, needs, (refusal) => (this.#open.has(call) ? then(refusal) : []));
     this.#open.set(call, make(call, this.#store, check));
-    if (needsLeader) this.#dependent.add(call);
+    if (requiresLeader) this.#dependent.add(call);
     return [];
   }
 
@@ -76,15 +73,18 @@ export class Streams {
 
   leaderChanged(): readonly Effect[] {
     if (this.#store.leader !== null) {
-      this.#isLeaderless = false;
+      this.#leader = 'known';
       return [{ type: 'cancelTimer', key: leaderlessTimer }];
     }
+    // Each failed election is a change, and must not restart the timer.
+    if (this.#leader !== 'known') return [];
+    this.#leader = 'awaited';
     return [{ type: 'timer', key: leaderlessTimer, afterMs: leaderlessMs }];
   }
 
   /** Ends the streams that require a leader. */
   leaderless(): readonly Effect[] {
-    this.#isLeaderless = true;
+    this.#leader = 'lost';
     return [...this.#dependent].map((call) => finish(call, failures.noLeader));
   }
 }

@@ -1,7 +1,7 @@
 /** Calls that wait until a lock is free, or until their candidate leads. */
 import { must } from '../../src/base/assert.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
-import type { Contest } from '../../src/store/etcd/concurrency.ts';
+import { type Contest, relayed } from '../../src/store/etcd/concurrency.ts';
 import { type EtcdFailure, failures } from '../../src/store/etcd/failure.ts';
 import { headerOf } from '../../src/store/etcd/header.ts';
 import { isLeaseId } from '../../src/store/etcd/lease-id.ts';
@@ -33,7 +33,7 @@ export class Waiters {
   }
 
   called(call: number, contest: Contest): readonly Effect[] {
-    if (!isLeaseId(contest.lease)) return [finish(call, failures.leaseNotFound)];
+    if (!isLeaseId(contest.lease)) return [finish(call, relayed(failures.leaseNotFound))];
     const contender: Contender = { call, contest, lease: contest.lease as LeaseId, subscription: null };
     this.#waiting.set(call, contender);
     if (contender.lease !== noLease) return [this.#enter(contender)];
@@ -109,7 +109,7 @@ export class Waiters {
 
   #end(contender: Contender, response: Uint8Array | EtcdFailure): readonly Effect[] {
     this.#waiting.delete(contender.call);
-    return [...this.#unwatch(contender), finish(contender.call, response)];
+    return [...this.#unwatch(contender), finish(contender.call, relayed(response))];
   }
 }
 

@@ -3,10 +3,11 @@
  * as fast as the client reads.
  */
 
+import { must } from '../../src/base/assert.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { reads } from '../../src/store/etcd/auth/permission.ts';
-import { type Draft, tryDecode } from '../../src/store/etcd/codec.ts';
-import { failures } from '../../src/store/etcd/failure.ts';
+import { type Draft, type MessageOf, tryDecode } from '../../src/store/etcd/codec.ts';
+import { failures, failureText } from '../../src/store/etcd/failure.ts';
 import { headerOf } from '../../src/store/etcd/header.ts';
 import { eventsReply, noWatch, watchOptionsOf } from '../../src/store/etcd/watch.ts';
 import {
@@ -41,6 +42,9 @@ export class WatchCall implements StreamCall {
   readonly #watches = new Map<number, Watch>();
   /** For each message that the client has not taken yet, the watch that gets credit for it. */
   readonly #unwritten: (Watch | null)[] = [];
+  readonly #requests: MessageOf<typeof watchRequest>[] = [];
+  #isCreating = false;
+  #isProceeding = false;
   #nextId = 0;
   #isProgressDue = false;
 
@@ -53,9 +57,28 @@ export class WatchCall implements StreamCall {
   received(bytes: Uint8Array): readonly Effect[] {
     const request = tryDecode(watchRequest, bytes);
     if (request === null) return [finish(this.#call, failures.malformed)];
-    if (request.create !== null) return this.#create(request.create);
-    if (request.cancel !== null) return this.#cancel(request.cancel.watchId);
-    return request.progress === null ? [] : [this.#askProgress()];
+    this.#requests.push(request);
+    return this.#proceed();
+  }
+
+  /** Takes the requests in order, and waits for each new watch, because clients match replies by their order. */
+  #proceed(): readonly Effect[] {
+    if (this.#isProceeding) return [];
+    this.#isProceeding = true;
+    const effects: Effect[] = [];
+    while (!this.#isCreating && this.#requests.length > 0) {
+      const { create, cancel, progress } = must(this.#requests.shift(), 'a request waits');
+      if (create !== null) effects.push(...this.#create(create));
+      else if (cancel !== null) effects.push(...this.#cancel(cancel.watchId));
+      else if (progress !== null) effects.push(this.#askProgress());
+    }
+    this.#isProceeding = false;
+    return effects;
+  }
+
+  #created(reply: Effect): readonly Effect[] {
+    this.#isCreating = false;
+    return [reply, ...this.#proceed()];
   }
 
   written(): readonly Effect[] {
@@ -68,8 +91,9 @@ export class WatchCall implements StreamCall {
     return [more, this.#askProgress()];
   }
 
+  /** Does nothing: a client that has no more requests still gets the events of its watches. */
   finished(): readonly Effect[] {
-    return [grpc({ type: 'end', call: this.#call })];
+    return [];
   }
 
   closed(): readonly Effect[] {
@@ -79,10 +103,11 @@ export class WatchCall implements StreamCall {
   }
 
   #create(request: WatchCreateRequest): readonly Effect[] {
+    this.#isCreating = true;
     const options = watchOptionsOf(request);
     if (typeof options === 'string') return this.#refuse(options);
     return this.#check([reads(options.range)], (refusal) =>
-      refusal === null ? this.#open(request, options) : this.#refuse(refusal.message),
+      refusal === null ? this.#open(request, options) : this.#refuse(failureText(refusal)),
     );
   }
 
@@ -101,7 +126,9 @@ export class WatchCall implements StreamCall {
   }
 
   #refuse(cancelReason: string): readonly Effect[] {
-    return [this.#write({ watchId: noWatch, created: true, canceled: true, cancelReason }, this.#store.revision)];
+    return this.#created(
+      this.#write({ watchId: noWatch, created: true, canceled: true, cancelReason }, this.#store.revision),
+    );
   }
 
   #chooseId(): number {
@@ -128,7 +155,7 @@ export class WatchCall implements StreamCall {
     switch (item.type) {
       case 'watching':
         watch.isCreated = true;
-        return [this.#write({ watchId, created: true }, item.revision, watch)];
+        return this.#created(this.#write({ watchId, created: true }, item.revision, watch));
       case 'events': {
         const { events, fragment, throughRevision } = item;
         // A fragment may end inside a revision, which is then not complete.

@@ -60,6 +60,8 @@ export type GrpcEvent =
       readonly call: number;
       readonly method: string;
       readonly credentials: GrpcCredentials;
+      /** The metadata `hasleader`: the client would rather fail than wait at a member without a leader. */
+      readonly requiresLeader: boolean;
       readonly bytes: Uint8Array;
     }
   | {
@@ -67,8 +69,7 @@ export type GrpcEvent =
       readonly call: number;
       readonly method: string;
       readonly credentials: GrpcCredentials;
-      /** The metadata, by lower-case name. */
-      readonly metadata: Readonly<Record<string, string>>;
+      readonly requiresLeader: boolean;
     }
   /** `target` is the path and the query. */
   | { readonly type: 'requested'; readonly request: number; readonly method: string; readonly target: string }

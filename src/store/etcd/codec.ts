@@ -12,6 +12,8 @@ type Writer = protobuf.Writer;
 /** One field of a message. */
 export interface Field<Value> {
   readonly number: number;
+  /** Null if the field has several encodings. */
+  readonly wireType: number | null;
   readonly absent: Value;
   /** `before`: the value of this field so far. */
   readonly read: (reader: Reader, wireType: number, before: Value) => Value;
@@ -54,9 +56,12 @@ export function message<Message extends object>(
     while (reader.pos < end) {
       const tag = reader.uint32();
       const found = byNumber.get(tag >>> 3);
+      if (tag < 8 || (found?.field.wireType ?? tag & 7) !== (tag & 7))
+        throw new RangeError(`field ${tag >>> 3} cannot have the wire type ${tag & 7}`);
       if (found === undefined) reader.skipType(tag & 7);
       else values[found.name] = found.field.read(reader, tag & 7, values[found.name]);
     }
+    if (reader.pos > end) throw new RangeError('a field ends behind its message');
     return values as Message;
   };
   const write = (writer: Writer, values: Draft<Message>): void => {
@@ -84,6 +89,7 @@ export function message<Message extends object>(
 export function integer(number: number): Field<number> {
   return {
     number,
+    wireType: wireTypes.varint,
     absent: 0,
     read: (reader) => nearest(reader.int64()),
     write: (writer, value) => {
@@ -96,6 +102,7 @@ export function integer(number: number): Field<number> {
 export function exactInteger(number: number): Field<string> {
   return {
     number,
+    wireType: wireTypes.varint,
     absent: '0',
     read: (reader) => String(reader.int64()),
     write: (writer, value) => {
@@ -107,6 +114,7 @@ export function exactInteger(number: number): Field<string> {
 export function flag(number: number): Field<boolean> {
   return {
     number,
+    wireType: wireTypes.varint,
     absent: false,
     read: (reader) => reader.bool(),
     write: (writer, value) => {
@@ -118,6 +126,7 @@ export function flag(number: number): Field<boolean> {
 export function texts(number: number): Field<readonly string[]> {
   return {
     number,
+    wireType: wireTypes.bytes,
     absent: [],
     read: (reader, _wireType, before) => [...before, reader.string()],
     write: (writer, values) => {
@@ -129,6 +138,7 @@ export function texts(number: number): Field<readonly string[]> {
 export function bytes(number: number): Field<Uint8Array> {
   return {
     number,
+    wireType: wireTypes.bytes,
     absent: new Uint8Array(0),
     read: (reader) => reader.bytes(),
     write: (writer, value) => {
@@ -141,6 +151,7 @@ export function bytes(number: number): Field<Uint8Array> {
 export function key(number: number): Field<string> {
   return {
     number,
+    wireType: wireTypes.bytes,
     absent: '',
     read: (reader) => binaryText(reader.bytes()),
     write: (writer, value) => {
@@ -152,6 +163,7 @@ export function key(number: number): Field<string> {
 export function text(number: number): Field<string> {
   return {
     number,
+    wireType: wireTypes.bytes,
     absent: '',
     read: (reader) => reader.string(),
     write: (writer, value) => {
@@ -163,6 +175,7 @@ export function text(number: number): Field<string> {
 export function keys(number: number): Field<readonly string[]> {
   return {
     number,
+    wireType: wireTypes.bytes,
     absent: [],
     read: (reader, _wireType, before) => [...before, binaryText(reader.bytes())],
     write: (writer, values) => {
@@ -175,6 +188,7 @@ export function keys(number: number): Field<readonly string[]> {
 export function integers(number: number): Field<readonly number[]> {
   return {
     number,
+    wireType: null,
     absent: [],
     read: (reader, wireType, before) => {
       if (wireType !== wireTypes.bytes) return [...before, nearest(reader.int64())];
@@ -193,6 +207,7 @@ export function integers(number: number): Field<readonly number[]> {
 export function rangeEnd(number: number): Field<string | null> {
   return {
     number,
+    wireType: wireTypes.bytes,
     absent: null,
     read: (reader) => binaryText(reader.bytes()),
     write: (writer, value) => {
@@ -205,6 +220,7 @@ export function rangeEnd(number: number): Field<string | null> {
 export function nested<Message>(number: number, type: () => MessageType<Message>): Field<Message | null> {
   return {
     number,
+    wireType: wireTypes.bytes,
     absent: null,
     read: (reader) => readNested(reader, type()),
     write: (writer, value) => {
@@ -216,6 +232,7 @@ export function nested<Message>(number: number, type: () => MessageType<Message>
 export function repeated<Message>(number: number, type: () => MessageType<Message>): Field<readonly Message[]> {
   return {
     number,
+    wireType: wireTypes.bytes,
     absent: [],
     read: (reader, _wireType, before) => {
       // The list is changed in place. A copy for each message would take quadratic time.
@@ -264,4 +281,11 @@ export function tryDecode<Message>(type: MessageType<Message>, bytes: Uint8Array
   } catch {
     return null;
   }
+}
+
+const anyMessage = message({});
+
+/** Returns whether the bytes are a message of any type. */
+export function isMessage(bytes: Uint8Array): boolean {
+  return tryDecode(anyMessage, bytes) !== null;
 }

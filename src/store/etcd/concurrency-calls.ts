@@ -1,6 +1,5 @@
 /** The calls of the services Lock and Election that do not wait in a queue. */
 import { singleKey } from '../mvcc/key-range.ts';
-import type { LeaseId } from '../mvcc/key-value.ts';
 import { type Compare, type Operation, putOperation } from '../mvcc/transaction.ts';
 import { contendersQuery, oldestOf } from './concurrency.ts';
 import {
@@ -13,7 +12,7 @@ import {
 } from './concurrency-messages.ts';
 import { type EtcdFailure, failure, failures } from './failure.ts';
 import { headerOf } from './header.ts';
-import { isLeaseId } from './lease-id.ts';
+import { storedId } from './lease-id.ts';
 import { plainResponse } from './messages.ts';
 import { type CallReader, type StoreCall, storeCall } from './store-call.ts';
 
@@ -28,7 +27,7 @@ export const concurrencyCalls: Readonly<Record<string, CallReader>> = {
   },
   '/v3electionpb.Election/Proclaim': (bytes) => {
     const { leader, value } = proclaimRequest.decode(bytes);
-    return asLeader(leader, ({ key, lease }) => putOperation(key, value, { lease: lease as LeaseId }), notLeader);
+    return asLeader(leader, ({ key, lease }) => putOperation(key, value, { lease: storedId(lease) }), notLeader);
   },
   '/v3electionpb.Election/Resign': (bytes) => {
     const { leader } = resignRequest.decode(bytes);
@@ -57,8 +56,8 @@ function asLeader(
 ): StoreCall | EtcdFailure {
   if (leader === null) return noLeaderKey;
   if (leader.key === '') return failures.emptyKey;
-  if (!isLeaseId(leader.lease)) return failures.leaseNotFound;
-  const operand = Math.max(0, leader.revision);
+  // No key has a negative revision, or the greatest one.
+  const operand = leader.revision < 0 ? Number.MAX_SAFE_INTEGER : leader.revision;
   const proof = { type: 'createRevision', range: singleKey(leader.key), operator: '=', operand } as const;
   const call = transactionCall([proof], [operation(leader)]);
   return {

@@ -2,14 +2,14 @@
  * Locks and elections as etcd's server keeps them: each contender has a key under the name, with its own lease, and the
  * oldest key holds the lock, or leads. Models etcd client/v3/concurrency (mutex.go, election.go).
  */
-import { prefixRange } from '../mvcc/key-range.ts';
+import { prefixRange, singleKey } from '../mvcc/key-range.ts';
 import type { KeyValue, LeaseId } from '../mvcc/key-value.ts';
 import { putOperation, rangeQuery, type Transaction } from '../mvcc/transaction.ts';
 import type { Fence } from '../replica/recipes/election.ts';
 import { enqueue, lockKey } from '../replica/recipes/lock.ts';
 import type { StoreRequest } from '../replica/store-request.ts';
 import { campaignRequest, campaignResponse, lockRequest, lockResponse } from './concurrency-messages.ts';
-import { type EtcdFailure, failure } from './failure.ts';
+import { type EtcdFailure, failure, grpcCodes } from './failure.ts';
 import type { ResponseHeader } from './messages.ts';
 
 /** A request for a lock or for leadership. It is answered when the client has the lock or leads. */
@@ -48,6 +48,21 @@ export const contests: Readonly<Record<string, (bytes: Uint8Array) => Contest>> 
   },
 };
 
+/** Returns whether a method belongs to the service Lock or Election. */
+export function isConcurrency(method: string): boolean {
+  return method.startsWith('/v3');
+}
+
+/**
+ * Returns a response as these services pass it on. In etcd they are clients of the store, whose errors lose their code
+ * on the way. Errors of the connection and of the encoding keep it.
+ */
+export function relayed(response: Uint8Array | EtcdFailure): Uint8Array | EtcdFailure {
+  if (response instanceof Uint8Array) return response;
+  const keepsCode = response.code === grpcCodes.unavailable || response.code === grpcCodes.internal;
+  return keepsCode ? response : failure('unknown', response.message);
+}
+
 /** Returns the request that reads all contenders. */
 export function contendersQuery(name: string): StoreRequest & { readonly type: 'range' } {
   return { type: 'range', query: rangeQuery(prefixRange(`${name}/`)), serializable: false };
@@ -58,9 +73,10 @@ export function oldestOf(keyValues: readonly KeyValue[]): KeyValue | undefined {
   return keyValues.toSorted((left, right) => left.createRevision - right.createRevision)[0];
 }
 
-/** Like a lock, but the key has a value. A repeated campaign of the same client replaces it. */
+/** Like a lock, but the key has a value. A repeated campaign of the same client replaces it if it differs. */
 function candidacy(name: string, lease: LeaseId, value: Uint8Array): Transaction {
-  const { compares, failure: queue } = enqueue(name, lease);
-  const branch = [putOperation(lockKey(name, lease), value, { lease }), ...queue];
-  return { compares, success: branch, failure: branch };
+  const key = lockKey(name, lease);
+  const { failure: place } = enqueue(name, lease);
+  const isSame = { type: 'value', range: singleKey(key), operator: '=', operand: value } as const;
+  return { compares: [isSame], success: place, failure: [putOperation(key, value, { lease }), ...place] };
 }

@@ -67,6 +67,7 @@ export const failures = {
   noLeader: failure('unavailable', 'etcdserver: no leader'),
   leaderChanged: failure('unavailable', 'etcdserver: leader changed'),
   malformed: failure('internal', 'grpc: error unmarshalling request'),
+  noRequest: failure('unknown', 'EOF'),
   stopped: failure('unavailable', 'etcdserver: server stopped'),
   timedOut,
   noRootUser: failure('failedPrecondition', 'etcdserver: root user does not exist'),
@@ -114,4 +115,10 @@ const byStoreCode: Readonly<Record<StoreErrorCode, EtcdFailure>> = {
 /** Returns the error of etcd for an error of the store. */
 export function failureOf(code: StoreErrorCode): EtcdFailure {
   return byStoreCode[code];
+}
+
+/** Returns a failure as Go prints it. etcd's client compares the reason of a refused watch with this text. */
+export function failureText({ code, message }: EtcdFailure): string {
+  const [name = ''] = Object.entries(grpcCodes).find(([, number]) => number === code) ?? [];
+  return `rpc error: code = ${name.charAt(0).toUpperCase()}${name.slice(1)} desc = ${message}`;
 }

@@ -3,7 +3,7 @@ import type { LeaseId } from '../mvcc/key-value.ts';
 import { leaseTtlSecondsMin } from '../replica/limits.ts';
 import { failure, failures } from './failure.ts';
 import { headerOf } from './header.ts';
-import { isLeaseId } from './lease-id.ts';
+import { isLeaseId, storedId } from './lease-id.ts';
 import {
   leaseGrantRequest,
   leaseGrantResponse,
@@ -39,7 +39,7 @@ export const leaseCalls: Readonly<Record<string, CallReader>> = {
   },
   '/etcdserverpb.Lease/LeaseTimeToLive': (bytes) => {
     const { id, withKeys } = leaseTimeToLiveRequest.decode(bytes);
-    const request = { type: 'leaseTimeToLive', id: id as LeaseId, withKeys } as const;
+    const request = { type: 'leaseTimeToLive', id: storedId(id), withKeys } as const;
     const call = storeCall(request, 'leaseTimeToLive', leaseTimeToLiveResponse, (reply, identity) => ({
       header: headerOf(identity, reply.revision),
       id,
@@ -63,7 +63,7 @@ export const leaseCalls: Readonly<Record<string, CallReader>> = {
 
 /** Translates a keep-alive. For a lease that does not exist, the reply is a time of 0, not an error. */
 export function keepAliveCall(id: number): StoreCall {
-  const request = { type: 'leaseKeepAlive', id: id as LeaseId } as const;
+  const request = { type: 'leaseKeepAlive', id: storedId(id) } as const;
   const call = storeCall(request, 'leaseKept', leaseKeepAliveResponse, ({ revision, ttlSeconds }, identity) => ({
     header: headerOf(identity, revision),
     id,

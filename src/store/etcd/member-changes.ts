@@ -17,8 +17,15 @@ import {
 } from './maintenance-messages.ts';
 import { describeMembers } from './member-calls.ts';
 
-const readers: Readonly<Record<string, (bytes: Uint8Array) => MemberChange>> = {
-  '/etcdserverpb.Cluster/MemberAdd': (bytes) => ({ type: 'add', ...memberAddRequest.decode(bytes) }),
+const peerUrl = /^(http|unix)s?:\/\/[^\s/]*:\d*$/i;
+const badUrls = failure('invalidArgument', 'etcdserver: given member URLs are invalid');
+
+const readers: Readonly<Record<string, (bytes: Uint8Array) => MemberChange | EtcdFailure>> = {
+  '/etcdserverpb.Cluster/MemberAdd': (bytes) => {
+    const { peerUrls, isLearner } = memberAddRequest.decode(bytes);
+    const areValid = peerUrls.length > 0 && peerUrls.every((url) => peerUrl.test(url.trim()));
+    return areValid ? { type: 'add', peerUrls, isLearner } : badUrls;
+  },
   '/etcdserverpb.Cluster/MemberUpdate': (bytes) => {
     const { id, peerUrls } = memberUpdateRequest.decode(bytes);
     return { type: 'update', replica: id as ReplicaId, peerUrls };

@@ -3,7 +3,7 @@
  * twice, is not checked here. Models etcd server/etcdserver/api/v3rpc/key.go.
  */
 import { must } from '../../base/assert.ts';
-import type { LeaseId, Revision } from '../mvcc/key-value.ts';
+import type { Revision } from '../mvcc/key-value.ts';
 import {
   type Compare,
   type CompareOperator,
@@ -16,7 +16,7 @@ import { operationsPerTransactionMax } from '../replica/limits.ts';
 import { authKey } from './auth/auth-store.ts';
 import type { Draft } from './codec.ts';
 import { type EtcdFailure, failures } from './failure.ts';
-import { isLeaseId } from './lease-id.ts';
+import { storedId } from './lease-id.ts';
 import type {
   CompareRequest,
   DeleteRangeRequest,
@@ -38,7 +38,7 @@ export function checkPut({ key, value, lease, ignoreValue, ignoreLease }: PutReq
   if (key === authKey) return failures.permissionDenied;
   if (ignoreValue && value.length > 0) return failures.valueProvided;
   if (ignoreLease && lease !== 0) return failures.leaseProvided;
-  return isLeaseId(lease) ? null : failures.leaseNotFound;
+  return null;
 }
 
 export function checkDeleteRange({ key }: DeleteRangeRequest): EtcdFailure | null {
@@ -74,22 +74,43 @@ export function transactionOf({ compares, success, failure }: TransactionRequest
 }
 
 export function putOf({ key, value, lease, previous, ignoreValue, ignoreLease }: PutRequest): Operation {
-  return putOperation(key, value, { lease: lease as LeaseId, previous, ignoreValue, ignoreLease });
+  return putOperation(key, value, { lease: storedId(lease), previous, ignoreValue, ignoreLease });
 }
 
 export function deleteRangeOf(request: DeleteRangeRequest): Operation {
   return { type: 'deleteRange', range: keyRangeOf(request), previous: request.previous };
 }
 
+type Outcome = { readonly succeeded: boolean; readonly results: readonly OperationResult[] };
+/** Returns the revision in the header of a result. It is called for the results in order. */
+type RevisionOf = (result: OperationResult) => number;
+
 /** Returns the reply without its header to a request that was carried out at `revision`. */
 export function transactionReply(
-  { success, failure }: TransactionRequest,
-  { succeeded, results }: { readonly succeeded: boolean; readonly results: readonly OperationResult[] },
+  request: TransactionRequest,
+  outcome: Outcome,
   revision: Revision,
+): Draft<TransactionResponse> {
+  let isBeforeWrite = outcome.results.some(hasWritten);
+  return branchReply(request, outcome, (result) => {
+    if (result.type !== 'transaction' && hasWritten(result)) isBeforeWrite = false;
+    return isBeforeWrite ? revision - 1 : revision;
+  });
+}
+
+function hasWritten(result: OperationResult): boolean {
+  if (result.type === 'transaction') return result.results.some(hasWritten);
+  return result.type === 'put' || (result.type === 'deleteRange' && result.deleted > 0);
+}
+
+function branchReply(
+  { success, failure }: TransactionRequest,
+  { succeeded, results }: Outcome,
+  revisionOf: RevisionOf,
 ): Draft<TransactionResponse> {
   const operations = succeeded ? success : failure;
   const responses = results.map((result, index) =>
-    operationReply(must(operations[index], 'a result has its operation'), result, revision),
+    operationReply(must(operations[index], 'a result has its operation'), result, revisionOf),
   );
   return { succeeded, responses };
 }
@@ -104,9 +125,9 @@ function operationOf({ range, put, deleteRange, transaction }: RequestOperation)
 function operationReply(
   operation: RequestOperation,
   result: OperationResult,
-  revision: Revision,
+  revisionOf: RevisionOf,
 ): Draft<ResponseOperation> {
-  const header = { revision };
+  const header = { revision: revisionOf(result) };
   switch (result.type) {
     case 'put':
       return { put: { header, previous: result.previous } };
@@ -116,7 +137,7 @@ function operationReply(
       return { range: { header, ...rangeReply(must(operation.range, 'a range was asked for'), result.range) } };
     case 'transaction': {
       const asked = must(operation.transaction, 'a transaction was asked for');
-      return { transaction: { header: {}, ...transactionReply(asked, result, revision) } };
+      return { transaction: { header: {}, ...branchReply(asked, result, revisionOf) } };
     }
   }
 }

@@ -14,7 +14,7 @@ export const noWatch = -1;
 export function watchOptionsOf(request: WatchCreateRequest): WatchOptions | string {
   if (request.startRevision < 0) return failures.compacted.message;
   const range = watchedRange(request);
-  if (range.end !== null && range.end <= range.start) return 'mvcc: watcher range is empty';
+  if (request.rangeEnd && range.end !== null && range.end <= range.start) return 'mvcc: watcher range is empty';
   return {
     range,
     startRevision: revisionOf(request.startRevision),

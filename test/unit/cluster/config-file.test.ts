@@ -1,5 +1,5 @@
 /** Config files: what they give, where their errors point, and their schema. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -136,4 +136,18 @@ test.each([
   ['x', undefined],
 ])('the nearest name to %s is %s', (given, nearest) => {
   expect(nearestName(given, ['masters', 'nodes', 'nodeGroups', 'name', 'dataDirectory'])).toBe(nearest);
+});
+
+test('a map overrides the keys that it has merged, but repeats none of its own', async () => {
+  const base = 'machines:\n  - &a { zone: east, labels: { version: 1.10 } }\n  - &b { <<: *a, zone: west }\n  - ';
+  const { machines } = await read(`${base}{ <<: [*b, *a] }`);
+  expect(machines).toEqual(['east', 'west', 'west'].map((zone) => ({ zone, labels: { version: '1.10' } })));
+  expect(await refusal(`${base}{ <<: *a, zone: b, zone: c }`)).toContain('line 4: key "zone" already set');
+  expect(await refusal(`${base}{ zone: b, <<: *a }`)).toContain('line 4: the merge replaces the key "zone"');
+});
+
+test('a large file is refused by its size, whatever it contains', async () => {
+  writeFileSync(path, '');
+  truncateSync(path, 9 * 2 ** 20);
+  await expect(readConfig(path, nodeEnvironment, (written) => written)).rejects.toThrow('at most 8 MiB, but got 9 MiB');
 });

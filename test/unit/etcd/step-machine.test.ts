@@ -39,11 +39,11 @@ class Conversation {
   effects: readonly Effect[] = [];
   readonly #state = etcdMachine.init(args, {} as ActorContext);
 
-  constructor(metadata: Readonly<Record<string, string>> = {}) {
+  constructor(requiresLeader = false) {
     this.feed({ type: 'started' });
     this.lead(1);
     this.changeBook(null);
-    this.happen({ type: 'opened', call: 1, method: '/etcdserverpb.Watch/Watch', credentials: anybody, metadata });
+    this.happen({ type: 'opened', call: 1, method: '/etcdserverpb.Watch/Watch', credentials: anybody, requiresLeader });
   }
 
   feed(input: InputBody<never>): void {
@@ -153,10 +153,12 @@ test('a stream ends with its replica, so that the client continues elsewhere', (
 });
 
 test('a client that requires a leader is disconnected when there has been none for a while', () => {
-  const [patient, other] = [new Conversation(), new Conversation({ hasleader: 'true' })];
+  const [patient, other] = [new Conversation(), new Conversation(true)];
   for (const talk of [patient, other]) {
     talk.lead(0);
     expect(talk.effects).toContainEqual({ type: 'timer', key: 'leaderless', afterMs: 3_000 });
+    talk.lead(0);
+    expect(talk.effects).not.toContainEqual(expect.objectContaining({ key: 'leaderless' }));
     talk.feed({ type: 'timer', key: 'leaderless' });
   }
   expect([patient.failures, other.failures]).toEqual([[], ['etcdserver: no leader']]);
@@ -164,9 +166,9 @@ test('a client that requires a leader is disconnected when there has been none f
 
 test('a client that comes during an election waits for the next leader, as its former master may have led', () => {
   const talk = new Conversation();
-  const metadata = { hasleader: 'true' };
+  const requiresLeader = true;
   const open = (call: number): void =>
-    talk.happen({ type: 'opened', call, method: '/etcdserverpb.Watch/Watch', credentials: anybody, metadata });
+    talk.happen({ type: 'opened', call, method: '/etcdserverpb.Watch/Watch', credentials: anybody, requiresLeader });
   talk.lead(0);
   open(2);
   expect(talk.failures).toEqual([]);

@@ -48,7 +48,7 @@ export class GrpcCall {
     this.#stream.on('data', (chunk: Buffer) => {
       const length = this.#isOver ? null : reader.take(chunk);
       if (length !== null)
-        this.fail(statusCodes.resourceExhausted, `Received message larger than max (${length} vs ${bytesMax})`);
+        this.fail(statusCodes.resourceExhausted, `grpc: received message larger than max (${length} vs. ${bytesMax})`);
     });
     // A stream that the client has reset also ends.
     this.#stream.on('end', () => this.#isOver || this.#stream.closed || onFinished());

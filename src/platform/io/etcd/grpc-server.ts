@@ -4,21 +4,16 @@
  */
 
 import { createServer as createHttpServer, type IncomingMessage, type ServerResponse } from 'node:http';
-import {
-  createServer as createHttp2Server,
-  type IncomingHttpHeaders,
-  type ServerHttp2Session,
-  type ServerHttp2Stream,
-} from 'node:http2';
+import type { IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
 import { createServer as createTlsServer, type TLSSocket, type Server as TlsServer } from 'node:tls';
 import { unreachable } from '../../../base/assert.ts';
 import type { Port } from '../../../runtime/actor/port.ts';
 import type { GrpcCommand, GrpcEvent } from '../../../runtime/ports/grpc-port.ts';
 import { readByStream } from '../../nodejs/sockets/http1-servers.ts';
-import { readInPieces } from '../../nodejs/sockets/http2-servers.ts';
 import { listenAt, OpenSockets } from '../listening.ts';
 import { organizationsOf } from '../organizations.ts';
 import { GrpcCall, statusCodes } from './grpc-call.ts';
+import { createSessionServer } from './session-server.ts';
 
 type ListenCommand = Extract<GrpcCommand, { type: 'listen' }>;
 
@@ -27,9 +22,6 @@ interface Peer {
   readonly isAdmitted: boolean;
   readonly commonName: string | null;
 }
-
-/** The memory of a session includes the replies that wait to be sent, and a range can have any size. */
-const sessionOptions = { maxSessionMemory: Number.MAX_SAFE_INTEGER };
 
 export function openGrpcServer(emit: (event: GrpcEvent) => void): Port<GrpcCommand> {
   const server = new GrpcServer(emit);
@@ -131,7 +123,7 @@ class GrpcServer {
       isAdmitted: organizationsOf(subject).includes(command.group),
       commonName: typeof name === 'string' ? name : null,
     };
-    const server = readInPieces(createHttp2Server(sessionOptions)).on('session', (session) => {
+    const server = createSessionServer().on('session', (session) => {
       this.#sessions.add(session);
       session.on('close', () => this.#sessions.delete(session));
       session.on('stream', (stream, headers) => this.#serve(stream, headers, peer, command));
@@ -153,18 +145,22 @@ class GrpcServer {
     const open = new GrpcCall(stream, headers, () => this.#close(call));
     const isUnary = command.calls.includes(method);
     if (!isUnary && !command.streams.includes(method))
-      return open.fail(statusCodes.unimplemented, `The server does not implement the method ${method}`);
+      return open.fail(
+        statusCodes.unimplemented,
+        method.replace(/^\/?(.*)\/(.*)$/, 'unknown method $2 for service $1'),
+      );
     if (!peer.isAdmitted) return open.fail(statusCodes.permissionDenied, 'etcdserver: permission denied');
     const token = headers['token'] ?? headers.authorization;
     const credentials = { token: token === undefined ? null : String(token), commonName: peer.commonName };
+    const requiresLeader = headers['hasleader'] === 'true';
     if (isUnary) {
       return open.readOne(command.messageBytesMax, (bytes) => {
         this.#calls.set(call, open);
-        this.#tell({ type: 'called', call, method, credentials, bytes });
+        this.#tell({ type: 'called', call, method, credentials, requiresLeader, bytes });
       });
     }
     this.#calls.set(call, open);
-    this.#tell({ type: 'opened', call, method, credentials, metadata: metadataOf(headers) });
+    this.#tell({ type: 'opened', call, method, credentials, requiresLeader });
     open.read(
       command.messageBytesMax,
       (bytes) => this.#tell({ type: 'received', call, bytes }),
@@ -175,9 +171,4 @@ class GrpcServer {
   #close(call: number): void {
     if (this.#calls.delete(call)) this.#tell({ type: 'closed', call });
   }
-}
-
-function metadataOf(headers: IncomingHttpHeaders): Record<string, string> {
-  const named = Object.entries(headers).filter(([name]) => !name.startsWith(':'));
-  return Object.fromEntries(named.map(([name, value]) => [name, String(value)]));
 }

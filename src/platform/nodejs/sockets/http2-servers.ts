@@ -17,7 +17,7 @@ type Listener = (...args: unknown[]) => void;
 /**
  * Protects the sessions of a server against the end of its thread. Must be called before the server gets connections.
  */
-export function readInPieces<S extends Server>(server: S, describe = describeAs): S {
+export function readInPieces<S extends Server>(server: S, describe = describeAs, onReset?: (id: number) => void): S {
   const event = 'setSecureContext' in server ? 'secureConnection' : 'connection';
   // The listener of Node.js that creates a session for a connection.
   const accept = must(server.listeners(event)[0], 'a server of HTTP/2 takes connections') as Listener;
@@ -31,7 +31,7 @@ export function readInPieces<S extends Server>(server: S, describe = describeAs)
     // Node.js does this for the sockets that it reads itself. Otherwise each small answer can take 40 ms.
     socket.setNoDelay(true);
     server.prependOnceListener('session', (session) => describe(session, socket));
-    accept.call(server, new PieceSocket(socket));
+    accept.call(server, new PieceSocket(socket, new Http2Cutter(onReset)));
   });
   return server;
 }
@@ -48,9 +48,10 @@ export function readAllInPieces(): void {
 /** A socket without a native handle, as the HTTP/2 module accepts it. It has the data of the real socket, in pieces. */
 class PieceSocket {
   readonly #socket: Socket;
-  readonly #cutter = new Http2Cutter();
+  readonly #cutter: Http2Cutter;
 
-  constructor(socket: Socket) {
+  constructor(socket: Socket, cutter: Http2Cutter) {
+    this.#cutter = cutter;
     this.#socket = socket;
   }
 

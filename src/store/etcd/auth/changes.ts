@@ -26,7 +26,7 @@ export const bookChanges: Readonly<Record<string, (bytes: Uint8Array) => BookCha
       if (user === undefined) return failures.noRootUser;
       return isRoot(user) ? { ...book, isEnabled: true } : failures.noRootRole;
     }),
-  '/etcdserverpb.Auth/AuthDisable': () => change((book) => ({ ...book, isEnabled: false })),
+  '/etcdserverpb.Auth/AuthDisable': () => change((book) => (book.isEnabled ? { ...book, isEnabled: false } : book)),
   '/etcdserverpb.Auth/UserAdd': (bytes) => {
     const { name, password, options } = userAddRequest.decode(bytes);
     return {

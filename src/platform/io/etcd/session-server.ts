@@ -1,0 +1,31 @@
+/**
+ * The HTTP/2 server for one connection of a gRPC client. Each cancelled call resets a stream, and Node.js closes a
+ * connection after 1,000 resets. That limit is meant for anonymous clients, whereas these have shown a certificate.
+ */
+import { constants, createServer, type Http2Server, type Http2Stream } from 'node:http2';
+import { setTimeout } from '../../../waiting/real-timers.ts';
+import { readInPieces } from '../../nodejs/sockets/http2-servers.ts';
+
+const options = {
+  // The memory of a session includes the replies that wait to be sent, and a range can have any size.
+  maxSessionMemory: Number.MAX_SAFE_INTEGER,
+  streamResetBurst: 2 ** 31 - 1,
+  streamResetRate: 2 ** 31 - 1,
+};
+
+const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
+/** Earlier versions lack the two options. There the resets bypass the session, and the server closes the streams. */
+const hasResetOptions = major > 22 || (major === 22 && minor >= 10);
+
+export function createSessionServer(): Http2Server {
+  const server = createServer(options);
+  if (hasResetOptions) return readInPieces(server);
+  const streams = new Map<number | undefined, Http2Stream>();
+  server.on('stream', (stream) => {
+    const { id } = stream;
+    streams.set(id, stream);
+    stream.on('close', () => streams.delete(id));
+  });
+  // The frames before the reset, which may open its stream, have not reached the session yet.
+  return readInPieces(server, undefined, (id) => setTimeout(() => streams.get(id)?.close(constants.NGHTTP2_CANCEL), 0));
+}

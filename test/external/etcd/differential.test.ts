@@ -1,0 +1,61 @@
+/** Sends the same gRPC calls to a real etcd and to the masters. Each difference must be a row of the manual. */
+import { readFileSync } from 'node:fs';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { authMethods } from '../../../actors/etcd/access-control.ts';
+import { streamMethods } from '../../../actors/etcd/streams.ts';
+import { Cluster } from '../../../src/index.ts';
+import { callMethods } from '../../../src/store/etcd/calls.ts';
+import { memberChangeMethods } from '../../../src/store/etcd/member-changes.ts';
+import { Client } from './differential/client.ts';
+import { methods } from './differential/methods.ts';
+import { lostLeader, scenarios } from './differential/scenarios.ts';
+import { EtcdServers, hasEtcd } from './etcd-servers.ts';
+
+/** Returns the step and both outcomes of each row that the manual has for a scenario. */
+function listed(scenario: string): string[][] {
+  const lines = readFileSync('docs/reference/etcd-api.md', 'utf8').split('\n');
+  const rows = lines.map((line) => line.split('|').map((cell) => cell.trim().replaceAll('`', '')));
+  return rows.filter((row) => row[1] === scenario).map((row) => row.slice(2, 5));
+}
+
+test('every method that is served is compared', () => {
+  const served = [...callMethods, ...authMethods, ...streamMethods, ...memberChangeMethods];
+  expect(Object.values(methods).map(({ path }) => path)).toEqual(expect.arrayContaining(served));
+});
+
+async function startBoth(masters: number) {
+  const etcd = await EtcdServers.start(masters, { hasTls: true, flags: ['--bcrypt-cost=4'] });
+  const cluster = await Cluster.start({ kubernetes: false, serveEtcd: true, masters, profile: 'kubernetes' });
+  const { endpoints, caFile, certFile, keyFile } = cluster.access.etcd;
+  const [ca, cert, key] = [caFile, certFile, keyFile].map((file) => readFileSync(file));
+  return {
+    [Symbol.asyncDispose]: () => Promise.all([etcd[Symbol.asyncDispose](), cluster.stop()]),
+    async compare(name: string, scenario: typeof lostLeader): Promise<void> {
+      const theirs = new Client(etcd.endpoints[0], etcd.tls);
+      const ours = new Client(endpoints[0], { ca, cert, key });
+      await Promise.all([
+        scenario(theirs, () => etcd.kill(1)).finally(() => theirs.close()),
+        scenario(ours, () => cluster.kill('master-1')).finally(() => ours.close()),
+      ]);
+      const steps = theirs.transcript.map(([step, outcome], index) => [step, outcome, ours.transcript[index]?.[1]]);
+      expect(steps.filter(([, expected, actual]) => expected !== actual)).toEqual(listed(name));
+      expect(ours.transcript).toHaveLength(steps.length);
+    },
+  };
+}
+
+describe.runIf(hasEtcd)('the replies are those of etcd', { timeout: 600_000 }, () => {
+  let single: Awaited<ReturnType<typeof startBoth>>;
+
+  beforeAll(async () => {
+    single = await startBoth(1);
+  });
+  afterAll(() => single?.[Symbol.asyncDispose]());
+
+  test.each(Object.entries(scenarios))('%s', (name, scenario) => single.compare(name, scenario));
+
+  test('lostLeader', async () => {
+    await using pair = await startBoth(2);
+    await pair.compare('lostLeader', lostLeader);
+  });
+});
