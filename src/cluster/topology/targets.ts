@@ -24,14 +24,17 @@ export function findTarget(table: ThreadTable, name: string): MemberTarget | und
   if (actor !== undefined && isSharedThread(actor.thread))
     return { type: 'actors', thread: actor.thread, paths: [name] };
   const ofMember = table.threadsOf(name);
-  if (ofMember.length > 0) return { type: 'threads', threads: ofMember };
+  // A master on a shared thread can have a thread for etcd's API, which follows its store; see `fronts`.
+  const storeThread = table.actorAt(`${name}/store`)?.thread;
+  const isSharing = storeThread !== undefined && memberOf(storeThread.name) !== name;
+  if (ofMember.length > 0 && !isSharing) return { type: 'threads', threads: ofMember };
   const named = table.threads.get(name);
   if (named !== undefined) return { type: 'threads', threads: [named] };
   const [member = '', part = ''] = name.split('/');
   const parts = new Set((threadParts[part] ?? []).map((each) => `${member}/${each}`));
   const isMeant = (path: string): boolean => path === name || memberOf(path) === name || parts.has(path);
   const meant = table.actorsOf(member).filter(({ plan }) => isMeant(plan.path));
-  const thread = meant[0]?.thread;
+  const thread = storeThread ?? meant[0]?.thread;
   if (thread === undefined) return undefined;
   const paths = meant.filter((each) => each.thread === thread).map(({ plan }) => plan.path);
   return paths.length === table.countOn(thread.name)
