@@ -220,7 +220,7 @@ describe('a gRPC client', () => {
     const call = client.call('Maintenance/Downgrade', [rangeRequest, {}], rangeResponse);
     await expect(call).rejects.toMatchObject({
       code: 12,
-      details: expect.stringContaining('/etcdserverpb.Maintenance/Downgrade'),
+      details: expect.stringContaining('unknown method Downgrade'),
     });
   });
 

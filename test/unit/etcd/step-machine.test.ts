@@ -117,10 +117,12 @@ test('a watch is answered when the store has begun it, and gets credit as the cl
 test('progress is reported only when no watch lags', () => {
   const talk = new Conversation();
   const id = talk.watch();
+  talk.item(id, watching);
+  // These use up the credit of the watch.
+  for (let count = 1; count < 16; count += 1) talk.item(id, { type: 'progress', revision: 6 as Revision });
   talk.ask({ progress: {} });
   talk.tellRevision(7);
-  expect(talk.answers).toEqual([]);
-  talk.item(id, watching);
+  expect(talk.answers).toHaveLength(16);
   talk.happen({ type: 'written', call: 1 });
   talk.tellRevision(8);
   expect(talk.answers.at(-1)).toMatchObject({ watchId: -1, header: { revision: 8 } });
@@ -140,8 +142,10 @@ test.each([
 ])('a watch of %j is refused, and the stream continues', (create, cancelReason) => {
   const talk = new Conversation();
   talk.ask({ create: { key: 'a', watchId: 3 } });
+  const [{ id }] = talk.effects;
   talk.ask({ create });
-  expect(talk.answers).toMatchObject([{ watchId: -1, created: true, canceled: true, cancelReason }]);
+  talk.item(id, watching);
+  expect(talk.answers).toMatchObject([{ watchId: 3 }, { watchId: -1, created: true, canceled: true, cancelReason }]);
   expect(talk.failures).toEqual([]);
 });
 
@@ -274,9 +278,12 @@ test('a refusal waits for the latest users and roles', () => {
   const roles = { reader: [{ access: 'read', key: 'a', rangeEnd: 'b' } as const] };
   const book = { ...emptyAuthStore, isEnabled: true, users, roles };
   talk.changeBook(book);
-  expect(talk.watch('a1')).toBeGreaterThan(0);
+  talk.item(talk.watch('a1'), watching);
+  expect(talk.answers.splice(0)).toMatchObject([{ created: true, canceled: false }]);
   expect(talk.watch('b1')).toBe(0);
   expect(talk.answers).toEqual([]);
   talk.tellBook(book);
-  expect(talk.answers).toMatchObject([{ canceled: true, cancelReason: 'etcdserver: permission denied' }]);
+  expect(talk.answers).toMatchObject([
+    { canceled: true, cancelReason: 'rpc error: code = PermissionDenied desc = etcdserver: permission denied' },
+  ]);
 });
