@@ -4,7 +4,7 @@ import type { GrpcCommand } from '../../src/runtime/ports/grpc-port.ts';
 import type { EtcdFailure } from '../../src/store/etcd/failure.ts';
 
 export function grpc(command: GrpcCommand): Effect {
-  return { type: 'io', port: 'grpc', command };
+  return { type: 'io', port: 'grpcServer', command };
 }
 
 /** Ends a call with its reply or with an error. */

@@ -8,5 +8,6 @@ import { etcdMachine } from './step-machine.ts';
 export const etcdRole = defineRole({
   name: 'etcd',
   machine: etcdMachine,
-  ports: { grpc: openGrpcServer, passwords: openPasswords },
+  // The host treats a port named `grpc` as a link to an external etcd, and applies faults to it.
+  ports: { grpcServer: openGrpcServer, passwords: openPasswords },
 });

@@ -57,7 +57,7 @@ interface EtcdState {
 
 /** The events of the ports. */
 interface EtcdEvents {
-  readonly grpc: GrpcEvent;
+  readonly grpcServer: GrpcEvent;
   readonly passwords: PasswordEvent;
 }
 

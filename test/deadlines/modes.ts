@@ -34,14 +34,16 @@ function expectedError(name: string, { kubernetes = true, simulated }: ClusterOp
   return unfulfilled.test(name) ? /Timed out after/ : null;
 }
 
-/** Resolves with a line for each call that ends otherwise, and for each actor that crashes. */
+/** Resolves with a line for each call that ends otherwise, and for each crash on threads. */
 export async function violationsOfMode(options: ClusterOptions, folder: string): Promise<string[]> {
   const all = { ...rowsOnThreads, ...rows };
   const names = [...Object.keys(all).filter((name) => !last.includes(name)), ...last];
   await using cluster = await start({ options: { nodes: options.kubernetes === false ? 0 : 1, ...options } });
   const given = { ...(await prepare(cluster)), folder };
   const found: string[] = [];
-  cluster.events$.subscribe((event) => /crashed/i.test(event.type) && found.push(JSON.stringify(event)));
+  // A subscription would let virtual time run while a call waits for a file.
+  if (!options.simulated)
+    cluster.events$.subscribe((event) => /crashed/i.test(event.type) && found.push(JSON.stringify(event)));
   for (const name of names) {
     const call = async (): Promise<unknown> => {
       const own = { ...given, ...(await preconditions[name]?.(cluster)), ...(await all[name].prepare?.(given)) };

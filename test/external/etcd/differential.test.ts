@@ -1,6 +1,6 @@
 /** Sends the same gRPC calls to a real etcd and to the masters. Each difference must be a row of the manual. */
 import { readFileSync } from 'node:fs';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { authMethods } from '../../../actors/etcd/access-control.ts';
 import { streamMethods } from '../../../actors/etcd/streams.ts';
 import { Cluster } from '../../../src/index.ts';
@@ -23,16 +23,20 @@ test('every method that is served is compared', () => {
   expect(Object.values(methods).map(({ path }) => path)).toEqual(expect.arrayContaining(served));
 });
 
+function clientOf(cluster: Cluster): Client {
+  const { endpoints, caFile, certFile, keyFile } = cluster.access.etcd;
+  const [ca, cert, key] = [caFile, certFile, keyFile].map((file) => readFileSync(file));
+  return new Client(endpoints[0], { ca, cert, key });
+}
+
 async function startBoth(masters: number) {
   const etcd = await EtcdServers.start(masters, { hasTls: true, flags: ['--bcrypt-cost=4'] });
   const cluster = await Cluster.start({ kubernetes: false, serveEtcd: true, masters, profile: 'kubernetes' });
-  const { endpoints, caFile, certFile, keyFile } = cluster.access.etcd;
-  const [ca, cert, key] = [caFile, certFile, keyFile].map((file) => readFileSync(file));
   return {
     [Symbol.asyncDispose]: () => Promise.all([etcd[Symbol.asyncDispose](), cluster.stop()]),
     async compare(name: string, scenario: typeof lostLeader): Promise<void> {
       const theirs = new Client(etcd.endpoints[0], etcd.tls);
-      const ours = new Client(endpoints[0], { ca, cert, key });
+      const ours = clientOf(cluster);
       await Promise.all([
         scenario(theirs, () => etcd.kill(1)).finally(() => theirs.close()),
         scenario(ours, () => cluster.kill('master-1')).finally(() => ours.close()),
@@ -58,4 +62,16 @@ describe.runIf(hasEtcd)('the replies are those of etcd', { timeout: 600_000 }, (
     await using pair = await startBoth(2);
     await pair.compare('lostLeader', lostLeader);
   });
+});
+
+test('a master that is cut off from the others still serves its clients', async () => {
+  await using cluster = await Cluster.start({ kubernetes: false, serveEtcd: true, masters: 2 });
+  const client = clientOf(cluster);
+  onTestFinished(() => client.close());
+  client.metadata = { hasleader: 'true' };
+  const read = () => client.ask('Range', { key: 'a', serializable: true });
+  await cluster.isolate('master-0');
+  await expect.poll(read, { timeout: 30_000 }).toBe('14 etcdserver: no leader');
+  await cluster.heal();
+  await expect.poll(read, { timeout: 30_000 }).toMatchObject({ count: 0 });
 });

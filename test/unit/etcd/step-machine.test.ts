@@ -57,7 +57,7 @@ class Conversation {
   }
 
   happen(event: GrpcEvent): void {
-    this.feed({ type: 'io', port: 'grpc', event });
+    this.feed({ type: 'io', port: 'grpcServer', event });
   }
 
   lead(leader: number): void {
@@ -261,7 +261,7 @@ test('if the port of an earlier start is taken, another one is used', () => {
   const state = etcdMachine.init({ ...args, port: 4000 }, {} as ActorContext);
   const stamp = { monotonicMs: 0 as MonotonicMs, wallMs: 0 as WallMs };
   const fail = (): readonly Effect[] =>
-    etcdMachine.step(state, { type: 'io', port: 'grpc', event: { type: 'failed', message: 'taken' }, ...stamp });
+    etcdMachine.step(state, { type: 'io', port: 'grpcServer', event: { type: 'failed', message: 'taken' }, ...stamp });
   expect(fail()).toMatchObject([{ level: 'warn' }, { type: 'io', command: { type: 'listen', port: 0 } }]);
   expect(fail()).toMatchObject([{ level: 'error' }]);
 });
