@@ -317,12 +317,9 @@ export class ApiClient {
         new Deadline(this.#fabric, Math.min(quotaStatusTimeoutMs, deadline?.remainingMs ?? Infinity)),
     };
     for (const object of await objectsToApply(manifest, environment.os)) {
-      try {
-        const info = await this.#kinds.find(findKindOf, object, deadline);
-        applied.push(await applyObject(object, { info, ...client }, options));
-      } catch (error) {
-        throw applyError(error, describeObject(object, manifest));
-      }
+      const kind = this.#kinds.find(findKindOf, object, deadline);
+      const result = kind.then((info) => applyObject(object, { info, ...client }, options));
+      applied.push(await result.catch((error) => Promise.reject(applyError(error, describeObject(object, manifest)))));
     }
     return applied;
   }
