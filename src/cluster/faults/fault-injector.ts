@@ -2,7 +2,7 @@
  * Injects the faults of a plan. Each fault is added to those that are already active, and ends independently of them.
  */
 
-import { InvariantError } from '../../base/assert.ts';
+import { InvariantError, must } from '../../base/assert.ts';
 import type { Random } from '../../base/random.ts';
 import { errorResponse } from '../../control-plane/apiserver/objects/calls/handler-result.ts';
 import { internalError } from '../../kubernetes/api/status-errors.ts';
@@ -177,6 +177,9 @@ export class FaultInjector {
       }
       case 'links':
         return this.#injectOnLinks(action, random);
+      case 'request':
+        // The request was disturbed while it was being sent.
+        return { targets: [must(action.sender, 'the sender of a request')], heal: async () => {} };
       case 'disk': {
         const targets = await this.#choose(action.targets, random);
         return onActors(targets, await this.#disturbDisks(targets, action));

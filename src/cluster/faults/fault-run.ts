@@ -6,7 +6,8 @@
  * If the cluster is forked during the run, the fork runs the rest of the plan. It goes through the same steps again,
  * with the record of what has already happened.
  */
-import { NEVER, type Observable, ReplaySubject, Subject, Subscription, skip, take, takeUntil } from 'rxjs';
+import { filter, NEVER, type Observable, ReplaySubject, Subject, Subscription, skip, take, takeUntil } from 'rxjs';
+import { must } from '../../base/assert.ts';
 import { Random } from '../../base/random.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { ClusterEvent } from '../events.ts';
@@ -178,16 +179,34 @@ export class FaultRun {
    */
   async #runAtMoments(step: PlannedStep, moment: Trigger): Promise<void> {
     const before = this.#rounds.get(step.index) ?? [];
-    const running = before.map((_, round) => this.#runFaults(step, round));
+    const running: Promise<void>[] = [];
+    let unfinished = 0;
+    const begin = (member: string | null = null): void => {
+      unfinished += 1;
+      const faults = this.#runFaults(step, running.length, member);
+      const finish = (): void => {
+        unfinished -= 1;
+      };
+      running.push(step.overlaps ? faults : faults.then(finish));
+    };
+    for (const { member } of before) begin(member);
+    let missed = `${moment.text} did not happen`;
     const reason = await new Promise<string>((done) => {
-      const moments$ = this.#sources
-        .occurrences$(moment)
-        .pipe(skip(before.length > 0 ? 0 : step.skip), take(momentsOf(step) - before.length), takeUntil(this.#over$));
-      const next = ({ member }: Occurrence): unknown => running.push(this.#runFaults(step, running.length, member));
+      const moments$ = this.#sources.occurrences$(moment).pipe(
+        skip(before.length > 0 ? 0 : step.skip),
+        filter(() => step.overlaps || unfinished === 0),
+        take(momentsOf(step) - before.length),
+        takeUntil(this.#over$),
+      );
+      const next = ({ member, disturb }: Occurrence): void => {
+        const prevented = step.action.type === 'request' ? must(disturb, 'a request')(step.action) : null;
+        if (prevented === null) begin(member);
+        else missed = prevented;
+      };
       moments$.subscribe({
         next,
         error: ({ message }: Error) => done(message),
-        complete: () => done(`${moment.text} did not happen`),
+        complete: () => done(missed),
       });
     });
     if (running.length === 0) this.#giveUp(step, reason);

@@ -47,12 +47,17 @@ export class AskTable {
   readonly #requests = new Map<number, Request>();
   /** For each asking thread: the local request by the ask number of that thread. */
   readonly #requestOf = new Map<string, Map<number, number>>();
-  #lastAsk = 0;
+  #lastAsk: number;
   #lastRequest = 0;
 
-  constructor(kernel: Kernel, faults: FaultPlane) {
+  constructor(kernel: Kernel, faults: FaultPlane, lastAsk = 0) {
     this.#faults = faults;
     this.#kernel = kernel;
+    this.#lastAsk = lastAsk;
+  }
+
+  get lastAsk(): number {
+    return this.#lastAsk;
   }
 
   ask(cell: Cell, effect: AskEffect): void {
@@ -156,7 +161,8 @@ export class AskTable {
 
   /** Handles the loss of a thread: asks to it fail, and asks from it are cancelled. */
   peerGone(peer: string): void {
-    for (const [askId, entry] of this.#outstanding) if (entry.peer === peer) this.#fail(askId, 'peerFailed');
+    for (const [askId, entry] of this.#outstanding)
+      if (entry.peer === peer) this.#kernel.inFlight.behind(entry.to, () => this.#fail(askId, 'peerFailed'));
     for (const askId of this.#requestOf.get(peer)?.keys() ?? []) this.receiveCancel(peer, askId);
     this.#requestOf.delete(peer);
   }

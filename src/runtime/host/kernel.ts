@@ -24,6 +24,8 @@ export interface Kernel {
     isRestarting(peer: string): boolean;
     isCut(from: string, to: string): boolean;
   };
+  /** See in-flight.ts. */
+  readonly inFlight: { behind(path: string, run: () => void): void };
   readonly thread: string;
   readonly stamp: ClockReading;
   cellAt(path: string): Cell | undefined;

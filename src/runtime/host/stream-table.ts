@@ -24,6 +24,7 @@ interface Subscription {
   readonly cell: Cell;
   readonly id: number;
   readonly peer: string;
+  readonly to: string;
   readonly send: Send;
   nextSequence: number;
 }
@@ -64,7 +65,7 @@ export class StreamTable {
       this.#kernel.deliver(cell, { type: 'ended', id: effect.id, reason: 'noSuchActor' });
       return;
     }
-    this.#subscriptions.set(subscription, { cell, id: effect.id, peer, send, nextSequence: 0 });
+    this.#subscriptions.set(subscription, { cell, id: effect.id, peer, to, send, nextSequence: 0 });
     cell.subscriptions.set(effect.id, subscription);
   }
 
@@ -171,7 +172,8 @@ export class StreamTable {
 
   peerGone(peer: string): void {
     for (const [subscription, entry] of this.#subscriptions) {
-      if (entry.peer === peer) this.#endSubscription(subscription, 'peerFailed');
+      if (entry.peer === peer)
+        this.#kernel.inFlight.behind(entry.to, () => this.#endSubscription(subscription, 'peerFailed'));
     }
     for (const subscription of this.#streamOf.get(peer)?.keys() ?? []) this.receiveUnsubscribe(peer, subscription);
     this.#streamOf.delete(peer);

@@ -3,10 +3,11 @@
  * message of an actor goes through `send`, even to an actor of the same thread. So all messages can be observed and
  * disturbed here.
  */
-import { must } from '../../base/assert.ts';
+import { assert, must } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import { TimerQueue } from '../../base/timer-queue.ts';
 import type { Overflow } from '../actor/effect.ts';
+import type { OwnedEnvelope } from './codec.ts';
 import type { DeadLetter } from './dead-letters.ts';
 import type { DirectoryView } from './directory.ts';
 import { type Envelope, isControl, isOrderedStatus, operation } from './envelope.ts';
@@ -23,6 +24,7 @@ export type Handling = 'control' | 'bounded' | Overflow;
 
 interface Delayed {
   readonly peer: string;
+  readonly from: string;
   /**
    * The link of a delayed message. The message is dropped if the link is replaced, because its ask number has another
    * meaning on the next link. Null for a tell, which is addressed to a path.
@@ -32,6 +34,15 @@ interface Delayed {
   readonly handling: Handling;
   /** For a tell: what it is called as a dead letter. */
   readonly letter: Omit<DeadLetter, 'reason'> | null;
+}
+
+/** A delayed message whose sender has died. */
+export interface InFlightMessage extends OwnedEnvelope {
+  /** The thread of the receiver, and the path of the sender. */
+  readonly peer: string;
+  readonly from: string;
+  /** The rest of its delay. */
+  readonly delayMs: number;
 }
 
 /** Both halves of the link to one thread. */
@@ -165,8 +176,8 @@ export class Transport {
       }
       const letter = envelope[0] === operation.tell ? { from, to, type: envelope[4].type } : null;
       const link = letter === null ? (this.#links.get(peer)?.outbound ?? null) : null;
-      if (twin !== null) this.#delayed.add(atMs, { peer, link, parcel: twin, handling, letter: null });
-      this.#delayed.add(atMs, { peer, link, parcel, handling, letter });
+      if (twin !== null) this.#delayed.add(atMs, { peer, from, link, parcel: twin, handling, letter: null });
+      this.#delayed.add(atMs, { peer, from, link, parcel, handling, letter });
       return 'taken';
     }
     if (twin !== null) this.#hand(peer, twin, handling);
@@ -205,6 +216,19 @@ export class Transport {
     }
     // Clearing a map allocates a new table, even if the map is empty.
     if (this.#releaseAtMs.size > 0 && this.#delayed.length === 0) this.#releaseAtMs.clear();
+  }
+
+  /** Removes the delayed messages of a simulated thread that has died. Returns those that can still arrive. */
+  takeInFlight(nowMs: MonotonicMs): readonly InFlightMessage[] {
+    assert(this.#othersPacking === this.#ownPacking, 'only messages in a shared heap outlive their thread');
+    const messages: InFlightMessage[] = [];
+    for (let atMs = this.#delayed.nextAtMs(); atMs !== undefined; atMs = this.#delayed.nextAtMs()) {
+      const { peer, from, link, parcel } = must(this.#delayed.takeDue(atMs), 'a delayed message');
+      const { envelope, length } = parcel as OwnedEnvelope;
+      const hasWay = envelope[0] === operation.tell || link === this.#links.get(peer)?.outbound;
+      if (hasWay && peer !== this.thread) messages.push({ peer, from, envelope, length, delayMs: atMs - nowMs });
+    }
+    return messages;
   }
 
   nextReleaseAtMs(): MonotonicMs | undefined {

@@ -265,7 +265,10 @@ export class WatchTable {
     for (const cell of interest.watchers) this.#tell(cell, path, interest);
   }
 
-  #tell(cell: Cell, path: string, { incarnation, status }: Interest): void {
-    this.#kernel.deliver(cell, { type: 'watched', path, incarnation, status });
+  #tell(cell: Cell, path: string, interest: Interest): void {
+    const { incarnation, status, watchers } = interest;
+    this.#kernel.inFlight.behind(path, () => {
+      if (watchers.has(cell)) this.#kernel.deliver(cell, { type: 'watched', path, incarnation, status });
+    });
   }
 }

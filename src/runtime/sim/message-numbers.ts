@@ -1,6 +1,8 @@
 /** Numbers all messages of a simulation, and tells when one was sent. Equal runs have equal numbers. */
+import { assert } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import { operation } from '../host/envelope.ts';
+import type { Disturbance } from '../host/faults.ts';
 import type { HostInspector, Inspector, SentMessage } from '../host/inspector.ts';
 
 export interface SimulatedTime {
@@ -14,8 +16,12 @@ export class MessageNumbers {
   readonly #inspector: Inspector | undefined;
   readonly #time: SimulatedTime;
   readonly #awaited = new Map<number, Set<() => void>>();
+  /** What the listeners have done to the current message. */
+  #fault: Disturbance | null = null;
   #last = 0;
-  /** Get each message when it is sent. They cannot change the run. */
+  /** Is called before the listeners, also if there are none. */
+  onSend: () => void = () => {};
+  /** Get each message when it is sent. They can change it only with `disturb`. */
   readonly listeners = new Set<(message: SentMessage) => void>();
   /** The messages that opened the current streams, by the subscriber's thread and id, for listeners that come late. */
   readonly subscriptions = new Map<string, SentMessage>();
@@ -43,15 +49,24 @@ export class MessageNumbers {
     return () => waiting.delete(run);
   }
 
+  /** Adds a fault to the message that the listeners are getting. */
+  disturb(number: number, fault: Disturbance): void {
+    assert(number === this.#last, 'a message is disturbed while it is sent', { number });
+    this.#fault = combined(fault, this.#fault);
+  }
+
   /** Returns the inspector for the host of a thread. */
   hostInspector(thread: string): HostInspector {
     const inspector = this.#inspector;
-    const sends: HostInspector['sends'] = (peer, from, to, envelope, planned) => {
+    const sends: HostInspector['sends'] = (peer, from, to, envelope, ofLink) => {
       const message = { number: this.#count(), atMs: this.#time.nowMs, thread, peer, from, to, envelope };
       if (envelope[0] === operation.subscribe) this.subscriptions.set(`${thread} ${envelope[4]}`, message);
       if (envelope[0] === operation.unsubscribe) this.subscriptions.delete(`${thread} ${envelope[1]}`);
       if (envelope[0] === operation.ended) this.subscriptions.delete(`${peer} ${envelope[1]}`);
+      this.onSend();
       for (const listener of this.listeners) listener(message);
+      const planned = combined(ofLink, this.#fault);
+      this.#fault = null;
       return inspector?.sends(message, planned) ?? planned;
     };
     if (inspector === undefined) return { sends };
@@ -71,4 +86,10 @@ export class MessageNumbers {
     }
     return this.#last;
   }
+}
+
+function combined(first: Disturbance, second: Disturbance | null): Disturbance {
+  if (second === null || first.copies === 0) return first;
+  const copies = second.copies === 1 ? first.copies : second.copies;
+  return { copies, delayMs: first.delayMs + second.delayMs, reorder: first.reorder || second.reorder };
 }

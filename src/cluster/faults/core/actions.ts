@@ -14,7 +14,17 @@ export interface LinkFault {
   readonly reorder?: number;
 }
 
+/** A fault of the one request that has triggered its step. */
+export interface RequestAction {
+  readonly type: 'request';
+  readonly copies: 1 | 2;
+  readonly delayMs: number;
+  /** Known once the request has been sent. */
+  readonly sender?: string;
+}
+
 export type PlannedAction =
+  | RequestAction
   | { readonly type: 'kill' | 'pause' | 'removeMasters'; readonly targets: Targets }
   /** The targets run for `runMs` in each period of `ofMs`. */
   | { readonly type: 'slow'; readonly targets: Targets; readonly runMs: number; readonly ofMs: number }
@@ -56,6 +66,7 @@ export function aimedAt(action: PlannedAction, member: string): PlannedAction {
     targets.map((each) =>
       each.type === 'concerned' ? { type: 'name', name: each.part === '' ? member : `${member}/${each.part}` } : each,
     );
+  if (action.type === 'request') return { ...action, sender: member };
   if (action.type === 'partition') return { ...action, groups: action.groups.map(named) };
   if (action.type === 'links') return { ...action, targets: named(action.targets), to: action.to && named(action.to) };
   return 'targets' in action ? { ...action, targets: named(action.targets) } : action;

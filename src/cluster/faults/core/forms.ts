@@ -18,7 +18,7 @@ import { stepTimesMax } from './limits.ts';
 import { faultMoments } from './plan.ts';
 import { type PodChoice, podsPattern, readPodChoice } from './pod-targets.ts';
 import { readTarget, type TargetChoice, targetPattern } from './targets.ts';
-import { readTrigger, triggerSchema } from './triggers.ts';
+import { readTrigger, requestForm, type Trigger, triggerSchema } from './triggers.ts';
 
 /** The form of one field. */
 export interface Form<Value> {
@@ -137,6 +137,18 @@ export function count(max: number): Form<number> {
 export const flag: Form<boolean> = form(trueOrFalse, { type: 'boolean' });
 const text: Form<string> = form(textMatching(/./s, 'a string'), { type: 'string', minLength: 1 });
 export const history = wordForm('the word history', ['history']);
+export const thatRequest = wordForm('the words that request', ['that request']);
+
+function requestTrigger(expected: string, pattern: RegExp): Form<Trigger | undefined> {
+  return form(textMatching(pattern, expected), { type: 'string', pattern: pattern.source }, readTrigger);
+}
+
+export const request = requestTrigger("a request such as 'any actor sends put seat/*'", requestForm);
+export const tell = requestTrigger(
+  "a tell such as 'any actor sends tell vote', because other requests are never duplicated",
+  /^(actor \S+|any actor) sends tell( [^]*)?$/,
+);
+
 /** In YAML, a version without quotes is a number. */
 const versions: readonly unknown[] = [...emulatedVersions, ...emulatedVersions.map(Number)];
 export const version: Form<string> = form(
@@ -163,12 +175,16 @@ export const timingFields = {
   at: moment,
   when: trigger,
   skip: numberForm('a non-negative integer', { type: 'integer', minimum: 0, maximum: 1_000_000_000 }),
+  overlap: flag,
   message: count(1_000_000_000),
   after: text,
   times: count(stepTimesMax),
   every: duration,
   within: duration,
 };
+
+/** Those of a step that hits `that request`, which cannot wait. */
+export const requestTimingFields = { name: text, skip: timingFields.skip, overlap: flag, times: timingFields.times };
 
 /** No step has both fields of such a pair. */
 export const exclusiveFields = [

@@ -6,7 +6,7 @@
 import { Random } from '../../../base/random.ts';
 import { emulatedVersions } from '../../../kubernetes/kinds/features/features.ts';
 import { mastersMax } from '../../options/core/control-plane.ts';
-import type { LinkFault, PlannedAction, Targets } from './actions.ts';
+import type { LinkFault, PlannedAction, RequestAction, Targets } from './actions.ts';
 import type { FaultEffects } from './effects.ts';
 import { controlPlane, interruption, nodeParts, storage } from './effects.ts';
 import * as forms from './forms.ts';
@@ -36,6 +36,8 @@ export interface FaultKind {
   readonly may: Fields;
   /** The targets for which the fault has no duration, so that it needs none of `needs`. */
   readonly instantFor?: forms.Form<unknown>;
+  /** The fields and the action for the target `that request`, if the fault can have it. */
+  readonly ofRequest?: { readonly needs: Fields; readonly action: (values: never) => RequestAction };
   /** Takes the parsed values of these fields. */
   readonly action: (subject: never, values: never) => PlannedAction;
   /** How often a search chooses this kind for each type of target. */
@@ -51,7 +53,7 @@ type Values<Of extends Fields> = {
 
 /** Gives `action` the types of the fields. Each fault that lasts can end early. */
 function kind<Subject, Needs extends Fields, May extends Fields>(
-  row: Pick<FaultKind, 'help' | 'weights' | 'draw' | 'excuses' | 'instantFor'> & {
+  row: Pick<FaultKind, 'help' | 'weights' | 'draw' | 'excuses' | 'instantFor' | 'ofRequest'> & {
     readonly subject: forms.Form<Subject>;
     readonly needs?: Needs;
     readonly may?: May;
@@ -95,7 +97,7 @@ function linkInside(target: string, random: Random): { readonly to?: string; rea
 
 function messageKind(
   name: 'drop' | 'duplicate' | 'reorder',
-  row: Pick<FaultKind, 'help' | 'weights' | 'excuses'>,
+  row: Pick<FaultKind, 'help' | 'weights' | 'excuses' | 'ofRequest'>,
 ): FaultKind {
   return kind({
     ...row,
@@ -175,6 +177,10 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     needs: { ...lasts, by: forms.durations },
     may: onLinks,
     action: (targets, values) => links(targets, values, { delayMinMs: values.by[0], delayMaxMs: values.by[1] }),
+    ofRequest: {
+      needs: { when: forms.request, by: forms.duration },
+      action: ({ by }: { readonly by: number }) => ({ type: 'request', copies: 1, delayMs: by }),
+    },
     weights: { master: 5, part: 2, node: 1, actor: 6 },
     draw: (delay, duration, random) => ({
       delay,
@@ -189,9 +195,10 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     weights: { master: 3, part: 2, node: 1, actor: 8 },
     excuses: { ...interruption, lostHeartbeats: controlPlane },
   }),
-  // For spawned actors, src/lab/fuzz/core/actor-faults.ts draws these two and `skewClock`.
+  // For spawned actors, rules.ts and actor-faults.ts in src/lab/fuzz/core draw these two and `skewClock`.
   duplicate: messageKind('duplicate', {
     help: 'duplicates one-way messages (tells)',
+    ofRequest: { needs: { when: forms.tell }, action: () => ({ type: 'request', copies: 2, delayMs: 0 }) },
     weights: { master: 2 },
     excuses: { lateWrites: storage },
   }),

@@ -3,8 +3,8 @@
 import type { PlannedAction } from './actions.ts';
 import { choicesOf } from './actions.ts';
 import type { Form } from './forms.ts';
-import { exclusiveFields, planFields, timingFields } from './forms.ts';
-import { type FaultName, faultKinds, faultNames } from './kinds.ts';
+import { exclusiveFields, planFields, requestTimingFields, thatRequest, timingFields } from './forms.ts';
+import { type FaultName, type Fields, faultKinds, faultNames } from './kinds.ts';
 import { planFaultsMax } from './limits.ts';
 import { FaultPlanError, shown } from './plan-error.ts';
 import type { Trigger } from './triggers.ts';
@@ -26,6 +26,8 @@ export interface PlannedStep {
   readonly times: number;
   /** The number of occurrences of its trigger that the step ignores. */
   readonly skip: number;
+  /** False if the step ignores its trigger while its previous fault lasts. */
+  readonly overlaps: boolean;
   /** The time between two faults. Null if the step does not repeat by time. */
   readonly everyMs: number | null;
   /** The faults begin at random times within this time. Null if their times are not random. */
@@ -85,13 +87,18 @@ function objectAt(value: unknown, path: string): Values {
 function parseStep(step: Values, index: number, names: readonly unknown[]): PlannedStep {
   const path = `steps[${index}]`;
   const fault = faultOf(step, path);
-  const { subject, needs, may, instantFor, action } = faultKinds[fault];
+  const { subject, needs, may, instantFor, ofRequest, action } = faultKinds[fault];
+  if (ofRequest !== undefined && thatRequest.check(step[fault]) === null) {
+    const allowed = { ...requestTimingFields, [fault]: thatRequest, ...ofRequest.needs };
+    const given = readFields(step, path, allowed, Object.keys(allowed));
+    requireFields(given, path, ofRequest.needs);
+    const single = ofRequest.action(given as never);
+    return { index, fault, action: single, ...timingOf(given, path, index, names), forMs: single.delayMs };
+  }
   const fields = { ...timingFields, [fault]: subject, ...needs, ...may };
   const values = readFields(step, path, fields, Object.keys(fields));
   const isInstant = instantFor?.check(step[fault]) === null;
-  for (const [name, { expected }] of Object.entries(isInstant ? {} : needs)) {
-    if (values[name] === undefined) throw new FaultPlanError(`${path}.${name}`, expected, 'nothing');
-  }
+  if (!isInstant) requireFields(values, path, needs);
   const { run, of } = values;
   if (fault === 'slow' && (run as number) >= (of as number))
     throw new FaultPlanError(`${path}.run`, `a duration shorter than ${shown(step['of'])}`, shown(step['run']));
@@ -99,6 +106,11 @@ function parseStep(step: Values, index: number, names: readonly unknown[]): Plan
   if (values['when'] === undefined && choicesOf(planned).some(({ type }) => type === 'concerned'))
     throw new FaultPlanError(`${path}.when`, "the trigger that 'that member' refers to", 'nothing');
   return { index, fault, action: planned, ...timingOf(values, path, index, names) };
+}
+
+function requireFields(values: Values, path: string, needs: Fields): void {
+  for (const [name, { expected }] of Object.entries(needs))
+    if (values[name] === undefined) throw new FaultPlanError(`${path}.${name}`, expected, 'nothing');
 }
 
 function faultOf(step: Values, path: string): FaultName {
@@ -148,8 +160,9 @@ function timingOf(
   }
   if (values['until'] !== undefined && values['for'] === undefined)
     throw new FaultPlanError(`${path}.for`, 'a maximum duration, which until requires', 'nothing');
-  if (values['skip'] !== undefined && when === undefined)
-    throw new FaultPlanError(`${path}.when`, 'the trigger that skip refers to', 'nothing');
+  const dependent = ['skip', 'overlap'].find((name) => values[name] !== undefined);
+  if (dependent !== undefined && when === undefined)
+    throw new FaultPlanError(`${path}.when`, `the trigger that ${dependent} refers to`, 'nothing');
   const number = values['message'] as number | undefined;
   return {
     anchor:
@@ -159,6 +172,7 @@ function timingOf(
     atMs: at as number,
     times: (times as number | undefined) ?? 1,
     skip: (values['skip'] as number | undefined) ?? 0,
+    overlaps: values['overlap'] !== false,
     everyMs: (every as number | undefined) ?? null,
     withinMs: (within as number | undefined) ?? null,
     forMs: (values['for'] as number | undefined) ?? null,

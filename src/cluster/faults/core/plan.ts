@@ -62,6 +62,8 @@ export interface FaultTiming {
   readonly when?: FaultTrigger;
   /** The step ignores this many occurrences of `when`. Default: 0. */
   readonly skip?: number;
+  /** If false, the step ignores `when` until its previous fault has ended. Default: true. */
+  readonly overlap?: boolean;
   /**
    * The step waits until the message with this number has been sent. Only simulated clusters number their messages;
    * `threemaster lab replay` shows the numbers.
@@ -115,10 +117,14 @@ export type FaultAction =
   | ({ readonly partition: readonly FaultTarget[]; readonly oneWay?: boolean } & Lasting)
   /** Delays messages by a duration, or by a random duration between two. Clients are also valid targets. */
   | ({ readonly delay: FaultTarget; readonly by: FaultDuration | readonly FaultDuration[] } & OnLinks)
+  /** Holds back the request that `when` names. Only in simulation. */
+  | { readonly delay: 'that request'; readonly by: FaultDuration }
   /** Drops messages with this probability, 0 to 1. Clients are also valid targets. */
   | ({ readonly drop: FaultTarget; readonly chance: number } & OnLinks)
   /** Duplicates one-way messages (tells) with this probability. */
   | ({ readonly duplicate: FaultTarget; readonly chance: number } & OnLinks)
+  /** Delivers the tell that `when` names twice. Only in simulation. */
+  | { readonly duplicate: 'that request' }
   /** Reorders one-way messages (tells) with this probability. */
   | ({ readonly reorder: FaultTarget; readonly chance: number } & OnLinks)
   /** Adds this duration to each read and write of the targets' disks. */

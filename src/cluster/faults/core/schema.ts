@@ -1,12 +1,12 @@
 /** The JSON schema of a fault plan, for editors and other programs. It comes from the same tables as the parser. */
-import { definitions, exclusiveFields, planFields, timingFields } from './forms.ts';
+import { definitions, exclusiveFields, planFields, requestTimingFields, thatRequest, timingFields } from './forms.ts';
 import type { FaultKind, Fields } from './kinds.ts';
 import { faultKinds } from './kinds.ts';
 
 /** Properties that all steps have. */
 const timing = {
   properties: schemasOf(timingFields),
-  dependentRequired: { every: ['times'], within: ['times'], until: ['for'], skip: ['when'] },
+  dependentRequired: { every: ['times'], within: ['times'], until: ['for'], skip: ['when'], overlap: ['when'] },
   allOf: [
     ...exclusiveFields.map((required) => ({ not: { required } })),
     { anyOf: [{ not: { required: ['times'] } }, ...['every', 'within', 'when'].map((name) => ({ required: [name] }))] },
@@ -18,6 +18,7 @@ const timed = Object.fromEntries(Object.keys(timingFields).map((name) => [name, 
 
 /** Returns the schema (2020-12). It lacks two rules: `after` names an earlier step, `that member` needs `when`. */
 export function faultPlanSchema(): object {
+  const kinds = Object.entries(faultKinds);
   return {
     $schema: 'https://json-schema.org/draft/2020-12/schema',
     title: 'A fault plan of threemaster',
@@ -26,7 +27,11 @@ export function faultPlanSchema(): object {
     additionalProperties: false,
     properties: {
       ...schemasOf(planFields),
-      steps: { type: 'array', minItems: 1, items: { oneOf: Object.entries(faultKinds).map(stepSchema) } },
+      steps: {
+        type: 'array',
+        minItems: 1,
+        items: { oneOf: [...kinds.map(stepSchema), ...kinds.flatMap(requestSchema)] },
+      },
     },
     $defs: { ...definitions, timing },
   };
@@ -43,6 +48,14 @@ function stepSchema([fault, { subject, needs, may, instantFor }]: readonly [stri
     properties: { ...schemasOf({ [fault]: subject, ...needs, ...may }), ...timed },
     $ref: '#/$defs/timing',
   };
+}
+
+function requestSchema([fault, { ofRequest }]: readonly [string, FaultKind]): readonly object[] {
+  if (ofRequest === undefined) return [];
+  const needs = { [fault]: thatRequest, ...ofRequest.needs };
+  const properties = schemasOf({ ...needs, ...requestTimingFields });
+  const required = Object.keys(needs);
+  return [{ title: `${fault} that request`, type: 'object', required, additionalProperties: false, properties }];
 }
 
 function schemasOf(fields: Fields): Readonly<Record<string, object>> {

@@ -102,6 +102,7 @@ function waitsForRequest({ when }: FaultStep): boolean {
 }
 
 function lengthened(step: FaultStep, factor: number): FaultStep {
+  if ('delay' in step && !('for' in step)) return { ...step, by: scaled(step.by, factor) };
   return 'for' in step && step.for !== undefined ? { ...step, for: scaled(step.for, factor) } : step;
 }
 

@@ -184,7 +184,9 @@ function planLines(plan: FaultPlan | null): readonly string[] {
 
 /** A failure under these faults is no bug if the protocol is meant to rely on their absence. */
 function assumptionNote({ steps }: FaultPlan): readonly string[] {
-  const ofActors = steps.flatMap((step) => Object.entries(step)).filter(([, target]) => /\bactor\b/.test(`${target}`));
+  const ofActors = steps
+    .flatMap((step) => Object.entries(step))
+    .filter(([, target]) => /\bactor\b|^that request$/.test(`${target}`));
   const broken = Object.entries(assumptions).filter(([fault]) => ofActors.some(([name]) => name === fault));
   if (broken.length === 0) return [];
   const assumed = broken.map(([, assumption]) => assumption).join(' and ');
@@ -208,13 +210,17 @@ export function planText({ steps }: FaultPlan): string {
 }
 
 /** Returns a step as words, such as `kill master-0 for 100ms after message 4709`. */
-function stepText({ message, at, when, skip = 0, times = 1, ...fault }: FaultStep): string {
+function stepText({ message, at, when, skip = 0, times = 1, overlap, ...fault }: FaultStep): string {
   const words = actionText(fault);
   if (message !== undefined) return `${words} after message ${message}`;
   if (when === undefined) return `${words} at ${at ?? 0}`;
   const trigger = markNames.some((mark) => mark === when) ? `the mark ${when}` : when;
   if (!when.includes(' sends ')) return `${words} ${at ?? 0} after ${trigger}, up to ${times} times`;
-  const occurrences = times === 1 ? `occurrence ${skip + 1}` : `occurrences ${skip + 1} to ${skip + times}`;
+  const several =
+    overlap === false
+      ? `from occurrence ${skip + 1}, up to ${times} times without overlap`
+      : `occurrences ${skip + 1} to ${skip + times}`;
+  const occurrences = times === 1 ? `occurrence ${skip + 1}` : several;
   return `${words} ${at === undefined ? 'when' : `${at} after`} ${when} (${occurrences})`;
 }
 
