@@ -30,8 +30,14 @@ test('five actors get each standard partition, in sequences and with other fault
   const plans = plansOf(['n0', 'n1', 'n2', 'n3', 'n4']);
   for (const sides of ['x | x, x, x, x', 'x, x | x, x, x', 'x, x | x, x', 'one-way from x, x, x, x to x'])
     expect(plans).toContain(`partition ${sides} for`);
-  for (const fault of ['kill x', 'duplicate every actor', 'reorder every actor', 'skewClock x'])
+  for (const fault of ['kill x', 'duplicate that request', 'reorder every actor', 'skewClock x'])
     expect(plans).toMatch(new RegExp(`${fault}.*partition.*partition`));
+});
+
+test('a share of the messages is duplicated only among store replicas', () => {
+  const shares = plansOf(['n0', 'n1'], { masters: 3 }).match(/duplicate [^,\n]* chance [^,\n]*/g) ?? [];
+  expect(shares).not.toEqual([]);
+  for (const step of shares) expect(step).toContain('to every master/store');
 });
 
 test('a single actor gets a skewed clock', () => {

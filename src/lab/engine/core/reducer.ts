@@ -1,5 +1,7 @@
 /** Shrinks a fault plan that causes a failure, by delta debugging. */
 import { parseDurationMs } from '../../../base/duration.ts';
+import { groupBy } from '../../../base/group-by.ts';
+import type { FaultTiming } from '../../../cluster/faults/core/plan.ts';
 
 /** Yields smaller plans. The caller answers whether each one still fails. */
 type Reduction<Step> = Generator<readonly Step[], readonly Step[], boolean>;
@@ -16,7 +18,7 @@ export function* reduceSteps<Step extends object>(all: readonly Step[]): Reducti
   let former: readonly Step[];
   do {
     former = steps;
-    steps = yield* withShorterSteps(yield* withFewerSteps(steps));
+    steps = yield* withShorterSteps(yield* withFewerOccurrences(yield* withFewerSteps(steps)));
   } while (steps !== former);
   return steps;
 }
@@ -31,6 +33,31 @@ function* withFewerSteps<Step>(all: readonly Step[]): Reduction<Step> {
     }
   }
   return steps;
+}
+
+/** Bisects the occurrences of each trigger. Steps that wait for the same occurrences stay together. */
+function* withFewerOccurrences<Step extends object>(all: readonly Step[]): Reduction<Step> {
+  const keyOf = ({ when, skip, times }: FaultTiming): string => [when, skip, times].join();
+  let steps = all;
+  for (const group of groupBy([...all.entries()], ([, step]) => keyOf(step)).values()) {
+    const untried = halvesOf(group[0]?.[1] ?? {});
+    for (let half = untried.shift(); half !== undefined; half = untried.shift()) {
+      const fewer = steps.map((step, index) => (group.some(([own]) => own === index) ? { ...step, ...half } : step));
+      if (!(yield fewer)) continue;
+      steps = fewer;
+      untried.splice(0, untried.length, ...halvesOf(half));
+    }
+  }
+  return steps;
+}
+
+function halvesOf({ when, skip = 0, times = 1, every, within }: FaultTiming): FaultTiming[] {
+  if (when === undefined || times === 1 || (every ?? within) !== undefined) return [];
+  const first = Math.ceil(times / 2);
+  return [
+    { when, ...(skip > 0 && { skip }), times: first },
+    { when, skip: skip + first, times: times - first },
+  ];
 }
 
 function* withShorterSteps<Step extends object>(all: readonly Step[]): Reduction<Step> {

@@ -7,7 +7,7 @@ import type { Random } from '../../../base/random.ts';
 import type { FaultName } from '../../../cluster/faults/core/kinds.ts';
 import type { FaultAction, FaultStep } from '../../../cluster/faults/core/plan.ts';
 import { groupBy } from '../../common/core/collections.ts';
-import type { UserRequest } from './request-log.ts';
+import { isActor, roleOf, type UserRequest } from './request-log.ts';
 
 /** Actors as the targets of a fault plan, such as `actor n0`. */
 type Peers = readonly string[];
@@ -54,7 +54,7 @@ const roundCounts = [2, 3, 4, 6, 8, 12];
 const killsChance = 0.4;
 
 export function isAmongActors({ sender, receiver }: UserRequest): boolean {
-  return sender !== receiver && sender.startsWith('actor ') && receiver.startsWith('actor ');
+  return sender !== receiver && isActor(sender) && isActor(receiver);
 }
 
 /** Returns the sets of actors that can form a protocol: the spawned ones, and children that talk to their siblings. */
@@ -68,13 +68,18 @@ export function peerGroups(spawned: readonly string[], requests: readonly UserRe
   return groups.length > 1 ? groups.filter(({ length }) => length > 1) : groups;
 }
 
-/** Returns the faults of a run. `group` must not be empty. */
-export function drawActorFaults(group: Peers, runMs: number, random: Random): readonly FaultStep[] {
+/** Returns the faults of a run. `group` must not be empty. Some runs include the steps of `duplicates`. */
+export function drawActorFaults(
+  group: Peers,
+  runMs: number,
+  duplicates: readonly FaultStep[],
+  random: Random,
+): readonly FaultStep[] {
   // Actors whose names differ only in their numbers are replicas, and the others may be their clients.
-  const roles = [...groupBy(group, (name) => name.replace(/\d+/g, '')).values()].filter(({ length }) => length > 2);
+  const roles = [...groupBy(group, roleOf).values()].filter(({ length }) => length > 2);
   const peers = roles.length > 0 && random.chance(0.5) ? random.pick(roles) : group;
   return [
-    ...(peers.length > 1 ? network(runMs, random) : []),
+    ...(peers.length > 1 ? network(runMs, duplicates, random) : []),
     ...(random.chance(peers.length > 1 ? 0.2 : 1) ? [skewedClock(group, runMs, random)] : []),
     ...rounds(peers, runMs, random),
   ];
@@ -101,15 +106,21 @@ function rounds(peers: Peers, runMs: number, random: Random): readonly FaultStep
   return steps;
 }
 
-function network(runMs: number, random: Random): readonly FaultStep[] {
+function network(runMs: number, duplicates: readonly FaultStep[], random: Random): readonly FaultStep[] {
   const always = { to: 'every actor', for: ms(runMs) };
   const delay = { delay: 'every actor', by: ['1ms', random.pick(['20ms', '60ms', '200ms'])], ...always };
   const drop = { drop: 'every actor', chance: random.pick([0.05, 0.2]), ...always };
-  const duplicate = { duplicate: 'every actor', chance: random.pick([0.2, 0.5]), ...always };
   // A tell can only be overtaken while it is delayed.
   const reorder = [delay, { reorder: 'every actor', chance: 0.5, ...always }];
   if (random.chance(0.4)) return [];
-  return random.pick<FaultStep[]>([[delay], [delay, drop], [drop], [duplicate], reorder, [...reorder, duplicate]]);
+  return random.pick<readonly FaultStep[]>([
+    [delay],
+    [delay, drop],
+    [drop],
+    duplicates,
+    reorder,
+    [...reorder, ...duplicates],
+  ]);
 }
 
 function skewedClock(peers: Peers, runMs: number, random: Random): FaultStep {

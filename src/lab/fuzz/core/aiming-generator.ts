@@ -1,16 +1,18 @@
 /**
  * Generates the trials for a test of the user. Between random trials, it aims each tactic at each kind of request that
  * earlier runs have shown. An aimed trial repeats such a run up to the request, so the sender is in the same state.
- * A test with actors also gets trials with partitions among them.
+ * Other trials have rules, which repeat a fault at many requests of a kind, or partitions among the test's actors.
  */
 
 import type { Mark } from '../../../base/marks.ts';
 import type { Random } from '../../../base/random.ts';
-import { type Trial, withNeededLayers, withoutFaults } from '../../engine/core/trial.ts';
+import { clusterFaults, type Trial, type TrialStep, withNeededLayers, withoutFaults } from '../../engine/core/trial.ts';
 import { drawActorFaults, isAmongActors, peerGroups } from './actor-faults.ts';
 import type { Feedback, FuzzGenerator } from './feedback.ts';
 import { noticedBy, type RareSituation } from './rare-situations.ts';
-import { isWatch, type UserRequest } from './request-log.ts';
+import { requestKinds } from './request-kinds.ts';
+import { isWatch, roleOf, type UserRequest } from './request-log.ts';
+import { Rules } from './rules.ts';
 import { sequenceMs, type Tactic, tactics } from './tactics.ts';
 import type { Setup } from './workload-generator.ts';
 
@@ -34,8 +36,16 @@ interface Aim {
 
 /** Many bugs show in the first random runs, which are short. */
 const randomFirst = 3;
-/** One of this many trials has faults among actors, if they send each other messages, and if they don't. */
-const actorFaultsEvery = { talking: 2, silent: 8 };
+/** The sources of trials take turns in this order: if the actors of a test send each other messages, and otherwise. */
+const turns = {
+  talking: [
+    'tactic', 'rounds', 'sweep', 'rounds', 'tactic', 'sweep', 'rounds', 'random',
+    'sweep', 'rounds', 'tactic', 'rounds', 'sweep', 'mix', 'rounds', 'random',
+  ],
+  silent: ['tactic', 'tactic', 'sweep', 'tactic', 'random', 'tactic', 'rounds', 'sweep', 'random', 'tactic', 'mix', 'random'],
+} as const; // biome-ignore format: a table
+/** The chance that rounds of partitions come with a rule, which can keep a protocol from making progress. */
+const ruleChance = 0.2;
 /** One of this many aimed trials has no faults, and shows the requests under another seed. */
 const quietEvery = 30;
 /** The chance that an aim at a recovery is chosen while others are untried, too. */
@@ -45,8 +55,8 @@ const marginMs = 500;
 const aftermathMs = 1_000;
 const sightingsMax = 24;
 const aimsMax = 2_000;
-/** Longer plans are too costly to shrink. */
-const stepsMax = 6;
+/** A tactic adds little to a run with more faults, and its plan is costly to shrink. */
+const faultsMax = 6;
 const secondsMax = 60;
 const seedMax = 2 ** 31;
 
@@ -55,6 +65,7 @@ export class AimingGenerator implements FuzzGenerator {
   readonly #others: FuzzGenerator;
   readonly #setup: Setup;
   readonly #random: Random;
+  readonly #rules: Rules;
   readonly #aims = new Map<string, Aim>();
   /** How often each tactic, each kind of request and each line of code was aimed at. */
   readonly #tries = new Map<string, number>();
@@ -65,9 +76,8 @@ export class AimingGenerator implements FuzzGenerator {
   readonly #noticed = new Set<RareSituation>();
   #peers: readonly (readonly string[])[] = [];
   #doActorsTalk = false;
-  /** The number of all trials, and of the random and aimed ones. */
+  /** The number of all trials, and of the aimed ones. */
   #count = 0;
-  #begun = 0;
   #aimed = 0;
   #hasSenders = false;
   #needsAllLayers = false;
@@ -77,6 +87,7 @@ export class AimingGenerator implements FuzzGenerator {
     this.#others = others;
     this.#setup = setup;
     this.#random = random;
+    this.#rules = new Rules(random.copy().fork('rules'), setup.excluded);
   }
 
   get aims(): readonly string[] {
@@ -92,9 +103,10 @@ export class AimingGenerator implements FuzzGenerator {
   }
 
   next(): Trial {
-    const own = this.#amongActors() ?? this.#aimIfDue();
+    const own = this.#ownTrial();
     const drawn = own === null ? this.#others.next() : withNeededLayers(own, { needsAllLayers: this.#needsAllLayers });
-    const trial = withoutFaults(drawn, this.#setup.excluded);
+    const steps = this.#peers.length > 0 ? drawn.steps.map(sparingActors) : drawn.steps;
+    const trial = withoutFaults({ ...drawn, steps }, this.#setup.excluded);
     if (own === null) this.#ofOthers.set(trial, drawn);
     return trial;
   }
@@ -111,37 +123,42 @@ export class AimingGenerator implements FuzzGenerator {
     this.#hasSenders ||= userRequests.length > 0;
     for (const situation of userRequests.flatMap(noticedBy)) this.#noticed.add(situation);
     const isQuiet = trial.steps.length === 0;
-    if (hasFailed || trial.steps.length > stepsMax || (!isQuiet && this.#usual.size === 0)) return;
+    if (hasFailed || (!isQuiet && this.#usual.size === 0)) return;
+    const steps = clusterFaults(trial)?.steps ?? [];
+    this.#rules.learn(requestKinds(userRequests, feedback.actors), steps);
+    if (steps.reduce((sum, { times = 1 }) => sum + times, 0) > faultsMax) return;
     if (isQuiet) for (const request of userRequests) this.#usual.add(kindOf(request)).add(lineOf(request));
     const rivals = rivalsIn(userRequests);
     for (const request of userRequests) this.#note({ trial, request, rivals: rivals.get(request.sender) ?? [] });
   }
 
-  #amongActors(): Trial | null {
+  /** Returns null if a random trial is due, or if too little is known for another one. */
+  #ownTrial(): Trial | null {
     this.#count += 1;
-    const every = actorFaultsEvery[this.#doActorsTalk ? 'talking' : 'silent'];
-    if (this.#peers.length === 0 || this.#count % every !== 0) return null;
-    return this.#fresh(drawActorFaults(this.#random.pick(this.#peers), this.#setup.seconds * 1_000, this.#random));
+    if (this.#count <= randomFirst) return null;
+    const order = turns[this.#doActorsTalk ? 'talking' : 'silent'];
+    const turn = order[(this.#count - randomFirst - 1) % order.length];
+    if (turn === 'rounds' && this.#peers.length > 0) return this.#amongActors();
+    if (turn === 'random' || !this.#hasSenders) return null;
+    if (turn === 'tactic') return this.#aim();
+    const { seconds, mayLastLonger } = this.#setup;
+    const runSeconds = Math.max(seconds, mayLastLonger ? Math.min(secondsMax, this.#rules.neededSeconds) : 0);
+    const runMs = runSeconds * 1_000;
+    const steps = turn === 'mix' ? this.#rules.mix(this.#random.integer(1, 3), runMs) : this.#rules.sweep(runMs);
+    return steps.length === 0 ? null : this.#fresh(steps, runSeconds);
   }
 
-  #fresh(steps: Trial['steps']): Trial {
-    const { module, options, seconds } = this.#setup;
+  #amongActors(): Trial {
+    const random = this.#random;
+    const runMs = this.#setup.seconds * 1_000;
+    const rounds = drawActorFaults(random.pick(this.#peers), runMs, this.#rules.duplicates(), random);
+    return this.#fresh([...rounds, ...this.#rules.mix(Number(random.chance(ruleChance)), runMs)]);
+  }
+
+  #fresh(steps: Trial['steps'], seconds = this.#setup.seconds): Trial {
+    const { module, options } = this.#setup;
     const seed = this.#random.integer(1, seedMax);
     return { seed, subject: 'workloads', module, options: { ...options, seconds }, steps };
-  }
-
-  #aimIfDue(): Trial | null {
-    this.#begun += 1;
-    const aimed = this.#isDue() ? this.#aim() : null;
-    if (aimed !== null) this.#aimed += 1;
-    return aimed;
-  }
-
-  /** Two of three trials are aimed until each aim was tried, and then every second one. */
-  #isDue(): boolean {
-    if (this.#begun <= randomFirst || !this.#hasSenders) return false;
-    const hasUntried = this.#aimed === 0 || [...this.#aims.values()].some(({ tries }) => tries === 0);
-    return this.#begun % (hasUntried ? 3 : 2) !== 0;
   }
 
   #note(sighting: Sighting): void {
@@ -161,7 +178,8 @@ export class AimingGenerator implements FuzzGenerator {
   /** Returns null until a run without faults has shown a request. */
   #aim(): Trial | null {
     const random = this.#random;
-    if (this.#aimed % quietEvery === 0) return this.#fresh([]);
+    this.#aimed += 1;
+    if (this.#aimed % quietEvery === 1) return this.#fresh([]);
     const aim = this.#choose();
     if (aim === undefined) return null;
     const { trial, request, rivals } = this.#sightingOf(aim);
@@ -214,9 +232,13 @@ export class AimingGenerator implements FuzzGenerator {
   }
 }
 
-/** Senders whose names differ only in their numbers run the same code. */
+/** Actors can live on a master. Only the rules duplicate their messages, because they bound the number. */
+function sparingActors(step: TrialStep): TrialStep {
+  return 'duplicate' in step && 'chance' in step ? { ...step, to: 'every master/store' } : step;
+}
+
 function kindOf({ sender, name, ttlMs }: UserRequest): string {
-  return `${sender.replace(/\d+/g, '')} ${ttlMs > 0 ? 'holds and ' : ''}sends ${name}`;
+  return `${roleOf(sender)} ${ttlMs > 0 ? 'holds and ' : ''}sends ${name}`;
 }
 
 function lineOf(request: UserRequest): string {

@@ -68,8 +68,8 @@ function lateRenewal(): LabTest {
 }
 
 test('a leader is made to lose its leadership and regain it, also after an edit', async () => {
-  const [failure] = (await search(staleCounter, 15)).failures;
-  expect(failure?.text).toMatch(/issued twice[^]*when client-\d sends [^]*this run had one master/);
+  const [failure] = (await search(staleCounter, 40)).failures;
+  expect(failure?.text).toMatch(/issued twice[^]*(when|after) client-\d sends [^]*this run had one master/);
   const edited = () => staleCounter(true);
   const { result } = await searchAgain(await readFailure(failure.file), null, runnerOf(edited), { runs: 10 });
   expect(result.outcome).toBe('violated');

@@ -11,7 +11,10 @@ const folder = mkdtempSync(join(tmpdir(), 'concurrency-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 test.for([
-  ['missing-fence', /client-\d +(paused|isolate begins)[^]*\^ .* lost the lock tickets.* ticket\/last = \d/],
+  [
+    'missing-fence',
+    /client-\d +(paused|isolate begins|delay begins)[^]*\^ .* lost the lock tickets.* ticket\/last = \d/,
+  ],
   ['check-then-act', /client-\d read that room\/guest did not exist.* after client-\d.* had written room\/guest/],
   [
     'double-leader',
