@@ -8,12 +8,41 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { FaultPlan } from '../src/index.ts';
-import { fuzz, replay } from '../src/lab/index.ts';
+import { type FuzzOptions, fuzz, replay } from '../src/lab/index.ts';
 import { runsWithRandomFaults } from './random-faults.ts';
 import type { Figure } from './statistics.ts';
 
 const programsFolder = 'benchmarks/user-bugs';
-const search = { runs: 100, failuresMax: 1, threads: 1 };
+const search = { failuresMax: 1, threads: 1 };
+const fixedRuns = 300;
+
+/** Of the searches with the seeds from 1 to `seeds`, `needed` must find the bug within `runs`. */
+interface Aim {
+  readonly runs: number;
+  readonly seeds: number;
+  readonly needed: number;
+}
+
+const usualAim: Aim = { runs: 100, seeds: 3, needed: 3 };
+/** These bugs need two faults at the right moments. */
+const aims: Readonly<Record<string, Aim>> = {
+  twophase: { runs: 200, seeds: 6, needed: 6 },
+  paxos: { runs: 100, seeds: 6, needed: 4 },
+  votes: { runs: 300, seeds: 6, needed: 4 },
+};
+
+interface Finding {
+  /** Infinity if the search has missed the bug. */
+  readonly runs: number;
+  readonly showsCause: boolean;
+}
+
+interface ProgramResult {
+  readonly findings: readonly Finding[];
+  readonly meetsAim: boolean;
+  /** The outcome of the fixed variant, or null if it was not fuzzed. */
+  readonly fixed: string | null;
+}
 
 interface UserBug {
   readonly buggy: string;
@@ -21,6 +50,8 @@ interface UserBug {
   /** A fault plan that shows the bug with this `seed`. */
   readonly faults: FaultPlan;
   readonly seed: number;
+  /** Tells the violation that the planted bug causes from others. */
+  readonly symptom: RegExp;
   /** A trace shows the cause if it matches all of these. */
   readonly cause: readonly RegExp[];
 }
@@ -34,7 +65,7 @@ export function userBugNames(): string[] {
 /** Loads a program, and replaces each `@label` in its `cause` with the source location that traces print. */
 export async function loadUserBug(name: string): Promise<UserBug> {
   const buggy = `${programsFolder}/${name}.mjs`;
-  const { faults, seed, cause }: UserBug = await import(pathToFileURL(resolve(buggy)).href);
+  const { faults, seed, symptom, cause }: UserBug = await import(pathToFileURL(resolve(buggy)).href);
   const lines = readFileSync(buggy, 'utf8').split(/\r?\n/);
   const locationOf = (label: string): string => {
     const index = lines.findIndex((line) => line.endsWith(`// ${label}`));
@@ -42,61 +73,80 @@ export async function loadUserBug(name: string): Promise<UserBug> {
     return `${name}\\.mjs:${index + 1}\\]`;
   };
   const located = cause.map(({ source, flags }) => new RegExp(source.replace(/@\w+/g, locationOf), flags));
-  return { buggy, fixed: `${programsFolder}/${name}.fixed.mjs`, faults, seed, cause: located };
+  return { buggy, fixed: `${programsFolder}/${name}.fixed.mjs`, faults, seed, symptom, cause: located };
 }
 
 /** Fuzzes the programs among `names`, or all programs if it has none. */
 export async function benchUserBugs(names: readonly string[]): Promise<Figure[]> {
   const chosen = userBugNames().filter((name) => names.includes(name));
   const programs = chosen.length > 0 ? chosen : userBugNames();
-  const seeds = (process.env['USER_BUGS_SEEDS'] ?? '1,2,3').split(',').map(Number);
   const kept = process.env['USER_BUGS_FOLDER'];
   const root = kept ?? mkdtempSync(join(tmpdir(), 'user-bugs-'));
-  const counts = { found: 0, explained: 0, alarms: 0, baseline: 0 };
-  const checksFixed = process.env['USER_BUGS_FIXED'] === 'yes';
-  printRow('program', 'seed', 'runs', 'random faults', 'cause in trace', checksFixed ? 'fixed variant' : '');
+  const results: ProgramResult[] = [];
+  printRow('program', 'median', 'worst', 'random faults', 'cause in trace', 'fixed variant', 'runs by seed');
   try {
-    for (const name of programs) {
-      const program = await loadUserBug(name);
-      for (const seed of seeds) {
-        const folder = join(root, `${name}-${seed}`);
-        mkdirSync(folder, { recursive: true });
-        const finding = await find(program, seed, folder);
-        const fixed = checksFixed ? (await fuzz(program.fixed, { seed, folder, ...search })).outcome : '';
-        const baseline = await runsWithRandomFaults(program.buggy, seed, search.runs);
-        if (baseline !== null) counts.baseline += 1;
-        if (finding !== null) counts.found += 1;
-        if (finding?.showsCause) counts.explained += 1;
-        if (fixed === 'violated') counts.alarms += 1;
-        const shown = finding?.showsCause ? 'yes' : 'no';
-        const runs = [finding?.runs, baseline].map((count) => String(count ?? 'missed'));
-        printRow(name, String(seed), ...runs, finding === null ? '-' : shown, fixed);
-      }
-    }
+    for (const name of programs) results.push(await measure(name, root));
   } finally {
     if (kept === undefined) rmSync(root, { recursive: true });
   }
-  const unit = `of ${programs.length * seeds.length} searches`;
+  const findings = results.flatMap((result) => result.findings);
+  const checked = results.filter(({ fixed }) => fixed !== null);
   return [
-    { name: `found within ${search.runs} runs`, value: counts.found, unit },
-    { name: 'found by plain random faults', value: counts.baseline, unit },
-    { name: 'found, with the cause in the trace', value: counts.explained, unit },
-    ...(checksFixed ? [{ name: 'violations in fixed variants', value: counts.alarms, unit }] : []),
+    share('meet their aim', results, 'programs', ({ meetsAim }) => meetsAim),
+    share('found', findings, 'searches', ({ runs }) => runs < Infinity),
+    share('found, with the cause in the trace', findings, 'searches', ({ showsCause }) => showsCause),
+    ...(checked.length > 0 ? [share('false alarms', checked, 'programs', ({ fixed }) => fixed === 'violated')] : []),
   ];
 }
 
-/** Resolves with the result of one search, or with null if it has missed the bug. */
-async function find(
-  { buggy, cause }: UserBug,
-  seed: number,
-  folder: string,
-): Promise<{ readonly runs: number; readonly showsCause: boolean } | null> {
-  const [failure] = (await fuzz(buggy, { seed, folder, ...search })).failures;
-  if (failure === undefined) return null;
+function share<Item>(name: string, items: readonly Item[], noun: string, counts: (item: Item) => boolean): Figure {
+  return { name, value: items.filter(counts).length, unit: `of ${items.length} ${noun}` };
+}
+
+async function measure(name: string, root: string): Promise<ProgramResult> {
+  const { USER_BUGS_SEEDS, USER_BUGS_FIXED, USER_BUGS_BASELINE } = process.env;
+  const program = await loadUserBug(name);
+  const aim = aims[name] ?? usualAim;
+  const seeds = USER_BUGS_SEEDS?.split(',').map(Number) ?? Array.from({ length: aim.seeds }, (_, index) => index + 1);
+  const findings: Finding[] = [];
+  const baseline: number[] = [];
+  for (const seed of seeds) {
+    const folder = join(root, `${name}-${seed}`);
+    mkdirSync(folder, { recursive: true });
+    findings.push(await find(program, { seed, runs: aim.runs }, folder));
+    if (USER_BUGS_BASELINE !== 'no')
+      baseline.push((await runsWithRandomFaults(program.buggy, seed, aim.runs)) ?? Infinity);
+  }
+  const ofFixed = { seed: seeds[0] ?? 1, runs: fixedRuns, folder: root, ...search };
+  const fixed = USER_BUGS_FIXED === 'yes' ? (await fuzz(program.fixed, ofFixed)).outcome : null;
+  const runs = findings.map((finding) => finding.runs);
+  const found = runs.filter(Number.isFinite).length;
+  const explained = `${findings.filter(({ showsCause }) => showsCause).length} of ${found}`;
+  const summary = [medianOf(runs), Math.max(...runs), medianOf(baseline)].map(runsText);
+  printRow(name, ...summary, explained, fixed ?? '-', runs.map(runsText).join(' '));
+  return { findings, meetsAim: found * aim.seeds >= aim.needed * seeds.length, fixed };
+}
+
+/** A search that ends with another failure than the planted one has missed the bug. */
+async function find({ buggy, symptom, cause }: UserBug, options: FuzzOptions, folder: string): Promise<Finding> {
+  const [failure] = (await fuzz(buggy, { folder, ...search, ...options })).failures;
+  if (failure === undefined || !symptom.test(`${failure.claim} ${failure.error}`)) {
+    if (failure !== undefined) printRow(`${buggy} has another failure with seed ${options.seed}: ${failure.error}`);
+    return { runs: Infinity, showsCause: false };
+  }
   using run = await replay(failure.file);
   const { text } = run.before(run.violation);
   writeFileSync(join(folder, 'trace.txt'), `${text}\n`);
   return { runs: failure.firstRun, showsCause: cause.every((pattern) => pattern.test(text)) };
+}
+
+/** Of two middle values, returns the higher one. */
+function medianOf(runs: readonly number[]): number | undefined {
+  return runs.toSorted((left, right) => left - right)[runs.length >> 1];
+}
+
+function runsText(runs: number | undefined): string {
+  return runs === Infinity ? 'missed' : String(runs ?? '-');
 }
 
 function printRow(...cells: readonly string[]): void {

@@ -53,6 +53,7 @@ export const faults = {
     { when: 'leaseExpired', at: '150ms', pause: 'every client', for: '2s' },
   ],
 };
+export const symptom = /is neither archived nor in/;
 export const cause = [
   /(document-\d+) is neither[^]*journal\/upload = \1\b.*@record[^]*@clear/,
   /@clear[^]*(expire|lost the lock|no reply|paused|killed|isolate)/,

@@ -43,6 +43,7 @@ export default backup(true);
 
 export const seed = 2;
 export const faults = { steps: [{ at: '400ms', every: '1500ms', times: 3, pause: 'random client', for: '1100ms' }] };
+export const symptom = /both hold/;
 export const cause = [
   /(client-\d) and (client-\d) both hold[^]*\2 +>.*@take[^]*(?!\2)client-\d +>.*@release[^]*\1 +>.*@take/,
 ];

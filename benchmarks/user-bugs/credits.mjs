@@ -48,6 +48,7 @@ export const faults = {
     { at: '500ms', every: '200ms', times: 15, kill: 'random master/apiserver', for: '50ms' },
   ],
 };
+export const symptom = /each order is charged once/;
 export const cause = [
   /\b(\d+) +\S+ s +(client-\d) +>.*@charge(?=[^]*(no reply to|retry of|50\d.* to) \1\b)[^]*(?!\2)client-\d +>.*@charge[^]*\2 +>.*@charge/,
 ];

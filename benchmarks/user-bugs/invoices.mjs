@@ -58,6 +58,7 @@ export const faults = {
     { at: '4500ms', isolate: 'actor issuer-1', for: '3s' },
   ],
 };
+export const symptom = /invoice numbers are unique/;
 export const cause = [
   /unique.*?(invoice\/\d+)\b[^]*(issuer-\d)\b.*(invoice\/|election|leadership|lock)[^]*(?!\2)issuer-\d +>.*\1 = [^]*\2 +>.*\1 = /,
 ];

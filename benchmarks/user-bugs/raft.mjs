@@ -128,4 +128,5 @@ export const seed = 1;
 export const faults = {
   steps: names.map((name, index) => ({ at: 500 + 900 * index, partition: [`actor ${name}`, 'every actor'], for: 900 })),
 };
+export const symptom = /has committed .* in place of/;
 export const cause = [/partition begins[^]*@request[^]*@vote/];

@@ -51,6 +51,7 @@ export const faults = {
     { at: '1100ms', delay: 'actor gateway', by: '200ms', for: '2s' },
   ],
 };
+export const symptom = /the gateway ignores/;
 export const cause = [
   /gateway +(killed|crashed|restarted)[^]*gateway +>.*@list/,
   /ignores (revoked\/token-\d+)[^]*put \1\b/,

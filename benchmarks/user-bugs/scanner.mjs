@@ -51,6 +51,7 @@ export const faults = {
     { at: '1s', pause: 'random client', for: '2500ms' },
   ],
 };
+export const symptom = /scans although/;
 export const cause = [
   /(client-\d) scans[^]*\1 +>.*@renew[^]*expire/,
   /(client-\d) scans[^]*\1 +>.*@renew[^]*\b(\d+) +\S+ s +(?!\1)client-\d +>.*@claim[^]*reply to \2: written/,

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
 import { loadUserBug } from '../../../../benchmarks/user-bugs.ts';
 import { recordTrial } from '../../../../src/lab/engine/recorded-trial.ts';
-import { fuzz } from '../../../../src/lab/index.ts';
+import { fuzz, replay } from '../../../../src/lab/index.ts';
 
 test('a Raft with a wrong election rule loses a committed entry', async () => {
   const folder = mkdtempSync('.run-protocols-');
@@ -16,6 +16,16 @@ test('a Raft with a wrong election rule loses a committed entry', async () => {
   expect(text).not.toMatch(/never tried|never reached|coverage|For speed/);
   expect(text.split('\n').length).toBeLessThan(70);
 }, 240_000);
+
+test.each(['twophase', 'paxos'])('the bug of %s, which needs two faults, is found and replayed', async (name) => {
+  const folder = mkdtempSync('.run-protocols-');
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const { buggy, symptom } = await loadUserBug(name);
+  const [failure] = (await fuzz(buggy, { runs: 300, failuresMax: 1, threads: 1, folder })).failures;
+  expect(failure?.error).toMatch(symptom);
+  using run = await replay(failure.file);
+  expect(run.isSame).toBe(true);
+});
 
 test.each([
   [[], 'violated'],

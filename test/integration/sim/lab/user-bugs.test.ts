@@ -7,14 +7,14 @@ import { stress } from '../../../../src/lab/index.ts';
 const seedsMax = 20;
 
 test.for(userBugNames())('%s', async (name) => {
-  const { buggy, fixed, faults, seed: first } = await loadUserBug(name);
-  const outcomeOf = async (module: string, seed: number) =>
-    (await stress({ module, faults, simulated: { seed } })).outcome;
+  const { buggy, fixed, faults, symptom, seed: first } = await loadUserBug(name);
+  const run = (module: string, seed: number) => stress({ module, faults, simulated: { seed } });
+  const showsBug = ({ outcome, text }): boolean => outcome === 'violated' && symptom.test(text);
   let seed = first;
-  while ((await outcomeOf(buggy, seed)) !== 'violated') {
+  while (!showsBug(await run(buggy, seed))) {
     seed += 1;
     expect(seed, 'no seed shows the bug').toBeLessThan(first + seedsMax);
   }
-  expect(await outcomeOf(fixed, seed)).toBe('ok');
+  expect((await run(fixed, seed)).outcome).toBe('ok');
   expect((await stress({ module: buggy, simulated: { seed } })).outcome).toBe('ok');
 });

@@ -1,0 +1,3 @@
+import { twophase } from './twophase.mjs';
+
+export default twophase(false);

@@ -1,0 +1,3 @@
+import { votes } from './votes.mjs';
+
+export default votes(false);
