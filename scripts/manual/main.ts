@@ -57,8 +57,9 @@ function install(): void {
   const { devDependencies: versions } = JSON.parse(readFileSync('package.json', 'utf8'));
   const archive = npm('.', 'pack', '--pack-destination', project).trim();
   const tools = [`vitest@${versions.vitest}`, versions['client-node-1'].replace('npm:', ''), 'tsx@4'];
+  const fuzzed = ['redlock@5.0.0-beta.2', '@markwylde/liferaft@1.4.0', 'memdown@6.1.1'];
   writeFileSync(join(project, 'package.json'), '{ "private": true, "type": "module" }');
-  npm(project, 'install', '--no-audit', '--prefer-offline', `./${archive}`, ...tools);
+  npm(project, 'install', '--no-audit', '--prefer-offline', `./${archive}`, ...tools, ...(values.slow ? fuzzed : []));
 }
 
 /** Returns what is wrong, or null if the page has nothing to run. */
