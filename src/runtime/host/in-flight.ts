@@ -11,11 +11,11 @@ import type { HostClock } from './host-clock.ts';
 import type { InFlightMessage } from './transport.ts';
 
 const { tell, cancel, reply, askFailed, item, ended } = operation;
-const lasting: readonly number[] = [tell, cancel, reply, askFailed, item, ended];
+const lasting: ReadonlySet<number> = new Set([tell, cancel, reply, askFailed, item, ended]);
 
 /** Subscriptions, watches and supervision are state of a link, and end with it. */
 function outlivesSender({ envelope }: InFlightMessage): boolean {
-  if (envelope[0] !== operation.ask) return lasting.includes(envelope[0]);
+  if (envelope[0] !== operation.ask) return lasting.has(envelope[0]);
   return !(isStopRequest(envelope[6]) && envelope[6].isFromOwner);
 }
 

@@ -126,7 +126,7 @@ export class Rules {
     const all = [...this.#kinds.values()];
     const draw = (): readonly FaultStep[] => {
       const first = random.pick(all);
-      const [rule] = random.shuffle(first.rules).filter((each) => !each.fates.includes('duplicate'));
+      const rule = random.shuffle(first.rules).find((each) => !each.fates.includes('duplicate'));
       if (rule === undefined) return [];
       const share = random.pick([0, 0.5]);
       const fitting = all.filter(({ rules }) => rules.some((each) => each.fates.join() === rule.fates.join()));
