@@ -27,7 +27,7 @@ export class LinkFaults {
   #cutClients: readonly FaultyClient[] = [];
   #disturbances: readonly FaultRule[] = [];
   /** Rules in addition to those of `disturb` and partitions. Each list ends separately. */
-  readonly #added = new Set<readonly FaultRule[]>();
+  readonly #added = new Map<readonly FaultRule[], PlacedRule['fault']>();
   /** The pods that the partition and the disturbances were known to miss when they began. */
   readonly #missed = new WeakMap<readonly FaultRule[], ReadonlySet<string>>();
 
@@ -40,7 +40,7 @@ export class LinkFaults {
   inherit(former: LinkFaults): void {
     this.#partition = former.#partition;
     this.#disturbances = former.#disturbances;
-    for (const rules of former.#added) this.#added.add(rules);
+    for (const [rules, fault] of former.#added) this.#added.set(rules, fault);
   }
 
   async partition(groups: readonly (readonly string[])[]): Promise<void> {
@@ -89,10 +89,10 @@ export class LinkFaults {
    * Adds rules until `end` is called with them. `heal` and other partitions do not affect them. The pods that they name
    * must be bound.
    */
-  async add(rules: readonly FaultRule[]): Promise<void> {
+  async add(rules: readonly FaultRule[], fault?: PlacedRule['fault']): Promise<void> {
     const pods = this.#podsIn(rules);
     if (pods.length > 0) await this.#faults.pods.assertReached(this.forPods(rules), pods);
-    this.#added.add(rules);
+    this.#added.set(rules, fault);
     await this.refresh();
   }
 
@@ -103,16 +103,16 @@ export class LinkFaults {
 
   /** Gives the active rules to all threads. Must also be called when an actor begins to live on a member. */
   async refresh(): Promise<void> {
-    const rules = this.rules();
+    const named = this.#lists().flatMap(([rules, fault]) => rules.map((rule) => ({ fault, ...rule })));
     await Promise.all([
-      this.#sources.fabric.setFaults(this.placed(rules)),
-      this.#faults.pods.setRules(this.forPods(rules)),
+      this.#sources.fabric.setFaults(this.placed(named)),
+      this.#faults.pods.setRules(this.forPods(this.rules())),
     ]);
   }
 
   /** Returns all active rules. */
   rules(): readonly FaultRule[] {
-    return [...this.#partition, ...this.#disturbances, ...[...this.#added].flat()];
+    return this.#lists().flatMap(([rules]) => rules);
   }
 
   /** Returns rules with the ends that hosts understand, which `isCut` needs. */
@@ -143,6 +143,10 @@ export class LinkFaults {
     const isLinked = (from: string, to: string): boolean => !isCut(rules, from, to) && !isCut(rules, to, from);
     const found = paths.filter((path) => paths.filter((other) => isLinked(path, other)).length > paths.length / 2);
     return found.length > 0 ? found : paths;
+  }
+
+  #lists(): readonly (readonly [rules: readonly FaultRule[], fault?: PlacedRule['fault']])[] {
+    return [[this.#partition, 'partition'], [this.#disturbances], ...this.#added];
   }
 
   #podsIn(rules: readonly FaultRule[]): readonly string[] {

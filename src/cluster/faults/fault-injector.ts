@@ -163,7 +163,7 @@ export class FaultInjector {
         const members = targets.filter((name) => !this.#world.clients.has(name));
         const clients = targets.filter((name) => this.#world.clients.has(name)).map((name) => () => this.#cutOff(name));
         const rules = members.length === 0 ? [] : partitionRules([members], action);
-        const heal = await this.#all([() => this.#disturbLinks(rules), ...clients]);
+        const heal = await this.#all([() => this.#disturbLinks(rules, 'isolate'), ...clients]);
         const futility: Injection['futility'] = (reach) => (clients.length > 0 ? null : reach.ofLinks(rules, targets));
         return { targets, heal, futility, ...this.#onLinks(rules) };
       }
@@ -171,7 +171,7 @@ export class FaultInjector {
         const groups = await this.#chooseGroups(action.groups, random);
         const targets = groups.flat();
         const rules = partitionRules(groups, action);
-        const heal = await this.#disturbLinks(rules);
+        const heal = await this.#disturbLinks(rules, 'partition');
         const sides = sidesText(groups, action.oneWay);
         return { targets, sides, heal, futility: (reach) => reach.ofLinks(rules, targets), ...this.#onLinks(rules) };
       }
@@ -312,8 +312,8 @@ export class FaultInjector {
     };
   }
 
-  async #disturbLinks(rules: readonly FaultRule[]): Promise<Heal> {
-    await this.#world.faults.links.add(rules);
+  async #disturbLinks(rules: readonly FaultRule[], fault?: 'partition' | 'isolate'): Promise<Heal> {
+    await this.#world.faults.links.add(rules, fault);
     return ({ faults }) => faults.links.end(rules);
   }
 

@@ -5,7 +5,7 @@ import { Cluster } from '../../cluster/cluster.ts';
 import { describeEvent } from '../../cluster/reports/event-feed.ts';
 import { RunRecorder } from '../../dashboard/run-recorder.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
-import { callSiteOf } from '../../runtime/spawned/call-sites.ts';
+import { callSiteOf, markCallSite } from '../../runtime/spawned/call-sites.ts';
 import type { Coverage } from '../fuzz/core/coverage.ts';
 import { CoverageRecorder } from '../fuzz/core/coverage.ts';
 import { layersNote, planText } from '../fuzz/core/report.ts';
@@ -74,7 +74,7 @@ async function runRecorded(
     nowMs = () => cluster.inspection.clock.trueMs();
     if (log !== null) pictures.push({ recorder: new RunRecorder(cluster.inspection), fromMs: cluster.nowMs() });
     recorder?.open(cluster.inspection.senderOf);
-    if (log !== null) cluster.inspection.onClientFault(log.takeClientFault);
+    if (log !== null) followClients(cluster, log);
     cluster.inspection.marks$.subscribe(({ name }) => coverage?.reached(name));
     // A subscription of user code to `cluster.events$` could change when time passes.
     cluster.inspection.events$.subscribe((event) => {
@@ -106,9 +106,7 @@ async function runRecorded(
       ? {}
       : {
           log: {
-            messages: log.messages,
-            events: log.events,
-            histories: log.histories,
+            ...log.record(),
             delays: log.delays,
             plan,
             notes: result.needsAllLayers === false ? layersNote(layersOf(trial)) : [],
@@ -117,4 +115,15 @@ async function runRecorded(
         }),
     ...(coverage === null ? {} : { coverage: coverage.coverage([...actors]) }),
   };
+}
+
+/** The faults of clients act before a request is a message, and after its reply was one. */
+function followClients(cluster: Cluster, log: MessageLog): void {
+  cluster.inspection.onClientFault(log.takeClientFault);
+  cluster.inspection.onCall((to, body, client) => {
+    const fail = log.takeClientCall(client, to, markCallSite(body), cluster.nowMs());
+    return (outcome) => {
+      if (outcome.type === 'failed') fail({ code: outcome.failure.code, atMs: cluster.nowMs() });
+    };
+  });
 }

@@ -48,7 +48,7 @@ async function recordAgain({ inspection }: Cluster): Promise<RunRecord> {
   if (count > messagesMax) throw new Error(`the run has more than ${countText(messagesMax, 'message')}`);
   const log = new MessageLog().around(new MessageInterceptor({ seed: null, steps: [] }, null));
   const fork = await inspection.fork(log);
-  const record = { messages: log.messages.slice(0, count), events: log.events, histories: log.histories };
+  const record = log.record();
   await fork.inspection.abort();
-  return record;
+  return { ...record, messages: record.messages.slice(0, count) };
 }

@@ -27,6 +27,8 @@ export interface FaultRule {
 
 /** A rule as hosts get it. */
 export interface PlacedRule extends FaultRule {
+  /** The kind of fault that it is a part of, if that cuts links. */
+  readonly fault?: 'partition' | 'isolate' | undefined;
   /** The member of each spawned actor that lives on one. */
   readonly homes?: Readonly<Record<string, string>>;
   /** Between the components of these members, a message that the rule drops by chance is sent again, as by TCP. */
@@ -38,13 +40,14 @@ export interface Disturbance {
   readonly delayMs: number;
   /** If false, later messages of the same pair wait for this one. */
   readonly reorder: boolean;
+  /** The rule that has dropped the message. */
+  readonly rule?: PlacedRule;
 }
 
 /** The largest delay of a reordered message, during which others can overtake it. */
 const reorderDelayMaxMs = 10;
 
 export const undisturbed: Disturbance = { copies: 1, delayMs: 0, reorder: false };
-const dropped: Disturbance = { copies: 0, delayMs: 0, reorder: false };
 
 /** Decides what happens to each message that leaves a host. */
 export class FaultPlane {
@@ -80,7 +83,7 @@ export class FaultPlane {
     for (const rule of this.#rules) {
       if (!applies(rule, from, to)) continue;
       if (rule.drop !== undefined && this.#random.chance(rule.drop)) {
-        if (rule.drop === 1 || !usesTcp(rule, from, to)) return dropped;
+        if (rule.drop === 1 || !usesTcp(rule, from, to)) return { copies: 0, delayMs: 0, reorder: false, rule };
         delayMs += this.#retransmissions(rule.drop) * retransmissionMs;
       }
       delayMs += this.#delay(rule);

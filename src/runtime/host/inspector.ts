@@ -3,6 +3,7 @@
  * as one without. Real threads have none.
  */
 import type { MonotonicMs } from '../../base/brand.ts';
+import type { Effect } from '../actor/effect.ts';
 import type { InputBody } from '../actor/input.ts';
 import type { OwnedEnvelope } from './codec.ts';
 import type { Envelope } from './envelope.ts';
@@ -16,6 +17,8 @@ export interface HostInspector {
   readonly arrived?: (peer: string, messages: readonly OwnedEnvelope[]) => void;
   /** Is called before an actor handles an input. */
   readonly handles?: (path: string, input: InputBody) => void;
+  /** Is called after an effect of an actor has been carried out, also if no message has come of it. */
+  readonly performed?: (path: string, effect: Effect) => void;
 }
 
 /** A message that an actor or a host sends. */
@@ -37,7 +40,8 @@ export interface Inspector {
   /** See HostInspector.sends. */
   sends(message: SentMessage, planned: Disturbance): Disturbance;
   arrived(thread: string, peer: string, messages: readonly OwnedEnvelope[]): void;
-  handles(path: string, input: InputBody): void;
+  handles(path: string, input: InputBody, nowMs: MonotonicMs): void;
+  performed?(path: string, effect: Effect, nowMs: MonotonicMs): void;
   /** Decides how long a batch takes to another thread. `drawnMs` is the random number of the simulation. */
   latencyMs(from: string, to: string, nowMs: MonotonicMs, drawnMs: number): number;
   /**

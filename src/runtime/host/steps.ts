@@ -69,6 +69,7 @@ export class Steps {
       // Nothing of a spawned actor may follow its `terminated`.
       if (cell.status === 'ended' && cell.role.isSpawned === true) return;
       perform(this.#tables, cell, effect);
+      this.#transport.inspector?.performed?.(cell.self.path, effect);
     }
   }
 }

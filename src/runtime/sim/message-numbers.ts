@@ -73,7 +73,8 @@ export class MessageNumbers {
     return {
       sends,
       arrived: (peer, messages) => inspector.arrived(thread, peer, messages),
-      handles: (path, input) => inspector.handles(path, input),
+      handles: (path, input) => inspector.handles(path, input, this.#time.nowMs),
+      performed: (path, effect) => inspector.performed?.(path, effect, this.#time.nowMs),
     };
   }
 

@@ -32,7 +32,7 @@ export class Recorder implements Inspector {
 
   arrived(_thread: string, _peer: string, _messages: readonly OwnedEnvelope[]): void {}
 
-  handles(_path: string, _input: InputBody): void {}
+  handles(_path: string, _input: InputBody, _nowMs: MonotonicMs): void {}
 
   momentOf(number: number): number | null {
     return this.#inspector.momentOf(number);

@@ -32,7 +32,9 @@ export function messageText(message: RunMessage, subject: Pick<Subject, 'has'> |
   const head = kind === type || content === '' ? kind : `${kind}:`;
   const repetition = repeats === undefined ? '' : `(retry of ${repeats}, whose outcome is indeterminate)`;
   const twice = message.isDuplicated ? '(delivered twice)' : '';
-  return [head, content, repetition, faultText(message), twice].filter((text) => text !== '').join(' ');
+  return [head, content, repetition, faultText(message), failureText(message), twice]
+    .filter((text) => text !== '')
+    .join(' ');
 }
 
 /** The writes of a transaction have the same condition, which is shown once. */
@@ -42,12 +44,21 @@ function joined([first = '', ...others]: readonly string[]): string {
   return [isShared ? first.slice(0, -condition.length) : first, ...others].join('; ');
 }
 
-function faultText({ fault, lateMs, isOverdue, issuedMs }: RunMessage): string {
+function faultText({ fault, lostTo, isUnsent, lateMs, isOverdue, issuedMs }: RunMessage): string {
+  if (isUnsent) return lostTo === undefined ? '(not sent)' : `(not sent because of ${lostTo})`;
+  if (lostTo !== undefined) return `(${lateMs === undefined ? '' : `${durationText(lateMs)} late, `}lost to ${lostTo})`;
   if (issuedMs !== undefined && fault === undefined) return `(made at ${seconds(issuedMs)}, and delayed until now)`;
   if (isOverdue && fault !== 'lost')
     return `(${lateMs === undefined ? '' : `${durationText(lateMs)} late, `}after the timeout)`;
   if (lateMs !== undefined) return `(${durationText(lateMs)} late)`;
   return fault === undefined ? '' : `(${fault})`;
+}
+
+function failureText({ failure }: RunMessage): string {
+  if (failure === undefined) return '';
+  const { code, atMs } = failure;
+  if (code === 'callerEnded') return `(its caller ended at ${seconds(atMs)} without a reply)`;
+  return `(${code === 'deadlineExceeded' ? 'timed out' : `failed with ${code}`} at ${seconds(atMs)})`;
 }
 
 /** Returns a few words on a message, such as `client > master-0/store: put seat/91`. `others` may have its request. */
@@ -68,7 +79,7 @@ export function rowOf(each: RunMessage | RunEvent, subject: Pick<Subject, 'has'>
   if (!('number' in each) && /^partition \w+:/.test(each.text)) return ['', time, '', '', each.text];
   if (!('number' in each)) return ['', time, each.about.split(', ').map(placeOf).join(', '), '', each.text];
   const text = `${messageText(each, subject)}${suffix}${each.line === undefined ? '' : `  [${each.line}]`}`;
-  return [String(each.number), time, placeOf(each.from), `> ${placeOf(each.to)}`, text];
+  return [each.isUnsent ? '-' : String(each.number), time, placeOf(each.from), `> ${placeOf(each.to)}`, text];
 }
 
 export function remarkRow({ text }: Remark): Row {

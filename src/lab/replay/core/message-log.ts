@@ -6,6 +6,7 @@
 import type { MonotonicMs } from '../../../base/brand.ts';
 import type { ClientFaultListener } from '../../../cluster/fabric/core/client-faults.ts';
 import type { ApiRequest, ApiResponse } from '../../../kubernetes/protocol/apiserver.ts';
+import type { Effect } from '../../../runtime/actor/effect.ts';
 import { sendFailures } from '../../../runtime/actor/failure.ts';
 import type { InputBody } from '../../../runtime/actor/input.ts';
 import type { Body } from '../../../runtime/actor/protocol.ts';
@@ -15,12 +16,15 @@ import type { Disturbance } from '../../../runtime/host/faults.ts';
 import type { SentMessage } from '../../../runtime/host/inspector.ts';
 import { addTo } from '../../common/core/collections.ts';
 import { Recorder } from '../../engine/core/recorder.ts';
+import { type Attempt, CallerLog } from './caller-log.ts';
 import { expiries } from './expiries.ts';
 import { Lateness } from './lateness.ts';
+import { faultOfLoss, withLoss } from './losses.ts';
 import { apiRequestIn, describe } from './messages/describe.ts';
-import { clientPath, isStore, pathOfTarget } from './places.ts';
+import { PayloadAbridger } from './messages/payload-abridger.ts';
+import { clientPath, isStore, isUser, pathOfTarget, placeOf, programPath } from './places.ts';
 import { withMasterNames } from './replica-names.ts';
-import type { KeyHistories, RunEvent, RunMessage } from './run-message.ts';
+import type { CallFailure, Part, RunEvent, RunMessage, RunRecord } from './run-message.ts';
 import { KeyVersions } from './versions.ts';
 
 /** The port by which the program acts on the cluster. */
@@ -34,9 +38,21 @@ type Query = Pick<RunMessage, 'number' | 'from' | 'to' | 'names'> & {
   readonly deadlineMs: number;
 };
 
+interface CallEffect {
+  readonly type: 'ask' | 'send' | 'subscribe';
+  readonly to: string;
+  readonly body: Body;
+}
+
 export class MessageLog extends Recorder {
-  readonly messages: RunMessage[] = [];
   readonly delays = new Map<string, (readonly [atMs: number, delayMs: number])[]>();
+  readonly #messages: RunMessage[] = [];
+  readonly #callers = new CallerLog();
+  readonly #abridger = new PayloadAbridger();
+  /** The calls that clients have made and not yet passed to their actor, by their bodies. */
+  readonly #clientCalls = new WeakMap<object, Attempt>();
+  /** The body of the last message, if it was sent after the last effect. */
+  #lastBody: unknown;
   readonly #events: RunEvent[] = [];
   readonly #lateness = new Lateness();
   readonly #versions = new KeyVersions();
@@ -65,21 +81,24 @@ export class MessageLog extends Recorder {
     this.#lineOf = lineOf;
   }
 
-  /** The faults, elections and expiries, in order. */
-  get events(): readonly RunEvent[] {
-    return [...this.#events, ...expiries(this.messages)].toSorted((one, other) => one.after - other.after);
-  }
-
-  get histories(): KeyHistories {
-    return this.#versions.histories;
+  /** Returns what has been recorded so far. */
+  record(): Required<Pick<RunRecord, 'messages' | 'unsent' | 'events' | 'histories'>> {
+    const explained = (message: RunMessage): RunMessage => withLoss(message, this.#events);
+    return {
+      messages: this.#callers.completed(this.#messages).map(explained),
+      unsent: this.#callers.unsent.map(explained),
+      events: [...this.#events, ...expiries(this.#messages)].toSorted((one, other) => one.after - other.after),
+      histories: this.#versions.histories,
+    };
   }
 
   /** Adds an event of the cluster. */
   tell(atMs: number, about: string, text: string): void {
     const handling = text.startsWith('failed') ? this.#handling.get(about) : undefined;
     if (text === 'killed') this.#lateness.forget(about);
+    if (/^(killed$|failed:|crashed:)/.test(text)) this.#callers.callerEnded(about, atMs);
     this.#events.push({
-      after: this.messages.length,
+      after: this.#messages.length,
       atMs,
       about: about.split(', ').map(pathOfTarget).join(', '),
       text: isStore(about) ? withMasterNames(text) : text,
@@ -91,17 +110,43 @@ export class MessageLog extends Recorder {
   readonly takeClientFault: ClientFaultListener = (body, { isRequest, delayMs, isOverdue }) => {
     if (isRequest) return void this.#heldMs.set(body, delayMs);
     const index = (this.#replies.get(body) ?? 0) - 1;
-    const reply = this.messages[index];
+    const reply = this.#messages[index];
     if (reply === undefined) return;
     const late = { lateMs: (reply.lateMs ?? 0) + delayMs, ...(isOverdue && { isOverdue }) };
-    this.messages[index] = { ...reply, ...(delayMs === Infinity ? { fault: 'lost' } : late) };
+    this.#messages[index] = {
+      ...reply,
+      ...(delayMs === Infinity ? { fault: 'lost', lostTo: `the drop at ${placeOf(reply.to)}` } : late),
+    };
   };
+
+  /** Takes a request that a client begins. Returns the function that takes its failure. */
+  takeClientCall(client: string | undefined, to: string, body: Body, atMs: number): (failure: CallFailure) => void {
+    const from = client === undefined ? programPath : clientPath(client);
+    const attempt = this.#addCall(from, { type: 'ask', to, body }, atMs);
+    this.#clientCalls.set(body, attempt);
+    return (failure) => {
+      attempt.failure = failure;
+    };
+  }
+
+  performed(path: string, effect: Effect, nowMs: MonotonicMs): void {
+    const sent = this.#lastBody;
+    this.#lastBody = undefined;
+    if (effect.type === 'cancelAsk') this.#callers.close(path, effect.id);
+    if ((effect.type !== 'ask' && effect.type !== 'send' && effect.type !== 'subscribe') || !isUser(path)) return;
+    const attempt = this.#clientCalls.get(effect.body) ?? this.#addCall(path, effect, nowMs);
+    this.#clientCalls.delete(effect.body);
+    if (sent === effect.body) attempt.number = this.#messages.length;
+    if (effect.type === 'ask') this.#callers.follow(attempt, path, effect.id);
+  }
 
   override sends(message: SentMessage, planned: Disturbance): Disturbance {
     const decided = super.sends(message, planned);
     const { number, atMs, thread, peer, to, envelope } = message;
     const query = this.#requestOf(message);
-    const { type, parts, reason, leadsTerm } = describe(message, query?.body ?? null);
+    const { type, parts, reason, leadsTerm } = describe(message, query?.body ?? null, (kind, tree) =>
+      this.#abridger.lineOf(`${kind} ${query?.body.type}`, tree),
+    );
     if (query !== null && hadNoEffect(envelope)) this.#forgetAttempt(query);
     if (query !== null && isStore(message.from)) this.#versions.takeResponse(number, envelope, query.body);
     const repeats = parts[0]?.type === 'write' ? this.#addAttempt(message) : undefined;
@@ -109,16 +154,17 @@ export class MessageLog extends Recorder {
     const from = client === undefined ? message.from : clientPath(client);
     const lateMs = this.#lateness.of(message, decided);
     const isItem = envelope[0] === operation.item;
-    const own = parts.flatMap(({ name, related }) => (name === '' ? [] : [name, ...related]));
+    const own = namesOf(parts);
     // A reply concerns what the request named.
     const names = [...new Set(query === null || isItem ? own : [...query.names, ...own])];
     const fault = decided.copies === 0 ? 'lost' : decided.delayMs > 0 ? 'late' : null;
     const { identity, body } = contentsOf(thread, peer, envelope) ?? {};
+    this.#lastBody = body;
     const line = this.#lineOf(body as object);
     const heldMs = this.#heldMs.get(body as object);
     this.#heldMs.delete(body as object);
     if (query !== null && !isItem) this.#replies.set(query.body, number);
-    this.messages.push({
+    this.#messages.push({
       number,
       atMs,
       from,
@@ -129,6 +175,7 @@ export class MessageLog extends Recorder {
       cause: this.#causeOf(message.from, names),
       ...(query === null ? {} : isItem ? { watch: query.number } : { answers: query.number }),
       ...(fault === null ? {} : { fault }),
+      ...(fault === 'lost' && { lostTo: faultOfLoss(planned) }),
       ...(decided.copies > 1 && { isDuplicated: true }),
       ...(lateMs === 0 ? {} : { lateMs }),
       ...(repeats === undefined ? {} : { repeats }),
@@ -161,7 +208,8 @@ export class MessageLog extends Recorder {
     }
   }
 
-  override handles(path: string, input: InputBody): void {
+  override handles(path: string, input: InputBody, nowMs: MonotonicMs): void {
+    this.#callers.take(path, input, nowMs);
     // An event of a disk continues the work on an earlier message. Timers and the program begin something new.
     if (input.type === 'timer' || (input.type === 'io' && input.port === programPort)) this.#handled.delete(path);
     const body = 'body' in input ? (input.body as unknown) : null;
@@ -169,7 +217,7 @@ export class MessageLog extends Recorder {
     this.#handling.set(path, number);
     if (number === undefined) return;
     this.#handled.set(path, number);
-    for (const name of this.messages[number - 1]?.names ?? []) this.#handled.set(`${path} ${name}`, number);
+    for (const name of this.#messages[number - 1]?.names ?? []) this.#handled.set(`${path} ${name}`, number);
   }
 
   override latencyMs(from: string, to: string, nowMs: MonotonicMs, drawnMs: number): number {
@@ -182,6 +230,25 @@ export class MessageLog extends Recorder {
     const delayMs = super.turnDelayMs(thread, nowMs, drawnMs);
     addTo(this.delays, thread, [nowMs, delayMs]);
     return delayMs;
+  }
+
+  #addCall(from: string, { type: verb, to, body }: CallEffect, atMs: number): Attempt {
+    const line = this.#lineOf(body);
+    const known = {
+      number: this.#messages.length,
+      atMs,
+      from,
+      to,
+      cause: this.#causeOf(from, []),
+      ...(line && { line }),
+    };
+    const unsent = (): RunMessage => {
+      const envelope: Envelope =
+        verb === 'send' ? [operation.tell, to, from, 0, body] : [operation[verb], to, from, 0, 0, 0, body];
+      const { type, parts } = describe({ from, to, envelope }, null, (kind, tree) => this.#abridger.lineOf(kind, tree));
+      return { type, parts, names: namesOf(parts), fault: 'lost', isUnsent: true, ...known };
+    };
+    return this.#callers.add({ unsent });
   }
 
   /** An actor can handle several messages in a turn. The one about the same key or object is the cause. */
@@ -217,6 +284,10 @@ export class MessageLog extends Recorder {
     if (request !== null)
       this.#attempts.set(request, this.#attempts.get(request)?.filter((each) => each !== number) ?? []);
   }
+}
+
+function namesOf(parts: readonly Part[]): readonly string[] {
+  return parts.flatMap(({ name, related }) => (name === '' ? [] : [name, ...related]));
 }
 
 function hadNoEffect(reply: Envelope): boolean {

@@ -25,6 +25,12 @@ export interface RunMessage {
   readonly watch?: number;
   /** The fate of a message that a fault has lost or delayed. Absent for others. */
   readonly fault?: 'lost' | 'late';
+  /** The fault that has taken it, such as `the isolation of worker`. @internal */
+  readonly lostTo?: string;
+  /** How a request has failed for its caller, unless a reply says so. @internal */
+  readonly failure?: CallFailure;
+  /** True for a call that never left. Its number is a fraction between those of two messages. @internal */
+  readonly isUnsent?: true;
   /** The delay by a fault, including the wait behind earlier late messages. Absent for messages without a delay. */
   readonly lateMs?: number;
   /**
@@ -43,6 +49,13 @@ export interface RunMessage {
   readonly line?: string;
 }
 
+/** @internal */
+export interface CallFailure {
+  /** That of a failed ask, or `callerEnded`. */
+  readonly code: string;
+  readonly atMs: number;
+}
+
 export type Action = 'created' | 'changed' | 'deleted';
 
 /** What a message says about one thing. */
@@ -54,6 +67,8 @@ export type Part = Fact & {
   readonly text: string;
   /** The beginning of the value, the payload, or the object's data. Absent if there is none, and for Secrets. */
   readonly content?: string;
+  /** The whole payload or value, of which `text` can be an excerpt. @internal */
+  readonly whole?: string;
   /** The uids of an object that an API server shows, and of its owners. Absent for other parts. */
   readonly uids?: { readonly own: string; readonly owners: readonly string[]; readonly isNamespaced: boolean };
 };
@@ -145,6 +160,8 @@ export type KeyHistories = readonly (readonly [name: string, versions: readonly 
 export interface RunRecord {
   readonly messages: readonly RunMessage[];
   readonly events: readonly RunEvent[];
+  /** The calls of the user's code that never became a message. */
+  readonly unsent?: readonly RunMessage[];
   /** The faults that a search has chosen, in words. Absent if there are none. */
   readonly plan?: string | undefined;
   /** How the cluster of the run differs from that of its test. */
@@ -159,8 +176,17 @@ export function conditionsOf({ plan, notes = [] }: RunRecord): readonly string[]
 
 /** Puts events between the messages. */
 export function inOrder(messages: readonly RunMessage[], events: readonly RunEvent[]): (RunMessage | RunEvent)[] {
-  const placeOf = (each: RunMessage | RunEvent): number => ('number' in each ? each.number : each.after + 0.5);
-  return [...messages, ...events].toSorted((one, other) => placeOf(one) - placeOf(other));
+  const placeOf = (each: RunMessage | RunEvent): number => {
+    if (!('number' in each)) return each.after + 0.5;
+    return each.isUnsent ? Math.floor(each.number) + 0.5 : each.number;
+  };
+  return [...events, ...messages].toSorted((one, other) => placeOf(one) - placeOf(other) || one.atMs - other.atMs);
+}
+
+/** Returns the messages up to the number `end`, and the calls that were not sent before the next one. */
+export function withUnsent({ messages, unsent = [] }: RunRecord, end = messages.length): readonly RunMessage[] {
+  const all = [...messages.slice(0, end), ...unsent.filter(({ number }) => number < end + 1)];
+  return all.sort((one, other) => one.number - other.number);
 }
 
 /** What a message is, in a few words. */

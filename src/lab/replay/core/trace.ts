@@ -10,13 +10,23 @@ import { aligned, remarkRow, rowOf, seconds } from './lines.ts';
 import type { FoundMoment } from './moment.ts';
 import { controllerPath, isProgram, isSpawned, isUser, memberOf, placeOf } from './places.ts';
 import { concerning } from './remarks/stuck.ts';
-import { conditionsOf, inOrder, type Part, type RunEvent, type RunMessage, type RunRecord } from './run-message.ts';
+import {
+  conditionsOf,
+  inOrder,
+  type Part,
+  type RunEvent,
+  type RunMessage,
+  type RunRecord,
+  withUnsent,
+} from './run-message.ts';
 import { type Selection, select, selectStuck } from './selection.ts';
 import { Subject } from './subject.ts';
 
 export interface Trace extends Pick<Selection, 'messages' | 'remarks'> {
   /** The faults and elections between the messages. */
   readonly events: readonly RunEvent[];
+  /** The calls among the lines that never became a message. @internal */
+  readonly unsent?: readonly RunMessage[];
   /** The part of the text with a line for each message, event and remark. */
   readonly lines: readonly string[];
   readonly text: string;
@@ -108,7 +118,7 @@ export function traceUntil(record: RunRecord, { number, atMs }: FoundMoment, nam
 /** Returns all messages about a key, an object or a value up to the message `end`, with a line for each. */
 export function traceAbout(record: RunRecord, name: string, end = record.messages.length): Trace {
   const subject = new Subject([name], record.messages);
-  const about = record.messages.slice(0, end).filter((message) => subject.isIn(message));
+  const about = withUnsent(record, end).filter((message) => subject.isIn(message));
   const nothing = `No message is about ${name}: no key, object, value or actor has this name, or has it as a part.`;
   const head = about.length === 0 ? nothing : `${about.length} messages are about ${name}.`;
   const leftOut = Math.max(0, about.length - listedMax);
@@ -131,7 +141,9 @@ function tell(
     return [rowOf(each, subject, selection.suffixes?.get(each.number)), ...own.map(remarkRow)];
   });
   const lines = [...note, ...aligned(rows), ...foot];
-  return { messages, events, remarks, lines, text: [...head, ...lines].join('\n') };
+  const unsent = messages.filter(({ isUnsent }) => isUnsent);
+  const sent = messages.filter(({ isUnsent }) => !isUnsent);
+  return { messages: sent, unsent, events, remarks, lines, text: [...head, ...lines].join('\n') };
 }
 
 /** Returns the leader at the beginning of a trace, and the events that concern its members. */
@@ -161,7 +173,7 @@ function eventsOf({ events, messages: all }: RunRecord, selection: Selection): r
   return [...(leader === undefined ? [] : [leader]), ...(shown.length > eventsMax ? major : shown)];
 }
 
-/** Adds the requests that a member or an actor had not answered when it was killed. */
+/** Adds the requests that a member or an actor had not answered when it was killed, unless they had failed. */
 export function withUnanswered(
   event: RunEvent,
   shown: readonly RunMessage[],
@@ -171,7 +183,9 @@ export function withUnanswered(
   if (text !== 'killed') return event;
   const answered = new Set(messages.slice(0, after).map(({ answers }) => answers));
   const since = events.findLast((other) => other.text === text && other.about === about && other.after < after)?.after;
-  const isOpen = ({ number, from, to, type, answers, watch }: RunMessage): boolean =>
+  const isOpen = ({ number, from, to, type, answers, watch, fault, failure }: RunMessage): boolean =>
+    fault !== 'lost' &&
+    (failure?.atMs ?? Infinity) >= event.atMs &&
     number > (since ?? 0) &&
     number <= after &&
     isUser(from) &&

@@ -1,6 +1,5 @@
 /** The values that keys and objects have had, as far as the replies and watches of the stores show them. */
 
-import { utf8Text } from '../../../base/bytes.ts';
 import type { Body } from '../../../runtime/actor/protocol.ts';
 import { type Envelope, operation } from '../../../runtime/host/envelope.ts';
 import { isSingleKey } from '../../../store/mvcc/key-range.ts';
@@ -8,6 +7,7 @@ import type { RangeQuery, RangeResult, Transaction, TransactionResult } from '..
 import type { WatchItem } from '../../../store/protocol/store.ts';
 import type { StoreReply, StoreRequest } from '../../../store/replica/store-request.ts';
 import { documentOf } from './messages/api-messages.ts';
+import { valueText } from './messages/payload-tree.ts';
 import { nameOfKey } from './messages/store-messages.ts';
 import type { KeyHistories, KeyVersion } from './run-message.ts';
 
@@ -28,7 +28,7 @@ export class KeyVersions {
   add(key: string, revision: number, value: Uint8Array | string | null, seenIn: number, name = nameOfKey(key)): void {
     const versions = this.#byName.get(name) ?? new Map<number, KeyVersion>();
     if (versions.has(revision)) return;
-    const text = value === null || typeof value === 'string' ? value : utf8Text(value);
+    const text = value === null || typeof value === 'string' ? value : valueText(value);
     const shown = text !== null && key.startsWith(secretsPrefix) ? this.#withoutValues(text) : text;
     this.#byName.set(name, versions.set(revision, { revision, value: shown, seenIn }));
   }

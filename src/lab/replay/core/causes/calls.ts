@@ -3,7 +3,7 @@
 import { addTo, groupBy } from '../../../common/core/collections.ts';
 import { checking, contestOf } from '../contests.ts';
 import { isInner, isSpawned, isStore, isUser, programPath } from '../places.ts';
-import type { Part, RunMessage, RunRecord } from '../run-message.ts';
+import { type Part, type RunMessage, type RunRecord, withUnsent } from '../run-message.ts';
 import { difference, idsIn } from './terms.ts';
 
 /** A request with its reply, a `tell`, or an item of a watch or a stream. */
@@ -54,12 +54,13 @@ const granting = 'grant a lease';
 const leaseObject = /^coordination\.k8s\.io\/leases\//;
 
 /** Returns the calls that begin up to the message `end`. */
-export function callsOf({ messages }: RunRecord, end: number): Calls {
+export function callsOf(record: RunRecord, end: number): Calls {
+  const { messages } = record;
   const replies = new Map(messages.flatMap((each) => (each.answers === undefined ? [] : [[each.answers, each]])));
   const lastSent = new Map(messages.map((message) => [message.from, message]));
   const endMs = messages.at(-1)?.atMs ?? 0;
   const known = new Map<string, string>();
-  const all = messages.slice(0, end).flatMap((message) => {
+  const all = withUnsent(record, end).flatMap((message) => {
     const isRead = message.answers !== undefined || message.watch !== undefined;
     for (const { type, name, content = '' } of isRead && isUser(message.to) ? message.parts : [])
       if (type !== 'written') known.set(`${message.to} ${name}`, content);
@@ -152,7 +153,9 @@ function seriesOf(
 ): string {
   const results = outcome === 'failed' ? [] : (reply?.parts ?? []);
   const newest = results.reduce((most, part) => Math.max(most, part.content === undefined ? 0 : revisionOf(part)), 0);
-  const texts = [...parts, ...results.slice(0, 2)].flatMap(({ text, content }) => [text, content]);
+  const texts = [...parts, ...results.slice(0, 2)].flatMap(({ text, content, whole }) =>
+    isSpawned(watch === undefined ? to : from) ? [whole] : [text, content],
+  );
   const parties = watch === undefined ? [from, isSpawned(to) ? to : ''] : [to];
   return [...parties, type, outcome, results.length, newest, ...texts]
     .join()
@@ -160,11 +163,11 @@ function seriesOf(
 }
 
 function outcomeOf(
-  { type, watch, fault }: RunMessage,
+  { type, watch, fault, failure }: RunMessage,
   reply: RunMessage | undefined,
   isLast: boolean,
 ): Call['outcome'] {
-  if (fault === 'lost' || reply?.fault === 'lost' || reply?.isOverdue) return 'failed';
+  if (fault === 'lost' || failure !== undefined || reply?.fault === 'lost' || reply?.isOverdue) return 'failed';
   if (watch !== undefined || type.startsWith('tell ') || isSubscription({ type })) return 'done';
   if (reply === undefined) return isLast ? 'open' : 'failed';
   if (reply.parts.some((part) => part.type === 'standing' && !part.isHeld)) return 'refused';

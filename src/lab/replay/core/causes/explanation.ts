@@ -12,6 +12,7 @@ import { Subject } from '../subject.ts';
 import { type Call, callsOf, endOf, revisionOf } from './calls.ts';
 import type { Graph } from './graph.ts';
 import { namedAmong } from './key-links.ts';
+import { roundsOf, roundText, talliesOf } from './rounds.ts';
 import { sliceOf } from './slice.ts';
 import { suspicionsOf } from './suspicion.ts';
 import { isAbout, strangersOf, symptomsOf } from './symptoms.ts';
@@ -41,6 +42,7 @@ export function explain(record: RunRecord, violation: RunViolation, end: number,
     suspicions: suspicionsOf(calls, events),
     strangers: strangersOf(calls, terms),
     streaks: streaksOf(calls.all, terms),
+    rounds: roundsOf(calls.all),
     overtaken: overtakenTells(calls.all),
   };
   const slice = sliceOf(graph, symptomsOf(graph, violation, revision));
@@ -52,6 +54,7 @@ export function explain(record: RunRecord, violation: RunViolation, end: number,
     // Clients race all the time. That is only a cause if the cluster has kept its promises.
     ...(broken.remarks.length > 0 ? [] : raceOf(slice, slice, graph, events)),
     ...fatesOf(slice, graph),
+    ...talliesOf(slice, graph.rounds),
   ];
   const cited = remarks.flatMap(({ about, cites }) => [about, ...cites].flatMap((n) => record.messages[n - 1] ?? []));
   const own = slice.flatMap((call) => [
@@ -62,7 +65,10 @@ export function explain(record: RunRecord, violation: RunViolation, end: number,
   const messages = completed([...own, ...cited, ...broken.messages], record.messages, end);
   const named = new Set(messages.flatMap(({ parts }) => namedAmong(parts, graph.terms)));
   const isOfList = (part: Part): boolean => named.has(part) || keys.has(part.name) || part.type === 'standing';
-  const shown = new Set(messages);
+  const shown = new Set([
+    ...messages,
+    ...slice.flatMap((call) => graph.rounds.get(call)?.alike ?? []).map(({ message }) => message),
+  ]);
   const omitted = calls.all.filter(({ party, message }) => isUser(party) && !shown.has(message)).length;
   return {
     selection: {
@@ -78,10 +84,12 @@ export function explain(record: RunRecord, violation: RunViolation, end: number,
   };
 }
 
-function suffixOf(call: Call, { streaks, overtaken }: Graph): string {
+function suffixOf(call: Call, { streaks, overtaken, rounds }: Graph): string {
   const streak = streaks.get(call);
   const faster = overtaken.get(call);
-  return `${faster ? ` (overtaken by ${faster.number})` : ''}${streak ? ` ${streakText(streak)}` : ''}`;
+  const { type, failure, fault } = call.message;
+  const isWaiting = /^(ask|send) /.test(type) && (call.reply ?? failure) === undefined && fault !== 'lost';
+  return `${isWaiting ? ' (no reply yet)' : ''}${roundText(call, rounds)}${faster ? ` (overtaken by ${faster.number})` : ''}${streak ? ` ${streakText(streak)}` : ''}`;
 }
 
 function footOf(omitted: number, name = 'NAME'): readonly string[] {

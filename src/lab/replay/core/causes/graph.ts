@@ -2,6 +2,7 @@
 
 import { type RunEvent } from '../run-message.ts';
 import { type Call, type Calls, isCoordination } from './calls.ts';
+import type { Rounds } from './rounds.ts';
 import { type Suspicion } from './suspicion.ts';
 import type { Streaks } from './tells.ts';
 
@@ -15,6 +16,7 @@ export interface Graph extends Calls {
   /** The calls about other things than the violation names, such as other orders. */
   readonly strangers: ReadonlySet<Call>;
   readonly streaks: Streaks;
+  readonly rounds: Rounds;
   /** The tells that arrived out of order, each with one that overtook it. */
   readonly overtaken: ReadonlyMap<Call, Call>;
 }
@@ -34,7 +36,7 @@ export const reactionMax = 3;
 export function ranked(
   calls: readonly Call[],
   base: number,
-  { suspicions, strangers, streaks }: Graph,
+  { suspicions, strangers, streaks, rounds }: Graph,
   isSameKey = false,
 ): readonly Link[] {
   const counts = { suspect: 0, disturbed: 0, ordinary: 0 };
@@ -42,7 +44,7 @@ export function ranked(
   const seen = new Set<string>();
   return calls.flatMap((call): readonly Link[] => {
     const type = suspicions.get(call) ?? 'ordinary';
-    const place = `${type} ${streaks.get(call)?.[0]?.number ?? call.series}`;
+    const place = `${type} ${streaks.get(call)?.[0]?.number ?? (rounds.get(call)?.calls[0] ?? call).series}`;
     if (seen.has(place)) return [];
     seen.add(place);
     const [first, further] = steps[type];

@@ -8,7 +8,9 @@ import { interruptionsOf } from './suspicion.ts';
 import { arrivalMs, isPeerTell } from './tells.ts';
 
 export function partyLinks(call: Call, graph: Graph): readonly Link[] {
-  return [earlierWork, interrupted, reactions, handling, protocolSteps].flatMap((links) => links(call, graph));
+  return [earlierWork, interrupted, reactions, handling, lastSteps, turningPoints, protocolSteps].flatMap((links) =>
+    links(call, graph),
+  );
 }
 
 /** What a party has read and done before. A call to an actor also depends on the state that earlier ones have left. */
@@ -82,6 +84,30 @@ function handling(call: Call, graph: Graph): readonly Link[] {
     (ask) => ask.party !== from && ask.number < call.number && until(ask) > call.number,
   );
   return watch === undefined ? [...ranked(made, 0.4, graph), ...ranked(asks, 0.4, graph)] : [];
+}
+
+/** Where an actor got stuck with an `ask` that it has never answered: its last calls before the next request. */
+function lastSteps({ number, message, reply }: Call, graph: Graph): readonly Link[] {
+  const { to, fault, failure } = message;
+  if (reply !== undefined || fault === 'lost' || failure?.code !== 'deadlineExceeded') return [];
+  const later = workOf(to, graph).filter((other) => other.number > number && other.message.atMs < failure.atMs);
+  const next = later.findIndex(({ party }) => party !== to);
+  return ranked(later.slice(0, next === -1 ? undefined : next).toReversed(), -0.5, graph, true);
+}
+
+/** The calls for an `ask` that an actor has repeated with a new result, such as the attempt that got a lock. */
+function turningPoints({ number, message: { to }, reply }: Call, graph: Graph): readonly Link[] {
+  const made = workOf(to, graph).filter(
+    (call) => call.party === to && call.number > number && call.number < (reply?.number ?? 0),
+  );
+  const repeated = groupBy(
+    made.filter(({ message }) => isSpawned(message.to)),
+    ({ message, words }) => [message.to, message.type, words].join(),
+  );
+  const turns = [...repeated.values()].flatMap(
+    (alike) => alike.find(({ series }) => series !== alike[0]?.series) ?? [],
+  );
+  return ranked(turns, -0.3, graph, true);
 }
 
 /**

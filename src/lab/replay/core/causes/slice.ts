@@ -20,6 +20,8 @@ const distanceMax = 3.2;
 const unlinked = 0.5;
 /** More equal calls than this are a poll, and no duplicate. */
 const duplicatesMax = 3;
+/** A larger round is no vote of a quorum, and could fill the trace. */
+const roundMax = 7;
 
 /** Returns the calls, the likeliest causes first. `seen` are the symptoms of the violation. */
 export function sliceOf(graph: Graph, seen: readonly Link[]): readonly Call[] {
@@ -45,8 +47,11 @@ export function sliceOf(graph: Graph, seen: readonly Link[]): readonly Call[] {
     const next = nextOf();
     if (next === undefined) break;
     const [call, distance] = next;
-    chosen.set(placeOf(call, graph), call);
-    messages += call.reply === undefined ? 1 : 2;
+    for (const each of [call, ...(graph.rounds.get(call)?.calls ?? []).slice(0, roundMax)]) {
+      if (chosen.has(placeOf(each, graph))) continue;
+      chosen.set(placeOf(each, graph), each);
+      messages += each.reply === undefined ? 1 : 2;
+    }
     // What has started a streak matters more than what happened during it.
     reach(linksOf(graph.streaks.get(call)?.[0] ?? call, graph), distance);
   }
@@ -64,12 +69,13 @@ function linksOf(call: Call, graph: Graph): readonly Link[] {
 }
 
 /** One call stands for its repetitions, unless a fault has hit only some of them. */
-function placeOf(call: Call, { suspicions, ofSeries, streaks }: Graph): string {
+function placeOf(given: Call, { suspicions, ofSeries, streaks, rounds }: Graph): string {
+  const call = rounds.get(given)?.alike[0] ?? given;
   const [first] = streaks.get(call) ?? [];
   if (first !== undefined) return `streak ${first.number}`;
   const isDuplicate = canChange(call) && (ofSeries.get(call.series)?.length ?? 0) <= duplicatesMax;
   const isOwn = call.outcome === 'done' && (isDuplicate || suspicions.has(call) || isUpkeep(call));
-  return isOwn ? String(call.number) : call.series;
+  return isOwn || (call.outcome === 'done' && rounds.has(call)) ? String(call.number) : call.series;
 }
 
 function byDistance([one, near]: Link, [other, far]: Link): number {

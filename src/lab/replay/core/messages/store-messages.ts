@@ -1,6 +1,5 @@
 /** Describes the requests to the store, its replies, and the items of its watches. */
 
-import { utf8Text } from '../../../../base/bytes.ts';
 import { isSingleKey, type KeyRange } from '../../../../store/mvcc/key-range.ts';
 import type { KeyValue } from '../../../../store/mvcc/key-value.ts';
 import type { Compare, Operation, Transaction, TransactionResult } from '../../../../store/mvcc/transaction.ts';
@@ -18,6 +17,7 @@ import {
   type Part,
   withContent,
 } from '../run-message.ts';
+import { valueText } from './payload-tree.ts';
 
 type RangeRequest = Extract<StoreRequest, { type: 'range' }>;
 type RangeReply = Extract<StoreReply, { type: 'range' }>;
@@ -76,7 +76,7 @@ function verbsOf({ success }: Transaction): readonly string[] {
 
 function conditionText({ type, range, operator, operand }: Compare): string {
   const key = nameOfRange(range);
-  if (typeof operand !== 'number') return `${key} ${operator} ${nameOfValue(utf8Text(operand)) ?? 'a value'}`;
+  if (typeof operand !== 'number') return `${key} ${operator} ${nameOfValue(valueText(operand)) ?? 'a value'}`;
   if (operator !== '=' || type === 'version' || type === 'lease') return `${key} has ${type} ${operator} ${operand}`;
   if (operand === 0) return `${key} does not exist`;
   return `${key} ${type === 'modRevision' ? 'is still at' : 'still exists since'} revision ${operand}`;
@@ -244,12 +244,18 @@ function aboutKey({ key, value, lease }: Pick<KeyValue, 'key' | 'value' | 'lease
   const short = nameOfValue(content);
   const shown = content === '' ? '' : ` = ${short ?? abridged(content)}`;
   const text = `${name}${shown}${lease === 0 ? '' : ` with ${leaseName(lease)}`}`;
-  return { name, related: [...(short === null ? [] : [short]), ...leasesOf({ lease })], text, ...withContent(content) };
+  return {
+    name,
+    related: [...(short === null ? [] : [short]), ...leasesOf({ lease })],
+    text,
+    whole: content,
+    ...withContent(content),
+  };
 }
 
 /** The messages of API servers show objects better than their stored form does. */
 function textOfValue(key: string, value: Uint8Array): string {
-  return key.startsWith(objectsPrefix) ? '' : utf8Text(value);
+  return key.startsWith(objectsPrefix) ? '' : valueText(value);
 }
 
 function leasesOf({ lease }: Pick<KeyValue, 'lease'>): readonly string[] {

@@ -5,7 +5,15 @@ import type { RunViolation } from '../../../engine/core/violation.ts';
 import { placeOfLine } from '../../../stress/core/source-line.ts';
 import { messageText } from '../lines.ts';
 import { controllerPath, isProgram, placeOf } from '../places.ts';
-import { conditionsOf, inOrder, type Part, type RunEvent, type RunMessage, type RunRecord } from '../run-message.ts';
+import {
+  conditionsOf,
+  inOrder,
+  type Part,
+  type RunEvent,
+  type RunMessage,
+  type RunRecord,
+  withUnsent,
+} from '../run-message.ts';
 import { conclusionOf, detailOf, type Trace, traceOf, withUnanswered } from '../trace.ts';
 import { type ObjectReference, type TraceRow, type TraceView, withViolation } from './trace-view.ts';
 
@@ -30,12 +38,12 @@ export function runView(record: RunRecord, violation: RunViolation | null, title
 
 function rowsOf(record: RunRecord, trace: Trace | null): readonly TraceRow[] {
   const { messages, events } = record;
-  const causes = new Set([...(trace?.messages ?? []), ...(trace?.events ?? [])]);
+  const causes = new Set([...(trace?.messages ?? []), ...(trace?.unsent ?? []), ...(trace?.events ?? [])]);
   const remarks = groupBy(trace?.remarks ?? [], ({ about }) => about);
   const replies = new Map(messages.map((message) => [message.answers, message]));
   // Of a long list, a cause shows the same entries as the printed trace.
   const printed = { has: ({ text }: Part): boolean => trace?.text.includes(text) === true };
-  return inOrder(messages, events).map((each) => {
+  return inOrder(withUnsent(record), events).map((each) => {
     if (!('number' in each))
       return causes.has(each)
         ? { ...eventRow(withUnanswered(each, trace?.messages ?? [], record)), isCause: true }
@@ -56,7 +64,7 @@ function messageRow(message: RunMessage, reply: RunMessage | undefined, text: st
   const { number, atMs, from, to, names, fault, cause, answers, watch, line } = message;
   return {
     type: 'message',
-    number,
+    ...(!message.isUnsent && { number }),
     // More digits would only make the file larger.
     atMs: Math.round(atMs * 1_000) / 1_000,
     from: placeOf(from),
@@ -76,7 +84,7 @@ function messageRow(message: RunMessage, reply: RunMessage | undefined, text: st
 function contentOf({ parts, reason }: RunMessage, text: string): readonly string[] {
   const lines = parts.slice(0, partsMax).flatMap((part) => {
     // The stored object shows more than the values that a reply of an API server has.
-    const content = part.uids === undefined ? (part.content ?? '') : '';
+    const content = part.uids === undefined ? (part.whole ?? part.content ?? '') : '';
     return [part.text, content].filter((each) => !text.includes(each));
   });
   const omitted = parts.length > partsMax ? [`(and ${parts.length - partsMax} more)`] : [];

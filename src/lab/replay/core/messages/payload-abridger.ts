@@ -1,0 +1,95 @@
+/**
+ * Cuts long payloads to one line. It keeps the fields that differ from the previous message of the same kind, and then
+ * those that have changed most recently, because a trace seldom shows that previous message.
+ */
+import { type PayloadTree, wholeText } from './payload-tree.ts';
+
+const lineMax = 140;
+/** Of a longer value, a line has the beginning, and the place where it differs from the previous one. */
+const valueMax = 60;
+const headLength = 20;
+const contextLength = 8;
+
+interface Field {
+  readonly text: string;
+  /** The text before its last change, and the number of the payload that has changed it. */
+  readonly former: string;
+  readonly changedIn: number;
+}
+
+/** A value, or a container around some. `length` is what it adds to a line, apart from the text of values. */
+interface Place {
+  readonly path: string;
+  readonly length: number;
+  readonly parent: Place | null;
+}
+
+export class PayloadAbridger {
+  /** The fields of the last payload of each kind, by their paths. */
+  readonly #last = new Map<string, ReadonlyMap<string, Field>>();
+  #count = 0;
+
+  /** Must be called with all payloads, in their order. */
+  lineOf(kind: string, tree: PayloadTree): string {
+    const previous = this.#last.get(kind);
+    this.#count += 1;
+    const values = Array.from(valuesOf(tree, '', '', null), ([place, text]) => {
+      const known = previous?.get(place.path);
+      return {
+        place,
+        field: known?.text === text ? known : { text, former: known?.text ?? '', changedIn: this.#count },
+      };
+    });
+    this.#last.set(kind, new Map(values.map(({ place, field }) => [place.path, field])));
+    const whole = wholeText(tree);
+    if (whole.length <= lineMax) return whole;
+    values.sort((one, other) => rankOf(other.place, other.field) - rankOf(one.place, one.field));
+    const kept = new Map<string, string>();
+    let room = lineMax;
+    for (const { place, field } of values) {
+      const text = excerptOf(field);
+      const added: Place[] = [];
+      for (let each: Place | null = place; each !== null && !kept.has(each.path); each = each.parent) added.push(each);
+      const length = added.reduce((sum, each) => sum + each.length, text.length);
+      if (length > room) continue;
+      room -= length;
+      for (const each of added) kept.set(each.path, each === place ? text : '');
+    }
+    return keptText(tree, '', kept);
+  }
+}
+
+/** The tag of a union says what the other fields mean. Of fields that have changed together, short ones come first. */
+function rankOf({ path }: Place, { text, changedIn }: Field): number {
+  return /^\/"(type|kind)":$/.test(path) ? Number.MAX_SAFE_INTEGER : changedIn - (text.length > valueMax ? 0.5 : 0);
+}
+
+function* valuesOf(tree: PayloadTree, path: string, label: string, parent: Place | null): Iterable<[Place, string]> {
+  if (isValue(tree)) return yield [{ path, length: label.length + 1, parent }, wholeText(tree)];
+  const place = { path, length: `${label}${tree.open}${tree.close},`.length, parent };
+  for (const [index, [name, part]] of tree.entries.entries())
+    yield* valuesOf(part, `${path}/${name || index}`, name, place);
+}
+
+function isValue(tree: PayloadTree): tree is string | (PayloadTree & { readonly entries: readonly [] }) {
+  return typeof tree === 'string' || tree.entries.length === 0;
+}
+
+function excerptOf({ text, former }: Field): string {
+  if (text.length <= valueMax) return text;
+  let equal = 0;
+  while (equal < text.length && text[equal] === former[equal]) equal += 1;
+  const from = Math.max(headLength, equal - contextLength);
+  const to = from + valueMax - headLength;
+  const end = to < text.length ? `…${text.at(-1)}` : '';
+  return `${text.slice(0, headLength)}${from > headLength ? '…' : ''}${text.slice(from, to)}${end}`.toWellFormed();
+}
+
+function keptText(tree: PayloadTree, path: string, kept: ReadonlyMap<string, string>): string {
+  if (isValue(tree)) return kept.get(path) ?? '…';
+  const texts = tree.entries.map(([label, part], index) => {
+    const own = `${path}/${label || index}`;
+    return kept.has(own) ? label + keptText(part, own, kept) : '…';
+  });
+  return `${tree.open}${texts.filter((text, index) => text !== '…' || texts[index - 1] !== '…').join(',')}${tree.close}`;
+}
