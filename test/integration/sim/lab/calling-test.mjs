@@ -16,7 +16,7 @@ const voter = defineActor(import.meta.url, ({ actor, sleep }) => ({
 }));
 
 export default {
-  seconds: 0.5,
+  seconds: 1.5,
   async setup(cluster) {
     for (const name of peers) await cluster.spawn(name, peer);
     await cluster.spawn('voter', voter);

@@ -38,7 +38,7 @@ test('a request that is delayed beyond its timeout shows its source line, and wh
   const trial = { seed: 1, subject: 'workloads', module: resolve(buggy), options: { faults: null }, steps } as const;
   const { verdict, log } = await pool.run({ trial, record: 'messages' });
   expect(traceOf(log, violationsOf(verdict)[0]).text).toMatch(
-    /= paid .*\(made at 0\.\d+ s, and delayed until now\) +\[\S+wallet\.mjs:\d+\]/,
+    /= paid .*\(made at 0\.\d+ s, and delayed until now\) \(timed out at 0\.\d+ s\) +\[\S+wallet\.mjs:\d+\]/,
   );
 });
 

@@ -88,12 +88,12 @@ function lastSeen(graph: Graph, violation: RunViolation, revision: number): read
     .map((call, index) => [call, 0.5 + Math.log2(index + 1) / 2]);
 }
 
-/** Returns the client that was the last to get a reply or to be resumed. Replies often arrive together. */
+/** Returns the client that was the last to get an outcome or to be resumed. Replies often arrive together. */
 function lastAwake(graph: Graph, untilMs: number): string {
   const { all, events, terms } = graph;
   const arrivals = all.map(({ party, message, reply = message }) => ({
     party,
-    atMs: reply.atMs + (reply.lateMs ?? 0),
+    atMs: message.failure?.atMs ?? reply.atMs + (reply.lateMs ?? 0),
   }));
   const resumed = events.flatMap(({ about, text, atMs }) => (text === 'resumed' ? [{ party: about, atMs }] : []));
   const woken = [...arrivals, ...resumed].filter(({ party, atMs }) => isProgram(party) && atMs <= untilMs);
