@@ -1,15 +1,11 @@
 /** Spawned actors that share a thread. The first group of tests runs on threads and in simulation. */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { Cluster, type SpawnedActor, type SpawnOptions } from '../../../src/index.ts';
+import { patient, until } from './until.ts';
 
 const probe = new URL('./probe-actor.ts', import.meta.url);
-const patient = { timeoutMs: 60_000 };
 const short = { timeoutMs: 100 };
 const pool = { thread: 'pool' };
-
-async function until(cluster: Cluster, holds: () => unknown): Promise<void> {
-  while (!(await holds())) await cluster.sleep(10);
-}
 
 const untilAlive = (cluster: Cluster, actor: SpawnedActor) =>
   until(cluster, () => actor.ask('value', true).catch(() => false));

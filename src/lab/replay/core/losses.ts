@@ -31,7 +31,7 @@ export function withLoss(message: RunMessage, events: readonly RunEvent[]): RunM
     const fault = active === 'drop' ? 'the drop at' : 'the isolation of';
     return active === undefined ? message : { ...message, lostTo: `${fault} ${placeOf(from)}` };
   }
-  const change = last(to, /^(killed|restarted)$/);
+  const change = last(to, /^(killed|started|restarted)$/);
   if (change?.text !== 'killed') return message;
   return { ...message, fault: 'lost', lostTo: `the kill of ${placeOf(change.about)}` };
 }

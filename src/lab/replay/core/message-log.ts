@@ -54,6 +54,8 @@ export class MessageLog extends Recorder {
   /** The body of the last message, if it was sent after the last effect. */
   #lastBody: unknown;
   readonly #events: RunEvent[] = [];
+  /** A killed actor can also come back by a new spawn, which is no event of a trace. */
+  readonly #starts: RunEvent[] = [];
   readonly #lateness = new Lateness();
   readonly #versions = new KeyVersions();
   /** The attempts at each write that may have taken effect. A client library sends the same object each time. */
@@ -83,7 +85,8 @@ export class MessageLog extends Recorder {
 
   /** Returns what has been recorded so far. */
   record(): Required<Pick<RunRecord, 'messages' | 'unsent' | 'events' | 'histories'>> {
-    const explained = (message: RunMessage): RunMessage => withLoss(message, this.#events);
+    const changes = [...this.#events, ...this.#starts].sort((one, other) => one.atMs - other.atMs);
+    const explained = (message: RunMessage): RunMessage => withLoss(message, changes);
     return {
       messages: this.#callers.completed(this.#messages).map(explained),
       unsent: this.#callers.unsent.map(explained),
@@ -210,6 +213,8 @@ export class MessageLog extends Recorder {
 
   override handles(path: string, input: InputBody, nowMs: MonotonicMs): void {
     this.#callers.take(path, input, nowMs);
+    if (input.type === 'started' && isUser(path))
+      this.#starts.push({ after: this.#messages.length, atMs: nowMs, about: path, text: 'started' });
     // An event of a disk continues the work on an earlier message. Timers and the program begin something new.
     if (input.type === 'timer' || (input.type === 'io' && input.port === programPort)) this.#handled.delete(path);
     const body = 'body' in input ? (input.body as unknown) : null;

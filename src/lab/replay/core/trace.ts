@@ -27,6 +27,8 @@ export interface Trace extends Pick<Selection, 'messages' | 'remarks'> {
   readonly events: readonly RunEvent[];
   /** The calls among the lines that never became a message. @internal */
   readonly unsent?: readonly RunMessage[];
+  /** What the lines add to the text of their messages, by number. @internal */
+  readonly suffixes?: Selection['suffixes'];
   /** The part of the text with a line for each message, event and remark. */
   readonly lines: readonly string[];
   readonly text: string;
@@ -132,18 +134,18 @@ function tell(
   head: readonly string[],
   foot: readonly string[] = [],
 ): Trace {
-  const { messages, remarks, leftOut } = selection;
+  const { messages, remarks, leftOut, suffixes } = selection;
   const note = leftOut > 0 ? [`(${leftOut} earlier messages omitted)`] : [];
   const events = eventsOf(record, selection);
   const rows = inOrder(messages, events).flatMap((each) => {
     if (!('number' in each)) return [rowOf(withUnanswered(each, messages, record), subject)];
     const own = remarks.filter(({ about }) => about === each.number);
-    return [rowOf(each, subject, selection.suffixes?.get(each.number)), ...own.map(remarkRow)];
+    return [rowOf(each, subject, suffixes?.get(each.number)), ...own.map(remarkRow)];
   });
   const lines = [...note, ...aligned(rows), ...foot];
   const unsent = messages.filter(({ isUnsent }) => isUnsent);
   const sent = messages.filter(({ isUnsent }) => !isUnsent);
-  return { messages: sent, unsent, events, remarks, lines, text: [...head, ...lines].join('\n') };
+  return { messages: sent, unsent, suffixes, events, remarks, lines, text: [...head, ...lines].join('\n') };
 }
 
 /** Returns the leader at the beginning of a trace, and the events that concern its members. */

@@ -1,11 +1,11 @@
-/** The asks that an actor sends to several peers at once. It decides by all their results, so a trace shows them all. */
+/** The asks that an actor sends to several peers at once. It decides by all results, so a trace shows them all. */
 
 import { groupBy } from '../../../common/core/collections.ts';
 import { isSpawned } from '../places.ts';
 import type { Remark } from '../remarks/remark.ts';
 import { type Call, endOf } from './calls.ts';
 
-export interface Round {
+interface Round {
   readonly calls: readonly Call[];
   /** Those with the same fate and reply as this call. One line stands for them. */
   readonly alike: readonly Call[];

@@ -5,7 +5,7 @@ import { actorPath, decodePayload } from '../../../../runtime/spawned/payloads.t
 /** A string is the text of a value without parts. */
 export type PayloadTree = string | Branch;
 
-export interface Branch {
+interface Branch {
   readonly open: string;
   /** A label is such as `"term":`, or empty in a list. */
   readonly entries: readonly (readonly [label: string, tree: PayloadTree])[];

@@ -51,7 +51,8 @@ function rowsOf(record: RunRecord, trace: Trace | null): readonly TraceRow[] {
     const reply = replies.get(each.number);
     if (!causes.has(each)) return messageRow(each, reply, messageText(each, null));
     const parts = each.parts.toSorted((one, other) => Number(printed.has(other)) - Number(printed.has(one)));
-    const row = messageRow({ ...each, parts }, reply, messageText(each, printed));
+    const suffix = trace?.suffixes?.get(each.number) ?? '';
+    const row = messageRow({ ...each, parts }, reply, messageText(each, printed) + suffix);
     return { ...row, isCause: true, remarks: remarks.get(each.number)?.map(({ text }) => text) };
   });
 }
