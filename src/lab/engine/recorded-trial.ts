@@ -6,6 +6,7 @@ import { describeEvent } from '../../cluster/reports/event-feed.ts';
 import { RunRecorder } from '../../dashboard/run-recorder.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
 import { callSiteOf, markCallSite } from '../../runtime/spawned/call-sites.ts';
+import { decodePayload } from '../../runtime/spawned/payloads.ts';
 import type { Coverage } from '../fuzz/core/coverage.ts';
 import { CoverageRecorder } from '../fuzz/core/coverage.ts';
 import { layersNote, planText } from '../fuzz/core/report.ts';
@@ -64,7 +65,7 @@ async function runRecorded(
   { trial, record, delays }: TrialTask,
   makeTest: TrialObserver['makeTest'],
 ): Promise<RecordedTrial> {
-  const log = record === 'messages' ? new MessageLog(callSiteOf) : null;
+  const log = record === 'messages' ? new MessageLog(decodePayload, callSiteOf) : null;
   const coverage = record === 'coverage' ? new CoverageRecorder(new Random(trial.seed ?? 0, 'places')) : null;
   const recorder = log ?? coverage;
   const pictures: { readonly recorder: RunRecorder; readonly fromMs: number }[] = [];

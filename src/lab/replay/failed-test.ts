@@ -1,6 +1,7 @@
 /** Saves the trace of a failed test that had a cluster of its own. */
 
 import type { Cluster } from '../../cluster/cluster.ts';
+import { decodePayload } from '../../runtime/spawned/payloads.ts';
 import { MessageInterceptor } from '../engine/core/interceptor.ts';
 import type { RunViolation } from '../engine/core/violation.ts';
 import { countText, errorText } from '../reports/core/format.ts';
@@ -46,7 +47,7 @@ async function recordAgain({ inspection }: Cluster): Promise<RunRecord> {
   const count = inspection.universe?.messages.last;
   if (count === undefined) throw new Error('only a cluster with the option simulated records them');
   if (count > messagesMax) throw new Error(`the run has more than ${countText(messagesMax, 'message')}`);
-  const log = new MessageLog().around(new MessageInterceptor({ seed: null, steps: [] }, null));
+  const log = new MessageLog(decodePayload).around(new MessageInterceptor({ seed: null, steps: [] }, null));
   const fork = await inspection.fork(log);
   const record = log.record();
   await fork.inspection.abort();

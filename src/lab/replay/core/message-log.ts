@@ -20,11 +20,13 @@ import { type Attempt, CallerLog } from './caller-log.ts';
 import { expiries } from './expiries.ts';
 import { Lateness } from './lateness.ts';
 import { faultOfLoss, withLoss } from './losses.ts';
+import { ofPayload } from './messages/actor-messages.ts';
 import { apiRequestIn, describe } from './messages/describe.ts';
 import { PayloadAbridger } from './messages/payload-abridger.ts';
+import { ActorName } from './messages/payload-tree.ts';
 import { clientPath, isStore, isUser, pathOfTarget, placeOf, programPath } from './places.ts';
 import { withMasterNames } from './replica-names.ts';
-import type { CallFailure, Part, RunEvent, RunMessage, RunRecord } from './run-message.ts';
+import type { CallFailure, Description, Part, RunEvent, RunMessage, RunRecord } from './run-message.ts';
 import { KeyVersions } from './versions.ts';
 
 /** The port by which the program acts on the cluster. */
@@ -37,6 +39,8 @@ type Query = Pick<RunMessage, 'number' | 'from' | 'to' | 'names'> & {
   readonly body: Body;
   readonly deadlineMs: number;
 };
+
+type DecodePayload = (encoded: unknown, refTo: (path: string) => object) => unknown;
 
 interface CallEffect {
   readonly type: 'ask' | 'send' | 'subscribe';
@@ -75,11 +79,13 @@ export class MessageLog extends Recorder {
   /** By the body of a request: how long a fault of its client has delayed it, and the number of its reply. */
   readonly #heldMs = new WeakMap<object, number>();
   readonly #replies = new WeakMap<object, number>();
+  readonly #decode: DecodePayload;
   readonly #lineOf: (body: object) => string | undefined;
 
   /** `lineOf` returns the line of the user that has sent a message. */
-  constructor(lineOf: (body: object) => string | undefined = () => undefined) {
+  constructor(decode: DecodePayload, lineOf: (body: object) => string | undefined = () => undefined) {
     super();
+    this.#decode = decode;
     this.#lineOf = lineOf;
   }
 
@@ -147,9 +153,7 @@ export class MessageLog extends Recorder {
     const decided = super.sends(message, planned);
     const { number, atMs, thread, peer, to, envelope } = message;
     const query = this.#requestOf(message);
-    const { type, parts, reason, leadsTerm } = describe(message, query?.body ?? null, (kind, tree) =>
-      this.#abridger.lineOf(`${kind} ${query?.body.type}`, tree),
-    );
+    const { type, parts, reason, leadsTerm } = this.#describe(message, query?.body ?? null);
     if (query !== null && hadNoEffect(envelope)) this.#forgetAttempt(query);
     if (query !== null && isStore(message.from)) this.#versions.takeResponse(number, envelope, query.body);
     const repeats = parts[0]?.type === 'write' ? this.#addAttempt(message) : undefined;
@@ -237,6 +241,13 @@ export class MessageLog extends Recorder {
     return delayMs;
   }
 
+  #describe(message: Pick<SentMessage, 'from' | 'to' | 'envelope'>, asked: Body | null): Description {
+    return describe(message, asked, (type, encoded) => {
+      const payload = this.#decode(encoded, (path) => new ActorName(path));
+      return ofPayload(type, payload, (tree) => this.#abridger.lineOf(`${type} ${asked?.type}`, tree));
+    });
+  }
+
   #addCall(from: string, { type: verb, to, body }: CallEffect, atMs: number): Attempt {
     const line = this.#lineOf(body);
     const known = {
@@ -250,7 +261,7 @@ export class MessageLog extends Recorder {
     const unsent = (): RunMessage => {
       const envelope: Envelope =
         verb === 'send' ? [operation.tell, to, from, 0, body] : [operation[verb], to, from, 0, 0, 0, body];
-      const { type, parts } = describe({ from, to, envelope }, null, (kind, tree) => this.#abridger.lineOf(kind, tree));
+      const { type, parts } = this.#describe({ from, to, envelope }, null);
       return { type, parts, names: namesOf(parts), fault: 'lost', isUnsent: true, ...known };
     };
     return this.#callers.add({ unsent });

@@ -1,10 +1,11 @@
 /** How a trace writes payloads, and what it keeps of long ones. */
 import { expect, test } from 'vitest';
 import { PayloadAbridger } from '../../../../src/lab/replay/core/messages/payload-abridger.ts';
-import { readPayload, wholeText } from '../../../../src/lab/replay/core/messages/payload-tree.ts';
-import { actorPath, encodePayload } from '../../../../src/runtime/spawned/payloads.ts';
+import { ActorName, readPayload, wholeText } from '../../../../src/lab/replay/core/messages/payload-tree.ts';
+import { actorPath, decodePayload, encodePayload } from '../../../../src/runtime/spawned/payloads.ts';
 
-const treeOf = (value) => readPayload(encodePayload(value, 'payload')).tree;
+const treeOf = (value) =>
+  readPayload(decodePayload(encodePayload(value, 'payload'), (path) => new ActorName(path))).tree;
 const circular = { self: {} };
 circular.self = circular;
 const shared = { id: 1 };

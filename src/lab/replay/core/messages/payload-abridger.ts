@@ -82,7 +82,7 @@ function excerptOf({ text, former }: Field): string {
   const from = Math.max(headLength, equal - contextLength);
   const to = from + valueMax - headLength;
   const end = to < text.length ? `…${text.at(-1)}` : '';
-  return `${text.slice(0, headLength)}${from > headLength ? '…' : ''}${text.slice(from, to)}${end}`.toWellFormed();
+  return `${text.slice(0, headLength)}${from > headLength ? '…' : ''}${text.slice(from, to)}${end}`;
 }
 
 function keptText(tree: PayloadTree, path: string, kept: ReadonlyMap<string, string>): string {

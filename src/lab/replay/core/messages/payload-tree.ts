@@ -1,6 +1,5 @@
 /** Writes the payload of a message like JSON, with a notation for each value that JSON lacks. */
 import { utf8Text } from '../../../../base/bytes.ts';
-import { actorPath, decodePayload } from '../../../../runtime/spawned/payloads.ts';
 
 /** A string is the text of a value without parts. */
 export type PayloadTree = string | Branch;
@@ -18,10 +17,18 @@ export interface Payload {
   readonly scalars: readonly (string | number | bigint)[];
 }
 
-/** `encoded` is a payload as it travels. */
-export function readPayload(encoded: unknown): Payload {
+/** Stands for a reference to an actor in a payload. */
+export class ActorName {
+  readonly path: string;
+
+  constructor(path: string) {
+    this.path = path;
+  }
+}
+
+export function readPayload(value: unknown): Payload {
   const reader = new Reader();
-  const tree = reader.treeOf(decodePayload(encoded, (path) => ({ [actorPath]: path })));
+  const tree = reader.treeOf(value);
   return { tree, scalars: reader.scalars };
 }
 
@@ -69,7 +76,7 @@ class Reader {
   }
 
   #ofObject(value: object): PayloadTree {
-    if (actorPath in value) return `<actor ${this.treeOf(value[actorPath])}>`;
+    if (value instanceof ActorName) return `<actor ${this.treeOf(value.path)}>`;
     if (value instanceof ArrayBuffer) return this.#ofBytes(new Uint8Array(value));
     if (value instanceof Uint8Array || value instanceof DataView) return this.#ofBytes(new Uint8Array(value.buffer));
     if (value instanceof Error) return `<${value.name} ${this.treeOf(value.message)}>`;
